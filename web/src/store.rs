@@ -18,7 +18,7 @@ use crate::platform::frame::{FrameTimes, Frames, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::take;
 use crate::platform::worker::Worker;
-use crate::platform::{self, clock, dom, files, later, line, storage, texts};
+use crate::platform::{self, clock, dom, files, keyboard, later, line, storage, texts};
 use crate::trail::{self, Trail};
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
@@ -211,7 +211,7 @@ impl Store {
                     );
                 });
             }
-            Effect::Focus(id) => dom::focus_soon(id),
+            Effect::Focus(id) => keyboard::focus_soon(id),
             Effect::OpenNotes => self.open_notes(),
             Effect::CloseNotes => drop(self.speaker.take()),
             Effect::StartWorker => self.start_worker(),
@@ -312,7 +312,7 @@ impl Store {
         platform::frame::run(move |wall| store.frame(wall));
         take::on_print(self);
         let store = Rc::clone(self);
-        dom::on_key(move |press| store.press(press));
+        keyboard::on_key(move |press| store.press(press));
         let store = Rc::clone(self);
         dom::on_resize(move || {
             let room = room();

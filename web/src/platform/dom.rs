@@ -1,7 +1,6 @@
 //! The document: its language, its theme, and what was typed into a field.
 
 use super::window;
-use crate::keys::Press;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use yew::{Event, InputEvent, NodeRef};
@@ -76,13 +75,6 @@ pub fn focus(id: &str) {
     }
 }
 
-/// Moves the focus to the element with this id once the page has been drawn.
-pub fn focus_soon(id: &'static str) {
-    let Some(window) = window() else { return };
-    let later = Closure::once_into_js(move || focus(id));
-    let _ = window.request_animation_frame(later.unchecked_ref());
-}
-
 /// How far an element was scrolled down, and how high its visible part is, in CSS pixels.
 pub fn scrolled(event: &Event) -> (f64, f64) {
     let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
@@ -153,28 +145,6 @@ pub fn capture(element: &NodeRef, pointer: i32) {
     if let Some(element) = element.cast::<web_sys::Element>() {
         let _ = element.set_pointer_capture(pointer);
     }
-}
-
-/// Calls `pressed` for every key press anywhere on the page; what it returns says whether the press was taken.
-pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
-    let Some(window) = window() else { return };
-    let listen = Closure::<dyn Fn(yew::KeyboardEvent)>::new(move |event: yew::KeyboardEvent| {
-        let (typing, on_button) = focus_kind(&event);
-        let key = event.key();
-        let press = Press {
-            key: &key,
-            shift: event.shift_key(),
-            control: event.ctrl_key() || event.meta_key(),
-            alt: event.alt_key(),
-            typing,
-            on_button,
-        };
-        if !event.default_prevented() && pressed(&press) {
-            event.prevent_default();
-        }
-    });
-    let _ = window.add_event_listener_with_callback("keydown", listen.as_ref().unchecked_ref());
-    listen.forget();
 }
 
 /// Puts an element at a place of the window, moved so that it stays within; the middle when there is no place.

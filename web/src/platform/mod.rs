@@ -9,6 +9,7 @@ pub mod dom;
 pub mod files;
 pub mod frame;
 pub mod handle;
+pub mod keyboard;
 pub mod later;
 pub mod line;
 pub mod marks;

@@ -19,6 +19,7 @@
 //! is tried again is called unsteady in the report.
 mod access;
 mod acting;
+mod busy;
 mod claims;
 mod compare;
 mod controls;
@@ -82,6 +83,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("trouble", trouble::CASES),
     ("embed", embed::CASES),
     ("keyboard", keyboard::CASES),
+    ("busy", busy::CASES),
     ("controls", controls::CASES),
     ("dock", dock::CASES),
     ("figures", figures::CASES),

@@ -18,9 +18,7 @@ const STANDS: &str = "kraftscope.view().partitions[0].topic === 'carts' \
     && kraftscope.view().brokers.map((broker) => broker.fenced).join() === 'true,false,false'";
 
 fn brings(page: &mut Page) -> Result<()> {
-    page.press(&["/"])?;
-    page.run("document.querySelector('#palette-input').focus()", &[])?;
-    page.press(&["d", "e", "s", "c", "r", "i", "b", "e", "Enter"])?;
+    page.press(&["/", "d", "e", "s", "c", "r", "i", "b", "e", "Enter"])?;
     page.wait_until("document.querySelector('[data-testid=own-paste]')")?;
     page.click("own-show")?;
     page.wait_long_until(

@@ -1,5 +1,5 @@
 //! A task: set by a lecturer, answered by students, checked again by the lecturer.
-use super::{Case, Page};
+use super::{Case, Page, busy};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -35,8 +35,11 @@ fn answer(page: &mut Page, task: &str, who: &str, line: &str) -> Result<String> 
     page.wait_until("document.querySelector('[data-testid=level]')")?;
     let play = "kraftscope.seekTime(9000 + arguments[0].length); kraftscope.act(arguments[1]); kraftscope.until('time >= 40s')";
     page.run(play, &[json!(who), json!(line)])?;
-    page.type_into("task-who", who)?;
-    page.click("task-hand-in")?;
+    // The whole name is handed in, however far the drawing is behind.
+    busy::meanwhile(page, || {
+        page.type_into("task-who", who)?;
+        page.click("task-hand-in")
+    })?;
     page.wait_until("document.querySelector('[data-testid=answer-link]')?.value.includes('#answer=')")?;
     page.click("answer-file")?;
     value(page, "answer-link")

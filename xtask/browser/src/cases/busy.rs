@@ -1,0 +1,49 @@
+//! Keys on a machine so busy that they come faster than the page is drawn.
+use super::{Case, Page};
+use anyhow::{Result, ensure};
+
+pub(super) const CASES: &[Case] = &[
+    Case { name: "the palette carries out all that was typed", run: obeys },
+    Case { name: "letters behind the slash go to the palette, and harm no broker", run: takes_letters },
+    Case { name: "every arrow key counts", run: counts_arrows },
+];
+
+/// Every drawing seems to take long, so that Yew rests until its timer comes; and timers wait.
+const BUSY: &str = "
+    const [now, later, held] = [Date.now, setTimeout, []];
+    let ahead = 0;
+    Date.now = () => now() + (ahead += 20);
+    window.setTimeout = (work, delay, ...rest) => (delay === 0 ? -held.push(work) : later(work, delay, ...rest));
+    window.busy = { held, end() { Date.now = now; window.setTimeout = later; held.forEach((work) => later(work)) } };
+    kraftscope.pause()";
+
+/// Does `work` while Yew rests.
+pub(super) fn meanwhile(page: &Page, work: impl FnOnce() -> Result<()>) -> Result<()> {
+    page.run(BUSY, &[])?;
+    page.wait_until("busy.held.length > 0")?;
+    work()?;
+    page.run("busy.end()", &[]).map(drop)
+}
+
+fn obeys(page: &mut Page) -> Result<()> {
+    page.press(&["/"])?;
+    page.type_into("palette-input", "descr")?;
+    page.wait_for_paint()?;
+    meanwhile(page, || page.press(&["i", "b", "e", "Enter"]))?;
+    page.wait_until("document.querySelector('[data-testid=own-paste]')")
+}
+
+fn takes_letters(page: &mut Page) -> Result<()> {
+    // The k goes down before the slash is up, as under quick fingers.
+    meanwhile(page, || page.press(&["2", "/+k", "r", "a", "f", "t"]))?;
+    let text = page.js_text("kraftscope.text()")?;
+    ensure!(!text.contains("crash broker-2"), "a letter was taken for a command: {text}");
+    page.wait_until("document.querySelector('#palette-input')?.value === 'kraft'")
+}
+
+fn counts_arrows(page: &mut Page) -> Result<()> {
+    page.press(&["/"])?;
+    page.wait_until("document.activeElement.id === 'palette-input'")?;
+    meanwhile(page, || page.press(&["ArrowDown", "ArrowDown", "ArrowDown"]))?;
+    page.wait_until("document.querySelectorAll('[data-testid=palette-item]')[3].ariaSelected === 'true'")
+}
