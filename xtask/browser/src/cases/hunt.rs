@@ -2,6 +2,7 @@
 use super::{Case, Page};
 use anyhow::{Result, ensure};
 use serde_json::json;
+use std::time::{Duration, Instant};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "an old protocol is refuted, and the run that does it plays", run: finds },
@@ -10,6 +11,10 @@ pub(super) const CASES: &[Case] = &[
 ];
 
 const STAGE: &str = "document.querySelector('[data-testid=hunt]').dataset.stage";
+const WORDS: &str = "document.querySelector('[data-testid=hunt-words]').textContent";
+
+/// A search that finds nothing goes on for ever.
+const LONGEST: Duration = Duration::from_secs(300);
 
 fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
     let body = "const field = document.querySelector(`[data-testid=hunt-${arguments[0]}]`); field.value = arguments[1]; \
@@ -19,15 +24,28 @@ fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
     Ok(())
 }
 
+/// Searches until something is found. How long that takes is up to the machine, so it is waited for while it gets on.
+fn search(page: &Page) -> Result<()> {
+    // A stage that moves takes the processor from the worker.
+    page.run("kraftscope.pause()", &[])?;
+    page.click("hunt-start")?;
+    page.wait_until(&format!("{STAGE} !== 'found'"))?;
+    let began = Instant::now();
+    while page.js_text(STAGE)? != "found" {
+        let said = page.js(WORDS)?;
+        ensure!(began.elapsed() < LONGEST, "the search does not end: {said}");
+        page.wait_long_until(&format!("{STAGE} === 'found' || {WORDS} !== {said}"))?;
+    }
+    Ok(())
+}
+
 fn finds(page: &mut Page) -> Result<()> {
     page.click("tab-hunt")?;
     choose(page, "release", "0.10.2")?;
     choose(page, "min-isr", "2")?;
     // A loss that the configuration allows is found as well; then the next one is looked for.
     for _ in 0..8 {
-        page.click("hunt-start")?;
-        page.wait_until(&format!("{STAGE} !== 'found'"))?;
-        page.wait_long_until(&format!("{STAGE} === 'found'"))?;
+        search(page)?;
         if page.count("[data-testid=hunt-excuse]")? == 0 {
             break;
         }
@@ -50,17 +68,19 @@ fn finds_in_single_file(page: &mut Page) -> Result<()> {
     page.open_single_file()?;
     page.click("tab-hunt")?;
     choose(page, "release", "0.10.2")?;
-    page.click("hunt-start")?;
-    page.wait_long_until(&format!("{STAGE} === 'found'"))
+    search(page)
 }
 
 fn asks(page: &mut Page) -> Result<()> {
     page.click("tab-hunt")?;
     page.click("hunt-faults-none")?;
-    let pressed = "[data-testid^=hunt-fault-][aria-pressed=true]";
-    ensure!(page.count(pressed)? == 0, "none are left");
+    let chips = |pressed: bool, count: u32| {
+        let css = format!("[data-testid^=hunt-fault-][aria-pressed={pressed}]");
+        page.wait_until(&format!("document.querySelectorAll('{css}').length === {count}"))
+    };
+    chips(true, 0)?;
     page.click("hunt-fault-pause")?;
-    ensure!(page.count(pressed)? == 1, "one is chosen");
+    chips(true, 1)?;
     choose(page, "unclean", "true")?;
     choose(page, "unclean", "false")?;
     choose(page, "acks", "1")?;
@@ -69,7 +89,7 @@ fn asks(page: &mut Page) -> Result<()> {
     choose(page, "switch", "maximal_isr")?;
     choose(page, "switch", "")?;
     page.click("hunt-start")?;
-    page.wait_until(&format!("{STAGE} === 'searching' && /[1-9]/.test(document.querySelector('[data-testid=hunt-words]').textContent)"))?;
+    page.wait_until(&format!("{STAGE} === 'searching' && /[1-9]/.test({WORDS})"))?;
     ensure!(
         page.count("[data-testid=hunt-release]:disabled")? == 1,
         "the question stands while it is searched"
@@ -77,6 +97,5 @@ fn asks(page: &mut Page) -> Result<()> {
     page.click("hunt-stop")?;
     page.wait_until(&format!("{STAGE} === 'stopped'"))?;
     page.click("hunt-faults-all")?;
-    ensure!(page.count("[data-testid^=hunt-fault-][aria-pressed=false]")? == 0, "all are chosen");
-    Ok(())
+    chips(false, 0)
 }
