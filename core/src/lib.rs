@@ -36,7 +36,7 @@
 
 pub use kraftscope_protocol::{
     alarms, client, config, dice, digest, directories, epochs, gaps, group, id, kraft, log, log_config,
-    metadata, mode, node, note, process, quorum, raft, rare, record, release, replication, segments,
+    metadata, mode, node, note, process, quorum, raft, rare, record, release, replication, rule, segments,
     sequence, short, sizes, sort, switches, time, transaction, voters, wire, zk_controller, znode, zookeeper,
 };
 pub use kraftscope_simulator::world::net;

@@ -28,7 +28,7 @@ macro_rules! keys {
 
 keys! {
     note::VoteRefusal: ["reason.vote" "beat.refusal" "scene.refusal"]
-        OldEpoch LogBehind VotedForOther LeaderKnown LeaderAlive OwnCandidacy IsLeader Invalid;
+        OldEpoch LogBehind VotedForOther LeaderKnown LeaderAlive OwnCandidacy IsLeader Invalid ByRule;
     note::HaltReason: ["reason.halt"]
         SnapshotBehindLog TruncationBelowHw HwWentBack InconsistentLeader;
     note::ResignReason: ["reason.resign"]

@@ -30,7 +30,8 @@
 //! program share. Entries are never freed, so memory use grows with the number of distinct long texts. Comparison,
 //! hashing and serialization depend only on the text, so the table does not affect determinism.
 //!
-//! The messages behind [`node::RequestHandle`] are in a second table, which frees those that nothing owns.
+//! The messages behind [`node::RequestHandle`] are in a second table, which frees those that nothing owns. A
+//! [`rule::Rule`] is interned like a text.
 //!
 //! # Layers
 //!
@@ -43,6 +44,8 @@ extern crate alloc;
 extern crate std;
 
 mod values;
+
+pub mod rule;
 
 mod settings;
 

@@ -151,7 +151,7 @@ fn genesis_edits(genesis: &Genesis) -> Vec<Genesis> {
     }
     add(&|g| {
         let (release, features) = (g.settings.release, g.settings.features);
-        g.settings = Settings { features, ..Settings::of(release) };
+        g.settings = Settings { features, rule: g.settings.rule, ..Settings::of(release) };
     });
     for (key, _) in genesis.settings.changed() {
         let default = kraftscope_core::config::find(key).map(|s| genesis.settings.default_of(s));

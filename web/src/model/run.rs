@@ -279,7 +279,7 @@ impl Model {
 
 /// Converts settings to another release. Overrides are kept, and everything else takes the new defaults.
 pub(super) fn of_release(settings: &Settings, release: Release) -> Settings {
-    let mut next = Settings::of(release);
+    let mut next = Settings { rule: settings.rule, ..Settings::of(release) };
     for (key, value) in settings.changed() {
         // A value that is valid in one release is valid in all, because they share one table of bounds.
         let _ = next.set(key, &value);

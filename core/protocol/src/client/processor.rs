@@ -120,7 +120,7 @@ impl Producer {
     /// Passes an input to the consumer.
     pub(super) fn read(&mut self, now: Time, input: Input, out: &mut Out) {
         let Some(processor) = self.processor.as_mut() else { return };
-        let mut inner = Out { effects: Vec::new(), dice: mem::take(&mut out.dice) };
+        let mut inner = Out { dice: mem::take(&mut out.dice), ..Out::default() };
         processor.consumer.on(now, input, &mut inner);
         out.dice = inner.dice;
         for effect in inner.effects {

@@ -303,12 +303,14 @@ pub struct Out {
     pub effects: Vec<Effect>,
     /// The generator used by [`Out::pick`].
     pub dice: Rng,
+    /// The evaluations of a student's rule. They are only reported; the driver need not act on them.
+    pub rule_calls: Vec<crate::rule::RuleCall>,
 }
 
 impl Out {
     /// Creates an empty list of effects, with a generator seeded from `seed`.
     pub fn new(seed: u64) -> Out {
-        Out { effects: Vec::new(), dice: Rng::new(seed) }
+        Out { dice: Rng::new(seed), ..Out::default() }
     }
 
     /// Sends a message.

@@ -9,10 +9,11 @@
 use super::Quorum;
 use super::role::Role;
 use super::transition::ElectionTimer;
-use crate::id::{Correlation, LeaderEpoch, NodeId};
+use crate::id::{Correlation, LeaderEpoch, NodeId, ReplicaKey};
 use crate::node::{Out, Timer};
 use crate::note::{Note, VoteRefusal};
 use crate::quorum::Tally;
+use crate::rule::{Point, Value};
 use crate::switches::CandidateBackoff;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, Message, VoteRequest, VoteResponse};
@@ -68,7 +69,7 @@ impl Quorum {
         if request.voter != self.me {
             return Err((ErrorCode::InvalidVoterKey, VoteRefusal::Invalid));
         }
-        self.can_grant(request).map_err(|refusal| (ErrorCode::None, refusal))?;
+        self.can_grant(request, out).map_err(|refusal| (ErrorCode::None, refusal))?;
         if !request.pre_vote && self.voted().is_none() {
             self.vote_for(request.replica, out);
         }
@@ -76,10 +77,7 @@ impl Quorum {
     }
 
     /// Whether this role grants that vote (`canGrantVote` of each state).
-    fn can_grant(&self, request: &VoteRequest) -> Result<(), VoteRefusal> {
-        let mine = (self.disk.last_epoch().unwrap_or_default(), self.disk.log.end());
-        let theirs = (request.last_offset_epoch.unwrap_or_default(), request.last_offset);
-        let up_to_date = if theirs >= mine { Ok(()) } else { Err(VoteRefusal::LogBehind) };
+    fn can_grant(&self, request: &VoteRequest, out: &mut Out) -> Result<(), VoteRefusal> {
         let trusts_any_leader = !self.settings.features.pre_vote_until_fetched;
         match &self.role {
             Role::Leader(_) => Err(VoteRefusal::IsLeader),
@@ -88,16 +86,39 @@ impl Quorum {
             {
                 Err(VoteRefusal::LeaderAlive)
             }
-            _ if request.pre_vote => up_to_date,
+            _ if request.pre_vote => self.judge_candidate(request, None, out),
             Role::Follower { .. } => Err(VoteRefusal::LeaderKnown),
             Role::Candidate { .. } | Role::Resigned { .. } => Err(VoteRefusal::OwnCandidacy),
             Role::Unattached {} | Role::Prospective { .. } => match (self.voted(), self.leader()) {
-                (Some(voted), _) if voted == request.replica => Ok(()),
-                (Some(_), _) => Err(VoteRefusal::VotedForOther),
                 (None, Some(_)) => Err(VoteRefusal::LeaderKnown),
-                (None, None) => up_to_date,
+                (voted, _) => self.judge_candidate(request, voted, out),
             },
         }
+    }
+
+    /// A voter keeps to the vote that it has cast. Otherwise it votes for a candidate whose log is at least as up to
+    /// date as its own. A student's rule replaces this test.
+    fn judge_candidate(
+        &self,
+        request: &VoteRequest,
+        voted: Option<ReplicaKey>,
+        out: &mut Out,
+    ) -> Result<(), VoteRefusal> {
+        let mine = (self.disk.last_epoch().unwrap_or_default(), self.disk.log.end());
+        let theirs = (request.last_offset_epoch.unwrap_or_default(), request.last_offset);
+        let verdict = match voted {
+            Some(voted) if voted == request.replica => Ok(()),
+            Some(_) => Err(VoteRefusal::VotedForOther),
+            None if theirs >= mine => Ok(()),
+            None => Err(VoteRefusal::LogBehind),
+        };
+        let Some(rule) = self.settings.rule_for(Point::Vote) else { return verdict };
+        let inputs = alloc::vec![
+            Value::object(&[request.replica.id.into(), theirs.0.into(), theirs.1.into()]),
+            Value::object(&[self.me.id.into(), mine.0.into(), mine.1.into()]),
+            voted.map_or(Value::Null, |voted| voted.id.into()),
+        ];
+        if rule.decide(inputs, &mut out.rule_calls) { Ok(()) } else { verdict.and(Err(VoteRefusal::ByRule)) }
     }
 
     pub(super) fn on_vote_response(

@@ -16,7 +16,9 @@ use crate::id::{NodeId, NodeList};
 use crate::metadata::reassignment::{Completed, Reassignment};
 use crate::note::LeaderChoice;
 use crate::record::{LeaderRecoveryState, PartitionChange, PartitionRegistration};
+use crate::rule::{Rule, RuleCall, Value};
 use crate::switches::Features;
+use alloc::vec::Vec;
 
 #[allow(deprecated)]
 pub use crate::deprecated::metadata::Built;
@@ -57,6 +59,8 @@ pub struct PartitionChangeBuilder<'a> {
     /// Whether the last known ELR holds only the last leader, which may be elected when both ISR and ELR are empty
     /// (`useLastKnownLeaderInBalancedRecovery`). Kafka disables this only in tests.
     pub use_last_known_leader: bool,
+    /// A student's rule that decides which replicas may replace the leader.
+    pub(super) rule: Option<Rule>,
     /// Replicas whose log directory is set by this change, and their directories.
     moved: (NodeList, Directories),
     target_elr: NodeList,
@@ -101,6 +105,7 @@ impl<'a> PartitionChangeBuilder<'a> {
             target_recovery: registration.recovery,
             unclean_shutdown: NodeList::EMPTY,
             use_last_known_leader: true,
+            rule: None,
             moved: (NodeList::EMPTY, Directories::default()),
             target_elr: registration.elr,
             target_last_known_elr: registration.last_known_elr,
@@ -113,11 +118,16 @@ impl<'a> PartitionChangeBuilder<'a> {
     }
 
     /// The record to write; `None` when nothing would change.
-    pub fn build(mut self) -> Option<PartitionChangeResult> {
+    pub fn build(self) -> Option<PartitionChangeResult> {
+        self.build_recording(&mut Vec::new())
+    }
+
+    /// Like [`Self::build`], and appends the evaluations of a student's rule to `calls`.
+    pub(super) fn build_recording(mut self, calls: &mut Vec<RuleCall>) -> Option<PartitionChangeResult> {
         self.maybe_complete_reassignment();
         self.populate_elr();
         let mut change = PartitionChange::default();
-        let choice = self.elect_into(&mut change);
+        let choice = self.elect_into(&mut change, calls);
         self.bump_for_dropped_replicas(&mut change);
         self.write_elr(&mut change);
         // An unclean election has already set the ISR. The ISR may become empty only with ELR, which tracks the other
@@ -173,8 +183,12 @@ impl<'a> PartitionChangeBuilder<'a> {
         self.target_last_known_elr = lost.collect::<NodeList>().sorted();
     }
 
-    fn elect_into(&mut self, change: &mut PartitionChange) -> Option<LeaderChoice> {
-        let Elected { leader, choice } = self.elect();
+    fn elect_into(
+        &mut self,
+        change: &mut PartitionChange,
+        calls: &mut Vec<RuleCall>,
+    ) -> Option<LeaderChoice> {
+        let Elected { leader, choice } = self.elect(calls);
         if leader == self.registration.leader {
             return None;
         }
@@ -197,7 +211,7 @@ impl<'a> PartitionChangeBuilder<'a> {
         Some(choice)
     }
 
-    fn elect(&self) -> Elected {
+    fn elect(&self, calls: &mut Vec<RuleCall>) -> Elected {
         let elected = |leader, choice| Elected { leader: Some(leader), choice };
         if self.election == Election::Preferred
             && let Some(preferred) = self.target_replicas.first().filter(|&id| self.is_valid(id))
@@ -205,9 +219,11 @@ impl<'a> PartitionChangeBuilder<'a> {
             return elected(preferred, LeaderChoice::Preferred);
         }
         let current = self.registration.leader.filter(|&id| self.is_valid(id));
-        let first_valid = || self.target_replicas.iter().find(|&id| self.is_valid(id));
+        let first_valid = || self.target_replicas.iter().find(|&id| self.may_lead(id, calls));
         if let Some(valid) = current.or_else(first_valid) {
-            return elected(valid, LeaderChoice::InSync);
+            // Only a student's rule can choose a replica outside both sets.
+            let is_clean = self.target_isr.contains(valid) || self.target_elr.contains(valid);
+            return elected(valid, if is_clean { LeaderChoice::InSync } else { LeaderChoice::Unclean });
         }
         if let Some(last_known) = self.last_known_leader() {
             return elected(last_known, LeaderChoice::LastKnown);
@@ -218,6 +234,16 @@ impl<'a> PartitionChangeBuilder<'a> {
             return elected(anybody, LeaderChoice::Unclean);
         }
         Elected { leader: None, choice: LeaderChoice::InSync }
+    }
+
+    /// Whether the replica may replace the leader, by Kafka's rule or a student's.
+    fn may_lead(&self, replica: NodeId, calls: &mut Vec<RuleCall>) -> bool {
+        let Some(rule) = self.rule else { return self.is_valid(replica) };
+        let [alive, in_isr, in_elr] =
+            [self.acceptable, self.target_isr, self.target_elr].map(|set| Value::from(set.contains(replica)));
+        let ids = |set: NodeList| set.iter().map(Value::from).collect();
+        let candidate = Value::object(&[replica.into(), alive, in_isr, in_elr]);
+        rule.decide(alloc::vec![candidate, ids(self.target_isr), ids(self.target_elr)], calls)
     }
 
     /// Whether the replica is in the ISR, or in the ELR if the ISR is empty.

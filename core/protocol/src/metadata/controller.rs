@@ -194,6 +194,7 @@ impl QuorumController {
             active.replay(next, record);
             next = next.next();
         }
+        out.rule_calls.extend(decision.rule_calls);
         for note in decision.notes {
             out.note(note);
         }

@@ -8,6 +8,7 @@ use crate::metadata::change::PartitionChangeResult;
 use crate::metadata::reassignment::Reassignment;
 use crate::note::{ChangeReason, Note};
 use crate::record::{MetadataRecord, PartitionRegistration};
+use crate::rule::RuleCall;
 use alloc::vec::Vec;
 
 /// Records, and notes about them.
@@ -17,12 +18,14 @@ pub struct Decision {
     pub records: Vec<MetadataRecord>,
     /// The notes to emit once the records are appended.
     pub notes: Vec<Note>,
+    /// The evaluations of a student's rule that led to the decision.
+    pub rule_calls: Vec<RuleCall>,
 }
 
 impl Decision {
     /// An empty decision.
     pub const fn new() -> Decision {
-        Decision { records: Vec::new(), notes: Vec::new() }
+        Decision { records: Vec::new(), notes: Vec::new(), rule_calls: Vec::new() }
     }
 
     /// Adds a record.

@@ -17,6 +17,7 @@ use crate::metadata::image::Image;
 use crate::mode::ReplicationPlane;
 use crate::note::{ChangeReason, Note};
 use crate::record::{MetadataRecord, PartitionRegistration};
+use crate::rule::Point;
 
 #[allow(deprecated)]
 pub use crate::deprecated::metadata::Changing;
@@ -55,7 +56,7 @@ pub fn unfence(image: &Image, settings: &Settings, broker: NodeId, decision: &mu
     for (&partition, registration) in image.partitions.iter().filter(|(_, p)| p.leader.is_none()) {
         let changing = BrokerTransition::Joins(broker);
         let builder = builder(image, settings, partition, registration, changing);
-        if let Some(built) = builder.build() {
+        if let Some(built) = builder.build_recording(&mut decision.rule_calls) {
             decision.change(partition, registration, built, ChangeReason::Unfenced);
         }
     }
@@ -139,7 +140,8 @@ fn leave(
         return;
     }
     for (&partition, registration) in image.partitions.iter().filter(|(_, p)| concerns(p)) {
-        if let Some(built) = builder(image, settings, partition, registration, changing).build() {
+        let builder = builder(image, settings, partition, registration, changing);
+        if let Some(built) = builder.build_recording(&mut decision.rule_calls) {
             decision.change(partition, registration, built, reason);
         }
     }
@@ -165,6 +167,7 @@ pub fn builder<'a>(
     let acceptable: NodeList = registration.replicas.iter().filter(acceptable).filter(online).collect();
     let min_isr = image.topic_min_isr(partition.topic, settings);
     let mut builder = PartitionChangeBuilder::new(*registration, acceptable, min_isr, &settings.features);
+    builder.rule = settings.rule_for(Point::Leader);
     let by_config = settings.features.unclean_election_by_config;
     if by_config && image.unclean_election_enabled(partition.topic, settings.unclean_leader_election_enable) {
         builder.election = Election::Unclean;

@@ -69,7 +69,7 @@ impl QuorumController {
             }
             Timer::NoOp => {
                 let records = vec![MetadataRecord::NoOp];
-                self.write(now, quorum, Decision { records, notes: vec![] }, Reply::Nobody, out);
+                self.write(now, quorum, Decision { records, ..Decision::new() }, Reply::Nobody, out);
                 out.arm(timer, self.settings.metadata_max_idle_interval);
             }
             _ => return,
@@ -157,7 +157,7 @@ impl QuorumController {
             }
             Command::Append(count) => {
                 let records = vec![MetadataRecord::NoOp; count.min(MAX_RECORDS_PER_USER_OP) as usize];
-                Ok(Decision { records, notes: vec![] })
+                Ok(Decision { records, ..Decision::new() })
             }
             _ => Err(ErrorCode::InvalidRequest),
         }

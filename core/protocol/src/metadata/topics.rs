@@ -168,7 +168,7 @@ pub fn delete_topic(image: &Image, topic: TopicId) -> Result<Decision, ErrorCode
     }
     let partitions = image.partitions_of(topic).len() as u32;
     let records = Vec::from([MetadataRecord::RemoveTopic { topic }]);
-    Ok(Decision { records, notes: Vec::from([Note::TopicDeleted { topic, partitions }]) })
+    Ok(Decision { records, notes: Vec::from([Note::TopicDeleted { topic, partitions }]), ..Decision::new() })
 }
 
 fn placed(

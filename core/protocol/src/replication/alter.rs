@@ -10,6 +10,7 @@ use super::isr::IsrState;
 use super::leader::LeaderState;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{Partition, Role};
+use super::seams;
 use crate::id::{BrokerEpoch, Correlation, NodeId, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -110,8 +111,12 @@ impl ReplicaManager {
 
     fn maybe_shrink(&mut self, now: Time, id: TopicPartition, limit: Span, ctx: Ctx, out: &mut Out) {
         let Some(leo) = self.disk.replicas.get(&id).map(|log| log.leo()) else { return };
-        let Some(Role::Leader(leader)) = self.partitions.get_mut(&id).map(|p| &mut p.role) else { return };
-        let (lagging, silent) = leader.out_of_sync(self.me, leo, now, limit);
+        let Some(Partition { hw, role: Role::Leader(leader), .. }) = self.partitions.get_mut(&id) else {
+            return;
+        };
+        let by_rule =
+            |follower: &_| seams::is_in_sync(&self.settings, (leader, follower), (*hw, leo), now, out);
+        let (lagging, silent) = leader.out_of_sync(self.me, leo, now, limit, by_rule);
         if lagging.is_empty() || self.alter.items.contains_key(&id) {
             return;
         }

@@ -14,11 +14,13 @@ use super::purgatory::DelayedFetch;
 use super::rafts::ReadRequest;
 use super::read::{FetchingReplica, Readable, check_fetch, check_leader};
 use super::read_replica::preferred;
+use super::seams;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
 use crate::note::Note;
 use crate::rare::Rare;
+use crate::rule::Point;
 use crate::time::{Span, Time};
 use crate::wire::{
     ErrorCode, FetchPartition, FetchRequest, FetchResponse, Fetched, FetchedPartition, FetchedTransactions,
@@ -127,7 +129,7 @@ impl ReplicaManager {
         !known
     }
 
-    fn hosted(&self, id: TopicPartition) -> Hosted<'_> {
+    pub(super) fn hosted(&self, id: TopicPartition) -> Hosted<'_> {
         self.partitions.get(&id).zip(self.disk.replicas.get(&id))
     }
 
@@ -310,14 +312,17 @@ impl ReplicaManager {
             let epochs = (replica.broker_epoch, asked.current_leader_epoch.unwrap_or(epoch));
             let moved = follower.on_fetch(asked.fetch_offset, epochs, leo, now);
             follower.log_start = Some(asked.log_start_offset);
+            let by_rule = |it: &_| seams::is_in_sync(&self.settings, (leader, it), (hw, leo), now, out);
             if let Some(standing) = replica.standing
-                && leader.should_expand(replica.id, (epoch, hw), standing, features)
+                && leader.should_expand(replica.id, (epoch, hw), standing, features, by_rule)
             {
                 proposed |= self.propose_expand(id, replica.id, ctx, out);
             }
             if moved
                 && let Some(partition) = self.partitions.get_mut(&id)
-                && partition.maybe_increment_hw(id, leo, now, image, &self.settings, out)
+                && (partition.maybe_increment_hw(id, leo, now, image, &self.settings, out)
+                    // Such a rule may depend on any follower's progress.
+                    || self.settings.rule_for(Point::Acknowledgement).is_some())
             {
                 advanced.push(id);
             }

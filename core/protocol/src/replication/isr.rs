@@ -130,13 +130,14 @@ impl IsrEligibility {
 impl LeaderState {
     /// Whether `id` should be proposed for the ISR: it is not a member, no change is in flight, its broker is eligible,
     /// and it has reached both the high watermark and the start of this epoch (below which it may lack committed
-    /// records).
+    /// records). If `by_rule` has an answer, it replaces that last test.
     pub(super) fn should_expand(
         &self,
         id: NodeId,
         (epoch, hw): (LeaderEpoch, Offset),
         standing: IsrEligibility,
         features: &Features,
+        by_rule: impl FnOnce(&FollowerState) -> Option<bool>,
     ) -> bool {
         if self.isr.is_in_flight() || self.isr.committed().contains(id) {
             return false;
@@ -146,12 +147,21 @@ impl LeaderState {
             return false;
         }
         let from = if features.expansion_waits_for_epoch_start { self.epoch_start.max(hw) } else { hw };
-        follower.leo.is_some_and(|leo| leo >= from) && standing.allows(follower, features)
+        standing.allows(follower, features)
+            && by_rule(follower).unwrap_or_else(|| follower.leo.is_some_and(|leo| leo >= from))
     }
 
     /// The ISR members that have lagged for longer than `max_lag`, and the longest lag among them. Empty while a change
-    /// is in flight. A member that is not an assigned replica counts as lagging.
-    pub(super) fn out_of_sync(&self, me: NodeId, leo: Offset, now: Time, max_lag: Span) -> (NodeList, Span) {
+    /// is in flight. A member that is not an assigned replica counts as lagging. If `by_rule` has an answer, it decides
+    /// whether a member stays.
+    pub(super) fn out_of_sync(
+        &self,
+        me: NodeId,
+        leo: Offset,
+        now: Time,
+        max_lag: Span,
+        mut by_rule: impl FnMut(&FollowerState) -> Option<bool>,
+    ) -> (NodeList, Span) {
         let mut out = NodeList::EMPTY;
         let mut silent = Span::ZERO;
         if self.isr.is_in_flight() {
@@ -159,7 +169,7 @@ impl LeaderState {
         }
         for id in self.isr.committed().iter().filter(|&id| id != me) {
             let follower = self.follower(id);
-            if follower.is_none_or(|f| !f.is_caught_up(leo, now, max_lag)) {
+            if follower.is_none_or(|f| !by_rule(f).unwrap_or_else(|| f.is_caught_up(leo, now, max_lag))) {
                 out.push(id);
                 let then = follower.and_then(|f| f.last_caught_up).unwrap_or_default();
                 silent = silent.max(now.since(then));

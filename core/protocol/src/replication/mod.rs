@@ -41,6 +41,7 @@ pub mod rafts;
 mod read;
 mod read_replica;
 mod retention;
+mod seams;
 pub mod transactions;
 mod truncation;
 mod validation;

@@ -16,13 +16,14 @@ use super::manager::ReplicaManager;
 use super::partition::{Partition, Role};
 use super::producer_state::Verdict;
 use super::purgatory::{DelayedBatch, DelayedProduce};
-use super::validation;
+use super::{seams, validation};
 use crate::config::{Acks, CleanupPolicy};
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::{Image, TopicImage};
 use crate::node::{Out, Timer};
 use crate::note::Note;
 use crate::record::{Entry, Record, RecordAttributes};
+use crate::rule::Point;
 use crate::sequence::{BatchHeader, ProducerEpoch, Sequence};
 use crate::switches::Features;
 use crate::time::Time;
@@ -191,14 +192,18 @@ impl ReplicaManager {
         let stamp = first.map_or(BatchHeader::NONE, |record| record.stamp);
         let judged = validate_batch(replica, &self.settings.features, first, count)?;
         let open = replica.producers.transactions().open().get(&stamp.producer_id).copied();
-        match judged {
-            Verdict::New => {}
-            Verdict::Duplicate(appended) => {
+        match (judged, seams::is_duplicate(&self.settings, replica, (stamp, count), out)) {
+            (Verdict::Duplicate(appended), None | Some(true)) => {
                 let base = appended.first_offset();
                 out.note(duplicate_note(id, stamp, base, count));
                 return Ok((base, appended.last_offset.next()));
             }
-            Verdict::Refused { error, expected, epoch } => {
+            (_, Some(true)) => {
+                out.note(duplicate_note(id, stamp, replica.leo(), count));
+                return Ok((replica.leo(), replica.leo()));
+            }
+            (Verdict::New | Verdict::Duplicate(_), _) => {}
+            (Verdict::Refused { error, expected, epoch }, _) => {
                 out.note(refused_note(id, stamp, error, (epoch, expected)));
                 return Err(error);
             }
@@ -273,7 +278,7 @@ impl ReplicaManager {
         let Some(mut produce) = self.produces.take(key) else { return false };
         for batch in &mut produce.batches {
             let Some(required) = batch.required else { continue };
-            if let Some(error) = self.verdict(image, batch.result.partition, required) {
+            if let Some(error) = self.batch_verdict(image, &batch.result, required, out) {
                 batch.result = self.with_error(image, batch.result, error);
                 batch.required = None;
             }
@@ -296,6 +301,28 @@ impl ReplicaManager {
         let min_isr = image.effective_min_isr(id, &self.settings);
         let enough = self.rafts.is_some() || leader.isr.maximal().len() >= min_isr;
         Some(if enough { ErrorCode::None } else { ErrorCode::NotEnoughReplicasAfterAppend })
+    }
+
+    /// Like [`Self::verdict`], but a student's rule decides when a producer's batch is acknowledged.
+    fn batch_verdict(
+        &self,
+        image: &Image,
+        batch: &ProduceResult,
+        required: Offset,
+        out: &mut Out,
+    ) -> Option<ErrorCode> {
+        let id = batch.partition;
+        let verdict = self.verdict(image, id, required);
+        let Some(rule) = self.settings.rule_for(Point::Acknowledgement) else { return verdict };
+        let Some((partition, log)) = self.hosted(id).filter(|(partition, _)| partition.is_leader()) else {
+            return verdict;
+        };
+        let offsets = (batch.base_offset.unwrap_or_default(), required);
+        let min_isr = image.effective_min_isr(id, &self.settings);
+        if seams::acknowledges(rule, (partition, log.leo()), offsets, min_isr, out) {
+            return Some(ErrorCode::None);
+        }
+        verdict.filter(|error| !error.is_none())
     }
 
     /// Times out the unresolved batches of a parked produce. Their records stay in the log.

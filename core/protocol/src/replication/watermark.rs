@@ -9,11 +9,13 @@
 use super::isr::IsrEligibility;
 use super::leader::LeaderState;
 use super::partition::{Partition, Role};
+use super::seams;
 use crate::config::Settings;
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
 use crate::note::Note;
+use crate::rule::Point;
 use crate::time::Time;
 
 /// The smallest log end offset among the leader, the maximal ISR, and eligible replicas that were recently caught up
@@ -55,10 +57,12 @@ impl Partition {
         settings: &Settings,
         out: &mut Out,
     ) -> bool {
-        let Role::Leader(leader) = &mut self.role else { return false };
-        let Some(hw) = lowest_log_end(leader, (self.leader_epoch, leo), now, image, settings) else {
-            return false;
+        let Role::Leader(leader) = &self.role else { return false };
+        let found = match settings.rule_for(Point::HighWatermark) {
+            None => lowest_log_end(leader, (self.leader_epoch, leo), now, image, settings),
+            Some(rule) => seams::high_watermark(rule, self, leo, out),
         };
+        let (Some(hw), Role::Leader(leader)) = (found, &mut self.role) else { return false };
         if hw <= self.hw {
             return false;
         }

@@ -130,7 +130,7 @@ impl Variant {
         let release = self.release_of(base);
         if release != base.settings.release {
             let changed: Vec<(&'static str, String)> = base.settings.changed();
-            genesis.settings = Settings::of(release);
+            genesis.settings = Settings { rule: base.settings.rule, ..Settings::of(release) };
             for (key, value) in changed {
                 genesis.settings.set(key, &value).map_err(|error| error.to_string())?;
             }

@@ -277,6 +277,11 @@ impl History {
         Ok(ActionResult { event: self.scratch.event, kept })
     }
 
+    /// The evaluations of a student's rule in the event that has just run. Like replies, they are not stored.
+    pub fn rule_calls(&self) -> &[kraftscope_protocol::rule::RuleCall] {
+        &self.scratch.rule_calls
+    }
+
     /// The replies to calls in the event that [`History::step`] or [`History::act`] has just run. Unlike notes, replies
     /// are not stored.
     pub fn replies(&self) -> &[(CallId, Outcome)] {

@@ -125,7 +125,9 @@ pub(super) fn misplaced(line: &str) -> Option<String> {
         "topic" => "; to create a topic in a script, use 'create-topic NAME PARTITIONS REPLICAS'",
         "set" => "; to change a topic in a script, use 'config', 'min-isr' or 'unclean'",
         "format" | "release" | "mode" | "seed" | "controllers" | "voters" | "start-time" | "zookeepers"
-        | "brokers" | "checks" | "switch" | "producer" | "consumer" | PRODUCTION | FAST_FAILOVER => "",
+        | "brokers" | "checks" | "switch" | "rule" | "producer" | "consumer" | PRODUCTION | FAST_FAILOVER => {
+            ""
+        }
         _ => return None,
     };
     Some(format!("'{line}' configures the cluster: move it above the first '----' line{instead}"))
@@ -168,6 +170,10 @@ fn read(genesis: &mut Genesis, line: &str) -> Result<(), String> {
         }
         ["checks", state @ ("on" | "off")] => genesis.checks = *state == "on",
         ["switch", name, value] => genesis.settings.features.set(name, value)?,
+        ["rule", ..] if genesis.settings.rule.is_some() => {
+            return Err(String::from("a run can have only one 'rule' line; remove this one or the other"));
+        }
+        ["rule", rest @ ..] => genesis.settings.rule = Some(rest.join(" ").try_into()?),
         ["set", key, value] => genesis.settings.set(key, value).map_err(|error| error.to_string())?,
         [verb, who, rest @ ..] if is_for_nodes(line) => read_for_nodes(genesis, verb, who, rest)?,
         ["topic", name, rest @ ..] => genesis.topics.push(topic(name, rest)?),
@@ -415,6 +421,9 @@ pub fn print_genesis(genesis: &Genesis) -> String {
     }
     for (name, value) in genesis.settings.features.changed_from(genesis.settings.release) {
         text.push_str(&format!("switch {name} {value}\n"));
+    }
+    if let Some(rule) = genesis.settings.rule {
+        text.push_str(&format!("rule {rule}\n"));
     }
     text.push_str(&genesis.nodes.lines());
     for (rate, parts) in &genesis.rates {

@@ -23,6 +23,7 @@ const TIMEOUT_JITTER: Span = Span::millis(12);
 impl Sim {
     pub(super) fn carry_out(&mut self, node: NodeId, out: &mut Out, step: &mut Step) {
         let mut exit = None;
+        step.rule_calls.append(&mut out.rule_calls);
         for effect in out.effects.drain(..) {
             match effect {
                 Effect::Send { to, correlation, message } => self.send(node, to, correlation, message, step),

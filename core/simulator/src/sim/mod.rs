@@ -330,6 +330,7 @@ impl Sim {
         (step.node, step.cause, step.delivered) = (None, None, None);
         step.notes.clear();
         step.replies.clear();
+        step.rule_calls.clear();
         self.event = step.event;
         self.world.begin_step();
         if let Err(refusal) = self.perform(action, step) {

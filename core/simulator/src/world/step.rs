@@ -39,6 +39,8 @@ pub struct Step {
     pub notes: Vec<Note>,
     /// The replies to calls.
     pub replies: Vec<(CallId, Outcome)>,
+    /// The evaluations of a student's rule.
+    pub rule_calls: Vec<kraftscope_protocol::rule::RuleCall>,
 }
 
 /// The reason why an action is not currently allowed.

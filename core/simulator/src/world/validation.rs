@@ -15,6 +15,7 @@ use kraftscope_protocol::id::{LONGEST_NAME, NodeKind, Text};
 use kraftscope_protocol::metadata::topic_name;
 use kraftscope_protocol::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_protocol::release::Release;
+use kraftscope_protocol::rule::Point;
 use kraftscope_protocol::time::Span;
 
 impl Genesis {
@@ -41,11 +42,28 @@ impl Genesis {
         Ok(())
     }
 
+    /// Rejects a student's rule for a decision that this mode never takes.
+    fn validate_rule(&self) -> Result<(), GenesisError> {
+        let Some(point) = self.settings.rule.map(|rule| rule.program().point()) else { return Ok(()) };
+        let needs_kraft = matches!(point, Point::Leader | Point::Vote);
+        let needs_isr = !matches!(point, Point::Vote | Point::Duplicate);
+        if (needs_kraft && self.mode.metadata() != MetadataPlane::KRaft)
+            || (needs_isr && self.mode.replication() == ReplicationPlane::Raft)
+        {
+            let (name, mode) = (point.name(), self.mode);
+            return Err(GenesisError(format!(
+                "rule {name} has no effect in mode {mode}; use mode kraft, or remove the rule"
+            )));
+        }
+        Ok(())
+    }
+
     /// Rejects an invalid cluster. The error names the field and how to fix it.
     pub fn validate(&self) -> Result<(), GenesisError> {
         let refuse = |text: String| Err(GenesisError(text));
         self.validate_plane()?;
         self.validate_nodes()?;
+        self.validate_rule()?;
         let kraft = self.mode.metadata() == MetadataPlane::KRaft;
         if kraft && !(1..=MAX_CONTROLLERS).contains(&self.controllers) {
             return refuse(format!(

@@ -21,6 +21,8 @@ pub enum VoteRefusal {
     IsLeader,
     /// The request was malformed or meant for another voter.
     Invalid,
+    /// A student's rule refused a vote that Kafka would have granted.
+    ByRule,
 }
 
 /// Why a leader of the metadata quorum resigned.

@@ -207,7 +207,7 @@ impl GroupCoordinator {
         if group.store_expired(now) {
             group.on_stored(now, ErrorCode::CoordinatorNotAvailable, &settings, out);
         }
-        let mut inner = Out { effects: Vec::new(), dice: mem::take(&mut out.dice) };
+        let mut inner = Out { dice: mem::take(&mut out.dice), ..Out::default() };
         match &mut group.members {
             Members::Nobody => {}
             Members::Classic(group) => group.on_time(now, &settings, &mut inner),

@@ -46,7 +46,7 @@ impl GroupCoordinator {
         let Some(shard) = self.shards.get_mut(&id) else { return };
         let group = shard.groups.entry(name).or_default();
         let before = group.clone();
-        let mut inner = Out { effects: Vec::new(), dice: mem::take(&mut out.dice) };
+        let mut inner = Out { dice: mem::take(&mut out.dice), ..Out::default() };
         group.handle(now, asker, name, &message, (host.image, &settings), &mut inner);
         out.dice = mem::take(&mut inner.dice);
         if *group == Group::default() {

@@ -33,7 +33,7 @@ impl GroupCoordinator {
         request: &TxnOffsetCommitRequest,
         out: &mut Out,
     ) {
-        let mut inner = Out { effects: Vec::new(), dice: mem::take(&mut out.dice) };
+        let mut inner = Out { dice: mem::take(&mut out.dice), ..Out::default() };
         let written = self.append_offsets(now, host, id, request, out);
         let error = written.err().unwrap_or(ErrorCode::None);
         asker.answer(GroupMessage::TxnOffsetCommitResponse(error), &mut inner);

@@ -42,6 +42,7 @@ pub use table::{Settings, UNLIMITED, find, settings};
 pub use value::{Value, unit_factor};
 
 use crate::release::Release;
+use crate::rule::{self, Point};
 use crate::time::Span;
 
 #[allow(deprecated)]
@@ -51,6 +52,11 @@ pub use crate::deprecated::settings::{MOST_RACKS, Rule};
 const MIN_WORK_DURATION: Span = Span::millis(1);
 
 impl Settings {
+    /// The student's rule, if it replaces Kafka's at this point.
+    pub fn rule_for(&self, point: Point) -> Option<rule::Rule> {
+        self.rule.filter(|rule| rule.program().point() == point)
+    }
+
     /// How long a KRaft controller takes to process an event that changes this many partitions; zero for small counts.
     pub fn controller_work(&self, partitions: u64) -> Span {
         work(self.controller_partition, partitions)
@@ -68,7 +74,7 @@ impl Settings {
         if !last.is_before(self.release) {
             return *self;
         }
-        let mut settings = Settings::of(last);
+        let mut settings = Settings { rule: self.rule, ..Settings::of(last) };
         for (key, value) in self.changed() {
             // A value that was legal stays legal: bounds do not depend on the release.
             let _ = settings.set(key, &value);

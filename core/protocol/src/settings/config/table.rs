@@ -14,6 +14,7 @@ use super::{
 use crate::mode::ReplicationPlane;
 use crate::rare::Rare;
 use crate::release::Release;
+use crate::rule::Rule;
 use crate::switches::Features;
 use crate::time::Span;
 use serde::{Deserialize, Serialize};
@@ -45,6 +46,8 @@ macro_rules! settings {
             pub replication: ReplicationPlane,
             /// Which settings were set to their default by name, where that differs from leaving them unset.
             pub explicit_defaults: ExplicitDefaults,
+            /// A student's rule that replaces one of Kafka's. This has no key; a scenario's `rule` line sets it.
+            pub rule: Option<Rule>,
             $(
                 #[doc = concat!("`", $key, "`.")]
                 $(#[$doc])*
@@ -60,6 +63,7 @@ macro_rules! settings {
                     features: release.features(),
                     replication: ReplicationPlane::Isr,
                     explicit_defaults: ExplicitDefaults::NONE,
+                    rule: None,
                     $($field: settings!(@default release, $default $(, $since $old)?),)*
                 }
             }

@@ -1,0 +1,127 @@
+//! Asks a student's rule instead of Kafka's. Each function builds the inputs that [`Point::inputs`] lists, in order.
+
+use super::disk::ReplicaLog;
+use super::leader::{FollowerState, LeaderState};
+use super::partition::Partition;
+use super::producer_state::BatchMetadata;
+use crate::config::Settings;
+use crate::epochs::EpochEnd;
+use crate::id::{NodeId, Offset};
+use crate::node::Out;
+use crate::rule::{Point, Rule, Value};
+use crate::sequence::{BatchHeader, ProducerEpoch, ProducerId, Sequence};
+use crate::time::Time;
+use alloc::vec;
+use alloc::vec::Vec;
+
+/// The leader, all replicas and the maximal ISR, sorted by id. An unknown log end offset is 0.
+fn replicas(partition: &Partition, leo: Offset) -> Option<[Value; 3]> {
+    let leader = partition.as_leader()?;
+    let isr = leader.isr.maximal().sorted();
+    let me = isr.iter().find(|&id| leader.follower(id).is_none())?;
+    let all = leader.followers.iter().fold(isr, |all, follower| all.with(follower.id)).sorted();
+    let replica = |id: NodeId| {
+        let follower = leader.follower(id).filter(|follower| follower.leader_epoch == partition.leader_epoch);
+        let end = if id == me { leo } else { follower.and_then(|follower| follower.leo).unwrap_or_default() };
+        Value::object(&[id.into(), end.into()])
+    };
+    Some([replica(me), all.iter().map(replica).collect(), isr.iter().map(replica).collect()])
+}
+
+/// The new high watermark, between the current one and the log end.
+pub(super) fn high_watermark(
+    rule: Rule,
+    partition: &Partition,
+    leo: Offset,
+    out: &mut Out,
+) -> Option<Offset> {
+    let [leader, replicas, isr] = replicas(partition, leo)?;
+    rule.offset(vec![leader, replicas, isr, partition.hw.into()], (partition.hw, leo), &mut out.rule_calls)
+}
+
+/// Whether a follower belongs in the ISR. `None` if the run has no such rule.
+pub(super) fn is_in_sync(
+    settings: &Settings,
+    (leader, follower): (&LeaderState, &FollowerState),
+    (hw, leo): (Offset, Offset),
+    now: Time,
+    out: &mut Out,
+) -> Option<bool> {
+    let rule = settings.rule_for(Point::Isr)?;
+    let since = |then: Option<Time>| {
+        then.map_or(Value::Number(f64::INFINITY), |then| (now.since(then).0 / 1000).into())
+    };
+    let inputs = vec![
+        Value::object(&[
+            follower.id.into(),
+            leader.isr.committed().contains(follower.id).into(),
+            follower.leo.unwrap_or_default().into(),
+            since(follower.last_fetch.or(follower.last_caught_up)),
+            since(follower.last_caught_up),
+        ]),
+        Value::object(&[leo.into(), leader.epoch_start.into()]),
+        hw.into(),
+        (settings.replica_lag_time_max.0 / 1000).into(),
+    ];
+    Some(rule.decide(inputs, &mut out.rule_calls))
+}
+
+/// Where a follower truncates; a rule that fails keeps the whole log. `None` if the run has no such rule.
+pub(super) fn truncation(
+    settings: &Settings,
+    (own, hw): (&ReplicaLog, Offset),
+    reply: EpochEnd,
+    out: &mut Out,
+) -> Option<Offset> {
+    let rule = settings.rule_for(Point::Truncation)?;
+    let (entries, leo) = (own.epochs.entries(), own.leo());
+    let epochs = entries.iter().enumerate().map(|(index, entry)| {
+        let end = entries.get(index + 1).map_or(leo, |next| next.start);
+        Value::object(&[entry.epoch.into(), entry.start.into(), end.into()])
+    });
+    let reply = Value::object(&[reply.epoch.into(), reply.end.into()]);
+    let inputs = vec![reply, epochs.collect(), leo.into(), hw.into()];
+    Some(rule.offset(inputs, (own.log.start(), leo), &mut out.rule_calls).unwrap_or(leo))
+}
+
+/// Whether a leader acknowledges the batch from `first` up to, but not including, `end`.
+pub(super) fn acknowledges(
+    rule: Rule,
+    (partition, leo): (&Partition, Offset),
+    (first, end): (Offset, Offset),
+    min_isr: u32,
+    out: &mut Out,
+) -> bool {
+    let Some([_, replicas, isr]) = replicas(partition, leo) else { return false };
+    let batch = Value::object(&[first.into(), end.0.saturating_sub(1).into()]);
+    let inputs = vec![batch, replicas, isr, partition.hw.into(), u64::from(min_isr).into()];
+    rule.decide(inputs, &mut out.rule_calls)
+}
+
+/// Whether an idempotent producer's batch of `count` records is a duplicate. `None` if the run has no such rule, or
+/// the batch has no sequence number.
+pub(super) fn is_duplicate(
+    settings: &Settings,
+    replica: &ReplicaLog,
+    (stamp, count): (BatchHeader, u32),
+    out: &mut Out,
+) -> Option<bool> {
+    let rule = settings.rule_for(Point::Duplicate).filter(|_| stamp.sequence.is_some())?;
+    let batch = |id: ProducerId, epoch: ProducerEpoch, first: Sequence, last: Sequence| {
+        [id.0 as f64, epoch.0 as f64, first.0 as f64, last.0 as f64]
+            .into_iter()
+            .map(Value::Number)
+            .collect::<Value>()
+    };
+    let mut recent: Vec<(&BatchMetadata, ProducerId, ProducerEpoch)> = Vec::new();
+    for (&id, entry) in replica.producers.producers().iter() {
+        recent.extend(entry.batches().iter().map(|known| (known, id, entry.epoch)));
+    }
+    crate::sort::by_key(&mut recent, |(known, ..)| known.last_offset);
+    let recent = recent
+        .iter()
+        .map(|&(known, id, epoch)| batch(id, epoch, known.first_sequence(), known.last_sequence));
+    let last = stamp.sequence.plus(count.saturating_sub(1));
+    let inputs = vec![batch(stamp.producer_id, stamp.epoch, stamp.sequence, last), recent.collect()];
+    Some(rule.decide(inputs, &mut out.rule_calls))
+}

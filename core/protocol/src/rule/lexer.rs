@@ -1,0 +1,61 @@
+//! Splits a rule into names, numbers and punctuation.
+
+use super::error::{ErrorKind, RuleError};
+use alloc::vec::Vec;
+use core::ops::Range;
+
+/// Longer symbols come before their prefixes.
+const SYMBOLS: &str = "=== !== ... == != <= >= => && || ?? ?. ( ) [ ] , . ? : ! < > + - * / %";
+/// Common spellings from other languages and keyboards, each followed by the right one.
+const SPELLINGS: &str = "= == & && | || and && or || not ! True true False false None null ≥ >= ≤ <= ≠ != \
+                         （ ( ） ) ， , ？ ? ： : ！ ! 。 .";
+const STATEMENTS: &str = "if else return let const var for while function { } ;";
+
+/// The byte ranges of the tokens. A semicolon at the end is ignored.
+pub(super) fn tokens(source: &str) -> Result<Vec<Range<usize>>, RuleError> {
+    let code = source.trim_end().trim_end_matches(';');
+    let (mut tokens, mut at) = (Vec::new(), 0);
+    while let Some(first) = code[at..].chars().next() {
+        let rest = &code[at..];
+        let run = |test: fn(char) -> bool| rest.find(|letter| !test(letter)).unwrap_or(rest.len());
+        let known = match first {
+            _ if first.is_whitespace() => {
+                at += first.len_utf8();
+                continue;
+            }
+            '0'..='9' => Some(run(|letter| letter.is_ascii_digit() || matches!(letter, '.' | '_'))),
+            _ if is_name(rest) => Some(run(|letter| letter.is_ascii_alphanumeric() || letter == '_')),
+            _ => SYMBOLS.split(' ').find(|symbol| rest.starts_with(symbol)).map(str::len),
+        };
+        let span = at..at + known.unwrap_or(first.len_utf8());
+        let text = &source[span.clone()];
+        let spellings: Vec<&str> = SPELLINGS.split(' ').collect();
+        if let Some(pair) = spellings.chunks(2).find(|pair| pair[0] == text) {
+            return Err(RuleError::new(ErrorKind::Spelling, source, span).offering(&pair[1..]));
+        }
+        if STATEMENTS.split(' ').any(|word| word == text) {
+            return Err(RuleError::new(ErrorKind::Statement, source, span));
+        }
+        if known.is_none() {
+            return Err(RuleError::new(ErrorKind::Character, source, span));
+        }
+        at = span.end;
+        tokens.push(span);
+    }
+    Ok(tokens)
+}
+
+pub(super) fn is_name(token: &str) -> bool {
+    token.starts_with(|letter: char| letter.is_ascii_alphabetic() || letter == '_')
+}
+
+/// Parses a decimal number such as `30_000` or `1.5`. The standard library's parser would add 20 kB to the page.
+pub(super) fn number(token: &str) -> Option<f64> {
+    let (whole, fraction) = token.split_once('.').unwrap_or((token, ""));
+    let mut digits: u64 = 0;
+    for digit in whole.chars().chain(fraction.chars()).filter(|&digit| digit != '_') {
+        digits = digits.checked_mul(10)?.checked_add(digit.to_digit(10)?.into())?;
+    }
+    let scale = 10u64.checked_pow(fraction.chars().filter(|&digit| digit != '_').count() as u32)?;
+    (!whole.is_empty()).then(|| digits as f64 / scale as f64)
+}
