@@ -15,6 +15,7 @@ mod explore;
 mod fuzz;
 mod grade;
 mod import;
+mod lab;
 mod lesson;
 mod live;
 mod measure;
@@ -52,6 +53,7 @@ enum CliCommand {
     Check(check::Options),
     Claims(claims::Options),
     Lesson(lesson::Options),
+    Lab(lab::Options),
     Oncall(oncall::Options),
     Grade(grade::Options),
     Compare(compare::Options),
@@ -78,14 +80,17 @@ enum CliCommand {
 fn main() -> ExitCode {
     let given = command_line().try_get_matches();
     let call = given.and_then(|given| Ok((Cli::from_arg_matches(&given)?, given)));
-    let good = match call {
+    match call {
         Ok((call, given)) => dispatch(call.verb, &given).unwrap_or_else(|message| {
             tell!("kraftscope: {message}");
-            false
+            ExitCode::FAILURE
         }),
-        Err(error) => answer(error),
-    };
-    if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+        Err(error) => status(answer(error)),
+    }
+}
+
+const fn status(succeeded: bool) -> ExitCode {
+    if succeeded { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// The command-line definition. The help lists the measurements only under `measure`.
@@ -105,10 +110,11 @@ fn answer(mut error: clap::Error) -> bool {
     !error.use_stderr()
 }
 
-/// Runs the subcommand and returns whether it succeeded.
-fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<bool, String> {
+/// Runs the subcommand and returns the exit status.
+fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
     let given = given.subcommand().map_or(given, |(_, given)| given);
-    match verb {
+    let succeeded = match verb {
+        CliCommand::Lab(options) => return Ok(lab::command(&options)),
         CliCommand::Oncall(options) => oncall::command(&options),
         CliCommand::Open(options) => open::command(&options).map(|()| true),
         CliCommand::Run(options) => run::command(&options).map(|()| true),
@@ -134,5 +140,6 @@ fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<bool, String> {
             say!("{}", String::from_utf8_lossy(&script).trim_end());
             Ok(true)
         }
-    }
+    };
+    succeeded.map(status)
 }

@@ -11,7 +11,7 @@ const INTRODUCTION: &str = "\
 <!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test reference -->
 
 This page contains the `--help` output of every command. The exit status is 0 on success and 1 on an error or a failed
-check. Scenario files are described in [Scenario language](scenario-language.md).
+check; only [`lab`](#lab) also uses 2. Scenario files are described in [Scenario language](scenario-language.md).
 
 ";
 

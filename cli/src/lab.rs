@@ -1,0 +1,84 @@
+//! `kraftscope lab`: judges a rule that replaces one of Kafka's.
+
+use kraftscope_labs::{Brief, NAMES, Problem, Verdict, brief, judge};
+use kraftscope_tutorials::Language;
+use std::process::ExitCode;
+
+const MALFORMED_STATUS: u8 = 2;
+
+/// Replaces one rule of Kafka with yours and searches for a run that breaks it
+///
+/// Without --rule, describes the lab. The exit status is 0 if no counterexample is found, 1 if the rule is refuted, and 2
+/// if the rule is malformed or the lab does not exist. A counterexample is printed as a scenario for `kraftscope open`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// The name of the lab; omit it to list the labs
+    lab: Option<String>,
+    /// The rule, such as 'min(isr.map(r => r.logEnd))'
+    #[arg(long, value_name = "EXPRESSION", requires = "lab", allow_hyphen_values = true)]
+    rule: Option<String>,
+    /// Prints the verdict as JSON
+    #[arg(long, requires = "rule")]
+    json: bool,
+}
+
+pub(crate) fn command(options: &Options) -> ExitCode {
+    let lang = Language::English.tag();
+    let Some(name) = &options.lab else {
+        NAMES.iter().filter_map(|name| brief(name, lang)).for_each(|lab| say!("{}: {}", lab.name, lab.title));
+        return ExitCode::SUCCESS;
+    };
+    let Some(lab) = brief(name, lang) else {
+        tell!("kraftscope: there is no lab '{name}'; choose one of {}", NAMES.join(", "));
+        return MALFORMED_STATUS.into();
+    };
+    let Some(rule) = &options.rule else {
+        describe(&lab);
+        return ExitCode::SUCCESS;
+    };
+    match judge(name, rule, lang) {
+        Ok(verdict) => {
+            if options.json {
+                say!("{}", serde_json::to_string(&verdict).unwrap_or_default());
+            } else {
+                print(&lab, &verdict);
+            }
+            u8::from(!verdict.passed).into()
+        }
+        Err(problem) => {
+            point_at(rule, &problem);
+            MALFORMED_STATUS.into()
+        }
+    }
+}
+
+fn describe(lab: &Brief) {
+    say!("{}\n\n{}\n\nInputs:", lab.title, lab.markdown);
+    for input in &lab.inputs {
+        say!("  {} = {}\n    {}", input.name, input.example, input.about);
+        input.fields.iter().for_each(|(name, about)| say!("    .{name}: {about}"));
+    }
+    say!("\nStart with:\n  kraftscope lab {} --rule '{}'", lab.name, lab.start);
+}
+
+/// Prints the explanation as comments, so that the output is a scenario.
+fn print(lab: &Brief, verdict: &Verdict) {
+    let Some(found) = &verdict.counterexample else {
+        return say!("{}\nKafka's rule: {}", verdict.summary, lab.solution);
+    };
+    say!("# Refuted. {}", verdict.summary);
+    if let Some(call) = &found.call {
+        say!("# {} (event {}):", call.heading, call.event);
+        call.inputs.iter().for_each(|(name, value)| say!("#   {name} = {value}"));
+        say!("#   Your rule returned: {}", call.answer);
+    }
+    found.mistake.iter().for_each(|(title, _)| say!("# {title}."));
+    say!("{}", found.run.trim_end());
+}
+
+fn point_at(rule: &str, problem: &Problem) {
+    let line: String = rule.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
+    let marks = "^".repeat((problem.to - problem.from).max(1));
+    let (indent, column) = (" ".repeat(problem.from), problem.from + 1);
+    tell!("kraftscope: character {column} of the rule: {}\n  {line}\n  {indent}{marks}", problem.message);
+}

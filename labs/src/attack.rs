@@ -1,0 +1,134 @@
+//! Runs a scripted attack. Scripts wait for conditions, so they adapt to what the rule does.
+
+use crate::harm::{self, Harm};
+use crate::lab::{Attack, Lab};
+use kraftscope_core::history::History;
+use kraftscope_core::rule::Rule;
+use kraftscope_core::scenario::{Condition, Line, play_line, words};
+use kraftscope_core::time::Span;
+
+/// Why a rule is refuted.
+#[derive(Clone, Debug)]
+pub(crate) enum Failure {
+    Harm(Harm),
+    /// The cluster missed the goal with this key.
+    Goal(String),
+    /// The rule could not be evaluated.
+    Error,
+}
+
+/// An attack that has run to its end or to the first failure.
+#[derive(Debug)]
+pub(crate) struct Trial {
+    lab: Lab,
+    pub(crate) history: History,
+    pub(crate) failure: Option<Failure>,
+    /// The actions that were impossible. A wrong rule can cause these; Kafka's must not.
+    pub(crate) skipped: Vec<String>,
+}
+
+impl Trial {
+    /// Fails only if the lab's file is invalid.
+    pub(crate) fn run(lab: Lab, attack: &Attack, rule: Option<Rule>) -> Result<Trial, String> {
+        let history =
+            History::new(lab.genesis(attack.roles, attack.cluster, rule)?).map_err(|error| error.0)?;
+        let mut trial = Trial { lab, history, failure: None, skipped: Vec::new() };
+        for line in attack.script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+            if trial.failure.is_none() {
+                trial.perform(line).map_err(|error| format!("'{line}': {error}"))?;
+            }
+        }
+        Ok(trial)
+    }
+
+    fn perform(&mut self, line: &str) -> Result<(), String> {
+        let names = self.history.names();
+        match line.split(' ').collect::<Vec<_>>()[..] {
+            ["run", span] => {
+                self.advance(words::span(span)?, |_| false);
+            }
+            ["wait", span, ref condition @ ..] => {
+                let condition = Condition::parse(&condition.join(" "), &names)?;
+                self.advance(words::span(span)?, |history| history.holds(&condition));
+            }
+            [verb @ ("want" | "keep"), goal, span, ref condition @ ..] => {
+                let (condition, wants) = (Condition::parse(&condition.join(" "), &names)?, verb == "want");
+                if self.advance(words::span(span)?, |history| history.holds(&condition) == wants) != wants {
+                    self.failure.get_or_insert(Failure::Goal(goal.to_owned()));
+                }
+            }
+            _ => match play_line(&mut self.history, &Line::parse(line, &names)?) {
+                Ok(()) => self.look(),
+                Err(reason) => self.skipped.push(reason),
+            },
+        }
+        Ok(())
+    }
+
+    /// Runs for at most `span`. Returns whether it stopped because of `stop`.
+    fn advance(&mut self, span: Span, stop: impl Fn(&History) -> bool) -> bool {
+        let deadline = self.history.now() + span;
+        while self.failure.is_none() {
+            if stop(&self.history) {
+                return true;
+            }
+            if self.history.next_due().is_none_or(|due| due > deadline) || self.history.step().is_none() {
+                self.history.seek_time(deadline, 1);
+                break;
+            }
+            self.look();
+        }
+        false
+    }
+
+    fn look(&mut self) {
+        self.failure = failure_at_cursor(&self.history, self.lab);
+    }
+}
+
+/// The harm or the evaluation error in the event that has just run.
+pub(crate) fn failure_at_cursor(history: &History, lab: Lab) -> Option<Failure> {
+    if history.rule_calls().iter().any(|call| call.answer.is_err()) {
+        return Some(Failure::Error);
+    }
+    harm::at_cursor(history, lab.point).map(Failure::Harm)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::catalog::LabText;
+    use kraftscope_core::rule::Point;
+
+    #[test]
+    fn kafka_passes_every_attack_and_every_action_is_possible() {
+        for lab in Point::ALL.map(|point| Lab { point }) {
+            for attack in lab.attacks() {
+                let trial = Trial::run(lab, &attack, None).expect("a valid attack");
+                let (failure, skipped) = (trial.failure, trial.skipped);
+                assert!(
+                    failure.is_none() && skipped.is_empty(),
+                    "{failure:?} {skipped:?}\n{}",
+                    attack.script
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn every_goal_has_a_sentence_in_every_language() {
+        for lab in Point::ALL.map(|point| Lab { point }) {
+            let attacks = lab.attacks();
+            let lines = attacks.iter().flat_map(|attack| attack.script.lines());
+            for line in lines.filter(|line| line.starts_with("want ") || line.starts_with("keep ")) {
+                let goal = line.split(' ').nth(1).expect("a key");
+                for lang in ["en", "zh"] {
+                    assert!(
+                        LabText::of(lab.point, lang).item("goals", goal).is_some(),
+                        "{lab:?} {lang} {goal}"
+                    );
+                }
+            }
+        }
+    }
+}

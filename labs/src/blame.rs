@@ -1,0 +1,94 @@
+//! Replays a counterexample to find the call that went wrong, and the historical mistake that the rule repeats.
+
+use crate::attack::{Failure, failure_at_cursor};
+use crate::lab::Lab;
+use kraftscope_core::history::{History, write};
+use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::rule::{Point, Program, RuleCall};
+use kraftscope_core::time::Time;
+
+#[derive(Clone, Debug)]
+pub(crate) struct TimedCall {
+    pub(crate) event: StepId,
+    pub(crate) time: Time,
+    pub(crate) node: Option<NodeId>,
+    pub(crate) call: RuleCall,
+}
+
+/// A run up to its first harm or evaluation error, or else to its end.
+#[derive(Debug)]
+pub(crate) struct Replay {
+    pub(crate) text: String,
+    pub(crate) end: StepId,
+    pub(crate) failure: Option<Failure>,
+    calls: Vec<TimedCall>,
+}
+
+/// What the node does with the rule's answer.
+fn effect(call: &RuleCall) -> Option<u64> {
+    call.answer.as_ref().ok().map(|answer| call.effect(answer))
+}
+
+/// What the node would do with another rule's answer.
+fn effect_of(other: &Program, call: &RuleCall) -> Option<u64> {
+    other.evaluate(&call.inputs).ok().map(|answer| call.effect(&answer))
+}
+
+impl Replay {
+    pub(crate) fn of(lab: Lab, text: &str) -> Result<Replay, String> {
+        let mut history = History::from_text(text).map_err(|error| error.to_string())?;
+        let (last, mut moment) = (history.event(), history.moment());
+        let (mut calls, mut failure) = (Vec::new(), None);
+        history.seek(StepId(0));
+        while failure.is_none() && history.event() < last && history.step().is_some() {
+            let (event, time) = (history.event(), history.now());
+            let node = history.step_log(event).and_then(|step| step.node);
+            calls.extend(history.rule_calls().iter().map(|call| TimedCall {
+                event,
+                time,
+                node,
+                call: call.clone(),
+            }));
+            failure = failure_at_cursor(&history, lab);
+        }
+        if failure.is_some() {
+            moment = history.moment();
+        }
+        let end = history.event();
+        let done = history.interventions().iter().filter(|done| done.event <= end);
+        Ok(Replay { text: write(history.genesis(), &history.names(), done, moment), end, failure, calls })
+    }
+
+    /// The call that failed to evaluate, or else the last one in which the rule and Kafka's disagree. If the rule
+    /// repeated that answer, this is the first time that it gave it.
+    pub(crate) fn culprit(&self, lab: Lab) -> Option<&TimedCall> {
+        if let Some(failed) = self.calls.iter().find(|it| it.call.answer.is_err()) {
+            return Some(failed);
+        }
+        let kafka = Program::parse(lab.point, lab.value("solution")).ok()?;
+        let effects = |it: &TimedCall| (effect(&it.call), effect_of(&kafka, &it.call));
+        let mut wrong: Vec<&TimedCall> =
+            self.calls.iter().filter(|it| effects(it).0 != effects(it).1).collect();
+        // Except where both directions are unsafe, harm comes from a bold answer and a stall from a timid one.
+        let is_suspect = |it: &&TimedCall| (effects(it).0 > effects(it).1) == self.failure.is_some();
+        if !matches!(lab.point, Point::Truncation | Point::Duplicate) && wrong.iter().any(is_suspect) {
+            wrong.retain(is_suspect);
+        }
+        let last = *wrong.last()?;
+        let repeats = |it: &&TimedCall| {
+            let is_same_question = self.failure.is_none() || it.call.inputs == last.call.inputs;
+            it.node == last.node && effects(it) == effects(last) && is_same_question
+        };
+        wrong.into_iter().rev().take_while(repeats).last()
+    }
+
+    /// The key of the mistake whose rule gives the same answers in this run.
+    pub(crate) fn mistake(&self, lab: Lab) -> Option<&'static str> {
+        self.culprit(lab)?;
+        lab.values("mistake").find_map(|line| {
+            let (key, source) = line.split_once(' ')?;
+            let mistake = Program::parse(lab.point, source).ok()?;
+            self.calls.iter().all(|it| effect(&it.call) == effect_of(&mistake, &it.call)).then_some(key)
+        })
+    }
+}

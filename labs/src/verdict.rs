@@ -1,0 +1,274 @@
+//! Judges a rule: scripted attacks first, then random faults. A run that does harm is shrunk.
+
+use crate::attack::{Failure, Trial};
+use crate::blame::{Replay, TimedCall};
+use crate::brief::render;
+use crate::catalog::{LabText, Messages};
+use crate::editor::{Problem, find, show, translate};
+use crate::harm::{self, Harm, LOSS};
+use crate::lab::{Lab, assign};
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::rule::Rule;
+use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::time::Span;
+use kraftscope_search::fault::Fault;
+use kraftscope_search::hunt::Found;
+use kraftscope_search::plan::FaultPlan;
+use kraftscope_search::preset::SafetyRequirement;
+use kraftscope_search::run::{Ending, Run};
+use kraftscope_search::script::{Act, ScriptedAction};
+use kraftscope_search::shrink::Shrink;
+use serde::Serialize;
+
+/// The number of runs with random faults, and the events in each.
+const RANDOM_RUNS: u64 = 16;
+const RANDOM_EVENTS: u64 = 4000;
+/// The events that the shrinker may simulate.
+const MAX_SHRINK_EVENTS: u64 = 80_000;
+const FAULTS: [Fault; 5] = [Fault::Crash, Fault::Shutdown, Fault::Pause, Fault::Cut, Fault::Slow];
+
+/// The result of judging a rule.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Verdict {
+    /// Whether no counterexample was found.
+    pub passed: bool,
+    /// What went wrong, or how far the search went.
+    pub summary: String,
+    /// The number of runs that were tried, without those for shrinking.
+    pub runs: u64,
+    /// The number of events in those runs.
+    pub events: u64,
+    /// The run that refutes the rule.
+    pub counterexample: Option<Counterexample>,
+}
+
+/// A run in which a rule does harm, stalls the cluster, or cannot be evaluated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Counterexample {
+    /// The scenario text, which includes the rule.
+    pub run: String,
+    /// The scene that shows it, as in links.
+    pub scene: &'static str,
+    /// The event at which the failure is evident.
+    pub end_event: u64,
+    /// The call that went wrong.
+    pub call: Option<Call>,
+    /// The title and the HTML description of the historical mistake that the rule repeats.
+    pub mistake: Option<(&'static str, String)>,
+}
+
+/// One evaluation of the rule.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Call {
+    /// The event in which it happened.
+    pub event: u64,
+    /// Which node asked, and when.
+    pub heading: String,
+    /// The names and values of the inputs.
+    pub inputs: Vec<(&'static str, String)>,
+    /// The rule's answer.
+    pub answer: String,
+}
+
+/// Judges `rule` in the lab with this name. `lang` is the language of the texts, such as `en`.
+///
+/// # Errors
+/// If there is no such lab, or the rule is malformed.
+pub fn judge(name: &str, rule: &str, lang: &str) -> Result<Verdict, Problem> {
+    let lab = find(name, lang)?;
+    let rule = Rule::new(lab.point, rule).map_err(|error| Problem::of(&error, rule, lang))?;
+    Judge { lab, rule, lang, runs: 0, events: 0 }.verdict().map_err(Problem::general)
+}
+
+struct Judge<'a> {
+    lab: Lab,
+    rule: Rule,
+    lang: &'a str,
+    runs: u64,
+    events: u64,
+}
+
+impl Judge<'_> {
+    fn verdict(mut self) -> Result<Verdict, String> {
+        for attack in self.lab.attacks() {
+            let trial = Trial::run(self.lab, &attack, Some(self.rule))?;
+            self.count(trial.history.event().0);
+            if let Some(failure) = trial.failure {
+                return self.refute(&trial.history, &failure, attack.roles);
+            }
+        }
+        let scripted = self.runs;
+        for seed in 1..=RANDOM_RUNS {
+            let mut run = random_run(self.lab, Some(self.rule), seed)?;
+            run.advance(RANDOM_EVENTS);
+            self.count(run.sim().event().0);
+            if run.violation().is_some() {
+                let replay = Replay::of(self.lab, &run.text())?;
+                let history = History::from_text(&replay.text).map_err(|error| error.to_string())?;
+                if let Some(failure) = replay.failure {
+                    return self.refute(&history, &failure, "");
+                }
+            }
+        }
+        let figures = [("scripted", scripted), ("random", RANDOM_RUNS), ("events", self.events)];
+        let summary =
+            Messages::of(self.lang).say("passed", &figures.map(|(name, figure)| (name, figure.to_string())));
+        Ok(Verdict { passed: true, summary, runs: self.runs, events: self.events, counterexample: None })
+    }
+
+    const fn count(&mut self, events: u64) {
+        self.runs += 1;
+        self.events += events;
+    }
+
+    fn refute(&self, history: &History, failure: &Failure, roles: &str) -> Result<Verdict, String> {
+        let shrunk = if let Failure::Harm(harm) = failure { self.shrink(history, *harm) } else { None };
+        let replay = shrunk.map_or_else(|| Replay::of(self.lab, &history.to_text()), Ok)?;
+        let (messages, text) = (Messages::of(self.lang), LabText::of(self.lab.point, self.lang));
+        let culprit = replay.culprit(self.lab);
+        let summary = match replay.failure.as_ref().unwrap_or(failure) {
+            Failure::Goal(goal) => assign(text.item("goals", goal).unwrap_or(goal), roles),
+            Failure::Harm(Harm { code, node, offset }) => {
+                let offset = offset.unwrap_or_default().0.to_string();
+                messages.say(
+                    &format!("harm.{}", code[0]),
+                    &[("node", name(*node, &messages)), ("offset", offset)],
+                )
+            }
+            Failure::Error => {
+                let error = culprit.and_then(|it| it.call.answer.as_ref().err());
+                messages
+                    .say("failed", &[("error", error.map(|it| translate(it, self.lang)).unwrap_or_default())])
+            }
+        };
+        let mistake = replay.mistake(self.lab).map(|key| text.section(&format!("mistake {key}")));
+        let counterexample = Counterexample {
+            scene: self.lab.value("scene"),
+            end_event: replay.end.0,
+            call: culprit.map(|culprit| self.describe(culprit, &messages)),
+            mistake: mistake.map(|(title, markdown)| (title, render(markdown))),
+            run: replay.text.clone(),
+        };
+        Ok(Verdict {
+            passed: false,
+            summary,
+            runs: self.runs,
+            events: self.events,
+            counterexample: Some(counterexample),
+        })
+    }
+
+    /// A shorter run that does the same harm, and none under Kafka's rule.
+    fn shrink(&self, history: &History, harm: Harm) -> Option<Replay> {
+        let action = |done: &kraftscope_core::history::Intervention| ScriptedAction {
+            time: done.time,
+            nth: done.nth as u32,
+            act: Act::Do(done.action),
+        };
+        let script: Vec<ScriptedAction> = history.interventions().iter().map(action).collect();
+        let ending = Ending { time: history.now() + Span::secs(1), nth: 0, core: None };
+        let (genesis, counts_losses) = (history.genesis().clone(), harm.code == [LOSS]);
+        let run = Run::replay(genesis.clone(), script.clone(), ending.clone()).ok()?;
+        let violation = *run.seeking(harm.code).counting_losses(counts_losses).finished().violation()?;
+        let (seed, sought) = (genesis.seed, harm.code);
+        let found = Found {
+            seed,
+            violation,
+            genesis,
+            script,
+            ending,
+            counts_losses,
+            mismatch: None,
+            refines: false,
+            sought,
+        };
+        let mut shrink = Shrink::new(&found);
+        shrink.advance(MAX_SHRINK_EVENTS);
+        let replay = Replay::of(self.lab, &shrink.finding().scenario_text).ok()?;
+        let control: Vec<&str> = replay.text.lines().filter(|line| !line.starts_with("rule ")).collect();
+        let is_harmless = Replay::of(self.lab, &control.join("\n")).ok()?.failure.is_none();
+        (is_harmless && matches!(replay.failure, Some(Failure::Harm(_)))).then_some(replay)
+    }
+
+    fn describe(&self, timed: &TimedCall, messages: &Messages) -> Call {
+        let (point, millis) = (self.lab.point, timed.time.0 / 1000);
+        let time = format!("{}.{:03}", millis / 1000, millis % 1000);
+        let inputs = point.inputs().iter().zip(&timed.call.inputs);
+        Call {
+            event: timed.event.0,
+            heading: messages.say("call", &[("node", name(timed.node, messages)), ("time", time)]),
+            inputs: inputs.map(|(&(name, of), value)| (name, show(value, of))).collect(),
+            answer: match &timed.call.answer {
+                Ok(answer) => show(answer, point.answer()),
+                Err(_) => messages.say("no-answer", &[]),
+            },
+        }
+    }
+}
+
+fn name(node: Option<NodeId>, messages: &Messages) -> String {
+    let key =
+        if node.is_some_and(|node| node.kind() == NodeKind::Controller) { "controller" } else { "broker" };
+    messages.say(key, &[("n", node.map(|node| node.number().to_string()).unwrap_or_default())])
+}
+
+/// The lab's cluster under load and random faults that Kafka tolerates. The run never heals.
+fn random_run(lab: Lab, rule: Option<Rule>, seed: u64) -> Result<Run, String> {
+    let (_, extra) = lab.sections("random").next().unwrap_or_default();
+    let mut genesis = Genesis { seed, ..lab.genesis("1,2,3", extra, rule)? };
+    genesis.producers.iter_mut().for_each(|producer| producer.interval = Span::millis(200));
+    let plan = FaultPlan {
+        seed,
+        demand: SafetyRequirement::MustBeSafe,
+        refines: false,
+        faults: FAULTS.map(|fault| (fault, 1)).to_vec(),
+        events: u64::MAX,
+        from_start: false,
+        pace: (Span::millis(100), Span::millis(1500)),
+        period: (Span::secs(3), Span::secs(8)),
+        quiet: 20,
+        moments: 10,
+        messages: 0,
+        most_broken: 2,
+    };
+    let sought = harm::invariants(lab.point);
+    let run = Run::new(genesis, plan).map_err(|error| error.0)?;
+    Ok(run.seeking(sought).counting_losses(sought.contains(&LOSS)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kraftscope_core::rule::Point;
+
+    /// Otherwise a right rule could be refuted by bad luck.
+    #[test]
+    fn random_faults_do_no_harm_under_kafkas_rule() {
+        for lab in Point::ALL.map(|point| Lab { point }) {
+            let rule = Rule::new(lab.point, lab.value("solution")).expect("a valid rule");
+            for seed in 100..200 {
+                let mut run = random_run(lab, Some(rule), seed).expect("a valid cluster");
+                run.advance(RANDOM_EVENTS);
+                assert_eq!(run.violation(), None, "{lab:?}, seed {seed}");
+            }
+        }
+    }
+
+    /// The page can continue a run after its first violation, and a link can contain any rule.
+    #[test]
+    fn wild_rules_never_make_the_simulator_panic() {
+        for lab in Point::ALL.map(|point| Lab { point }) {
+            for source in include_str!("../tests/rules/wild.txt").lines() {
+                let Ok(rule) = Rule::new(lab.point, source) else { continue };
+                for seed in 0..12 {
+                    let mut run = random_run(lab, Some(rule), seed)
+                        .expect("a valid cluster")
+                        .seeking(&["none"])
+                        .counting_losses(false);
+                    assert!(!run.advance(3 * RANDOM_EVENTS), "{lab:?} {source}: the run ended early");
+                }
+            }
+        }
+    }
+}
