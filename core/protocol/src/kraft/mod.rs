@@ -370,7 +370,7 @@ impl Quorum {
     }
 
     /// Halts the replica permanently.
-    fn halt(&mut self, reason: HaltReason, offset: Offset, out: &mut Out) {
+    pub(crate) fn halt(&mut self, reason: HaltReason, offset: Offset, out: &mut Out) {
         self.halted = Some(reason);
         out.note(Note::QuorumHalted { reason, epoch: self.epoch(), offset, hw: self.log_hw });
         out.effects.push(Effect::Exit { clean: false });

@@ -19,6 +19,7 @@ use crate::metadata::image::Image;
 use crate::metadata::replayed::Replayed;
 use crate::metadata::snapshot_generator::{SnapshotGenerator, snapshot_to_load};
 use crate::node::{Out, Timer};
+use crate::note::HaltReason;
 use crate::note::{Note, ResignReason};
 use crate::record::{MetadataRecord, TopicConfig};
 use crate::time::Time;
@@ -178,6 +179,12 @@ impl QuorumController {
         reply: Reply,
         out: &mut Out,
     ) -> Option<Offset> {
+        // Without the truncation guard (KAFKA-12460), a node can replay records that its log later loses.
+        let is_ahead = |active: &Active| active.current.next() > quorum.next_append_offset();
+        if quorum.is_leader() && self.active.as_ref().is_some_and(is_ahead) {
+            quorum.halt(HaltReason::TruncationBelowHw, quorum.next_append_offset(), out);
+            return None;
+        }
         let appended = match (&mut self.active, decision.records.is_empty()) {
             (None, _) => None,
             (Some(active), true) => Some((active, quorum.next_append_offset())),
