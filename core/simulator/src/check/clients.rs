@@ -152,6 +152,8 @@ impl ClientGhost {
             let found = Record::count_of(entries.iter().map(|(_, entry)| &entry.body));
             findings.check(InvariantId::P10, deleted || found == batch.count, subject);
         }
+        // A batch that was acknowledged before it was committed can still be lost.
+        let entries = if entries.is_empty() { batch.entries(world, ghost, false) } else { entries };
         for (offset, entry) in entries {
             let acknowledged = Acknowledged { offset, record: entry.body, by_all };
             ghost.acknowledged.append(Entry { epoch: entry.epoch, body: acknowledged });
