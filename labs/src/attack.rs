@@ -2,10 +2,10 @@
 
 use crate::harm::{self, Harm};
 use crate::lab::{Attack, Lab};
-use kraftscope_core::history::History;
-use kraftscope_core::rule::Rule;
-use kraftscope_core::scenario::{Condition, Line, play_line, words};
-use kraftscope_core::time::Span;
+use kraftscope_core::history::{self, History};
+use kraftscope_core::rule::{Rule, RuleCall};
+use kraftscope_core::scenario::{Condition, Line, words};
+use kraftscope_core::time::{Span, Time};
 
 /// Why a rule is refuted.
 #[derive(Clone, Debug)]
@@ -21,8 +21,12 @@ pub(crate) enum Failure {
 #[derive(Debug)]
 pub(crate) struct Trial {
     lab: Lab,
+    /// The script's time, which can be later than the last event.
+    now: Time,
     pub(crate) history: History,
     pub(crate) failure: Option<Failure>,
+    /// Every evaluation of the rule.
+    pub(crate) calls: Vec<RuleCall>,
     /// The actions that were impossible. A wrong rule can cause these; Kafka's must not.
     pub(crate) skipped: Vec<String>,
 }
@@ -32,7 +36,8 @@ impl Trial {
     pub(crate) fn run(lab: Lab, attack: &Attack, rule: Option<Rule>) -> Result<Trial, String> {
         let history =
             History::new(lab.genesis(attack.roles, attack.cluster, rule)?).map_err(|error| error.0)?;
-        let mut trial = Trial { lab, history, failure: None, skipped: Vec::new() };
+        let mut trial =
+            Trial { lab, now: Time::ZERO, history, failure: None, calls: Vec::new(), skipped: Vec::new() };
         for line in attack.script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
             if trial.failure.is_none() {
                 trial.perform(line).map_err(|error| format!("'{line}': {error}"))?;
@@ -57,23 +62,33 @@ impl Trial {
                     self.failure.get_or_insert(Failure::Goal(goal.to_owned()));
                 }
             }
-            _ => match play_line(&mut self.history, &Line::parse(line, &names)?) {
-                Ok(()) => self.look(),
-                Err(reason) => self.skipped.push(reason),
-            },
+            _ => {
+                Line::parse(line, &names)?;
+                if let Err(reason) = self.act(line) {
+                    self.skipped.push(format!("{line}: {reason}"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn act(&mut self, line: &str) -> Result<(), String> {
+        for action in history::read(&self.history, line)? {
+            self.history.act(self.now, action).map_err(|refusal| refusal.to_string())?;
+            self.look();
         }
         Ok(())
     }
 
     /// Runs for at most `span`. Returns whether it stopped because of `stop`.
     fn advance(&mut self, span: Span, stop: impl Fn(&History) -> bool) -> bool {
-        let deadline = self.history.now() + span;
+        let deadline = self.now + span;
         while self.failure.is_none() {
             if stop(&self.history) {
                 return true;
             }
             if self.history.next_due().is_none_or(|due| due > deadline) || self.history.step().is_none() {
-                self.history.seek_time(deadline, 1);
+                self.now = deadline;
                 break;
             }
             self.look();
@@ -82,7 +97,9 @@ impl Trial {
     }
 
     fn look(&mut self) {
-        self.failure = failure_at_cursor(&self.history, self.lab);
+        self.now = self.history.now();
+        self.calls.extend_from_slice(self.history.rule_calls());
+        self.failure = self.failure.take().or_else(|| failure_at_cursor(&self.history, self.lab));
     }
 }
 

@@ -81,14 +81,26 @@ impl Replay {
         };
         wrong.into_iter().rev().take_while(repeats).last()
     }
+}
 
-    /// The key of the mistake whose rule gives the same answers in this run.
-    pub(crate) fn mistake(&self, lab: Lab) -> Option<&'static str> {
-        self.culprit(lab)?;
-        lab.values("mistake").find_map(|line| {
+/// The keys and rules of Kafka's historical mistakes that have given the same answers as the student's rule so far.
+#[derive(Debug)]
+pub(crate) struct Suspects(Vec<(&'static str, Program)>);
+
+impl Suspects {
+    pub(crate) fn of(lab: Lab) -> Suspects {
+        let parse = |line: &'static str| {
             let (key, source) = line.split_once(' ')?;
-            let mistake = Program::parse(lab.point, source).ok()?;
-            self.calls.iter().all(|it| effect(&it.call) == effect_of(&mistake, &it.call)).then_some(key)
-        })
+            Some((key, Program::parse(lab.point, source).ok()?))
+        };
+        Suspects(lab.values("mistake").filter_map(parse).collect())
+    }
+
+    pub(crate) fn narrow(&mut self, calls: &[RuleCall]) {
+        self.0.retain(|(_, mistake)| calls.iter().all(|call| effect(call) == effect_of(mistake, call)));
+    }
+
+    pub(crate) fn first(&self) -> Option<&'static str> {
+        self.0.first().map(|(key, _)| *key)
     }
 }

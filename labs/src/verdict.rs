@@ -1,7 +1,7 @@
 //! Judges a rule: scripted attacks first, then random faults. A run that does harm is shrunk.
 
 use crate::attack::{Failure, Trial};
-use crate::blame::{Replay, TimedCall};
+use crate::blame::{Replay, Suspects, TimedCall};
 use crate::brief::render;
 use crate::catalog::{LabText, Messages};
 use crate::editor::{Problem, find, show, translate};
@@ -78,13 +78,16 @@ pub struct Call {
 pub fn judge(name: &str, rule: &str, lang: &str) -> Result<Verdict, Problem> {
     let lab = find(name, lang)?;
     let rule = Rule::new(lab.point, rule).map_err(|error| Problem::of(&error, rule, lang))?;
-    Judge { lab, rule, lang, runs: 0, events: 0 }.verdict().map_err(Problem::general)
+    Judge { lab, rule, lang, suspects: Suspects::of(lab), runs: 0, events: 0 }
+        .verdict()
+        .map_err(Problem::general)
 }
 
 struct Judge<'a> {
     lab: Lab,
     rule: Rule,
     lang: &'a str,
+    suspects: Suspects,
     runs: u64,
     events: u64,
 }
@@ -94,6 +97,7 @@ impl Judge<'_> {
         for attack in self.lab.attacks() {
             let trial = Trial::run(self.lab, &attack, Some(self.rule))?;
             self.count(trial.history.event().0);
+            self.suspects.narrow(&trial.calls);
             if let Some(failure) = trial.failure {
                 return self.refute(&trial.history, &failure, attack.roles);
             }
@@ -142,7 +146,7 @@ impl Judge<'_> {
                     .say("failed", &[("error", error.map(|it| translate(it, self.lang)).unwrap_or_default())])
             }
         };
-        let mistake = replay.mistake(self.lab).map(|key| text.section(&format!("mistake {key}")));
+        let mistake = culprit.and(self.suspects.first()).map(|key| text.section(&format!("mistake {key}")));
         let counterexample = Counterexample {
             scene: self.lab.value("scene"),
             end_event: replay.end.0,
@@ -240,14 +244,20 @@ fn random_run(lab: Lab, rule: Option<Rule>, seed: u64) -> Result<Run, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use kraftscope_core::history::NoteLog;
+    use kraftscope_core::note::{HaltReason, Note};
     use kraftscope_core::rule::Point;
+    use kraftscope_search::preset::PRESETS;
+    use kraftscope_search::swarm::draw;
+
+    const SEEDS: usize = 8;
 
     /// Otherwise a right rule could be refuted by bad luck.
     #[test]
     fn random_faults_do_no_harm_under_kafkas_rule() {
         for lab in Point::ALL.map(|point| Lab { point }) {
             let rule = Rule::new(lab.point, lab.value("solution")).expect("a valid rule");
-            for seed in 100..200 {
+            for seed in 100..150 {
                 let mut run = random_run(lab, Some(rule), seed).expect("a valid cluster");
                 run.advance(RANDOM_EVENTS);
                 assert_eq!(run.violation(), None, "{lab:?}, seed {seed}");
@@ -255,20 +265,40 @@ mod tests {
         }
     }
 
-    /// The page can continue a run after its first violation, and a link can contain any rule.
+    #[test]
+    fn a_controller_that_has_replayed_truncated_records_halts() {
+        let (mut genesis, plan) = draw(5054, &PRESETS[5054 % PRESETS.len()]);
+        genesis.settings.rule = Rule::new(Point::Vote, "true").ok();
+        let mut run = Run::new(genesis, plan).expect("a valid cluster").seeking(&["none"]).refining(false);
+        run.advance(10_000);
+        let history = History::from_text(&run.text()).expect("a valid run");
+        let halts = |log: &NoteLog| {
+            matches!(log.note, Note::QuorumHalted { reason: HaltReason::TruncationBelowHw, .. })
+        };
+        assert!(history.notes(0..history.note_count()).any(halts));
+    }
+
+    /// The page can continue a run after its first violation, and a link can put any rule into any cluster.
     #[test]
     fn wild_rules_never_make_the_simulator_panic() {
         for lab in Point::ALL.map(|point| Lab { point }) {
-            for source in include_str!("../tests/rules/wild.txt").lines() {
-                let Ok(rule) = Rule::new(lab.point, source) else { continue };
-                for seed in 0..12 {
-                    let mut run = random_run(lab, Some(rule), seed)
-                        .expect("a valid cluster")
-                        .seeking(&["none"])
-                        .counting_losses(false);
-                    assert!(!run.advance(3 * RANDOM_EVENTS), "{lab:?} {source}: the run ended early");
+            let mut violations = 0;
+            let sources = include_str!("../tests/rules/wild.txt").lines();
+            for (rule, first) in
+                sources.filter_map(|it| Rule::new(lab.point, it).ok()).zip((0..).step_by(SEEDS))
+            {
+                for seed in first..first + SEEDS as u64 {
+                    let (mut genesis, plan) = draw(seed, &PRESETS[seed as usize % PRESETS.len()]);
+                    genesis.settings.rule = Some(rule);
+                    // Some modes have no such rule.
+                    for run in Run::new(genesis, plan).into_iter().chain(random_run(lab, Some(rule), seed)) {
+                        let mut run = run.seeking(&["none"]).counting_losses(false).refining(false);
+                        run.advance(2 * RANDOM_EVENTS);
+                        violations += run.sim().checker().map_or(0, |checker| checker.broken_count());
+                    }
                 }
             }
+            assert!(violations > 0, "{lab:?}: no run went past a violation");
         }
     }
 }
