@@ -253,6 +253,11 @@ impl Session {
         self.settle();
     }
 
+    /// Updates the timeline's marks but not the view, while the notes of recent events are still in memory.
+    pub fn extend_marks(&mut self) {
+        self.marks.extend(&self.history);
+    }
+
     /// Steps forward one event.
     pub fn step(&mut self) -> bool {
         let stepped = self.roll();

@@ -2,7 +2,7 @@
 
 use crate::address::{Address, Place};
 use crate::i18n::Lang;
-use crate::model::{CompareMsg, LessonMsg, LiveMsg, Model, Msg, RunMsg, Theme};
+use crate::model::{CompareMsg, LessonMsg, LiveMsg, Model, Msg, RunMsg, Theme, WidthClass};
 use crate::platform::{dom, files, storage};
 use crate::router;
 use kraftscope_core::compare::Dimension;
@@ -124,4 +124,15 @@ fn load(text: String, lang: Lang, theme: Theme) -> Result<Model, String> {
     let mut model = Model::opening(lang, theme);
     model.update(CompareMsg::Load(text).into());
     Ok(model)
+}
+
+/// The window's width class. The style sheets use the same breakpoints.
+pub fn room() -> WidthClass {
+    if dom::media("(max-width: 759px)") {
+        WidthClass::Narrow
+    } else if dom::media("(max-width: 1199px)") {
+        WidthClass::Middle
+    } else {
+        WidthClass::Wide
+    }
 }

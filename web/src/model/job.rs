@@ -1,8 +1,8 @@
 //! Long-running work, spread over frames: replaying a run from its text, applying a plan to another cluster, waiting
 //! for a condition, or preparing the panes of a comparison.
 //!
-//! Partial results are shown immediately with a progress indicator, and the job can be stopped. While it runs, nothing
-//! else may move the cursor or act on the cluster.
+//! A progress indicator is shown, and the job can be stopped. While it runs, nothing else may move the cursor or act on
+//! the cluster, and the view stays behind the cursor until [`Model::catch_up`] is called.
 
 use super::compare::Staging;
 use super::mode::Origin;
@@ -100,8 +100,24 @@ impl Model {
             return self.trace(has_time);
         }
         while self.go_on() && has_time() {}
-        self.arrive();
+        if self.has_hidden_job() {
+            self.session.extend_marks();
+        } else {
+            self.arrive();
+        }
         true
+    }
+
+    /// Whether a job is running that shows only its progress. The panes of a comparison fill visibly instead.
+    pub fn has_hidden_job(&self) -> bool {
+        self.job.as_ref().is_some_and(|job| !matches!(job, Job::Stage(_)))
+    }
+
+    /// Updates the view to the point that the job has reached.
+    pub fn catch_up(&mut self) {
+        if self.has_hidden_job() {
+            self.arrive();
+        }
     }
 
     /// Updates the views of all sessions.
@@ -300,6 +316,25 @@ mod tests {
         assert!(finish(&mut model) > 3);
         assert_eq!((model.progress(), model.session.interventions().len()), (None, 1));
         assert!(model.session.now() > Time(90_000_000));
+    }
+
+    #[test]
+    fn only_the_progress_changes_until_a_job_ends_or_is_stopped() {
+        for is_stopped in [false, true] {
+            let mut model = page();
+            model.update(RunMsg::Load(RUN.to_owned()).into());
+            let (view, progress) = (model.session.view(), model.progress());
+            for _ in 0..3 {
+                model.work(|| false);
+            }
+            assert!(model.session.view() == view && model.job.is_some());
+            assert_ne!(model.progress(), progress);
+            if is_stopped {
+                model.update(RunMsg::Stop.into());
+            }
+            finish(&mut model);
+            assert_eq!(model.session.view().event, model.session.event());
+        }
     }
 
     #[test]

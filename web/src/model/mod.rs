@@ -234,6 +234,7 @@ impl Model {
 
     /// Applies a message and returns the effects for the browser to perform.
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
+        self.catch_up();
         if self.intercept_in_incident(&msg) {
             return Vec::new();
         }

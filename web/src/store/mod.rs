@@ -3,6 +3,7 @@
 //! In each animation frame the player advances virtual time and steps the session, and the subscribers draw whatever
 //! moves. The page is re-rendered only if the session's event has changed.
 
+mod jobs;
 mod saving;
 
 use crate::address::{Address, Place};
@@ -13,14 +14,13 @@ use crate::model::compare::MAX_PANES;
 use crate::model::job::SYNC_SLICES;
 use crate::model::{
     Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, SearchMsg, Tab, TaskMsg, TextMsg, Theme,
-    WidthClass,
 };
 use crate::platform::frame::{FrameTimes, Frames, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::worker::Worker;
 use crate::platform::{self, clock, dom, files, keyboard, later, storage, texts};
 use crate::router::{self, Router};
-use crate::startup::{self, DEPTH, MAKING, Opening, SESSION, is_fresh, is_live, is_plain};
+use crate::startup::{self, DEPTH, MAKING, Opening, SESSION, is_fresh, is_live, is_plain, room};
 use crate::worker::search::SearchReport;
 use kraftscope_core::beats::Subject;
 use std::cell::{Cell, Ref, RefCell};
@@ -35,8 +35,6 @@ const EVENTS_PER_FRAME: f64 = 7.0;
 const BEATS_PER_FRAME: f64 = 2.5;
 /// While beats play, a frame that has taken this many milliseconds leaves drawing the page to the next one.
 const BUSY_FRAME: f64 = 2.0;
-/// The budget for a job, during which playback is paused.
-const WORK_PER_FRAME: f64 = 40.0;
 /// The maximum delay before a user action is saved, in milliseconds.
 const MAX_SAVE_DELAY_MS: f64 = 500.0;
 /// The storage key of the progress in lessons and challenges.
@@ -60,6 +58,9 @@ pub struct Store {
     bridge: Bridge,
     model: RefCell<Model>,
     draw: RefCell<Callback<()>>,
+    draw_progress: RefCell<Callback<()>>,
+    /// The page has been rendered since a job last ran.
+    is_rendered: Cell<bool>,
     /// The subscribers that draw each frame.
     pub frames: Frames,
     /// The subscribers for each pane of a comparison.
@@ -105,6 +106,8 @@ impl Store {
             bridge,
             model: RefCell::new(model),
             draw: RefCell::new(Callback::noop()),
+            draw_progress: RefCell::default(),
+            is_rendered: Cell::new(false),
             frames: Frames::default(),
             panes: std::array::from_fn(|_| Frames::default()),
             times: FrameTimes::default(),
@@ -395,6 +398,9 @@ impl Store {
         }
         self.frame_began.set(wall);
         let passed = wall - self.wall.replace(wall);
+        if self.job_frame(wall) {
+            return self.save_if_due(wall);
+        }
         let was_open = self.model.borrow().has_open_level();
         let solved = self.model.borrow_mut().check_level();
         let is_solved = was_open && !self.model.borrow().has_open_level();
@@ -404,7 +410,7 @@ impl Store {
         let is_owed = self.owes_drawing.take();
         let changed = {
             let mut model = self.model.borrow_mut();
-            let worked = model.work(|| clock() - wall < WORK_PER_FRAME);
+            let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
             let for_beats = if is_owed { 0.0 } else { BEATS_PER_FRAME };
             let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
@@ -477,16 +483,5 @@ impl Store {
                 frames.show(&Tick { view, shot: None, ..tick.clone() });
             }
         }
-    }
-}
-
-/// The window's width class. The style sheets use the same breakpoints.
-fn room() -> WidthClass {
-    if dom::media("(max-width: 759px)") {
-        WidthClass::Narrow
-    } else if dom::media("(max-width: 1199px)") {
-        WidthClass::Middle
-    } else {
-        WidthClass::Wide
     }
 }

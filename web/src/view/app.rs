@@ -119,6 +119,7 @@ impl Component for App {
     }
 
     fn view(&self, ctx: &Context<App>) -> Html {
+        ctx.props().store.catch_up();
         html! {
             <>
                 { self.page(ctx) }

@@ -57,6 +57,23 @@ pub fn moment(props: &MomentProps) -> Html {
 
 /// The running job, its progress and a button to stop it.
 pub(super) fn progress(lang: Lang, busy: &Progress, send: &Dispatcher) -> Html {
+    html! { <ProgressBar {lang} busy={busy.clone()} send={send.clone()} /> }
+}
+
+#[derive(Clone, Debug, PartialEq, Properties)]
+struct ProgressBarProps {
+    lang: Lang,
+    /// The progress when the page was last rendered.
+    busy: Progress,
+    send: Dispatcher,
+}
+
+/// Renders itself after each frame of a job, without the rest of the page.
+#[component]
+fn ProgressBar(ProgressBarProps { lang, busy, send }: &ProgressBarProps) -> Html {
+    let update = use_force_update();
+    send.store().on_progress(Callback::from(move |()| update.force_update()));
+    let (lang, busy) = (*lang, send.store().model().progress().unwrap_or_else(|| busy.clone()));
     html! {
         <div class="notice busy" data-testid="busy" role="status">
             <progress max="100" value={busy.percent.map(|percent| percent.to_string())} aria-hidden="true" />

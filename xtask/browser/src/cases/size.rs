@@ -5,6 +5,7 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "long work says how far it is, is stopped, and goes on", run: stops },
+    Case { name: "only the progress is rendered during long work", run: renders_progress },
     Case { name: "a cluster of twenty brokers is a list of what is in trouble", run: lists },
     Case {
         name: "brokers have their own ids, combined roles, and start as slowly as Java",
@@ -14,6 +15,28 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "an empty group is set back from its menu, and deleted", run: deletes_group },
     Case { name: "a link that mail would cut off recommends the file", run: warns_of_link },
 ];
+
+/// Records whether each of the next ten changes to the page is within the progress indicator.
+const WATCH: &str = "
+    window.changes = [];
+    new MutationObserver((records) => {
+      if (changes.length < 10) changes.push(records.every(({ target }) => document.querySelector('[data-testid=busy]')?.contains(target)));
+    }).observe(document.querySelector('.app'), { subtree: true, childList: true, attributes: true, characterData: true })";
+
+fn renders_progress(page: &mut Page) -> Result<()> {
+    let cluster = "brokers 3\ntopic orders partitions 3 replicas 3\nproducer topics orders interval 100ms\n";
+    let text = format!("{cluster}----\nuntil ready\n{}", "run 1m\n".repeat(600));
+    page.run("kraftscope.open([new File([arguments[0]], 'long.txt')])", &[json!(text)])?;
+    page.wait_until("document.querySelector('[data-testid=busy]')")?;
+    let first = page.js_number("kraftscope.at().event")?;
+    page.wait_until(&format!("kraftscope.at().event > {first} + 5000"))?;
+    page.run(WATCH, &[])?;
+    page.wait_until("changes.length === 10")?;
+    let changes = page.js_text("changes.join()")?;
+    ensure!(!changes.contains("false"), "more than the progress was rendered: {changes}");
+    page.click("busy-stop")?;
+    page.wait_until("kraftscope.view().event === kraftscope.at().event")
+}
 
 fn warns_of_link(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
