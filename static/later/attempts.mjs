@@ -2,6 +2,7 @@
  * Stores the current attempt and the best result of each incident, or of each task that sets one.
  * An entry that is damaged, or in an unknown format, is ignored.
  */
+import { readEntry, writeEntry } from './entries.mjs';
 
 const FORMAT = 1;
 /** The results, best first. `replayed` means solved in a branch, after the debrief had shown the cause. */
@@ -13,9 +14,6 @@ const SEEDS = 1_000_000;
 /** @typedef {{ result: string, elapsed: number }} Best */
 /** @typedef {{ who: string, replies: [number | null, string][] }} Form a student's name and replies */
 /** @typedef {{ progress?: Progress, best?: Best, form?: Form }} Stored */
-
-/** The entries that the browser refused to store. @type {Map<string, string>} */
-const unsaved = new Map();
 
 /** @param {any} it */
 const isProgress = (it) => Number.isInteger(it?.seed) && it.seed >= 0 && it.seed < 2 ** 32
@@ -29,24 +27,13 @@ const isForm = (it) => typeof it?.who === 'string' && Array.isArray(it.replies) 
 
 /** @param {string} key @returns {Stored} */
 export function load(key) {
-  try {
-    const { format, progress, best, form } = JSON.parse(unsaved.get(key) ?? localStorage.getItem(`kraftscope.oncall.${key}`) ?? '');
-    if (format !== FORMAT) return {};
-    return { progress: isProgress(progress) ? progress : undefined, best: isBest(best) ? best : undefined, form: isForm(form) ? form : undefined };
-  } catch {
-    return {};
-  }
+  const { progress, best, form } = readEntry(`oncall.${key}`, FORMAT);
+  return { progress: isProgress(progress) ? progress : undefined, best: isBest(best) ? best : undefined, form: isForm(form) ? form : undefined };
 }
 
 /** Replaces the given parts of an entry. @param {string} key @param {Stored} parts */
 export function store(key, parts) {
-  const entry = JSON.stringify({ format: FORMAT, ...load(key), ...parts });
-  try {
-    localStorage.setItem(`kraftscope.oncall.${key}`, entry);
-    unsaved.delete(key);
-  } catch {
-    unsaved.set(key, entry);
-  }
+  writeEntry(`oncall.${key}`, FORMAT, { ...load(key), ...parts });
 }
 
 /** Stores a result if it is better or faster than the best one so far. @param {string} key @param {Best} result */

@@ -1,5 +1,5 @@
 /** Requests to the worker that plays incidents (`web/src/worker/oncall.rs`), and the types of its responses. */
-import { begin } from './worker.mjs';
+import { Connection } from './connection.mjs';
 
 /** @typedef {{ name: string, seed: number, lang: string, commands: string[] }} Attempt everything that determines a shift */
 /** @typedef {{ title: string, level: number, minutes: number }} Summary */
@@ -24,44 +24,13 @@ import { begin } from './worker.mjs';
 /** @typedef {{ id: string, incident: string, title: string, say: string, enter: string, questions: [string, string[]][] }} Assignment */
 /** @typedef {[number | null, string]} Reply the chosen option, or else the written text */
 
-/** A running worker, and its unanswered requests, oldest first. */
-class Connection {
-  worker = begin();
-  /** @type {{ done: (response: any) => void, fail: (why: Error) => void }[]} */
-  waiting = [];
-  /** @type {Promise<void>} */
-  ready = new Promise((done) => {
-    this.worker.onmessage = ({ data }) => {
-      if (data === '"Ready"') return done();
-      const response = JSON.parse(data);
-      const request = this.waiting.shift();
-      if ('Err' in response) request?.fail(new Error(response.Err));
-      else request?.done(response.Ok);
-    };
-    this.worker.onerror = (event) => stop(new Error(event.message));
-  });
-}
-
-/** @type {Connection | null} */
-let connection = null;
+const connection = new Connection();
 
 /** Ends the worker and rejects its requests. The next request starts another one. */
-export function stop(why = new Error('cancelled')) {
-  connection?.worker.terminate();
-  for (const { fail } of connection?.waiting ?? []) fail(why);
-  connection = null;
-}
+export const stop = () => connection.stop();
 
-/** @param {object} request @returns {Promise<any>} */
-function ask(request) {
-  const { worker, waiting, ready } = connection ??= new Connection();
-  const message = JSON.stringify(request, (_, value) => (typeof value === 'string' ? wellFormed(value) : value));
-  ready.then(() => worker.postMessage(message));
-  return new Promise((done, fail) => { waiting.push({ done, fail }); });
-}
-
-/** Replaces unpaired surrogates, which the worker's JSON parser rejects. @param {string} text */
-const wellFormed = (text) => text.replace(/\p{Surrogate}/gu, '\ufffd');
+/** @param {object} request */
+const ask = (request) => connection.ask(request);
 
 /** The names and summaries of all incidents. @param {string} lang @returns {Promise<[string, Summary][]>} */
 export const incidents = (lang) => ask({ Incidents: lang });

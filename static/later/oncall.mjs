@@ -1,21 +1,17 @@
 /**
- * On call: shows the list of incidents, a shift or its debrief in the element that `web/src/view/oncall.rs` provides.
+ * On call: shows the list of incidents, a shift or its debrief in the element that `web/src/view/exercise.rs` provides.
  * An attempt is only a seed and commands, so a reload, a branch and a change of language all replay it in the worker.
  */
 import { fresh, load, store, storeResult } from './attempts.mjs';
 import { debriefView } from './debrief.mjs';
 import * as engine from './engine.mjs';
+import { busyView, failureView, prepare, present } from './exercise.mjs';
 import { handInForm, instructions } from './homework.mjs';
 import { listView } from './incidents.mjs';
-import { text } from './save.mjs';
 import { shiftView } from './shift.mjs';
-import { button, lang, make, words } from './window.mjs';
+import { button, lang } from './window.mjs';
 
-/**
- * `given` is the incident's name, its seed, a task's text, and whether the stage is covered. The messages for `tell`
- * are those of `IncidentMsg::read`.
- * @typedef {{ host: HTMLElement, base: string, given: string[], tell: (kind: string, text?: string) => void }} Page
- */
+/** @typedef {import('./exercise.mjs').Page} Page */
 
 /** @type {Page} */
 let page;
@@ -23,14 +19,6 @@ let page;
 let visit = null;
 /** The run that was last loaded into the stage. */
 let revealed = '';
-/** @type {Promise<void> | null} */
-let styled = null;
-
-async function addStyles() {
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync(await text('later/oncall.css'));
-  document.adoptedStyleSheets.push(sheet);
-}
 
 /** The URL of this page without its query and fragment. */
 const here = () => location.href.split(/[?#]/)[0];
@@ -68,25 +56,18 @@ class Visit {
   }
 
   /** Replaces the content, and moves the focus to it. @param {HTMLElement} element @param {HTMLElement | null} [focus] */
-  present(element, focus = element.querySelector('h2')) {
-    if (visit !== this) return;
-    page.host.replaceChildren(element);
-    // A dialog that is open keeps the focus.
-    if (!document.activeElement?.closest('.veil, dialog')) focus?.focus({ preventScroll: true });
+  present(element, focus) {
+    if (visit === this) present(page, element, focus);
   }
 
   /** Shows a message while `work` runs, and the error if it fails. @param {string} key @param {() => Promise<void>} work */
   async busy(key, work) {
-    this.present(make('div', { className: 'oc-message is-busy', role: 'status', textContent: this.say(key) }));
+    this.present(busyView(this.say(key)));
     try {
       await work();
     } catch (error) {
-      const why = make('h2', { tabIndex: -1, textContent: this.say('oncall.failed') });
-      const retry = button('oncall-retry', this.say('oncall.retry'), () => this.open(), 'primary');
       const restart = this.key ? [button('oncall-again', this.say('oncall.again'), () => this.restart(fresh()))] : [];
-      const leave = button('oncall-leave', this.say('oncall.leave'), () => page.tell('leave'));
-      const detail = make('p', { className: 'note', textContent: error instanceof Error ? error.message : '' });
-      this.present(make('div', { className: 'oc-message', id: 'oncall-error' }, why, detail, make('div', { className: 'row' }, retry, ...restart, leave)));
+      this.present(failureView('oncall', error, { retry: () => this.open(), leave: () => page.tell('leave') }, this.say, ...restart));
     }
   }
 
@@ -213,8 +194,8 @@ export async function show(current) {
   const address = JSON.stringify([...page.given.slice(0, 3), lang()]);
   if (visit?.address === address) return visit.reveal();
   const own = visit = new Visit(address);
-  [own.say] = await Promise.all([words(), styled ??= addStyles()]).catch((error) => {
-    [visit, styled] = [null, null];
+  own.say = await prepare('oncall.css').catch((error) => {
+    visit = null;
     throw error;
   });
   if (visit === own) await own.open();
