@@ -38,6 +38,8 @@ pub enum Place {
     /// An incident and its seed. Without a seed, the stored attempt continues or a random one starts. An empty name
     /// means the list of incidents.
     Incident(String, Option<u32>),
+    /// A lab, and a rule to put into its editor. An empty name means the list of labs.
+    Lab(String, Option<String>),
     /// The text of an assigned task.
     Task(String),
     /// The text of an answer to a task.
@@ -62,7 +64,9 @@ impl Place {
         Some(match kind {
             "run" => text(what).map(Place::Run),
             // A link that was truncated here has no name.
-            "lesson" | "challenge" | "claim" | "incident" if what.trim_start_matches('0').is_empty() => {
+            "lesson" | "challenge" | "claim" | "incident" | "lab"
+                if what.trim_start_matches('0').is_empty() =>
+            {
                 return None;
             }
             "lesson" => Ok(Place::Lesson(what.to_owned(), card)),
@@ -71,6 +75,8 @@ impl Place {
             "claims" => Ok(Place::Claims),
             "incident" => Ok(Place::Incident(what.to_owned(), seed)),
             "incidents" => Ok(Place::Incident(String::new(), None)),
+            "lab" => Ok(Place::Lab(what.to_owned(), None)),
+            "labs" => Ok(Place::Lab(String::new(), None)),
             "task" => text(what).map(Place::Task),
             "answer" => text(what).map(Place::Answer),
             _ => return None,
@@ -90,6 +96,9 @@ impl fmt::Display for Place {
             Place::Incident(name, _) if name.is_empty() => f.write_str("incidents"),
             Place::Incident(name, None) => write!(f, "incident={name}"),
             Place::Incident(name, Some(seed)) => write!(f, "incident={name}&seed={seed}"),
+            Place::Lab(name, _) if name.is_empty() => f.write_str("labs"),
+            Place::Lab(name, None) => write!(f, "lab={name}"),
+            Place::Lab(name, Some(rule)) => write!(f, "lab={name}&rule={}", pack(rule)),
             Place::Task(text) => write!(f, "task={}", pack(text)),
             Place::Answer(text) => write!(f, "answer={}", pack(text)),
         }
@@ -124,10 +133,12 @@ impl Address {
         let mut parts = fragment.split('&');
         let first = parts.next().unwrap_or_default();
         let (mut card, mut seed, mut scene, mut lang, mut plain) = (None, None, None, None, None);
+        let mut rule = None;
         for part in parts.filter(|part| !part.is_empty()) {
             let known = match part.split_once('=') {
                 Some(("card", number)) => set(&mut card, number.parse().ok()),
                 Some(("seed", number)) => set(&mut seed, number.parse().ok()),
+                Some(("rule", letters)) => set(&mut rule, Some(text(letters))),
                 Some(("scene", name)) => set(&mut scene, Some(name.replace('=', ":"))),
                 Some(("lang", tag)) => {
                     set(&mut lang, Lang::ALL.into_iter().find(|lang| lang.tag().eq_ignore_ascii_case(tag)))
@@ -142,6 +153,10 @@ impl Address {
         }
         let (kind, what) = first.split_once('=').unwrap_or((first, ""));
         Some(match Place::read(kind, what, card, seed) {
+            Some(Ok(Place::Lab(name, _))) => match rule.transpose() {
+                Ok(rule) => Ok(Address { place: Place::Lab(name, rule), scene, lang, plain }),
+                Err(broken) => Err(AddressError::Broken(broken)),
+            },
             Some(Ok(place)) => Ok(Address { place, scene, lang, plain }),
             Some(Err(broken)) => Err(AddressError::Broken(broken)),
             None => Err(unknown(first)),
@@ -170,8 +185,14 @@ fn is_letter(letter: char) -> bool {
 /// Whether this is a truncated display option. The link still works without it.
 fn is_cut(part: &str) -> bool {
     let langs = Lang::ALL.map(|lang| format!("lang={}", lang.tag()));
-    let all =
-        langs.iter().map(String::as_str).chain(["card=", "seed=", "scene=", "depth=plain", "depth=full"]);
+    let all = langs.iter().map(String::as_str).chain([
+        "card=",
+        "seed=",
+        "rule=",
+        "scene=",
+        "depth=plain",
+        "depth=full",
+    ]);
     all.into_iter().any(|whole| whole.starts_with(part))
 }
 
@@ -214,6 +235,9 @@ mod tests {
             Place::Incident(String::new(), None),
             Place::Incident("09-flapping".into(), None),
             Place::Incident("09-flapping".into(), Some(7)),
+            Place::Lab(String::new(), None),
+            Place::Lab("high-watermark".into(), None),
+            Place::Lab("high-watermark".into(), Some("min(isr.map(r => r.logEnd))".into())),
             Place::Task("task 1\n".into()),
             Place::Answer("answer 1\n".into()),
         ];

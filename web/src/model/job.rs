@@ -137,7 +137,7 @@ impl Model {
             Some(Job::Read(mut reading, text)) => {
                 match self.session.continue_reading(&mut reading, slice_events) {
                     Ok(false) => self.job = Some(Job::Read(reading, text)),
-                    Ok(true) if self.activity.incident().is_some() => self.show_moment(),
+                    Ok(true) if self.activity.exercise().is_some() => self.show_moment(),
                     Ok(true) => {
                         self.session.adopt();
                         self.follow();
@@ -148,7 +148,11 @@ impl Model {
                         self.report_unplayed();
                     }
                     Err(what) => {
-                        self.show_previous();
+                        if self.activity.exercise().is_some() {
+                            self.show_moment();
+                        } else {
+                            self.show_previous();
+                        }
                         let _ = self.not_loaded(what);
                     }
                 }
@@ -216,7 +220,7 @@ impl Model {
                         | RunMsg::ResetDraft
                 ),
                 Msg::Act(_) | Msg::Lesson(_) | Msg::Challenge(_) | Msg::Claim(_) | Msg::Task(_) => true,
-                Msg::Incident(_) => self.activity.incident().is_none(),
+                Msg::Exercise(_) => self.activity.exercise().is_none(),
                 Msg::Present(msg) => matches!(msg, PresentMsg::Onward(_) | PresentMsg::Back(_)),
                 Msg::Page(_) | Msg::Search(_) | Msg::Text(_) | Msg::Link(_) | Msg::Live(_) => false,
             }

@@ -1,7 +1,7 @@
 //! Creates a link to the page's current state, and follows links.
 
 use super::{
-    ChallengeMsg, ClaimMsg, Effect, IncidentMsg, LessonMsg, Model, Msg, Notice, Overlay, PageMsg, RunMsg,
+    ChallengeMsg, ClaimMsg, Effect, ExerciseMsg, LessonMsg, Model, Msg, Notice, Overlay, PageMsg, RunMsg,
     TaskMsg,
 };
 use crate::address::{Address, AddressError, Place};
@@ -29,7 +29,7 @@ impl Place {
             Place::Challenge(name) => ChallengeMsg::Open(name).into(),
             Place::Claim(name) => ClaimMsg::Open(name).into(),
             Place::Claims => PageMsg::Open(Overlay::Claims).into(),
-            Place::Incident(name, seed) => IncidentMsg::Open(name, seed).into(),
+            Place::Incident(..) | Place::Lab(..) => ExerciseMsg::Open(self).into(),
             Place::Task(text) => TaskMsg::Open(text).into(),
             Place::Answer(text) => TaskMsg::Check(text).into(),
         }
@@ -37,10 +37,10 @@ impl Place {
 }
 
 impl Model {
-    /// The displayed lesson card, challenge, incident or claim. `None` for the user's own run.
+    /// The displayed lesson card, challenge, exercise or claim. `None` for the user's own run.
     pub fn place(&self) -> Option<Place> {
-        if let Some(incident) = self.activity.incident() {
-            return Some(incident.place.clone());
+        if let Some(exercise) = self.activity.exercise() {
+            return Some(exercise.address());
         }
         if let Some(class) = self.activity.lesson() {
             if let Some(text) = &class.own {

@@ -2,7 +2,7 @@
 //!
 //! The model is independent of the browser and returns browser work as [`Effect`]s. Each kind of message has its own
 //! module: [`time`] (playback), [`act`] (actions on the cluster), [`run`] (loading and replacing the run), [`page`]
-//! (panels and appearance), [`lesson`], [`claims`], [`incident`], [`compare`], [`search`] (counterexample search), [`task`],
+//! (panels and appearance), [`lesson`], [`claims`], [`exercise`], [`compare`], [`search`] (counterexample search), [`task`],
 //! [`link`], [`present`] (presentation mode), [`live`] (real clients) and [`assets`] (texts loaded on demand).
 //! [`activity`] tracks what the user is doing, and long-running work is a [`job`].
 
@@ -16,9 +16,9 @@ pub mod claims;
 pub mod compare;
 pub mod course;
 pub mod draft;
+pub mod exercise;
 pub mod export;
 pub mod filter;
-pub mod incident;
 pub mod job;
 pub mod journey;
 pub mod lesson;
@@ -39,7 +39,7 @@ pub use assets::TextMsg;
 pub use challenge::ChallengeMsg;
 pub use claims::ClaimMsg;
 pub use compare::CompareMsg;
-pub use incident::IncidentMsg;
+pub use exercise::ExerciseMsg;
 pub use lesson::LessonMsg;
 pub use link::LinkMsg;
 pub use live::LiveMsg;
@@ -235,7 +235,7 @@ impl Model {
     /// Applies a message and returns the effects for the browser to perform.
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
-        if self.intercept_in_incident(&msg) {
+        if self.intercept_in_exercise(&msg) {
             return Vec::new();
         }
         if self.is_blocked_by_job(&msg) {
@@ -250,7 +250,7 @@ impl Model {
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::Challenge(msg) => self.update_challenge(msg),
             Msg::Claim(msg) => self.update_claim(msg),
-            Msg::Incident(msg) => self.update_incident(msg),
+            Msg::Exercise(msg) => self.update_exercise(msg),
             Msg::Compare(msg) => self.update_compare(msg),
             Msg::Search(msg) => self.update_search(msg),
             Msg::Text(msg) => self.update_text(msg),

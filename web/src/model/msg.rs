@@ -1,7 +1,7 @@
 //! The page's messages and effects.
 
 use super::{
-    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, IncidentMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg,
+    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg,
     PresentMsg, RunMsg, SearchMsg, TaskMsg, TextMsg, TimeMsg,
 };
 use crate::address::{Address, Place};
@@ -221,8 +221,8 @@ pub enum Msg {
     Challenge(ChallengeMsg),
     /// The claim.
     Claim(ClaimMsg),
-    /// The incident.
-    Incident(IncidentMsg),
+    /// The incident or lab.
+    Exercise(ExerciseMsg),
     /// The counterexample search.
     Search(SearchMsg),
     /// A comparison.
@@ -239,9 +239,9 @@ pub enum Msg {
     Live(LiveMsg),
 }
 
-impl From<IncidentMsg> for Msg {
-    fn from(msg: IncidentMsg) -> Msg {
-        Msg::Incident(msg)
+impl From<ExerciseMsg> for Msg {
+    fn from(msg: ExerciseMsg) -> Msg {
+        Msg::Exercise(msg)
     }
 }
 

@@ -201,7 +201,7 @@ impl Model {
     fn open_task(&mut self, text: String) -> Result<(), Vec<Effect>> {
         let task = Task::read(&text).map_err(|error| self.refuse(error.to_string()))?;
         if task.incident().is_some() {
-            self.open_incident(Place::Task(task.text()));
+            self.open_exercise(Place::Task(task.text()));
             return Ok(());
         }
         let words = self.task_words(&task, TaskMsg::Open(text))?;

@@ -4,6 +4,7 @@ use super::caption::Controls;
 use super::chosen::{ChosenProps, chosen, name_of};
 use super::compare::{self, ComparisonProps, Figures, comparison};
 use super::dock::{self, Dock};
+use super::exercise::{self, Host};
 use super::header::{CHALLENGE, CLAIMS, HeaderProps, header};
 use super::journey::journey;
 use super::left::{LeftProps, NetworkConditions, left, level_of};
@@ -11,7 +12,6 @@ use super::lesson::{LessonProps, lesson};
 use super::live::{LiveProps, live};
 use super::memo::memo;
 use super::moment::{MomentProps, Narration, moment, news, progress};
-use super::oncall::OnCall;
 use super::overlay::{OverProps, over};
 use super::picker::PickerProps;
 use super::present::lecture;
@@ -22,7 +22,7 @@ use super::{quiet, staging};
 use crate::i18n::{Lang, doings, sentence, tr};
 use crate::menu;
 use crate::model::compare::MAX_PANES;
-use crate::model::incident::IncidentState;
+use crate::model::exercise::ExerciseState;
 use crate::model::{CompareMsg, Model, Msg, Overlay, PageMsg, WidthClass};
 use crate::same::Same;
 use crate::select::{Ask, Selection};
@@ -133,8 +133,8 @@ impl App {
     fn page(&self, ctx: &Context<App>) -> Html {
         let model = ctx.props().store.model();
         let (lang, send) = (model.lang, self.send.clone());
-        if let Some(incident) = model.activity().incident() {
-            return self.on_call(&model, incident);
+        if let Some(exercise) = model.activity().exercise() {
+            return self.exercise(&model, exercise);
         }
         if model.present && model.activity().comparison().is_none() {
             let (words, level) = (said(&model, None), level_of(&model));
@@ -194,20 +194,24 @@ impl App {
         }
     }
 
-    /// An incident. The stage exists only in the debrief.
-    fn on_call(&self, model: &Model, incident: &IncidentState) -> Html {
-        let (lang, send, covered) = (model.lang, &self.send, incident.covered);
+    /// An incident or a lab. The stage exists only while there is a recording to show.
+    fn exercise(&self, model: &Model, state: &ExerciseState) -> Html {
+        let (lang, send, covered) = (model.lang, &self.send, state.covered);
         html! {
-            <div class="app is-oncall" data-covered={covered.to_string()} onpointerover={light}>
+            <div class={classes!("app", "is-exercise", state.is_lab().then_some("is-lab"))} data-covered={covered.to_string()} onpointerover={light}>
                 { quiet::header(model, send) }
                 <main class="places">
-                    <OnCall {lang} place={incident.place.clone()} {covered} send={send.clone()} />
+                    <Host {lang} place={state.place.clone()} {covered} send={send.clone()} />
                     if !covered {
                         <div class="oc-run">
                             <div class="places">{ self.stage(model) }{ self.right(model, &self.reasons(model)) }</div>
                             <div class="bottom">
-                                { memo(moment, MomentProps { lang, said: said(model, None), notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
-                                { self.transport(model) }
+                                if state.is_lab() {
+                                    { exercise::strip(model, send) }
+                                } else {
+                                    { memo(moment, MomentProps { lang, said: said(model, None), notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
+                                    { self.transport(model) }
+                                }
                             </div>
                         </div>
                     }

@@ -5,7 +5,7 @@ use crate::i18n::{Lang, tr};
 use crate::model::lesson::titles;
 use crate::model::mode::releases as releases_of;
 use crate::model::{
-    CompareMsg, IncidentMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Theme, WidthClass,
+    CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Theme, WidthClass,
 };
 use crate::platform::dom;
 use crate::view::icon::icon;
@@ -44,6 +44,8 @@ pub const CHALLENGE: &str = "#challenge";
 const COURSE: &str = "#course";
 /// The lesson picker's value for the list of incidents.
 const INCIDENTS: &str = "#incidents";
+/// The lesson picker's value for the list of labs.
+const LABS: &str = "#labs";
 
 /// The top bar.
 pub fn header(props: &HeaderProps) -> Html {
@@ -145,14 +147,15 @@ fn lessons(lang: Lang, chosen: Option<&'static str>, send: &Dispatcher) -> Html 
     let open = send.on_change(|name| match name.as_str() {
         CLAIMS => Msg::from(PageMsg::Open(Overlay::Claims)),
         COURSE => Msg::from(PageMsg::Open(Overlay::Course)),
-        INCIDENTS => IncidentMsg::LIST.into(),
+        LABS => ExerciseMsg::LABS.into(),
+        INCIDENTS => ExerciseMsg::INCIDENTS.into(),
         _ => LessonMsg::Open(name).into(),
     });
     let onchange = Callback::from(move |event: Event| {
         let name = dom::changed(&event);
         open.emit(event.clone());
         // Options that only open a list must not stay selected, or they could not be chosen again.
-        if [CLAIMS, COURSE, INCIDENTS].contains(&name.as_str()) {
+        if [CLAIMS, COURSE, LABS, INCIDENTS].contains(&name.as_str()) {
             dom::choose(&event, chosen.unwrap_or_default());
         }
     });
@@ -166,6 +169,7 @@ fn lessons(lang: Lang, chosen: Option<&'static str>, send: &Dispatcher) -> Html 
                 <option value={CHALLENGE} selected=true disabled=true>{ tr(lang, "level.caps") }</option>
             }
             <option value={COURSE}>{ tr(lang, "course.open") }</option>
+            <option value={LABS}>{ tr(lang, "labs.open") }</option>
             <option value={INCIDENTS}>{ tr(lang, "oncall.open") }</option>
             <optgroup label={tr(lang, "header.lessons")}>
                 { for titles(lang).map(|(name, title)| html! {

@@ -22,13 +22,14 @@ pub fn header(model: &Model, send: &Dispatcher) -> Html {
             |number| format!("{} · {}", number + 1, class.lesson.title),
         )
     });
-    let is_on_call = model.activity().incident().is_some();
-    let title = lesson.or_else(|| is_on_call.then(|| tr(lang, "oncall.title")));
+    let exercise = model.activity().exercise();
+    let title = lesson
+        .or_else(|| exercise.map(|it| tr(lang, if it.is_lab() { "labs.title" } else { "oncall.title" })));
     html! {
         <header class="header is-quiet">
             <h1 class="brand"><span class="brand-mark" aria-hidden="true" /><span class="brand-name">{ "kraftscope" }</span></h1>
             <span class="header-title">{ for title }</span>
-            if !is_on_call { <Clock send={send.clone()} /> }
+            if exercise.is_none_or(|it| it.is_lab() && !it.covered) { <Clock send={send.clone()} /> }
             <button class="button quiet" data-testid="course-open" onclick={send.on_click(PageMsg::Open(Overlay::Course))}>{ tr(lang, "lesson.course") }</button>
             <button class="button quiet" data-testid="language" lang={other.tag()} title={tr(lang, "header.language")}
                 onclick={send.on_click(PageMsg::SetLang(other))}>{ other.own_name() }</button>

@@ -186,7 +186,7 @@ pub fn Clock(props: &ClockProps) -> Html {
     let node = use_node_ref();
     {
         let (node, frames) = (node.clone(), props.send.store().frames.clone());
-        let is_on_call = props.send.store().model().activity().incident().is_some();
+        let is_on_call = props.send.store().model().activity().exercise().is_some_and(|it| !it.is_lab());
         use_effect_with(is_on_call, move |&is_on_call| {
             let text = move |time: Time| if is_on_call { time_of_day(time) } else { time.to_string() };
             let guard = frames.subscribe(move |tick| dom::set_text(&node, &text(tick.time)));

@@ -1,6 +1,6 @@
 //! The user's current activity, and the stack of suspended activities beneath it.
 //!
-//! The bottom of the stack is the user's own run: the sandbox or a live cluster. A lesson, a challenge, an incident or a
+//! The bottom of the stack is the user's own run: the sandbox or a live cluster. A lesson, a challenge, an exercise or a
 //! claim (the *guided* activities) and a comparison each have their own run, and suspend the activity that they were
 //! entered from.
 //! [`Model::enter`], [`Model::leave`] and [`Model::adopt_run`] are the only ways to change the activity.
@@ -15,7 +15,7 @@ use super::Model;
 use super::challenge::ChallengeState;
 use super::claims::ClaimState;
 use super::compare::Compare;
-use super::incident::IncidentState;
+use super::exercise::ExerciseState;
 use super::lesson::LessonState;
 use super::live::Live;
 use crate::session::Session;
@@ -34,8 +34,8 @@ pub enum Activity {
     Lesson(Box<LessonState>),
     /// Solving a challenge, possibly as part of a task.
     Challenge(Box<ChallengeState>),
-    /// Choosing an incident, solving it, or reading its debrief.
-    Incident(IncidentState),
+    /// Choosing an incident or a lab, solving it, or looking at its result.
+    Exercise(ExerciseState),
     /// Looking at the run of a claim.
     Claim(ClaimState),
     /// Comparing variants of a run. The pane in focus is the model's session.
@@ -63,17 +63,17 @@ accessors! {
     Live: Live, live, live_mut;
     Lesson: LessonState, lesson, lesson_mut;
     Challenge: ChallengeState, challenge, challenge_mut;
-    Incident: IncidentState, incident, incident_mut;
+    Exercise: ExerciseState, exercise, exercise_mut;
     Claim: ClaimState, claim, claim_mut;
     Compare: Compare, comparison, comparison_mut;
 }
 
 impl Activity {
-    /// Whether this is a lesson, a challenge, an incident or a claim.
+    /// Whether this is a lesson, a challenge, an exercise or a claim.
     pub const fn is_guided(&self) -> bool {
         matches!(
             self,
-            Activity::Lesson(_) | Activity::Challenge(_) | Activity::Incident(_) | Activity::Claim(_)
+            Activity::Lesson(_) | Activity::Challenge(_) | Activity::Exercise(_) | Activity::Claim(_)
         )
     }
 

@@ -3,7 +3,7 @@
 use super::*;
 use crate::i18n::Lang;
 use crate::model::{
-    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, IncidentMsg, LessonMsg, LiveMsg, PageMsg, RunMsg, Theme,
+    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LiveMsg, PageMsg, RunMsg, Theme,
     TimeMsg,
 };
 use kraftscope_core::time::Span;
@@ -15,11 +15,13 @@ enum Kind {
     Lesson,
     Challenge,
     Incident,
+    Lab,
     Claim,
     Compare,
 }
 
-const ENTERED: [Kind; 5] = [Kind::Lesson, Kind::Challenge, Kind::Incident, Kind::Claim, Kind::Compare];
+const ENTERED: [Kind; 6] =
+    [Kind::Lesson, Kind::Challenge, Kind::Incident, Kind::Lab, Kind::Claim, Kind::Compare];
 
 fn kind(model: &Model) -> Kind {
     match model.activity() {
@@ -27,7 +29,8 @@ fn kind(model: &Model) -> Kind {
         Activity::Live(_) => Kind::Live,
         Activity::Lesson(_) => Kind::Lesson,
         Activity::Challenge(_) => Kind::Challenge,
-        Activity::Incident(_) => Kind::Incident,
+        Activity::Exercise(exercise) if exercise.is_lab() => Kind::Lab,
+        Activity::Exercise(_) => Kind::Incident,
         Activity::Claim(_) => Kind::Claim,
         Activity::Compare(_) => Kind::Compare,
     }
@@ -49,9 +52,9 @@ fn enter(model: &mut Model, next: Kind) {
     match next {
         Kind::Lesson => model.say(LessonMsg::Open("03-leader-dies".into())),
         Kind::Challenge => model.say(ChallengeMsg::Open("02-another-leader".into())),
-        Kind::Incident => {
-            model.say(IncidentMsg::Open("01-missing-copies".into(), None));
-            model.say(IncidentMsg::Reveal("brokers 3\n----\nuntil ready\n".into()));
+        Kind::Incident | Kind::Lab => {
+            model.say(if next == Kind::Lab { ExerciseMsg::LABS } else { ExerciseMsg::INCIDENTS });
+            model.say(ExerciseMsg::Reveal("brokers 3\n----\nuntil ready\n".into()));
         }
         Kind::Claim => model.say(ClaimMsg::Open("05-stale-reads".into())),
         Kind::Compare if kind(model) == Kind::Compare => model.say(CompareMsg::Kind("set".into())),
@@ -65,7 +68,7 @@ fn leave(model: &mut Model) {
     match kind(model) {
         Kind::Lesson => model.say(LessonMsg::Open(String::new())),
         Kind::Challenge => model.say(ChallengeMsg::Leave),
-        Kind::Incident => model.say(IncidentMsg::Leave),
+        Kind::Incident | Kind::Lab => model.say(ExerciseMsg::Leave),
         Kind::Claim => model.say(ClaimMsg::Open(String::new())),
         Kind::Compare => model.say(CompareMsg::Close),
         Kind::Sandbox | Kind::Live => unreachable!("there is nothing beneath it"),

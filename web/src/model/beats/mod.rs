@@ -37,7 +37,7 @@ impl Model {
     /// The caption of a beat in the current scene.
     pub fn caption_of(&self, beat: &Beat) -> Caption {
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), beat));
-        self.debrief_caption(beat, &caption).unwrap_or(caption)
+        self.recording_caption(beat, &caption).unwrap_or(caption)
     }
 
     /// The indicators that the open lesson hides.

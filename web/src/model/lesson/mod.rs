@@ -64,8 +64,8 @@ const LEVEL: &str = "level";
 /// The prefix of a task's bookmark, followed by its progress and its text.
 const TASK: &str = "task";
 
-/// The prefix of an incident's bookmark, followed by its address.
-const INCIDENT: &str = "incident";
+/// The prefix of an incident's or a lab's bookmark, followed by its address.
+const EXERCISE: &str = "incident";
 /// The maximum total number of events in a user-written lesson, which the page computes while the user waits.
 const MAX_LESSON_EVENTS: u64 = 100_000;
 
@@ -214,8 +214,8 @@ impl Model {
 
     /// The open activity and its progress, for restoring them after a reload.
     pub fn bookmark(&self) -> Option<String> {
-        if let Some(incident) = self.activity.incident() {
-            return Some(format!("{INCIDENT} {}", incident.place));
+        if let Some(exercise) = self.activity.exercise() {
+            return Some(format!("{EXERCISE} {}", exercise.address()));
         }
         if let Some(shown) = self.activity.claim().and_then(ClaimState::shown) {
             return Some(format!("{CLAIM} {}", shown.name));
@@ -245,8 +245,8 @@ impl Model {
         if name == CLAIM {
             return self.resume_claim(state, again);
         }
-        if name == INCIDENT {
-            self.resume_incident(state);
+        if name == EXERCISE {
+            self.resume_exercise(state);
             return Ok(());
         }
         if name == TASK {

@@ -5,7 +5,7 @@ use super::super::prose::blocks;
 use super::dialogue;
 use crate::i18n::{Lang, t, tr};
 use crate::model::course::{Entry, State};
-use crate::model::{ChallengeMsg, IncidentMsg, LessonMsg, Overlay, PageMsg, TaskMsg};
+use crate::model::{ChallengeMsg, ExerciseMsg, LessonMsg, Overlay, PageMsg, TaskMsg};
 use kraftscope_tutorials::{Challenge, Group, TRACKS, Track};
 use yew::prelude::*;
 
@@ -28,9 +28,12 @@ pub(super) fn course(lang: Lang, send: &Dispatcher) -> Html {
                 <button class="button" data-testid="course-task" onclick={send.on_click(TaskMsg::Set)}>{ tr(lang, "task.set") }</button>
                 <button class="button" data-testid="course-answers" onclick={send.on_click(TaskMsg::Check(String::new()))}>{ tr(lang, "answers") }</button>
             </div>
+            <h3>{ tr(lang, "labs.title") }</h3>
+            <p class="note">{ tr(lang, "labs.what") }</p>
+            <div class="row"><button class="button" data-testid="course-labs" onclick={send.on_click(ExerciseMsg::LABS)}>{ tr(lang, "labs.open") }</button></div>
             <h3>{ tr(lang, "oncall.title") }</h3>
             <p class="note">{ tr(lang, "oncall.what") }</p>
-            <div class="row"><button class="button" data-testid="course-oncall" onclick={send.on_click(IncidentMsg::LIST)}>{ tr(lang, "oncall.open") }</button></div>
+            <div class="row"><button class="button" data-testid="course-oncall" onclick={send.on_click(ExerciseMsg::INCIDENTS)}>{ tr(lang, "oncall.open") }</button></div>
             <h3>{ tr(lang, "claims.title") }</h3>
             <p class="note">{ tr(lang, "course.claims.what") }</p>
             <div class="row"><button class="button" data-testid="course-claims" onclick={send.on_click(PageMsg::Open(Overlay::Claims))}>{ tr(lang, "claims.title") }</button></div>

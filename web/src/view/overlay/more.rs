@@ -6,7 +6,7 @@ use super::super::props::Dispatcher;
 use super::super::transport::{paces, steps, until};
 use super::dialogue;
 use crate::i18n::{Lang, tr};
-use crate::model::{IncidentMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, RunMsg};
+use crate::model::{ExerciseMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, RunMsg};
 use yew::prelude::*;
 
 /// The remaining buttons.
@@ -22,7 +22,7 @@ pub(super) fn more(lang: Lang, send: &Dispatcher) -> Html {
         html! { <button class="button" data-testid={id} onclick={send.on_click(msg)}>{ tr(lang, key) }</button> }
     };
     let is_comparing = model.activity().comparison().is_some();
-    let incident = model.activity().incident();
+    let exercise = model.activity().exercise();
     let body = html! {
         <div class="more">
             if model.activity().lesson().is_some() {
@@ -31,7 +31,7 @@ pub(super) fn more(lang: Lang, send: &Dispatcher) -> Html {
                     { button("more-leave", "lesson.leave", LessonMsg::Open(String::new()).into()) }
                 </> }) }
             }
-            if !incident.is_some_and(|incident| incident.covered) {
+            if !exercise.is_some_and(|exercise| exercise.covered) {
                 { group("view", html! { <>
                     if model.is_quiet() { { button("more-tools", "header.tools", PageMsg::ToggleTools.into()) } }
                     if !is_comparing { { picker(&PickerProps::of(&model, send)) } }
@@ -41,14 +41,14 @@ pub(super) fn more(lang: Lang, send: &Dispatcher) -> Html {
                     { steps(lang, model.step, send) }{ paces(lang, model.player.pace, model.session.follows(), send) }{ until(lang, send) }
                 </> }) }
             }
-            if incident.is_none() {
+            if exercise.is_none() {
                 { group("cluster", html! { <>
                     { modes(lang, mode, false, send) }{ releases(lang, mode, release, send) }{ compare(lang, is_comparing, send) }
                     { button("more-healthy", "lesson.fresh", RunMsg::Fresh.into()) }
                 </> }) }
             }
             { group("page", html! { <>
-                if incident.is_some() { { button("more-leave", "oncall.leave", IncidentMsg::Leave.into()) } }
+                if exercise.is_some() { { button("more-leave", "oncall.leave", ExerciseMsg::Leave.into()) } }
                 { button("more-share", "header.share", LinkMsg::Share.into()) }
                 { button("more-commands", "header.commands", PageMsg::Open(Overlay::Palette).into()) }
                 { button("more-help", "help.title", PageMsg::Open(Overlay::Help).into()) }

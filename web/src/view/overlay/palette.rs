@@ -8,7 +8,7 @@ use crate::keys::HELP;
 use crate::menu;
 use crate::model::lesson::titles;
 use crate::model::{
-    ActMsg, CompareMsg, IncidentMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Tab,
+    ActMsg, CompareMsg, ExerciseMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Tab,
     TaskMsg, Theme, TimeMsg,
 };
 use crate::platform::dom;
@@ -60,7 +60,8 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("keys.present", PresentMsg::Toggle.into()),
         say("keys.help", PageMsg::Open(Overlay::Help).into()),
         say("course.title", PageMsg::Open(Overlay::Course).into()),
-        say("oncall.open", IncidentMsg::LIST.into()),
+        say("labs.open", ExerciseMsg::LABS.into()),
+        say("oncall.open", ExerciseMsg::INCIDENTS.into()),
         say("make.title", PageMsg::Open(Overlay::Make).into()),
         say("task.set", TaskMsg::Set.into()),
         say("answers", TaskMsg::Check(String::new()).into()),

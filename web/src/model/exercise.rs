@@ -1,0 +1,391 @@
+//! Incidents and labs: which one is open, and the recording that it shows on the stage.
+//!
+//! The worker runs an exercise, and `static/later/oncall.mjs` or `labs.mjs` shows it, so this module knows no particular
+//! one. While the stage is covered, the session is an empty placeholder. Otherwise it is a recording, such as a shift or
+//! a counterexample, which cannot be changed because the text next to it refers to its events by number.
+
+use super::job::Job;
+use super::{Activity, Effect, LessonMsg, Model, Msg, Notice, RunMsg, TimeMsg};
+use crate::address::{Address, Place};
+use crate::i18n::caption::{Caption, Phrase};
+use crate::i18n::doings;
+use crate::session::Session;
+use kraftscope_core::beats::{Beat, Fact, Subject};
+use kraftscope_core::id::StepId;
+use kraftscope_core::sim::genesis::Genesis;
+
+/// Messages for incidents and labs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExerciseMsg {
+    /// Open this incident, lab or list.
+    Open(Place),
+    /// Cover the stage, because a shift starts.
+    Cover,
+    /// Lift the cover and load this run.
+    Reveal(String),
+    /// End a lab's playback at this event instead of the end of its script.
+    End(StepId),
+    /// Show this moment as soon as the run is loaded.
+    Moment(Moment),
+    /// Create a link to the open lab with this rule.
+    Share(String),
+    /// Make the recording the user's own run.
+    Explore,
+    /// Return to the user's own run.
+    Leave,
+}
+
+/// A point in a recording.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moment {
+    /// The event at the cursor, or `None` for the start of a lab's run.
+    event: Option<StepId>,
+    /// The name of the scene.
+    scene: String,
+    /// The text to show until a beat is played: a sentence, and optionally a second line.
+    caption: String,
+}
+
+impl ExerciseMsg {
+    /// The message that opens the list of incidents.
+    pub const INCIDENTS: ExerciseMsg = ExerciseMsg::Open(Place::Incident(String::new(), None));
+    /// The message that opens the list of labs.
+    pub const LABS: ExerciseMsg = ExerciseMsg::Open(Place::Lab(String::new(), None));
+
+    /// Parses a message from a JavaScript module. A moment is `EVENT SCENE` or `start SCENE`, followed by the lines of
+    /// its caption.
+    pub fn read(kind: &str, text: String) -> Option<ExerciseMsg> {
+        Some(match kind {
+            "open" => ExerciseMsg::Open(Place::Incident(text, None)),
+            "lab" => ExerciseMsg::Open(Place::Lab(text, None)),
+            "cover" => ExerciseMsg::Cover,
+            "reveal" => ExerciseMsg::Reveal(text),
+            "end" => ExerciseMsg::End(StepId(text.parse().ok()?)),
+            "moment" => {
+                let (place, caption) = text.split_once('\n').unwrap_or((&text, ""));
+                let (event, scene) = place.split_once(' ')?;
+                let event = if event == "start" { None } else { Some(StepId(event.parse().ok()?)) };
+                ExerciseMsg::Moment(Moment { event, scene: scene.to_owned(), caption: caption.to_owned() })
+            }
+            "share" => ExerciseMsg::Share(text),
+            "explore" => ExerciseMsg::Explore,
+            "leave" => ExerciseMsg::Leave,
+            _ => return None,
+        })
+    }
+}
+
+/// The open incident or lab.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExerciseState {
+    /// The incident, the lab, a list of them, or a task that sets an incident.
+    pub place: Place,
+    /// Whether the stage is hidden.
+    pub covered: bool,
+    /// The last moment that was asked for. Once it is shown, its event is known.
+    moment: Option<Moment>,
+    /// The event at which playback ends. Only a lab has one.
+    end: Option<StepId>,
+}
+
+impl ExerciseState {
+    fn new(place: Place, covered: bool) -> ExerciseState {
+        ExerciseState { place, covered, moment: None, end: None }
+    }
+
+    /// Whether this is a lab or the list of labs.
+    pub const fn is_lab(&self) -> bool {
+        matches!(self.place, Place::Lab(..))
+    }
+
+    /// The place without a link's rule, which must not replace the user's later edits after a reload.
+    pub(super) fn address(&self) -> Place {
+        match &self.place {
+            Place::Lab(name, _) => Place::Lab(name.clone(), None),
+            place => place.clone(),
+        }
+    }
+}
+
+fn placeholder() -> Session {
+    Session::new(Genesis::default()).expect("the default genesis is valid")
+}
+
+impl Model {
+    pub(super) fn update_exercise(&mut self, msg: ExerciseMsg) -> Vec<Effect> {
+        match (msg, self.activity.exercise_mut()) {
+            (ExerciseMsg::Open(place), _) => self.open_exercise(place),
+            // The worker may respond after the user has left.
+            (_, None) => return Vec::new(),
+            (ExerciseMsg::Cover, _) => self.replace_recording(placeholder(), true),
+            (ExerciseMsg::Reveal(text), _) => match Session::begin(&text) {
+                Ok((session, reading)) => {
+                    self.replace_recording(session, false);
+                    self.begin_job(Job::Read(Box::new(reading), text));
+                }
+                Err(what) => return self.not_loaded(what),
+            },
+            (ExerciseMsg::End(end), Some(exercise)) => exercise.end = Some(end),
+            (ExerciseMsg::Moment(moment), Some(exercise)) if !exercise.covered => {
+                exercise.moment = Some(moment);
+                if self.job.is_none() {
+                    self.show_moment();
+                }
+            }
+            (ExerciseMsg::Moment(_), _) => {}
+            (ExerciseMsg::Share(rule), Some(exercise)) => {
+                if let Place::Lab(name, _) = exercise.address() {
+                    return self.link_to(Place::Lab(name, Some(rule)));
+                }
+            }
+            (ExerciseMsg::Explore, _) => {
+                let (text, subject) = (self.text(), self.subject());
+                self.job = None;
+                self.leave_guided();
+                self.update_run(RunMsg::Load(text));
+                self.reel.subject = subject;
+            }
+            (ExerciseMsg::Leave, _) => {
+                self.job = None;
+                self.leave_guided();
+            }
+        }
+        vec![Effect::Save]
+    }
+
+    pub(super) fn open_exercise(&mut self, place: Place) {
+        self.job = None;
+        self.enter(Activity::Exercise(ExerciseState::new(place, true)), placeholder());
+        (self.player.playing, self.notice) = (false, None);
+        self.follow();
+    }
+
+    /// Resumes the exercise at this address after a reload.
+    pub(super) fn resume_exercise(&mut self, fragment: &str) {
+        if let Some(Ok(address)) = Address::read(fragment) {
+            self.reenter(Activity::Exercise(ExerciseState::new(address.place, true)));
+        }
+    }
+
+    fn replace_recording(&mut self, session: Session, covered: bool) {
+        if let Some(exercise) = self.activity.exercise_mut() {
+            // By now the module has taken a link's rule.
+            *exercise = ExerciseState::new(exercise.address(), covered);
+        }
+        (self.session, self.job, self.notice) = (session, None, None);
+        (self.player.playing, self.player.circle, self.reel.subject) = (false, None, Subject::Cluster);
+        self.reset_view();
+        self.follow();
+    }
+
+    /// Shows the moment that the module has asked for, if any. The recording must be loaded.
+    pub(super) fn show_moment(&mut self) {
+        self.session.arrive();
+        let Some(exercise) = self.activity.exercise_mut() else { return };
+        if exercise.is_lab() {
+            exercise.end.get_or_insert(self.session.end());
+        }
+        if let Some(moment) = &mut exercise.moment {
+            match moment.event {
+                Some(event) => self.session.seek(exercise.end.map_or(event, |end| event.min(end))),
+                None => rewind(&mut self.session, exercise.end),
+            }
+            moment.event = Some(self.session.event());
+            let scene = moment.scene.clone();
+            (self.player.playing, self.selected) = (false, None);
+            if self.show_named_scene(&scene).is_err() {
+                self.show_scene(Subject::Cluster);
+            }
+            self.zoomed &= self.activity.exercise().is_some_and(|exercise| !exercise.is_lab());
+        }
+        self.follow();
+    }
+
+    /// The caption of the moment that is shown, until the cursor moves.
+    pub fn moment_caption(&self) -> Option<Caption> {
+        let moment = self.activity.exercise()?.moment.as_ref()?;
+        let (text, why) = moment.caption.split_once('\n').unwrap_or((&moment.caption, ""));
+        (moment.event == Some(self.session.event())).then(|| plain(text.to_owned(), why.to_owned()))
+    }
+
+    /// Whether a lab's playback has reached its end.
+    pub fn is_recording_over(&self) -> bool {
+        let end = self.activity.exercise().and_then(|exercise| exercise.end);
+        end.is_some_and(|end| self.session.event() >= end) && !self.reel.is_moving()
+    }
+
+    /// Applies the rules of an open exercise to a message. Returns whether the message must be dropped.
+    pub(super) fn intercept_in_exercise(&mut self, msg: &Msg) -> bool {
+        let Some(exercise) = self.activity.exercise() else { return false };
+        match msg {
+            Msg::Time(_) | Msg::Act(_) | Msg::Compare(_) if exercise.covered => true,
+            Msg::Time(msg) if self.job.is_none() => exercise.end.is_some_and(|end| self.play_until(end, msg)),
+            Msg::Present(_) => !self.present,
+            Msg::Act(_) => {
+                let key = if exercise.is_lab() { "lab.recording" } else { "oncall.recording" };
+                self.tell(Notice::good(key, Vec::new()));
+                true
+            }
+            // The back button sends this, and must not wait for the recording to load.
+            Msg::Lesson(LessonMsg::Open(_)) => {
+                self.job = None;
+                false
+            }
+            _ => false,
+        }
+    }
+
+    /// Keeps playback within a recording that ends at `end`. Returns whether the message needs no further handling.
+    fn play_until(&mut self, end: StepId, msg: &TimeMsg) -> bool {
+        self.player.stop_at = Some(end);
+        let is_over = self.is_recording_over();
+        let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.player.playing;
+        match msg {
+            TimeMsg::Forward | TimeMsg::ForwardNotable => return is_over,
+            TimeMsg::ToEnd => self.session.seek(end),
+            _ if starts || *msg == TimeMsg::ToStart => rewind(&mut self.session, Some(end)),
+            _ => return false,
+        }
+        self.follow();
+        self.player.playing = starts;
+        true
+    }
+
+    /// Rewords "You broke the disk" in a recording, where most actions are not the user's.
+    pub(super) fn recording_caption(&self, beat: &Beat, usual: &Caption) -> Option<Caption> {
+        self.activity.exercise()?;
+        let Fact::Action(action) = beat.main().next()?.fact else { return None };
+        let text = self.words(|words| {
+            doings::happened(words, &action).filter(|_| usual.sentence() == doings::did(words, &action))
+        })?;
+        Some(plain(text, usual.why.clone()))
+    }
+
+    /// The text to store for a reload. An exercise is restored from the user's input, so its run is not stored.
+    pub fn stored_text(&self) -> String {
+        if self.activity.exercise().is_some() { placeholder().text() } else { self.text() }
+    }
+}
+
+/// Seeks past the cluster's startup, or to the first event if the cluster is not ready by `end`.
+fn rewind(session: &mut Session, end: Option<StepId>) {
+    session.seek(StepId(0));
+    if session.until("ready", end.unwrap_or_default().0) != Ok(true) {
+        session.seek(StepId(0));
+    }
+}
+
+/// A caption without highlighted names.
+fn plain(text: String, why: String) -> Caption {
+    Caption { phrases: vec![Phrase { text, strong: false, node: None }], why }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+    use crate::model::{ActMsg, TaskMsg, Theme};
+
+    const RUN: &str = "brokers 3\ntopic orders partitions 1 replicas 3\n----\nuntil ready\nrun 60s\n";
+
+    fn on_call() -> Model {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.update(Place::Incident("09-flapping".into(), Some(7)).open());
+        model
+    }
+
+    fn tell(model: &mut Model, kind: &str, text: &str) {
+        model.update(ExerciseMsg::read(kind, text.to_owned()).expect("a known message").into());
+    }
+
+    /// A lab that was opened with a rule, and shows a counterexample that ends at event 900.
+    fn lab() -> Model {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.update(Place::Lab("isr".into(), Some("true".into())).open());
+        tell(&mut model, "reveal", RUN);
+        tell(&mut model, "end", "900");
+        tell(&mut model, "moment", "800 partition:orders-0\nBroker 1 asks.\nYour rule answers 3.");
+        model.work(|| true);
+        model
+    }
+
+    #[test]
+    fn a_counterexample_opens_at_the_call_and_plays_no_further_than_its_end() {
+        let mut model = lab();
+        let caption = model.moment_caption().expect("the call's caption");
+        assert_eq!((model.session.event(), &*caption.why), (StepId(800), "Your rule answers 3."));
+        for _ in 0..50 {
+            model.update(TimeMsg::Forward.into());
+            model.complete_step();
+        }
+        assert_eq!((model.session.event(), model.moment_caption()), (StepId(900), None));
+        model.update(TimeMsg::Play.into());
+        assert!(model.player.playing && model.session.holds("ready") && model.session.event() < StepId(800));
+    }
+
+    #[test]
+    fn a_recording_that_fails_late_is_reported_within_the_lab() {
+        let mut model = lab();
+        tell(&mut model, "reveal", &format!("{RUN}expect isr orders-0 = 9\n"));
+        model.work(|| true);
+        assert!(model.refusal().is_some() && model.place().is_some());
+    }
+
+    #[test]
+    fn a_rule_is_in_a_shared_link_but_not_in_the_address() {
+        let mut model = lab();
+        assert_eq!(model.place(), Some(Place::Lab("isr".into(), None)));
+        let effects = model.update(ExerciseMsg::Share("false".into()).into());
+        let [Effect::Link(address)] = &*effects else { panic!("a link") };
+        assert_eq!(address.place, Place::Lab("isr".into(), Some("false".into())));
+    }
+
+    #[test]
+    fn a_counterexample_opens_in_the_sandbox_and_the_own_run_is_kept() {
+        let mut model = lab();
+        tell(&mut model, "explore", "");
+        model.work(|| true);
+        assert_eq!((model.place(), model.session.event()), (None, StepId(800)));
+        model.update(RunMsg::Swap.into());
+        assert_eq!(model.text(), Model::opening(Lang::English, Theme::Auto).text());
+    }
+
+    #[test]
+    fn a_covered_stage_ignores_playback() {
+        let mut model = on_call();
+        model.update(TimeMsg::Play.into());
+        assert!(!model.player.playing);
+    }
+
+    #[test]
+    fn a_moment_waits_for_the_recording_which_cannot_be_changed() {
+        let mut model = on_call();
+        model.at_once = 1;
+        model.update(ExerciseMsg::Reveal(RUN.into()).into());
+        tell(&mut model, "moment", "900 partition orders-0");
+        assert!(model.job.is_some());
+        model.work(|| true);
+        assert_eq!(
+            (model.session.event(), model.scene_name()),
+            (StepId(900), Some("partition:orders-0".into()))
+        );
+        model.update(ActMsg::Line("crash broker-1".into()).into());
+        assert!(!model.text().contains("crash"));
+    }
+
+    #[test]
+    fn a_reload_reopens_the_incident_its_task_or_the_lab() {
+        let mut task = Model::opening(Lang::English, Theme::Auto);
+        task.update(TaskMsg::Open("task 2\nincident 09-flapping\n".into()).into());
+        for mut model in [on_call(), task, lab()] {
+            model.update(ExerciseMsg::Reveal(RUN.into()).into());
+            let mut later = Model::reading(model.stored_text(), Lang::English, Theme::Auto).expect("a run");
+            assert_eq!(later.text(), model.stored_text());
+            later.update(LessonMsg::Resume(model.bookmark().expect("an exercise is open")).into());
+            assert_eq!(
+                later.activity.exercise().map(|it| (Some(it.place.clone()), it.covered)),
+                Some((model.place(), true))
+            );
+        }
+    }
+}
