@@ -24,11 +24,8 @@ const input = (name, value, ...more) => make('div', {}, make('dt', {}, make('cod
 
 /** The brief and the inputs. @param {Brief} brief @param {Say} say */
 export function taskSheet({ html, inputs }, say) {
-  const described = new Set();
   const rows = inputs.map(({ name, about, example, fields }) => {
-    // Inputs of the same type share their fields, which are described once.
-    const fresh = fields.filter((field) => !described.has(field.join()) && described.add(field.join()));
-    const items = fresh.map(([field, meaning]) => make('li', {}, make('code', { textContent: `.${field}` }), ` ${meaning}`));
+    const items = fields.map(([field, meaning]) => make('li', {}, make('code', { textContent: `.${field}` }), ` ${meaning}`));
     const row = input(name, example, ...(items.length > 0 ? [make('ul', { className: 'note' }, ...items)] : []));
     row.firstElementChild?.append(' ', make('span', { textContent: about }));
     return row;

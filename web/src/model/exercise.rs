@@ -185,20 +185,32 @@ impl Model {
         if exercise.is_lab() {
             exercise.end.get_or_insert(self.session.end());
         }
-        if let Some(moment) = &mut exercise.moment {
-            match moment.event {
-                Some(event) => self.session.seek(exercise.end.map_or(event, |end| event.min(end))),
-                None => rewind(&mut self.session, exercise.end),
-            }
-            moment.event = Some(self.session.event());
-            let scene = moment.scene.clone();
+        let (end, is_lab) = (exercise.end.unwrap_or(StepId(u64::MAX)), exercise.is_lab());
+        if let Some(moment) = exercise.moment.take() {
             (self.player.playing, self.selected) = (false, None);
-            if self.show_named_scene(&scene).is_err() {
+            self.session.seek(moment.event.map_or(self.session.end(), |event| event.min(end)));
+            if self.show_named_scene(&moment.scene).is_err() {
                 self.show_scene(Subject::Cluster);
             }
-            self.zoomed &= self.activity.exercise().is_some_and(|exercise| !exercise.is_lab());
+            self.zoomed &= !is_lab;
+            if moment.event.is_none() {
+                self.rewind(end);
+            }
+            if let Some(exercise) = self.activity.exercise_mut() {
+                exercise.moment = Some(Moment { event: Some(self.session.event()), ..moment });
+            }
         }
         self.follow();
+    }
+
+    /// Seeks to the end of the cluster's startup. Seeks to the first event instead if the cluster is not ready by `end`,
+    /// or if the scene is the quorum, whose first election is part of the story.
+    fn rewind(&mut self, end: StepId) {
+        self.session.seek(StepId(0));
+        let limit = end.min(self.session.end()).0;
+        if self.subject() != Subject::Quorum && self.session.until("ready", limit) != Ok(true) {
+            self.session.seek(StepId(0));
+        }
     }
 
     /// The caption of the moment that is shown, until the cursor moves.
@@ -243,7 +255,7 @@ impl Model {
         match msg {
             TimeMsg::Forward | TimeMsg::ForwardNotable => return is_over,
             TimeMsg::ToEnd => self.session.seek(end),
-            _ if starts || *msg == TimeMsg::ToStart => rewind(&mut self.session, Some(end)),
+            _ if starts || *msg == TimeMsg::ToStart => self.rewind(end),
             _ => return false,
         }
         self.follow();
@@ -264,14 +276,6 @@ impl Model {
     /// The text to store for a reload. An exercise is restored from the user's input, so its run is not stored.
     pub fn stored_text(&self) -> String {
         if self.activity.exercise().is_some() { placeholder().text() } else { self.text() }
-    }
-}
-
-/// Seeks past the cluster's startup, or to the first event if the cluster is not ready by `end`.
-fn rewind(session: &mut Session, end: Option<StepId>) {
-    session.seek(StepId(0));
-    if session.until("ready", end.unwrap_or_default().0) != Ok(true) {
-        session.seek(StepId(0));
     }
 }
 
