@@ -1,5 +1,5 @@
 /** The sheets of a lab's panel: the task, the verdict, the hints and the attempts. */
-import { button, lang, make } from './window.mjs';
+import { button, make } from './window.mjs';
 
 /** @typedef {import('./judge.mjs').Brief} Brief */
 /** @typedef {import('./judge.mjs').Verdict} Verdict */
@@ -69,9 +69,8 @@ export function refutedSheet(rule, verdict, actions, say) {
 /** @param {string} rule @param {Verdict} verdict @param {Brief} brief @param {string} next the next lab, if any @param {Actions} actions @param {Say} say */
 export function passedSheet(rule, verdict, brief, next, actions, say) {
   const onward = button('lab-next', next ? say('lab.next', { title: say(`lab.title.${next}`) }) : say('labs.all'), actions.next, 'primary lab-next');
-  const searched = say('lab.searched', { runs: verdict.runs.toLocaleString(lang()), events: verdict.events.toLocaleString(lang()) });
   return [
-    banner(verdict, say, make('p', { className: 'note', textContent: searched })),
+    banner(verdict, say),
     section(say('lab.solution'), code(brief.solution), ...(rule.trim() === brief.solution ? [] : [make('p', { className: 'note', textContent: say('lab.rule') }), code(rule)]), prose(brief.explanation)),
     onward,
   ];

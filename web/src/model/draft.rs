@@ -141,6 +141,7 @@ impl Draft {
                 }
             }
             "production" => *next = next.clone().in_production(text == "true"),
+            "rule" if text.is_empty() => next.settings.rule = None,
             "start-time" => next.start_time = span(text)?,
             "latency" => next.latency = Latency::parse(text).unwrap_or(next.latency),
             "producers" => {

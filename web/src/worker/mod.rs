@@ -1,11 +1,12 @@
 //! The code that runs in the web worker. It searches for a counterexample, shrinks it and reports its progress. It also
-//! generates exports, grades answers ([`grading`]) and plays incidents ([`oncall`]).
+//! generates exports, grades answers ([`grading`]), plays incidents ([`oncall`]) and judges rules ([`labs`]).
 //!
 //! It works in slices and yields to the event loop between them, so that its messages are delivered.
 
 pub mod export;
 pub mod grading;
 pub mod import;
+pub mod labs;
 pub mod oncall;
 pub mod search;
 
@@ -35,6 +36,9 @@ pub fn start() {
         let text = event.data().as_string().unwrap_or_default();
         if let Ok(request) = serde_json::from_str(&text) {
             return tell(&desk.handle(request));
+        }
+        if let Ok(request) = serde_json::from_str(&text) {
+            return tell(&labs::handle(request));
         }
         if let Ok(request) = serde_json::from_str(&text) {
             return post_file(export::make(request));

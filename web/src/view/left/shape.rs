@@ -97,6 +97,10 @@ pub(super) fn shape(lang: Lang, draft: &Draft, send: &Dispatcher) -> Html {
                 <span class="spring" />
                 <button class="button small" data-testid="own-bring" onclick={send.on_click(RunMsg::Bring)}>{ tr(lang, "own") }</button>
             </div>
+            if let Some(rule) = next.settings.rule {
+                <p class="warning" data-testid="own-rule">{ t(lang, "left.rule", &[("rule", rule.to_string())]) }</p>
+                <button class="button small" data-testid="remove-rule" onclick={send.on_click(RunMsg::Set("rule".into(), String::new()))}>{ tr(lang, "left.rule.remove") }</button>
+            }
             { choice("production", tr(lang, "left.production"), made_for.to_vec(), if production { "true" } else { "false" }, send) }
             if production {
                 <p class="note" data-testid="production">{ t(lang, "left.production.what", &[("lines", draft.production().join(" · "))]) }</p>

@@ -35,6 +35,7 @@ mod harness;
 mod hunt;
 mod journey;
 mod keyboard;
+mod labs;
 mod learning;
 mod lessons;
 mod life;
@@ -99,6 +100,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("learning", learning::CASES),
     ("tasks", tasks::CASES),
     ("oncall", oncall::CASES),
+    ("labs", labs::CASES),
     ("lessons", lessons::CASES),
     ("life", life::CASES),
     ("claims", claims::CASES),

@@ -15,7 +15,7 @@ pub(super) const CASES: &[Case] = &[
 
 const FIRST: &str = "#incident=01-missing-copies&seed=7";
 
-fn appears(page: &Page, id: &str) -> Result<()> {
+pub(super) fn appears(page: &Page, id: &str) -> Result<()> {
     page.wait_long_until(&format!("document.querySelector('[data-testid={id}]')"))
 }
 
@@ -30,7 +30,7 @@ fn prompt_is(page: &Page, text: &str) -> Result<()> {
 }
 
 /// Types into whatever has the focus, then presses a key.
-fn type_keys(page: &Page, text: &str, key: &str) -> Result<()> {
+pub(super) fn type_keys(page: &Page, text: &str, key: &str) -> Result<()> {
     let letters: Vec<String> = text.chars().map(|letter| letter.to_string().replace(' ', "Space")).collect();
     page.press(&letters.iter().map(String::as_str).chain([key]).collect::<Vec<_>>())
 }
@@ -174,9 +174,12 @@ fn single_file(page: &mut Page) -> Result<()> {
     give_up(page)
 }
 
+/// Defines `find(id)`, which waits for the element with this `data-testid`.
+pub(super) const FIND: &str = "const find = async (id) => { for (;;) { \
+    const found = document.querySelector(`[data-testid=${id}]`); \
+    if (found) return found; await new Promise(requestAnimationFrame); } };";
+
 fn accessible(page: &mut Page) -> Result<()> {
-    let find = "const find = async (id) => { for (;;) { const found = document.querySelector(`[data-testid=${id}]`); \
-        if (found) return found; await new Promise(requestAnimationFrame); } };";
     let screens = [
         ("list", "await find('oncall-incidents')"),
         (
@@ -191,7 +194,7 @@ fn accessible(page: &mut Page) -> Result<()> {
     access::look_at(
         page,
         "#incidents",
-        &screens.map(|(name, way)| (name, format!("{find} {way}"))),
+        &screens.map(|(name, way)| (name, format!("{FIND} {way}"))),
         View::default(),
     )
 }
