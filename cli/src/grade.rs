@@ -3,7 +3,9 @@
 use crate::arguments::write;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
-use kraftscope_tutorials::task::{Found, Grader, Mark, Task, Verdict, csv, gather, table};
+use kraftscope_tutorials::task::{
+    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, gather, max_points, table,
+};
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -11,7 +13,7 @@ use std::sync::Mutex;
 
 /// Replays students' answers to a task and reports who solved it
 ///
-/// Tasks and answers are created in the page; see docs/teaching.md. Each answer is replayed from the start of the task,
+/// Tasks and answers are created in the page; see docs/homework.md. Each answer is replayed from the start of the task,
 /// and any result it claims is ignored. Answers are extracted from files of any type, including emails and tables
 /// exported from a learning management system.
 #[derive(Debug, clap::Args)]
@@ -27,6 +29,42 @@ pub(crate) struct Options {
     /// Prints JSON
     #[arg(long)]
     json: bool,
+    #[command(flatten)]
+    sheet: SheetOptions,
+}
+
+/// The options for filling in a gradebook.
+#[derive(Debug, clap::Args)]
+struct SheetOptions {
+    /// The sheet exported from Moodle, Canvas or Blackboard, in which to fill in the grades
+    #[arg(long, value_name = "FILE", requires = "out")]
+    sheet: Option<PathBuf>,
+    /// Writes the filled-in sheet, in which only the grades differ
+    #[arg(long, value_name = "FILE", requires = "sheet")]
+    out: Option<PathBuf>,
+    /// Part of the heading of the column to fill in; by default, the only column or the one with the task's title
+    #[arg(long, value_name = "TEXT", requires = "sheet")]
+    column: Option<String>,
+    /// Adds a column with this heading instead
+    #[arg(long, value_name = "HEADING", requires = "sheet", conflicts_with = "column")]
+    add_column: Option<String>,
+    /// The grade for full points; by default, the maximum in the sheet, or else the task's points
+    #[arg(long, value_name = "GRADE", requires = "sheet", value_parser = positive)]
+    out_of: Option<f64>,
+    /// Gives the answers under one name to a student in the sheet, as in 'Benny=Ito, Ben'; can be repeated
+    #[arg(long, value_name = "NAME=STUDENT", requires = "sheet")]
+    assign: Vec<String>,
+}
+
+fn positive(text: &str) -> Result<f64, &'static str> {
+    text.parse()
+        .ok()
+        .filter(|grade: &f64| grade.is_finite() && *grade > 0.0)
+        .ok_or("expected a number above 0")
+}
+
+fn english(key: &str, args: &[(&str, String)]) -> String {
+    kraftscope_words::t(kraftscope_words::Lang::English, key, args)
 }
 
 /// Files larger than this many bytes are not searched for answers.
@@ -45,13 +83,16 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     if found.answers.is_empty() {
         return Err("no answers found: specify the files or directory that contain them".into());
     }
-    let marks = grade(&grader, &found);
+    let mut marks = grade(&grader, &found);
+    if let SheetOptions { sheet: Some(sheet), out: Some(out), .. } = &options.sheet {
+        let bytes = fill(sheet, &options.sheet, grader.task(), &mut marks);
+        let bytes = bytes.map_err(|error| format!("{}: {error}", sheet.display()))?;
+        std::fs::write(out, bytes).map_err(|error| format!("{}: {error}", out.display()))?;
+    }
     if options.json {
         say!("{}", serde_json::to_string_pretty(&marks).map_err(|error| error.to_string())?);
     }
-    let say =
-        |key: &str, args: &[(&str, String)]| kraftscope_words::t(kraftscope_words::Lang::English, key, args);
-    let table = table(grader.task(), &marks, &say);
+    let table = table(grader.task(), &marks, &english);
     if let Some(path) = &options.csv {
         write(path, &csv(&table))?;
     }
@@ -61,6 +102,60 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         say!("{solved} of {} solved", marks.len());
     }
     Ok(())
+}
+
+/// Fills in the sheet, gives the marks the names on its roster, and prints what to check to standard error.
+fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) -> Result<Vec<u8>, String> {
+    let bytes = std::fs::read(path).map_err(|error| error.to_string())?;
+    let book = Gradebook::read(&bytes).map_err(|error| english(error.key(), &[]))?;
+    let (target, stated) = target(&book, options, task)?;
+    let students = book.students();
+    let mut assigned = vec![None; marks.len()];
+    for pair in &options.assign {
+        let (name, student) = pair.rsplit_once('=').unwrap_or_default();
+        let student = students.iter().position(|listed| listed == student);
+        let answers: Vec<usize> = (0..marks.len())
+            .filter(|at| [&marks[*at].who, &marks[*at].from].iter().any(|it| *it == name))
+            .collect();
+        if student.is_none() || answers.is_empty() {
+            return Err(format!(
+                "cannot assign '{pair}': write an answer's name, '=', and a student's name as in the sheet"
+            ));
+        }
+        answers.into_iter().for_each(|answer| assigned[answer] = student);
+    }
+    let rows = book.identify(marks, &|answer| assigned[answer]);
+    let max = max_points(task, marks);
+    let out_of = options.out_of.or(stated).unwrap_or(max.into());
+    let filled = book.fill(marks, &rows, &target, (max, out_of));
+    filled.notes.iter().for_each(|note| eprintln!("check: {}", note.text(marks, &english)));
+    eprintln!(
+        "{} of {} students graded; {max} points give the grade {out_of}",
+        filled.graded,
+        students.len()
+    );
+    Ok(filled.bytes)
+}
+
+/// The column to fill in, and its highest grade if the sheet states it.
+fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<(Target, Option<f64>), String> {
+    if let Some(heading) = &options.add_column {
+        return Ok((Target::New(heading.clone()), None));
+    }
+    let columns = book.columns();
+    let named = |text: &String| {
+        let mut found = columns.iter().filter(|it| it.heading.to_lowercase().contains(&text.to_lowercase()));
+        let only = found.next().filter(|_| found.next().is_none());
+        columns.iter().find(|it| it.heading == *text).or(only).cloned()
+    };
+    let column = options.column.as_ref().map_or_else(|| book.column_for(&task.title), named);
+    column.map(|column| (Target::Column(column.index), column.max)).ok_or_else(|| {
+        let headings: String = columns.iter().map(|column| format!("\n  {}", column.heading)).collect();
+        if headings.is_empty() {
+            return "no column can take the grades: add one with --add-column".to_owned();
+        }
+        format!("choose the column for the grades with --column, or add one with --add-column:{headings}")
+    })
 }
 
 /// Reads the task from a link or a file.

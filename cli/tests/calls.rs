@@ -59,7 +59,7 @@ fn every_command_has_its_options() {
         ),
         ("check", "bless commands"),
         ("claims", "json zh"),
-        ("grade", "csv json"),
+        ("grade", "csv json sheet out column add-column out-of assign"),
         ("compare", "modes releases set seeds partitions json markdown"),
         ("known", "seeds json markdown svg"),
         ("scale", "modes release partitions brokers seeds read json markdown svg"),

@@ -1,16 +1,30 @@
 /** Grading: drop or paste answers to see who solved the task. The answers never leave this machine. */
-import { save } from './save.mjs';
-import { ask, button as pressed, lang, make, open, tasks, words, wordsFile } from './window.mjs';
+import { Grades } from './grades.mjs';
+import { addStyles } from './items.mjs';
+import { draft } from './save.mjs';
+import { outlineOf } from './student.mjs';
+import { ask, button, make, open, tasks, words } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
-/** @typedef {{ title: string, table: string[][], csv: string, runs: [boolean, string][] }} Graded */
 
-/** The inputs so far: names and contents, with one character per byte. @type {[string, string][]} */
-let pieces = [];
-/** The grading result. @type {Graded | null} */
+/** The maximum size of the inputs that survive a reload, in characters. The tab's storage also has to hold the run. */
+const MAX_KEPT_CHARS = 1_000_000;
+
+/**
+ * The inputs so far: the files as names and contents with one character per byte, the task that was open when grading
+ * was first opened, and the gradebook. Its `isChosen` is false if it was recognised among the files.
+ * @type {{ pieces: [string, string][], opened: string, gradebook: import('./grades.mjs').Gradebook | null, isChosen: boolean }}
+ */
+const inputs = { pieces: [], opened: '', gradebook: null, isChosen: false, ...JSON.parse(draft('grading').read() ?? '{}') };
+/** The grading result. @type {import('./grades.mjs').Graded | null} */
 let graded = null;
-/** The task that was open when grading was first opened. */
-let opened = '';
+
+/** Stores the inputs for a reload of this tab, if they fit. */
+function keepInputs() {
+  const text = JSON.stringify(inputs);
+  draft('grading').drop();
+  if (text.length <= MAX_KEPT_CHARS) draft('grading').keep(text);
+}
 
 /**
  * The part of an input that defines a task: its link without the trailing answers, or the whole task file.
@@ -55,169 +69,147 @@ export async function within(entry) {
   }
 }
 
-/**
- * Opens the grading dialog, either with an answer from a link and the open task, or with dropped files.
- * @param {{ given: string[] }} page @param {[string, string][]} [dropped]
- */
-export async function check({ given: [answer, task] }, dropped = []) {
-  opened = task || opened;
-  document.querySelector('.back-apart')?.remove();
-  const say = await words();
-  const { box, body } = open('answers', say('answers'), say);
-  box.classList.add('wide');
-  const pasted = make('textarea', { className: 'field', rows: 3, id: 'answers-paste', placeholder: say('answers.paste'), label: say('answers.paste') });
-  const news = make('p', { className: 'note', id: 'answers-news' });
-  news.setAttribute('role', 'status');
-  const what = make('p', { className: 'note', textContent: say('answers.what') });
-  const result = make('div', { className: 'results stack' });
-  const files = make('input', { type: 'file', multiple: true, hidden: true, id: 'answers-files' });
-  const folder = make('input', { type: 'file', multiple: true, hidden: true, webkitdirectory: true });
+/** The grading dialog. */
+class Desk {
+  pasted = make('textarea', { className: 'field', rows: 3, id: 'answers-paste' });
+  news = make('p', { className: 'note', id: 'answers-news', role: 'status' });
+  result = make('div', { className: 'results stack' });
+  /** The number of times that the inputs have changed. A result for earlier inputs is dropped. */
+  version = 0;
 
-  const grade = async () => {
+  /** @param {Say} say */
+  constructor(say) {
+    const { box, body } = open('answers', say('answers'), say);
+    this.say = say;
+    this.box = box;
+    this.what = make('p', { className: 'note', textContent: say('answers.what') });
+    Object.assign(this.pasted, { placeholder: say('answers.paste'), ariaLabel: say('answers.paste') });
+    box.classList.add('wide');
+    for (const moment of ['dragover', 'dragleave', 'drop']) {
+      box.addEventListener(moment, (event) => {
+        event.preventDefault();
+        body.classList.toggle('drop', moment === 'dragover');
+      });
+    }
+    box.addEventListener('drop', async ({ dataTransfer }) => {
+      const dropped = [...(dataTransfer?.items ?? [])].filter(({ kind }) => kind === 'file').map((item) => item.webkitGetAsEntry() ?? item.getAsFile());
+      const plain = dataTransfer?.getData('text/plain') ?? '';
+      if (dropped.length > 0) await this.add((await Promise.all(dropped.map(within))).flat());
+      else this.pasted.value += plain;
+    });
+    body.append(this.what, this.pasted, this.buttons(), this.news, this.result);
+  }
+
+  buttons() {
+    const { say } = this;
+    /** A button and its hidden file input. @param {string} name @param {object} options @param {(files: [string, string][]) => void} use */
+    const chooser = (name, options, use) => {
+      const input = make('input', { type: 'file', hidden: true, id: `answers-${name}`, ...options });
+      input.addEventListener('change', async () => {
+        const chosen = [...(input.files ?? [])].map(within);
+        input.value = '';
+        if (chosen.length > 0) use((await Promise.all(chosen)).flat());
+      });
+      return [button(`answers-choose-${name}`, say(`answers.${name}`), () => input.click()), input];
+    };
+    return make(
+      'div',
+      { className: 'row' },
+      button('answers-check', say('answers.check'), () => this.addText(this.pasted.value.trim()), 'primary'),
+      ...chooser('files', { multiple: true }, (files) => this.add(files)),
+      ...chooser('folder', { multiple: true, webkitdirectory: true }, (files) => this.add(files)),
+      ...chooser('gradebook', {}, ([file]) => this.useGradebook(file)),
+      button('answers-clear', say('answers.clear'), () => this.clear(), 'quiet'),
+    );
+  }
+
+  /** @param {string} text */
+  async addText(text) {
+    this.pasted.value = '';
+    // Pasted text has no file name, so give it one.
+    if (text) await this.add([[this.say('answers.pasted'), await letters(new Blob([text]))]]);
+  }
+
+  /** @param {[string, string][]} more */
+  add(more) {
+    // Ignore duplicate files.
+    inputs.pieces.push(...more.filter(([name, content]) => !inputs.pieces.some((known) => known[0] === name && known[1] === content)));
+    keepInputs();
+    return this.grade();
+  }
+
+  /** @param {[string, string]} file */
+  useGradebook(file) {
+    Object.assign(inputs, { gradebook: { file, target: null, outOf: null }, isChosen: true });
+    keepInputs();
+    // Moodle's worksheet may also contain the answers.
+    if (/answer(=|%3D)/i.test(file[1].replaceAll('\0', ''))) this.add([file]);
+    else if (graded) this.draw();
+    else this.news.textContent = this.say('gradebook.loaded');
+  }
+
+  clear() {
+    Object.assign(inputs, { pieces: inputs.pieces.flatMap(taskIn), gradebook: null, isChosen: false });
+    [graded, this.version] = [null, this.version + 1];
+    keepInputs();
+    this.news.textContent = inputs.pieces.length > 0 ? this.say('answers.known') : '';
+    this.draw();
+  }
+
+  /** @param {unknown} error */
+  fail(error) {
+    this.news.textContent = error instanceof Error ? error.message : String(error);
+  }
+
+  async grade() {
+    const [{ say, news }, { pieces, opened }, version] = [this, inputs, ++this.version];
     if (pieces.length === 0) return;
     news.textContent = say('answers.reading');
     try {
-      const order = { Grade: { tasks: [opened, ...tasks()].filter(Boolean), pieces, lang: lang(), words: await wordsFile() } };
-      const said = await ask(order, (n, of) => { news.textContent = say('answers.played', { n, of }); });
+      const said = await ask({ Grade: { tasks: [opened, ...tasks()].filter(Boolean), pieces } }, (n, of) => {
+        if (version === this.version) news.textContent = say('answers.played', { n, of });
+      });
+      const outline = typeof said === 'string' ? null : await outlineOf(said.Graded.task);
+      if (version !== this.version) return;
       if (typeof said === 'string') {
         const none = pieces.some((piece) => taskIn(piece).length > 0) ? 'answers.known' : 'answers.none';
         news.textContent = say(said === 'Empty' ? none : 'answers.unknown');
         return;
       }
-      graded = said.Graded;
-      draw();
+      const file = pieces[said.Graded.sheet ?? -1];
+      if (file && !inputs.isChosen && file[1] !== inputs.gradebook?.file[1]) inputs.gradebook = { file, target: null, outOf: null };
+      graded = { ...said.Graded, outline };
+      this.draw();
     } catch (error) {
-      news.textContent = error instanceof Error ? error.message : String(error);
+      this.fail(error);
     }
-  };
-  /** @param {[string, string][]} more */
-  const add = (more) => {
-    // Ignore duplicate files.
-    pieces.push(...more.filter(([name, content]) => !pieces.some((known) => known[0] === name && known[1] === content)));
-    return grade();
-  };
-  /** @param {HTMLInputElement} input */
-  const choose = async (input) => {
-    const chosen = [...(input.files ?? [])].map(within);
-    input.value = '';
-    await add((await Promise.all(chosen)).flat());
-  };
-  const draw = () => {
-    // Make space for the results.
-    what.hidden = Boolean(graded);
-    pasted.rows = graded ? 1 : 3;
-    if (!graded) return result.replaceChildren();
-    const solved = graded.runs.filter(([is]) => is).length;
-    news.textContent = `${graded.title ? `${graded.title}: ` : ''}${say('answers.solved', { n: solved, of: graded.runs.length })}`;
-    result.replaceChildren(...table(graded, say, box));
-  };
-
-  /** @param {string} key @param {string} id @param {() => void} work @param {string} [look] */
-  const button = (key, id, work, look) => pressed(id, say(key), work, look);
-  const paste = () => {
-    const text = pasted.value.trim();
-    pasted.value = '';
-    // Pasted text has no file name, so give it one.
-    return text ? add([[say('answers.pasted'), unescape(encodeURIComponent(text))]]) : undefined;
-  };
-  files.addEventListener('change', () => choose(files));
-  folder.addEventListener('change', () => choose(folder));
-  for (const moment of ['dragover', 'dragleave', 'drop']) {
-    box.addEventListener(moment, (event) => {
-      event.preventDefault();
-      body.classList.toggle('drop', moment === 'dragover');
-    });
   }
-  box.addEventListener('drop', async ({ dataTransfer }) => {
-    const dropped = [...(dataTransfer?.items ?? [])].filter(({ kind }) => kind === 'file').map((item) => item.webkitGetAsEntry());
-    const plain = dataTransfer?.getData('text/plain') ?? '';
-    if (dropped.length > 0) await add((await Promise.all(dropped.map(within))).flat());
-    else pasted.value += plain;
-  });
-  body.append(
-    what,
-    pasted,
-    make(
-      'div',
-      { className: 'row' },
-      button('answers.check', 'answers-check', paste, 'primary'),
-      button('answers.files', 'answers-choose', () => files.click()),
-      button('answers.folder', 'answers-folder', () => folder.click()),
-      button('answers.clear', 'answers-clear', () => {
-        [pieces, graded] = [pieces.flatMap(taskIn), null];
-        news.textContent = pieces.length > 0 ? say('answers.known') : '';
-        draw();
-      }, 'quiet'),
-      files,
-      folder,
-    ),
-    news,
-    result,
-  );
-  draw();
-  if (answer) dropped = [[say('answers.pasted'), unescape(encodeURIComponent(answer))]];
-  if (dropped.length > 0) await add(dropped);
+
+  draw() {
+    // Make space for the results.
+    this.what.hidden = Boolean(graded);
+    this.pasted.rows = graded ? 1 : 3;
+    if (!graded) return this.result.replaceChildren();
+    const { marks, outline: { title } } = graded;
+    const solved = this.say('answers.solved', { n: marks.filter(({ verdict }) => verdict === 'Solved').length, of: marks.length });
+    this.news.textContent = title ? `${title}: ${solved}` : solved;
+    const page = { look: (/** @type {string} */ run) => look(run, this.say, this.box), fail: this.fail.bind(this), changed: keepInputs };
+    this.result.replaceChildren(...new Grades(graded, inputs.gradebook, page, this.say).elements);
+  }
 }
 
-/** The prefixes of correct and incorrect replies; see `tutorials/src/task/sheet.rs`. */
-const [RIGHT, WRONG] = ['✓', '✗'];
-
-/** The results table and its actions. @param {Graded} graded @param {Say} say @param {HTMLDialogElement} box */
-function table({ title, table: [head, ...rows], csv, runs }, say, box) {
-  // Name, solved, points, actions; the questions; remark and origin.
-  const [first, remark] = [4, head.length - 2];
-  const lines = rows.map((cells, place) => {
-    const [solved, run] = runs[place];
-    const who = make('button', { type: 'button', className: 'who', id: 'answers-who', textContent: cells[0] || cells[remark + 1], ariaExpanded: 'false' });
-    const line = make('tr', { className: 'line', id: 'answers-row' }, make('td', {}, who));
-    for (const [column, cell] of cells.slice(1, -1).entries()) {
-      const isReply = column + 1 >= first && column + 1 < remark;
-      const mark = isReply && [RIGHT, WRONG].find((mark) => cell.startsWith(`${mark} `));
-      line.append(make('td', { className: isReply ? 'word' : '', textContent: mark || cell, title: cell }));
-    }
-    line.dataset.solved = String(solved);
-    const last = make('td');
-    line.append(last);
-    if (run) {
-      const show = make('button', { type: 'button', className: 'button small', textContent: say('answers.show'), id: 'answers-show' });
-      show.title = cells[0];
-      show.addEventListener('click', () => look(run, say, box));
-      last.append(show);
-    }
-    const told = head.flatMap((name, column) => (column >= first && cells[column] ? [make('dt', { textContent: name }), make('dd', { textContent: cells[column] })] : []));
-    const more = make('tr', { className: 'told', hidden: true, id: 'answers-more' }, make('td', { colSpan: head.length }, make('dl', {}, ...told)));
-    line.addEventListener('click', ({ target }) => {
-      if (last.contains(/** @type {Node} */ (target))) return;
-      more.hidden = !more.hidden;
-      who.ariaExpanded = String(!more.hidden);
-    });
-    return { line, more, who };
-  });
-  const filter = make('input', { type: 'checkbox', id: 'answers-open' });
-  filter.addEventListener('change', () => {
-    for (const { line, more, who } of lines) {
-      line.hidden = filter.checked && line.dataset.solved === 'true';
-      more.hidden ||= line.hidden;
-      who.ariaExpanded = String(!more.hidden);
-    }
-  });
-  const keep = make('button', { type: 'button', className: 'button', id: 'answers-csv', textContent: say('answers.csv') });
-  keep.addEventListener('click', () => save(`${title.replace(/[^\p{L}\p{N} -]/gu, '') || 'answers'}.csv`, new Blob([csv], { type: 'text/csv' })));
-  /** How many of the submitted replies were correct. @param {number} column */
-  const right = (column) => {
-    const marks = rows.map((cells) => cells[column][0]).filter((mark) => mark === RIGHT || mark === WRONG);
-    return marks.length > 0 ? say('answers.right', { n: marks.filter((mark) => mark === RIGHT).length, of: marks.length }) : '';
-  };
-  const columns = make('tr', {}, ...[...head.slice(0, -1), ''].map((cell, column) => {
-    const sum = column === 1 ? say('answers.solved', { n: runs.filter(([is]) => is).length, of: runs.length }) : '';
-    const below = column >= first && column < remark ? right(column) : sum;
-    return make('th', { scope: 'col' }, cell, make('small', { textContent: below }));
-  }));
-  const scroll = make('div', { className: 'scroll', tabIndex: 0 }, make('table', { id: 'answers-table' }, make('thead', {}, columns), make('tbody', {}, ...lines.flatMap(({ line, more }) => [line, more]))));
-  return [
-    make('div', { className: 'row' }, make('label', { className: 'inline' }, filter, say('answers.open')), keep),
-    scroll,
-  ];
+/**
+ * Opens the grading dialog, either with an answer from a link and the open task, or with dropped files.
+ * @param {{ given: string[] }} page @param {[string, string][]} [dropped]
+ */
+export async function check({ given: [answer, task] }, dropped = []) {
+  inputs.opened = task || inputs.opened;
+  document.querySelector('.back-apart')?.remove();
+  const [say] = await Promise.all([words(), addStyles()]);
+  const desk = new Desk(say);
+  desk.draw();
+  if (answer) await desk.addText(answer);
+  else if (dropped.length > 0 || !graded) await desk.add(dropped);
 }
 
 /** Shows a student's run, with a way back to the table. @param {string} run @param {Say} say @param {HTMLDialogElement} box */

@@ -27,7 +27,7 @@ function questionField([text, choices], index, [chosen, written]) {
 }
 
 /** The link to an answer, which is also copied, and a button that saves it. @param {string} link @param {string} who @param {Say} say */
-function receipt(link, who, say) {
+export function receipt(link, who, say) {
   navigator.clipboard?.writeText(link).catch(() => {});
   const file = ['answer', ...who.match(/[\p{L}\p{N}]+/gu) ?? []].join('-').slice(0, 66);
   return [

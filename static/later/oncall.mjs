@@ -9,7 +9,8 @@ import { busyView, failureView, prepare, present } from './exercise.mjs';
 import { handInForm, instructions } from './homework.mjs';
 import { listView } from './incidents.mjs';
 import { shiftView } from './shift.mjs';
-import { button, lang } from './window.mjs';
+import { current, listButton } from './student.mjs';
+import { button, lang, make } from './window.mjs';
 
 /** @typedef {import('./exercise.mjs').Page} Page */
 
@@ -40,6 +41,8 @@ class Visit {
   next = '';
   /** @type {import('./engine.mjs').Assignment | null} */
   task = null;
+  /** The homework that lists the incident. @type {import('./student.mjs').Homework | null} */
+  homework = null;
   progress = fresh();
   /** @type {import('./engine.mjs').Debrief | null} */
   debrief = null;
@@ -54,6 +57,15 @@ class Visit {
   get attempt() {
     return { name: this.name, seed: this.progress.seed, lang: lang(), commands: this.progress.commands };
   }
+
+  /** Leaves for the list of the homework, or else that of the incidents. */
+  toList() {
+    if (this.homework) listButton()?.click();
+    else page.tell('open', '');
+  }
+
+  /** Like `say`, but names the list that `toList` leads to. @type {import('./window.mjs').Say} */
+  sayInList = (key, given) => this.say(this.homework && key === 'oncall.all' ? 'homework' : key, given);
 
   /** Replaces the content, and moves the focus to it. @param {HTMLElement} element @param {HTMLElement | null} [focus] */
   present(element, focus) {
@@ -82,7 +94,8 @@ class Visit {
       const index = all.findIndex(([name], at) => Number(wanted) === at + 1 || (wanted.length > 1 && name.startsWith(wanted)));
       if (index < 0) return this.showList(all, wanted);
       [this.name, this.next] = [all[index][0], all[index + 1]?.[0] ?? ''];
-      this.key = this.task ? `task-${this.task.id}` : this.name;
+      this.homework = await current();
+      this.key = this.homework?.attemptKey(this.name) ?? (this.task ? `task-${this.task.id}` : this.name);
       const { progress } = load(this.key);
       this.progress = progress && (!seed || progress.seed === Number(seed)) ? progress : fresh(seed ? Number(seed) : undefined);
       await this.replay();
@@ -142,7 +155,7 @@ class Visit {
     /** @param {string} line */
     const complete = (line) => this.enqueue(() => engine.complete(this.attempt, line));
     const preface = this.task ? [instructions(this.task, this.say)] : [];
-    const view = shiftView(screen, preface, { run, complete, list: () => page.tell('open', '') }, this.say);
+    const view = shiftView(screen, preface, { run, complete, list: () => this.toList() }, this.sayInList);
     if (page.given[3] === 'false') page.tell('cover');
     // On a touch screen, focusing the prompt would open the keyboard over the alert.
     this.present(view.element, matchMedia('(pointer: coarse)').matches ? undefined : view.field);
@@ -152,6 +165,7 @@ class Visit {
   showDebrief(screen, debrief) {
     const { outcome, elapsed } = debrief;
     storeResult(this.key, { result: outcome === 'solved' && this.progress.branched ? 'replayed' : outcome, elapsed });
+    this.homework?.record(`incident ${this.name}`, { shift: [this.progress.seed, this.progress.commands], solved: outcome === 'solved' });
     /** @type {import('./debrief.mjs').Actions} */
     const actions = {
       show: ({ event, scene }) => page.tell('moment', `${event} ${scene}`),
@@ -159,15 +173,19 @@ class Visit {
         this.restart({ seed: this.progress.seed, commands: await engine.branch(this.attempt, seconds), branched: true, ended: false });
       }),
       again: () => this.restart(fresh()),
-      list: () => page.tell('open', ''),
-      next: this.next && !this.task ? () => openIncident(this.next) : undefined,
+      list: () => this.toList(),
+      next: this.next && !this.task && !this.homework ? () => openIncident(this.next) : undefined,
     };
     const link = `${page.base || here()}#incident=${this.name}&seed=${this.progress.seed}`;
-    this.present(debriefView(screen, debrief, { link, form: this.handInForm() }, actions, this.say));
+    this.present(debriefView(screen, debrief, { link, form: this.handInForm() }, actions, this.sayInList));
     this.reveal();
   }
 
   handInForm() {
+    if (this.homework) {
+      const look = this.debrief?.outcome === 'solved' ? 'primary' : '';
+      return make('div', { className: 'row' }, button('oncall-homework', this.say('homework.back'), () => this.toList(), look));
+    }
     /** @type {import('./homework.mjs').Actions} */
     const actions = {
       answer: async (who, replies) => `${here()}#${await engine.handIn(page.given[2], this.attempt, who, replies)}`,

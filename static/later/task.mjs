@@ -1,38 +1,25 @@
 /** Creating a task: the form, followed by the task's link and QR code. */
+import { OWN, Picker, addStyles, catalog, kindOf, nameOf } from './items.mjs';
 import { draft as drafts, save, text } from './save.mjs';
-import { converse } from './worker.mjs';
+import { outlineOf } from './student.mjs';
 import { ask, button, keep, lang, make, open, words } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
-/** @typedef {{ name: string, title: string, group: string }} Challenge */
-/** @typedef {{ asked: string, answers: string }} Question as entered in the form, with one answer per line */
-/** @typedef {{ from: string, own: string, challenge: string, title: string, say: string, enter: string, questions: Question[] }} Draft */
+/**
+ * A question as entered in the form, with one answer per line. `source` is the answers' lines in the task that it came
+ * from; they are kept until the answers are edited, because another order would make it another task.
+ * @typedef {{ asked: string, answers: string, source?: string }} Question
+ */
+/**
+ * The form's contents. `from` identifies what the form was opened with, and `own` is the text of a custom challenge.
+ * @typedef {{ from: string, own: string, items: string[], title: string, say: string, enter: string, questions: Question[] }} Draft
+ */
+
+/** @type {Draft} */
+const EMPTY = { from: '', own: '', items: [], title: '', say: '', enter: 'name', questions: [] };
 
 /** The form's contents when it was closed, restored when it reopens. @type {Draft | null} */
 let draft = null;
-
-/** The built-in challenges. @returns {Promise<Challenge[]>} */
-async function challenges() {
-  let group = '';
-  /** @type {Challenge[]} */
-  const found = [];
-  for (const line of (await text(`levels/${lang()}.md`)).split('\n')) {
-    if (line.startsWith('## ')) group = line.slice(3).trim();
-    const [, name, title] = line.match(/^### ([^:：]+)[:：](.*)/) ?? [];
-    if (name) found.push({ name: name.trim(), title: title.trim(), group });
-  }
-  return found;
-}
-
-/** The prefix that marks an incident among the names of challenges. */
-const INCIDENT = 'incident:';
-
-/** The built-in incidents, as one more group of challenges. @param {string} group @returns {Promise<Challenge[]>} */
-const incidents = (group) => converse({ Incidents: lang() }, (data, done) => {
-  /** @type {[string, { title: string }][]} */
-  const all = JSON.parse(data).Ok ?? [];
-  done(all.map(([name, { title }]) => ({ name: INCIDENT + name, title, group })));
-});
 
 /** Strips the markup from lesson text. @param {string} text */
 const plain = (text) => text.replace(/\*\*|`/g, '').replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
@@ -66,7 +53,7 @@ const labelled = (name, field) => make('label', {}, name, field);
  * Adds a question to the form and renumbers the questions.
  * @param {HTMLElement} list @param {Say} say @param {Question} [given]
  */
-function addQuestion(list, say, { asked, answers } = { asked: '', answers: '' }) {
+function addQuestion(list, say, { asked, answers, source } = { asked: '', answers: '' }) {
   const number = () => [...list.querySelectorAll('legend')].forEach((legend, place, all) => {
     legend.textContent = say('task.question', { n: place + 1, of: all.length });
   });
@@ -81,6 +68,8 @@ function addQuestion(list, say, { asked, answers } = { asked: '', answers: '' })
     labelled(say('task.set.answers'), make('textarea', { className: 'field', name: 'answers', rows: 3, value: answers, id: 'set-answers' })),
     make('div', { className: 'row' }, button('set-drop', say('task.set.drop'), drop, 'small')),
   );
+  if (source) box.dataset.source = source;
+  box.querySelector('[name=answers]')?.addEventListener('input', () => delete box.dataset.source);
   list.append(box);
   number();
   return box;
@@ -89,27 +78,50 @@ function addQuestion(list, say, { asked, answers } = { asked: '', answers: '' })
 /** The questions in the form. @param {HTMLElement} form @returns {Question[]} */
 const written = (form) => [...form.querySelectorAll('fieldset')].map((box) => {
   const [asked, answers] = [...box.querySelectorAll('textarea')].map((field) => field.value.trim());
-  return { asked, answers };
+  return { asked, answers, source: box.dataset.source };
 });
 
-/**
- * The task's text.
- * @param {HTMLFormElement} form @param {string} name @param {string} level
- */
-function write(form, name, level) {
-  const given = new FormData(form);
-  /** @param {string} key */
-  const lines = (key) => String(given.get(key) ?? '').split('\n').map((line) => line.trim()).filter(Boolean);
-  const asked = written(form).flatMap(({ asked: question, answers }) => {
-    const choices = answers.split('\n').map((line) => line.trim()).filter(Boolean);
-    const marked = choices.map((choice, place) => `- [${place === 0 ? 'x' : ' '}] ${choice}`);
-    return [`? ${question.replace(/\s+/g, ' ')}`, ...mixed(marked)];
+/** @param {string} text */
+const lines = (text) => text.split('\n').map((line) => line.trim()).filter(Boolean);
+
+/** The format number and the last lines of a task. A single challenge or incident has a format of its own. @param {Draft} draft @returns {Promise<[number, string[]]>} */
+async function exercise({ items, own }) {
+  const [kind, name] = [kindOf(items[0]), nameOf(items[0])];
+  if (items.length > 1 || kind === 'lesson' || kind === 'lab') return [3, items.map((item) => `item ${item}`)];
+  if (kind === 'incident') return [2, items];
+  const level = (name ? await text(`levels/${name}.txt`) : own).split('\n').filter((line) => !/^(solution|end)( |$)/.test(line));
+  return [1, name ? [...items, ...level] : level];
+}
+
+/** The task's text. @param {Draft} draft */
+async function write(draft) {
+  const asked = draft.questions.flatMap(({ asked: question, answers, source }) => {
+    const marked = lines(answers).map((choice, place) => `- [${place === 0 ? 'x' : ' '}] ${choice}`);
+    return [`? ${question.replace(/\s+/g, ' ')}`, ...(source ? [source] : mixed(marked))];
   });
-  const isIncident = name.startsWith(INCIDENT);
-  const head = [isIncident ? 'task 2' : 'task 1', `title ${lines('title').join(' ')}`, ...lines('say').map((line) => `say ${line}`), `enter ${given.get('enter')}`];
-  const challenge = name ? [isIncident ? `incident ${name.slice(INCIDENT.length)}` : `challenge ${name}`] : [];
-  const shown = level.split('\n').filter((line) => !/^(solution|end)( |$)/.test(line)).join('\n');
-  return `${[...head, ...asked, ...challenge].join('\n')}\n${shown}`;
+  const [format, last] = await exercise(draft);
+  return [`task ${format}`, `title ${draft.title}`, ...lines(draft.say).map((line) => `say ${line}`), `enter ${draft.enter}`, ...asked, ...last].join('\n');
+}
+
+/** The form's contents for an existing task. @param {string} task @returns {Promise<Draft>} */
+async function read(task) {
+  const { title, say, enter, level, items, questions: asked } = await outlineOf(task);
+  const all = asked.map(({ asked: question, choices }) => {
+    const answers = choices.map(([choice, isRight, why]) => ({ isRight, line: why.text ? `${choice.text} :: ${why.text}` : choice.text }));
+    const source = answers.map(({ isRight, line }) => `- [${isRight ? 'x' : ' '}] ${line}`).join('\n');
+    return { asked: question.text, source, answers: answers.sort((one, other) => Number(other.isRight) - Number(one.isRight)).map(({ line }) => line).join('\n') };
+  });
+  return { from: task, own: level, items: level ? [OWN] : items.map(({ item }) => item), title, say: say.text, enter, questions: all };
+}
+
+/** The form's first contents: the draft, with what is open added unless the draft was already based on it. @param {Draft} last @param {string[]} given @returns {Promise<Draft>} */
+async function begin(last, [name = '', level = '', task = '']) {
+  const from = task || name || level;
+  if (!from || from === last.from) return last;
+  if (task) return read(task);
+  if (!name) return { ...last, from, own: level, items: [OWN], title: '' };
+  const item = name.includes(':') ? name.replace(':', ' ') : `challenge ${name}`;
+  return last.items.length > 1 ? { ...last, from, items: [...new Set([...last.items, item])] } : { ...last, from, items: [item], title: '' };
 }
 
 /** Matches a URL that other people can open: neither a file nor a loopback address. */
@@ -144,7 +156,9 @@ function qr(squares, size, say) {
 
 /**
  * Shows the link, its QR code and their actions.
- * @param {HTMLFormElement} form @param {Say} say @param {{ link: string, code: string, size: number, text: string }} set @param {boolean} opens whether others can open it
+ * @param {HTMLFormElement} form @param {Say} say @param {{ link: string, code: string, size: number, text: string, homework: string | null }} set
+ * `homework` is the same task as a list of items, unless it has a custom challenge
+ * @param {boolean} opens whether others can open it
  */
 function show(form, say, { link, code, size, text: task }, opens) {
   const field = make('textarea', { className: 'field link', rows: 3, readOnly: true, value: link, id: 'set-link', label: say('task.set.link') });
@@ -156,13 +170,13 @@ function show(form, say, { link, code, size, text: task }, opens) {
   };
   const change = () => {
     result.replaceWith(form);
-    form.querySelector('input')?.focus();
+    /** @type {HTMLElement | null} */ (form.querySelector('[name=title]'))?.focus();
   };
-  const n = written(form).length;
+  const counts = { items: form.querySelectorAll('.hw-chosen li').length, n: written(form).length };
   const result = make(
     'div',
     { className: 'stack' },
-    make('div', { className: 'row' }, make('strong', { id: 'set-has', textContent: n ? say('task.set.has', { n }) : say('task.set.none') }), button('set-change', say('task.set.change'), change)),
+    make('div', { className: 'row' }, make('strong', { id: 'set-has', textContent: say('task.set.has', counts) }), button('set-change', say('task.set.change'), change)),
     make('p', { className: opens ? 'note' : 'warning', id: 'set-opens', textContent: say(opens ? 'task.set.done' : 'task.set.nowhere') }),
     field,
     make(
@@ -180,82 +194,70 @@ function show(form, say, { link, code, size, text: task }, opens) {
   field.setSelectionRange(0, 0);
 }
 
+/** The form's fields, and a function that reads them. @param {Draft} first @param {Map<string, string>} titles @param {Say} say */
+function fields(first, titles, say) {
+  const ownTitle = first.own.match(/^title (.*)/m)?.[1] ?? '';
+  // The title follows the first item until the user edits it.
+  const suggest = (/** @type {string[]} */ [item]) => (item === OWN ? ownTitle : titles.get(item) ?? '');
+  let suggested = suggest(first.items);
+  const title = make('input', { className: 'field', name: 'title', required: true, id: 'set-title', value: first.title || suggested });
+  const picker = new Picker(new Map([...titles, [OWN, ownTitle || say('task.set.own')]]), first.items, () => {
+    if (title.value === suggested || !title.value) title.value = suggest(picker.items);
+    suggested = suggest(picker.items);
+  }, say);
+  const enter = make('select', { className: 'field', name: 'enter', id: 'set-enter' });
+  enter.append(...['name', 'number', 'nothing'].map((what) => new Option(say(`task.set.enter.${what}`), what)));
+  enter.value = first.enter;
+  const toStudents = make('textarea', { className: 'field', name: 'say', rows: 2, id: 'set-say', value: first.say });
+  const asked = make('div', { className: 'stack' });
+  for (const question of first.questions) addQuestion(asked, say, question);
+  const add = () => addQuestion(asked, say).querySelector('textarea')?.focus();
+  return {
+    elements: [
+      picker.element,
+      labelled(say('task.set.title'), title),
+      labelled(say('task.set.say'), toStudents),
+      labelled(say('task.set.enter'), enter),
+      asked,
+      ...fromLesson(say, titles, asked, button('set-add', say('task.set.add'), add)),
+    ],
+    /** @returns {Draft} */
+    contents: () => ({ ...first, items: picker.items, title: title.value.trim(), say: toStudents.value, enter: enter.value, questions: written(asked) }),
+    focus: () => (picker.items.length > 0 ? title : picker.tabs[0]).focus(),
+    clear() {
+      asked.replaceChildren();
+      [title.value, toStudents.value, enter.value] = ['', '', EMPTY.enter];
+      picker.set([]);
+      picker.tabs[0].focus();
+    },
+  };
+}
+
 /**
  * Opens the form.
- * @param {{ base: string, given: string[] }} page the public base URL for links, if any, and the name and text of the
- * open challenge
+ * @param {{ base: string, given: string[] }} page the public base URL for links, if any. `given` is the open challenge's
+ * name (or `lesson:NAME`, `lab:NAME`, `incident:NAME`) and its text, and then the text of a task to start from.
  */
 export async function set({ base, given }) {
   // Restore the draft after a reload.
   const writing = drafts('setting');
-  draft ??= JSON.parse(writing.read() ?? 'null');
-  const [open_, level] = given;
   const say = await words();
-  // Challenges can still be chosen if the worker does not start.
-  const ours = (await Promise.all([challenges(), incidents(say('oncall.title')).catch(() => [])])).flat();
+  const [titles, first] = await Promise.all([catalog(say), begin(draft ?? { ...EMPTY, ...JSON.parse(writing.read() ?? '{}') }, given), addStyles()]);
   const { box, body } = open('task-set', say('task.set'), say);
-  const from = open_ || level;
-  // Start from the open challenge, unless the draft was already based on it.
-  const isSame = draft && (!from || from === draft.from);
-  const own = isSame ? draft?.own : open_ ? '' : level;
-  const choice = make('select', { className: 'field', name: 'challenge', id: 'set-challenge' });
-  const ownTitle = own?.match(/^title (.*)/m)?.[1] ?? '';
-  if (own) choice.append(new Option(ownTitle || say('task.set.own'), ''));
-  for (const group of new Set(ours.map((one) => one.group))) {
-    const box = make('optgroup');
-    box.label = group;
-    box.append(...ours.filter((one) => one.group === group).map(({ name, title }) => new Option(title, name)));
-    choice.append(box);
-  }
-  const wanted = isSame ? draft?.challenge : open_;
-  if (wanted || own) choice.value = wanted ?? '';
-  // The title follows the selected challenge until the user edits it.
-  const called = () => (choice.value ? choice.selectedOptions[0].text : ownTitle);
-  let title_ = called();
-  const title = make('input', { className: 'field', name: 'title', required: true, id: 'set-title', value: (isSame && draft?.title) || title_ });
-  choice.addEventListener('change', () => {
-    if (title.value === title_ || !title.value) title.value = called();
-    title_ = called();
-  });
-  const enter = make('select', { className: 'field', name: 'enter', id: 'set-enter' });
-  enter.append(...['name', 'number', 'nothing'].map((what) => new Option(say(`task.set.enter.${what}`), what)));
-  enter.value = draft?.enter ?? 'name';
-  const toStudents = make('textarea', { className: 'field', name: 'say', rows: 2, id: 'set-say', value: draft?.say ?? '' });
-  const asked = make('div', { className: 'stack' });
-  for (const question of draft?.questions ?? []) addQuestion(asked, say, question);
-  const add = () => addQuestion(asked, say).querySelector('textarea')?.focus();
-  const empty = () => {
-    asked.replaceChildren();
-    [title.value, toStudents.value, enter.value] = [called(), '', 'name'];
-    title.focus();
-  };
+  const { elements, contents, focus, clear } = fields(first, titles, say);
   const wrong = make('p', { className: 'error', role: 'alert', id: 'set-wrong' });
-  const form = make(
-    'form',
-    { className: 'stack' },
-    make('p', { className: 'note', textContent: say('task.set.what') }),
-    labelled(say('task.set.challenge'), choice),
-    labelled(say('task.set.title'), title),
-    labelled(say('task.set.say'), toStudents),
-    labelled(say('task.set.enter'), enter),
-    asked,
-    ...fromLesson(say, asked, button('set-add', say('task.set.add'), add)),
-    wrong,
-    make(
-      'div',
-      { className: 'row' },
-      make('button', { className: 'button primary', id: 'set-make', textContent: say('task.set.make') }),
-      button('set-empty', say('task.set.empty'), empty, 'quiet'),
-    ),
-  );
+  const submit = make('button', { className: 'button primary', id: 'set-make', textContent: say('task.set.make') });
+  const buttons = make('div', { className: 'row' }, submit, button('set-empty', say('task.set.empty'), clear, 'quiet'));
+  const form = make('form', { className: 'stack' }, make('p', { className: 'note', textContent: say('task.set.what') }), ...elements, wrong, buttons);
+  submit.addEventListener('click', (event) => {
+    const isEmpty = contents().items.length === 0;
+    wrong.textContent = isEmpty ? say('task.set.no-items') : '';
+    if (isEmpty) event.preventDefault();
+  });
   form.addEventListener('submit', async (event) => {
     event.preventDefault();
-    wrong.textContent = '';
     try {
-      const name = choice.value;
-      const builtIn = async () => (name.startsWith(INCIDENT) ? '' : text(`levels/${name}.txt`));
-      const task = write(form, name, name ? await builtIn() : own ?? '');
-      const said = /** @type {any} */ (await ask({ Set: { text: task, base: base || location.href.split('#')[0] } })).Set;
+      const said = /** @type {any} */ (await ask({ Set: { text: await write(contents()), base: base || location.href.split('#')[0] } })).Set;
       keep(said.text);
       writing.drop();
       show(form, say, said, PUBLIC.test(base));
@@ -264,11 +266,10 @@ export async function set({ base, given }) {
     }
   });
   const note = () => {
-    const stood = { challenge: choice.value, title: title.value, say: toStudents.value, enter: enter.value };
-    draft = { from: from || draft?.from || '', own: own ?? '', ...stood, questions: written(form) };
+    draft = contents();
     writing.keep(JSON.stringify(draft));
   };
-  // Clicks add and remove questions.
+  // Clicks add and remove items and questions.
   for (const moment of ['input', 'change', 'click']) form.addEventListener(moment, () => setTimeout(() => form.isConnected && note()));
   box.addEventListener('close', () => {
     note();
@@ -276,23 +277,24 @@ export async function set({ base, given }) {
   });
   body.append(form);
   note();
-  title.focus();
+  focus();
 }
+
+/** Opens the form, filled in with a task. @param {{ base: string, given: string[] }} page `given` is the task's text */
+export const edit = ({ base, given: [task] }) => set({ base, given: ['', '', task] });
 
 /**
  * Offers a lesson's questions as editable starting points.
- * @param {Say} say @param {HTMLElement} asked @param {HTMLElement} add
+ * @param {Say} say @param {Map<string, string>} titles @param {HTMLElement} asked @param {HTMLElement} add
  */
-function fromLesson(say, asked, add) {
+function fromLesson(say, titles, asked, add) {
   const choice = make('select', { className: 'field', id: 'set-from', label: say('task.set.from') });
   choice.append(new Option(say('task.set.from'), ''));
-  const picker = /** @type {HTMLSelectElement | null} */ (document.querySelector('[data-testid=lesson-picker]'));
-  const lessons = [...(picker?.options ?? [])].filter(({ value }) => /^\d\d-/.test(value));
-  choice.append(...lessons.map(({ text: title, value }) => new Option(title, value)));
+  choice.append(...[...titles].filter(([item]) => kindOf(item) === 'lesson').map(([item, title]) => new Option(title, nameOf(item))));
   const found = make('section', { className: 'found stack', id: 'set-found', hidden: true });
   choice.addEventListener('change', async () => {
     const from = choice.value;
-    const all = from ? questions(await text(`chapters/${from}/${lang()}.md`)) : [];
+    const all = from ? questions(await text(`chapters/${from}/${lang() === 'zh' ? 'zh' : 'en'}.md`)) : [];
     if (from !== choice.value) return;
     found.hidden = !from;
     found.replaceChildren(make('p', { className: 'note', textContent: say('task.set.beside') }), ...all.map((question) => offer(question, say, asked)));

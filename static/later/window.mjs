@@ -34,7 +34,7 @@ dialog.apart.wide .results { display: flex; flex: 0 1 auto; flex-direction: colu
 dialog.apart .scroll { overflow: auto; min-height: 200px; border: 1px solid var(--line); border-radius: 8px; }
 dialog.apart table { border-collapse: collapse; font-size: 0.8125rem; width: 100%; }
 dialog.apart th, dialog.apart td { text-align: left; padding: 1px 10px; border-bottom: 1px solid var(--line); white-space: nowrap; overflow: hidden; text-overflow: ellipsis; max-width: 22em; }
-dialog.apart th { position: sticky; top: 0; background: var(--column); vertical-align: top; padding-block: 6px; }
+dialog.apart thead tr > * { position: sticky; top: 0; background: var(--column); vertical-align: top; padding-block: 6px; }
 dialog.apart th small { display: block; font-weight: 400; color: var(--ink-2); }
 dialog.apart .plain { min-height: 0; }
 dialog.apart .plain td { white-space: normal; max-width: none; vertical-align: top; padding-block: 4px; }
@@ -70,7 +70,7 @@ export async function words() {
   /** @type {Record<string, string>} */
   const all = JSON.parse(await wordsFile());
   return (key, given = {}) =>
-    Object.entries(given).reduce((said, [name, value]) => said.replaceAll(`{${name}}`, String(value)), all[key] ?? key);
+    Object.entries(given).reduce((said, [name, value]) => said.replaceAll(`{${name}}`, () => String(value)), all[key] ?? key);
 }
 
 /**

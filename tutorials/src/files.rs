@@ -1,7 +1,8 @@
-//! The lesson and claim files, embedded for the command line and the tests.
+//! The lesson, challenge and claim files, embedded for the command line, the grader and the tests.
 //!
 //! A program that uses nothing from this module does not include them.
 
+use crate::challenges::{Group, read_challenges};
 use crate::claims::{Claim, open_run, read_claims};
 use crate::glossary::{Term, read_glossary};
 use crate::lesson::Lesson;
@@ -60,6 +61,83 @@ pub const CLAIMS: &[ClaimRun] = runs![
     "20-retention",
     "20-truncated",
 ];
+
+macro_rules! levels {
+    ($($name:literal),+ $(,)?) => {
+        &[$(($name, include_str!(concat!("../levels/", $name, ".txt")))),+]
+    };
+}
+
+/// The name and the level file of each built-in challenge.
+const LEVELS: &[(&str, &str)] = levels![
+    "01-first-record",
+    "02-another-leader",
+    "03-bring-it-back",
+    "04-back-to-the-first",
+    "05-third-in-line",
+    "06-no-leader",
+    "07-out-of-sync",
+    "08-back-in-sync",
+    "09-no-more-writes",
+    "10-let-them-through",
+    "11-alone-at-the-top",
+    "12-written-not-committed",
+    "13-who-may-lead",
+    "14-save-the-rest",
+    "15-lose-none",
+    "16-acknowledged-and-lost",
+    "17-before-the-scissors",
+    "18-even-with-acks-all",
+    "19-stuck-reader",
+    "20-once-more",
+    "21-too-late",
+    "22-read-twice",
+    "23-failed-and-written",
+    "24-written-twice",
+    "25-new-broker",
+    "26-one-partition-more",
+    "27-nobody-stops",
+    "28-empty-a-broker",
+    "29-forgotten",
+    "30-in-another-order",
+    "31-two-is-not-three",
+    "32-two-controllers",
+    "33-ghost-town",
+    "34-two-leaders",
+    "35-zombie-controller",
+    "36-successor",
+    "37-past-its-time",
+    "38-never-read",
+    "39-for-good",
+    "40-nobody-gets-past",
+    "41-old-producer",
+    "42-for-ever",
+];
+
+/// The level file of a built-in challenge.
+pub(crate) fn level(name: &str) -> Option<&'static str> {
+    LEVELS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
+}
+
+/// A chapter's English source. Unlike [`Chapter::source`], it does not add the translations to a program.
+pub(crate) fn english_source(chapter: &Chapter) -> Option<&'static str> {
+    const FILES: [&str; CHAPTERS.len()] = {
+        let (mut files, mut number) = ([""; CHAPTERS.len()], 0);
+        while number < files.len() {
+            files[number] = CHAPTER_FILES[number][Language::English as usize];
+            number += 1;
+        }
+        files
+    };
+    Some(FILES[chapter.number()? - 1])
+}
+
+/// The built-in challenges in a language. Errors include the line number.
+pub fn challenges(language: Language) -> Result<Vec<Group>, LessonError> {
+    let files: [&str; Language::WRITTEN.len()] =
+        [include_str!("../levels/en.md"), include_str!("../levels/zh.md")];
+    read_challenges(files[language.of_lessons() as usize])
+}
 
 /// The introduction and the claims in a language. Errors include the line number.
 pub fn claims(language: Language) -> Result<(Vec<Block>, Vec<Claim>), LessonError> {

@@ -117,6 +117,19 @@ impl Lesson {
         Ok(history)
     }
 
+    /// The run from which the student tries to reach this card's goal: after the card's script.
+    pub fn goal_start(&self, step: usize) -> Result<History, String> {
+        let mut history = self.history(step)?;
+        Lesson::play(&mut history, self.steps.get(step).map_or(&[], |step| &step.script))?;
+        Ok(history)
+    }
+
+    /// The index of each card with a question, and the index of its correct option.
+    pub fn correct_options(&self) -> Vec<(usize, usize)> {
+        let correct = |step: &Step| step.predict.as_ref()?.answers.iter().position(|answer| answer.right);
+        self.steps.iter().enumerate().filter_map(|(card, step)| Some((card, correct(step)?))).collect()
+    }
+
     /// This card's scene and the signs hidden in it. A lesson without a `scene` block shows the whole cluster. The
     /// error identifies what could not be parsed.
     pub fn scene(&self, step: usize, names: &Names) -> Result<(Subject, Vec<Sign>), String> {

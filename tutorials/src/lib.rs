@@ -48,7 +48,7 @@ mod deprecated;
 pub use beginning::Beginning;
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
-pub use files::{CLAIMS, ClaimRun, claims, glossary};
+pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary};
 pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use html::{html, html_line, html_text};
 pub use language::Language;

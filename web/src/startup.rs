@@ -17,6 +17,9 @@ pub const DEPTH: &str = "depth";
 /// The storage key of the user's own run while a lesson, claim or challenge is shown.
 pub const OWN: &str = "own";
 
+/// The storage key of the homework that the student is working on.
+pub const HOMEWORK: &str = "homework";
+
 /// The storage key of the draft of a challenge based on the user's own run.
 pub const MAKING: &str = "making";
 

@@ -16,8 +16,11 @@
 //!
 //! An answer to an incident is in format 2. Instead of a run, it has a line such as `seed 7`, and `$ ` before each
 //! command. The further lines of a command start with `> `.
+//!
+//! An answer to homework is in format 3. Instead of a run, it has the [`Work`] on each item.
 
-use super::{CHALLENGE_FORMAT, INCIDENT_FORMAT, Task, one_line};
+use super::item::{read_shift, shift_lines};
+use super::{FORMATS, HOMEWORK_FORMAT, Item, Task, Work, format_version, one_line};
 use crate::beginning::Beginning;
 use crate::parse::LessonError;
 use kraftscope_core::history::{History, seal};
@@ -35,6 +38,8 @@ pub struct Answer {
     pub replies: Vec<Reply>,
     /// The actions and the final cursor position, as lines of a recorded run; or the lines of a [shift](Answer::shift).
     pub script: Vec<String>,
+    /// The work on each item of homework.
+    pub work: Vec<Work>,
 }
 
 /// A student's reply to a question.
@@ -52,43 +57,36 @@ pub enum Reply {
 impl Answer {
     /// Builds the answer to `task` from a run of its challenge, up to the cursor.
     pub fn of(task: &Task, who: &str, replies: Vec<Reply>, begins: &Beginning, played: &History) -> Answer {
+        Answer {
+            script: Answer::script_of(begins, played),
+            ..Answer::of_work(task, who, replies, Vec::new())
+        }
+    }
+
+    /// The actions since the start of a challenge or goal, and the cursor, as lines of a recorded run.
+    pub fn script_of(begins: &Beginning, played: &History) -> Vec<String> {
         let own = begins.own(played).len();
         let text = played.to_text();
         let done = played.interventions().iter().filter(|done| done.event <= played.event()).count();
         let actions = text.lines().filter(|line| line.starts_with('@')).take(done).skip(done - own);
         let cursor = text.lines().filter(|line| line.starts_with("seek "));
-        Answer {
-            task: task.id(),
-            title: task.title.clone(),
-            who: one_line(who),
-            replies,
-            script: actions.chain(cursor).map(str::to_owned).collect(),
-        }
+        actions.chain(cursor).map(str::to_owned).collect()
     }
 
     /// Builds the answer to a task that sets an incident, from the seed and the commands of the student's shift.
     pub fn of_shift(task: &Task, who: &str, replies: Vec<Reply>, seed: u64, commands: &[String]) -> Answer {
-        let mut script = vec![format!("seed {seed}")];
-        for command in commands {
-            let prompts = std::iter::once('$').chain(std::iter::repeat('>'));
-            let lines = prompts.zip(command.lines()).map(|(prompt, line)| format!("{prompt} {line}"));
-            script.extend(lines.map(|line| line.trim_end().to_owned()));
-        }
-        Answer { task: task.id(), title: task.title.clone(), who: one_line(who), replies, script }
+        Answer { script: shift_lines(seed, commands), ..Answer::of_work(task, who, replies, Vec::new()) }
+    }
+
+    /// Builds the answer to homework from the work on its items.
+    pub fn of_work(task: &Task, who: &str, replies: Vec<Reply>, work: Vec<Work>) -> Answer {
+        let (title, script) = (task.title.clone(), Vec::new());
+        Answer { task: task.id(), title, who: one_line(who), replies, script, work }
     }
 
     /// The seed and the commands, if this is a well-formed answer to an incident.
     pub fn shift(&self) -> Option<(u64, Vec<String>)> {
-        let (first, rest) = self.script.split_first()?;
-        let mut commands: Vec<String> = Vec::new();
-        for line in rest {
-            match line.split_once(' ').unwrap_or((line, "")) {
-                ("$", command) => commands.push(command.to_owned()),
-                (">", more) => commands.last_mut()?.extend(["\n", more]),
-                _ => return None,
-            }
-        }
-        Some((first.strip_prefix("seed ")?.parse().ok()?, commands))
+        read_shift(&self.script)
     }
 
     /// Whether this text starts like an answer.
@@ -107,11 +105,16 @@ impl Answer {
 
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let (key, value) = line.split_once(' ').unwrap_or((line, ""));
+        if let Some(work) = self.work.last_mut().filter(|_| !["item", "end", ""].contains(&key)) {
+            work.lines.push(line.to_owned());
+            return Ok(());
+        }
         match key {
-            "answer" if [CHALLENGE_FORMAT, INCIDENT_FORMAT].contains(&value) => {}
+            "item" => self.work.push(Work::new(Item::read(value)?)),
+            "answer" if FORMATS.contains(&value) => {}
             "answer" => {
                 return Err(format!(
-                    "answer format '{value}' needs a newer kraftscope: this version supports format {INCIDENT_FORMAT}"
+                    "answer format '{value}' needs a newer kraftscope: this version supports format {HOMEWORK_FORMAT}"
                 ));
             }
             "task" => {
@@ -145,7 +148,7 @@ impl Answer {
     /// Serializes the answer in the format that [`Answer::read`] parses. The last line is a checksum that detects
     /// truncation.
     pub fn text(&self) -> String {
-        let format = if self.shift().is_some() { INCIDENT_FORMAT } else { CHALLENGE_FORMAT };
+        let format = format_version(!self.work.is_empty(), self.shift().is_some());
         let mut text = format!("answer {format}\ntask {} {}\n", self.task, self.title);
         if !self.who.is_empty() {
             text += &format!("who {}\n", self.who);
@@ -160,6 +163,10 @@ impl Answer {
         for line in &self.script {
             text += line;
             text.push('\n');
+        }
+        for Work { item, lines } in &self.work {
+            text += &format!("item {item}\n");
+            lines.iter().for_each(|line| text.extend([line, "\n"]));
         }
         seal(text)
     }
@@ -193,7 +200,7 @@ mod tests {
     #[test]
     fn errors_name_the_line() {
         for (text, line) in [
-            ("answer 3\n", 1),
+            ("answer 4\n", 1),
             ("answer 1\ntask 5f2c91ab\nchose 0 1\n", 3),
             ("answer 1\nchose 1 99999999999999999999\n", 2),
             ("answer 1\n\nsolved yes\n", 3),

@@ -1,26 +1,16 @@
 //! Grades answers by replaying each one from the start of the task. Nothing that an answer claims is trusted.
-//!
-//! An answer may come from anyone, so the replay is bounded and always terminates.
 
-use super::{Answer, Reply, Submission, Task};
-use crate::beginning::Beginning;
-use crate::level::Level;
-use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner};
-use kraftscope_core::scenario::moment::ScriptPosition;
-use kraftscope_core::scenario::{Condition, Line};
+use super::replay::{Exercise, Labs};
+use super::{Answer, Item, ItemKind, Reply, Submission, Task, Work};
 use serde::{Deserialize, Serialize};
-
-/// The maximum number of lines in an answer.
-const MAX_ANSWER_LINES: usize = 2000;
-/// Each student gets one of a million seeds. Sharing one is less likely than sharing this many [`Mark::moments`].
-const SEED_MOMENTS: u32 = 2;
 
 /// The result of grading an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
     /// All goals are reached.
     Solved,
-    /// Some goals are not reached. The detail is the first unmet goal and the actual state.
+    /// Some goals are not reached. The detail is the first unmet goal and the actual state, or the
+    /// unfinished items of homework.
     Open,
     /// The answer uses a forbidden action. The detail is that action.
     Forbidden,
@@ -66,6 +56,9 @@ pub struct GradedReply {
     pub text: String,
     /// Whether the reply is correct, for a multiple-choice question.
     pub right: Option<bool>,
+    /// The instructor's score for a free-text reply, in percent of a point; `None` until it is scored.
+    #[serde(default)]
+    pub percent: Option<u8>,
 }
 
 /// The grading result for one answer.
@@ -73,8 +66,11 @@ pub struct GradedReply {
 pub struct Mark {
     /// The source of the answer: its file, row or line.
     pub from: String,
-    /// The student who submitted it.
+    /// The student who submitted it, according to the learning management system if it is known there.
     pub who: String,
+    /// The name or number that the student entered.
+    #[serde(default)]
+    pub typed: String,
     /// The verdict.
     pub verdict: Verdict,
     /// Details of the verdict; see [`Verdict`].
@@ -91,6 +87,57 @@ pub struct Mark {
     pub deeds: Vec<String>,
     /// The number of actions taken while the clock was running. Two students share such a timestamp only by chance.
     pub moments: u32,
+    /// The result of each item of homework, in the task's order.
+    #[serde(default)]
+    pub items: Vec<ItemMark>,
+}
+
+/// The grading result for one item of homework.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemMark {
+    /// The item: `lesson 04-isr`.
+    pub item: String,
+    /// The verdict; [`Verdict::Missing`] if the student has not started the item.
+    pub verdict: Verdict,
+    /// Details of the verdict. It is empty for a lesson that is merely unfinished.
+    pub detail: String,
+    /// The points earned.
+    pub points: u32,
+    /// The points available.
+    pub max: u32,
+    /// Whether each question of a lesson was answered correctly; `None` if it was not answered.
+    pub choices: Vec<Option<bool>>,
+    /// Whether each goal is reached.
+    pub reached: Vec<bool>,
+    /// The rule written in a lab.
+    pub rule: String,
+    /// The number of actions taken.
+    pub actions: u32,
+    /// The run, for viewing; empty if there is none.
+    pub run: String,
+    /// The actions with their timestamps.
+    pub deeds: Vec<String>,
+    /// See [`Mark::moments`].
+    pub moments: u32,
+}
+
+impl ItemMark {
+    pub(super) fn of(verdict: Verdict, detail: impl Into<String>) -> ItemMark {
+        ItemMark {
+            item: String::new(),
+            verdict,
+            detail: detail.into(),
+            points: 0,
+            max: 0,
+            choices: Vec::new(),
+            reached: Vec::new(),
+            rule: String::new(),
+            actions: 0,
+            run: String::new(),
+            deeds: Vec::new(),
+            moments: 0,
+        }
+    }
 }
 
 impl Mark {
@@ -98,6 +145,7 @@ impl Mark {
         Mark {
             from: handed.from.clone(),
             who: handed.who.clone(),
+            typed: String::new(),
             verdict,
             detail: detail.into(),
             actions: 0,
@@ -106,7 +154,22 @@ impl Mark {
             run: String::new(),
             deeds: Vec::new(),
             moments: 0,
+            items: Vec::new(),
         }
+    }
+
+    /// Whether the submission is a readable answer to the task, and so gets a grade.
+    pub const fn is_graded(&self) -> bool {
+        !matches!(self.verdict, Verdict::Other | Verdict::Cut | Verdict::Unreadable | Verdict::Missing)
+    }
+
+    /// The points for the questions, including scores given by hand, and for the items. The challenge or incident of a
+    /// task without items is worth one point.
+    pub fn points(&self) -> f64 {
+        let items: u32 = self.items.iter().map(|item| item.points).sum();
+        let single = self.items.is_empty() && self.verdict == Verdict::Solved;
+        let by_hand: u32 = self.replies.iter().filter_map(|reply| reply.percent).map(u32::from).sum();
+        f64::from((self.right() as u32 + items + u32::from(single)) * 100 + by_hand) / 100.0
     }
 
     /// The number of questions answered correctly.
@@ -130,51 +193,55 @@ pub struct ReplayedShift {
 /// one, so the caller supplies the function.
 pub type Replay = fn(&str, u64, &[String]) -> Result<ReplayedShift, String>;
 
+/// Judges the rule written in the named lab. Returns whether it passes, or why it is not a valid rule. The caller
+/// supplies the function, so that this crate does not depend on the search.
+pub type JudgeRule = fn(&str, &str) -> Result<bool, String>;
+
 /// Grades the answers to one task.
 #[derive(Clone, Debug)]
 pub struct Grader {
     task: Task,
     id: String,
-    exercise: Exercise,
-}
-
-/// What the answers are replayed on.
-#[derive(Clone, Debug)]
-enum Exercise {
-    Challenge(Box<Challenge>),
-    Incident(Replay),
-}
-
-/// A challenge, played up to its starting point.
-#[derive(Clone, Debug)]
-struct Challenge {
-    level: Level,
-    start: History,
-    begins: Beginning,
+    /// One exercise for each item of homework, or else the task's challenge or incident.
+    exercises: Vec<Exercise>,
+    labs: Labs,
 }
 
 impl Grader {
-    /// Runs the task's scenario up to its starting point.
+    /// Runs the task's scenarios up to their starting points.
     ///
     /// # Errors
-    /// If the scenario is invalid, or the task sets an incident; see [`Grader::with_incidents`].
+    /// If a scenario is invalid, an item is unknown, or the task sets an incident; see [`Grader::with_incidents`].
     pub fn new(task: Task) -> Result<Grader, String> {
-        if let Some(name) = task.incident() {
-            return Err(format!("the task sets the incident '{name}', which needs Grader::with_incidents"));
-        }
-        let start = task.level.history()?;
-        let challenge = Challenge { level: task.level.clone(), begins: Beginning::of(&start), start };
-        Ok(Grader { exercise: Exercise::Challenge(Box::new(challenge)), id: task.id(), task })
+        Grader::prepare(task, None)
     }
 
-    /// Like [`Grader::new`], but also accepts a task that sets an incident.
+    /// Like [`Grader::new`], but also accepts a task that sets incidents.
     ///
     /// # Errors
-    /// If the scenario is invalid or the incident is unknown.
+    /// If a scenario is invalid, or an item or incident is unknown.
     pub fn with_incidents(task: Task, replay: Replay) -> Result<Grader, String> {
-        let Some(name) = task.incident() else { return Grader::new(task) };
-        replay(name, 0, &[])?;
-        Ok(Grader { exercise: Exercise::Incident(replay), id: task.id(), task })
+        Grader::prepare(task, Some(replay))
+    }
+
+    /// Lets the grader judge labs; without it, their verdict is [`Verdict::Impossible`]. Verdicts are cached by lab and
+    /// rule.
+    #[must_use]
+    pub fn with_labs(mut self, judge: JudgeRule) -> Grader {
+        self.labs = Labs::default();
+        self.labs.judge = Some(judge);
+        self
+    }
+
+    fn prepare(task: Task, incidents: Option<Replay>) -> Result<Grader, String> {
+        let exercises = if let Some(name) = task.incident() {
+            vec![Exercise::of(&Item { kind: ItemKind::Incident, name: name.to_owned() }, incidents)?]
+        } else if task.items.is_empty() {
+            vec![Exercise::challenge(task.level.clone())?]
+        } else {
+            task.items.iter().map(|item| Exercise::of(item, incidents)).collect::<Result<_, _>>()?
+        };
+        Ok(Grader { id: task.id(), task, exercises, labs: Labs::default() })
     }
 
     /// The task.
@@ -193,132 +260,57 @@ impl Grader {
             Ok(answer) => answer,
             Err(error) => return Mark::of(handed, Verdict::Unreadable, error.to_string()),
         };
-        let who = if answer.who.is_empty() { handed.who.clone() } else { answer.who.clone() };
+        // In a table without names, the first cell may be a timestamp.
+        let is_named = handed.who.starts_with(|letter: char| !letter.is_ascii_digit());
+        let who = if is_named || answer.who.is_empty() { &handed.who } else { &answer.who }.clone();
+        let typed = answer.who.clone();
         if answer.task != self.id {
-            return Mark { who, ..Mark::of(handed, Verdict::Other, answer.title) };
+            return Mark { who, typed, ..Mark::of(handed, Verdict::Other, answer.title) };
         }
-        let replies = self.replies(&answer);
-        let mark = match &self.exercise {
-            Exercise::Challenge(challenge) => challenge.grade(handed, answer),
-            Exercise::Incident(replay) => self.grade_shift(*replay, handed, answer),
+        let mark = if self.task.items.is_empty() {
+            let ItemMark { verdict, detail, actions, reached, run, deeds, moments, .. } =
+                self.exercises[0].replay(&answer.script);
+            Mark { actions, reached, run, deeds, moments, ..Mark::of(handed, verdict, detail) }
+        } else {
+            self.grade_items(handed, &answer)
         };
-        Mark { who, replies, ..mark }
+        Mark { who, typed, replies: self.replies(&answer), ..mark }
     }
 
-    fn grade_shift(&self, replay: Replay, handed: &Submission, answer: Answer) -> Mark {
-        if answer.script.len() > MAX_ANSWER_LINES {
-            return Mark::of(handed, Verdict::Long, "");
-        }
-        let Some((seed, commands)) = answer.shift() else {
-            return Mark::of(
-                handed,
-                Verdict::Unreadable,
-                "expected 'seed NUMBER', then '$ ' before each command",
-            );
+    fn grade_items(&self, handed: &Submission, answer: &Answer) -> Mark {
+        let grade = |(item, exercise): (&Item, &Exercise)| {
+            let work = answer.work.iter().find(|work| work.item == *item);
+            exercise.grade(work.unwrap_or(&Work::new(item.clone())), &self.labs)
         };
-        let shift = match replay(&self.task.challenge, seed, &commands) {
-            Ok(shift) => shift,
-            Err(why) => return Mark::of(handed, Verdict::Impossible, why),
-        };
-        let is_solved = shift.failure.is_none();
-        let verdict = if is_solved { Verdict::Solved } else { Verdict::Open };
+        let items: Vec<ItemMark> = self.task.items.iter().zip(&self.exercises).map(grade).collect();
+        let open = items.iter().filter(|mark| mark.verdict != Verdict::Solved);
+        let open: Vec<&str> = open.map(|mark| mark.item.as_str()).collect();
+        let mark =
+            Mark::of(handed, if open.is_empty() { Verdict::Solved } else { Verdict::Open }, open.join(", "));
         Mark {
-            actions: shift.decisions,
-            reached: vec![is_solved],
-            run: shift.run,
-            moments: SEED_MOMENTS,
-            deeds: answer.script,
-            ..Mark::of(handed, verdict, shift.failure.unwrap_or_default())
+            actions: items.iter().map(|mark| mark.actions).sum(),
+            reached: items.iter().map(|mark| mark.verdict == Verdict::Solved).collect(),
+            deeds: items.iter().flat_map(|mark| mark.deeds.clone()).collect(),
+            moments: items.iter().map(|mark| mark.moments).sum(),
+            items,
+            ..mark
         }
     }
 
     fn replies(&self, answer: &Answer) -> Vec<GradedReply> {
         let replies = answer.replies.iter().chain(std::iter::repeat(&Reply::Nothing));
+        let graded = |text, right| GradedReply { text, right, percent: None };
         let replied = |(question, reply): (&super::Question, &Reply)| {
             let right = (!question.choices.is_empty()).then_some(false);
             match reply {
-                Reply::Nothing => GradedReply { text: String::new(), right },
-                Reply::Wrote(words) => GradedReply { text: words.clone(), right },
+                Reply::Nothing => graded(String::new(), right),
+                Reply::Wrote(words) => graded(words.clone(), right),
                 Reply::Chose(number) => match question.choices.get(*number) {
-                    Some(choice) => GradedReply { text: choice.text.clone(), right: Some(choice.right) },
-                    None => GradedReply { text: String::new(), right },
+                    Some(choice) => graded(choice.text.clone(), Some(choice.right)),
+                    None => graded(String::new(), right),
                 },
             }
         };
         self.task.questions.iter().zip(replies).map(replied).collect()
-    }
-}
-
-impl Challenge {
-    fn grade(&self, handed: &Submission, answer: Answer) -> Mark {
-        let mut history = self.start.clone();
-        let played = self.play(&answer, &mut history);
-        let reached = self.level.reached(&history);
-        let (verdict, detail) = match played {
-            Err(refused) => refused,
-            Ok(()) => self.judge(&history, &reached),
-        };
-        Mark {
-            actions: self.begins.actions(&history),
-            reached,
-            run: history.to_text(),
-            moments: self.moments(&history),
-            deeds: answer.script.into_iter().filter(|line| line.starts_with('@')).collect(),
-            ..Mark::of(handed, verdict, detail)
-        }
-    }
-
-    fn play(&self, answer: &Answer, history: &mut History) -> Result<(), (Verdict, String)> {
-        let mut left = MAX_EVENTS_PER_LINE;
-        let mut latest = self.start.moment();
-        if answer.script.len() > MAX_ANSWER_LINES {
-            return Err((Verdict::Long, String::new()));
-        }
-        for text in &answer.script {
-            let unreadable = |why: String| (Verdict::Unreadable, why);
-            let line = Line::parse(text, &history.names()).map_err(unreadable)?;
-            let (Line::At(ScriptPosition::Moment(moment), _) | Line::Seek(ScriptPosition::Moment(moment))) =
-                line
-            else {
-                return Err(unreadable(format!("'{text}' is not a valid line in a recorded run")));
-            };
-            if moment < latest {
-                return Err((Verdict::Early, text.clone()));
-            }
-            latest = moment;
-            let (before, unplayed) = (history.end().0, history.unplayed().len());
-            let there = ScriptRunner::of_line(line)
-                .go_on(history, left)
-                .map_err(|error| unreadable(error.message))?;
-            left = left.saturating_sub(history.end().0 - before);
-            if !there {
-                return Err((Verdict::Long, String::new()));
-            }
-            if let Some(error) = history.unplayed().get(unplayed) {
-                return Err((Verdict::Impossible, error.message.clone()));
-            }
-        }
-        Ok(())
-    }
-
-    fn judge(&self, history: &History, reached: &[bool]) -> (Verdict, String) {
-        let level = &self.level;
-        let names = history.names();
-        let show = |action| kraftscope_core::scenario::actions::show(action, &names);
-        let mut lines = self.begins.own(history).iter().map(|done| show(&done.action));
-        if let Some(line) = lines.find(|line| level.forbids(line)) {
-            return (Verdict::Forbidden, line);
-        }
-        let Some((goal, _)) = level.goals.iter().zip(reached).find(|(_, reached)| !**reached) else {
-            return (Verdict::Solved, String::new());
-        };
-        let found = Condition::parse(goal, &names).map(|goal| goal.found(history.sim())).unwrap_or_default();
-        (Verdict::Open, if found.is_empty() { goal.clone() } else { format!("{goal}: {found}") })
-    }
-
-    /// Counts the actions taken while the clock was running, that is, neither at an event nor at a whole millisecond.
-    fn moments(&self, history: &History) -> u32 {
-        let own = self.begins.own(history).iter();
-        own.filter(|done| done.nth == 0 && !done.time.0.is_multiple_of(1000)).count() as u32
     }
 }

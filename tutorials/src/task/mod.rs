@@ -1,4 +1,4 @@
-//! An assignment set by an instructor: instructions, questions, and one challenge or incident.
+//! An assignment set by an instructor: instructions, questions, and a challenge, an incident or a list of items.
 //!
 //! A task is a single text, so that it fits in a file, a link or a QR code:
 //!
@@ -20,16 +20,23 @@
 //! A question without choices takes a free-text reply. `challenge` names a built-in challenge, whose text the web app
 //! shows in the student's language. The rest is parsed by [`Level`].
 //!
-//! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Only tasks that need it are
-//! written in format 2, so earlier versions still open all others.
+//! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Format 3 is *homework*: in place
+//! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. A task is written in the oldest
+//! format that can hold it, so that earlier versions open as many tasks as possible.
 
 mod answer;
 mod archive;
 mod gather;
 mod grade;
+mod gradebook;
+#[cfg(test)]
+mod homework_tests;
 #[cfg(test)]
 mod incident_tests;
+mod item;
 mod moodle;
+mod name;
+mod replay;
 mod sheet;
 mod similarity;
 #[cfg(test)]
@@ -38,8 +45,11 @@ mod tests;
 pub use crate::prose::line;
 pub use answer::{Answer, Reply};
 pub use gather::{Found, Submission, gather};
-pub use grade::{GradedReply, Grader, Mark, Replay, ReplayedShift, Verdict};
-pub use sheet::{Say, cell, csv, table};
+pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
+pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target};
+pub use item::{Item, ItemKind, LABS, Work};
+pub use replay::ITEM_POINTS;
+pub use sheet::{Say, cell, csv, max_points, table};
 pub use similarity::{Sign, resembles};
 
 use crate::level::Level;
@@ -53,8 +63,12 @@ pub use crate::deprecated::task::{Handed, Replied};
 
 /// The version of the task and answer formats for a challenge.
 const CHALLENGE_FORMAT: &str = "1";
-/// The version of both formats for an incident, and the latest one.
+/// The version of both formats for an incident.
 const INCIDENT_FORMAT: &str = "2";
+/// The version of both formats for homework, and the latest one.
+const HOMEWORK_FORMAT: &str = "3";
+/// The versions that are read.
+const FORMATS: [&str; 3] = [CHALLENGE_FORMAT, INCIDENT_FORMAT, HOMEWORK_FORMAT];
 
 /// A task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -69,8 +83,10 @@ pub struct Task {
     pub questions: Vec<Question>,
     /// The name of the built-in challenge or [incident](Task::incident); empty for a custom challenge.
     pub challenge: String,
-    /// The challenge to solve. It has no goals if the task sets an incident.
+    /// The challenge to solve. It has no goals if the task sets an incident or lists items.
     pub level: Level,
+    /// The items of homework, each listed once; empty if the task is a single challenge or incident.
+    pub items: Vec<Item>,
 }
 
 /// How students identify themselves when they submit.
@@ -140,6 +156,18 @@ impl Task {
         (self.level.goals.is_empty() && !self.challenge.is_empty()).then_some(&self.challenge)
     }
 
+    /// The same task as homework, in which a single challenge or incident is the only item; `None` for a custom
+    /// challenge. Its [id](Task::id) differs from that of the single task.
+    pub fn as_homework(&self) -> Option<Task> {
+        if !self.items.is_empty() {
+            return Some(self.clone());
+        }
+        let kind = if self.incident().is_some() { ItemKind::Incident } else { ItemKind::Challenge };
+        let items = vec![Item { kind, name: self.challenge.clone() }];
+        let task = Task { items, challenge: String::new(), level: Level::default(), ..self.clone() };
+        (!self.challenge.is_empty()).then_some(task)
+    }
+
     /// Parses a task. Errors include the line number.
     pub fn read(text: &str) -> Result<Task, LessonError> {
         let mut task = Task::default();
@@ -150,7 +178,7 @@ impl Task {
             number += 1;
             match line.trim().split_once(' ') {
                 Some(("incident", name)) => (task.challenge, is_incident) = (name.trim().to_owned(), true),
-                Some(("end", _)) if is_incident => {}
+                Some(("end", _)) if is_incident || !task.items.is_empty() => {}
                 _ => task.read_line(line.trim()).map_err(|message| LessonError { line: number, message })?,
             }
             rest = after;
@@ -159,8 +187,16 @@ impl Task {
         if is_incident && !rest.is_empty() {
             return Err(wrong("a task sets either an incident or a challenge: remove one of them"));
         }
-        if !is_incident && rest.is_empty() {
-            return Err(wrong("a task needs a challenge: add 'level 1' and write the challenge below it"));
+        let is_single = task.items.is_empty();
+        if !(is_single || task.challenge.is_empty() && rest.is_empty()) {
+            return Err(wrong(
+                "a task with items cannot also set a challenge or an incident: make it an item",
+            ));
+        }
+        if is_single && !is_incident && rest.is_empty() {
+            return Err(wrong(
+                "a task needs a challenge or items: add 'item lesson 04-isr', or 'level 1' and a challenge",
+            ));
         }
         for Question { text, choices } in &task.questions {
             if !choices.is_empty() && (choices.len() < 2 || !choices.iter().any(|choice| choice.right)) {
@@ -169,7 +205,7 @@ impl Task {
                 )));
             }
         }
-        if !is_incident {
+        if !rest.is_empty() {
             task.level =
                 Level::read(rest).map_err(|error| LessonError { line: number + error.line, ..error })?;
         }
@@ -179,10 +215,10 @@ impl Task {
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let (key, value) = line.split_once(' ').unwrap_or((line, ""));
         match key {
-            "task" if [CHALLENGE_FORMAT, INCIDENT_FORMAT].contains(&value) => {}
+            "task" if FORMATS.contains(&value) => {}
             "task" => {
                 return Err(format!(
-                    "task format '{value}' needs a newer kraftscope: this version supports format {INCIDENT_FORMAT}"
+                    "task format '{value}' needs a newer kraftscope: this version supports format {HOMEWORK_FORMAT}"
                 ));
             }
             "title" => self.title = value.to_owned(),
@@ -195,12 +231,19 @@ impl Task {
             }
             "?" => self.questions.push(Question { text: value.trim().to_owned(), choices: Vec::new() }),
             "challenge" => self.challenge = value.to_owned(),
+            "item" => {
+                let item = Item::read(value)?;
+                if self.items.contains(&item) {
+                    return Err(format!("'{item}' is listed twice: remove one"));
+                }
+                self.items.push(item);
+            }
             _ if line.is_empty() || line.starts_with('#') => {}
             _ => {
                 let choice = Choice::read(line).ok_or_else(|| {
                     format!(
                         "'{line}' is not a valid line in a task: expected title, say, enter, '? question', '- [x] \
-                        correct answer', '- [ ] wrong answer', 'incident NAME', or 'level 1' and a challenge"
+                        correct answer', '- [ ] wrong answer', 'item KIND NAME', 'incident NAME', or 'level 1' and a challenge"
                     )
                 })?;
                 let question = self.questions.last_mut();
@@ -213,7 +256,7 @@ impl Task {
     /// Serializes the task in the format that [`Task::read`] parses. The last line is a checksum that detects a
     /// truncated link.
     pub fn text(&self) -> String {
-        let format = if self.incident().is_some() { INCIDENT_FORMAT } else { CHALLENGE_FORMAT };
+        let format = format_version(!self.items.is_empty(), self.incident().is_some());
         let mut text = format!("task {format}\n");
         let mut line = |key: &str, value: &str| {
             if !value.trim().is_empty() {
@@ -230,9 +273,10 @@ impl Task {
                 line(if *right { "- [x]" } else { "- [ ]" }, &format!("{text}{why}"));
             }
         }
+        self.items.iter().for_each(|item| line("item", &item.to_string()));
         if let Some(name) = self.incident() {
             line("incident", name);
-        } else {
+        } else if self.items.is_empty() {
             line("challenge", &self.challenge);
             text += unsealed(&self.level.text());
         }
@@ -253,7 +297,22 @@ impl Task {
         self.incident().into_iter().for_each(&mut part);
         self.level.goals.iter().chain(&self.level.without).for_each(|text| part(text));
         unsealed(&self.level.scenario).lines().for_each(part);
-        format!("{:08x}", digest.finish() as u32)
+        // Answers name their items, so the order does not matter.
+        let items = self.items.iter().fold(0, |sum, item| {
+            let mut digest = Digest::default();
+            digest.write(item.to_string().as_bytes());
+            digest.finish().wrapping_add(sum)
+        });
+        format!("{:08x}", digest.finish().wrapping_add(items) as u32)
+    }
+}
+
+/// The oldest format that can hold a task or its answer.
+const fn format_version(has_items: bool, is_incident: bool) -> &'static str {
+    match (has_items, is_incident) {
+        (true, _) => HOMEWORK_FORMAT,
+        (false, true) => INCIDENT_FORMAT,
+        (false, false) => CHALLENGE_FORMAT,
     }
 }
 
@@ -303,7 +362,7 @@ mod text_tests {
     #[test]
     fn errors_name_the_line_and_the_remedy() {
         for (from, to, line, said) in [
-            ("task 1", "task 3", 1, "needs a newer kraftscope"),
+            ("task 1", "task 4", 1, "needs a newer kraftscope"),
             ("enter name", "enter shoe size", 5, "expected name, number or nothing"),
             ("say Make", "tell Make", 3, "'tell Make another broker lead.' is not a valid line"),
             ("? Who chooses", "say Who chooses", 7, "must follow its '? question'"),

@@ -7,7 +7,7 @@ use super::Submission;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name and the participant id in a path. The default group has no id.
-fn participant(path: &str) -> Option<(&str, &str)> {
+pub(super) fn participant(path: &str) -> Option<(&str, &str)> {
     let (prefix, _) = path.split(['/', '\\']).find_map(|part| part.split_once("_assignsubmission_"))?;
     let numbered = prefix.rsplit_once('_').filter(|(_, id)| id.bytes().all(|byte| byte.is_ascii_digit()));
     Some(numbered.unwrap_or((prefix, "")))

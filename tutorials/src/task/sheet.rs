@@ -1,28 +1,39 @@
 //! Exports graded answers as a table for a spreadsheet or a learning management system.
 
+use super::name::is_same_name;
 use super::{Mark, Sign, Task, Verdict, resembles};
 
 /// Translates a key, filling in its placeholders.
 pub type Say<'a> = dyn Fn(&str, &[(&str, String)]) -> String + 'a;
 
-/// Builds the table: a header row, then one row per answer.
+/// The points available. A free-text question counts once the instructor has scored a reply to it.
+pub fn max_points(task: &Task, marks: &[Mark]) -> u32 {
+    let is_scored = |place: usize| {
+        marks.iter().any(|mark| mark.replies.get(place).is_some_and(|reply| reply.percent.is_some()))
+    };
+    let questions = task.questions.iter().enumerate();
+    let questions = questions.filter(|(place, question)| !question.choices.is_empty() || is_scored(*place));
+    let items = marks.iter().map(|mark| mark.items.iter().map(|item| item.max).sum::<u32>()).max();
+    questions.count() as u32 + items.unwrap_or_default().max(1)
+}
+
+/// Builds the table: a header row, then one row per answer. Homework has a column with the points for each item.
 pub fn table(task: &Task, marks: &[Mark], say: &Say<'_>) -> Vec<Vec<String>> {
     let word = |key: &str| say(key, &[]);
     let questions = (1..=task.questions.len()).map(|n| say("grade.question", &[("n", n.to_string())]));
     let mut head: Vec<String> =
         ["name", "solved", "points", "actions"].map(|key| word(&format!("grade.{key}"))).into();
     head.extend(questions);
+    head.extend(task.items.iter().map(ToString::to_string));
     head.extend(["remark", "from"].map(|key| word(&format!("grade.{key}"))));
     let like = resembles(marks);
     let row = |(mark, like): (&Mark, &Option<(usize, Sign)>)| {
         let solved = mark.verdict == Verdict::Solved;
-        let played = !mark.run.is_empty();
-        let points = mark.right() + usize::from(solved);
         let mut cells = vec![
             mark.who.clone(),
             word(if solved { "grade.yes" } else { "grade.no" }),
-            points.to_string(),
-            if played { mark.actions.to_string() } else { String::new() },
+            mark.points().to_string(),
+            if mark.is_graded() { mark.actions.to_string() } else { String::new() },
         ];
         let replies = mark.replies.iter().map(|reply| match reply.right {
             Some(right) if !reply.text.is_empty() => {
@@ -31,6 +42,8 @@ pub fn table(task: &Task, marks: &[Mark], say: &Say<'_>) -> Vec<Vec<String>> {
             _ => reply.text.clone(),
         });
         cells.extend(replies.chain(std::iter::repeat_with(String::new)).take(task.questions.len()));
+        let items = mark.items.iter().map(|item| item.points.to_string());
+        cells.extend(items.chain(std::iter::repeat_with(String::new)).take(task.items.len()));
         cells.push(remark(mark, like.map(|(like, sign)| (&marks[like], sign)), say));
         cells.push(mark.from.clone());
         cells
@@ -38,10 +51,13 @@ pub fn table(task: &Task, marks: &[Mark], say: &Say<'_>) -> Vec<Vec<String>> {
     [head].into_iter().chain(marks.iter().zip(&like).map(row)).collect()
 }
 
-/// Explains why the answer failed, and which other answer it resembles.
+/// Reports a name that differs from the roster, why the answer failed, and which other answer it resembles.
 fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, say: &Say<'_>) -> String {
     let verdict = match mark.verdict {
         Verdict::Solved => String::new(),
+        Verdict::Open if !mark.items.is_empty() => {
+            say("grade.unfinished", &[("detail", mark.detail.clone())])
+        }
         verdict => say(&format!("grade.{}", verdict.name()), &[("detail", mark.detail.clone())]),
     };
     let like = like.map(|(other, sign)| {
@@ -54,7 +70,17 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, say: &Say<'_>) -> String {
             Sign::Words(n) => say("grade.words", &[who, ("n", n.to_string())]),
         }
     });
-    [verdict].into_iter().filter(|text| !text.is_empty()).chain(like).collect::<Vec<_>>().join("; ")
+    // Students who share a name have their participant number appended.
+    let unnumbered = mark.who.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let agrees =
+        mark.typed.is_empty() || [&mark.who, unnumbered].iter().any(|who| is_same_name(who, &mark.typed));
+    let typed = (!agrees).then(|| say("grade.typed", &[("typed", mark.typed.clone())]));
+    typed
+        .into_iter()
+        .chain(like)
+        .chain(Some(verdict).filter(|text| !text.is_empty()))
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 /// The characters that start a formula in a spreadsheet.
@@ -79,7 +105,7 @@ pub fn cell(text: &str) -> String {
 }
 
 /// Inserts an apostrophe wherever a formula could start, including after the cell delimiters of other locales.
-fn escape_formulas(cell: &str) -> String {
+pub(super) fn escape_formulas(cell: &str) -> String {
     let mut text = String::from(if cell.starts_with(['\t', '\r', '\n']) { "'" } else { "" });
     // The start of the current segment, as long as it contains only whitespace.
     let mut begin = Some(text.len());

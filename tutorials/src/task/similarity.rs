@@ -50,7 +50,8 @@ pub fn resembles(marks: &[Mark]) -> Vec<Option<(usize, Sign)>> {
         let same = |(own, others): (&String, &String)| own.len() >= MIN_REPLY_BYTES && own == others;
         let question = words[one].iter().zip(&words[other]).position(same);
         let deeds = deeds(&marks[one], &marks[other], marks.len());
-        deeds.into_iter().chain(question.map(|place| Sign::Words(place + 1))).min()
+        let item = copied_item(&marks[one], &marks[other], marks.len());
+        deeds.into_iter().chain(item).chain(question.map(|place| Sign::Words(place + 1))).min()
     };
     let others = |one: usize| (0..marks.len()).filter(move |other| *other != one);
     let most = |one: usize| others(one).filter_map(|other| Some((sign(one, other)?, other))).min();
@@ -66,10 +67,24 @@ fn deeds(one: &Mark, other: &Mark, answers: usize) -> Option<Sign> {
     if !one.who.is_empty() && one.who == other.who {
         return Some(Sign::Twice);
     }
+    rate(one.moments, answers)
+}
+
+/// Flags homework in which one item has the same actions. With many items, possible coincidences are too common to
+/// report.
+fn copied_item(one: &Mark, other: &Mark, answers: usize) -> Option<Sign> {
+    let is_same_student = !one.who.is_empty() && one.who == other.who;
+    let same = one.items.iter().zip(&other.items).filter(|(own, others)| own.deeds == others.deeds);
+    same.filter_map(|(own, _)| rate(own.moments, answers))
+        .find(|sign| *sign == Sign::Deeds && !is_same_student)
+}
+
+/// Rates a match of this many [`Mark::moments`] among this many answers.
+fn rate(moments: u32, answers: usize) -> Option<Sign> {
     let pairs = (answers * (answers - 1) / 2) as f64;
-    let by_chance = pairs
-        / if one.moments == 0 { PAUSE_POINTS } else { RUNNING_TIMESTAMPS.powi(one.moments.min(9) as i32) };
-    match one.moments {
+    let by_chance =
+        pairs / if moments == 0 { PAUSE_POINTS } else { RUNNING_TIMESTAMPS.powi(moments.min(9) as i32) };
+    match moments {
         2.. if by_chance < SUSPICIOUS_THRESHOLD => Some(Sign::Deeds),
         _ => (by_chance < COINCIDENCE_THRESHOLD).then_some(Sign::Perhaps),
     }
@@ -96,7 +111,7 @@ mod tests {
         Mark {
             deeds: deeds.iter().map(|deed| (*deed).to_owned()).collect(),
             moments,
-            replies: vec![GradedReply { text: words.into(), right: None }],
+            replies: vec![GradedReply { text: words.into(), right: None, percent: None }],
             ..Mark::of(&handed, Verdict::Solved, "")
         }
     }

@@ -66,7 +66,7 @@ fn an_answer_is_solved_when_its_run_reaches_the_goal() {
     let mark = grade(&answer("Anna", &WAY));
     assert_eq!((mark.who.as_str(), mark.verdict, mark.actions), ("Anna", Verdict::Solved, 1));
     assert_eq!((mark.reached.as_slice(), mark.right()), ([true].as_slice(), 1));
-    assert_eq!(mark.replies[1], GradedReply { text: String::new(), right: None });
+    assert_eq!(mark.replies[1], GradedReply { text: String::new(), right: None, percent: None });
     assert!(mark.run.contains(" crash broker-1\n"), "{}", mark.run);
 }
 
@@ -214,7 +214,11 @@ fn an_archive_of_the_course_system_is_looked_through() {
     let grader = grader();
     let marks: Vec<Mark> = found.answers.iter().map(|handed| grader.grade(handed)).collect();
     let verdicts: Vec<(&str, Verdict)> = marks.iter().map(|mark| (mark.who.as_str(), mark.verdict)).collect();
-    assert_eq!(verdicts, [("Anna", Verdict::Solved), ("Ben", Verdict::Open), ("Cem", Verdict::Missing)]);
+    assert_eq!(
+        verdicts,
+        [("Anna Schmidt", Verdict::Solved), ("Ben Ito", Verdict::Open), ("Cem", Verdict::Missing)]
+    );
+    assert_eq!(marks[0].typed, "Anna");
     assert_eq!(marks[0].from, "all.zip/Anna Schmidt_42_assignsubmission_file_/answer.txt");
 }
 

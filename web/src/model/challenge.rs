@@ -283,7 +283,9 @@ impl Model {
         }
         attempt.solved = Some(attempt.actions);
         attempt.settles = self.player.playing.then_some(now + SETTLING);
-        attempt.record().map(Effect::Progress)
+        let record = attempt.record();
+        self.report_challenge();
+        record.map(Effect::Progress)
     }
 
     /// Loads a built-in challenge's text in the page's language, and looks up the next challenge.

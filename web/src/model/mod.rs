@@ -19,6 +19,7 @@ pub mod draft;
 pub mod exercise;
 pub mod export;
 pub mod filter;
+pub mod homework;
 pub mod job;
 pub mod journey;
 pub mod lesson;
@@ -142,6 +143,8 @@ pub struct Model {
     pub followed: Option<Followed>,
     /// The stored progress records, one line per lesson or challenge.
     pub records: Vec<String>,
+    /// The homework that the student is working on.
+    pub homework: Option<homework::Homework>,
     /// The time range that the timeline shows. `None` shows the whole run.
     pub zoom: Option<(Time, Time)>,
     /// Charts also show rarely useful data: routine messages and metrics that never changed.
@@ -196,6 +199,7 @@ impl Model {
             filter: Filter::default(),
             followed: None,
             records: Vec::new(),
+            homework: None,
             zoom: None,
             more: false,
             hunt: SearchState::default(),

@@ -5,6 +5,7 @@
 
 use super::authoring::Draft;
 use super::challenge::own_words;
+use super::homework::Homework;
 use super::{ChallengeMsg, Effect, LessonMsg, Model, Msg, Notice, course};
 use crate::address::Place;
 use kraftscope_tutorials::task::{Answer, Enter, Question, Reply, Task};
@@ -19,6 +20,12 @@ const NAME_REQUIRED: &str = "task.who-first";
 pub enum TaskMsg {
     /// Start the task defined by this text.
     Open(String),
+    /// Return to the list of the homework.
+    List,
+    /// Open this item of the homework.
+    Item(String),
+    /// Stop working on the homework. The work stays stored.
+    Leave,
     /// Reply to the current question.
     Reply(Reply),
     /// Go to the next question, or to the challenge after the last question.
@@ -82,6 +89,11 @@ impl TaskState {
         self.link = None;
     }
 
+    /// The effect that saves the last submission.
+    fn file(&self) -> Option<Effect> {
+        Some(Effect::Later("save.file", vec![file_of(&self.who), self.link.clone()? + "\n"]))
+    }
+
     /// The state to restore after a reload, in addition to the run.
     pub(super) fn bookmark(&self) -> String {
         let (who, replies) = (self.who.clone(), self.replies.clone());
@@ -124,8 +136,17 @@ impl Model {
                     return instead;
                 }
             }
+            TaskMsg::List => {
+                let text = self.homework.as_ref().map(|homework| homework.text.to_string());
+                return text.map(|text| self.update_task(TaskMsg::Open(text))).unwrap_or_default();
+            }
+            TaskMsg::Item(item) => return self.open_item(&item),
+            TaskMsg::Leave => {
+                self.homework = None;
+                self.leave_guided();
+            }
             TaskMsg::Reply(reply) => {
-                if let Some(homework) = self.homework()
+                if let Some(homework) = self.task_state()
                     && let Some(place) = homework.replies.get_mut(homework.step)
                     && !matches!(place, Reply::Chose(_))
                 {
@@ -133,7 +154,7 @@ impl Model {
                 }
             }
             TaskMsg::Next => {
-                let Some(homework) = self.homework() else { return Vec::new() };
+                let Some(homework) = self.task_state() else { return Vec::new() };
                 homework.step += 1;
                 if homework.question().is_none() {
                     return self.update_challenge(ChallengeMsg::Again);
@@ -141,36 +162,24 @@ impl Model {
             }
             TaskMsg::Enter(who) => {
                 self.notice.take_if(|notice| notice.key == NAME_REQUIRED);
-                if let Some(homework) = self.homework() {
+                if let Some(homework) = self.task_state() {
                     homework.who = who;
                 }
             }
             TaskMsg::HandIn(who) => return self.hand_in(&who),
             TaskMsg::Handed(link) => {
-                if let Some(homework) = self.homework() {
+                if let Some(homework) = self.task_state() {
                     homework.link = Some(link);
                 }
             }
-            TaskMsg::Save => {
-                let file = |homework: &mut TaskState| {
-                    let link = homework.link.clone()?;
-                    Some(Effect::Later("save.file", vec![file_of(&homework.who), link + "\n"]))
-                };
-                return self.homework().and_then(file).into_iter().collect();
-            }
+            TaskMsg::Save => return self.task_state().and_then(|state| state.file()).into_iter().collect(),
             TaskMsg::Restart => {
-                let task = self.homework().map(|homework| homework.task.text());
+                let task = self.task_state().map(|homework| homework.task.text());
                 if let Some(Err(instead)) = task.map(|text| self.open_task(text)) {
                     return instead;
                 }
             }
-            TaskMsg::Set => {
-                let attempt = self.activity.challenge();
-                let given =
-                    attempt.map(|attempt| (attempt.words.name.clone(), hidden(&attempt.level).text()));
-                let (name, level) = given.unwrap_or_default();
-                return self.later("task.set", vec![name, level]);
-            }
+            TaskMsg::Set => return self.set_task(),
             TaskMsg::SetMade(draft) => match self.session.level(draft) {
                 Ok(level) => return self.later("task.set", vec![String::new(), hidden(&level).text()]),
                 Err(what) => return self.refuse(what),
@@ -187,6 +196,17 @@ impl Model {
         vec![Effect::Save]
     }
 
+    /// Opens the form with the open lesson, challenge or homework.
+    fn set_task(&mut self) -> Vec<Effect> {
+        let given = match (self.activity.challenge(), self.place()) {
+            (Some(attempt), _) => vec![attempt.words.name.clone(), hidden(&attempt.level).text()],
+            (_, Some(Place::Lesson(name, _))) => vec![format!("lesson:{name}")],
+            (_, Some(Place::Task(text))) => vec![String::new(), String::new(), text],
+            _ => Vec::new(),
+        };
+        self.later("task.set", given)
+    }
+
     /// Opens a dialog from a lazily loaded module.
     pub(super) fn later(&mut self, work: &'static str, given: Vec<String>) -> Vec<Effect> {
         self.overlay = None;
@@ -194,13 +214,16 @@ impl Model {
         vec![Effect::Later(work, given)]
     }
 
-    fn homework(&mut self) -> Option<&mut TaskState> {
+    fn task_state(&mut self) -> Option<&mut TaskState> {
         self.activity.challenge_mut()?.homework.as_mut()
     }
 
     fn open_task(&mut self, text: String) -> Result<(), Vec<Effect>> {
         let task = Task::read(&text).map_err(|error| self.refuse(error.to_string()))?;
-        if task.incident().is_some() {
+        if !task.items.is_empty() {
+            self.homework = Homework::read(&task.text());
+        }
+        if task.level.goals.is_empty() {
             self.open_exercise(Place::Task(task.text()));
             return Ok(());
         }
@@ -251,7 +274,7 @@ impl Model {
         let now = || Answer::of(&homework.task, "", Vec::new(), &attempt.begins, self.session.history());
         let answer = homework.solved.clone().unwrap_or_else(now);
         let answer = Answer { who: who.to_owned(), replies: homework.replies.clone(), ..answer };
-        if let Some(homework) = self.homework() {
+        if let Some(homework) = self.task_state() {
             who.clone_into(&mut homework.who);
         }
         vec![Effect::HandIn(Place::Answer(answer.text()))]

@@ -11,7 +11,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::Storage;
 
 /// The keys that are stored per tab, and also for the next tab.
-const TAB_KEYS: [&str; 3] = ["session", "lesson", "own"];
+const TAB_KEYS: [&str; 4] = ["session", "lesson", "own", "homework"];
 /// The keys that are never shared with other tabs.
 const TAB_ONLY_KEYS: [&str; 4] = ["left", "making", "setting", "editing"];
 /// The window name that records that the user was warned about missing storage. It survives even without storage.

@@ -138,6 +138,7 @@ impl Store {
             store.model.borrow_mut().dock_open = is_live();
         }
         store.merge_records();
+        store.restore_homework();
         store.model.borrow_mut().room = room();
         // A phone shows the stage first.
         store.model.borrow_mut().dock_open &= !dom::media("(max-width: 640px), (max-height: 800px)");

@@ -2,15 +2,26 @@
 
 use super::Store;
 use crate::model::Model;
+use crate::model::homework::Homework;
 use crate::platform::storage;
-use crate::startup::{LESSON, OWN, SESSION};
+use crate::startup::{HOMEWORK, LESSON, OWN, SESSION, is_fresh};
+use std::rc::Rc;
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
 
 impl Store {
-    /// Saves the run to storage and the URL. Saves are rate-limited, and less frequent during playback.
-    pub(super) fn save_if_due(&self, wall: f64) {
+    /// Restores the homework that the student was working on.
+    pub(super) fn restore_homework(&self) {
+        let text = storage::load(HOMEWORK).filter(|_| !is_fresh());
+        self.model.borrow_mut().homework = text.and_then(|text| Homework::read(&text));
+    }
+
+    /// Stores new work on homework, and saves the run to storage and the URL. Saves are
+    /// rate-limited, and less frequent during playback.
+    pub(super) fn save_if_due(self: &Rc<Self>, wall: f64) {
+        let reports = self.model.borrow_mut().take_reports();
+        reports.into_iter().for_each(|report| self.perform(report));
         // A live cluster keeps its own run.
         if !self.unsaved.get() || wall < self.due.get() || self.model.borrow().live().is_some() {
             return;
@@ -32,7 +43,13 @@ impl Store {
         self.unsaved.set(false);
         let model = self.model.borrow();
         let (text, own, lesson) = (model.stored_text(), model.own_text(), model.bookmark());
-        let texts = [(SESSION, Some(&*text)), (OWN, own.as_deref()), (LESSON, lesson.as_deref())];
+        let homework = model.homework.as_ref().map(|homework| &*homework.text);
+        let texts = [
+            (SESSION, Some(&*text)),
+            (OWN, own.as_deref()),
+            (LESSON, lesson.as_deref()),
+            (HOMEWORK, homework),
+        ];
         let kept = storage::save_together(&texts);
         (text, kept)
     }

@@ -133,6 +133,9 @@ impl App {
     fn page(&self, ctx: &Context<App>) -> Html {
         let model = ctx.props().store.model();
         let (lang, send) = (model.lang, self.send.clone());
+        if model.shows_checklist() {
+            return quiet::checklist(&model, self.over(&model), &send);
+        }
         if let Some(exercise) = model.activity().exercise() {
             return self.exercise(&model, exercise);
         }
@@ -238,6 +241,7 @@ impl App {
                 lang: model.lang,
                 class,
                 watching,
+                is_homework: model.homework_item().is_some(),
                 caption: model.caption(),
                 controls,
                 send: self.send.clone(),

@@ -6,8 +6,8 @@ use super::props::Dispatcher;
 use super::prose::ProseRenderer;
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t, tr};
-use crate::model::LessonMsg;
 use crate::model::lesson::{LessonState, MAIN_BUTTON, PartProgress};
+use crate::model::{LessonMsg, Msg, TaskMsg};
 use kraftscope_tutorials::{Goal, Predict, Scene};
 use yew::prelude::*;
 
@@ -20,6 +20,8 @@ pub struct LessonProps {
     pub class: LessonState,
     /// The card's script or solution has not reached its end.
     pub watching: bool,
+    /// The lesson is an item of homework, so it shows no solution and ends at the list.
+    pub is_homework: bool,
     /// The caption of the beat on the screen.
     pub caption: Option<Caption>,
     /// The playback buttons; `None` when the sandbox's playback bar is shown.
@@ -64,7 +66,7 @@ pub fn lesson(props: &LessonProps) -> Html {
                     if let Some(goal) = step.goal.as_ref().filter(|_| class.is_acting()) { { target(props, goal, &renderer) } }
                 </div>
             </div>
-            { turn(lang, class, *watching, send) }
+            { turn(props) }
         </section>
     }
 }
@@ -169,12 +171,15 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
 }
 
 /// The back button and the primary forward button. The latter is always the same element, so it keeps keyboard focus.
-fn turn(lang: Lang, class: &LessonState, watching: bool, send: &Dispatcher) -> Html {
+fn turn(props: &LessonProps) -> Html {
+    let &LessonProps { lang, ref class, watching, is_homework, ref send, .. } = props;
     let (step, progress, say) = (class.now(), class.progress(), |key| tr(lang, key));
     let help =
         step.goal.as_ref().filter(|_| class.is_acting() && !progress.reached && !watching).map(|goal| {
             if progress.hints < goal.hints.len() {
                 ("hint", say("lesson.hint"), LessonMsg::Hint)
+            } else if is_homework {
+                ("lesson-restart", say("lesson.again"), LessonMsg::Again)
             } else {
                 ("solve", say("lesson.solve"), LessonMsg::Solve)
             }
@@ -182,7 +187,8 @@ fn turn(lang: Lang, class: &LessonState, watching: bool, send: &Dispatcher) -> H
     // While a goal is open, the way forward is in the picture.
     let leads_on = !watching && help.is_none();
     let other = help.or_else(|| {
-        (!class.has_next()).then(|| ("lesson-play-on", say("lesson.play-on"), LessonMsg::PlayOn))
+        (!class.has_next() && !is_homework)
+            .then(|| ("lesson-play-on", say("lesson.play-on"), LessonMsg::PlayOn))
     });
     let (id, text, msg) = match class.chapter.next() {
         _ if class.open_question().is_some() => ("lesson-wait", say("lesson.next"), None),
@@ -193,6 +199,12 @@ fn turn(lang: Lang, class: &LessonState, watching: bool, send: &Dispatcher) -> H
         _ if class.has_next() => ("lesson-next", say("lesson.next"), Some(LessonMsg::Next)),
         Some(next) => ("lesson-after", say("lesson.after"), Some(LessonMsg::Open(next.name.into()))),
         None => ("lesson-leave", say("lesson.leave"), Some(LessonMsg::Open(String::new()))),
+    };
+    let (id, text, msg) = match msg {
+        Some(LessonMsg::Open(_)) if is_homework => {
+            ("lesson-homework", say("homework.back"), Some(TaskMsg::List.into()))
+        }
+        msg => (id, text, msg.map(Msg::from)),
     };
     html! {
         <div class="turn">

@@ -9,6 +9,7 @@ pub mod compare;
 pub mod dock;
 mod exercise;
 pub mod header;
+mod homework;
 pub mod icon;
 pub mod inspector;
 pub mod journey;

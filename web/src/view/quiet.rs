@@ -1,7 +1,9 @@
 //! The minimal shell for the first screen and lessons: a slim header, the scene, and one strip below it.
 
 use super::caption::{Controls, caption, controls};
+use super::homework::homework;
 use super::icon::icon;
+use super::moment::news;
 use super::props::Dispatcher;
 use super::transport::Clock;
 use crate::i18n::{t, tr};
@@ -25,17 +27,34 @@ pub fn header(model: &Model, send: &Dispatcher) -> Html {
     let exercise = model.activity().exercise();
     let title = lesson
         .or_else(|| exercise.map(|it| tr(lang, if it.is_lab() { "labs.title" } else { "oncall.title" })));
+    let title = if model.shows_checklist() { Some(tr(lang, "homework")) } else { title };
     html! {
         <header class="header is-quiet">
             <h1 class="brand"><span class="brand-mark" aria-hidden="true" /><span class="brand-name">{ "kraftscope" }</span></h1>
             <span class="header-title">{ for title }</span>
             if exercise.is_none_or(|it| it.is_lab() && !it.covered) { <Clock send={send.clone()} /> }
-            <button class="button quiet" data-testid="course-open" onclick={send.on_click(PageMsg::Open(Overlay::Course))}>{ tr(lang, "lesson.course") }</button>
+            if model.homework_item().is_some() {
+                { homework(model, send) }
+            } else {
+                <button class="button quiet" data-testid="course-open" onclick={send.on_click(PageMsg::Open(Overlay::Course))}>{ tr(lang, "lesson.course") }</button>
+            }
             <button class="button quiet" data-testid="language" lang={other.tag()} title={tr(lang, "header.language")}
                 onclick={send.on_click(PageMsg::SetLang(other))}>{ other.own_name() }</button>
             <button class="button quiet icon" data-testid="more-open" title={tr(lang, "header.more")} aria-label={tr(lang, "header.more")}
                 onclick={send.on_click(PageMsg::Open(Overlay::More))}>{ icon("more") }</button>
         </header>
+    }
+}
+
+/// The list of a homework, with the open dialog `over` it.
+pub fn checklist(model: &Model, over: Html, send: &Dispatcher) -> Html {
+    html! {
+        <div class="app">
+            { header(model, send) }
+            <main class="places">{ homework(model, send) }</main>
+            if let Some(notice) = model.notice.clone() { <footer class="bottom">{ news(model.lang, notice, send) }</footer> }
+            { over }
+        </div>
     }
 }
 

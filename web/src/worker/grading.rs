@@ -1,18 +1,20 @@
-//! The worker's functions for lecturers: creating a task's link and QR code, and grading answers by replaying them.
+//! The worker's functions for tasks: creating a task's link and QR code, describing homework, and grading answers.
 //!
 //! Requests come from `static/later/window.mjs` as JSON. Answers are replayed one at a time, yielding to the event loop
 //! in between so that the page can show progress.
 
+use super::homework::{self, Entry, Outline, StudentState};
+use super::report::{Report, SheetRequest, report};
 use crate::i18n::{self, Lang};
 use gloo_timers::callback::Timeout;
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::pack;
-use kraftscope_tutorials::task::{Found, Grader, Mark, Submission, Task, Verdict, csv, gather, table};
+use kraftscope_tutorials::task::{Found, Gradebook, Grader, Mark, Submission, Task, gather};
 use qrcodegen::{QrCode, QrCodeEcc};
 use serde::{Deserialize, Serialize};
 
 /// A grading request.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize)]
 pub enum GradingRequest {
     /// Create a link to a task.
     Set {
@@ -26,12 +28,27 @@ pub enum GradingRequest {
         /// The files, each as a name and contents with one character per byte.
         pieces: Vec<(String, String)>,
     },
+    /// List every item that homework can have, in the language with this tag.
+    Catalog(String),
+    /// Describe the task with this text, in the language with this tag.
+    Outline(String, String),
+    /// Write the answer to the homework with this text.
+    Answer(String, StudentState),
     /// Grade answers by replaying them.
     Grade {
         /// The tasks that this browser knows. The answers identify which one they belong to.
         tasks: Vec<String>,
         /// The files and pasted texts, each as a name and contents with one character per byte.
         pieces: Vec<(String, String)>,
+    },
+    /// Build the table and fill in the gradebook.
+    Report {
+        /// The task's text.
+        task: String,
+        /// The graded answers, with the scores given by hand.
+        marks: Vec<Mark>,
+        /// The gradebook, if there is one.
+        sheet: Option<SheetRequest>,
         /// The page's language.
         lang: String,
         /// The contents of that language's translation file.
@@ -40,12 +57,14 @@ pub enum GradingRequest {
 }
 
 /// A response to a grading request.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub enum GradingResponse {
     /// The task's link was created.
     Set {
         /// The task's text as it appears in the link.
         text: String,
+        /// The text of the same task as homework, unless it has a custom challenge.
+        homework: Option<String>,
         /// The link.
         link: String,
         /// The QR code's dark modules as an SVG path. Empty if the link is too long for a QR code.
@@ -57,17 +76,23 @@ pub enum GradingResponse {
     Found,
     /// Progress: the number of answers replayed, and the total.
     Played(usize, usize),
+    /// Every item that homework can have.
+    Catalog(Vec<Entry>),
+    /// The contents of the task.
+    Outline(Outline),
+    /// The fragment of the link to the answer.
+    Answer(String),
     /// All answers are graded.
     Graded {
-        /// The task's title.
-        title: String,
-        /// A header row, then one row per answer.
-        table: Vec<Vec<String>>,
-        /// The same table as CSV.
-        csv: String,
-        /// For each answer, whether it solves the challenge, and its run.
-        runs: Vec<(bool, String)>,
+        /// The task's text.
+        task: String,
+        /// The result for each answer.
+        marks: Vec<Mark>,
+        /// The index of the file that is a gradebook.
+        sheet: Option<usize>,
     },
+    /// The table and the gradebook.
+    Report(Report),
     /// The input contains no answers.
     Empty,
     /// The answers belong to an unknown task.
@@ -78,39 +103,55 @@ pub enum GradingResponse {
 
 /// Handles a request and passes each response to `tell`.
 pub fn handle(request: GradingRequest, tell: fn(&GradingResponse)) {
-    match request {
-        GradingRequest::Set { text, base } => {
-            tell(&set(&text, &base).unwrap_or_else(GradingResponse::Refused))
-        }
+    let response = match request {
+        GradingRequest::Set { text, base } => set(&text, &base),
         GradingRequest::Find { pieces } => {
-            let is_answer = |handed: &Submission| handed.text != Err(None);
-            tell(if found(&pieces).answers.iter().any(is_answer) {
-                &GradingResponse::Found
-            } else {
-                &GradingResponse::Empty
-            });
+            let has_answer = found(&pieces).0.answers.iter().any(|handed| handed.text != Err(None));
+            Ok(if has_answer { GradingResponse::Found } else { GradingResponse::Empty })
         }
-        GradingRequest::Grade { tasks, pieces, lang, words } => {
+        GradingRequest::Catalog(lang) => Ok(GradingResponse::Catalog(homework::catalog(Lang::of_tag(&lang)))),
+        GradingRequest::Outline(text, lang) => {
+            read(&text).map(|task| GradingResponse::Outline(homework::outline(&task, Lang::of_tag(&lang))))
+        }
+        GradingRequest::Answer(text, state) => {
+            read(&text).map(|task| GradingResponse::Answer(homework::answer(&task, state)))
+        }
+        GradingRequest::Grade { tasks, pieces } => match begin(&tasks, &pieces) {
+            Ok(grading) => return play(grading, Vec::new(), tell),
+            Err(response) => Ok(*response),
+        },
+        GradingRequest::Report { task, marks, sheet, lang, words } => {
             let lang = Lang::of_tag(&lang);
-            let begun = i18n::learn(lang, &words)
-                .map_err(GradingResponse::Refused)
-                .and_then(|()| begin(&tasks, &pieces));
-            match begun {
-                Ok((grader, found)) => play(grader, found, Vec::new(), lang, tell),
-                Err(why) => tell(&why),
-            }
+            let task = i18n::learn(lang, &words).and_then(|()| read(&task));
+            task.map(|task| GradingResponse::Report(report(&task, marks, sheet, lang)))
         }
-    }
+    };
+    tell(&response.unwrap_or_else(GradingResponse::Refused));
+}
+
+fn read(text: &str) -> Result<Task, String> {
+    Task::read(text).map_err(|error| error.to_string())
+}
+
+fn grader(task: Task) -> Result<Grader, String> {
+    Grader::with_incidents(task, Shift::grade)
 }
 
 fn set(text: &str, base: &str) -> Result<GradingResponse, String> {
-    let task = Task::read(text).map_err(|error| error.to_string())?;
-    Grader::with_incidents(task.clone(), Shift::grade)?;
+    let task = read(text)?;
+    grader(task.clone())?;
+    let homework = task.as_homework().map(|homework| homework.text());
     let text = task.text();
     let link = format!("{base}#task={}", pack(&text));
     let code = QrCode::encode_text(&link, QrCodeEcc::Low).ok();
     let size = code.as_ref().map_or(0, QrCode::size);
-    Ok(GradingResponse::Set { code: code.as_ref().map(squares).unwrap_or_default(), text, link, size })
+    Ok(GradingResponse::Set {
+        code: code.as_ref().map(squares).unwrap_or_default(),
+        text,
+        homework,
+        link,
+        size,
+    })
 }
 
 /// The QR code's dark modules as an SVG path.
@@ -125,43 +166,54 @@ pub fn bytes(letters: &str) -> Vec<u8> {
     letters.chars().map(|letter| letter as u8).collect()
 }
 
-/// Extracts the contents of these files.
-fn found(pieces: &[(String, String)]) -> Found {
-    let mut found = Found::default();
-    for (name, letters) in pieces {
-        gather(name, &bytes(letters), &mut found);
+/// Extracts the contents of these files, and finds the last gradebook among them. One without answers is preferred,
+/// because a table of answers also has names.
+fn found(pieces: &[(String, String)]) -> (Found, Option<usize>) {
+    let (mut found, mut roster, mut worksheet) = (Found::default(), None, None);
+    for (index, (name, letters)) in pieces.iter().enumerate() {
+        let (bytes, before) = (bytes(letters), found.answers.len());
+        gather(name, &bytes, &mut found);
+        let is_table = [".csv", ".tsv", ".xls", ".txt"].iter().any(|end| name.to_lowercase().ends_with(end));
+        if !is_table || name.contains("_assignsubmission_") || Gradebook::read(&bytes).is_err() {
+            continue;
+        }
+        if found.answers[before..].iter().all(|handed| handed.text == Err(None)) {
+            found.answers.truncate(before);
+            roster = Some(index);
+        } else {
+            worksheet = Some(index);
+        }
     }
-    found
+    (found, roster.or(worksheet))
 }
 
-/// The submitted answers and a grader for their task.
-fn begin(tasks: &[String], pieces: &[(String, String)]) -> Result<(Grader, Found), GradingResponse> {
-    let found = found(pieces);
+/// The answers to grade.
+struct Grading {
+    grader: Grader,
+    answers: Vec<Submission>,
+    /// The index of the file that is a gradebook.
+    sheet: Option<usize>,
+}
+
+/// The submitted answers and a grader for their task, or else the response.
+fn begin(tasks: &[String], pieces: &[(String, String)]) -> Result<Grading, Box<GradingResponse>> {
+    let (found, sheet) = found(pieces);
     if found.answers.is_empty() {
-        return Err(GradingResponse::Empty);
+        return Err(GradingResponse::Empty.into());
     }
     let task = found.task(tasks).ok_or(GradingResponse::Unknown)?;
-    Ok((Grader::with_incidents(task, Shift::grade).map_err(GradingResponse::Refused)?, found))
+    Ok(Grading { grader: grader(task).map_err(GradingResponse::Refused)?, answers: found.answers, sheet })
 }
 
 /// Replays the next answer.
-fn play(grader: Grader, found: Found, mut marks: Vec<Mark>, lang: Lang, tell: fn(&GradingResponse)) {
-    let Some(handed) = found.answers.get(marks.len()) else {
-        return tell(&graded(grader.task(), &marks, lang));
+fn play(grading: Grading, mut marks: Vec<Mark>, tell: fn(&GradingResponse)) {
+    let Grading { grader, answers, sheet } = &grading;
+    let Some(handed) = answers.get(marks.len()) else {
+        return tell(&GradingResponse::Graded { task: grader.task().text(), marks, sheet: *sheet });
     };
     marks.push(grader.grade(handed));
-    tell(&GradingResponse::Played(marks.len(), found.answers.len()));
-    Timeout::new(0, move || play(grader, found, marks, lang, tell)).forget();
-}
-
-fn graded(task: &Task, marks: &[Mark], lang: Lang) -> GradingResponse {
-    let table = table(task, marks, &|key, args| i18n::t(lang, key, args));
-    GradingResponse::Graded {
-        title: task.title.clone(),
-        csv: csv(&table),
-        table,
-        runs: marks.iter().map(|mark| (mark.verdict == Verdict::Solved, mark.run.clone())).collect(),
-    }
+    tell(&GradingResponse::Played(marks.len(), answers.len()));
+    Timeout::new(0, move || play(grading, marks, tell)).forget();
 }
 
 #[cfg(test)]
@@ -175,7 +227,8 @@ mod tests {
 
     #[test]
     fn a_task_becomes_a_link_and_a_code() {
-        let Ok(GradingResponse::Set { link, code, size, text }) = set(TEXT, "https://kafka.example/") else {
+        let Ok(GradingResponse::Set { link, code, size, text, .. }) = set(TEXT, "https://kafka.example/")
+        else {
             panic!("it can be set")
         };
         let letters = link.strip_prefix("https://kafka.example/#task=").expect("a link to a task");
@@ -192,10 +245,12 @@ mod tests {
         let answer = Answer::of(&task, "张伟", Vec::new(), &Beginning::of(&history), &history).text();
         let letters: String = answer.bytes().map(char::from).collect();
         let other = TEXT.replace("brokers 1", "brokers 3");
-        let pieces = [("a.txt".to_owned(), letters)];
-        let (grader, found) = begin(&[other.clone(), TEXT.to_owned()], &pieces).expect("it is known");
-        assert_eq!((grader.task().id(), grader.grade(&found.answers[0]).who.as_str()), (task.id(), "张伟"));
-        assert_eq!(begin(&[other], &pieces).map(drop), Err(GradingResponse::Unknown));
-        assert_eq!(begin(&[], &[]).map(drop), Err(GradingResponse::Empty));
+        let pieces = [("a.txt".to_owned(), letters), ("b.csv".to_owned(), "Name,Grade\nAnna,\n".to_owned())];
+        let Grading { grader, answers, sheet } =
+            begin(&[other.clone(), TEXT.to_owned()], &pieces).expect("it is known");
+        assert_eq!((grader.task().id(), grader.grade(&answers[0]).who.as_str()), (task.id(), "张伟"));
+        assert_eq!((answers.len(), sheet), (1, Some(1)), "a gradebook is not a submission");
+        assert_eq!(begin(&[other], &pieces).map(drop), Err(GradingResponse::Unknown.into()));
+        assert_eq!(begin(&[], &[]).map(drop), Err(GradingResponse::Empty.into()));
     }
 }

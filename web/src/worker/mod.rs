@@ -5,9 +5,11 @@
 
 pub mod export;
 pub mod grading;
+pub mod homework;
 pub mod import;
 pub mod labs;
 pub mod oncall;
+pub mod report;
 pub mod search;
 
 use gloo_timers::callback::Timeout;

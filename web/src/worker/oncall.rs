@@ -6,7 +6,7 @@
 use crate::address::Place;
 use crate::i18n::Lang;
 use kraftscope_oncall::{Debrief, INCIDENTS, Incident, Screen, Shift, Summary, builtin};
-use kraftscope_tutorials::task::{Answer, Reply, Task};
+use kraftscope_tutorials::task::{Answer, Task};
 use kraftscope_tutorials::{html, read_prose};
 use serde::{Deserialize, Serialize};
 
@@ -92,13 +92,8 @@ impl Desk {
             }
             OnCallRequest::Assignment(text) => assignment(task(&text)?),
             OnCallRequest::HandIn(text, attempt, who, replies) => {
-                let replies = replies.into_iter().map(|reply| match reply {
-                    (Some(choice), _) => Reply::Chose(choice),
-                    (None, words) if words.trim().is_empty() => Reply::Nothing,
-                    (None, words) => Reply::Wrote(words),
-                });
-                let answer =
-                    Answer::of_shift(&task(&text)?, &who, replies.collect(), attempt.seed, &attempt.commands);
+                let replies = super::homework::replies(replies);
+                let answer = Answer::of_shift(&task(&text)?, &who, replies, attempt.seed, &attempt.commands);
                 OnCallResponse::Answer(Place::Answer(answer.text()).to_string())
             }
         })

@@ -11,6 +11,7 @@ mod state;
 mod tests;
 mod time;
 
+pub(super) use record::record_of;
 pub use state::{LessonState, PartProgress, Progress};
 
 use super::activity::StoredRun;
@@ -349,6 +350,8 @@ impl Model {
         let Some(class) = self.activity.lesson_mut() else { return };
         if class.open_question().is_some_and(|predict| number < predict.answers.len()) {
             class.progress_mut().answer = Some(number);
+            let card = class.step;
+            self.report_choice(card, number);
             self.run_script();
         }
     }
@@ -374,7 +377,8 @@ impl Model {
         let Some(solution) = solution.map(|goal| goal.solution.clone()) else { return };
         self.turn_page(0);
         if let Some(class) = self.activity.lesson_mut() {
-            class.progress_mut().ran = true;
+            let progress = class.progress_mut();
+            (progress.ran, progress.shown) = (true, true);
         }
         let script = self.activity.lesson().map(|class| class.now().script.clone()).unwrap_or_default();
         self.watch(&[script, solution].concat());
@@ -440,6 +444,7 @@ impl Model {
             // The beat that reached the goal still plays to its end.
             self.reel.stepping = self.reel.is_moving();
             self.player.playing = false;
+            self.report_goal();
         }
     }
 }

@@ -28,6 +28,11 @@ const INSERTED: (&str, usize, usize) = ("02-election", 7, 2);
 /// with the card that now follows it.
 const ADDED: (&str, usize) = ("21-when-a-record-goes", 6);
 
+/// The line for a lesson in progress. `progress` is `CARD ANSWERS`.
+pub(in crate::model) fn record_of(name: &str, progress: &str) -> String {
+    format!("{name} {FORMAT} {progress}")
+}
+
 /// Progress in one lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Record {

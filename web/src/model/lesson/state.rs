@@ -17,6 +17,8 @@ pub struct Progress {
     pub ran: bool,
     /// The goal was reached.
     pub reached: bool,
+    /// The student asked for the solution.
+    pub shown: bool,
     /// The number of hints requested.
     pub hints: usize,
 }

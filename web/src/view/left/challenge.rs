@@ -7,7 +7,7 @@ use super::head::head;
 use super::task::{self, HandIn};
 use crate::i18n::{Lang, has, t, tr};
 use crate::model::challenge::ChallengeState;
-use crate::model::{ChallengeMsg, LessonMsg, Overlay, PageMsg};
+use crate::model::{ChallengeMsg, LessonMsg, Overlay, PageMsg, TaskMsg};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -33,6 +33,8 @@ pub struct ChallengeView {
     pub homes: Vec<(String, u16)>,
     /// The time since the last action, as text. It is shown because some effects take a while.
     pub waited: Option<String>,
+    /// The challenge is an item of homework, so it shows no solution and leads back to the list.
+    pub is_homework: bool,
 }
 
 /// The panel.
@@ -73,7 +75,7 @@ pub(super) fn level(lang: Lang, look: &ChallengeView, watching: bool, send: &Dis
             { for homework.map(|homework| html! {
                 <HandIn {lang} enter={homework.task.enter} {solved} who={homework.who.clone()} link={homework.link.clone()} send={send.clone()} />
             }) }
-            { buttons(lang, attempt, attempt.next.as_ref(), (solved, watching), send) }
+            { buttons(lang, look, (solved, watching), send) }
         </article>
     }
 }
@@ -105,19 +107,17 @@ fn goal(wanted: &GoalStatus) -> Html {
     }
 }
 
-fn buttons(
-    lang: Lang,
-    attempt: &ChallengeState,
-    next: Option<&(String, String)>,
-    (solved, watching): (bool, bool),
-    send: &Dispatcher,
-) -> Html {
+fn buttons(lang: Lang, look: &ChallengeView, (solved, watching): (bool, bool), send: &Dispatcher) -> Html {
+    let &ChallengeView { ref attempt, is_homework, .. } = look;
     let quiet = |id: &'static str, key: &str, msg: ChallengeMsg| {
         html! { <button class="button" data-testid={id} onclick={send.on_click(msg)}>{ tr(lang, key) }</button> }
     };
     html! {
         <div class="onward">
-            { for next.filter(|_| solved).map(|(name, title)| html! {
+            if is_homework {
+                <button class={classes!("button", solved.then_some("primary"))} data-testid="to-homework" onclick={send.on_click(TaskMsg::List)}>{ tr(lang, "homework.back") }</button>
+            }
+            { for attempt.next.as_ref().filter(|_| solved && !is_homework).map(|(name, title)| html! {
                 <button class="button primary" data-testid="level-next" onclick={send.on_click(ChallengeMsg::Open(name.clone()))}>
                     { t(lang, "level.next", &[("title", title.clone())]) }
                 </button>
@@ -129,13 +129,13 @@ fn buttons(
                 { quiet("level-again", "lesson.again", ChallengeMsg::Again) }
                 if !solved && attempt.hints < attempt.words.hints.len() {
                     { quiet("level-hint", "lesson.hint", ChallengeMsg::Hint) }
-                } else if !solved && !attempt.level.solutions.is_empty() {
+                } else if !solved && !is_homework && !attempt.level.solutions.is_empty() {
                     { quiet("level-solve", "lesson.solve", ChallengeMsg::Solve) }
                 }
-                if attempt.homework.is_none() {
+                if attempt.homework.is_none() && !is_homework {
                     <button class="button" data-testid="level-course" onclick={send.on_click(PageMsg::Open(Overlay::Course))}>{ tr(lang, "lesson.course") }</button>
                 }
-                { quiet("level-leave", "level.leave", ChallengeMsg::Leave) }
+                if !is_homework { { quiet("level-leave", "level.leave", ChallengeMsg::Leave) } }
             </div>
         </div>
     }

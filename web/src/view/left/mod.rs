@@ -82,7 +82,8 @@ pub(super) fn level_of(model: &Model) -> Option<ChallengeView> {
     let last = model.session.user_interventions().last().map(|done| done.time);
     let waited = last.map(|last| Span(model.session.now().since(last).0 / 1_000_000 * 1_000_000));
     let waited = waited.filter(|waited| waited.0 > 0).map(|waited| model.words(|words| words.span(waited)));
-    Some(ChallengeView { attempt, wanted: Rc::new(wanted), brokers, homes, waited })
+    let is_homework = model.homework_item().is_some();
+    Some(ChallengeView { attempt, wanted: Rc::new(wanted), brokers, homes, waited, is_homework })
 }
 
 fn luck(lang: Lang, seed: u64, send: &Dispatcher) -> Html {

@@ -71,7 +71,7 @@ pub(super) fn take_and_check(page: &mut Page, check: impl Fn(&Page) -> Result<()
 }
 
 /// The test id of the button to press next.
-const NEXT: &str = "(() => {
+pub(super) const NEXT: &str = "(() => {
     const find = (id, rest = '') => document.querySelector(`[data-testid=${id}]${rest}`);
     const visible = (id) => find(id)?.checkVisibility() && id;
     const button = find('predict', '[data-answered=false]') && 'answer-0'
@@ -92,7 +92,7 @@ fn skip(page: &Page) -> Result<()> {
 }
 
 /// The parts of a lesson's state that a click can change.
-const STATE: &str = "[document.querySelector('[data-testid=lesson]')?.dataset.step, \
+pub(super) const STATE: &str = "[document.querySelector('[data-testid=lesson]')?.dataset.step, \
     ...[...document.querySelectorAll('[data-testid=predict], [data-testid=goal]')].map((e) => e.dataset.answered + e.dataset.reached), \
     ...[...document.querySelectorAll('.turn button, .goal button')].map((e) => e.dataset.testid), \
     document.querySelector('[data-testid=hint-text]')?.textContent, \

@@ -32,6 +32,7 @@ mod figures;
 mod groups;
 mod handle;
 mod harness;
+mod homework;
 mod hunt;
 mod journey;
 mod keyboard;
@@ -99,6 +100,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("scenes", scenes::CASES),
     ("learning", learning::CASES),
     ("tasks", tasks::CASES),
+    ("homework", homework::CASES),
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),

@@ -18,7 +18,7 @@ pub(super) const CASES: &[Case] = &[
 
 const SCENE: &str = "document.querySelector('[data-testid=scene]')?.dataset.scene";
 /// Counts the visible controls, except for answers and objects in the scene.
-const CONTROLS: &str =
+pub(super) const CONTROLS: &str =
     "[...document.querySelectorAll('button:not(.answer), select, input, summary, a[href]')]
     .filter((control) => control.checkVisibility()).length";
 const ONE_PARTITION: &str = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\

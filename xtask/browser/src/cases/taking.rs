@@ -34,12 +34,12 @@ const CATCH: &str = "const blobs = new Map();
     window.print = () => { window.printed = true; };";
 
 /// Intercepts the next download.
-fn catch(page: &Page) -> Result<()> {
+pub(super) fn catch(page: &Page) -> Result<()> {
     page.run(CATCH, &[]).map(drop)
 }
 
 /// The name and contents of the last download.
-fn caught(page: &Page) -> Result<(String, Vec<u8>)> {
+pub(super) fn caught(page: &Page) -> Result<(String, Vec<u8>)> {
     page.wait_long_until("window.caught")?;
     let read = "return (async () => {
         const [name, blob] = window.caught;

@@ -214,7 +214,7 @@ fn mends_links(page: &mut Page) -> Result<()> {
 }
 
 /// Writes a file to disk, as a user's editor would.
-fn file(name: &str, bytes: &[u8]) -> Result<PathBuf> {
+pub(super) fn file(name: &str, bytes: &[u8]) -> Result<PathBuf> {
     let path = shell::target_dir()?.join("browser").join("files").join(name);
     shell::write(&path, bytes)?;
     Ok(path)

@@ -1,0 +1,149 @@
+//! The sheets have the layouts of real exports, with invented students.
+
+use super::super::{GradedReply, Submission, Verdict};
+use super::*;
+
+const WORKSHEET: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\",\
+    \"Grade can be changed\",\"Online text\",\"Feedback comments\"\n\
+    \"Participant 7\",\"Anna Schmidt\",anna@example.edu,Submitted,,10.00,Yes,\"<p>one\ntwo, \"\"three\"\"</p>\",\n\
+    \"Participant 8\",\"Ben Ito\",ben@example.edu,Submitted,,10.00,Yes,=1+1,\n\
+    \"Participant 9\",\"Ben Ito\",ito@example.edu,\"No submission\",,10.00,Yes,,\n";
+
+const MOODLE: &str = "\"First name\",\"Last name\",\"ID number\",Institution,Department,\"Email address\",\
+    \"Quiz: Week 12 (Real)\",\"Assignment: Week 1 (Real)\",\"Course total (Real)\",\"Last downloaded from this course\"\n\
+    Anna,Schmidt,0042,,,anna@example.edu,7.00,-,7.00,1767225600\n伟,张,0043,,,wei@example.edu,-,-,-,1767225600\n";
+
+const CANVAS: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Essay (501),Replication (502),Current Score\r\n\
+    ,,,,,,Manual Posting,\r\n    Points Possible,,,,,10.00,20.00,(read only)\r\n\
+    \"Schmidt, Anna\",11,S1,anna,A,9.00,,90.00\r\n\"Ito, Ben\",12,S2,ben,A,EX,3.00,15.00\r\n";
+
+const BLACKBOARD: &str = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student ID\"\t\"Last Access\"\t\"Availability\"\t\
+    \"Total [Total Pts: up to 50 Score] |100\"\t\"Homework [Total Pts: 50 Score] |101\"\r\n\
+    \"Schmidt\"\t\"Anna\"\t\"a_schmidt\"\t\"42\"\t\"2026-01-01 10:00:00\"\t\"Yes\"\t\"\"\t\"Needs Grading\"\r\n\
+    \"Müller\"\t\"Zoë\"\t\"zm\"\t\"43\"\t\"\"\t\"Yes\"\t\"\"\t\"\"";
+
+/// An answer with this many of four points.
+fn mark(from: &str, who: &str, points: usize) -> Mark {
+    let handed = Submission { from: from.into(), who: who.into(), text: Err(None) };
+    let replies = vec![GradedReply { text: "a".into(), right: Some(true), percent: None }; points];
+    Mark { typed: who.into(), replies, ..Mark::of(&handed, Verdict::Open, "") }
+}
+
+fn fill(sheet: &[u8], title: &str, mut marks: Vec<Mark>) -> Filled {
+    let book = Gradebook::read(sheet).expect("a gradebook");
+    let column = book.column_for(title).expect("a column");
+    let students = book.identify(&mut marks, &|_| None);
+    book.fill(&marks, &students, &Target::Column(column.index), (4, column.max.unwrap_or(4.0)))
+}
+
+fn text(filled: &Filled) -> &str {
+    std::str::from_utf8(&filled.bytes).expect("UTF-8")
+}
+
+#[test]
+fn moodles_worksheet_is_matched_by_participant_whatever_was_typed() {
+    let marks = vec![
+        mark("Participant 7", "schmidt anna", 3),
+        mark("all.zip/Ben Ito_9_assignsubmission_file/a.txt", "Anna Schmidt", 4),
+        mark("mail.eml", "Ben Ito", 1),
+    ];
+    let filled = fill(WORKSHEET.as_bytes(), "", marks);
+    let expected =
+        WORKSHEET.replacen("Submitted,,", "Submitted,7.5,", 1).replace("submission\",,", "submission\",10,");
+    assert_eq!(text(&filled), expected);
+    assert_eq!((filled.graded, filled.notes), (2, vec![Note::Unlisted(2), Note::Differs(1)]));
+}
+
+#[test]
+fn moodles_export_is_matched_by_name_or_number_in_the_column_of_the_task() {
+    let marks = vec![mark("a.txt", "0042", 2), mark("b.txt", "张伟", 3), mark("c.txt", "Anna", 4)];
+    let filled = fill(MOODLE.as_bytes(), "Week 1", marks);
+    assert_eq!(text(&filled), MOODLE.replace("7.00,-,", "7.00,2,").replace(",-,-,-", ",-,3,-"));
+    assert_eq!(filled.notes, [Note::Unlisted(2)]);
+    let book = Gradebook::read(MOODLE.as_bytes()).expect("a gradebook");
+    assert_eq!((book.columns().len(), book.column_for("Failover")), (2, None));
+}
+
+#[test]
+fn canvas_keeps_its_extra_rows_and_scales_to_the_points_possible() {
+    let marks = vec![
+        mark("submissions.zip/schmidtanna_LATE_11_900_answer.txt", "", 1),
+        mark("schmidtanna_11_text.html", "", 3),
+        mark("itoben_12_link.html", "Ben Ito", 4),
+    ];
+    let filled = fill(CANVAS.as_bytes(), "replication", marks);
+    assert_eq!(text(&filled), CANVAS.replace("9.00,,", "9.00,15,").replace("EX,3.00", "EX,20"));
+    assert_eq!(filled.notes, [Note::Best(1), Note::Replaces(2, "3.00".into())]);
+}
+
+#[test]
+fn blackboard_stays_utf_16_with_tabs_and_quotation_marks() {
+    let utf16 =
+        |text: &str| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
+    let marks =
+        vec![mark("Homework_a_schmidt_attempt_2026-01-01-10-00-00_a.txt", "", 1), mark("z", "Zoë Müller", 4)];
+    let filled = fill(&utf16(BLACKBOARD), "", marks);
+    let expected = BLACKBOARD.replace("Needs Grading", "12.5");
+    assert_eq!(filled.bytes, utf16(&format!("{}\"50\"", &expected[..expected.len() - 2])));
+    assert_eq!(filled.notes, []);
+}
+
+#[test]
+fn a_sheet_keeps_the_form_in_which_a_spreadsheet_saved_it() {
+    let german = "sep=;\r\nWoche 3;;\r\n\r\nID;Vollständiger Name;Bewertung;Bestwertung\r\nTeilnehmer/in7;Zoë Müller;#;10,00\r\n;;;\r\n";
+    let chinese = "学号,姓名,成绩\r\n2026001,张伟,#\r\n";
+    let short = "Name\tEmail\tPoints\rZoë Müller\tz@example.edu#\r";
+    let commas = "Name,Grade,Maximum grade\nZoë Müller,#,\"10,00\"";
+    for (sheet, encoding, grade) in [
+        (german, encoding_rs::WINDOWS_1252, "7,5"),
+        (german, encoding_rs::UTF_8, "7,5"),
+        (chinese, encoding_rs::GBK, "3"),
+        (short, encoding_rs::UTF_8, "\t3"),
+        (commas, encoding_rs::UTF_8, "\"7,5\""),
+    ] {
+        let with = |grade: &str| encoding.encode(&sheet.replace('#', grade)).0.into_owned();
+        let filled = fill(&with(""), "", vec![mark("a", "Zoë Müller", 3), mark("b", "张伟", 3)]);
+        assert_eq!(filled.bytes, with(grade), "{sheet}");
+    }
+}
+
+#[test]
+fn a_new_column_is_added_to_every_row_and_is_no_formula() {
+    let book = Gradebook::read(CANVAS.as_bytes()).expect("a gradebook");
+    let mut marks =
+        vec![mark("a.txt", "Benny", 2), Mark { verdict: Verdict::Cut, ..mark("b.txt", "anna", 0) }];
+    let students = book.identify(&mut marks, &|answer| (answer == 0).then_some(1));
+    let filled = book.fill(&marks, &students, &Target::New("=A1, \"x\"".into()), (4, 4.0));
+    let ends = ["\"'=A1, \"\"x\"\"\"", "", "4", "", "2"];
+    let expected: String = CANVAS.lines().zip(ends).map(|(line, end)| format!("{line},{end}\r\n")).collect();
+    assert_eq!((text(&filled), marks[0].who.as_str()), (expected.as_str(), "Ito, Ben"));
+    assert_eq!(filled.notes, [Note::Differs(0)]);
+}
+
+#[test]
+fn the_only_column_is_not_overwritten_if_it_has_other_grades() {
+    let book = Gradebook::read(b"Name,Quiz\nAnna,7\n").expect("a gradebook");
+    assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));
+}
+
+#[test]
+fn other_files_are_rejected_and_no_truncation_panics() {
+    assert_eq!(
+        Gradebook::read(b"PK\x03\x04\x14\0\0\0\x08\0xl/workbook.xml").err(),
+        Some(GradebookError::NotText)
+    );
+    let scale = WORKSHEET.replace("Maximum Grade", "Scale");
+    assert_eq!(Gradebook::read(scale.as_bytes()).err(), Some(GradebookError::Scale));
+    for text in ["", "Name\n", "a,b\n1,2\n"] {
+        assert_eq!(Gradebook::read(text.as_bytes()).err(), Some(GradebookError::NoStudents));
+    }
+    for sheet in [WORKSHEET, CANVAS, BLACKBOARD] {
+        for book in (0..sheet.len()).filter_map(|end| Gradebook::read(&sheet.as_bytes()[..end]).ok()) {
+            let mut marks = vec![mark("a", "Anna Schmidt", 1)];
+            let students = book.identify(&mut marks, &|_| Some(book.students.len() - 1));
+            for target in [Target::Column(4), Target::New("New".into())] {
+                assert_eq!(book.fill(&marks, &students, &target, (4, 4.0)).graded, 1);
+            }
+        }
+    }
+}

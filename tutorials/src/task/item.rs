@@ -1,0 +1,176 @@
+//! The items that homework lists, and a student's work on one of them.
+//!
+//! In an answer, the work follows its `item` line:
+//!
+//! ```text
+//! item lesson 04-isr
+//! chose 2 1
+//! goal 6
+//! @41s start broker-3
+//! seek 43s
+//! item challenge 02-another-leader
+//! @12500ms crash broker-1
+//! seek 22s
+//! item lab high-watermark
+//! rule min(isr.map(r => r.logEnd))
+//! item incident 01-missing-copies
+//! seed 7
+//! $ kafka-topics --describe
+//! ```
+//!
+//! `chose 2 1` selects the first option on the second card, and the lines after `goal 6` are the run on the sixth card.
+//! The further lines of a rule or a command start with `> `.
+
+use std::fmt;
+
+/// The names of the labs.
+pub const LABS: [&str; 7] =
+    ["high-watermark", "leader", "isr", "truncation", "vote", "acknowledgement", "duplicate"];
+
+/// A kind of built-in material.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ItemKind {
+    /// A lesson's questions and goals.
+    Lesson,
+    /// A challenge.
+    Challenge,
+    /// A lab, in which the student writes one rule of Kafka.
+    Lab,
+    /// An incident.
+    Incident,
+}
+
+impl ItemKind {
+    /// All kinds.
+    pub const ALL: [ItemKind; 4] = [ItemKind::Lesson, ItemKind::Challenge, ItemKind::Lab, ItemKind::Incident];
+
+    /// The keyword in tasks, answers and links.
+    pub const fn name(self) -> &'static str {
+        match self {
+            ItemKind::Lesson => "lesson",
+            ItemKind::Challenge => "challenge",
+            ItemKind::Lab => "lab",
+            ItemKind::Incident => "incident",
+        }
+    }
+}
+
+/// One entry in the list of a homework. It is displayed as `lesson 04-isr`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Item {
+    /// The kind of material.
+    pub kind: ItemKind,
+    /// Its name, as in a link.
+    pub name: String,
+}
+
+impl Item {
+    /// Parses `lesson 04-isr`. The [`Grader`](super::Grader) checks whether the item exists.
+    pub fn read(text: &str) -> Result<Item, String> {
+        let (kind, name) = text.trim().split_once(' ').unwrap_or_default();
+        let name = name.trim();
+        let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+        let kind = ItemKind::ALL.into_iter().find(|known| known.name() == kind).filter(|_| is_name);
+        kind.map(|kind| Item { kind, name: name.to_owned() }).ok_or_else(|| {
+            format!("'{text}' is not an item: expected lesson, challenge, lab or incident, and then its name")
+        })
+    }
+}
+
+impl fmt::Display for Item {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.kind.name(), self.name)
+    }
+}
+
+/// A student's work on one item.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Work {
+    /// The item.
+    pub item: Item,
+    /// The lines below the `item` line; empty if the student has not started it.
+    pub lines: Vec<String>,
+}
+
+impl Work {
+    /// An item that the student has not started.
+    pub const fn new(item: Item) -> Work {
+        Work { item, lines: Vec::new() }
+    }
+
+    /// Adds the option chosen on a lesson's card. Both count from 0. Choices come before goals.
+    pub fn choose(&mut self, card: usize, option: usize) {
+        self.lines.push(format!("chose {} {}", card.saturating_add(1), option.saturating_add(1)));
+    }
+
+    /// Adds the [run](super::Answer::script_of) that reached the goal on a lesson's card, counted from 0.
+    pub fn reach(&mut self, card: usize, script: &str) {
+        self.lines.push(format!("goal {}", card.saturating_add(1)));
+        self.play(script);
+    }
+
+    /// Adds the [run](super::Answer::script_of) of a challenge.
+    pub fn play(&mut self, script: &str) {
+        self.lines.extend(script.lines().map(str::to_owned));
+    }
+
+    /// Adds the rule written in a lab.
+    pub fn write_rule(&mut self, rule: &str) {
+        self.lines.extend(prefixed("rule", rule));
+    }
+
+    /// Adds the seed and the commands of a shift.
+    pub fn run_shift(&mut self, seed: u64, commands: &[String]) {
+        self.lines.extend(shift_lines(seed, commands));
+    }
+
+    /// The first option chosen on this card of a lesson. Both count from 0.
+    pub(super) fn choice(&self, card: usize) -> Option<usize> {
+        let prefix = format!("chose {} ", card + 1);
+        self.lines.iter().find_map(|line| line.strip_prefix(&prefix))?.parse::<usize>().ok()?.checked_sub(1)
+    }
+
+    /// The run on this card of a lesson, counted from 0.
+    pub(super) fn goal(&self, card: usize) -> Option<&[String]> {
+        let heading = format!("goal {}", card + 1);
+        let rest = &self.lines[self.lines.iter().position(|line| *line == heading)? + 1..];
+        rest.split(|line| line.starts_with("goal ") || line.starts_with("chose ")).next()
+    }
+
+    /// The rule, if the lines are exactly one.
+    pub(super) fn rule(&self) -> Option<String> {
+        let mut rules = unprefixed("rule", &self.lines)?;
+        rules.pop().filter(|_| rules.is_empty())
+    }
+}
+
+/// The lines of `text`, with `prefix` before the first and `>` before the others.
+fn prefixed<'a>(prefix: &'a str, text: &'a str) -> impl Iterator<Item = String> {
+    let prefixes = std::iter::once(prefix).chain(std::iter::repeat(">"));
+    prefixes.zip(text.lines()).map(|(prefix, line)| format!("{prefix} {line}").trim_end().to_owned())
+}
+
+/// The texts that [`prefixed`] wrote; `None` if there is any other line.
+fn unprefixed(prefix: &str, lines: &[String]) -> Option<Vec<String>> {
+    let mut texts: Vec<String> = Vec::new();
+    for line in lines {
+        match line.split_once(' ').unwrap_or((line, "")) {
+            (">", more) => texts.last_mut()?.extend(["\n", more]),
+            (first, text) if first == prefix => texts.push(text.to_owned()),
+            _ => return None,
+        }
+    }
+    Some(texts)
+}
+
+/// The lines that record a shift.
+pub(super) fn shift_lines(seed: u64, commands: &[String]) -> Vec<String> {
+    let commands = commands.iter().flat_map(|command| prefixed("$", command));
+    std::iter::once(format!("seed {seed}")).chain(commands).collect()
+}
+
+/// The seed and the commands, if these lines record a shift.
+pub(super) fn read_shift(lines: &[String]) -> Option<(u64, Vec<String>)> {
+    let (first, rest) = lines.split_first()?;
+    Some((first.strip_prefix("seed ")?.parse().ok()?, unprefixed("$", rest)?))
+}

@@ -1,0 +1,284 @@
+//! Replays the work on one challenge, lesson, incident or lab.
+//!
+//! An answer may come from anyone, so every replay is bounded and terminates.
+
+use super::item::read_shift;
+use super::{Item, ItemKind, ItemMark, JudgeRule, LABS, Replay, Verdict, Work};
+use crate::beginning::Beginning;
+use crate::level::Level;
+use crate::{Chapter, Lesson, files};
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner};
+use kraftscope_core::scenario::moment::ScriptPosition;
+use kraftscope_core::scenario::{Condition, Line};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The points for a challenge, a lab or an incident in homework. A lesson has a point for each question and goal, which
+/// adds up to about as many.
+pub const ITEM_POINTS: u32 = 5;
+/// The maximum number of lines in the work on one item.
+const MAX_WORK_LINES: usize = 2000;
+/// Each student gets one of a million seeds. Sharing one is less likely than sharing this many [`ItemMark::moments`].
+const SEED_MOMENTS: u32 = 2;
+
+/// What the work on an item is replayed on.
+#[derive(Clone, Debug)]
+pub(super) enum Exercise {
+    Challenge(Box<Challenge>),
+    Lesson(Quiz),
+    Incident(String, Replay),
+    Lab(String),
+}
+
+/// A challenge or the goal of a lesson, played up to its starting point.
+#[derive(Clone, Debug)]
+pub(super) struct Challenge {
+    level: Level,
+    start: History,
+    begins: Beginning,
+}
+
+/// The graded parts of a lesson, each with the index of its card.
+#[derive(Clone, Debug)]
+pub(super) struct Quiz {
+    /// The index of each question's correct option.
+    questions: Vec<(usize, usize)>,
+    goals: Vec<(usize, Challenge)>,
+}
+
+/// Judges the rules written in labs. Students often write the same rule, so verdicts are cached by lab and rule.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Labs {
+    pub(super) judge: Option<JudgeRule>,
+    verdicts: Arc<Mutex<RuleVerdicts>>,
+}
+
+type RuleVerdicts = BTreeMap<(String, String), Result<bool, String>>;
+
+impl Item {
+    /// The English text of a built-in lesson; `None` for any other item. Only its prose depends on the language.
+    pub fn lesson(&self) -> Option<Lesson> {
+        let chapter = Chapter::named(&self.name).filter(|_| self.kind == ItemKind::Lesson)?;
+        Lesson::read(files::english_source(chapter)?).ok()
+    }
+}
+
+impl Exercise {
+    /// Prepares a built-in item.
+    pub(super) fn of(item: &Item, incidents: Option<Replay>) -> Result<Exercise, String> {
+        let name = item.name.clone();
+        let unknown = || format!("there is no {} '{}'", item.kind.name(), item.name);
+        match item.kind {
+            ItemKind::Lesson => Quiz::of(&item.lesson().ok_or_else(unknown)?).map(Exercise::Lesson),
+            ItemKind::Challenge => {
+                let level = Level::read(files::level(&name).ok_or_else(unknown)?);
+                Exercise::challenge(level.map_err(|error| error.to_string())?)
+            }
+            ItemKind::Lab if LABS.contains(&name.as_str()) => Ok(Exercise::Lab(name)),
+            ItemKind::Lab => Err(unknown()),
+            ItemKind::Incident => {
+                let replay = incidents.ok_or_else(|| {
+                    format!("the task sets the incident '{name}', which needs Grader::with_incidents")
+                })?;
+                replay(&name, 0, &[])?;
+                Ok(Exercise::Incident(name, replay))
+            }
+        }
+    }
+
+    pub(super) fn challenge(level: Level) -> Result<Exercise, String> {
+        let start = level.history()?;
+        Ok(Exercise::Challenge(Box::new(Challenge::new(level, start))))
+    }
+
+    /// Grades the work on an item of homework.
+    pub(super) fn grade(&self, work: &Work, labs: &Labs) -> ItemMark {
+        let mark = match self {
+            Exercise::Lesson(quiz) => quiz.grade(work),
+            _ if work.lines.is_empty() => ItemMark::of(Verdict::Missing, ""),
+            Exercise::Lab(name) => labs.grade(name, work),
+            _ => self.replay(&work.lines),
+        };
+        let (points, max) = match self {
+            Exercise::Lesson(_) => (mark.points, mark.max),
+            _ => (if mark.verdict == Verdict::Solved { ITEM_POINTS } else { 0 }, ITEM_POINTS),
+        };
+        ItemMark { item: work.item.to_string(), points, max, ..mark }
+    }
+
+    /// Replays a shift or the run of a challenge.
+    pub(super) fn replay(&self, lines: &[String]) -> ItemMark {
+        match self {
+            Exercise::Challenge(challenge) => challenge.grade(lines),
+            Exercise::Incident(name, replay) => grade_shift(*replay, name, lines),
+            Exercise::Lesson(_) | Exercise::Lab(_) => ItemMark::of(Verdict::Missing, ""),
+        }
+    }
+}
+
+fn grade_shift(replay: Replay, name: &str, lines: &[String]) -> ItemMark {
+    if lines.len() > MAX_WORK_LINES {
+        return ItemMark::of(Verdict::Long, "");
+    }
+    let Some((seed, commands)) = read_shift(lines) else {
+        return ItemMark::of(Verdict::Unreadable, "expected 'seed NUMBER', then '$ ' before each command");
+    };
+    let shift = match replay(name, seed, &commands) {
+        Ok(shift) => shift,
+        Err(why) => return ItemMark::of(Verdict::Impossible, why),
+    };
+    let is_solved = shift.failure.is_none();
+    let verdict = if is_solved { Verdict::Solved } else { Verdict::Open };
+    ItemMark {
+        actions: shift.decisions,
+        reached: vec![is_solved],
+        run: shift.run,
+        moments: SEED_MOMENTS,
+        deeds: lines.to_vec(),
+        ..ItemMark::of(verdict, shift.failure.unwrap_or_default())
+    }
+}
+
+impl Labs {
+    fn grade(&self, name: &str, work: &Work) -> ItemMark {
+        let Some(rule) = work.rule() else {
+            return ItemMark::of(Verdict::Unreadable, "expected 'rule ' before the rule");
+        };
+        let mark = match self.judge.map(|judge| self.verdict(judge, name, &rule)) {
+            None => ItemMark::of(Verdict::Impossible, "this grader cannot judge labs"),
+            Some(Ok(true)) => ItemMark::of(Verdict::Solved, ""),
+            Some(Ok(false)) => ItemMark::of(Verdict::Open, "the rule has a counterexample"),
+            Some(Err(why)) => ItemMark::of(Verdict::Unreadable, why),
+        };
+        ItemMark { rule, ..mark }
+    }
+
+    fn verdict(&self, judge: JudgeRule, name: &str, rule: &str) -> Result<bool, String> {
+        let key = (name.to_owned(), rule.to_owned());
+        let verdicts = || self.verdicts.lock().unwrap_or_else(PoisonError::into_inner);
+        let cached = verdicts().get(&key).cloned();
+        // The lock is not held while judging, so that other threads can judge other rules.
+        let verdict = cached.unwrap_or_else(|| judge(name, rule));
+        verdicts().insert(key, verdict.clone());
+        verdict
+    }
+}
+
+impl Quiz {
+    fn of(lesson: &Lesson) -> Result<Quiz, String> {
+        let mut goals = Vec::new();
+        for (card, step) in lesson.steps.iter().enumerate() {
+            let Some(goal) = &step.goal else { continue };
+            let conditions = goal.parts.iter().map(|part| part.condition.clone()).collect();
+            let level = Level { goals: conditions, ..Level::default() };
+            goals.push((card, Challenge::new(level, lesson.goal_start(card)?)));
+        }
+        Ok(Quiz { questions: lesson.correct_options(), goals })
+    }
+
+    /// A lesson is solved once every question is answered, correctly or not, and every goal is reached.
+    fn grade(&self, work: &Work) -> ItemMark {
+        let choice = |&(card, right): &(usize, usize)| work.choice(card).map(|option| option == right);
+        let mut mark = ItemMark {
+            choices: self.questions.iter().map(choice).collect(),
+            max: (self.questions.len() + self.goals.len()) as u32,
+            ..ItemMark::of(Verdict::Solved, "")
+        };
+        for (card, goal) in &self.goals {
+            let played =
+                work.goal(*card).map_or_else(|| ItemMark::of(Verdict::Open, ""), |run| goal.grade(run));
+            mark.reached.push(played.verdict == Verdict::Solved);
+            mark.actions += played.actions;
+            mark.moments += played.moments;
+            mark.deeds.extend(played.deeds);
+            if mark.verdict == Verdict::Solved {
+                (mark.verdict, mark.detail, mark.run) = (played.verdict, played.detail, played.run);
+            }
+        }
+        mark.points = mark.choices.iter().flatten().chain(&mark.reached).filter(|won| **won).count() as u32;
+        if work.lines.is_empty() {
+            mark.verdict = Verdict::Missing;
+        } else if mark.verdict == Verdict::Solved && mark.choices.contains(&None) {
+            mark.verdict = Verdict::Open;
+        }
+        mark
+    }
+}
+
+impl Challenge {
+    fn new(level: Level, start: History) -> Challenge {
+        Challenge { level, begins: Beginning::of(&start), start }
+    }
+
+    fn grade(&self, script: &[String]) -> ItemMark {
+        let mut history = self.start.clone();
+        let played = self.play(script, &mut history);
+        let reached = self.level.reached(&history);
+        let (verdict, detail) = match played {
+            Err(refused) => refused,
+            Ok(()) => self.judge(&history, &reached),
+        };
+        ItemMark {
+            actions: self.begins.actions(&history),
+            reached,
+            run: history.to_text(),
+            moments: self.moments(&history),
+            deeds: script.iter().filter(|line| line.starts_with('@')).cloned().collect(),
+            ..ItemMark::of(verdict, detail)
+        }
+    }
+
+    fn play(&self, script: &[String], history: &mut History) -> Result<(), (Verdict, String)> {
+        let mut left = MAX_EVENTS_PER_LINE;
+        let mut latest = self.start.moment();
+        if script.len() > MAX_WORK_LINES {
+            return Err((Verdict::Long, String::new()));
+        }
+        for text in script {
+            let unreadable = |why: String| (Verdict::Unreadable, why);
+            let line = Line::parse(text, &history.names()).map_err(unreadable)?;
+            let (Line::At(ScriptPosition::Moment(moment), _) | Line::Seek(ScriptPosition::Moment(moment))) =
+                line
+            else {
+                return Err(unreadable(format!("'{text}' is not a valid line in a recorded run")));
+            };
+            if moment < latest {
+                return Err((Verdict::Early, text.clone()));
+            }
+            latest = moment;
+            let (before, unplayed) = (history.end().0, history.unplayed().len());
+            let there = ScriptRunner::of_line(line)
+                .go_on(history, left)
+                .map_err(|error| unreadable(error.message))?;
+            left = left.saturating_sub(history.end().0 - before);
+            if !there {
+                return Err((Verdict::Long, String::new()));
+            }
+            if let Some(error) = history.unplayed().get(unplayed) {
+                return Err((Verdict::Impossible, error.message.clone()));
+            }
+        }
+        Ok(())
+    }
+
+    fn judge(&self, history: &History, reached: &[bool]) -> (Verdict, String) {
+        let level = &self.level;
+        let names = history.names();
+        let show = |action| kraftscope_core::scenario::actions::show(action, &names);
+        let mut lines = self.begins.own(history).iter().map(|done| show(&done.action));
+        if let Some(line) = lines.find(|line| level.forbids(line)) {
+            return (Verdict::Forbidden, line);
+        }
+        let Some((goal, _)) = level.goals.iter().zip(reached).find(|(_, reached)| !**reached) else {
+            return (Verdict::Solved, String::new());
+        };
+        let found = Condition::parse(goal, &names).map(|goal| goal.found(history.sim())).unwrap_or_default();
+        (Verdict::Open, if found.is_empty() { goal.clone() } else { format!("{goal}: {found}") })
+    }
+
+    /// Counts the actions taken while the clock was running, that is, neither at an event nor at a whole millisecond.
+    fn moments(&self, history: &History) -> u32 {
+        let own = self.begins.own(history).iter();
+        own.filter(|done| done.nth == 0 && !done.time.0.is_multiple_of(1000)).count() as u32
+    }
+}

@@ -1,0 +1,195 @@
+//! Homework: a task that lists lessons, challenges, labs and incidents.
+//!
+//! Each item opens as its ordinary activity. `static/later/student.mjs` stores the student's work and `checklist.mjs`
+//! shows the list, so the model only knows which items are listed, and reports the work on lessons and challenges.
+
+use super::{Effect, LinkMsg, Model, lesson};
+use crate::address::{Address, Place};
+use kraftscope_tutorials::Beginning;
+use kraftscope_tutorials::task::{Answer, Item, Task};
+use std::rc::Rc;
+
+/// The homework that the student is working on.
+#[derive(Debug)]
+pub struct Homework {
+    /// The task's text.
+    pub text: Rc<str>,
+    items: Vec<Item>,
+    /// The work that has not been passed to `student.mjs` yet.
+    reports: Vec<Effect>,
+}
+
+impl Homework {
+    /// `None` unless the text is a task with items.
+    pub fn read(text: &str) -> Option<Homework> {
+        let items = Task::read(text).ok()?.items;
+        (!items.is_empty()).then(|| Homework { text: text.into(), items, reports: Vec::new() })
+    }
+}
+
+impl Model {
+    /// Whether the homework's list is shown.
+    pub fn shows_checklist(&self) -> bool {
+        let place = self.activity.exercise().map(|exercise| &exercise.place);
+        matches!((place, &self.homework), (Some(Place::Task(text)), Some(homework)) if *homework.text == **text)
+    }
+
+    /// The item of the homework that is open. A presentation is not part of any homework.
+    pub fn homework_item(&self) -> Option<&Item> {
+        let homework = self.homework.as_ref().filter(|_| !self.present)?;
+        let place = self.place().filter(|place| !matches!(place, Place::Run(_) | Place::Task(_)))?;
+        let item = Item::read(&place.to_string().split('&').next()?.replace('=', " ")).ok()?;
+        homework.items.iter().find(|listed| **listed == item)
+    }
+
+    /// Opens an item: `KIND NAME`. A lesson is followed by the 0-based card to open and the options chosen so far, which
+    /// replace any progress from outside the homework.
+    pub(super) fn open_item(&mut self, item: &str) -> Vec<Effect> {
+        let mut words = item.splitn(3, ' ');
+        let (kind, name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        let record = words.next().map(|progress| lesson::record_of(name, progress));
+        record.iter().for_each(|record| drop(self.add_record(record.clone())));
+        let opened = match Address::read(&format!("{kind}={name}")) {
+            Some(Ok(address)) => self.update(address.place.open()),
+            Some(Err(why)) => self.update_link(LinkMsg::Lost(why)),
+            None => Vec::new(),
+        };
+        record.map(Effect::Progress).into_iter().chain(opened).collect()
+    }
+
+    /// Reports the option chosen on the open card.
+    pub(super) fn report_choice(&mut self, card: usize, option: usize) {
+        self.report("chose", card, option.to_string());
+    }
+
+    /// Reports the run that has reached the open card's goal, unless the student watched the solution or changed the
+    /// card's script.
+    pub(super) fn report_goal(&mut self) {
+        let class = self.activity.lesson().filter(|class| !class.progress().shown);
+        let Some(class) = class.filter(|_| self.homework_item().is_some()) else { return };
+        let Ok(start) = class.lesson.goal_start(class.step) else { return };
+        let (begins, history) = (Beginning::of(&start), self.session.history());
+        if begins.is_kept(history) {
+            self.report("goal", class.step, Answer::script_of(&begins, history).join("\n"));
+        }
+    }
+
+    /// Reports the run that has solved the open challenge, unless the student watched the solution.
+    pub(super) fn report_challenge(&mut self) {
+        if let Some(attempt) = self.activity.challenge().filter(|attempt| !attempt.shown) {
+            self.report("solved", 0, Answer::script_of(&attempt.begins, self.session.history()).join("\n"));
+        }
+    }
+
+    fn report(&mut self, kind: &str, card: usize, value: String) {
+        if let Some(item) = self.homework_item().map(ToString::to_string)
+            && let Some(homework) = &mut self.homework
+        {
+            let given = vec![homework.text.to_string(), item, kind.to_owned(), card.to_string(), value];
+            homework.reports.push(Effect::Later("student.record", given));
+        }
+    }
+
+    /// The effects that store the work done since the last call. Goals are also reached during playback, which has no
+    /// effects of its own.
+    pub fn take_reports(&mut self) -> Vec<Effect> {
+        self.homework.as_mut().map(|homework| std::mem::take(&mut homework.reports)).unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+    use crate::model::{ActMsg, ChallengeMsg, LessonMsg, TaskMsg, Theme, TimeMsg};
+    use kraftscope_tutorials::task::{Grader, Submission, Verdict, Work};
+
+    const TEXT: &str = "task 3\nitem lesson 04-isr\nitem challenge 02-another-leader\n";
+
+    fn student(item: &str) -> Model {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(TaskMsg::Open(TEXT.into()));
+        assert!(model.shows_checklist());
+        model.say(TaskMsg::Item(item.into()));
+        model
+    }
+
+    /// Grades the reported work on the open item, as `student.mjs` would hand it in.
+    fn verdict(model: &mut Model) -> Verdict {
+        let mut work = Work::new(model.homework_item().expect("an item is open").clone());
+        for report in model.take_reports() {
+            let Effect::Later(_, given) = report else { panic!("{report:?}") };
+            let card = given[3].parse().expect("a card");
+            match given[2].as_str() {
+                "chose" => work.choose(card, given[4].parse().expect("an option")),
+                "goal" => work.reach(card, &given[4]),
+                _ => work.play(&given[4]),
+            }
+        }
+        let task = Task { items: vec![work.item.clone()], ..Task::default() };
+        let text = Ok(Answer::of_work(&task, "", Vec::new(), vec![work]).text());
+        let handed = Submission { from: String::new(), who: String::new(), text };
+        Grader::new(task).expect("known items").grade(&handed).items[0].verdict
+    }
+
+    /// Answers every question of the lesson, and calls `reach` with the solution of each goal.
+    fn take_lesson(reach: fn(&mut Model, &[String])) -> Verdict {
+        let mut model = student("lesson 04-isr 0 -");
+        while let Some(class) = model.activity.lesson().filter(|class| class.has_next()) {
+            let goal = class.now().goal.clone();
+            [LessonMsg::Answer(0), LessonMsg::Run, LessonMsg::Skip]
+                .into_iter()
+                .for_each(|msg| model.say(msg));
+            goal.into_iter().for_each(|goal| reach(&mut model, &goal.solution));
+            model.say(LessonMsg::Next);
+        }
+        verdict(&mut model)
+    }
+
+    #[test]
+    fn a_lesson_is_solved_by_the_students_own_actions_only() {
+        let act = |model: &mut Model, lines: &[String]| {
+            model.session.play(lines).expect("it can be played");
+            model.check_goal();
+        };
+        assert_eq!(take_lesson(act), Verdict::Solved);
+        let watch = |model: &mut Model, _: &[String]| {
+            model.say(LessonMsg::Solve);
+            model.say(LessonMsg::Skip);
+        };
+        assert_eq!(take_lesson(watch), Verdict::Open);
+    }
+
+    #[test]
+    fn a_challenge_is_reported_when_it_is_solved_but_not_when_it_is_shown() {
+        let mut model = student("challenge 02-another-leader");
+        model.say(ChallengeMsg::Solve);
+        model.say(LessonMsg::Skip);
+        assert_eq!(verdict(&mut model), Verdict::Missing);
+        model.say(ChallengeMsg::Again);
+        model.say(ActMsg::Line("crash broker-1".into()));
+        model.say(TimeMsg::Until("leader orders-0 = broker-2".into()));
+        assert_eq!(verdict(&mut model), Verdict::Solved);
+    }
+
+    #[test]
+    fn a_lesson_asks_again_what_the_homework_has_no_answer_for() {
+        let mut model = student("lesson 04-isr 0 -");
+        model.merge_records("04-isr v2 3 0,0,0,0,0,0,0");
+        model.say(TaskMsg::Item("lesson 04-isr 0 -".into()));
+        let class = model.activity.lesson().expect("a lesson");
+        assert!(class.step == 0 && class.steps.iter().all(|card| card.answer.is_none()));
+    }
+
+    #[test]
+    fn only_listed_items_belong_to_the_homework_until_it_is_left() {
+        let mut model = student("lesson 03-leader-dies 0 -");
+        assert_eq!(model.homework_item(), None);
+        model.say(TaskMsg::List);
+        assert!(model.shows_checklist());
+        model.say(TaskMsg::Leave);
+        assert_eq!(model.place(), None);
+        model.say(LessonMsg::Open("04-isr".into()));
+        assert_eq!(model.homework_item(), None);
+    }
+}

@@ -1,0 +1,231 @@
+//! Homework: a list of items is set, worked through, handed in, and graded into a gradebook.
+use super::tasks::{appears, made, value};
+use super::{Case, Page, View, access, lessons, links, scenes, taking, trouble};
+use anyhow::{Context, Result, ensure};
+use serde_json::json;
+
+pub(super) const CASES: &[Case] = &[
+    Case { name: "the form adds, reorders and removes items, and edits an existing task", run: sets },
+    Case { name: "every kind of item is worked through across reloads and graded", run: goes_round },
+    Case { name: "the gradebook comes back with the grades, and scores survive a reload", run: fills },
+    Case { name: "a script follows the score, and saves and restores the work", run: is_scripted },
+    Case { name: "axe finds nothing in homework", run: accessible },
+];
+
+const TASK: &str = "task 3\ntitle Replication\nsay Due on <b>Friday</b>.\nenter name\n\
+    ? Who elects?\n- [x] The controller\n- [ ] The brokers\n? Why?\nitem lesson 04-isr\n\
+    item challenge 02-another-leader\nitem lab high-watermark\nitem incident 09-flapping\n";
+
+fn fragment() -> String {
+    format!("#{}", links::packed(TASK.as_bytes()).replace("run=", "task="))
+}
+
+fn shows(page: &Page, id: &str, text: &str) -> Result<()> {
+    let content = format!("document.querySelector('[data-testid={id}]')?.textContent");
+    page.wait_long_until(&format!("{content}?.includes({})", json!(text)))
+}
+
+fn open(page: &mut Page) -> Result<()> {
+    page.open(&fragment())?;
+    appears(page, "homework-progress")
+}
+
+fn sets(page: &mut Page) -> Result<()> {
+    lessons::open(page, "04-isr")?;
+    page.click("course-open")?;
+    page.click("course-task")?;
+    appears(page, "set-item")?;
+    for (kind, name) in
+        [("challenge", "02-another-leader"), ("lab", "vote"), ("incident", "01-missing-copies")]
+    {
+        page.click(&format!("set-kind-{kind}"))?;
+        page.click(&format!("set-{kind}-{name}"))?;
+    }
+    page.click("set-down")?;
+    // The focus follows the item.
+    page.press(&["Enter"])?;
+    page.click("set-remove")?;
+    let link = made(page)?;
+    let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
+    let items = "\nitem lab vote\nitem lesson 04-isr\nitem incident 01-missing-copies\n";
+    ensure!(text.starts_with("task 3\n") && text.contains(items), "{text}");
+    page.click("apart-close")?;
+    page.open_url(&link)?;
+    shows(page, "homework-progress", "0 of 3 done")?;
+
+    page.run("return kraftscopeLater('task.edit', { base: '', given: [arguments[0]] })", &[json!(TASK)])?;
+    made(page)?;
+    let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
+    ensure!(text.starts_with(TASK), "the form changed the task: {text}");
+    Ok(())
+}
+
+/// Picks the first option of every question, and reaches the goal.
+fn take_lesson(page: &mut Page) -> Result<()> {
+    while !page.sees("lesson-homework")? {
+        let controls = page.js_number(scenes::CONTROLS)?;
+        ensure!(controls <= 10.0 && !page.sees("solve")?, "{controls} controls, or a solution");
+        let seen = page.js(&format!("[{}, {}]", lessons::STATE, lessons::NEXT))?;
+        let press = match seen[1]["button"].as_str().context("no button leads on")? {
+            "solve" => "kraftscope.act('start broker-3'); kraftscope.until('acked >= 8')".to_owned(),
+            button => format!("document.querySelector('[data-testid={button}]')?.click()"),
+        };
+        page.run(&press, &[])?;
+        page.wait_until(&format!("({}) !== {}", lessons::STATE, seen[0]))?;
+    }
+    Ok(())
+}
+
+fn solve_challenge(page: &Page) -> Result<()> {
+    page.click("item-challenge-02-another-leader")?;
+    appears(page, "level")?;
+    page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
+    page.click("to-homework")?;
+    shows(page, "item-challenge-02-another-leader", "5 of 5 points")
+}
+
+fn hand_in(page: &Page, who: &str) -> Result<String> {
+    page.type_into("task-who", who)?;
+    page.click("task-hand-in")?;
+    appears(page, "answer-link")?;
+    value(page, "answer-link")
+}
+
+fn goes_round(page: &mut Page) -> Result<()> {
+    open(page)?;
+    ensure!(page.text_of("task-words")?.contains("<b>Friday</b>"), "the instructions became HTML");
+    solve_challenge(page)?;
+    // The item that was open has the focus, and the lesson is above it.
+    page.press(&["Shift+Tab", "Enter"])?;
+    shows(page, "to-homework", "1/6")?;
+    page.wait_until("sessionStorage.getItem('kraftscope.lesson')?.startsWith('04-isr')")?;
+    page.reload()?;
+    shows(page, "to-homework", "1/6")?;
+    take_lesson(page)?;
+    page.click("lesson-homework")?;
+    shows(page, "item-lesson-04-isr", "2 of 5 points")?;
+
+    page.click("item-incident-09-flapping")?;
+    appears(page, "oncall-input")?;
+    for command in ["app stop fleet-agent", "wait 30m"] {
+        page.type_into("oncall-input", command)?;
+        page.press(&["Enter"])?;
+    }
+    shows(page, "to-homework", "3/6")?;
+    // A lab reports its verdicts in the same way.
+    let verdict = "dispatchEvent(new CustomEvent('kraftscope-lab', { detail: { name: 'high-watermark', rule: '0', passed: false } }))";
+    page.run(verdict, &[])?;
+    page.wait_long_until("!document.querySelector('.notice.busy')")?;
+    page.click("oncall-homework")?;
+    shows(page, "item-lab-high-watermark", "not solved yet")?;
+
+    page.click("answer-0")?;
+    page.click("answer-1")?;
+    page.reload()?;
+    shows(page, "homework-progress", "4 of 6 done13 of 21 points")?;
+    let answer = hand_in(page, "Anna")?;
+    page.open_url(&answer)?;
+    appears(page, "answers-paste")?;
+    page.type_into("answers-paste", &fragment())?;
+    page.click("answers-check")?;
+    shows(page, "answers-row", "Annano13")?;
+    shows(page, "answers-row", "2505unfinished: lab high-watermark")
+}
+
+const CANVAS: &str = "Student,ID,Section,Essay (1),Replication (2),Current Score\r\n    Points Possible,,,5.00,44.00,(read only)\r\n\
+    \"Schmidt, Anna\",11,A,4.00,,80.00\r\n\"Ito, Ben\",12,A,,,\r\n\"Kaya, Cem\",13,A,,,\r\n";
+
+fn fills(page: &mut Page) -> Result<()> {
+    open(page)?;
+    solve_challenge(page)?;
+    page.type_into("task-words-field", "=1+1 <b>x</b>")?;
+    let anna = hand_in(page, "Someone Else")?;
+    page.click("task-anew")?;
+    page.click("homework-erase")?;
+    shows(page, "homework-progress", "0 of 6 done")?;
+    page.click("answer-0")?;
+    let ben = hand_in(page, "Benny")?;
+
+    let files = [
+        ("task.txt", TASK),
+        ("schmidtanna_11_5_answer.txt", &anna),
+        ("mail.txt", &ben),
+        ("Grades.csv", CANVAS),
+    ];
+    let files: Result<Vec<_>> =
+        files.iter().map(|(name, text)| trouble::file(name, text.as_bytes())).collect();
+    page.drop_files(&files?)?;
+    shows(page, "gradebook", "Schmidt, Anna submitted as “Someone Else”")?;
+    shows(page, "gradebook", "“Benny” matches no student")?;
+    page.select("gradebook-assign-1", "Ito, Ben")?;
+    page.click("answers-score")?;
+    ensure!(page.text_of("answers-replies")?.contains("=1+1 <b>x</b>"), "the reply became HTML");
+    page.click("answers-score-50")?;
+    shows(page, "gradebook-count", "2 of 3")?;
+
+    page.reload()?;
+    page.run("kraftscopeLater('answers.check', { given: [] })", &[])?;
+    shows(page, "gradebook-count", "2 of 3")?;
+    taking::catch(page)?;
+    page.click("gradebook-save")?;
+    let (name, bytes) = taking::caught(page)?;
+    let expected = CANVAS.replace("4.00,,", "4.00,11,").replace("12,A,,,", "12,A,,2,");
+    let sheet = String::from_utf8(bytes)?;
+    ensure!(name == "Grades-graded.csv" && sheet == expected, "{name}: {sheet}");
+    Ok(())
+}
+
+fn is_scripted(page: &mut Page) -> Result<()> {
+    open(page)?;
+    let follow = "return kraftscopeLater('student.open', arguments[0]).then((homework) => {
+        window.homework = homework;
+        homework.subscribe((progress) => { window.progress = progress; });
+        homework.setName('Anna');
+      })";
+    page.run(follow, &[json!(TASK)])?;
+    solve_challenge(page)?;
+    let progress = page.js("window.progress")?;
+    ensure!(progress == json!({ "score": 5, "max": 21, "done": 1, "total": 6 }), "{progress}");
+    let round_trip = "return (async () => {
+        const saved = await homework.save();
+        await homework.restore('');
+        return [progress.score, await homework.restore(saved.slice(9)), await homework.restore(saved), saved.length < 400];
+      })()";
+    let results = page.run(round_trip, &[])?;
+    ensure!(results == json!([0, false, true, true]), "{results}");
+    shows(page, "homework-progress", "5 of 21 points")?;
+    ensure!(value(page, "task-who")? == "Anna", "the name is not shown");
+
+    page.run("localStorage.setItem(homework.key, '{\"who\":1,\"work\":[]}')", &[])?;
+    page.reload()?;
+    shows(page, "homework-progress", "0 of 6 done")?;
+    page.click("homework-leave")?;
+    lessons::open(page, "04-isr")?;
+    ensure!(!page.sees("to-homework")?, "the lesson is still homework");
+    Ok(())
+}
+
+fn accessible(page: &mut Page) -> Result<()> {
+    let find = "const find = async (id) => { for (;;) { const found = document.querySelector(`[data-testid=${id}]`); \
+        if (found) return found; await new Promise(requestAnimationFrame); } };";
+    let grade = format!(
+        "(await find('apart-close')).click(); const homework = await kraftscopeLater('student.open', {task});
+        homework.reply(1, [null, 'So.']); homework.setName('Benny');
+        const pieces = [['task.txt', {task}], ['a.txt', await homework.answer()], ['b.csv', {sheet}]];
+        kraftscopeLater('answers.check', {{ given: [] }}, pieces); await find('gradebook-note')",
+        task = json!(TASK),
+        sheet = json!(CANVAS)
+    );
+    let screens = [
+        ("list", "(await find('answer-1')).click()".to_owned()),
+        ("form", format!("await kraftscopeLater('task.edit', {{ base: '', given: [{}] }})", json!(TASK))),
+        ("grades", grade),
+        ("replies", "(await find('answers-score')).click()".to_owned()),
+    ];
+    access::look_at(
+        page,
+        &fragment(),
+        &screens.map(|(name, way)| (name, format!("{find} {way}"))),
+        View::default(),
+    )
+}
