@@ -149,7 +149,9 @@ impl Answer {
     /// truncation.
     pub fn text(&self) -> String {
         let format = format_version(!self.work.is_empty(), self.shift().is_some());
-        let mut text = format!("answer {format}\ntask {} {}\n", self.task, self.title);
+        // Lines are trimmed in transit, so a space before an empty title would break the checksum.
+        let mut text =
+            format!("answer {format}\ntask {} {}", self.task, self.title).trim_end().to_owned() + "\n";
         if !self.who.is_empty() {
             text += &format!("who {}\n", self.who);
         }
