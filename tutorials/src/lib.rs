@@ -33,6 +33,7 @@ mod level;
 mod moment;
 mod packed;
 mod parse;
+pub mod plan;
 mod prose;
 mod questions;
 mod review;

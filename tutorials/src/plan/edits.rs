@@ -1,0 +1,117 @@
+//! A lecturer's changes to a built-in plan, in the text form that a link contains.
+//!
+//! ```text
+//! plan 1
+//! from replication
+//! topic grades
+//! step failover 15
+//! skip isr 10
+//! ```
+
+use super::{Plan, PlanStep, StepKind};
+use crate::LessonError;
+
+const FORMAT_VERSION: &str = "1";
+/// The longest duration of one step.
+pub const MAX_STEP_MINUTES: u32 = 240;
+/// The longest topic name that fits the scenes.
+const MAX_TOPIC_CHARS: usize = 16;
+
+/// The changes to a built-in plan.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Edits {
+    /// The built-in plan's name.
+    pub plan: String,
+    /// The new name of the topic `orders`.
+    pub topic: Option<String>,
+    /// The steps in their new order. Without any, the plan keeps its own.
+    pub steps: Vec<StepEdit>,
+}
+
+/// The changes to one step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepEdit {
+    /// The step's name in the built-in plan.
+    pub name: String,
+    /// Its new duration.
+    pub minutes: u32,
+    /// The step is dropped, but keeps its place in the list.
+    pub skipped: bool,
+}
+
+impl Edits {
+    /// Whether this text claims to be an edited plan.
+    pub fn is_edits(text: &str) -> bool {
+        text.trim_start().starts_with("plan ")
+    }
+
+    /// Parses the text.
+    ///
+    /// # Errors
+    /// If a line is invalid, or the format is newer than this version.
+    pub fn read(text: &str) -> Result<Edits, LessonError> {
+        let mut edits = Edits::default();
+        for (number, line) in (1..).zip(text.lines()) {
+            edits.read_line(line).map_err(|message| LessonError { line: number, message })?;
+        }
+        Ok(edits)
+    }
+
+    fn read_line(&mut self, line: &str) -> Result<(), String> {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            [] | ["plan", FORMAT_VERSION] => {}
+            ["plan", version] => {
+                return Err(format!(
+                    "plan format '{version}' needs a newer kraftscope: this version supports format {FORMAT_VERSION}"
+                ));
+            }
+            ["from", plan] => plan.clone_into(&mut self.plan),
+            ["topic", name] if is_topic(name) => self.topic = Some(name.to_owned()),
+            ["topic", ..] => {
+                return Err(format!(
+                    "a topic name starts with a letter, and has at most {MAX_TOPIC_CHARS} letters, digits, dots, \
+                     underscores and hyphens"
+                ));
+            }
+            [key @ ("step" | "skip"), name, minutes] => {
+                let minutes = minutes.parse().ok().filter(|minutes| (1..=MAX_STEP_MINUTES).contains(minutes));
+                let minutes =
+                    minutes.ok_or_else(|| format!("a step takes 1 to {MAX_STEP_MINUTES} minutes"))?;
+                self.steps.push(StepEdit { name: name.to_owned(), minutes, skipped: key == "skip" });
+            }
+            _ => {
+                return Err(
+                    "expected 'from PLAN', 'topic NAME', 'step NAME MINUTES' or 'skip NAME MINUTES'".into()
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// Applies the changes. Steps that they do not list, such as those added in a later release, are skipped. The
+    /// homework stays last.
+    ///
+    /// # Errors
+    /// If a step is unknown or listed twice.
+    pub fn apply(&self, mut plan: Plan) -> Result<Plan, String> {
+        let mut rest = std::mem::take(&mut plan.steps);
+        for StepEdit { name, minutes, skipped } in &self.steps {
+            let place = rest.iter().position(|step| step.name == *name).ok_or_else(|| {
+                format!("the step '{name}' is listed twice, or is not part of the plan '{}'", plan.name)
+            })?;
+            plan.steps.push(PlanStep { minutes: *minutes, skipped: *skipped, ..rest.remove(place) });
+        }
+        plan.steps.extend(rest.into_iter().map(|step| PlanStep { skipped: !self.steps.is_empty(), ..step }));
+        if let Some(place) = plan.steps.iter().position(|step| step.kind == StepKind::Homework) {
+            let homework = PlanStep { skipped: false, ..plan.steps.remove(place) };
+            plan.steps.push(homework);
+        }
+        Ok(Plan { topic: self.topic.clone(), ..plan })
+    }
+}
+
+fn is_topic(name: &str) -> bool {
+    name.len() <= MAX_TOPIC_CHARS
+        && name.starts_with(|letter: char| letter.is_ascii_alphabetic())
+        && name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter))
+}

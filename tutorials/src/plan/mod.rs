@@ -1,0 +1,117 @@
+//! Teaching plans: a whole class as timed steps, with speaker notes, questions for the room and homework.
+//!
+//! A built-in plan is `plans/NAME/{en,zh}.md`; `docs/plans.md` describes the format. A lecturer's changes are [`Edits`],
+//! which name a built-in plan and its steps, so an edited plan has a short link that opens in any language.
+
+mod edits;
+mod parse;
+#[cfg(test)]
+mod tests;
+
+pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit};
+
+use crate::{Block, Language, Run};
+use std::ops::RangeInclusive;
+
+macro_rules! plans {
+    ($($name:literal),+) => {
+        /// The names of the built-in plans, shortest first.
+        pub const PLANS: &[&str] = &[$($name),+];
+
+        /// Their files, indexed by plan and then by language.
+        const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
+            include_str!(concat!("../../plans/", $name, "/en.md")),
+            include_str!(concat!("../../plans/", $name, "/zh.md")),
+        ]),+];
+    };
+}
+
+plans!["replication", "elections", "operations"];
+
+/// A class, from its opening to its homework.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Plan {
+    /// The built-in plan's directory: `replication`.
+    pub name: String,
+    /// The title, which the audience sees.
+    pub title: String,
+    /// Who the class is for and what it covers.
+    pub summary: Vec<Block>,
+    /// The steps in teaching order. The last one is the homework, and it is never skipped.
+    pub steps: Vec<PlanStep>,
+    /// The text of the homework's task.
+    pub homework: String,
+    /// The name that replaces the topic `orders` in lessons and challenges.
+    pub topic: Option<String>,
+}
+
+/// One part of a class.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PlanStep {
+    /// Identifies the step in [`Edits`], so it must not change between releases.
+    pub name: String,
+    /// The title, which the audience sees.
+    pub title: String,
+    /// What happens in the step.
+    pub kind: StepKind,
+    /// The planned duration, including the questions.
+    pub minutes: u32,
+    /// The speaker notes for the whole step.
+    pub notes: Vec<Block>,
+    /// The notes for single cards of a lesson, each with its 1-based card number.
+    pub card_notes: Vec<(usize, Vec<Run>)>,
+    /// The questions for the room, each with the answer for the speaker.
+    pub questions: Vec<(Vec<Run>, Vec<Run>)>,
+    /// The lecturer has dropped the step.
+    pub skipped: bool,
+}
+
+/// What happens in a step.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum StepKind {
+    /// These 1-based cards of the named lesson.
+    Lesson(String, RangeInclusive<usize>),
+    /// The named challenge.
+    Challenge(String),
+    /// The named incident.
+    Incident(String),
+    /// Only the step's questions.
+    #[default]
+    Discussion,
+    /// A break.
+    Break,
+    /// The link to the plan's homework.
+    Homework,
+}
+
+impl Plan {
+    /// The built-in plan with this name.
+    ///
+    /// # Errors
+    /// If there is no such plan.
+    pub fn built_in(name: &str, language: Language) -> Result<Plan, String> {
+        let number = PLANS
+            .iter()
+            .position(|known| *known == name)
+            .ok_or_else(|| format!("there is no plan '{name}': choose one of {}", PLANS.join(", ")))?;
+        let plan = parse::plan(FILES[number][language.of_lessons() as usize], language);
+        Ok(Plan { name: name.to_owned(), ..plan.map_err(|error| error.to_string())? })
+    }
+
+    /// Opens the value of a `#plan=` link: a built-in plan's name, or the text of [`Edits`].
+    ///
+    /// # Errors
+    /// If the text is invalid, or names an unknown plan or step.
+    pub fn open(address: &str, language: Language) -> Result<Plan, String> {
+        if !Edits::is_edits(address) {
+            return Plan::built_in(address, language);
+        }
+        let edits = Edits::read(address).map_err(|error| error.to_string())?;
+        edits.apply(Plan::built_in(&edits.plan, language)?)
+    }
+
+    /// The duration of the steps that are not skipped.
+    pub fn minutes(&self) -> u32 {
+        self.steps.iter().filter(|step| !step.skipped).map(|step| step.minutes).sum()
+    }
+}

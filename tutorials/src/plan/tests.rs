@@ -1,0 +1,110 @@
+use super::*;
+use crate::{Chapter, Level};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+fn all() -> impl Iterator<Item = (Plan, Language)> {
+    let languages = |name: &'static &str| Language::WRITTEN.map(|language| (*name, language));
+    PLANS
+        .iter()
+        .flat_map(languages)
+        .map(|(name, language)| (Plan::built_in(name, language).unwrap(), language))
+}
+
+fn edited(lines: &str) -> Result<Plan, String> {
+    Plan::open(&format!("plan 1\nfrom replication\n{lines}"), Language::English)
+}
+
+#[test]
+fn the_minutes_add_up_to_the_length_of_the_class() {
+    let minutes: Vec<_> = all().map(|(plan, _)| plan.minutes()).collect();
+    assert_eq!(minutes, [45, 45, 90, 90, 210, 210]);
+}
+
+#[test]
+fn every_step_has_a_name_minutes_notes_and_a_question_and_the_homework_is_last() {
+    for (plan, _) in all() {
+        let names: BTreeSet<_> = plan.steps.iter().map(|step| &step.name).collect();
+        assert_eq!(names.len(), plan.steps.len(), "{}", plan.name);
+        assert!(!plan.title.is_empty() && !plan.summary.is_empty() && plan.homework.starts_with("task "));
+        for (place, step) in plan.steps.iter().enumerate() {
+            let asks = !matches!(step.kind, StepKind::Break | StepKind::Homework);
+            assert!(!step.name.is_empty() && step.minutes > 0 && !step.notes.is_empty(), "{}", step.title);
+            assert_eq!(!step.questions.is_empty(), asks, "{}", step.title);
+            assert_eq!(step.kind == StepKind::Homework, place + 1 == plan.steps.len(), "{}", step.title);
+        }
+    }
+}
+
+#[test]
+fn the_languages_differ_only_in_their_words() {
+    let shape = |plan: Plan| {
+        let items =
+            plan.homework.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("say "));
+        let step = |step: &PlanStep| {
+            let cards: Vec<_> = step.card_notes.iter().map(|(card, _)| *card).collect();
+            (step.name.clone(), step.kind.clone(), step.minutes, cards, step.questions.len())
+        };
+        (items.collect::<String>(), plan.steps.iter().map(step).collect::<Vec<_>>())
+    };
+    for name in PLANS {
+        let [english, chinese] =
+            Language::WRITTEN.map(|language| shape(Plan::built_in(name, language).unwrap()));
+        assert_eq!(english, chinese);
+    }
+}
+
+#[test]
+fn every_step_names_material_that_exists_and_has_time_for_it() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    for (plan, language) in all() {
+        for step in &plan.steps {
+            match &step.kind {
+                StepKind::Lesson(name, cards) => {
+                    let mut lesson = Chapter::named(name).expect(name).lesson(language).unwrap();
+                    lesson.steps = lesson.steps[cards.start() - 1..*cards.end()].to_vec();
+                    assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
+                    // A class needs longer than a student who reads alone.
+                    assert!(step.minutes > lesson.minutes(), "{}", step.title);
+                }
+                StepKind::Challenge(name) => {
+                    let text = std::fs::read_to_string(root.join(format!("levels/{name}.txt"))).expect(name);
+                    assert!(!Level::read(&text).unwrap().solutions.is_empty(), "{name}");
+                }
+                StepKind::Incident(name) => assert!(root.join("incidents").join(name).is_dir(), "{name}"),
+                StepKind::Discussion | StepKind::Break | StepKind::Homework => {}
+            }
+        }
+    }
+}
+
+#[test]
+fn edits_reorder_drop_and_retime_steps_and_keep_the_homework_last() {
+    let plan =
+        edited("topic grades\nskip homework 4\nstep isr 20\nskip opening 3\nstep failover 15\n").unwrap();
+    let taught: Vec<_> = plan.steps.iter().filter(|step| !step.skipped).map(|step| &*step.name).collect();
+    assert_eq!((taught, plan.minutes()), (vec!["isr", "failover", "homework"], 39));
+    assert_eq!(
+        (&*plan.steps[1].name, plan.steps.len(), plan.topic.as_deref()),
+        ("opening", 7, Some("grades"))
+    );
+    assert_eq!(edited("topic grades\n").map(|plan| plan.minutes()), Ok(45));
+}
+
+#[test]
+fn invalid_edits_are_rejected_with_the_reason() {
+    for (lines, reason) in [
+        ("plan 2\n", "line 3: plan format '2' needs a newer kraftscope"),
+        ("from nothing\n", "there is no plan 'nothing'"),
+        ("step nothing 5\n", "the step 'nothing'"),
+        ("step isr 5\nskip isr 5\n", "listed twice"),
+        ("step isr 0\n", "1 to 240 minutes"),
+        ("step isr 99999999999\n", "1 to 240 minutes"),
+        ("topic <b>\n", "a topic name"),
+        ("topic two words\n", "a topic name"),
+        ("topic __consumer_offsets\n", "a topic name"),
+        ("dance\n", "expected 'from PLAN'"),
+    ] {
+        assert!(edited(lines).is_err_and(|error| error.contains(reason)), "{lines}");
+    }
+}
