@@ -15,7 +15,8 @@
 //!
 //! The crate also contains the claims: common statements about Kafka, each with a verdict and runs that demonstrate it.
 //!
-//! A [`task`] is an assignment that an instructor builds from this material and grades.
+//! A [`task`] is an assignment that an instructor builds from this material and grades, and [`scorm`] packages it
+//! for a course system. A [`plan`] arranges the material as a whole class.
 //!
 //! Chapter names and titles are always compiled in. The files are included only in programs that use the `files`
 //! module, such as the command line and the tests; the web app fetches the files that it needs and parses them with
@@ -37,6 +38,7 @@ pub mod plan;
 mod prose;
 mod questions;
 mod review;
+pub mod scorm;
 mod script;
 pub mod task;
 mod thing;

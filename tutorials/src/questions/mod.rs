@@ -6,7 +6,7 @@
 mod gift;
 mod markdown;
 mod qti;
-mod zip;
+pub(crate) mod zip;
 
 use crate::lesson::{Lesson, Predict};
 use crate::prose::Block;

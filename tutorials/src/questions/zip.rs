@@ -1,4 +1,4 @@
-//! Writes an uncompressed zip file of small texts. Left out: compression and dates.
+//! Writes an uncompressed zip file of texts. Left out: compression and dates.
 
 /// The ZIP version (2.0) written to each local header and central directory entry.
 const VERSION: u16 = 20;
@@ -8,7 +8,7 @@ const UTF8: u16 = 1 << 11;
 const DATE: u16 = 1 << 5 | 1;
 
 /// Builds a zip file from pairs of name and text.
-pub(super) fn zip(files: &[(String, String)]) -> Vec<u8> {
+pub(crate) fn zip(files: &[(String, String)]) -> Vec<u8> {
     let (mut out, mut directory) = (Vec::new(), Vec::new());
     for (name, text) in files {
         let begins = out.len() as u32;

@@ -42,8 +42,10 @@ impl Stage {
         let driver = Driver::start()?;
         let parts = Parts::build(profile)?;
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
-        shell::write(&single, parts.single_file()?)?;
-        let server = Server::start(with_example(parts.folder()?)?, 0)?;
+        let (html, mut site) = (parts.single_file()?, with_example(parts.folder()?)?);
+        shell::write(&single, &html)?;
+        site.add("kraftscope.html", html);
+        let server = Server::start(site, 0)?;
         Ok(Self { driver, server, single, hosted: Arc::new(parts.hosted_folder()?) })
     }
 

@@ -41,6 +41,8 @@ pub(crate) struct Parts {
     css: String,
     /// The texts that the page fetches at run time, keyed by request path.
     texts: BTreeMap<String, String>,
+    /// How hard the single-file build is compressed. A development build is large and rebuilt often.
+    compression: flate2::Compression,
     /// The page's public URL.
     pub(crate) published: Option<String>,
 }
@@ -63,7 +65,9 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
         css.push('\n');
     }
     let texts = texts(&index)?;
-    Ok(Parts { index, bindings, worker, initializer, css, texts, published: None })
+    let compression =
+        if profile == Profile::Dev { flate2::Compression::fast() } else { flate2::Compression::best() };
+    Ok(Parts { index, bindings, worker, initializer, css, texts, compression, published: None })
 }
 
 /// Reads every file in the page's text directories.
@@ -132,7 +136,11 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     site.add("index.html", html);
     match folder {
         Folder::Plain => {}
-        Folder::Reloading => site.add("reload.js", include_str!("reload.js")),
+        Folder::Reloading => {
+            site.add("reload.js", include_str!("reload.js"));
+            // The SCORM export fetches it, as it does from `dist/`.
+            site.add("kraftscope.html", single_file(parts)?);
+        }
         Folder::Hosted => hosted::add_worker(&mut site)?,
     }
     Ok(site)

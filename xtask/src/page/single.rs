@@ -3,6 +3,8 @@
 //! The module and texts are embedded as gzipped base64 and decompressed by the browser. A local file cannot load other
 //! files, so everything is inlined. The content security policy allows only this script, by its hash, and the blobs
 //! that it creates from the embedded modules.
+//!
+//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.mjs`.
 use super::index::Link;
 use super::{Parts, site, with_head};
 use crate::shell;
@@ -54,7 +56,7 @@ fn script(parts: &Parts) -> Result<String> {
         .find_map(|name| name.trim().trim_end_matches([' ', '}', ';', '\n']).strip_suffix(" as default"));
     let init = init.context("the wasm-bindgen bindings have no default export")?.trim();
     let hooks = parts.initializer.replacen("export default function", "function", 1);
-    let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, flate2::Compression::best()));
+    let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, parts.compression));
     let module = packed(&parts.bindings.wasm);
     let texts = packed(&serde_json::to_vec(&parts.texts)?);
     let worker = serde_json::to_string(&worker_script(&parts.worker.js, &packed(&parts.worker.wasm)))?;
@@ -70,6 +72,7 @@ fn script(parts: &Parts) -> Result<String> {
          bootHooks.onStart();\n\
          try {{\n  \
            globalThis.kraftscopeTexts = await bootUnpack('{texts}').json();\n  \
+           if (document.querySelector('meta[name=kraftscope-task]')) await kraftscopeLater('lms.start');\n  \
            const wasm = await {init}({{ module_or_path: await bootUnpack('{module}').arrayBuffer() }});\n  \
            bootHooks.onComplete();\n  \
            bootHooks.onSuccess(wasm);\n\

@@ -11,7 +11,7 @@ use crate::i18n::{self, Lang};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_tools::commands::commands;
-use kraftscope_tutorials::{Format, Lesson};
+use kraftscope_tutorials::{Format, Lesson, scorm};
 use serde::Deserialize;
 
 /// An export request.
@@ -65,6 +65,13 @@ pub enum ExportRequest {
         /// `markdown`, `gift` or `qti`.
         format: String,
     },
+    /// Homework as a SCORM 1.2 package.
+    Scorm {
+        /// The homework's title.
+        title: String,
+        /// The single-file build with the task in it.
+        page: String,
+    },
 }
 
 /// The format of a table.
@@ -95,6 +102,7 @@ pub fn make(request: ExportRequest) -> Result<Vec<u8>, String> {
         }
         ExportRequest::Describe { run, event, tool } => tools::ask(&run, event, tool),
         ExportRequest::Commands { run, end } => Ok(commands(&at(&run, end)?).into_bytes()),
+        ExportRequest::Scorm { title, page } => Ok(scorm::package(&title, page)),
         ExportRequest::Questions { lesson, format } => {
             let format = Format::named(&format).ok_or_else(|| format!("unknown export format '{format}'"))?;
             Ok(format.write(&[read(&lesson)?.quiz()?]))
