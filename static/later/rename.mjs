@@ -1,4 +1,4 @@
-/** Renames a topic throughout the text of a lesson. */
+/** Renames a topic throughout the text of a lesson or a challenge. */
 
 /** Fenced blocks that contain scenario text. */
 const CODE_BLOCKS = new Set(['genesis', 'scene', 'focus', 'holds', 'scenario']);
@@ -37,3 +37,6 @@ export function renameTopic(text, from, to) {
   });
   return lines.join('\n');
 }
+
+/** Renames a topic in scenario text, such as a challenge. @param {string} text @param {string} from @param {string} to */
+export const renameInScenario = (text, from, to) => renameTopic(`\`\`\`scenario\n${text}`, from, to).replace(/^.*\n/, '');

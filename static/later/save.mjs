@@ -36,7 +36,7 @@ export function save(name, content) {
 /** Saves a text under a name, both supplied by the page. @param {{ given: string[] }} page */
 export const file = ({ given: [name, content] }) => save(name, new Blob([content], { type: 'text/plain' }));
 
-/** A draft that survives a reload of this tab. @param {'setting' | 'editing' | 'grading'} name */
+/** A draft that survives a reload of this tab. @param {'setting' | 'editing' | 'grading' | 'teaching'} name */
 export function draft(name) {
   const key = `kraftscope.${name}`;
   /** @param {() => string | null | void} work */

@@ -101,7 +101,10 @@ export function shiftView(screen, preface, actions, say) {
   );
   const element = make('div', { className: 'oc-shift', id: 'oncall-shift' }, bar.element, briefing, desk, spoken);
   // The page's shortcuts control the stage, which is covered, so keys keep their usual meaning.
-  element.addEventListener('keydown', (event) => { if (!event.ctrlKey && !event.metaKey) event.stopPropagation(); });
+  element.addEventListener('keydown', (event) => {
+    const isRemote = document.documentElement.dataset.present && event.key.startsWith('Page');
+    if (!event.ctrlKey && !event.metaKey && !isRemote) event.stopPropagation();
+  });
   /** @param {Screen} next */
   const update = (next) => {
     for (const part of [bar, charts, shell]) part.update(next);

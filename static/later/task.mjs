@@ -125,14 +125,14 @@ async function begin(last, [name = '', level = '', task = '']) {
 }
 
 /** Matches a URL that other people can open: neither a file nor a loopback address. */
-const PUBLIC = /^https?:\/\/(?!(localhost|[^/:]+\.localhost|127\.[^/:]+|0\.0\.0\.0|\[::1?\])([:/]|$))/i;
+export const PUBLIC = /^https?:\/\/(?!(localhost|[^/:]+\.localhost|127\.[^/:]+|0\.0\.0\.0|\[::1?\])([:/]|$))/i;
 
 /**
  * Draws a QR code with one pixel per module, which browsers scale up cleanly. An SVG of this size is rendered with
  * modules missing.
  * @param {string} squares @param {number} size
  */
-function picture(squares, size) {
+export function picture(squares, size) {
   // Scanners need a quiet zone of four modules.
   const canvas = make('canvas', { width: size + 8, height: size + 8, ariaHidden: 'true' });
   const pen = canvas.getContext('2d');

@@ -40,6 +40,8 @@ pub enum Place {
     Incident(String, Option<u32>),
     /// A lab, and a rule to put into its editor. An empty name means the list of labs.
     Lab(String, Option<String>),
+    /// A teaching plan's name, or the text of an edited plan. An empty string means the list of plans.
+    Plan(String),
     /// The text of an assigned task.
     Task(String),
     /// The text of an answer to a task.
@@ -77,6 +79,11 @@ impl Place {
             "incidents" => Ok(Place::Incident(String::new(), None)),
             "lab" => Ok(Place::Lab(what.to_owned(), None)),
             "labs" => Ok(Place::Lab(String::new(), None)),
+            "plans" => Ok(Place::Plan(String::new())),
+            "plan" if what.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'-') => {
+                Ok(Place::Plan(what.to_owned()))
+            }
+            "plan" => text(what).map(Place::Plan),
             "task" => text(what).map(Place::Task),
             "answer" => text(what).map(Place::Answer),
             _ => return None,
@@ -99,6 +106,9 @@ impl fmt::Display for Place {
             Place::Lab(name, _) if name.is_empty() => f.write_str("labs"),
             Place::Lab(name, None) => write!(f, "lab={name}"),
             Place::Lab(name, Some(rule)) => write!(f, "lab={name}&rule={}", pack(rule)),
+            Place::Plan(name) if name.is_empty() => f.write_str("plans"),
+            Place::Plan(text) if text.contains(' ') => write!(f, "plan={}", pack(text)),
+            Place::Plan(name) => write!(f, "plan={name}"),
             Place::Task(text) => write!(f, "task={}", pack(text)),
             Place::Answer(text) => write!(f, "answer={}", pack(text)),
         }
@@ -238,6 +248,9 @@ mod tests {
             Place::Lab(String::new(), None),
             Place::Lab("high-watermark".into(), None),
             Place::Lab("high-watermark".into(), Some("min(isr.map(r => r.logEnd))".into())),
+            Place::Plan(String::new()),
+            Place::Plan("replication".into()),
+            Place::Plan("plan 1\nfrom replication\ntopic grades\n".into()),
             Place::Task("task 1\n".into()),
             Place::Answer("answer 1\n".into()),
         ];

@@ -63,7 +63,9 @@ pub fn message(press: Press<'_>, presenting: bool) -> Option<Msg> {
 
 /// Maps the remote's keys and other presentation shortcuts. Remotes send F5 to start, which otherwise reloads the page.
 fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
-    if press.control || press.alt || press.typing || (press.on_button && matches!(press.key, " " | "Enter")) {
+    // The remote also works while an incident's terminal has the focus.
+    let typing = press.typing && !press.key.starts_with("Page");
+    if press.control || press.alt || typing || (press.on_button && matches!(press.key, " " | "Enter")) {
         return None;
     }
     Some(match (press.key, press.shift) {

@@ -57,7 +57,12 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
         return Opening { model, first: None, news: Some(LiveMsg::Join.into()) };
     }
     let fragment = files::fragment();
-    let link = if router::is_known(&fragment) { None } else { Address::read(&fragment) };
+    let is_known = router::is_known(&fragment);
+    // A plan is stored only in the URL, and reopens above the stored activity.
+    if is_known && fragment.starts_with("plan") {
+        return Opening { news: router::message(&fragment), ..kept(lang, theme) };
+    }
+    let link = if is_known { None } else { Address::read(&fragment) };
     match link {
         Some(Ok(Address { place: Place::Run(text), scene, lang: said, plain }))
             if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>

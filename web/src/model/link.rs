@@ -1,8 +1,8 @@
 //! Creates a link to the page's current state, and follows links.
 
 use super::{
-    ChallengeMsg, ClaimMsg, Effect, ExerciseMsg, LessonMsg, Model, Msg, Notice, Overlay, PageMsg, RunMsg,
-    TaskMsg,
+    ChallengeMsg, ClaimMsg, Effect, ExerciseMsg, LessonMsg, Model, Msg, Notice, Overlay, PageMsg, PlanMsg,
+    RunMsg, TaskMsg,
 };
 use crate::address::{Address, AddressError, Place};
 use crate::i18n::tr;
@@ -30,6 +30,7 @@ impl Place {
             Place::Claim(name) => ClaimMsg::Open(name).into(),
             Place::Claims => PageMsg::Open(Overlay::Claims).into(),
             Place::Incident(..) | Place::Lab(..) => ExerciseMsg::Open(self).into(),
+            Place::Plan(address) => PlanMsg::Open(address).into(),
             Place::Task(text) => TaskMsg::Open(text).into(),
             Place::Answer(text) => TaskMsg::Check(text).into(),
         }
@@ -37,8 +38,11 @@ impl Place {
 }
 
 impl Model {
-    /// The displayed lesson card, challenge, exercise or claim. `None` for the user's own run.
+    /// The displayed plan, lesson card, challenge, exercise or claim. `None` for the user's own run.
     pub fn place(&self) -> Option<Place> {
+        if let Some(plan) = &self.plan {
+            return Some(Place::Plan(plan.address.clone()));
+        }
         if let Some(exercise) = self.activity.exercise() {
             return Some(exercise.address());
         }
@@ -105,6 +109,7 @@ impl Model {
             }
         }
         self.plain = address.plain.unwrap_or(self.plain);
+        self.plan = None;
         effects.push(Effect::Look);
         effects.extend(self.update(address.place.open()));
         // A link that was truncated within its scene name still opens the run.

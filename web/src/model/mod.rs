@@ -3,7 +3,7 @@
 //! The model is independent of the browser and returns browser work as [`Effect`]s. Each kind of message has its own
 //! module: [`time`] (playback), [`act`] (actions on the cluster), [`run`] (loading and replacing the run), [`page`]
 //! (panels and appearance), [`lesson`], [`claims`], [`exercise`], [`compare`], [`search`] (counterexample search), [`task`],
-//! [`link`], [`present`] (presentation mode), [`live`] (real clients) and [`assets`] (texts loaded on demand).
+//! [`link`], [`present`] (presentation mode), [`plan`], [`live`] (real clients) and [`assets`] (texts loaded on demand).
 //! [`activity`] tracks what the user is doing, and long-running work is a [`job`].
 
 pub mod act;
@@ -28,6 +28,7 @@ pub mod live;
 pub mod mode;
 pub mod msg;
 pub mod page;
+pub mod plan;
 pub mod present;
 pub mod run;
 pub mod search;
@@ -46,6 +47,7 @@ pub use link::LinkMsg;
 pub use live::LiveMsg;
 pub use msg::{Effect, Msg, Notice, Overlay, Sheet, StepSize, Tab, Theme, WidthClass};
 pub use page::PageMsg;
+pub use plan::PlanMsg;
 pub use present::PresentMsg;
 pub use run::RunMsg;
 pub use search::SearchMsg;
@@ -70,6 +72,7 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
 use mode::Origin;
+use plan::PlanState;
 use present::Lecture;
 use search::SearchState;
 use std::rc::Rc;
@@ -106,6 +109,8 @@ pub struct Model {
     pub present: bool,
     /// The state of the presentation.
     pub lecture: Lecture,
+    /// The teaching plan that is being edited or presented.
+    pub plan: Option<PlanState>,
     /// The current selection.
     pub selected: Option<Selection>,
     /// The event and note number of the row that was clicked last. It is explained for as long as the cursor stays
@@ -181,6 +186,7 @@ impl Model {
             theme,
             present: false,
             lecture: Lecture::default(),
+            plan: None,
             selected: None,
             asked: None,
             tab: Tab::Timeline,
@@ -261,6 +267,7 @@ impl Model {
             Msg::Link(msg) => self.update_link(msg),
             Msg::Task(msg) => self.update_task(msg),
             Msg::Present(msg) => self.update_present(msg),
+            Msg::Plan(msg) => self.update_plan(msg),
             Msg::Live(msg) => self.update_live(msg),
         };
         effects.extend(self.drain_commands());

@@ -1,7 +1,7 @@
 //! The page's messages and effects.
 
 use super::{
-    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg,
+    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg, PlanMsg,
     PresentMsg, RunMsg, SearchMsg, TaskMsg, TextMsg, TimeMsg,
 };
 use crate::address::{Address, Place};
@@ -235,6 +235,8 @@ pub enum Msg {
     Task(TaskMsg),
     /// Presentation mode.
     Present(PresentMsg),
+    /// A teaching plan.
+    Plan(PlanMsg),
     /// The live cluster.
     Live(LiveMsg),
 }
@@ -248,6 +250,12 @@ impl From<ExerciseMsg> for Msg {
 impl From<LiveMsg> for Msg {
     fn from(msg: LiveMsg) -> Msg {
         Msg::Live(msg)
+    }
+}
+
+impl From<PlanMsg> for Msg {
+    fn from(msg: PlanMsg) -> Msg {
+        Msg::Plan(msg)
     }
 }
 

@@ -4,7 +4,7 @@
 //! A lesson card has up to five stops: an opening sentence; the question, with time paused while the audience votes;
 //! the answer and its explanation; the script, beat by beat; and the outcome. All of this uses the lesson's own
 //! progress, so the lesson stays on the same card when the presentation ends. Without a lesson, the same keys move
-//! through the run.
+//! through the run. In a [`plan`](super::plan), they also lead from one step to the next.
 //!
 //! If the speaker injects a fault to answer a question, the presentation takes a detour: the run plays, and the next
 //! key press restores the card.
@@ -89,14 +89,14 @@ pub struct Lecture {
     /// The card has moved past its opening sentence to its question or goal.
     turned: bool,
     /// The card's state before the current detour.
-    aside: Option<Aside>,
+    pub(super) aside: Option<Aside>,
     /// The page's state before the presentation.
     before: Option<SavedPanels>,
 }
 
 /// A card's state, saved during a detour.
 #[derive(Clone, Debug, PartialEq)]
-struct Aside {
+pub(super) struct Aside {
     progress: Progress,
     turned: bool,
     vote: Option<usize>,
@@ -149,7 +149,7 @@ impl LessonState {
 impl Model {
     /// The presentation's current stop in its lesson.
     pub fn stop(&self) -> Option<Stop> {
-        let class = self.activity.lesson().filter(|_| self.present)?;
+        let class = self.activity.lesson().filter(|_| self.present && !self.shows_slide())?;
         if self.lecture.aside.is_some() {
             return Some(Stop::Aside);
         }
@@ -168,11 +168,11 @@ impl Model {
             PresentMsg::Toggle => self.begin_lecture(),
             PresentMsg::Onward(other) => match self.stop() {
                 Some(stop) => self.next_stop(stop, &other),
-                None => self.update_time(other),
+                None => self.turn_without_lesson(other, false),
             },
             PresentMsg::Back(other) => match self.stop() {
                 Some(stop) => self.previous_stop(stop),
-                None => self.update_time(other),
+                None => self.turn_without_lesson(other, true),
             },
             PresentMsg::Begin => self.begin_again(),
             PresentMsg::Vote(number) => self.vote(number),
@@ -198,7 +198,7 @@ impl Model {
         }
     }
 
-    fn begin_lecture(&mut self) -> Vec<Effect> {
+    pub(super) fn begin_lecture(&mut self) -> Vec<Effect> {
         let before = SavedPanels {
             left: self.left_open,
             right: self.right_open,
@@ -218,9 +218,10 @@ impl Model {
         vec![Effect::Look]
     }
 
-    fn end_lecture(&mut self) -> Vec<Effect> {
+    pub(super) fn end_lecture(&mut self) -> Vec<Effect> {
         let lecture = std::mem::take(&mut self.lecture);
         self.present = false;
+        self.end_class();
         if let Some(before) = lecture.before {
             // Keep the card of a challenge or claim visible if one was opened during the presentation.
             self.left_open = before.left || (self.activity.is_guided() && self.activity.lesson().is_none());
@@ -245,6 +246,7 @@ impl Model {
         let reached = class.progress().reached;
         let plays = !class.now().script.is_empty();
         let shows = plays || !class.now().after.text.is_empty() || seeks;
+        let is_last = self.planned_cards().is_some_and(|(_, last)| class.step >= last);
         match stop {
             Stop::Said if asks || (seeks && !plays) => self.turn(true),
             Stop::Said if plays => self.run_card(pressed),
@@ -257,7 +259,8 @@ impl Model {
                 self.lecture.turned = true;
                 effects
             }
-            Stop::Learned | Stop::Aside => Vec::new(),
+            Stop::Learned | Stop::Aside => self.turn_cue(false),
+            _ if is_last => self.turn_cue(false),
             Stop::Said | Stop::Answered | Stop::Seen | Stop::Sought => self.open_card(LessonMsg::Next),
         }
     }
@@ -267,6 +270,7 @@ impl Model {
         if stop == Stop::Aside {
             return self.return_to_card();
         }
+        let first = self.first_card();
         let Some(class) = self.activity.lesson_mut() else { return Vec::new() };
         let ran = class.progress().ran;
         let said = if ran { &class.now().after } else { &class.now().before };
@@ -281,9 +285,14 @@ impl Model {
                 self.update_time(TimeMsg::Back)
             }
             Stop::Watched | Stop::Seen | Stop::Sought if ran => self.update_lesson(LessonMsg::Again),
-            _ if class.step > 0 => self.turn_back(),
-            _ => Vec::new(),
+            _ if class.step > first => self.turn_back(),
+            _ => self.turn_cue(true),
         }
+    }
+
+    /// The 0-based card at which the presented lesson begins.
+    fn first_card(&self) -> usize {
+        self.planned_cards().map_or(0, |(first, _)| first)
     }
 
     /// Starts a detour after an action on the cluster, unless the card asked for it. The card is saved and the run
@@ -318,8 +327,9 @@ impl Model {
 
     fn begin_again(&mut self) -> Vec<Effect> {
         self.lecture.aside = None;
+        let first = self.first_card();
         let Some(class) = self.activity.lesson_mut() else { return self.update_time(TimeMsg::ToStart) };
-        class.step = 0;
+        class.step = first;
         self.open_card(LessonMsg::Again)
     }
 

@@ -2,7 +2,7 @@
 
 use super::draft::Draft;
 use super::job::{Job, PlanReport};
-use super::{ChallengeMsg, CompareMsg, Effect, LessonMsg, LinkMsg, Model, Notice, Overlay, TaskMsg};
+use super::{ChallengeMsg, CompareMsg, Effect, LessonMsg, LinkMsg, Model, Notice, Overlay, PlanMsg, TaskMsg};
 use crate::address::{Address, Place};
 use crate::session::Session;
 use kraftscope_core::beats::Subject;
@@ -12,6 +12,7 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_tutorials::plan::Edits;
 use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{Lesson, Level};
 use std::rc::Rc;
@@ -63,12 +64,14 @@ pub enum RunMsg {
     Take(&'static str),
 }
 
+fn is_comparison(text: &str) -> bool {
+    Dimension::of_text(text).is_some()
+}
+
 impl Model {
     pub(super) fn update_run(&mut self, msg: RunMsg) -> Vec<Effect> {
         match msg {
-            RunMsg::Load(text) if Dimension::of_text(&text).is_some() => {
-                return self.update_compare(CompareMsg::Load(text));
-            }
+            RunMsg::Load(text) if is_comparison(&text) => return self.update_compare(CompareMsg::Load(text)),
             RunMsg::Load(text) if Level::is_level(&text) => {
                 return self.update_challenge(ChallengeMsg::Play(text));
             }
@@ -76,6 +79,7 @@ impl Model {
                 return self.update_lesson(LessonMsg::Read(text));
             }
             RunMsg::Load(text) if Task::is_task(&text) => return self.update_task(TaskMsg::Open(text)),
+            RunMsg::Load(text) if Edits::is_edits(&text) => return self.update_plan(PlanMsg::Open(text)),
             RunMsg::Load(text) if text.trim_start().starts_with("http") => return self.read_link(&text),
             RunMsg::Foreign => return self.reject_files(),
             RunMsg::Load(text) => match Session::begin(&text) {

@@ -14,7 +14,8 @@ use super::memo::memo;
 use super::moment::{MomentProps, Narration, moment, news, progress};
 use super::overlay::{OverProps, over};
 use super::picker::PickerProps;
-use super::present::lecture;
+use super::plan::plan_part;
+use super::present::{lecture, remote};
 use super::props::Dispatcher;
 use super::right::{RightProps, right};
 use super::transport::{TransportProps, transport};
@@ -123,6 +124,7 @@ impl Component for App {
         html! {
             <>
                 { self.page(ctx) }
+                { plan_part("plan.show", &ctx.props().store.model(), &self.send) }
                 <p class="hidden-words" aria-live="polite" data-testid="aloud">{ ctx.props().store.announcement() }</p>
             </>
         }
@@ -133,13 +135,13 @@ impl App {
     fn page(&self, ctx: &Context<App>) -> Html {
         let model = ctx.props().store.model();
         let (lang, send) = (model.lang, self.send.clone());
-        if model.shows_checklist() {
+        if model.shows_checklist() && !model.shows_slide() {
             return quiet::checklist(&model, self.over(&model), &send);
         }
-        if let Some(exercise) = model.activity().exercise() {
+        if let Some(exercise) = model.activity().exercise().filter(|_| !model.shows_slide()) {
             return self.exercise(&model, exercise);
         }
-        if model.present && model.activity().comparison().is_none() {
+        if model.shows_slide() || (model.present && model.activity().comparison().is_none()) {
             let (words, level) = (said(&model, None), level_of(&model));
             return lecture(&model, words, level, [self.stage(&model), self.over(&model)], &self.send);
         }
@@ -220,6 +222,7 @@ impl App {
                     }
                 </main>
                 if let Some(notice) = model.notice.clone().filter(|_| covered) { <footer class="bottom">{ news(lang, notice, send) }</footer> }
+                if model.present { { remote(model, send) } }
                 { self.over(model) }
             </div>
         }

@@ -20,6 +20,7 @@ pub mod memo;
 pub mod moment;
 pub mod overlay;
 pub mod picker;
+mod plan;
 pub mod present;
 pub mod props;
 pub mod prose;

@@ -155,7 +155,7 @@ fn set(text: &str, base: &str) -> Result<GradingResponse, String> {
 }
 
 /// The QR code's dark modules as an SVG path.
-fn squares(code: &QrCode) -> String {
+pub(super) fn squares(code: &QrCode) -> String {
     let places = (0..code.size()).flat_map(|y| (0..code.size()).map(move |x| (x, y)));
     let dark = places.filter(|(x, y)| code.get_module(*x, *y));
     dark.map(|(x, y)| format!("M{x} {y}h1v1h-1z")).collect()

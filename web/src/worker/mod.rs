@@ -9,6 +9,7 @@ pub mod homework;
 pub mod import;
 pub mod labs;
 pub mod oncall;
+pub mod plan;
 pub mod report;
 pub mod search;
 
@@ -50,6 +51,9 @@ pub fn start() {
         }
         if let Ok(request) = serde_json::from_str(&text) {
             return tell(&import::answer(&request));
+        }
+        if let Ok(request) = serde_json::from_str(&text) {
+            return tell(&plan::handle(request));
         }
         let hunt = serde_json::from_str::<Wanted>(&text).map_err(|error| error.to_string()).and_then(hunt);
         match hunt {

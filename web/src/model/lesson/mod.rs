@@ -91,7 +91,10 @@ impl Model {
         self.overlay = self.overlay.take().filter(|overlay| *overlay != Overlay::More);
         let finished = self.activity.lesson().map(LessonState::record);
         match msg {
-            LessonMsg::Open(name) if name.is_empty() => self.leave_guided(),
+            LessonMsg::Open(name) if name.is_empty() => {
+                self.plan = None;
+                self.leave_guided();
+            }
             LessonMsg::Open(name) => {
                 if let Err(instead) = self.open_lesson(&name, None) {
                     return instead;
@@ -175,7 +178,7 @@ impl Model {
         Ok(())
     }
 
-    fn begin_lesson(&mut self, class: LessonState) {
+    pub(super) fn begin_lesson(&mut self, class: LessonState) {
         match class.lesson.history(class.step) {
             Ok(history) => {
                 self.enter(Activity::Lesson(Box::new(class)), Session::of(history));

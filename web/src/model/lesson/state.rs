@@ -72,7 +72,7 @@ pub struct LessonState {
 }
 
 impl LessonState {
-    pub(super) fn open(
+    pub(in crate::model) fn open(
         chapter: &'static Chapter,
         text: &str,
         terms: Vec<Term>,

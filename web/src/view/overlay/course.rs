@@ -5,7 +5,7 @@ use super::super::prose::blocks;
 use super::dialogue;
 use crate::i18n::{Lang, t, tr};
 use crate::model::course::{Entry, State};
-use crate::model::{ChallengeMsg, ExerciseMsg, LessonMsg, Overlay, PageMsg, TaskMsg};
+use crate::model::{ChallengeMsg, ExerciseMsg, LessonMsg, Overlay, PageMsg, PlanMsg, TaskMsg};
 use kraftscope_tutorials::{Challenge, Group, TRACKS, Track};
 use yew::prelude::*;
 
@@ -18,7 +18,10 @@ pub(super) fn course(lang: Lang, send: &Dispatcher) -> Html {
     let body = html! {
         <div class="course">
             <p class="note">{ t(lang, "course.lessons.what", &sum) }</p>
-            { suggestion(lang, &lessons, send) }
+            <div class="row">
+                { suggestion(lang, &lessons, send) }
+                <button class="button" data-testid="course-plans" onclick={send.on_click(PlanMsg::LIST)}>{ tr(lang, "plan.list") }</button>
+            </div>
             { for TRACKS.iter().map(|found| track(lang, found, &lessons, send)) }
             <h3>{ tr(lang, "course.levels") }</h3>
             <p class="note">{ tr(lang, "course.levels.what") }</p>

@@ -8,8 +8,8 @@ use crate::keys::HELP;
 use crate::menu;
 use crate::model::lesson::titles;
 use crate::model::{
-    ActMsg, CompareMsg, ExerciseMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Tab,
-    TaskMsg, Theme, TimeMsg,
+    ActMsg, CompareMsg, ExerciseMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PlanMsg, PresentMsg, RunMsg,
+    Tab, TaskMsg, Theme, TimeMsg,
 };
 use crate::platform::dom;
 use crate::select::Selection;
@@ -27,6 +27,10 @@ const SYNONYMS: &[(&str, &[&str])] = &[
     ("restart", &["start"]),
     ("describe", &["import", "导入"]),
     ("homework", &["task", "answers"]),
+    ("class", &["teaching"]),
+    ("lecture", &["teaching"]),
+    ("workshop", &["teaching"]),
+    ("备课", &["教案"]),
     ("grade", &["answers"]),
     ("作业", &["任务", "答案"]),
     ("批改", &["答案"]),
@@ -62,6 +66,7 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("course.title", PageMsg::Open(Overlay::Course).into()),
         say("labs.open", ExerciseMsg::LABS.into()),
         say("oncall.open", ExerciseMsg::INCIDENTS.into()),
+        say("plan.list", PlanMsg::LIST.into()),
         say("make.title", PageMsg::Open(Overlay::Make).into()),
         say("task.set", TaskMsg::Set.into()),
         say("answers", TaskMsg::Check(String::new()).into()),

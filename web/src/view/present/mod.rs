@@ -5,11 +5,13 @@ mod strip;
 
 use super::left::ChallengeView;
 use super::memo::memo;
-use super::moment::Narration;
+use super::moment::{Narration, news};
+use super::plan::plan_part;
 use super::props::Dispatcher;
+use crate::i18n::tr;
 use crate::model::Model;
 use notes::notes;
-use strip::{StripProps, strip};
+use strip::{StripProps, black, strip, tools};
 use yew::prelude::*;
 
 /// The whole page in Present mode: the stage, the caption or challenge text, and overlays. The speaker notes are in a
@@ -21,6 +23,15 @@ pub fn lecture(
     [stage, over]: [Html; 2],
     send: &Dispatcher,
 ) -> Html {
+    if model.shows_slide() {
+        return html! {
+            <div class="app lecture" data-present="true">
+                <main class="places">{ plan_part("plan.slide", model, send) }</main>
+                { remote(model, send) }
+                { over }
+            </div>
+        };
+    }
     let (lang, stop) = (model.lang, model.stop());
     let props = StripProps {
         lang,
@@ -34,13 +45,29 @@ pub fn lecture(
         busy: model.progress(),
         send: send.clone(),
     };
-    let speaker = send.store().notes_place();
     html! {
         <div class="app lecture" onpointerover={|event: PointerEvent| crate::platform::svg::light(&event)} data-present="true" data-lesson={model.activity().is_guided().to_string()}>
             <main class="places"><h1 class="hidden-words">{ model.title() }</h1>{ stage }</main>
             { memo(strip, props) }
             { over }
-            { for speaker.map(|place| create_portal(notes(lang, model.activity().lesson(), stop, send), place)) }
+            { speaker(model, send) }
         </div>
     }
+}
+
+/// The presentation's buttons, black screen and speaker notes, for a slide or an incident, which have no strip.
+pub fn remote(model: &Model, send: &Dispatcher) -> Html {
+    let notice = model.notice.clone().filter(|_| model.shows_slide());
+    html! {
+        <aside class="strip-remote" aria-label={tr(model.lang, "present.strip")}>
+            { for notice.map(|notice| news(model.lang, notice, send)) }
+            { tools(model.lang, None, send) }
+            { black(model.lecture.black, send) }
+            { speaker(model, send) }
+        </aside>
+    }
+}
+
+fn speaker(model: &Model, send: &Dispatcher) -> Html {
+    send.store().notes_place().map(|place| create_portal(notes(model, send), place)).unwrap_or_default()
 }

@@ -3,9 +3,11 @@
 //!
 //! The notes are part of the page but rendered into another document, so there is nothing to synchronise.
 
+use super::super::plan::plan_part;
 use super::super::props::Dispatcher;
 use super::super::prose::{ProseRenderer, blocks, runs};
 use crate::i18n::{Lang, t, tr};
+use crate::model::Model;
 use crate::model::lesson::LessonState;
 use crate::model::present::Stop;
 use crate::platform::dom;
@@ -13,18 +15,27 @@ use kraftscope_tutorials::{Answer, Goal, Predict, Scene, Step, first_sentence};
 use yew::prelude::*;
 
 /// The notes for the current point in the lecture.
-pub(super) fn notes(lang: Lang, class: Option<&LessonState>, stop: Option<Stop>, send: &Dispatcher) -> Html {
+pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
+    let (lang, stop) = (model.lang, model.stop());
+    let class = stop.and(model.activity().lesson());
+    let last = model.planned_cards().map_or(usize::MAX, |(_, last)| last);
     let minutes = class.map(|class| t(lang, "notes.of", &[("n", class.lesson.minutes().to_string())]));
     html! {
         <div class="notes" data-testid="notes" data-stop={stop.map(Stop::name)}>
-            <p class="notes-clock"><Elapsed send={send.clone()} />{ for minutes.map(|minutes| html! { <span>{ minutes }</span> }) }</p>
-            { class.map_or_else(|| html! { <p>{ tr(lang, "notes.free") }</p> }, |class| card(lang, class, stop)) }
+            if model.plan.is_some() {
+                { plan_part("plan.notes", model, send) }
+            } else {
+                <p class="notes-clock"><Elapsed send={send.clone()} />{ for minutes.map(|minutes| html! { <span>{ minutes }</span> }) }</p>
+                if class.is_none() { <p>{ tr(lang, "notes.free") }</p> }
+            }
+            { for class.map(|class| card(lang, class, stop, last)) }
             <p class="note">{ tr(lang, "notes.keys") }</p>
         </div>
     }
 }
 
-fn card(lang: Lang, class: &LessonState, stop: Option<Stop>) -> Html {
+/// The current card, and the next one unless the presentation leaves the lesson after card `last`.
+fn card(lang: Lang, class: &LessonState, stop: Option<Stop>, last: usize) -> Html {
     let (now, renderer) = (class.now(), ProseRenderer::new(&[], &class.figures));
     let here = |stops: &[Stop]| stop.is_some_and(|stop| stops.contains(&stop)).to_string();
     let place = [("n", (class.step + 1).to_string()), ("of", class.steps.len().to_string())];
@@ -40,7 +51,7 @@ fn card(lang: Lang, class: &LessonState, stop: Option<Stop>) -> Html {
             { for now.goal.as_ref().map(|goal| html! {
                 <section data-here={here(&[Stop::Sought])}>{ task(lang, goal) }</section>
             }) }
-            { for class.lesson.steps.get(class.step + 1).map(|next| coming(lang, next)) }
+            { for class.lesson.steps.get(class.step + 1).filter(|_| class.step < last).map(|next| coming(lang, next)) }
         </>
     }
 }

@@ -54,9 +54,14 @@ pub(super) fn strip(props: &StripProps) -> Html {
             { tools(lang, class.as_ref(), &send) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
             { for notice.map(|notice| news(lang, notice, &send)) }
-            if lecture.black { <div class="black" data-testid="black" onclick={send.on_click(PresentMsg::Black)} /> }
+            { black(lecture.black, &send) }
         </section>
     }
+}
+
+/// The black screen, if it is on.
+pub(super) fn black(on: bool, send: &Dispatcher) -> Html {
+    html! { if on { <div class="black" data-testid="black" onclick={send.on_click(PresentMsg::Black)} /> } }
 }
 
 /// What just happened, and why.
@@ -162,7 +167,7 @@ fn task(level: &ChallengeView) -> Html {
 }
 
 /// On-screen buttons for speakers without a remote.
-fn tools(lang: Lang, class: Option<&LessonState>, send: &Dispatcher) -> Html {
+pub(super) fn tools(lang: Lang, class: Option<&LessonState>, send: &Dispatcher) -> Html {
     let button = |id: &'static str, sign: &'static str, msg: PresentMsg| {
         let title = tr(lang, &format!("present.{id}"));
         html! {

@@ -47,6 +47,7 @@ mod offline;
 mod oncall;
 mod own;
 mod picture;
+mod plans;
 mod present;
 mod reading;
 mod runner;
@@ -109,6 +110,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("reading", reading::CASES),
     ("taking", taking::CASES),
     ("present", present::CASES),
+    ("plans", plans::CASES),
     ("access", access::CASES),
     ("own", own::CASES),
     ("live", live::CASES),

@@ -1,0 +1,196 @@
+//! The open teaching plan, and how a presentation runs on from one part of it to the next.
+//!
+//! The worker reads plans, and `static/later/plan.mjs` shows their editor, slides and notes. To start a class, it sends
+//! the plan as a list of [`Cue`]s that contain their lessons and challenges, so nothing is fetched during the class
+//! except an incident. A plan is not an activity: each cue enters its own.
+
+#[cfg(test)]
+mod tests;
+
+use super::lesson::LessonState;
+use super::{ChallengeMsg, Effect, Model, TimeMsg};
+use crate::address::Place;
+use kraftscope_tutorials::Chapter;
+
+/// Messages for plans.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PlanMsg {
+    /// Show the editor for a plan's name or the text of an edited plan. An empty string shows the list of plans.
+    Open(String),
+    /// Present these cues, starting at this index.
+    Start(Vec<Cue>, usize),
+    /// Close the editor.
+    Close,
+}
+
+impl PlanMsg {
+    /// The message that opens the list of plans.
+    pub const LIST: PlanMsg = PlanMsg::Open(String::new());
+
+    /// Parses a message from `plan.mjs`. The text of `start` is an index and the cues, separated by U+001E.
+    pub fn read(kind: &str, text: String) -> Option<PlanMsg> {
+        Some(match kind {
+            "open" => PlanMsg::Open(text),
+            "start" => {
+                let mut parts = text.split('\u{1e}');
+                let first = parts.next()?.parse().ok()?;
+                PlanMsg::Start(parts.map(Cue::read).collect(), first)
+            }
+            _ => PlanMsg::Close,
+        })
+    }
+}
+
+/// One thing that the audience sees.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cue {
+    /// A lesson's name and text, and its first and last 0-based card. A lesson with a renamed topic has no name.
+    Lesson(String, String, usize, usize),
+    /// The text of a challenge.
+    Challenge(String),
+    /// An incident and its seed.
+    Incident(String, u32),
+    /// A slide, which `plan.mjs` draws.
+    Slide,
+}
+
+impl Cue {
+    /// Parses the kind, name, two numbers and text, separated by U+001F.
+    fn read(text: &str) -> Cue {
+        let mut parts = text.split('\u{1f}');
+        let [kind, name, first, last, text] = std::array::from_fn(|_| parts.next().unwrap_or_default());
+        let number = |text: &str| text.parse::<usize>().unwrap_or_default();
+        match kind {
+            "lesson" => Cue::Lesson(name.to_owned(), text.to_owned(), number(first), number(last)),
+            "challenge" => Cue::Challenge(text.to_owned()),
+            "incident" => Cue::Incident(name.to_owned(), number(first) as u32),
+            _ => Cue::Slide,
+        }
+    }
+}
+
+/// The open plan.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlanState {
+    /// The value of the plan's link.
+    pub address: String,
+    /// Empty while the editor is shown.
+    cues: Vec<Cue>,
+    /// The index of the current cue.
+    index: usize,
+}
+
+impl Model {
+    pub(super) fn update_plan(&mut self, msg: PlanMsg) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        match msg {
+            PlanMsg::Open(address) => {
+                if self.present {
+                    effects = self.end_lecture();
+                }
+                self.overlay = None;
+                self.plan = Some(PlanState { address, cues: Vec::new(), index: 0 });
+            }
+            PlanMsg::Start(cues, index) => {
+                let Some(plan) = &mut self.plan else { return effects };
+                (plan.cues, plan.index) = (cues, index);
+                effects = self.begin_lecture();
+                // A lecturer who left in the middle of a lesson continues on the same card.
+                let is_open = self
+                    .planned_cards()
+                    .zip(self.activity.lesson())
+                    .is_some_and(|((first, last), class)| (first..=last).contains(&class.step));
+                if !is_open {
+                    self.show_cue(index, false);
+                }
+            }
+            PlanMsg::Close => self.plan = None,
+        }
+        effects.push(Effect::Save);
+        effects
+    }
+
+    /// The index of the cue that is being presented.
+    pub fn cue_index(&self) -> Option<usize> {
+        self.plan.as_ref().filter(|plan| !plan.cues.is_empty()).map(|plan| plan.index)
+    }
+
+    fn cue(&self) -> Option<&Cue> {
+        self.plan.as_ref().and_then(|plan| plan.cues.get(plan.index))
+    }
+
+    /// Whether a slide covers the current activity.
+    pub fn shows_slide(&self) -> bool {
+        self.cue() == Some(&Cue::Slide)
+    }
+
+    /// The first and last planned card of the open lesson. `None` if the lecturer has opened another lesson.
+    pub fn planned_cards(&self) -> Option<(usize, usize)> {
+        let (Cue::Lesson(name, text, first, last), class) = (self.cue()?, self.activity.lesson()?) else {
+            return None;
+        };
+        (class.chapter.name == name || class.own.as_deref() == Some(text)).then_some((*first, *last))
+    }
+
+    /// Returns to the plan's editor when the presentation ends.
+    pub(super) fn end_class(&mut self) {
+        if let Some(plan) = &mut self.plan {
+            plan.cues.clear();
+        }
+    }
+
+    /// Shows the next or the previous cue, if there is one.
+    pub(super) fn turn_cue(&mut self, back: bool) -> Vec<Effect> {
+        let index = self.cue_index().and_then(|index| index.checked_add_signed(if back { -1 } else { 1 }));
+        let Some(index) = index else { return Vec::new() };
+        self.show_cue(index, back);
+        vec![Effect::Save]
+    }
+
+    /// Shows a cue from its start, or a lesson at its last card if `at_end`.
+    fn show_cue(&mut self, index: usize, at_end: bool) {
+        let Some(plan) = &mut self.plan else { return };
+        let Some(cue) = plan.cues.get(index).cloned() else { return };
+        plan.index = index;
+        self.lecture.aside = None;
+        self.skip();
+        (self.job, self.notice, self.selected, self.player.playing) = (None, None, None, false);
+        match cue {
+            Cue::Lesson(name, text, first, last) => {
+                let chapter = Chapter::named(&name).unwrap_or(Chapter::OWN);
+                match LessonState::open(chapter, &text, self.terms()) {
+                    Ok(mut class) => {
+                        class.step =
+                            (if at_end { last } else { first }).min(class.steps.len().saturating_sub(1));
+                        self.begin_lesson(class);
+                    }
+                    Err(what) => drop(self.refuse(what)),
+                }
+            }
+            Cue::Challenge(text) => drop(self.update_challenge(ChallengeMsg::Play(text))),
+            Cue::Incident(name, seed) => self.open_exercise(Place::Incident(name, Some(seed))),
+            Cue::Slide => {}
+        }
+    }
+
+    /// Handles the remote outside a lesson. In a plan, the next key first shows the solution of an unsolved challenge,
+    /// and then moves on.
+    pub(super) fn turn_without_lesson(&mut self, pressed: TimeMsg, back: bool) -> Vec<Effect> {
+        if self.cue().is_none() || (pressed == TimeMsg::Toggle && !self.shows_slide()) {
+            return self.update_time(pressed);
+        }
+        match self.activity.challenge().filter(|_| !self.shows_slide()) {
+            Some(attempt) if back && (attempt.shown || attempt.actions > 0) => {
+                self.update_challenge(ChallengeMsg::Again)
+            }
+            Some(_) if !back && self.player.stop_at.is_some() => {
+                self.skip();
+                Vec::new()
+            }
+            Some(attempt) if !back && attempt.solved.is_none() && !attempt.shown => {
+                self.update_challenge(ChallengeMsg::Solve)
+            }
+            _ => self.turn_cue(back),
+        }
+    }
+}

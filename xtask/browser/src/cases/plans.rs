@@ -1,0 +1,181 @@
+//! Teaching plans: prepared in one dialog, and taught with a remote.
+use super::{Case, Page, View, access};
+use anyhow::{Result, ensure};
+
+pub(super) const CASES: &[Case] = &[
+    Case { name: "a remote alone gives the 45-minute class, up to the homework's code", run: teaches },
+    Case { name: "a plan is edited, shared as a link and taught with its new topic", run: edits },
+    Case { name: "a class continues after Escape and after a reload, and keeps its clock", run: continues },
+    Case { name: "the remote and the speaker window keep working in an incident", run: passes_an_incident },
+    Case { name: "a wrong plan or topic name is reported", run: rejects },
+    Case { name: "axe finds nothing in a plan and its slides", run: is_accessible },
+];
+
+const NOTES: &str = "open('', 'kraftscope-notes').document.querySelector('[data-testid=notes]')";
+const SLIDE: &str = "document.querySelector('[data-testid=plan-slide]')";
+/// What the audience sees: a slide's kind, a lesson's name and card, or `challenge`.
+const SHOWN: &str = "document.querySelector('[data-plan=\"plan.slide\"]') \
+    ? document.querySelector('[data-testid=plan-slide]')?.dataset.show ?? '' \
+    : kraftscope.at().lesson ? `${kraftscope.at().lesson}:${kraftscope.at().card}` : 'challenge'";
+/// An upper bound on the key presses of the 45-minute class.
+const MAX_PRESSES: usize = 400;
+
+fn appears(page: &Page, id: &str) -> Result<()> {
+    page.wait_long_until(&format!("document.querySelector('[data-testid={id}]')?.checkVisibility()"))
+}
+
+fn open_plan(page: &mut Page, name: &str) -> Result<()> {
+    page.look(View { width: 1024, height: 768, ..View::default() })?;
+    page.open(&format!("#plan={name}"))?;
+    appears(page, "plan-present")
+}
+
+fn present_from(page: &Page, step: &str) -> Result<()> {
+    page.click_css(&format!("[data-testid=plan-step-{step}] > summary"))?;
+    page.click(&format!("plan-from-{step}"))
+}
+
+fn shows(page: &Page, what: &str) -> Result<()> {
+    page.wait_until(&format!("({SHOWN}) === '{what}'"))
+}
+
+fn notes_have(page: &Page, text: &str) -> Result<()> {
+    page.wait_until(&format!("{NOTES}?.innerText.includes('{text}')"))
+}
+
+fn teaches(page: &mut Page) -> Result<()> {
+    page.select("lesson-picker", "#course")?;
+    page.click("course-plans")?;
+    appears(page, "plan-replication")?;
+    page.click("plan-replication")?;
+    appears(page, "plan-present-notes")?;
+    page.click("plan-present-notes")?;
+    shows(page, "title")?;
+    notes_have(page, "The clock starts")?;
+    let mut seen = Vec::new();
+    for _ in 0..MAX_PRESSES {
+        page.press(&["PageDown"])?;
+        seen.push(page.js_text(SHOWN)?);
+        if seen.last().is_some_and(|shown| shown == "homework") {
+            break;
+        }
+    }
+    seen.retain(|shown| !shown.is_empty() && shown != "title");
+    seen.dedup();
+    let cards = |name: &str| (1..=7).map(|card| format!("{name}:{card} ")).collect::<String>();
+    let lessons = ["01-partition", "03-leader-dies", "04-isr"].map(cards).join("question ");
+    let (seen, planned) = (seen.join(" "), format!("question {lessons}question challenge question homework"));
+    ensure!(seen == planned, "the class saw: {seen}");
+    page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')?.width > 30")?;
+    ensure!(page.text_of("plan-link")?.contains("#task="), "the last slide has no link to the homework");
+    notes_have(page, "minutes 43–45 of 45")?;
+    notes_have(page, "min ahead")
+}
+
+fn edits(page: &mut Page) -> Result<()> {
+    open_plan(page, "replication")?;
+    for id in ["plan-include-opening", "plan-include-replicas", "plan-up-isr"] {
+        page.click(id)?;
+    }
+    page.click("plan-topic")?;
+    page.press(&["Control+a", "g", "r", "a", "d", "e", "s"])?;
+    // The click must wait until the new name has been checked.
+    page.click("plan-present")?;
+    page.wait_long_until(SLIDE)?;
+    let link = page.js_text("location.href")?;
+    page.forget(&page.js_text("location.origin")?)?;
+    page.look(View { language: "zh-CN", ..View::default() })?;
+    page.open_url(&format!("{link}&lang=zh"))?;
+    appears(page, "plan-total")?;
+    ensure!(page.text_of("plan-total")? == "31 分钟", "the link lost the edits: {link}");
+    page.click("plan-present")?;
+    shows(page, "title")?;
+    ensure!(
+        page.js_text(&format!("{SLIDE}.querySelector('li').innerText"))? == "同步副本",
+        "the order was lost"
+    );
+    page.press(&["PageDown"])?;
+    page.wait_until("kraftscope.at().scene === 'partition grades-0'")?;
+    page.press(&["Escape"])?;
+    appears(page, "plan-continue")?;
+    present_from(page, "challenge")?;
+    shows(page, "challenge")?;
+    page.press(&["PageDown", "PageDown"])?;
+    page.wait_until("kraftscope.at().reached")?;
+    ensure!(page.js("kraftscope.text().includes('orders')")? == false, "the challenge kept its topic");
+    page.press(&["Escape"])?;
+    appears(page, "plan-reset")?;
+    page.click("plan-reset")?;
+    page.wait_long_until("document.querySelector('[data-testid=plan-total]')?.innerText === '45 分钟'")?;
+    page.press(&["Escape"])?;
+    page.wait_until("!location.hash.startsWith('#plan')")
+}
+
+fn continues(page: &mut Page) -> Result<()> {
+    open_plan(page, "elections")?;
+    present_from(page, "votes")?;
+    shows(page, "02-election:8")?;
+    page.press(&["n"])?;
+    notes_have(page, "Compare the lengths")?;
+    notes_have(page, "On schedule")?;
+    page.run("const now = Date.now; Date.now = () => now() + 8 * 60_000", &[])?;
+    notes_have(page, "3 min behind")?;
+    page.press(&["Escape"])?;
+    appears(page, "plan-continue")?;
+    page.click("plan-continue")?;
+    notes_have(page, "3 min behind")?;
+    page.reload()?;
+    appears(page, "plan-continue")?;
+    page.click("plan-continue")?;
+    page.wait_until("document.querySelector('[data-testid=strip]')")?;
+    shows(page, "02-election:8")?;
+    page.press(&["PageUp"])?;
+    shows(page, "question")
+}
+
+fn passes_an_incident(page: &mut Page) -> Result<()> {
+    open_plan(page, "operations")?;
+    present_from(page, "missing-copies")?;
+    shows(page, "incident")?;
+    ensure!(page.text_of("plan-link")?.contains("#incident=01-missing-copies&seed="), "no link to join");
+    page.press(&["n", "PageDown"])?;
+    page.wait_long_until("document.activeElement.matches('.oc-host :is(input, textarea)')")?;
+    notes_have(page, "replace-disk")?;
+    page.press(&["PageDown"])?;
+    shows(page, "question")?;
+    page.press(&["PageDown"])?;
+    shows(page, "30-racks:1")
+}
+
+fn rejects(page: &mut Page) -> Result<()> {
+    page.open("#plan=nothing")?;
+    appears(page, "plan-wrong")?;
+    page.click("plan-operations")?;
+    appears(page, "plan-topic")?;
+    for (keys, reason) in
+        [(&["1", "x"][..], "Start with a letter"), (&["a", "u", "d", "i", "t"], "already uses")]
+    {
+        page.click("plan-topic")?;
+        page.press(&[&["Control+a"], keys].concat())?;
+        page.click("plan-present")?;
+        page.wait_long_until(&format!("document.querySelector('dialog').innerText.includes('{reason}')"))?;
+    }
+    ensure!(page.js_text("location.hash")? == "#plan=operations", "a wrong name reached the link");
+    Ok(())
+}
+
+fn is_accessible(page: &mut Page) -> Result<()> {
+    let click = |css: &str, then: &str| {
+        format!(
+            "const find = async (css) => {{ while (!document.querySelector(css)) await new Promise(requestAnimationFrame); \
+             return document.querySelector(css) }}; (await find('{css}')).click(); await find('{then}')"
+        )
+    };
+    let screens = [
+        ("the list", click(".plan-list", ".plan-list")),
+        ("the editor", click("[data-testid=plan-replication]", ".plan-steps")),
+        ("the notes", click("[data-testid=plan-step-homework] > summary", ".plan-from")),
+        ("the homework", click(".plan-from", ".plan-code canvas")),
+    ];
+    access::look_at(page, "#plans", &screens, View::default())
+}
