@@ -124,6 +124,8 @@ function handInView(homework, say) {
 function progressView(homework, say) {
   const [bar, count, points] = [make('progress', { label: say('homework') }), make('b'), make('span', { className: 'note' })];
   const warning = make('p', { className: 'warning', textContent: say('homework.not-stored') });
+  const hasWritten = homework.outline.questions.some(({ choices }) => choices.length === 0);
+  const inCourse = make('p', { className: 'note hw-in-course', textContent: `${say('scorm.saved')} ${hasWritten ? say('scorm.written') : ''}` });
   const update = () => {
     const { score, max, done, total } = homework.progress;
     Object.assign(bar, { max: total, value: done });
@@ -131,7 +133,7 @@ function progressView(homework, say) {
     points.textContent = say('homework.points', { n: score, of: max });
     warning.hidden = homework.isStored;
   };
-  return { element: make('div', { className: 'hw-progress', id: 'homework-progress' }, count, points, bar, warning), update };
+  return { element: make('div', { className: 'hw-progress', id: 'homework-progress' }, count, points, bar, inCourse, warning), update };
 }
 
 /** The buttons that leave the homework and that, after a confirmation, erase it. @param {Homework} homework @param {Page} page @param {Say} say */

@@ -2,6 +2,7 @@
 import { TOPIC, allows, list, load, minutesBefore, prose, script, write } from './agenda.mjs';
 import { Class, bookmark, hints, link, questions } from './podium.mjs';
 import { text } from './save.mjs';
+import { exportButton } from './scorm.mjs';
 import { PUBLIC } from './task.mjs';
 import { button, keep, make, open, words } from './window.mjs';
 
@@ -97,7 +98,7 @@ class Editor {
     const warning = PUBLIC.test(page.base) ? [] : [make('p', { className: 'warning', textContent: say('plan.nowhere') })];
     // Answers to the homework can then be graded in this browser without its link.
     keep(plan.task);
-    return make('div', { className: 'stack' }, make('div', { className: 'row' }, copy, status), ...warning);
+    return make('div', { className: 'stack' }, make('div', { className: 'row' }, copy, exportButton(plan.task, status, say), status), ...warning);
   }
 
   topicField() {

@@ -193,8 +193,7 @@ export class Homework {
   }
 
   /** The state as base64 text for `restore`. If it exceeds 4,096 characters, failed attempts are left out; it may still be longer. */
-  async save() {
-    const { state } = this;
+  async save(state = this.state) {
     const whole = await compress([this.outline.id, state]);
     if (whole.length <= MAX_SAVED_CHARS) return whole;
     const work = Object.fromEntries(Object.entries(state.work).filter(([, { solved }]) => solved !== false));

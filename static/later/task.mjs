@@ -1,6 +1,7 @@
 /** Creating a task: the form, followed by the task's link and QR code. */
 import { OWN, Picker, addStyles, catalog, kindOf, nameOf } from './items.mjs';
 import { draft as drafts, save, text } from './save.mjs';
+import { exportButton } from './scorm.mjs';
 import { outlineOf } from './student.mjs';
 import { ask, button, keep, lang, make, open, words } from './window.mjs';
 
@@ -160,7 +161,7 @@ function qr(squares, size, say) {
  * `homework` is the same task as a list of items, unless it has a custom challenge
  * @param {boolean} opens whether others can open it
  */
-function show(form, say, { link, code, size, text: task }, opens) {
+function show(form, say, { link, code, size, text: task, homework }, opens) {
   const field = make('textarea', { className: 'field link', rows: 3, readOnly: true, value: link, id: 'set-link', label: say('task.set.link') });
   const copied = make('span', { className: 'note', role: 'status' });
   const copy = async () => {
@@ -185,6 +186,7 @@ function show(form, say, { link, code, size, text: task }, opens) {
       button('set-copy', say('task.set.copy'), copy, 'primary'),
       button('set-try', say('task.set.try'), () => window.open(link, '_blank')),
       button('set-save', say('task.set.save'), () => { save('task.txt', new Blob([task], { type: 'text/plain' })); }),
+      ...(homework ? [exportButton(homework, copied, say)] : []),
       copied,
     ),
   );

@@ -1,6 +1,7 @@
-//! Installs Debian packages, if the system permits it.
+//! Installs Debian packages, if the system permits it, and npm packages.
 use crate::shell::{self, find_program};
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::Mutex;
 
@@ -29,6 +30,27 @@ fn apt(words: &[&str]) -> Result<()> {
     command.args(["-o", "DPkg::Lock::Timeout=300", "-o", "Acquire::Retries=3"]);
     // Hide the long list of unpacked packages.
     shell::run(command.stdin(Stdio::null()).stdout(Stdio::null()))
+}
+
+/// The path of a file in an npm package, which is first installed in a folder of the target directory if necessary.
+///
+/// # Errors
+/// Fails if the package is missing and cannot be installed.
+pub fn npm(folder: &str, package: &str, file: &str) -> Result<PathBuf> {
+    // Browser cases run in parallel.
+    static NPM: Mutex<()> = Mutex::new(());
+    let _alone = NPM.lock();
+    let folder = shell::target_dir()?.join(folder);
+    let file = folder.join("node_modules").join(file);
+    if !file.is_file() {
+        let npm = find_program("npm").context("`npm` was not found: install Node.js")?;
+        std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
+        let mut install = shell::command(&npm.to_string_lossy());
+        install.arg("install").arg("--prefix").arg(&folder).args([package, "--no-audit", "--no-fund"]);
+        install.args(fail_fast(&["--fetch-retries=0", "--fetch-timeout=30000"]));
+        shell::output(&mut install)?;
+    }
+    Ok(file)
 }
 
 /// The flags that make an installer give up early without a network. CI gets none: there a failed download fails the run,

@@ -32,16 +32,5 @@ fn compiler() -> Result<PathBuf> {
     if let Some(compiler) = find_program("tsc") {
         return Ok(compiler);
     }
-    let folder = shell::target_dir()?.join("typescript");
-    let compiler = folder.join("node_modules/typescript/bin/tsc");
-    if !compiler.is_file() {
-        let npm = find_program("npm").context("neither `tsc` nor `npm` was found")?;
-        std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
-        let mut install = shell::command(&npm.to_string_lossy());
-        install.arg("install").arg("--prefix").arg(&folder).arg(TYPESCRIPT);
-        install.args(["--no-audit", "--no-fund"]);
-        install.args(xtask::install::fail_fast(&["--fetch-retries=0", "--fetch-timeout=30000"]));
-        shell::output(&mut install)?;
-    }
-    Ok(compiler)
+    xtask::install::npm("typescript", TYPESCRIPT, "typescript/bin/tsc")
 }

@@ -1,4 +1,5 @@
 use super::*;
+use crate::task::Task;
 use crate::{Chapter, Level};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -74,6 +75,24 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
                 StepKind::Incident(name) => assert!(root.join("incidents").join(name).is_dir(), "{name}"),
                 StepKind::Discussion | StepKind::Break | StepKind::Homework => {}
             }
+        }
+    }
+}
+
+#[test]
+fn the_homework_is_a_task_whose_items_exist() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    for (plan, _) in all() {
+        let items = Task::read(&plan.homework).unwrap().items;
+        assert!(items.len() >= 4, "{}", plan.name);
+        for item in items.iter().map(ToString::to_string) {
+            let exists = match item.split_once(' ').unwrap() {
+                ("lesson", name) => Chapter::named(name).is_some(),
+                ("challenge", name) => root.join(format!("levels/{name}.txt")).is_file(),
+                ("incident", name) => root.join("incidents").join(name).is_dir(),
+                (_, name) => crate::task::LABS.contains(&name),
+            };
+            assert!(exists, "{item}");
         }
     }
 }

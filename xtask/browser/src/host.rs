@@ -84,8 +84,8 @@ impl Host {
     }
 
     /// Adds a file that is not part of the site.
-    pub(crate) fn add(&self, name: &str, text: &'static str) {
-        lock(&self.state).files.insert(name.into(), File { bytes: text.into(), hashed: false });
+    pub(crate) fn add(&self, name: &str, text: &str) {
+        lock(&self.state).files.insert(name.into(), File { bytes: text.to_owned().into(), hashed: false });
     }
 
     /// Removes every file.

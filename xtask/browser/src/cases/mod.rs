@@ -52,6 +52,7 @@ mod present;
 mod reading;
 mod runner;
 mod scenes;
+mod scorm;
 mod size;
 mod smoke;
 mod taking;
@@ -111,6 +112,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("taking", taking::CASES),
     ("present", present::CASES),
     ("plans", plans::CASES),
+    ("scorm", scorm::CASES),
     ("access", access::CASES),
     ("own", own::CASES),
     ("live", live::CASES),

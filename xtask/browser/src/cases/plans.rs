@@ -20,6 +20,7 @@ const SHOWN: &str = "document.querySelector('[data-plan=\"plan.slide\"]') \
 /// An upper bound on the key presses of the 45-minute class.
 const MAX_PRESSES: usize = 400;
 
+/// Waits until the element is visible. The editor has hidden buttons.
 fn appears(page: &Page, id: &str) -> Result<()> {
     page.wait_long_until(&format!("document.querySelector('[data-testid={id}]')?.checkVisibility()"))
 }

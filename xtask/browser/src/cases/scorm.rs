@@ -1,0 +1,199 @@
+//! SCORM packages: exported with one click, and run in a frame against the runtime `scorm-again`.
+use super::tasks::{appears, made};
+use super::{Case, Page, taking};
+use crate::host::Host;
+use crate::shell;
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+
+pub(super) const CASES: &[Case] = &[
+    Case { name: "a package reports its score and resumes elsewhere, for its student only", run: reports },
+    Case { name: "work that is too large, damaged or not saved is reported", run: warns },
+    Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
+];
+
+const RUNTIME: &str = "scorm-again@3.4.3";
+const TASK: &str = "task 3\ntitle Replication & <ISR>\nenter name\n? Why?\n\
+    item challenge 02-another-leader\nitem incident 09-flapping\n";
+
+/// A course system. `stored` is its data at the last commit, and `errors` lists the calls that the runtime rejected.
+const COURSE: &str = r#"<!doctype html><title>Course</title><link rel="icon" href="data:,"><script src="scorm12.js"></script><body><script>
+  const errors = [], calls = [];
+  let stored, page, isDown = false;
+  function launch(cmi) {
+    const api = new Scorm12API({ logLevel: 5 });
+    api.loadFromJSON({ cmi });
+    window.API = Object.fromEntries(['Initialize', 'GetValue', 'SetValue', 'Commit', 'Finish'].map((name) => [`LMS${name}`, (...given) => {
+      if (name === 'Commit' && isDown) return 'false';
+      const result = api[`LMS${name}`](...given);
+      calls.push(name);
+      if (api.LMSGetLastError() !== '0') errors.push(`${name} ${given}: ${api.LMSGetLastError()}`);
+      if (name === 'Commit') stored = api.renderCMIToJSONObject().cmi;
+      return result;
+    }]));
+    const frame = Object.assign(document.createElement('iframe'), { src: 'index.html', width: 1300, height: 800 });
+    page = document.body.appendChild(frame).contentWindow;
+  }
+  const leave = () => document.querySelector('iframe').remove();
+  const find = (id) => page.document.querySelector(`[data-testid=${id}]`);
+  const enter = (id, value) => Object.assign(find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));
+</script>"#;
+
+/// The files of an uncompressed zip file.
+fn unzip(mut bytes: &[u8]) -> Result<Vec<(String, String)>> {
+    let mut files = Vec::new();
+    while bytes.starts_with(b"PK\x03\x04") {
+        let size = u32::from_le_bytes(bytes[18..22].try_into()?) as usize;
+        let (name, rest) = bytes[30..].split_at(u16::from_le_bytes(bytes[26..28].try_into()?).into());
+        files.push((str::from_utf8(name)?.to_owned(), str::from_utf8(&rest[..size])?.to_owned()));
+        bytes = &rest[size..];
+    }
+    Ok(files)
+}
+
+/// Clicks the export button, checks the manifest, and returns the page that it names.
+fn export(page: &Page, title: &str) -> Result<String> {
+    taking::catch(page)?;
+    page.click("scorm-export")?;
+    let mut files = unzip(&taking::caught(page)?.1)?.into_iter();
+    let ((first, manifest), (second, html)) = files.next().zip(files.next()).context("two files")?;
+    let read = "const xml = new DOMParser().parseFromString(arguments[0], 'text/xml'); \
+        return [xml.querySelector('item > title').textContent, xml.querySelector('resource').getAttribute('href')]";
+    let found = page.run(read, &[json!(manifest)])?;
+    ensure!(first == "imsmanifest.xml" && found == json!([title, second]), "{first} has {found}");
+    Ok(html)
+}
+
+/// The package's page for [`TASK`] and the runtime's script. `None` if the runtime cannot be installed.
+fn package(page: &mut Page) -> Result<Option<[String; 2]>> {
+    let runtime = match xtask::install::npm("scorm", RUNTIME, "scorm-again/dist/scorm12.js") {
+        Ok(path) => shell::read(&path)?,
+        Err(why) => {
+            return launch::skip("a SCORM case", &format!("{why:#}"))
+                .map(|()| None)
+                .map_err(anyhow::Error::msg);
+        }
+    };
+    page.run("return kraftscopeLater('task.edit', { base: '', given: [arguments[0]] })", &[json!(TASK)])?;
+    made(page)?;
+    Ok(Some([export(page, "Replication & <ISR>")?, runtime]))
+}
+
+/// Opens a course system that has nothing but the package. Its origin is new, so the browser has stored nothing for it.
+fn course(page: &mut Page, [html, runtime]: &[String; 2]) -> Result<Host> {
+    let host = page.host(0)?;
+    host.clear();
+    for (name, text) in [("index.html", html.as_str()), ("scorm12.js", runtime), ("course.html", COURSE)] {
+        host.add(name, text);
+    }
+    page.visit_url(&format!("{}course.html", host.url()))?;
+    Ok(host)
+}
+
+fn launch(page: &Page, cmi: &Value, progress: &str) -> Result<()> {
+    page.run("launch(arguments[0])", std::slice::from_ref(cmi))?;
+    shows(page, "homework-progress", progress)
+}
+
+fn shows(page: &Page, id: &str, text: &str) -> Result<()> {
+    page.wait_long_until(&format!("find('{id}')?.textContent.includes({})", json!(text)))
+}
+
+fn click(page: &Page, id: &str) -> Result<()> {
+    page.wait_long_until(&format!("find('{id}')"))?;
+    page.run(&format!("find('{id}').click()"), &[]).map(drop)
+}
+
+fn solve_challenge(page: &Page) -> Result<()> {
+    click(page, "item-challenge-02-another-leader")?;
+    page.wait_long_until("find('level')")?;
+    page.run(
+        "page.kraftscope.act('crash broker-1'); page.kraftscope.until('leader orders-0 = broker-2')",
+        &[],
+    )?;
+    page.wait_long_until("stored.core.score.raw === '50' && stored.suspend_data")?;
+    click(page, "to-homework")
+}
+
+/// Closes the frame, and returns the data with which the course system would resume.
+fn leave(page: &Page) -> Result<Value> {
+    page.run("leave()", &[])?;
+    let end = page.js(
+        "[calls.at(-1), errors, stored.core.exit, /^0000:\\d\\d:\\d\\d$/.test(stored.core.session_time)]",
+    )?;
+    ensure!(end == json!(["Finish", [], "suspend", true]), "the session ended with {end}");
+    page.js(
+        "(({ suspend_data, core: { student_id, student_name, lesson_status, score } }) => \
+         ({ suspend_data, core: { student_id, student_name, lesson_status, score, entry: 'resume' } }))(stored)",
+    )
+}
+
+fn student(id: &str, name: &str) -> Value {
+    json!({ "core": { "student_id": id, "student_name": name } })
+}
+
+fn reports(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let _first = course(page, &files)?;
+    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    ensure!(page.js_text("find('task-who').value")? == "Anna Schmidt", "the name was not taken");
+    solve_challenge(page)?;
+    let anna = leave(page)?;
+    ensure!(anna["core"]["lesson_status"] == "incomplete" && anna["core"]["score"]["max"] == "100", "{anna}");
+
+    launch(page, &student("12", "Ito, Ben"), "0 of 3 done")?;
+    let left = page
+        .js("Object.keys({ ...localStorage, ...sessionStorage }).filter((key) => !key.endsWith('depth'))")?;
+    ensure!(left == json!([]) && leave(page)?["suspend_data"] == "", "the browser kept {left}");
+
+    let _second = course(page, &files)?;
+    launch(page, &anna, "1 of 3 done")?;
+    page.run("enter('task-words-field', '因为')", &[])?;
+    click(page, "item-incident-09-flapping")?;
+    page.wait_long_until("find('oncall-input')")?;
+    for command in ["app stop fleet-agent", "wait 30m"] {
+        page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
+        page.press(&["Enter"])?;
+    }
+    page.wait_long_until("stored.core.score.raw === '100' && stored.core.lesson_status === 'completed'")?;
+    leave(page).map(drop)
+}
+
+fn warns(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    solve_challenge(page)?;
+    shows(page, "homework-progress", "1 of 3 done")?;
+    page.run("isDown = true; enter('task-words-field', 'Because')", &[])?;
+    shows(page, "lms-warning", "did not save")?;
+    let essay =
+        "isDown = false; enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
+    page.run(essay, &[])?;
+    shows(page, "lms-warning", "too large")?;
+    let mut anna = leave(page)?;
+    launch(page, &anna, "1 of 3 done5 of 10 points")?;
+    leave(page)?;
+
+    anna["suspend_data"] = json!("damaged");
+    launch(page, &anna, "0 of 3 done")?;
+    shows(page, "lms-warning", "could not be restored")?;
+    page.run("enter('task-words-field', 'Because')", &[])?;
+    page.wait_until("stored.suspend_data !== 'damaged'")?;
+    ensure!(leave(page)?["core"]["score"]["raw"] == "50", "the score went down");
+    Ok(())
+}
+
+fn stands_alone(page: &mut Page) -> Result<()> {
+    page.open_single_file_with("#plan=replication")?;
+    appears(page, "scorm-export")?;
+    let html = export(page, "Replication")?;
+    let host = page.host(0)?;
+    host.clear();
+    host.add("index.html", &html);
+    page.open_url(&host.url())?;
+    appears(page, "item-lesson-15-acks")?;
+    ensure!(page.sees("task-hand-in")? && !page.sees("lms-warning")?, "it is not ordinary homework");
+    page.click("item-lesson-15-acks")?;
+    appears(page, "to-homework")
+}
