@@ -72,7 +72,8 @@ const MAX_FILE_BYTES: u64 = 50_000_000;
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let grader = Grader::with_incidents(task(&options.task)?, Shift::grade)
-        .map_err(|error| format!("{}: {error}", options.task))?;
+        .map_err(|error| format!("{}: {error}", options.task))?
+        .with_labs(kraftscope_labs::passes);
     let mut found = Found::default();
     for path in &options.answers {
         // Keep the name of a student's Moodle directory, as in `kraftscope grade TASK submissions/*`.

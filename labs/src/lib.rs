@@ -23,4 +23,4 @@ mod verdict;
 pub use brief::{Brief, Input, brief};
 pub use catalog::NAMES;
 pub use editor::{Problem, complete, preview};
-pub use verdict::{Call, Counterexample, Verdict, judge};
+pub use verdict::{Call, Counterexample, Verdict, judge, passes};

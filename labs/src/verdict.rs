@@ -76,12 +76,20 @@ pub struct Call {
 /// # Errors
 /// If there is no such lab, or the rule is malformed.
 pub fn judge(name: &str, rule: &str, lang: &str) -> Result<Verdict, Problem> {
-    let lab = find(name, lang)?;
-    let rule = Rule::new(lab.point, rule).map_err(|error| Problem::of(&error, rule, lang))?;
-    Judge { lab, rule, lang, suspects: Suspects::of(lab), runs: 0, events: 0 }
-        .verdict()
-        .map_err(Problem::general)
+    Judge::new(name, rule, lang)?.verdict().map_err(Problem::general)
 }
+
+/// Whether [`judge`] would pass `rule`. It is faster for a wrong rule, because nothing is shrunk or explained.
+///
+/// # Errors
+/// In English, if there is no such lab or the rule is malformed.
+pub fn passes(name: &str, rule: &str) -> Result<bool, String> {
+    let mut judge = Judge::new(name, rule, "en").map_err(|problem| problem.message)?;
+    Ok(judge.search()?.is_none())
+}
+
+/// A run that failed, and the roles of its brokers.
+type FailedRun = (History, Failure, &'static str);
 
 struct Judge<'a> {
     lab: Lab,
@@ -92,17 +100,22 @@ struct Judge<'a> {
     events: u64,
 }
 
-impl Judge<'_> {
-    fn verdict(mut self) -> Result<Verdict, String> {
+impl<'a> Judge<'a> {
+    fn new(name: &str, rule: &str, lang: &'a str) -> Result<Self, Problem> {
+        let lab = find(name, lang)?;
+        let rule = Rule::new(lab.point, rule).map_err(|error| Problem::of(&error, rule, lang))?;
+        Ok(Judge { lab, rule, lang, suspects: Suspects::of(lab), runs: 0, events: 0 })
+    }
+
+    fn search(&mut self) -> Result<Option<FailedRun>, String> {
         for attack in self.lab.attacks() {
             let trial = Trial::run(self.lab, &attack, Some(self.rule))?;
             self.count(trial.history.event().0);
             self.suspects.narrow(&trial.calls);
             if let Some(failure) = trial.failure {
-                return self.refute(&trial.history, &failure, attack.roles);
+                return Ok(Some((trial.history, failure, attack.roles)));
             }
         }
-        let scripted = self.runs;
         for seed in 1..=RANDOM_RUNS {
             let mut run = random_run(self.lab, Some(self.rule), seed)?;
             run.advance(RANDOM_EVENTS);
@@ -111,11 +124,19 @@ impl Judge<'_> {
                 let replay = Replay::of(self.lab, &run.text())?;
                 let history = History::from_text(&replay.text).map_err(|error| error.to_string())?;
                 if let Some(failure) = replay.failure {
-                    return self.refute(&history, &failure, "");
+                    return Ok(Some((history, failure, "")));
                 }
             }
         }
-        let figures = [("scripted", scripted), ("random", RANDOM_RUNS), ("events", self.events)];
+        Ok(None)
+    }
+
+    fn verdict(mut self) -> Result<Verdict, String> {
+        if let Some((history, failure, roles)) = self.search()? {
+            return self.refute(&history, &failure, roles);
+        }
+        let figures =
+            [("scripted", self.runs - RANDOM_RUNS), ("random", RANDOM_RUNS), ("events", self.events)];
         let summary =
             Messages::of(self.lang).say("passed", &figures.map(|(name, figure)| (name, figure.to_string())));
         Ok(Verdict { passed: true, summary, runs: self.runs, events: self.events, counterexample: None })

@@ -90,7 +90,7 @@ fn the_homework_is_a_task_whose_items_exist() {
                 ("lesson", name) => Chapter::named(name).is_some(),
                 ("challenge", name) => root.join(format!("levels/{name}.txt")).is_file(),
                 ("incident", name) => root.join("incidents").join(name).is_dir(),
-                (_, name) => crate::task::LABS.contains(&name),
+                (_, name) => kraftscope_core::rule::Point::parse(name).is_some(),
             };
             assert!(exists, "{item}");
         }

@@ -23,10 +23,6 @@
 
 use std::fmt;
 
-/// The names of the labs.
-pub const LABS: [&str; 7] =
-    ["high-watermark", "leader", "isr", "truncation", "vote", "acknowledgement", "duplicate"];
-
 /// A kind of built-in material.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ItemKind {

@@ -47,7 +47,7 @@ pub use answer::{Answer, Reply};
 pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
 pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target};
-pub use item::{Item, ItemKind, LABS, Work};
+pub use item::{Item, ItemKind, Work};
 pub use replay::ITEM_POINTS;
 pub use sheet::{Say, cell, csv, max_points, table};
 pub use similarity::{Sign, resembles};

@@ -3,11 +3,12 @@
 //! An answer may come from anyone, so every replay is bounded and terminates.
 
 use super::item::read_shift;
-use super::{Item, ItemKind, ItemMark, JudgeRule, LABS, Replay, Verdict, Work};
+use super::{Item, ItemKind, ItemMark, JudgeRule, Replay, Verdict, Work};
 use crate::beginning::Beginning;
 use crate::level::Level;
 use crate::{Chapter, Lesson, files};
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner};
+use kraftscope_core::rule::Point;
 use kraftscope_core::scenario::moment::ScriptPosition;
 use kraftscope_core::scenario::{Condition, Line};
 use std::collections::BTreeMap;
@@ -74,7 +75,7 @@ impl Exercise {
                 let level = Level::read(files::level(&name).ok_or_else(unknown)?);
                 Exercise::challenge(level.map_err(|error| error.to_string())?)
             }
-            ItemKind::Lab if LABS.contains(&name.as_str()) => Ok(Exercise::Lab(name)),
+            ItemKind::Lab if Point::parse(&name).is_some() => Ok(Exercise::Lab(name)),
             ItemKind::Lab => Err(unknown()),
             ItemKind::Incident => {
                 let replay = incidents.ok_or_else(|| {

@@ -134,7 +134,7 @@ fn read(text: &str) -> Result<Task, String> {
 }
 
 fn grader(task: Task) -> Result<Grader, String> {
-    Grader::with_incidents(task, Shift::grade)
+    Ok(Grader::with_incidents(task, Shift::grade)?.with_labs(kraftscope_labs::passes))
 }
 
 fn set(text: &str, base: &str) -> Result<GradingResponse, String> {

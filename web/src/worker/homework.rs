@@ -2,10 +2,9 @@
 
 use crate::address::Place;
 use crate::i18n::Lang;
+use kraftscope_labs::NAMES as LABS;
 use kraftscope_oncall::{INCIDENTS, Incident, builtin};
-use kraftscope_tutorials::task::{
-    Answer, Choice, ITEM_POINTS, Item, ItemKind, LABS, Reply, Task, Work, line,
-};
+use kraftscope_tutorials::task::{Answer, Choice, ITEM_POINTS, Item, ItemKind, Reply, Task, Work, line};
 use kraftscope_tutorials::{Chapter, challenges, course, html, html_line, read_prose};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

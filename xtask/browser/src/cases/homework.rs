@@ -1,6 +1,6 @@
 //! Homework: a list of items is set, worked through, handed in, and graded into a gradebook.
 use super::tasks::{appears, made, value};
-use super::{Case, Page, View, access, lessons, links, scenes, taking, trouble};
+use super::{Case, Page, View, access, labs, lessons, links, scenes, taking, trouble};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -112,11 +112,12 @@ fn goes_round(page: &mut Page) -> Result<()> {
         page.press(&["Enter"])?;
     }
     shows(page, "to-homework", "3/6")?;
-    // A lab reports its verdicts in the same way.
-    let verdict = "dispatchEvent(new CustomEvent('kraftscope-lab', { detail: { name: 'high-watermark', rule: '0', passed: false } }))";
-    page.run(verdict, &[])?;
     page.wait_long_until("!document.querySelector('.notice.busy')")?;
     page.click("oncall-homework")?;
+    page.click("item-lab-high-watermark")?;
+    labs::listen(page)?;
+    ensure!(!labs::check(page, "0")?, "a rule that never commits passed");
+    page.click("to-homework")?;
     shows(page, "item-lab-high-watermark", "not solved yet")?;
 
     page.click("answer-0")?;
@@ -129,7 +130,21 @@ fn goes_round(page: &mut Page) -> Result<()> {
     page.type_into("answers-paste", &fragment())?;
     page.click("answers-check")?;
     shows(page, "answers-row", "Annano13")?;
-    shows(page, "answers-row", "2505unfinished: lab high-watermark")
+    shows(page, "answers-row", "2505unfinished: lab high-watermark")?;
+
+    page.open(&fragment())?;
+    appears(page, "item-lab-high-watermark")?;
+    page.click("item-lab-high-watermark")?;
+    labs::listen(page)?;
+    ensure!(labs::check(page, labs::RIGHT)?, "Kafka's rule failed");
+    shows(page, "to-homework", "5/6")?;
+    page.click("to-homework")?;
+    appears(page, "task-who")?;
+    page.open_url(&hand_in(page, "")?)?;
+    appears(page, "answers-paste")?;
+    page.type_into("answers-paste", &fragment())?;
+    page.click("answers-check")?;
+    shows(page, "answers-row", "Annayes18")
 }
 
 const CANVAS: &str = "Student,ID,Section,Essay (1),Replication (2),Current Score\r\n    Points Possible,,,5.00,44.00,(read only)\r\n\

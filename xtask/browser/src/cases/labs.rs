@@ -18,15 +18,19 @@ pub(super) const CASES: &[Case] = &[
 ];
 
 const FIRST: &str = "#lab=high-watermark";
-const RIGHT: &str = "min(isr.map(r => r.logEnd))";
+pub(super) const RIGHT: &str = "min(isr.map(r => r.logEnd))";
 const WRONG: &str = "max(isr.map(r => r.logEnd))";
 const FIELD: &str = "document.querySelector('[data-testid=lab-rule]')";
 /// Collects the details of the page's `kraftscope-lab` events in `verdicts`.
-const LISTEN: &str =
-    "window.verdicts = []; addEventListener('kraftscope-lab', ({ detail }) => verdicts.push(detail))";
+const LISTEN: &str = "window.verdicts ?? addEventListener('kraftscope-lab', ({ detail }) => verdicts.push(detail)); window.verdicts = []";
 
 fn open_first(page: &mut Page) -> Result<()> {
     page.open(FIRST)?;
+    listen(page)
+}
+
+/// Waits for the lab that is opening, and collects its verdicts from now on.
+pub(super) fn listen(page: &Page) -> Result<()> {
     page.run(LISTEN, &[])?;
     loaded(page)
 }
@@ -59,7 +63,7 @@ fn verdict(page: &Page) -> Result<bool> {
     Ok(verdict["passed"] == true)
 }
 
-fn check(page: &Page, rule: &str) -> Result<bool> {
+pub(super) fn check(page: &Page, rule: &str) -> Result<bool> {
     write(page, rule)?;
     page.click("lab-check")?;
     verdict(page)
@@ -274,8 +278,7 @@ fn bad_input(page: &mut Page) -> Result<()> {
 
 fn single_file(page: &mut Page) -> Result<()> {
     page.open_single_file_with(FIRST)?;
-    page.run(LISTEN, &[])?;
-    loaded(page)?;
+    listen(page)?;
     ensure!(!check(page, WRONG)?, "a wrong rule passed");
     Ok(())
 }
