@@ -23,3 +23,11 @@ export function writeEntry(key, format, fields) {
     unsaved.set(key, entry);
   }
 }
+
+/** Whether the entry will be there after a reload. @param {string} key */
+export const isSaved = (key) => !unsaved.has(key);
+
+/** Calls `listener` when another tab changes the entry. @param {string} key @param {() => void} listener */
+export function watchEntry(key, listener) {
+  addEventListener('storage', (event) => { if (event.key === `kraftscope.${key}`) listener(); });
+}

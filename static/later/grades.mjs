@@ -2,6 +2,7 @@
  * The grades of one task: the replayed answers, the instructor's scores and choices, and the gradebook.
  * Scores and assigned names are stored in this browser under the task's id.
  */
+import { readEntry, writeEntry } from './entries.mjs';
 import { filter, repliesView, sheetView, tableView } from './results.mjs';
 import { save } from './save.mjs';
 import { ask, button, lang, make, wordsFile } from './window.mjs';
@@ -12,8 +13,7 @@ import { ask, button, lang, make, wordsFile } from './window.mjs';
 /** @typedef {{ task: string, marks: Mark[], outline: import('./student.mjs').Outline }} Graded */
 /** @typedef {{ file: [string, string], target: import('./results.mjs').Target | null, outOf: number | null }} Gradebook the file has a name and one character per byte */
 
-/** The decisions that the browser refused to store. @type {Map<string, string>} */
-const unsaved = new Map();
+const FORMAT = 1;
 
 export class Grades {
   table = make('div', { className: 'scroll', tabIndex: 0 });
@@ -31,7 +31,7 @@ export class Grades {
     this.gradebook = gradebook;
     this.page = page;
     this.say = say;
-    this.key = `kraftscope.grades.${graded.outline.id}`;
+    this.key = `grades.${graded.outline.id}`;
     const decisions = this.decisions();
     graded.marks.forEach(({ replies }, answer) => replies.forEach((reply, question) => {
       const percent = decisions[this.replyKey(answer, question)];
@@ -60,22 +60,12 @@ export class Grades {
 
   /** @returns {Record<string, any>} */
   decisions() {
-    try {
-      return { ...JSON.parse(unsaved.get(this.key) ?? localStorage.getItem(this.key) ?? '{}') };
-    } catch {
-      return {};
-    }
+    return { ...readEntry(this.key, FORMAT).decisions };
   }
 
   /** @param {string} key @param {number | string | null} value */
   decide(key, value) {
-    const text = JSON.stringify({ ...this.decisions(), [key]: value ?? undefined });
-    try {
-      localStorage.setItem(this.key, text);
-      unsaved.delete(this.key);
-    } catch {
-      unsaved.set(this.key, text);
-    }
+    writeEntry(this.key, FORMAT, { decisions: { ...this.decisions(), [key]: value ?? undefined } });
     this.refresh();
   }
 

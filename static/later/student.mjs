@@ -11,6 +11,7 @@
  * The score is computed here, so a student can forge it. Grading ignores it and replays the work.
  */
 import { store as storeAttempt } from './attempts.mjs';
+import { isSaved, readEntry, watchEntry, writeEntry } from './entries.mjs';
 import { ask, lang } from './window.mjs';
 
 /** @typedef {{ text: string, html: string }} Prose a text as it was typed, and as escaped HTML */
@@ -36,6 +37,8 @@ import { ask, lang } from './window.mjs';
  * @typedef {{ score: number, max: number, done: number, total: number }} Progress
  */
 
+/** The format of the state, in the browser and in a course system. */
+const FORMAT = 1;
 /** The length that a saved state should not exceed, which is the limit of SCORM 1.2. */
 const MAX_SAVED_CHARS = 4096;
 
@@ -67,31 +70,24 @@ const decompress = async (text) => pipe(Uint8Array.from(atob(text), (letter) => 
 export class Homework {
   /** @type {Set<(progress: Progress) => void>} */
   #listeners = new Set();
-  /** The state, if the browser refused to store it. @type {string | null} */
-  #unsaved = null;
 
   /** @param {string} text @param {Outline} outline */
   constructor(text, outline) {
     this.text = text;
     this.outline = outline;
-    this.key = `kraftscope.homework.${outline.id}`;
-    addEventListener('storage', ({ key }) => { if (key === this.key) this.#notify(); });
+    this.key = `homework.${outline.id}`;
+    watchEntry(this.key, () => this.#notify());
   }
 
   /** The stored state, which another tab may have changed. A damaged one reads as empty. @returns {State} */
   get state() {
-    try {
-      const state = JSON.parse(this.#unsaved ?? localStorage.getItem(this.key) ?? '');
-      if (isState(state)) return state;
-    } catch {
-      // Nothing is stored yet.
-    }
-    return { who: '', replies: [], work: {} };
+    const { state } = readEntry(this.key, FORMAT);
+    return isState(state) ? state : { who: '', replies: [], work: {} };
   }
 
   /** Whether the work will be there after a reload. */
   get isStored() {
-    return this.#unsaved === null;
+    return isSaved(this.key);
   }
 
   /** @param {(state: State) => void} change */
@@ -102,12 +98,7 @@ export class Homework {
     // The worker's JSON parser rejects unpaired surrogates.
     const text = JSON.stringify(state, (_, value) => (isText(value) ? value.replace(/\p{Surrogate}/gu, '\ufffd') : value));
     if (text === before) return;
-    try {
-      localStorage.setItem(this.key, text);
-      this.#unsaved = null;
-    } catch {
-      this.#unsaved = text;
-    }
+    writeEntry(this.key, FORMAT, { state: JSON.parse(text) });
     this.#notify();
   }
 
@@ -194,10 +185,10 @@ export class Homework {
 
   /** The state as base64 text for `restore`. If it exceeds 4,096 characters, failed attempts are left out; it may still be longer. */
   async save(state = this.state) {
-    const whole = await compress([this.outline.id, state]);
+    const whole = await compress([FORMAT, this.outline.id, state]);
     if (whole.length <= MAX_SAVED_CHARS) return whole;
     const work = Object.fromEntries(Object.entries(state.work).filter(([, { solved }]) => solved !== false));
-    return compress([this.outline.id, { ...state, work }]);
+    return compress([FORMAT, this.outline.id, { ...state, work }]);
   }
 
   /**
@@ -211,8 +202,8 @@ export class Homework {
       return true;
     }
     const saved = await decompress(text).catch(() => null);
-    if (saved?.[0] !== this.outline.id || !isState(saved[1])) return false;
-    this.#update((state) => Object.assign(state, saved[1]));
+    if (saved?.[0] !== FORMAT || saved[1] !== this.outline.id || !isState(saved[2])) return false;
+    this.#update((state) => Object.assign(state, saved[2]));
     return true;
   }
 

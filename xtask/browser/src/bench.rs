@@ -1,7 +1,8 @@
 //! `cargo xtask browser-bench`: measures the page's performance in a real browser and prints JSON.
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
-//! browser, in milliseconds. `--space-time` measures only that diagram, and `--scenes` only the close-up scenes.
+//! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, and `--labs`
+//! only the verdicts.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -23,6 +24,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let seconds = args.number("--sizes")?;
     let figure = args.flag("--space-time");
     let only_scenes = args.flag("--scenes");
+    let only_labs = args.flag("--labs");
     args.finish()?;
     let stage = Stage::new(profile)?;
     let page = &mut stage.browser()?;
@@ -32,6 +34,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     }
     if only_scenes {
         println!("{:#}", scenes(page)?);
+        return Ok(());
+    }
+    if only_labs {
+        println!("{:#}", labs(page)?);
         return Ok(());
     }
     if figure {
@@ -49,6 +55,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         "big_stage": big_stage(page)?,
         "space_time": space_time(page)?,
         "hunt": hunt(page)?,
+        "labs": labs(page)?,
     });
     println!("{}", serde_json::to_string_pretty(&report)?);
     Ok(())
@@ -80,6 +87,28 @@ fn scenes(page: &mut Page) -> Result<Value> {
         page.run(&begin, &[json!(RUN), json!(scene)])?;
         page.wait_for_paint()?;
         report.insert(scene.to_owned(), played(page, SCENE_FRAMES)?);
+    }
+    Ok(report.into())
+}
+
+/// Milliseconds to the verdict on each lab's starting rule and solution, including the start of the worker.
+fn labs(page: &mut Page) -> Result<Value> {
+    page.open("#labs")?;
+    let body = "return (async () => {
+          const times = {};
+          const brief = await kraftscopeLater('judge.brief', arguments[0], 'en');
+          for (const rule of ['start', 'solution']) {
+            await kraftscopeLater('judge.cancel');
+            const began = performance.now();
+            await kraftscopeLater('judge.judge', brief.name, brief[rule], 'en');
+            times[rule] = Math.round(performance.now() - began);
+          }
+          return times;
+        })();";
+    let mut report = serde_json::Map::new();
+    for name in serde_json::from_value::<Vec<String>>(page.js("kraftscopeLater('judge.names')")?)? {
+        let times = page.run(body, &[json!(name)])?;
+        report.insert(name, times);
     }
     Ok(report.into())
 }

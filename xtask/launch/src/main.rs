@@ -35,10 +35,11 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   shots DIR --film MOMENT [--frames N]       capture consecutive frames during playback
   picture                                    regenerate the placeholder that index.html shows while the page loads
   animation                                  record the README's animation
-  browser-bench [--dev] [--sizes SECONDS | --scenes]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
-                                             --scenes measures only the frame times of the scenes";
+                                             --scenes measures only the frame times of the scenes, and --labs only
+                                             the time to each lab's verdict";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

@@ -11,6 +11,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "WebAssembly and native code compute the same cluster", run: same_as_native },
     Case { name: "an action that is not possible is refused with a reason", run: refuses },
     Case { name: "a scenario with an error is refused and the cluster stays", run: keeps_the_cluster },
+    Case { name: "a lab's verdict is the same in the browser and natively", run: same_verdicts },
 ];
 
 fn steps_back(page: &mut Page) -> Result<()> {
@@ -55,17 +56,35 @@ pub(crate) fn compare_with_native(page: &mut Page) -> Result<Value> {
     let in_browser = page.js_text("kraftscope.digest()")?;
     let file = shell::target_dir()?.join("browser").join("same-as-native.txt");
     shell::write(&file, page.js_text("kraftscope.text()")?)?;
+    let native = shell::output(cli().arg("run").arg(&file).arg("--digest"))?;
+    Ok(json!({ "events": events, "browser": in_browser, "native": native.trim() }))
+}
+
+fn cli() -> std::process::Command {
     // `cargo xtask test` has already built the binary and passes its path.
-    let mut cli = match std::env::var("KRAFTSCOPE_CLI") {
+    match std::env::var("KRAFTSCOPE_CLI") {
         Ok(program) => shell::command(&program),
         Err(_) => {
             let mut cargo = shell::cargo();
             cargo.args(["run", "--quiet", "--package", "kraftscope-cli", "--"]);
             cargo
         }
-    };
-    let native = shell::output(cli.arg("run").arg(&file).arg("--digest"))?;
-    Ok(json!({ "events": events, "browser": in_browser, "native": native.trim() }))
+    }
+}
+
+fn same_verdicts(page: &mut Page) -> Result<()> {
+    let names = page.run("return kraftscopeLater('judge.names')", &[])?;
+    for name in serde_json::from_value::<Vec<String>>(names)? {
+        let brief = page.run("return kraftscopeLater('judge.brief', arguments[0], 'en')", &[json!(name)])?;
+        for rule in ["start", "solution"].map(|field| brief[field].as_str().unwrap_or_default()) {
+            let judge = "return kraftscopeLater('judge.judge', arguments[0], arguments[1], 'en')";
+            let in_browser = &page.run(judge, &[json!(name), json!(rule)])?["Ok"];
+            let native = cli().args(["lab", &name, "--json", "--rule", rule]).output()?.stdout;
+            let native: Value = serde_json::from_slice(&native)?;
+            ensure!(*in_browser == native, "{rule}: {in_browser} in the browser, but {native} natively");
+        }
+    }
+    Ok(())
 }
 
 fn refuses(page: &mut Page) -> Result<()> {

@@ -211,7 +211,7 @@ fn is_scripted(page: &mut Page) -> Result<()> {
     shows(page, "homework-progress", "5 of 21 points")?;
     ensure!(value(page, "task-who")? == "Anna", "the name is not shown");
 
-    page.run("localStorage.setItem(homework.key, '{\"who\":1,\"work\":[]}')", &[])?;
+    page.run("localStorage.setItem(`kraftscope.${homework.key}`, JSON.stringify({ format: 1, state: { who: 1, work: [] } }))", &[])?;
     page.reload()?;
     shows(page, "homework-progress", "0 of 6 done")?;
     page.click("homework-leave")?;

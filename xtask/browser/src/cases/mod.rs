@@ -119,5 +119,5 @@ const AREAS: &[(&str, &[Case])] = &[
 ];
 
 /// The areas that also run on `dist/`. They cover what the release build or its packaging could break: loading, the
-/// simulator's results, the search worker and the service worker.
-const DIST_AREAS: [&str; 4] = ["smoke", "handle", "hunt", "offline"];
+/// simulator's results, the search worker, the service worker and the SCORM package.
+const DIST_AREAS: [&str; 5] = ["smoke", "handle", "hunt", "offline", "scorm"];
