@@ -107,7 +107,9 @@ fn print_beats(history: &History, scene: &str) -> Result<(), String> {
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
     let end = Position::of(history);
     for beat in beats::between(history, subject, (Position::default(), end), false) {
-        let (time, sentence) = (beat.to.time.to_string(), caption::of(&words, &beat).sentence());
+        let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
+        let sentence = caption.unwrap_or_else(|| caption::of(&words, &beat)).sentence();
+        let time = beat.to.time.to_string();
         say!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());
     }
     Ok(())

@@ -30,6 +30,16 @@ fn a_refuted_rule_exits_with_1_and_prints_a_run_that_loses_the_record() {
 }
 
 #[test]
+fn the_beats_of_a_counterexample_do_not_give_kafkas_reason_for_the_rules_decision() {
+    let file = format!("{}/counterexample.txt", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&file, lab(&["duplicate", "--rule", "recent.length > 0"]).1).expect("it can be written");
+    let arguments = ["run", "--beats", "--scene", "partition orders-0", &file];
+    let output = Command::new(env!("CARGO_BIN_EXE_kraftscope")).args(arguments).output().expect("it runs");
+    let beats = String::from_utf8(output.stdout).expect("text");
+    assert!(beats.contains("Your rule calls the batch a duplicate") && !beats.contains("You "), "{beats}");
+}
+
+#[test]
 fn a_malformed_rule_or_an_unknown_lab_exits_with_2() {
     let (status, _, error) = lab(&["vote", "--rule", "me.id = 1"]);
     assert!(status == Some(2) && error.ends_with("  me.id = 1\n        ^\n"), "{error}");

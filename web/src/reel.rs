@@ -10,6 +10,7 @@ use crate::i18n::caption::Caption;
 use crate::i18n::words::Words;
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Position, Progress, Search, Stretch, Subject};
+use kraftscope_core::rule::Rule;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::{Snapshot, Stage, hold_millis, motion_millis, time_at};
@@ -47,9 +48,16 @@ pub enum Next {
 
 /// The caption of a beat in a scene that omits `hidden`. The page, screen readers, scripts and handouts all use it, so
 /// their wording is identical.
-pub fn caption(words: &Words<'_>, subject: Subject, hidden: &[Sign], beat: &Beat) -> Caption {
+pub fn caption(
+    words: &Words<'_>,
+    subject: Subject,
+    hidden: &[Sign],
+    rule: Option<Rule>,
+    beat: &Beat,
+) -> Caption {
     // The size of the stage does not affect a caption.
-    Stage { words: *words, subject, room: (0.0, 0.0), hidden }.caption(beat)
+    let stage = Stage { words: *words, subject, room: (0.0, 0.0), hidden };
+    kraftscope_words::caption::under_rule(words, beat, rule).unwrap_or_else(|| stage.caption(beat))
 }
 
 /// The player's state.

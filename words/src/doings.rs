@@ -19,7 +19,7 @@ pub fn did(words: &Words<'_>, action: &Action) -> String {
     capital(&t(words.lang, &format!("did.{name}"), &args))
 }
 
-/// Like [`did`], but without blaming the user: `Producer 1 begins a transaction.` Only causes of incidents have this form.
+/// Like [`did`], but without blaming the user: `Producer 1 begins a transaction.` Only actions in incidents and labs have this form.
 pub fn happened(words: &Words<'_>, action: &Action) -> Option<String> {
     let (name, args) = parts(words, action);
     let key = format!("happened.{name}");

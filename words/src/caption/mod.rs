@@ -1,7 +1,8 @@
 //! The caption of a beat: one sentence on what happened, and one on why.
 //!
 //! The texts are `beat.NAME` and `beat.NAME.why` in the language files; a key that ends in the name of a mode overrides
-//! the general key in that mode. A phrase between asterisks is emphasised.
+//! the general key in that mode, and one that ends in `lab-NAME` overrides it under a student's rule. A phrase between
+//! asterisks is emphasised.
 
 mod election;
 mod faults;
@@ -17,6 +18,7 @@ use kraftscope_core::beats::{Beat, Cargo, Fact, Kind, Subject};
 use kraftscope_core::check::INVARIANTS;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
+use kraftscope_core::rule::{Point, Rule};
 use kraftscope_core::time::Span;
 
 #[allow(deprecated)]
@@ -54,14 +56,24 @@ impl Caption {
 
 /// The caption of a beat.
 pub fn of(words: &Words<'_>, beat: &Beat) -> Caption {
-    let mut draft = Draft { words, beat, args: Vec::new(), named: Vec::new() };
+    describe(words, beat, None)
+}
+
+/// The caption in a run with a student's rule, if it differs from [`of`]. The usual caption gives Kafka's reason for a
+/// decision, which can be false under another rule.
+pub fn under_rule(words: &Words<'_>, beat: &Beat, rule: Option<Rule>) -> Option<Caption> {
+    Some(describe(words, beat, Some(rule?.program().point()))).filter(|caption| *caption != of(words, beat))
+}
+
+fn describe(words: &Words<'_>, beat: &Beat, lab: Option<Point>) -> Caption {
+    let mut draft = Draft { words, beat, lab, args: Vec::new(), named: Vec::new() };
     let key = draft.lapse().or_else(|| draft.fault()).or_else(|| draft.note());
     let mut caption = key.map_or_else(|| draft.generic(), |key| draft.finish(&key));
     // The event that violates an invariant is what happened; the violation is its consequence.
     let cause = beat.parts.iter().filter_map(|part| part.kind).filter(|kind| *kind < Kind::Violation).max();
     if let Some(kind) = cause.filter(|_| beat.kind == Kind::Violation) {
         let why = t(words.lang, "beat.violation.caused", &draft.args);
-        let caused = Caption { why, ..of(words, &Beat { kind, ..beat.clone() }) };
+        let caused = Caption { why, ..describe(words, &Beat { kind, ..beat.clone() }, lab) };
         if length(&caused.sentence()) + length(&caused.why) <= MAX_CAPTION_WORDS {
             caption = caused;
         }
@@ -103,6 +115,8 @@ fn arguments(words: &Words<'_>, note: &Note) -> Vec<(&'static str, String)> {
 struct Draft<'a> {
     words: &'a Words<'a>,
     beat: &'a Beat,
+    /// The point at which a student's rule decides.
+    lab: Option<Point>,
     args: Vec<(&'static str, String)>,
     named: Vec<NodeId>,
 }
@@ -179,7 +193,11 @@ impl Draft<'_> {
                 });
                 (short.unwrap_or(text), sentence::why(self.words, part.node, &note))
             }
-            Fact::Action(action) => (doings::did(self.words, &action), String::new()),
+            Fact::Action(action) => {
+                // In a lab, the actions are the search's.
+                let happened = self.lab.and_then(|_| doings::happened(self.words, &action));
+                (happened.unwrap_or_else(|| doings::did(self.words, &action)), String::new())
+            }
         };
         let phrase = Phrase { text, strong: false, node: None };
         Caption { phrases: self.link(vec![phrase], part.node.as_slice()), why }
@@ -188,8 +206,11 @@ impl Draft<'_> {
     /// The text under `beat.KEY` for this mode.
     fn template(&self, key: &str) -> Option<&'static str> {
         let find = |key: String| crate::template(self.words.lang, &key);
-        let text =
-            find(format!("beat.{key}.{}", self.words.mode.name())).or_else(|| find(format!("beat.{key}")))?;
+        let text = self
+            .lab
+            .and_then(|lab| find(format!("beat.{key}.lab-{}", lab.name())))
+            .or_else(|| find(format!("beat.{key}.{}", self.words.mode.name())))
+            .or_else(|| find(format!("beat.{key}")))?;
         let is_known =
             |hole: &str| self.args.iter().any(|(name, _)| hole.split(['|', '}']).next() == Some(*name));
         debug_assert!(text.split('{').skip(1).all(is_known), "beat.{key} lacks an argument");

@@ -36,7 +36,8 @@ impl Model {
 
     /// The caption of a beat in the current scene.
     pub fn caption_of(&self, beat: &Beat) -> Caption {
-        let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), beat));
+        let rule = self.session.history().genesis().settings.rule;
+        let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
         self.recording_caption(beat, &caption).unwrap_or(caption)
     }
 

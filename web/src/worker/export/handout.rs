@@ -77,7 +77,8 @@ fn beat_rows(run: &CardRun, card: usize, range: Range<usize>, lang: Lang) -> Str
     while done < beats.len() {
         let row = &beats[done..][..row_length(&beats[done..])];
         let item = |beat| {
-            let said = reel::caption(&words, run.subject, &run.hidden, beat);
+            let said =
+                reel::caption(&words, run.subject, &run.hidden, run.history.genesis().settings.rule, beat);
             format!("<li>{} <small>{}</small></li>", html_text(&said.sentence()), html_text(&said.why))
         };
         let captions =
