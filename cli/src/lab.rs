@@ -73,6 +73,10 @@ fn print(lab: &Brief, verdict: &Verdict) {
         say!("#   Your rule returned: {}", call.answer);
     }
     found.mistake.iter().for_each(|(title, _)| say!("# {title}."));
+    say!(
+        "# To see what happens, save this as FILE and run: kraftscope run --beats --scene '{}' FILE",
+        found.scene.replace(':', " ")
+    );
     say!("{}", found.run.trim_end());
 }
 

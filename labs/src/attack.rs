@@ -27,8 +27,9 @@ pub(crate) struct Trial {
     pub(crate) failure: Option<Failure>,
     /// Every evaluation of the rule.
     pub(crate) calls: Vec<RuleCall>,
-    /// The actions that were impossible. A wrong rule can cause these; Kafka's must not.
-    pub(crate) skipped: Vec<String>,
+    /// The impossible action or unmet assumption that ended the attack early. Another rule can lead to a different
+    /// situation than the script expects, which is not a failure.
+    pub(crate) abandoned: Option<String>,
 }
 
 impl Trial {
@@ -37,9 +38,9 @@ impl Trial {
         let history =
             History::new(lab.genesis(attack.roles, attack.cluster, rule)?).map_err(|error| error.0)?;
         let mut trial =
-            Trial { lab, now: Time::ZERO, history, failure: None, calls: Vec::new(), skipped: Vec::new() };
+            Trial { lab, now: Time::ZERO, history, failure: None, calls: Vec::new(), abandoned: None };
         for line in attack.script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-            if trial.failure.is_none() {
+            if trial.failure.is_none() && trial.abandoned.is_none() {
                 trial.perform(line).map_err(|error| format!("'{line}': {error}"))?;
             }
         }
@@ -52,9 +53,12 @@ impl Trial {
             ["run", span] => {
                 self.advance(words::span(span)?, |_| false);
             }
-            ["wait", span, ref condition @ ..] => {
+            [verb @ ("wait" | "assume"), span, ref condition @ ..] => {
                 let condition = Condition::parse(&condition.join(" "), &names)?;
-                self.advance(words::span(span)?, |history| history.holds(&condition));
+                if !self.advance(words::span(span)?, |history| history.holds(&condition)) && verb == "assume"
+                {
+                    self.abandoned = Some(line.to_owned());
+                }
             }
             [verb @ ("want" | "keep"), goal, span, ref condition @ ..] => {
                 let (condition, wants) = (Condition::parse(&condition.join(" "), &names)?, verb == "want");
@@ -65,7 +69,7 @@ impl Trial {
             _ => {
                 Line::parse(line, &names)?;
                 if let Err(reason) = self.act(line) {
-                    self.skipped.push(format!("{line}: {reason}"));
+                    self.abandoned = Some(format!("{line}: {reason}"));
                 }
             }
         }
@@ -122,10 +126,10 @@ mod tests {
         for lab in Point::ALL.map(|point| Lab { point }) {
             for attack in lab.attacks() {
                 let trial = Trial::run(lab, &attack, None).expect("a valid attack");
-                let (failure, skipped) = (trial.failure, trial.skipped);
+                let (failure, abandoned) = (trial.failure, trial.abandoned);
                 assert!(
-                    failure.is_none() && skipped.is_empty(),
-                    "{failure:?} {skipped:?}\n{}",
+                    failure.is_none() && abandoned.is_none(),
+                    "{failure:?} {abandoned:?}\n{}",
                     attack.script
                 );
             }

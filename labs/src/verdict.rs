@@ -156,10 +156,13 @@ impl<'a> Judge<'a> {
             Failure::Goal(goal) => assign(text.item("goals", goal).unwrap_or(goal), roles),
             Failure::Harm(Harm { code, node, offset }) => {
                 let offset = offset.unwrap_or_default().0.to_string();
-                messages.say(
-                    &format!("harm.{}", code[0]),
-                    &[("node", name(*node, &messages)), ("offset", offset)],
-                )
+                match text.item("goals", code[0]) {
+                    Some(own) => own.replace("{offset}", &offset),
+                    None => messages.say(
+                        &format!("harm.{}", code[0]),
+                        &[("node", name(*node, &messages)), ("offset", offset)],
+                    ),
+                }
             }
             Failure::Error => {
                 let error = culprit.and_then(|it| it.call.answer.as_ref().err());

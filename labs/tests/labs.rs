@@ -3,7 +3,7 @@
 //! `rules/NAME.txt` has one rule per line, after `wrong`, `right`, or `harmless` for a mutant that is right too.
 
 use kraftscope_core::history::History;
-use kraftscope_labs::{Brief, NAMES, Verdict, brief, judge};
+use kraftscope_labs::{Brief, NAMES, Verdict, brief, judge, passes};
 
 fn listed(name: &str, kind: &str) -> Vec<String> {
     let path = format!("{}/tests/rules/{name}.txt", env!("CARGO_MANIFEST_DIR"));
@@ -58,6 +58,7 @@ fn check(name: &str) {
             errors.push(format!("passed: {rule}"));
             continue;
         };
+        assert_eq!(passes(name, rule), Ok(false), "{rule}");
         let history = History::from_text(&found.run).expect("a run that replays");
         assert!(
             history.unplayed().is_empty() && history.event().0 == found.end_event,
