@@ -194,9 +194,8 @@ impl ReplicaManager {
         let open = replica.producers.transactions().open().get(&stamp.producer_id).copied();
         match (judged, seams::is_duplicate(&self.settings, replica, (stamp, count), out)) {
             (Verdict::Duplicate(appended), None | Some(true)) => {
-                let base = appended.first_offset();
-                out.note(duplicate_note(id, stamp, base, count));
-                return Ok((base, appended.last_offset.next()));
+                out.note(duplicate_note(id, stamp, appended.first_offset(), count));
+                return Ok((appended.first_offset(), appended.last_offset.next()));
             }
             (_, Some(true)) => {
                 out.note(duplicate_note(id, stamp, replica.leo(), count));

@@ -109,7 +109,7 @@ impl ScriptRunner {
             let began = *self.began.get_or_insert(here);
             let done = match line {
                 Line::At(place, text) => {
-                    let there = self.parted.reach(history, *place, &mut budget).map_err(error)?;
+                    let there = self.parted.reach_action(history, *place, &mut budget).map_err(error)?;
                     if there && let Err(message) = self.parted.act(history, *place, text) {
                         history.unplayed.push(error(message));
                     }
@@ -133,7 +133,23 @@ impl ScriptRunner {
 struct EventDrift(i64);
 
 impl EventDrift {
-    /// Moves to the position of a recorded action. Returns whether it was reached.
+    /// Like [`Self::reach`], but stays after an action of the same instant, which going back would discard.
+    fn reach_action(
+        self,
+        history: &mut History,
+        place: ScriptPosition,
+        budget: &mut u64,
+    ) -> Result<bool, String> {
+        let last = history.interventions().last().filter(|done| done.event == history.event());
+        match (place, last) {
+            (ScriptPosition::Moment(at), Some(done)) if done.time == at.time && done.nth >= at.nth => {
+                Ok(true)
+            }
+            _ => self.reach(history, place, budget),
+        }
+    }
+
+    /// Moves to a recorded position. Returns whether it was reached.
     fn reach(self, history: &mut History, place: ScriptPosition, budget: &mut u64) -> Result<bool, String> {
         match place {
             ScriptPosition::Moment(moment) => Ok(reach_moment(history, moment, budget)),
@@ -224,7 +240,7 @@ pub fn play_line(history: &mut History, line: &Line) -> Result<(), String> {
         Line::Seek(place) => EventDrift::default().seek(history, *place, &mut budget).map(drop),
         Line::At(place, text) => {
             let mut parted = EventDrift::default();
-            parted.reach(history, *place, &mut budget)?;
+            parted.reach_action(history, *place, &mut budget)?;
             parted.act(history, *place, text)
         }
         _ => {

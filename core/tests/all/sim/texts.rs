@@ -48,6 +48,14 @@ fn what_is_impossible_by_now_is_named_and_the_rest_is_played() {
 }
 
 #[test]
+fn actions_with_the_same_timestamp_are_all_performed_in_order() {
+    let run = |script: &str| History::from_text(&format!("{CLUSTER}{script}")).expect("a run");
+    let plain = run("@1100ms crash broker-1\n@1100ms crash broker-2\n@1100ms start broker-1\n");
+    let numbered = run("@1100ms crash broker-1\n@1100ms+1 crash broker-2\n@1100ms+2 start broker-1\n");
+    assert_eq!((plain.interventions().len(), actions(&plain)), (3, actions(&numbered)));
+}
+
+#[test]
 fn a_message_is_found_by_what_it_is() {
     let mut history = History::from_text(&format!("{CLUSTER}until ready\nrun 2s\n")).expect("a run");
     while history.sim().queue().packets().next().is_none() {
