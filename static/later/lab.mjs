@@ -4,6 +4,7 @@ import { focusOn } from './exercise.mjs';
 import * as judge from './judge.mjs';
 import { load, record, replaceRule, store } from './notebook.mjs';
 import { attemptSheet, hintSheet, passedSheet, prose, refutedSheet, taskSheet } from './sheets.mjs';
+import { listButton } from './student.mjs';
 import { button, lang, make } from './window.mjs';
 
 const SHEETS = ['task', 'verdict', 'hints', 'attempts', 'syntax'];
@@ -160,13 +161,15 @@ export class Lab {
     if (sheet === 'attempts') return attemptSheet(attempts, brief.start, (rule) => { this.use(rule); this.editor.field.focus(); }, say);
     if (!this.result) return [make('p', { textContent: say('lab.verdict.none') })];
     const { rule, verdict } = this.result;
+    const homework = listButton();
     /** @type {import('./sheets.mjs').Actions} */
     const actions = {
       show: (moment) => { this.showMoment(moment); this.scrollToStage(); },
       explore: () => this.tell('explore'),
-      next: () => this.tell('lab', this.next),
+      next: () => (homework ? homework.click() : this.tell('lab', this.next)),
     };
-    return verdict.passed ? passedSheet(rule, verdict, brief, this.next, actions, say) : refutedSheet(rule, verdict, actions, say);
+    const next = homework ? say('homework.back') : this.next ? say('lab.next', { title: say(`lab.title.${this.next}`) }) : say('labs.all');
+    return verdict.passed ? passedSheet(rule, verdict, brief, next, actions, say) : refutedSheet(rule, verdict, actions, say);
   }
 
   /** @param {number} hints the number of hints to show */

@@ -66,9 +66,9 @@ export function refutedSheet(rule, verdict, actions, say) {
   return [...sheet, ...parts, make('div', { className: 'row' }, button('lab-explore', say('lab.explore'), actions.explore, 'small'))];
 }
 
-/** @param {string} rule @param {Verdict} verdict @param {Brief} brief @param {string} next the next lab, if any @param {Actions} actions @param {Say} say */
+/** @param {string} rule @param {Verdict} verdict @param {Brief} brief @param {string} next the label of the button that leads on @param {Actions} actions @param {Say} say */
 export function passedSheet(rule, verdict, brief, next, actions, say) {
-  const onward = button('lab-next', next ? say('lab.next', { title: say(`lab.title.${next}`) }) : say('labs.all'), actions.next, 'primary lab-next');
+  const onward = button('lab-next', next, actions.next, 'primary lab-next');
   return [
     banner(verdict, say),
     section(say('lab.solution'), code(brief.solution), ...(rule.trim() === brief.solution ? [] : [make('p', { className: 'note', textContent: say('lab.rule') }), code(rule)]), prose(brief.explanation)),

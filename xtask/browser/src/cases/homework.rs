@@ -138,7 +138,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
     labs::listen(page)?;
     ensure!(labs::check(page, labs::RIGHT)?, "Kafka's rule failed");
     shows(page, "to-homework", "5/6")?;
-    page.click("to-homework")?;
+    page.click("lab-next")?;
     appears(page, "task-who")?;
     page.open_url(&hand_in(page, "")?)?;
     appears(page, "answers-paste")?;
