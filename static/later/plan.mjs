@@ -232,7 +232,11 @@ async function content(address, say) {
 export async function show(current) {
   page = current;
   const [address, cue, , language] = page.given;
-  if (cue) return running?.reach(Number(cue));
+  if (cue) {
+    // An edit just before the class started may still be reopening the editor.
+    dismiss();
+    return running?.reach(Number(cue));
+  }
   const key = `${language} ${address}`;
   if (shown?.key === key) return;
   const own = shown = { key, box: shown?.box };

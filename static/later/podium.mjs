@@ -1,6 +1,8 @@
 /** A class in progress: the slides between a plan's lessons, and the plan's part of the speaker window. */
 import { codes, cues, minutesBefore, prose, taught } from './agenda.mjs';
+import { titleOf } from './items.mjs';
 import { draft } from './save.mjs';
+import { outlineOf } from './student.mjs';
 import { PUBLIC, picture } from './task.mjs';
 import { lang, make } from './window.mjs';
 
@@ -121,8 +123,12 @@ export class Class {
       if (found) code.append(picture(...found));
       else code.remove();
     });
+    const about = make('p', { textContent: step.kind === 'incident' ? this.say('plan.join') : '' });
+    if (step.kind === 'homework') {
+      outlineOf(this.plan.task).then(({ items }) => { about.textContent = items.map((item) => titleOf(item, this.say)).join(' · '); }, () => about.remove());
+    }
     return [
-      ...(step.kind === 'incident' ? [make('p', { textContent: this.say('plan.join') })] : []),
+      about,
       code,
       make('a', { href, target: '_blank', id: 'plan-link', textContent: href }),
       ...(PUBLIC.test(this.base) ? [] : [make('p', { className: 'warning', textContent: this.say('plan.nowhere') })]),

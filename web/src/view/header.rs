@@ -5,7 +5,8 @@ use crate::i18n::{Lang, tr};
 use crate::model::lesson::titles;
 use crate::model::mode::releases as releases_of;
 use crate::model::{
-    CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Theme, WidthClass,
+    CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, Msg, Overlay, PageMsg, PlanMsg, PresentMsg, RunMsg, Theme,
+    WidthClass,
 };
 use crate::platform::dom;
 use crate::view::icon::icon;
@@ -46,6 +47,8 @@ const COURSE: &str = "#course";
 const INCIDENTS: &str = "#incidents";
 /// The lesson picker's value for the list of labs.
 const LABS: &str = "#labs";
+/// The lesson picker's value for the list of teaching plans.
+const PLANS: &str = "#plans";
 
 /// The top bar.
 pub fn header(props: &HeaderProps) -> Html {
@@ -148,6 +151,7 @@ fn lessons(lang: Lang, chosen: Option<&'static str>, send: &Dispatcher) -> Html 
         CLAIMS => Msg::from(PageMsg::Open(Overlay::Claims)),
         COURSE => Msg::from(PageMsg::Open(Overlay::Course)),
         LABS => ExerciseMsg::LABS.into(),
+        PLANS => PlanMsg::LIST.into(),
         INCIDENTS => ExerciseMsg::INCIDENTS.into(),
         _ => LessonMsg::Open(name).into(),
     });
@@ -155,7 +159,7 @@ fn lessons(lang: Lang, chosen: Option<&'static str>, send: &Dispatcher) -> Html 
         let name = dom::changed(&event);
         open.emit(event.clone());
         // Options that only open a list must not stay selected, or they could not be chosen again.
-        if [CLAIMS, COURSE, LABS, INCIDENTS].contains(&name.as_str()) {
+        if [CLAIMS, COURSE, LABS, INCIDENTS, PLANS].contains(&name.as_str()) {
             dom::choose(&event, chosen.unwrap_or_default());
         }
     });
@@ -171,6 +175,7 @@ fn lessons(lang: Lang, chosen: Option<&'static str>, send: &Dispatcher) -> Html 
             <option value={COURSE}>{ tr(lang, "course.open") }</option>
             <option value={LABS}>{ tr(lang, "labs.open") }</option>
             <option value={INCIDENTS}>{ tr(lang, "oncall.open") }</option>
+            <option value={PLANS}>{ tr(lang, "plan.list") }</option>
             <optgroup label={tr(lang, "header.lessons")}>
                 { for titles(lang).map(|(name, title)| html! {
                     <option key={name} value={name} selected={chosen == Some(name)}>{ title }</option>

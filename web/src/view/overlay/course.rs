@@ -21,6 +21,8 @@ pub(super) fn course(lang: Lang, send: &Dispatcher) -> Html {
             <div class="row">
                 { suggestion(lang, &lessons, send) }
                 <button class="button" data-testid="course-plans" onclick={send.on_click(PlanMsg::LIST)}>{ tr(lang, "plan.list") }</button>
+                <button class="button" data-testid="course-task" onclick={send.on_click(TaskMsg::Set)}>{ tr(lang, "task.set") }</button>
+                <button class="button" data-testid="course-answers" onclick={send.on_click(TaskMsg::Check(String::new()))}>{ tr(lang, "answers") }</button>
             </div>
             { for TRACKS.iter().map(|found| track(lang, found, &lessons, send)) }
             <h3>{ tr(lang, "course.levels") }</h3>
@@ -28,8 +30,6 @@ pub(super) fn course(lang: Lang, send: &Dispatcher) -> Html {
             { for challenges.iter().map(|found| group(lang, found, send)) }
             <div class="row">
                 <button class="button" data-testid="course-make" onclick={send.on_click(PageMsg::Open(Overlay::Make))}>{ tr(lang, "make.title") }</button>
-                <button class="button" data-testid="course-task" onclick={send.on_click(TaskMsg::Set)}>{ tr(lang, "task.set") }</button>
-                <button class="button" data-testid="course-answers" onclick={send.on_click(TaskMsg::Check(String::new()))}>{ tr(lang, "answers") }</button>
             </div>
             <h3>{ tr(lang, "labs.title") }</h3>
             <p class="note">{ tr(lang, "labs.what") }</p>

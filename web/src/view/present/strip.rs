@@ -39,7 +39,7 @@ pub(super) fn strip(props: &StripProps) -> Html {
     let StripProps { lang, class, stop, lecture, level, claim, said, notice, busy, send } = props.clone();
     let words = match (class.as_ref().zip(stop), level, claim) {
         (Some((class, stop)), ..) => card(lang, class, stop, &lecture, &said, &send),
-        (None, Some(level), _) => task(&level),
+        (None, Some(level), _) => task(&level, &said),
         (None, None, Some(claim)) => html! {
             <>
                 <p>{ runs(&claim.claim.said) }</p>
@@ -157,13 +157,14 @@ fn learned(text: &[Block]) -> Html {
     html! { <div class="strip-learned">{ blocks(text) }</div> }
 }
 
-/// A challenge's task and which of its goals are met.
-fn task(level: &ChallengeView) -> Html {
+/// A challenge's task, or what happens while its solution is shown, and which of its goals are met.
+fn task(level: &ChallengeView, said: &Narration) -> Html {
     let goal = |wanted: &super::super::left::GoalStatus| {
         let (verdict, sign) = if wanted.reached { (Some("right"), "✓") } else { (None, "○") };
         html! { <p class="strip-verdict" data-verdict={verdict} data-testid="strip-goal"><b aria-hidden="true">{ sign }</b><span>{ &wanted.words }</span></p> }
     };
-    html! { <>{ blocks(&level.attempt.words.task) }{ for level.wanted.iter().map(goal) }</> }
+    let words = if level.attempt.shown { moment(said) } else { blocks(&level.attempt.words.task) };
+    html! { <>{ words }{ for level.wanted.iter().map(goal) }</> }
 }
 
 /// On-screen buttons for speakers without a remote.

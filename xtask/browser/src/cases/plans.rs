@@ -69,6 +69,7 @@ fn teaches(page: &mut Page) -> Result<()> {
     ensure!(seen == planned, "the class saw: {seen}");
     page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')?.width > 30")?;
     ensure!(page.text_of("plan-link")?.contains("#task="), "the last slide has no link to the homework");
+    page.wait_long_until(&format!("{SLIDE}.innerText.includes('Where is the high watermark?')"))?;
     notes_have(page, "minutes 43–45 of 45")?;
     notes_have(page, "min ahead")
 }
@@ -83,6 +84,11 @@ fn edits(page: &mut Page) -> Result<()> {
     // The click must wait until the new name has been checked.
     page.click("plan-present")?;
     page.wait_long_until(SLIDE)?;
+    // Reopening the editor would take one such request.
+    for _ in 0..2 {
+        page.run("return kraftscopeLater('agenda.load', 'replication').then(() => true)", &[])?;
+    }
+    ensure!(page.count("dialog[open]")? == 0, "the editor covers the class");
     let link = page.js_text("location.href")?;
     page.forget(&page.js_text("location.origin")?)?;
     page.look(View { language: "zh-CN", ..View::default() })?;
@@ -149,6 +155,8 @@ fn passes_an_incident(page: &mut Page) -> Result<()> {
 }
 
 fn rejects(page: &mut Page) -> Result<()> {
+    page.select("lesson-picker", "#plans")?;
+    appears(page, "plan-elections")?;
     page.open("#plan=nothing")?;
     appears(page, "plan-wrong")?;
     page.click("plan-operations")?;
