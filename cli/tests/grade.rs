@@ -33,7 +33,7 @@ fn a_gradebook_is_filled_in_only_where_the_column_and_the_student_are_certain() 
     let (filled, error) = fill(&[]);
     assert!(filled.is_none() && error.contains("--column") && error.contains("\n  Week 2"), "{error}");
     let (filled, error) = fill(&["--column", "2"]);
-    assert!(filled.as_deref() == Some(text) && error.contains("“Anna” matches no student"), "{error}");
+    assert!(filled.as_deref() == Some(text) && error.contains("“Anna” could not be matched"), "{error}");
     let (filled, error) = fill(&["--column", "2", "--out-of", "7.5", "--assign", "Anna=Anna Schmidt"]);
     assert_eq!(filled, Some(text.replace("1,5;", "1,5;7,5")), "{error}");
     assert!(error.contains("Anna Schmidt submitted as “Anna”"), "{error}");

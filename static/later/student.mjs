@@ -12,6 +12,7 @@
  */
 import { store as storeAttempt } from './attempts.mjs';
 import { isSaved, readEntry, watchEntry, writeEntry } from './entries.mjs';
+import { store as storeNotebook } from './notebook.mjs';
 import { ask, lang } from './window.mjs';
 
 /** @typedef {{ text: string, html: string }} Prose a text as it was typed, and as escaped HTML */
@@ -178,8 +179,10 @@ export class Homework {
 
   /** Forgets all work, for the next student on this computer. */
   reset() {
-    const incidents = this.outline.items.map(({ item }) => item.split(' ')).filter(([kind]) => kind === 'incident');
-    for (const [, name] of incidents) storeAttempt(this.attemptKey(name), { progress: undefined, best: undefined });
+    for (const [kind, name] of this.outline.items.map(({ item }) => item.split(' '))) {
+      if (kind === 'incident') storeAttempt(this.attemptKey(name), { progress: undefined, best: undefined });
+      if (kind === 'lab') storeNotebook(name, { rule: null, attempts: [], hints: 0, passed: false });
+    }
     this.#update((state) => Object.assign(state, { who: '', replies: [], work: {} }));
   }
 

@@ -92,6 +92,8 @@ pub enum Note {
     Replaces(usize, String),
     /// The answer with this index has a free-text reply that counts but has no score.
     Unscored(usize),
+    /// The free-text question with this index has replies, but does not count because none has a score.
+    Uncounted(usize),
 }
 
 impl Note {
@@ -103,6 +105,9 @@ impl Note {
             Note::Best(mark) => ("gradebook.best", mark, ""),
             Note::Replaces(mark, old) => ("gradebook.replaces", mark, old.as_str()),
             Note::Unscored(mark) => ("gradebook.unscored", mark, ""),
+            Note::Uncounted(question) => {
+                return say("gradebook.uncounted", &[("n", (question + 1).to_string())]);
+            }
         };
         let Mark { who, from, typed, .. } = &marks[*mark];
         let who = if who.is_empty() { from } else { who };
@@ -283,6 +288,7 @@ impl Gradebook {
             notes.extend(has_unscored_reply(&marks[best], marks).then_some(Note::Unscored(best)));
             cells.push((student.row, grade));
         }
+        notes.extend(uncounted_questions(marks).map(Note::Uncounted));
         let graded = cells.len();
         if let Target::New(heading) = target {
             let content = |row: usize| match cells.iter().find(|(graded, _)| *graded == row) {
@@ -314,6 +320,15 @@ fn has_phrase(text: &str, phrase: &str) -> bool {
 }
 
 /// Whether the mark lacks a score for a free-text question that was scored in another answer.
+fn uncounted_questions(marks: &[Mark]) -> impl Iterator<Item = usize> {
+    let questions = marks.iter().map(|mark| mark.replies.len()).max().unwrap_or_default();
+    (0..questions).filter(|&question| {
+        let replies = || marks.iter().filter_map(|mark| mark.replies.get(question));
+        replies().any(|reply| reply.right.is_none() && !reply.text.is_empty())
+            && replies().all(|reply| reply.percent.is_none())
+    })
+}
+
 fn has_unscored_reply(mark: &Mark, marks: &[Mark]) -> bool {
     mark.replies.iter().enumerate().any(|(place, reply)| {
         let is_scored = |other: &Mark| other.replies.get(place).is_some_and(|reply| reply.percent.is_some());

@@ -121,6 +121,16 @@ fn a_new_column_is_added_to_every_row_and_is_no_formula() {
 }
 
 #[test]
+fn a_free_text_question_without_scores_is_reported_as_left_out() {
+    let notes = |percent| {
+        let mut anna = mark("a.txt", "Anna", 1);
+        anna.replies.push(GradedReply { text: "Because.".into(), right: None, percent });
+        fill(b"Name,Week 1\nAnna,\n", "Week 1", vec![anna]).notes
+    };
+    assert_eq!((notes(None), notes(Some(50))), (vec![Note::Uncounted(1)], vec![]));
+}
+
+#[test]
 fn the_only_column_is_not_overwritten_if_it_has_other_grades() {
     let book = Gradebook::read(b"Name,Quiz\nAnna,7\n").expect("a gradebook");
     assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));

@@ -135,6 +135,8 @@ fn goes_round(page: &mut Page) -> Result<()> {
     page.open(&fragment())?;
     appears(page, "item-lab-high-watermark")?;
     page.click("item-lab-high-watermark")?;
+    // The last rule is checked again when the lab opens.
+    appears(page, "lab-verdict")?;
     labs::listen(page)?;
     ensure!(labs::check(page, labs::RIGHT)?, "Kafka's rule failed");
     shows(page, "to-homework", "5/6")?;
@@ -144,7 +146,16 @@ fn goes_round(page: &mut Page) -> Result<()> {
     appears(page, "answers-paste")?;
     page.type_into("answers-paste", &fragment())?;
     page.click("answers-check")?;
-    shows(page, "answers-row", "Annayes18")
+    shows(page, "answers-row", "Annayes18")?;
+
+    // The next student on this computer must not inherit the rule.
+    open(page)?;
+    page.run(
+        "return kraftscopeLater('student.open', arguments[0]).then((it) => it.reset())",
+        &[json!(TASK)],
+    )?;
+    page.click("item-lab-high-watermark")?;
+    page.wait_long_until("document.querySelector('[data-testid=lab-rule]')?.value === 'leader.logEnd'")
 }
 
 const CANVAS: &str = "Student,ID,Section,Essay (1),Replication (2),Current Score\r\n    Points Possible,,,5.00,44.00,(read only)\r\n\
@@ -171,7 +182,7 @@ fn fills(page: &mut Page) -> Result<()> {
         files.iter().map(|(name, text)| trouble::file(name, text.as_bytes())).collect();
     page.drop_files(&files?)?;
     shows(page, "gradebook", "Schmidt, Anna submitted as “Someone Else”")?;
-    shows(page, "gradebook", "“Benny” matches no student")?;
+    shows(page, "gradebook", "“Benny” could not be matched")?;
     page.select("gradebook-assign-1", "Ito, Ben")?;
     page.click("answers-score")?;
     ensure!(page.text_of("answers-replies")?.contains("=1+1 <b>x</b>"), "the reply became HTML");

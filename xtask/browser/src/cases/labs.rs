@@ -232,7 +232,7 @@ fn sandbox(page: &mut Page) -> Result<()> {
     page.reload()?;
     has_rule(page, "a reload")?;
     let link = page.js_text("kraftscope.share()")?;
-    page.js("kraftscope.load('brokers 1')")?;
+    page.forget(&page.js_text("location.origin")?)?;
     page.open_url(&link)?;
     has_rule(page, "following its link")?;
     page.js("kraftscope.mode('zookeeper'), kraftscope.mode('kafkaraft'), kraftscope.mode('kraft')")?;
