@@ -88,12 +88,13 @@ impl Replay {
 pub(crate) struct Suspects(Vec<(&'static str, Program)>);
 
 impl Suspects {
-    pub(crate) fn of(lab: Lab) -> Suspects {
+    /// The mistakes in the lab's lines that start with `kind`.
+    pub(crate) fn of(lab: Lab, kind: &'static str) -> Suspects {
         let parse = |line: &'static str| {
             let (key, source) = line.split_once(' ')?;
             Some((key, Program::parse(lab.point, source).ok()?))
         };
-        Suspects(lab.values("mistake").filter_map(parse).collect())
+        Suspects(lab.values(kind).filter_map(parse).collect())
     }
 
     pub(crate) fn narrow(&mut self, calls: &[RuleCall]) {

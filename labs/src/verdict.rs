@@ -96,6 +96,8 @@ struct Judge<'a> {
     rule: Rule,
     lang: &'a str,
     suspects: Suspects,
+    /// Mistakes with a threshold, which a student's rule can only be expected to match until its first failure.
+    similar: Suspects,
     runs: u64,
     events: u64,
 }
@@ -104,7 +106,8 @@ impl<'a> Judge<'a> {
     fn new(name: &str, rule: &str, lang: &'a str) -> Result<Self, Problem> {
         let lab = find(name, lang)?;
         let rule = Rule::new(lab.point, rule).map_err(|error| Problem::of(&error, rule, lang))?;
-        Ok(Judge { lab, rule, lang, suspects: Suspects::of(lab), runs: 0, events: 0 })
+        let [suspects, similar] = ["mistake", "resembles"].map(|kind| Suspects::of(lab, kind));
+        Ok(Judge { lab, rule, lang, suspects, similar, runs: 0, events: 0 })
     }
 
     fn search(&mut self) -> Result<Option<FailedRun>, String> {
@@ -112,6 +115,7 @@ impl<'a> Judge<'a> {
             let trial = Trial::run(self.lab, &attack, Some(self.rule))?;
             self.count(trial.history.event().0);
             self.suspects.narrow(&trial.calls);
+            self.similar.narrow(&trial.calls);
             if let Some(failure) = trial.failure {
                 return Ok(Some((trial.history, failure, attack.roles)));
             }
@@ -133,6 +137,7 @@ impl<'a> Judge<'a> {
 
     fn verdict(mut self) -> Result<Verdict, String> {
         if let Some((history, failure, roles)) = self.search()? {
+            self.confirm_suspects()?;
             return self.refute(&history, &failure, roles);
         }
         let figures =
@@ -140,6 +145,16 @@ impl<'a> Judge<'a> {
         let summary =
             Messages::of(self.lang).say("passed", &figures.map(|(name, figure)| (name, figure.to_string())));
         Ok(Verdict { passed: true, summary, runs: self.runs, events: self.events, counterexample: None })
+    }
+
+    /// Runs the attacks that the search did not reach, because a rule can resemble a historical mistake at first.
+    fn confirm_suspects(&mut self) -> Result<(), String> {
+        for attack in self.lab.attacks().iter().skip(self.runs as usize) {
+            if self.suspects.first().is_some() {
+                self.suspects.narrow(&Trial::run(self.lab, attack, Some(self.rule))?.calls);
+            }
+        }
+        Ok(())
     }
 
     const fn count(&mut self, events: u64) {
@@ -170,7 +185,9 @@ impl<'a> Judge<'a> {
                     .say("failed", &[("error", error.map(|it| translate(it, self.lang)).unwrap_or_default())])
             }
         };
-        let mistake = culprit.and(self.suspects.first()).map(|key| text.section(&format!("mistake {key}")));
+        let mistake = culprit
+            .and(self.suspects.first().or(self.similar.first()))
+            .map(|key| text.section(&format!("mistake {key}")));
         let counterexample = Counterexample {
             scene: self.lab.value("scene"),
             end_event: replay.end.0,

@@ -118,6 +118,7 @@ fn kafkas_own_mistakes_are_named_and_other_rules_are_not_mistaken_for_them() {
         ("isr", "follower.sinceFetch <= maxLag && leader.logEnd - follower.logEnd <= 50", Some("KIP-16")),
         ("acknowledgement", "isr.every(r => r.logEnd > batch.lastOffset)", Some("KAFKA-1555")),
         ("acknowledgement", "true", None),
+        ("duplicate", "recent.some(b => b.lastSequence == batch.firstSequence)", None),
         ("duplicate", "false", Some("KIP-98")),
         ("duplicate", "recent.findLast(b => b.producerId == batch.producerId) == batch", Some("KAFKA-5494")),
     ] {

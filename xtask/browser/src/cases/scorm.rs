@@ -118,9 +118,7 @@ fn solve_challenge(page: &Page) -> Result<()> {
 /// Closes the frame, and returns the data with which the course system would resume.
 fn leave(page: &Page) -> Result<Value> {
     page.run("leave()", &[])?;
-    let end = page.js(
-        "[calls.at(-1), errors, stored.core.exit, /^0000:\\d\\d:\\d\\d$/.test(stored.core.session_time)]",
-    )?;
+    let end = page.js("[calls.at(-1), errors, stored.core.exit, stored.core.session_time > '00:00:00']")?;
     ensure!(end == json!(["Finish", [], "suspend", true]), "the session ended with {end}");
     page.js(
         "(({ suspend_data, core: { student_id, student_name, lesson_status, score } }) => \
