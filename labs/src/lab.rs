@@ -55,13 +55,27 @@ impl Lab {
         for (arguments, body) in self.sections("attack") {
             let (cluster, script) = body.split_once("\n----").unwrap_or(("", body));
             let count = if arguments.trim() == "all" { ALL_ROLES.len() } else { 1 };
-            attacks.extend(ALL_ROLES[..count].iter().map(|roles| Attack {
-                roles,
-                cluster,
-                script: assign(script, roles),
-            }));
+            for script in self.expand(script) {
+                let attack = |roles: &&'static str| Attack { roles, cluster, script: assign(&script, roles) };
+                attacks.extend(ALL_ROLES[..count].iter().map(attack));
+            }
         }
         attacks
+    }
+
+    /// Replaces each line `use A | B` with one of these parts, in every combination.
+    fn expand(self, script: &str) -> Vec<String> {
+        let part = |name: &str| match self.sections("part").find(|(known, _)| known.trim() == name.trim()) {
+            Some((_, body)) => self.expand(body),
+            // Running this line reports the name.
+            None => vec![format!("use {name}\n")],
+        };
+        script.lines().fold(vec![String::new()], |starts, line| {
+            let ends = line
+                .strip_prefix("use ")
+                .map_or_else(|| vec![format!("{line}\n")], |names| names.split('|').flat_map(part).collect());
+            starts.iter().flat_map(|start| ends.iter().map(move |end| format!("{start}{end}"))).collect()
+        })
     }
 
     /// The text of the lab's cluster, followed by `extra` lines.
