@@ -1,6 +1,7 @@
 //! Judges lists of wrong and right rules, and mechanical mutations of Kafka's rule, in every lab.
 //!
 //! `rules/NAME.txt` has one rule per line, after `wrong`, `right`, or `harmless` for a mutant that is right too.
+//! In `rules/readers.txt`, each line starts with the lab's name.
 
 use kraftscope_core::history::History;
 use kraftscope_labs::{Brief, NAMES, Verdict, brief, judge, passes};
@@ -68,6 +69,12 @@ fn check(name: &str) {
         if found.call.is_none_or(|call| call.event > found.end_event) {
             errors.push(format!("no call to blame: {rule}"));
         }
+    }
+    for (kind, is_right) in [("wrong", false), ("right", true)] {
+        let rules = listed("readers", &format!("{name} {kind}")).into_iter();
+        errors.extend(
+            rules.filter(|rule| passes(name, rule) != Ok(is_right)).map(|rule| format!("{kind}: {rule}")),
+        );
     }
     // Mutants that do not type-check are rejected before they run.
     let judged: Vec<(String, Verdict)> = mutants(&lab)
