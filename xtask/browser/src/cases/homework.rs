@@ -146,7 +146,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
     appears(page, "answers-paste")?;
     page.type_into("answers-paste", &fragment())?;
     page.click("answers-check")?;
-    shows(page, "answers-row", "Annayes18")?;
+    shows(page, "answers-table", "Annayes18")?;
 
     // The next student on this computer must not inherit the rule.
     open(page)?;
