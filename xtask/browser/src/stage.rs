@@ -61,6 +61,8 @@ impl Stage {
             served.put(&name, file.clone());
             hosted.put(&name, file);
         }
+        // The SCORM export fetches it.
+        served.add("kraftscope.html", shell::read(&single)?);
         Ok(Self {
             driver: Driver::start()?,
             server: Server::start(served, 0)?,
