@@ -1,9 +1,8 @@
 /** Grading: drop or paste answers to see who solved the task. The answers never leave this machine. */
 import { Grades } from './grades.mjs';
-import { addStyles } from './items.mjs';
 import { draft } from './save.mjs';
 import { outlineOf } from './student.mjs';
-import { ask, button, make, open, tasks, words } from './window.mjs';
+import { ask, button, make, open, prepare, tasks } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
 
@@ -205,7 +204,7 @@ class Desk {
 export async function check({ given: [answer, task] }, dropped = []) {
   inputs.opened = task || inputs.opened;
   document.querySelector('.back-apart')?.remove();
-  const [say] = await Promise.all([words(), addStyles()]);
+  const say = await prepare('homework.css');
   const desk = new Desk(say);
   desk.draw();
   if (answer) await desk.addText(answer);

@@ -1,8 +1,8 @@
 /** The student's page for homework: the list of items with the progress in each, the questions, and handing in. */
 import { receipt } from './homework.mjs';
-import { addStyles, kindOf, titleOf } from './items.mjs';
+import { kindOf, titleOf } from './items.mjs';
 import { open } from './student.mjs';
-import { button, make, words } from './window.mjs';
+import { button, linkTo, make, prepare } from './window.mjs';
 
 /** @typedef {import('./student.mjs').Homework} Homework */
 /** @typedef {import('./student.mjs').Part} Part */
@@ -103,7 +103,7 @@ function handInView(homework, say) {
   element.addEventListener('submit', async (event) => {
     event.preventDefault();
     try {
-      result.replaceChildren(...receipt(`${location.href.split(/[?#]/)[0]}#${await homework.answer()}`, homework.state.who, say));
+      result.replaceChildren(...receipt(linkTo('', await homework.answer()), homework.state.who, say));
       result.scrollIntoView({ block: 'nearest' });
     } catch (error) {
       result.replaceChildren(make('p', { className: 'error', textContent: String(error) }));
@@ -158,7 +158,7 @@ function footer(homework, page, say) {
 /** Fills the page with the list. @param {Page} page */
 export async function show(page) {
   const { host, given: [text] } = page;
-  const [say] = await Promise.all([words(), addStyles()]);
+  const say = await prepare('homework.css');
   if (!host.firstChild) host.append(make('p', { className: 'hw-page note', role: 'status', textContent: say('answers.reading') }));
   const homework = await open(text);
   const { title, say: instructions, items, questions } = homework.outline;

@@ -1,8 +1,8 @@
 /** A long-lived worker that answers each request, in order, with `{ Ok }` or `{ Err }`. */
 import { begin } from './worker.mjs';
 
-/** Replaces unpaired surrogates, which the worker's JSON parser rejects. @param {string} text */
-const wellFormed = (text) => text.replace(/\p{Surrogate}/gu, '\ufffd');
+/** JSON without unpaired surrogates, which the worker's parser rejects. @param {unknown} value */
+export const wellFormedJson = (value) => JSON.stringify(value, (_, part) => (typeof part === 'string' ? part.replace(/\p{Surrogate}/gu, '\ufffd') : part));
 
 export class Connection {
   /** The worker, once it is ready. @type {Promise<Worker> | null} */
@@ -36,7 +36,7 @@ export class Connection {
 
   /** @param {object} request @returns {Promise<any>} */
   ask(request) {
-    const message = JSON.stringify(request, (_, value) => (typeof value === 'string' ? wellFormed(value) : value));
+    const message = wellFormedJson(request);
     this.start().then((worker) => worker.postMessage(message));
     return new Promise((done, fail) => { this.#waiting.push({ done, fail }); });
   }

@@ -1,29 +1,11 @@
 /** What incidents and labs share: the element that `web/src/view/exercise.rs` provides, and its messages to the user. */
-import { text } from './save.mjs';
-import { button, make, words } from './window.mjs';
+import { button, make } from './window.mjs';
 
 /**
  * `given` is a name, an incident's seed or a lab's rule, a task's text, and whether the stage is covered. The messages
  * for `tell` are those of `ExerciseMsg::read`.
  * @typedef {{ host: HTMLElement, base: string, given: string[], tell: (kind: string, text?: string) => void }} Page
  */
-
-/** The style sheets that have been added. @type {Set<string>} */
-const added = new Set();
-
-/** Loads the translations, and adds these style sheets in order. @param {...string} sheets */
-export async function prepare(...sheets) {
-  const missing = sheets.filter((name) => !added.has(name));
-  const [say, ...texts] = await Promise.all([words(), ...missing.map((name) => text(`later/${name}`))]);
-  missing.forEach((name, index) => {
-    if (added.has(name)) return;
-    const sheet = new CSSStyleSheet();
-    sheet.replaceSync(texts[index]);
-    document.adoptedStyleSheets.push(sheet);
-    added.add(name);
-  });
-  return say;
-}
 
 /** Moves the focus, unless a dialog has it. @param {HTMLElement | null} element */
 export function focusOn(element) {

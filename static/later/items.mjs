@@ -1,5 +1,4 @@
 /** The items of homework: their titles, and the part of the form that adds, removes and reorders them. */
-import { text } from './save.mjs';
 import { ask, button, lang, make } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
@@ -8,20 +7,6 @@ import { ask, button, lang, make } from './window.mjs';
 const KINDS = ['lesson', 'challenge', 'lab', 'incident'];
 /** The item that stands for a custom challenge, which cannot be combined with others. */
 export const OWN = 'challenge ';
-
-/** @type {Promise<void> | null} */
-let styled = null;
-
-/** Loads the styles of the list, the form and grading. */
-export function addStyles() {
-  styled ??= text('later/homework.css').then((css) => {
-    const sheet = new CSSStyleSheet();
-    sheet.replaceSync(css);
-    document.adoptedStyleSheets.push(sheet);
-  });
-  styled.catch(() => { styled = null; });
-  return styled;
-}
 
 /** @param {string} item */
 export const kindOf = (item) => item.split(' ')[0];

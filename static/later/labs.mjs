@@ -1,9 +1,9 @@
 /** Labs: shows their list or one lab in the element that `web/src/view/exercise.rs` provides. */
-import { busyView, card, failureView, listPage, prepare, present } from './exercise.mjs';
+import { busyView, card, failureView, listPage, present } from './exercise.mjs';
 import * as judge from './judge.mjs';
 import { Lab } from './lab.mjs';
 import { load } from './notebook.mjs';
-import { button, lang, make } from './window.mjs';
+import { button, lang, make, prepare } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
 

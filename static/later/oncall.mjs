@@ -5,12 +5,12 @@
 import { fresh, load, store, storeResult } from './attempts.mjs';
 import { debriefView } from './debrief.mjs';
 import * as engine from './engine.mjs';
-import { busyView, failureView, prepare, present } from './exercise.mjs';
+import { busyView, failureView, present } from './exercise.mjs';
 import { handInForm, instructions } from './homework.mjs';
 import { listView } from './incidents.mjs';
 import { shiftView } from './shift.mjs';
 import { current, listButton } from './student.mjs';
-import { button, lang, make } from './window.mjs';
+import { button, lang, linkTo, make, prepare } from './window.mjs';
 
 /** @typedef {import('./exercise.mjs').Page} Page */
 
@@ -20,9 +20,6 @@ let page;
 let visit = null;
 /** The run that was last loaded into the stage. */
 let revealed = '';
-
-/** The URL of this page without its query and fragment. */
-const here = () => location.href.split(/[?#]/)[0];
 
 /** Opens an incident. An attempt that has ended is replaced with a new one. @param {string} name */
 function openIncident(name) {
@@ -176,7 +173,7 @@ class Visit {
       list: () => this.toList(),
       next: this.next && !this.task && !this.homework ? () => openIncident(this.next) : undefined,
     };
-    const link = `${page.base || here()}#incident=${this.name}&seed=${this.progress.seed}`;
+    const link = linkTo(page.base, `incident=${this.name}&seed=${this.progress.seed}`);
     this.present(debriefView(screen, debrief, { link, form: this.handInForm() }, actions, this.sayInList));
     this.reveal();
   }
@@ -188,7 +185,7 @@ class Visit {
     }
     /** @type {import('./homework.mjs').Actions} */
     const actions = {
-      answer: async (who, replies) => `${here()}#${await engine.handIn(page.given[2], this.attempt, who, replies)}`,
+      answer: async (who, replies) => linkTo('', await engine.handIn(page.given[2], this.attempt, who, replies)),
       reset: () => {
         store(this.key, { form: undefined, best: undefined });
         this.restart(fresh());

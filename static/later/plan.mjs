@@ -1,10 +1,10 @@
 /** Teaching plans: their list and editor, and the functions that `web/src/view/plan.rs` calls. */
 import { TOPIC, allows, list, load, minutesBefore, prose, script, write } from './agenda.mjs';
-import { Class, bookmark, hints, link, questions } from './podium.mjs';
+import { Class, bookmark, hints, questions } from './podium.mjs';
 import { text } from './save.mjs';
 import { exportButton } from './scorm.mjs';
 import { PUBLIC } from './task.mjs';
-import { button, keep, make, open, words } from './window.mjs';
+import { button, keep, linkTo, make, open, words } from './window.mjs';
 
 /** @typedef {import('./agenda.mjs').Plan} Plan */
 /** @typedef {import('./agenda.mjs').Step} Step */
@@ -82,7 +82,7 @@ class Editor {
 
   view() {
     const { say, status } = this;
-    const copy = copyButton('plan-copy', say('task.set.copy'), () => link(page.base, page.given[4]), status, say);
+    const copy = copyButton('plan-copy', say('task.set.copy'), () => linkTo(page.base, page.given[4]), status, say);
     const start = [this.resume, this.withNotes, button('plan-present', say('plan.present'), () => this.present({}))];
     const all = button('plan-all', say('plan.list'), () => page.tell('open', ''), 'quiet');
     return [
@@ -94,7 +94,7 @@ class Editor {
   homework() {
     const { say, plan } = this;
     const status = make('span', { className: 'note plan-status', role: 'status' });
-    const copy = copyButton('plan-homework', say('plan.homework.copy'), () => link(page.base, plan.homework), status, say);
+    const copy = copyButton('plan-homework', say('plan.homework.copy'), () => linkTo(page.base, plan.homework), status, say);
     const warning = PUBLIC.test(page.base) ? [] : [make('p', { className: 'warning', textContent: say('plan.nowhere') })];
     // Answers to the homework can then be graded in this browser without its link.
     keep(plan.task);

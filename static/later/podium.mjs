@@ -4,7 +4,7 @@ import { titleOf } from './items.mjs';
 import { draft } from './save.mjs';
 import { outlineOf } from './student.mjs';
 import { PUBLIC, picture } from './task.mjs';
-import { lang, make } from './window.mjs';
+import { lang, linkTo, make } from './window.mjs';
 
 /** @typedef {import('./agenda.mjs').Cue} Cue */
 /** @typedef {import('./agenda.mjs').Plan} Plan */
@@ -29,9 +29,6 @@ export function bookmark(plan) {
     return null;
   }
 }
-
-/** A link to this page that students can open, if there is one. @param {string} base @param {string} fragment */
-export const link = (base, fragment) => `${base || location.href.split(/[?#]/)[0]}#${fragment}`;
 
 /** The questions of a step with their answers. @param {Step} step @param {string} topic @param {Say} say @param {number} [shown] */
 export function questions(step, topic, say, shown) {
@@ -72,7 +69,7 @@ export class Class {
 
   /** @param {Step} step */
   linkOf(step) {
-    return link(this.base, step.kind === 'incident' ? `incident=${step.source}&seed=${this.seed}` : this.plan.homework);
+    return linkTo(this.base, step.kind === 'incident' ? `incident=${step.source}&seed=${this.seed}` : this.plan.homework);
   }
 
   /** Records that the class has reached a cue. @param {number} index */

@@ -11,6 +11,7 @@
  * The score is computed here, so a student can forge it. Grading ignores it and replays the work.
  */
 import { store as storeAttempt } from './attempts.mjs';
+import { wellFormedJson } from './connection.mjs';
 import { isSaved, readEntry, watchEntry, writeEntry } from './entries.mjs';
 import { store as storeNotebook } from './notebook.mjs';
 import { ask, lang } from './window.mjs';
@@ -96,8 +97,7 @@ export class Homework {
     const { state } = this;
     const before = JSON.stringify(state);
     change(state);
-    // The worker's JSON parser rejects unpaired surrogates.
-    const text = JSON.stringify(state, (_, value) => (isText(value) ? value.replace(/\p{Surrogate}/gu, '\ufffd') : value));
+    const text = wellFormedJson(state);
     if (text === before) return;
     writeEntry(this.key, FORMAT, { state: JSON.parse(text) });
     this.#notify();

@@ -1,9 +1,9 @@
 /** Creating a task: the form, followed by the task's link and QR code. */
-import { OWN, Picker, addStyles, catalog, kindOf, nameOf } from './items.mjs';
+import { OWN, Picker, catalog, kindOf, nameOf } from './items.mjs';
 import { draft as drafts, save, text } from './save.mjs';
 import { exportButton } from './scorm.mjs';
 import { outlineOf } from './student.mjs';
-import { ask, button, keep, lang, make, open, words } from './window.mjs';
+import { ask, button, keep, lang, make, open, prepare, words } from './window.mjs';
 
 /** @typedef {import('./window.mjs').Say} Say */
 /**
@@ -244,7 +244,7 @@ export async function set({ base, given }) {
   // Restore the draft after a reload.
   const writing = drafts('setting');
   const say = await words();
-  const [titles, first] = await Promise.all([catalog(say), begin(draft ?? { ...EMPTY, ...JSON.parse(writing.read() ?? '{}') }, given), addStyles()]);
+  const [titles, first] = await Promise.all([catalog(say), begin(draft ?? { ...EMPTY, ...JSON.parse(writing.read() ?? '{}') }, given), prepare('homework.css')]);
   const { box, body } = open('task-set', say('task.set'), say);
   const { elements, contents, focus, clear } = fields(first, titles, say);
   const wrong = make('p', { className: 'error', role: 'alert', id: 'set-wrong' });

@@ -73,6 +73,26 @@ export async function words() {
     Object.entries(given).reduce((said, [name, value]) => said.replaceAll(`{${name}}`, () => String(value)), all[key] ?? key);
 }
 
+/** The style sheets that have been added. @type {Set<string>} */
+const added = new Set();
+
+/** Loads the translations, and adds these style sheets in order. @param {...string} sheets */
+export async function prepare(...sheets) {
+  const missing = sheets.filter((name) => !added.has(name));
+  const [say, ...texts] = await Promise.all([words(), ...missing.map((name) => text(`later/${name}`))]);
+  missing.forEach((name, index) => {
+    if (added.has(name)) return;
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(texts[index]);
+    document.adoptedStyleSheets.push(sheet);
+    added.add(name);
+  });
+  return say;
+}
+
+/** A link with this fragment to the published page at `base`, or else to this page. @param {string} base @param {string} fragment */
+export const linkTo = (base, fragment) => `${base || location.href.split(/[?#]/)[0]}#${fragment}`;
+
 /**
  * Creates an element with properties and children. `id` becomes its test id.
  * @template {keyof HTMLElementTagNameMap} Tag
