@@ -129,12 +129,8 @@ fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) ->
     let max = max_points(task, marks);
     let out_of = options.out_of.or(stated).unwrap_or(max.into());
     let filled = book.fill(marks, &rows, &target, (max, out_of));
-    filled.notes.iter().for_each(|note| eprintln!("check: {}", note.text(marks, &english)));
-    eprintln!(
-        "{} of {} students graded; {max} points give the grade {out_of}",
-        filled.graded,
-        students.len()
-    );
+    filled.notes.iter().for_each(|note| tell!("check: {}", note.text(marks, &english)));
+    tell!("{} of {} students graded; {max} points give the grade {out_of}", filled.graded, students.len());
     Ok(filled.bytes)
 }
 
