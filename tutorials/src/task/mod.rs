@@ -157,7 +157,7 @@ impl Task {
     }
 
     /// The same task as homework, in which a single challenge or incident is the only item; `None` for a custom
-    /// challenge. Its [id](Task::id) differs from that of the single task.
+    /// challenge. The two tasks have different [ids](Task::id).
     pub fn as_homework(&self) -> Option<Task> {
         if !self.items.is_empty() {
             return Some(self.clone());

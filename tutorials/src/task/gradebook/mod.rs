@@ -84,7 +84,7 @@ pub enum Target {
 pub enum Note {
     /// The answer with this index fits no student or several, so it has no row.
     Unlisted(usize),
-    /// The name typed in the answer with this index is not that of the student who gets its grade.
+    /// The name typed in the answer with this index differs from the graded student's name.
     Differs(usize),
     /// The answer with this index is the best of several by one student.
     Best(usize),
@@ -319,7 +319,7 @@ fn has_phrase(text: &str, phrase: &str) -> bool {
         .any(|(at, _)| !text[..at].ends_with(is_letter) && !text[at + phrase.len()..].starts_with(is_letter))
 }
 
-/// Whether the mark lacks a score for a free-text question that was scored in another answer.
+/// The free-text questions that have replies but no scores.
 fn uncounted_questions(marks: &[Mark]) -> impl Iterator<Item = usize> {
     let questions = marks.iter().map(|mark| mark.replies.len()).max().unwrap_or_default();
     (0..questions).filter(|&question| {
@@ -329,6 +329,7 @@ fn uncounted_questions(marks: &[Mark]) -> impl Iterator<Item = usize> {
     })
 }
 
+/// Whether the mark lacks a score for a free-text question that was scored in another answer.
 fn has_unscored_reply(mark: &Mark, marks: &[Mark]) -> bool {
     mark.replies.iter().enumerate().any(|(place, reply)| {
         let is_scored = |other: &Mark| other.replies.get(place).is_some_and(|reply| reply.percent.is_some());
