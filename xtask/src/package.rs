@@ -1,4 +1,4 @@
-//! The npm package: the `npm` directory plus the page.
+//! The npm package: the `web/npm` directory plus the page.
 use crate::{Parts, shell};
 use anyhow::{Context, Result};
 use page_server::Site;
@@ -6,7 +6,7 @@ use page_server::Site;
 /// All files of the package, keyed by their path in it.
 pub(crate) fn package(parts: &Parts) -> Result<Site> {
     let root = shell::root();
-    let folder = root.join("npm");
+    let folder = root.join("web/npm");
     let mut files = Site::default();
     for path in shell::files_below(&folder) {
         let name = path.strip_prefix(&folder).context("files_below returns paths below the folder")?;

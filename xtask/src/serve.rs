@@ -9,14 +9,11 @@ use xtask::{Parts, Profile};
 
 const PORT: u16 = 8080;
 /// The page's sources.
-const WATCHED: [&str; 12] = [
+const WATCHED: [&str; 9] = [
     "core",
-    "models",
-    "search",
+    "crates",
     "tutorials",
-    "scenes",
     "web",
-    "words",
     "static",
     "index.html",
     "Cargo.toml",

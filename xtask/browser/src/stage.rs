@@ -102,6 +102,6 @@ fn with_example(page: Site) -> Result<Site> {
         index.replacen("<head>", &format!("<head><script>{RECORD_ERRORS} {FULL}</script>"), 1),
     );
     let name = "examples/page.html";
-    site.add(name, shell::read_bytes(&shell::root().join("npm").join(name))?);
+    site.add(name, shell::read_bytes(&shell::root().join("web/npm").join(name))?);
     Ok(site)
 }

@@ -230,9 +230,11 @@ mod tests {
 
     #[test]
     fn a_folder_of_texts_is_known_by_where_it_goes() {
-        let link = |to: &str| format!("<link data-trunk rel=copy-dir href=words/i18n data-target-path={to}>");
+        let link = |to: &str| {
+            format!("<link data-trunk rel=copy-dir href=crates/ui-text/i18n data-target-path={to}>")
+        };
         let index = Index::parse(link("texts/i18n")).unwrap();
-        assert_eq!(index.texts().collect::<Vec<_>>(), [("words/i18n", "i18n")]);
+        assert_eq!(index.texts().collect::<Vec<_>>(), [("crates/ui-text/i18n", "i18n")]);
         assert!(Index::parse(link("words")).is_err());
     }
 

@@ -122,7 +122,7 @@ pub(super) fn style_sheets_are_linked(root: &Path, findings: &mut Findings) -> R
 /// Every key must exist in every language with the same placeholders, and every note must have a translation.
 pub(super) fn languages_agree(root: &Path, findings: &mut Findings) -> Result<()> {
     let mut files = Vec::new();
-    for path in shell::files_below(&root.join("words")) {
+    for path in shell::files_below(&root.join("crates/ui-text")) {
         let (folder, name) = (
             path.parent().expect("a file has a parent directory"),
             path.file_name().expect("a file has a name"),

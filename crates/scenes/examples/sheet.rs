@@ -14,7 +14,7 @@ use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 const STYLE: [&str; 2] =
-    [include_str!("../../static/css/tokens.css"), include_str!("../../static/css/scene.css")];
+    [include_str!("../../../static/css/tokens.css"), include_str!("../../../static/css/scene.css")];
 
 struct Sheet {
     room: (f64, f64),

@@ -74,7 +74,7 @@ fn mismatches_of_case(case: &str) -> Vec<&'static str> {
 /// Source: KIP-320, rule 2: only fetches in this epoch count towards the high watermark.
 #[test]
 fn committing_on_a_fetch_from_another_epoch_is_a_mismatch() {
-    let before = include_str!("../../../core/tests/scenarios/bugs/b06-zombie-fetch-is-counted-before.txt");
+    let before = include_str!("../../../../core/tests/scenarios/bugs/b06-zombie-fetch-is-counted-before.txt");
     let after = before.replace("switch hw_counts_current_epoch_only off\n", "");
     let commits = "commits a record that an ISR member does not have in this epoch";
     assert!(mismatches_of_case(before).contains(&commits));

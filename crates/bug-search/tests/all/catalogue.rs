@@ -7,7 +7,7 @@ use kraftscope_search::converge::Goal;
 use kraftscope_search::fault::Fault;
 use kraftscope_search::history::ClientInvariant;
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/invariants.md");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/invariants.md");
 
 const INTRODUCTION: &str = "\
 # Invariants

@@ -8,8 +8,8 @@ macro_rules! incidents {
         pub const INCIDENTS: &[&str] = &[$($name),+];
 
         const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
-            include_str!(concat!("../../tutorials/incidents/", $name, "/en.md")),
-            include_str!(concat!("../../tutorials/incidents/", $name, "/zh.md")),
+            include_str!(concat!("../../../tutorials/incidents/", $name, "/en.md")),
+            include_str!(concat!("../../../tutorials/incidents/", $name, "/zh.md")),
         ]),+];
     };
 }

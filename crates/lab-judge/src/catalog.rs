@@ -9,11 +9,11 @@ macro_rules! labs {
         /// The names of the labs, in the suggested order.
         pub const NAMES: [&str; Point::ALL.len()] = [$($name),+];
 
-        const DEFINITIONS: [&str; NAMES.len()] = [$(include_str!(concat!("../../tutorials/labs/", $name, "/lab.txt"))),+];
+        const DEFINITIONS: [&str; NAMES.len()] = [$(include_str!(concat!("../../../tutorials/labs/", $name, "/lab.txt"))),+];
 
         const TEXTS: [[&str; Language::WRITTEN.len()]; NAMES.len()] = [$([
-            include_str!(concat!("../../tutorials/labs/", $name, "/en.md")),
-            include_str!(concat!("../../tutorials/labs/", $name, "/zh.md")),
+            include_str!(concat!("../../../tutorials/labs/", $name, "/en.md")),
+            include_str!(concat!("../../../tutorials/labs/", $name, "/zh.md")),
         ]),+];
     };
 }
@@ -21,9 +21,9 @@ macro_rules! labs {
 labs!("high-watermark", "leader", "isr", "truncation", "vote", "acknowledgement", "duplicate");
 
 const MESSAGES: [&str; Language::ALL.len()] = [
-    include_str!("../../tutorials/labs/en.json"),
-    include_str!("../../tutorials/labs/zh.json"),
-    include_str!("../../tutorials/labs/pt.json"),
+    include_str!("../../../tutorials/labs/en.json"),
+    include_str!("../../../tutorials/labs/zh.json"),
+    include_str!("../../../tutorials/labs/pt.json"),
 ];
 
 pub(crate) fn definition(point: Point) -> &'static str {

@@ -1,4 +1,4 @@
-//! Warnings and errors about an import. Each is a message template from `tools/i18n` with its placeholders filled in.
+//! Warnings and errors about an import. Each is a message template from `crates/kafka-tools/i18n` with its placeholders filled in.
 
 use std::collections::BTreeMap;
 use std::fmt;
