@@ -5,7 +5,6 @@
 //! directory of any static host.
 mod hosted;
 mod index;
-mod shrink;
 mod single;
 mod site;
 mod wasm;

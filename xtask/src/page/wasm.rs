@@ -2,7 +2,6 @@
 //!
 //! wasm-bindgen is used as a library, at the exact version in Cargo.lock, so nothing needs to be installed. Its output
 //! is cached by the hash of its input, because most runs of `cargo xtask test` do not change the page.
-use super::shrink;
 pub(crate) use crate::Profile;
 use crate::shell;
 use anyhow::{Context, Result};
@@ -62,11 +61,10 @@ pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Resu
     read(&out, name)
 }
 
-/// Runs wasm-bindgen, and shrinks a release module, unless `out` is already up to date. Returns whether it ran.
+/// Runs wasm-bindgen unless `out` is already up to date. Returns whether it ran.
 fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> Result<bool> {
     let bytes = shell::read_bytes(module)?;
-    let key =
-        format!("{:x}", Sha256::new_with_prefix(&bytes).chain_update(shrink::SOURCE.concat()).finalize());
+    let key = format!("{:x}", Sha256::digest(&bytes));
     let stamp = out.join("stamp");
     if std::fs::read_to_string(&stamp).is_ok_and(|old| old == key) {
         return Ok(false);
@@ -87,11 +85,6 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     .remove_producers_section(release)
     .generate(out)
     .context("wasm-bindgen rejected the module")?;
-    if release {
-        let path = out.join(format!("{name}_bg.wasm"));
-        let shrunk = shrink::shrink(&shell::read_bytes(&path)?).context("cannot shrink the module")?;
-        shell::write(&path, shrunk)?;
-    }
     shell::write(&stamp, key)?;
     Ok(true)
 }
