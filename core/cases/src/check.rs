@@ -225,7 +225,7 @@ ok
     }
 
     #[test]
-    fn what_differs_is_shown_with_the_numbers_of_the_file() {
+    fn differences_are_shown_with_their_line_numbers() {
         let report = check(CASE).expect("runs");
         assert!(!report.passed());
         assert_eq!((report.title.as_str(), report.component.as_str()), ("epochs", "epoch-cache"));
@@ -252,7 +252,7 @@ ok
     }
 
     #[test]
-    fn what_makes_no_sense_is_named_with_its_line() {
+    fn an_invalid_line_is_reported_with_its_number() {
         let (line, message) = error("component: toaster\nheat\n----\n");
         assert_eq!(line, 1);
         assert!(message.starts_with("unknown component 'toaster': expected one of cluster, epoch-cache"));
@@ -269,7 +269,7 @@ ok
     }
 
     #[test]
-    fn a_difference_keeps_the_lines_that_are_common() {
+    fn a_diff_includes_the_common_lines() {
         let text = |lines: &[&str]| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
         let (expected, actual) = (text(&["a", "b", "c"]), text(&["b", "x", "c", "d"]));
         let found = changes(&expected, &actual);

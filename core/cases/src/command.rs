@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_the_usage_line_is_refused_with_it() {
+    fn arguments_that_do_not_match_are_rejected_with_the_usage_line() {
         assert_eq!(
             refused("explode 3"),
             "unknown command 'explode': expected one of assign, hash, show, turn"

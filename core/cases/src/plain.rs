@@ -316,7 +316,7 @@ mod tests {
     use kraftscope_protocol::note::{ChangeReason, LeaderChoice};
 
     #[test]
-    fn a_record_is_its_kind_and_what_is_there() {
+    fn a_record_prints_its_kind_and_the_fields_that_are_set() {
         let record_of = |fenced| MetadataRecord::BrokerRegistrationChange {
             broker: NodeId::broker(1),
             broker_epoch: kraftscope_protocol::id::BrokerEpoch(7),
@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_note_is_its_name_and_its_fields() {
+    fn a_note_prints_its_name_and_fields() {
         let names = Names(alloc::vec![words::short("orders").expect("short")]);
         let elected = Note::LeaderElected {
             partition: TopicPartition { topic: TopicId(0), partition: 3 },

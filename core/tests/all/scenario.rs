@@ -30,7 +30,7 @@ fn failure(name: &str, text: &str) -> Option<String> {
 /// `cargo run -p kraftscope-cli -- check core/tests/scenarios` runs the same check, and `--bless` updates the expected
 /// output.
 #[test]
-fn every_case_file_prints_what_it_says() {
+fn every_case_file_prints_its_expected_output() {
     let files = files(&folder());
     assert!(!files.is_empty());
     let failures: Vec<String> = files
@@ -64,7 +64,7 @@ fn the_readme_has_a_section_for_every_component() {
 }
 
 #[test]
-fn every_example_of_the_readme_prints_what_it_says() {
+fn every_readme_example_prints_its_expected_output() {
     let readme = readme();
     let examples: Vec<&str> =
         readme.split("```scenario\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();

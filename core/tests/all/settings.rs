@@ -26,7 +26,7 @@ fn warned(pairs: &[(&str, &str)], replication_factor: u32) -> Vec<Warning> {
 
 /// Source: `QuorumConfig`, `KRaftConfigs`, `ReplicationConfigs`, `ProducerConfig`, `ConsumerConfig` in 4.2.
 #[test]
-fn every_setting_has_the_default_of_today() {
+fn every_setting_has_its_current_kafka_default() {
     let table: String = settings()
         .iter()
         .map(|s| format!("{:?} {} = {} ({})\n", s.group, s.key, s.default_of(Release::default()), s.source))
@@ -176,7 +176,7 @@ fn the_defaults_of_every_release_are_valid() {
 
 /// Source: `ConfigDef.parseType`.
 #[test]
-fn every_default_is_read_back_as_it_is_written() {
+fn every_default_round_trips_through_text() {
     let mut copy = Settings::default();
     for setting in settings() {
         let text = setting.default_of(Release::default()).to_string();
@@ -212,7 +212,7 @@ fn idempotence_is_on_by_default_since_3_0() {
 /// `testAcksAndIdempotenceForIdempotentProducers`: default idempotence is silently disabled if it conflicts with other
 /// settings.
 #[test]
-fn default_idempotence_gives_way_to_acks_and_retries() {
+fn default_idempotence_yields_to_acks_and_retries() {
     for other in [("acks", "1"), ("acks", "0"), ("retries", "0")] {
         let settings = with(&[other]);
         assert_eq!(settings.validate(), Ok(()), "{other:?}");
@@ -223,7 +223,7 @@ fn default_idempotence_gives_way_to_acks_and_retries() {
 /// Source: `ProducerConfig.postProcessAndValidateIdempotenceConfigs`: explicitly enabled idempotence is an error if it
 /// conflicts with other settings.
 #[test]
-fn idempotence_that_was_set_must_fit() {
+fn explicit_idempotence_must_be_compatible_with_other_settings() {
     let refused = |other: (&'static str, &'static str)| {
         let settings = with(&[("enable.idempotence", "true"), other]);
         settings.validate().expect_err("refused").to_string()
@@ -255,7 +255,7 @@ fn since_4_0_more_than_five_requests_in_flight_need_idempotence_turned_off() {
 
 /// A scenario that sets idempotence explicitly must keep the setting when it is printed.
 #[test]
-fn idempotence_that_was_set_is_told_even_if_it_is_the_default() {
+fn explicit_idempotence_is_printed_even_if_it_is_the_default() {
     assert_eq!(with(&[]).changed(), []);
     let changed = with(&[("enable.idempotence", "true")]).changed();
     assert_eq!(changed, [("enable.idempotence", String::from("true"))]);
@@ -263,7 +263,7 @@ fn idempotence_that_was_set_is_told_even_if_it_is_the_default() {
 
 /// Source: `KafkaConfig.logRetentionTimeMillis`, `ServerTopicConfigSynonyms`: one setting under several keys.
 #[test]
-fn how_long_records_live_is_said_in_several_units() {
+fn retention_can_be_set_in_several_units() {
     let written = [("log.retention.hours", "1"), ("segment.bytes", "50"), ("log.roll.hours", "2")];
     let changed = with(&written).changed();
     let wanted = [("log.segment.bytes", "50"), ("log.roll.ms", "7200000"), ("log.retention.ms", "3600000")];
@@ -273,7 +273,7 @@ fn how_long_records_live_is_said_in_several_units() {
 
 /// Source: `ConfigDef.Range.ensureValid`.
 #[test]
-fn the_lower_bound_itself_is_legal_and_one_below_is_not() {
+fn the_lower_bound_is_inclusive() {
     for setting in settings().iter().filter(|s| matches!(s.default_of(Release::default()), Value::Number(_)))
     {
         assert_eq!(
@@ -299,7 +299,7 @@ fn the_lower_bound_itself_is_legal_and_one_below_is_not() {
 /// Source: `ReplicationConfigs` and `KRaftConfigs` define most timeouts without a validator; at zero, the simulated
 /// cluster would loop forever at one instant.
 #[test]
-fn a_bound_that_kafka_does_not_check_is_marked_as_the_simulators() {
+fn a_bound_that_kafka_does_not_check_is_marked_as_a_simulator_limit() {
     let bound = |key| find(key).expect("in the table").bound;
     assert_eq!(bound("replica.lag.time.max.ms"), Bound::Simulator);
     assert_eq!(bound("broker.heartbeat.interval.ms"), Bound::Simulator);
@@ -309,7 +309,7 @@ fn a_bound_that_kafka_does_not_check_is_marked_as_the_simulators() {
 
 /// Source: `ConfigException`, `ConfigDef.Range`.
 #[test]
-fn a_value_below_the_bound_is_refused_in_kafkas_words() {
+fn a_value_below_the_bound_is_rejected_with_kafkas_message() {
     refused(
         "replica.lag.time.max.ms",
         "-5",
@@ -319,7 +319,7 @@ fn a_value_below_the_bound_is_refused_in_kafkas_words() {
 
 /// Source: `ConfigDef.Range`; the simulator's own limit for keys of type LONG.
 #[test]
-fn a_value_above_the_bound_is_refused_in_kafkas_words() {
+fn a_value_above_the_bound_is_rejected_with_kafkas_message() {
     refused(
         "linger.ms",
         "9999999999",
@@ -331,7 +331,7 @@ fn a_value_above_the_bound_is_refused_in_kafkas_words() {
 
 /// Source: `ConfigDef.parseType`, `INT`.
 #[test]
-fn a_number_too_large_for_an_int_is_no_number() {
+fn a_number_that_overflows_an_int_is_rejected() {
     refused(
         "retries",
         "2147483648",
@@ -341,7 +341,7 @@ fn a_number_too_large_for_an_int_is_no_number() {
 
 /// Source: `ConfigDef.parseType`, `LONG`.
 #[test]
-fn a_word_is_no_number() {
+fn a_non_numeric_value_is_rejected() {
     refused(
         "linger.ms",
         "soon",
@@ -379,13 +379,13 @@ fn acks_is_all_minus_one_zero_or_one() {
 
 /// Source: `ConfigDef.parseType` trims.
 #[test]
-fn blanks_around_a_value_do_not_matter() {
+fn whitespace_around_a_value_is_ignored() {
     assert_eq!(with(&[("linger.ms", " 20 ")]).linger, Span::millis(20));
 }
 
 /// Source: `leader.imbalance.check.interval.seconds` is the only key here that is in seconds.
 #[test]
-fn a_key_in_seconds_is_written_in_seconds() {
+fn a_setting_in_seconds_is_printed_in_seconds() {
     let settings = with(&[("leader.imbalance.check.interval.seconds", "60")]);
     assert_eq!(settings.leader_imbalance_check_interval, Span::secs(60));
     assert_eq!(settings.get("leader.imbalance.check.interval.seconds"), Some(Value::Number(60)));
@@ -409,7 +409,7 @@ fn an_unknown_key_gets_the_nearest_one_as_a_hint() {
 }
 
 #[test]
-fn only_what_differs_from_the_releases_default_counts_as_changed() {
+fn only_values_that_differ_from_the_release_default_count_as_changed() {
     let settings = with(&[("min.insync.replicas", "2"), ("acks", "1"), ("linger.ms", "5")]);
     let changed = settings.changed();
     assert_eq!(changed, [("min.insync.replicas", "2".to_string()), ("acks", "1".to_string())]);
@@ -418,7 +418,7 @@ fn only_what_differs_from_the_releases_default_counts_as_changed() {
 
 /// Source: `KafkaConfig.validateValues`.
 #[test]
-fn the_replica_socket_must_outlast_the_fetch_wait() {
+fn the_replica_socket_timeout_must_cover_the_fetch_wait() {
     let error = with(&[("replica.socket.timeout.ms", "499")]).validate().expect_err("refused");
     assert_eq!(error, ConfigError::Rule(ConfigConstraint::ReplicaSocketTimeout));
     expect!["replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts"]
@@ -428,7 +428,7 @@ fn the_replica_socket_must_outlast_the_fetch_wait() {
 
 /// Source: `KafkaConfig.validateValues`.
 #[test]
-fn the_fetch_wait_must_not_outlast_the_lag_limit() {
+fn the_fetch_wait_must_not_exceed_the_lag_limit() {
     let error = with(&[("replica.lag.time.max.ms", "499")]).validate().expect_err("refused");
     assert_eq!(error, ConfigError::Rule(ConfigConstraint::ReplicaFetchWait));
     expect!["replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR"]
@@ -438,7 +438,7 @@ fn the_fetch_wait_must_not_outlast_the_lag_limit() {
 
 /// Source: `KafkaProducer.configureDeliveryTimeout`, `KafkaProducerTest.testDeliveryTimeoutAndLingerMsConfig`.
 #[test]
-fn the_delivery_timeout_must_hold_linger_and_one_request() {
+fn the_delivery_timeout_must_cover_linger_and_one_request() {
     let error = with(&[("delivery.timeout.ms", "30004")]).validate().expect_err("refused");
     assert_eq!(error, ConfigError::Rule(ConfigConstraint::DeliveryTimeout));
     expect!["delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms"]
@@ -448,7 +448,7 @@ fn the_delivery_timeout_must_hold_linger_and_one_request() {
 
 /// Two settings may be temporarily inconsistent as long as the final combination is valid.
 #[test]
-fn rules_between_settings_wait_for_validate() {
+fn constraints_between_settings_are_checked_only_by_validate() {
     let settings = with(&[("request.timeout.ms", "200000"), ("delivery.timeout.ms", "300000")]);
     assert_eq!(settings.validate(), Ok(()));
 }
@@ -474,19 +474,19 @@ fn min_isr_equal_to_the_replication_factor_leaves_no_fault_tolerance() {
 
 /// Source: `PartitionRegistration`, `effectiveMinIsr = min(min.insync.replicas, replicas)` since 3.7.
 #[test]
-fn min_isr_above_the_replication_factor_is_named() {
+fn min_isr_above_the_replication_factor_raises_a_warning() {
     let warning = Warning::MinIsrAboveReplicationFactor { min_isr: 3, replicas: 2 };
     assert_eq!(warned(&[("min.insync.replicas", "3")], 2), [warning]);
 }
 
 #[test]
-fn a_single_replica_is_named() {
+fn a_single_replica_raises_a_warning() {
     assert_eq!(warned(&[], 1), [Warning::SingleReplica]);
 }
 
 /// Source: `KafkaConfig.validateValues` logs an error when two heartbeats do not fit into a session.
 #[test]
-fn a_heartbeat_above_half_the_session_is_named() {
+fn a_heartbeat_interval_above_half_the_session_raises_a_warning() {
     let (heartbeat, session) = (Span::millis(4501), Span::millis(9000));
     let warnings = warned(&[("broker.heartbeat.interval.ms", "4501")], 3);
     assert_eq!(warnings, [Warning::HeartbeatAboveHalfSession { heartbeat, session }]);
@@ -495,7 +495,7 @@ fn a_heartbeat_above_half_the_session_is_named() {
 
 /// Source: `BrokerHeartbeatManager`: a session without a heartbeat is stale.
 #[test]
-fn a_heartbeat_not_below_the_session_is_named() {
+fn a_heartbeat_interval_not_below_the_session_raises_a_warning() {
     let (heartbeat, session) = (Span::millis(9000), Span::millis(9000));
     let warnings = warned(&[("broker.heartbeat.interval.ms", "9000")], 3);
     assert_eq!(warnings, [Warning::HeartbeatNotBelowSession { heartbeat, session }]);
@@ -503,20 +503,20 @@ fn a_heartbeat_not_below_the_session_is_named() {
 
 /// Source: `KafkaRaftClient.MAX_FETCH_WAIT_MS`.
 #[test]
-fn a_quorum_fetch_timeout_within_the_idle_wait_is_named() {
+fn a_quorum_fetch_timeout_within_the_idle_wait_raises_a_warning() {
     let (timeout, wait) = (Span::millis(500), Span::millis(500));
     let warnings = warned(&[("controller.quorum.fetch.timeout.ms", "500")], 3);
     assert_eq!(warnings, [Warning::QuorumFetchTimeoutBelowWait { timeout, wait }]);
 }
 
 #[test]
-fn unclean_election_is_named() {
+fn unclean_election_raises_a_warning() {
     assert_eq!(warned(&[("unclean.leader.election.enable", "true")], 3), [Warning::UncleanElection]);
 }
 
 /// Source: `ReplicaManager.appendRecords`: min.insync.replicas is checked only for acks=all.
 #[test]
-fn acks_below_all_is_named_and_so_is_a_min_isr_that_it_makes_idle() {
+fn acks_below_all_raises_a_warning_and_so_does_the_min_isr_that_it_bypasses() {
     let warnings = warned(&[("acks", "1"), ("min.insync.replicas", "2")], 3);
     let acks = kraftscope_core::config::Acks::One;
     assert_eq!(warnings, [Warning::AcksNotAll { acks }, Warning::MinIsrWithoutAcksAll { min_isr: 2 }]);
@@ -524,20 +524,20 @@ fn acks_below_all_is_named_and_so_is_a_min_isr_that_it_makes_idle() {
 
 /// Source: `ProducerConfig`, `retries`.
 #[test]
-fn no_retries_is_named() {
+fn zero_retries_raises_a_warning() {
     assert_eq!(warned(&[("retries", "0")], 3), [Warning::NoRetries]);
 }
 
 /// Source: `CommonClientConfigs.warnDisablingExponentialBackoff` (KIP-580).
 #[test]
-fn a_back_off_above_its_maximum_is_named() {
+fn a_backoff_above_its_maximum_raises_a_warning() {
     let (backoff, max) = (Span::millis(2000), Span::millis(1000));
     assert_eq!(warned(&[("retry.backoff.ms", "2000")], 3), [Warning::StaticRetryBackoff { backoff, max }]);
 }
 
 /// Source: `NetworkClient.handleTimedOutRequests`.
 #[test]
-fn a_long_poll_that_outlasts_the_request_is_named() {
+fn a_long_poll_that_exceeds_the_request_timeout_raises_a_warning() {
     let (wait, timeout) = (Span::millis(30_000), Span::millis(30_000));
     let warnings = warned(&[("fetch.max.wait.ms", "30000")], 3);
     assert_eq!(warnings, [Warning::FetchWaitNotBelowRequestTimeout { wait, timeout }]);
@@ -547,7 +547,7 @@ fn a_long_poll_that_outlasts_the_request_is_named() {
 /// Source: `GroupCoordinatorConfig.validate`, `ConsumerConfig`, KIP-848. Saved runs contain such settings, so they are
 /// still simulated.
 #[test]
-fn what_kafka_would_not_start_with_is_played_and_warned_of() {
+fn settings_that_kafka_would_reject_at_startup_are_simulated_with_a_warning() {
     let keys = |release, set: &[(&str, &str)]| {
         let mut settings = Settings::of(release);
         set.iter().for_each(|(key, value)| settings.set(key, value).expect("within its own bounds"));
@@ -565,7 +565,7 @@ fn what_kafka_would_not_start_with_is_played_and_warned_of() {
 }
 
 #[test]
-fn a_warning_names_its_sentence() {
+fn a_warning_has_a_translation_key() {
     assert_eq!(Warning::SingleReplica.key(), "warning-single-replica");
     assert_eq!(Warning::NoFaultTolerance { replicas: 3 }.key(), "warning-no-fault-tolerance");
 }
@@ -573,7 +573,7 @@ fn a_warning_names_its_sentence() {
 /// Source: KIP-537 (2.5) raised the timeout from 6 s to 18 s. Before KAFKA-5642 (1.1), a broker waited for each
 /// ZooKeeper response.
 #[test]
-fn old_releases_give_zookeeper_sessions_six_seconds_and_ask_one_thing_at_a_time() {
+fn old_releases_use_six_second_zookeeper_sessions_and_one_request_in_flight() {
     let (oldest, middle) = (Settings::of(Release::V0_10), Settings::of(Release::V2_3));
     assert_eq!(
         (oldest.zookeeper_session_timeout, oldest.zookeeper_max_in_flight_requests),
@@ -587,7 +587,7 @@ fn old_releases_give_zookeeper_sessions_six_seconds_and_ask_one_thing_at_a_time(
 }
 
 #[test]
-fn a_real_kafka_key_is_never_called_unknown() {
+fn a_real_kafka_key_is_never_reported_as_unknown() {
     let message = |key| Settings::default().set(key, "1").expect_err("not simulated").to_string();
     // A current key, one removed in 4.0, one removed in 3.0, a topic key, a client key and a prefixed key.
     for key in [

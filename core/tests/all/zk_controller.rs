@@ -64,13 +64,13 @@ fn check(elected: Option<Elected>, expected: Expect) {
 
 /// Source: `PartitionLeaderElectionAlgorithmsTest.testOfflinePartitionLeaderElection`.
 #[test]
-fn of_an_offline_partition_the_first_live_replica_in_the_isr_leads() {
+fn an_offline_partition_elects_the_first_live_replica_in_the_isr() {
     assert_eq!(offline_partition_leader(&nodes(&[2, 4]), &nodes(&[2, 4]), &nodes(&[4]), false), b(4));
 }
 
 /// Source: `testOfflinePartitionLeaderElectionLastIsrOfflineUncleanLeaderElectionDisabled`.
 #[test]
-fn nobody_leads_when_the_isr_is_dead_and_unclean_election_is_not_allowed() {
+fn no_leader_is_elected_when_the_isr_is_dead_and_unclean_election_is_not_allowed() {
     assert_eq!(offline_partition_leader(&nodes(&[2, 4]), &nodes(&[2]), &nodes(&[4]), false), None);
 }
 
@@ -82,7 +82,7 @@ fn the_first_live_replica_leads_when_the_isr_is_dead_and_unclean_election_is_all
 
 /// Source: `testReassignPartitionLeaderElection`, `…WithNoLiveIsr`, `…WithEmptyIsr`.
 #[test]
-fn of_a_target_the_first_that_lives_and_is_in_sync_leads() {
+fn a_reassignment_elects_the_first_live_in_sync_target_replica() {
     assert_eq!(first_live_in_sync(&nodes(&[2, 4]), &nodes(&[2, 4]), &nodes(&[4])), b(4));
     assert_eq!(first_live_in_sync(&nodes(&[2, 4]), &nodes(&[2]), &nodes(&[4])), None);
     assert_eq!(first_live_in_sync(&nodes(&[2, 4]), &nodes(&[]), &nodes(&[2])), None);
@@ -100,7 +100,7 @@ fn only_the_first_replica_is_preferred() {
 
 /// Source: `Election.leaderForOffline`: the ISR is restricted to live replicas, and the epoch increases by one.
 #[test]
-fn a_clean_election_keeps_of_the_isr_who_lives() {
+fn a_clean_election_keeps_only_live_isr_members() {
     check(
         decide(CLEAN, &[2, 3], &[], &[1, 3], false),
         expect!["leader=Some(3) isr=[3] epoch=5 Recovered InSync told=[2, 3]"],
@@ -109,7 +109,7 @@ fn a_clean_election_keeps_of_the_isr_who_lives() {
 
 /// Source: `Election.leaderForOffline`, KIP-704.
 #[test]
-fn after_an_unclean_election_the_leader_stands_alone_and_recovers() {
+fn after_an_unclean_election_the_leader_is_alone_in_the_isr_and_recovering() {
     check(
         decide(CLEAN, &[2, 3], &[], &[1], true),
         expect!["leader=Some(2) isr=[2] epoch=5 Recovering Unclean told=[2, 3]"],
@@ -120,7 +120,7 @@ fn after_an_unclean_election_the_leader_stands_alone_and_recovers() {
 /// Source: `testControlledShutdownPartitionLeaderElection`, `…LastIsrShuttingDown`,
 /// `…AllIsrSimultaneouslyShutdown`; `Election.leaderForControlledShutdown`.
 #[test]
-fn who_shuts_down_leaves_the_isr_unless_nobody_would_be_left() {
+fn a_stopping_broker_leaves_the_isr_unless_it_is_the_last_member() {
     check(
         decide(Strategy::ControlledShutdown, &[1, 2, 3], &[1], &[1, 2], false),
         expect!["leader=Some(2) isr=[2] epoch=5 Recovered InSync told=[1, 2, 3]"],
@@ -141,7 +141,7 @@ fn a_preferred_election_leaves_the_isr_as_it_is() {
 
 /// Source: `ControllerContextTest.testReassignTo`, `testReassignToIdempotence`; KIP-455.
 #[test]
-fn a_reassignment_names_its_target_first_and_then_who_will_go() {
+fn a_reassignment_lists_the_target_replicas_before_those_being_removed() {
     let begun = ReplicaAssignment::of(nodes(&[1, 2, 3])).reassign_to(nodes(&[3, 5, 6]));
     assert_eq!(begun.replicas, nodes(&[3, 5, 6, 1, 2]));
     assert_eq!((begun.adding, begun.removing), (nodes(&[5, 6]), nodes(&[1, 2])));
@@ -153,7 +153,7 @@ fn a_reassignment_names_its_target_first_and_then_who_will_go() {
 
 /// Source: `AdminUtils.assignReplicasToBrokersRackUnaware`.
 #[test]
-fn replicas_are_dealt_round_the_brokers_and_the_others_stand_further_off_each_round() {
+fn replicas_are_assigned_round_robin_with_a_shift_that_grows_each_round() {
     let brokers = [1, 2, 3, 4, 5].map(NodeId::broker);
     let assigned = assign_replicas(&brokers, 10, 3, &mut Out::new(4));
     let text: Vec<String> = assigned.iter().map(NodeList::to_string).collect();

@@ -354,7 +354,7 @@ mod tests {
 
     /// Source: an incomplete search must be reported as incomplete.
     #[test]
-    fn a_limit_that_ends_the_search_is_named() {
+    fn the_limit_that_ends_a_search_is_reported() {
         let search = counters(Limits { states: 9, ..Limits::default() });
         assert_eq!((search.states(), search.cut()), (9, Some(Cut::States)));
         let search = counters(Limits { depth: 4, ..Limits::default() });

@@ -93,7 +93,7 @@ mod tests {
 
     /// Source: the definition of a set.
     #[test]
-    fn a_fingerprint_is_new_once_also_after_the_table_grew() {
+    fn fingerprints_are_still_recognized_after_the_table_grows() {
         let mut seen = Seen::default();
         let keys: Vec<u64> = (0..10_000).map(|n| fold(7, n)).collect();
         assert!(keys.iter().all(|&key| seen.insert(key) == Ok(true)));

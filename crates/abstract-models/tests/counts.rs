@@ -72,14 +72,14 @@ fn kip_279_needs_three_replicas_to_lose_a_record() {
 
 /// Source: Kip320FirstTry.tla.
 #[test]
-fn the_first_try_of_kip_320_is_safe_with_two_replicas() {
+fn the_first_draft_of_kip_320_is_safe_with_two_replicas() {
     assert_eq!(published(Spec::Kip320FirstTry, [2, 2, 2, 1]), (1_165, 15, None, None));
     assert_eq!(published(Spec::Kip320FirstTry, [2, 2, 2, 2]), (8_429, 18, None, None));
 }
 
 /// Source: Kip320FirstTry.tla, where TLC gives the lengths. States and depth: regression.
 #[test]
-fn the_first_try_of_kip_320_violates_weak_isr_before_strong_isr() {
+fn the_first_draft_of_kip_320_violates_weak_isr_before_strong_isr() {
     assert_eq!(published(Spec::Kip320FirstTry, [3, 2, 2, 2]), (1_437_076, 28, Some(12), Some(13)));
 }
 
@@ -144,7 +144,7 @@ fn without_the_truncation_epoch_check_both_invariants_fail() {
 
 /// Source: measured with TLC.
 #[test]
-fn no_rule_of_kip_320_is_missed_with_two_replicas() {
+fn removing_any_one_kip_320_rule_is_safe_with_two_replicas() {
     for rule in Rule::ALL {
         let (_, _, weak, strong) = mutant(rule, [2, 2, 2, 3]);
         assert_eq!((weak, strong), (None, None), "{}", rule.name());
@@ -175,7 +175,7 @@ fn a_wider_state_gives_the_same_numbers() {
 
 /// Source: an incomplete search must be reported as incomplete.
 #[test]
-fn a_search_that_was_cut_short_says_so() {
+fn an_incomplete_search_is_reported_as_incomplete() {
     let model = SmallPartition::new(Rules::of(Spec::Kip320), size([3, 2, 2, 2])).unwrap();
     let search = Explorer::new(model, Limits { states: 1_000, ..Limits::default() }).run();
     assert_eq!((search.states(), search.cut()), (1_000, Some(Cut::States)));

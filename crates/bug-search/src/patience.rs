@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_goal_is_late_when_its_limit_is_over_and_nothing_got_better() {
+    fn a_goal_is_late_when_its_deadline_passes_without_progress() {
         let (sim, id, mut patience) = settled();
         assert!(!patience.is_late(Goal::V8, &sim));
         patience.since[PARTITIONS] = Time::ZERO;

@@ -469,7 +469,7 @@ mod tests {
     }
 
     #[test]
-    fn the_size_of_slices_does_not_matter() {
+    fn the_slice_size_does_not_affect_the_run() {
         let (genesis, plan) = draw(5, &PRESETS[0]);
         let mut run = Run::new(genesis, plan).expect("a valid genesis");
         while !run.advance(7) {}

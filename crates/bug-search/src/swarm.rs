@@ -452,7 +452,7 @@ mod tests {
     use crate::preset::PRESETS;
 
     #[test]
-    fn every_drawn_cluster_is_valid() {
+    fn every_generated_cluster_is_valid() {
         for preset in PRESETS {
             for seed in 0..300 {
                 let (genesis, _) = draw(seed, preset);
@@ -463,7 +463,7 @@ mod tests {
 
     /// Source: Ongaro's thesis, section 6.4.1: a lease assumes bounded clock drift.
     #[test]
-    fn no_lease_is_drawn_with_clocks_that_go_wrong() {
+    fn leases_are_not_generated_together_with_clock_faults() {
         let preset = Preset::find("kafkaraft").expect("a preset");
         let drawn: Vec<_> = (0..300).map(|seed| draw(seed, preset)).collect();
         let mode =
@@ -475,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_seed_draws_the_same_run() {
+    fn the_same_seed_generates_the_same_run() {
         for preset in PRESETS {
             assert_eq!(draw(7, preset), draw(7, preset));
             assert_ne!(draw(7, preset), draw(8, preset));

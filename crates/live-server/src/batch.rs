@@ -348,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn the_library_reads_what_is_built_here() {
+    fn the_library_decodes_the_batches_that_we_encode() {
         use kafka_protocol::records::RecordBatchDecoder;
         let mut placed = Vec::new();
         place(&single_record(None, Some(b"x"), 5, ProducerIdAndEpoch::NONE), (40, 3), &mut placed);
@@ -360,7 +360,7 @@ mod tests {
 
     /// Source: EndTransactionMarkerTest, ControlRecordType.
     #[test]
-    fn the_end_of_a_transaction_is_a_control_batch_of_its_producer() {
+    fn a_transaction_marker_is_a_control_batch_with_its_producers_id() {
         use kafka_protocol::records::RecordBatchDecoder;
         let producer = ProducerIdAndEpoch { producer_id: ProducerId(1000), epoch: ProducerEpoch(3) };
         for (commit, kind) in [(false, 0), (true, 1)] {

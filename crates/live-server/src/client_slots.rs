@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_becomes_one_word() {
+    fn a_client_name_becomes_a_single_token() {
         assert_eq!(
             ["my app #1", "shop", "", "订单"].map(to_token),
             ["my-app--1", "shop", "client", "client"]

@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_header_is_read_and_the_body_is_left() {
+    fn parsing_a_header_leaves_the_body() {
         let frame = [0, 0, 0, 13, 0, 3, 0, 4, 0, 0, 0, 9, 0, 1, b'x', 7, 7];
         let request = read(&mut &frame[..]).and_then(Request::of).expect("a request");
         assert_eq!((request.key, request.version, request.correlation), (3, 4, 9));
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_that_are_too_long_cut_off_or_of_another_protocol_end_the_connection() {
+    fn oversized_truncated_or_foreign_frames_close_the_connection() {
         assert!(matches!(read(&mut &[127, 0, 0, 0][..]), Err(Disconnect::Broken(_))));
         assert!(matches!(read(&mut &[255, 0, 0, 0][..]), Err(Disconnect::Broken(_))));
         assert!(matches!(read(&mut &b"GET / HTTP/1.1"[..]), Err(Disconnect::Broken(_))));

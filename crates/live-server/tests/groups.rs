@@ -71,7 +71,7 @@ fn commit(client: &mut Client, (member, epoch): (&str, i32), offset: i64) -> i16
 }
 
 #[test]
-fn members_with_ids_of_their_own_share_a_topic_and_a_new_coordinator_knows_them() {
+fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover() {
     let (live, addresses) = start(THREE);
     let orders = topic(&addresses, "orders");
     let mut client = coordinator(&addresses, 0, "billing", "first");
@@ -164,7 +164,7 @@ fn a_regex_subscription_gets_the_matching_topics() {
 
 /// Clients can choose arbitrary ids, and a coordinator must be able to read back any id that it writes.
 #[test]
-fn members_with_the_strangest_ids_are_known_to_the_next_coordinator_or_refused() {
+fn members_with_unusual_ids_survive_a_coordinator_failover_or_are_rejected() {
     let (live, addresses) = start(THREE);
     let mut client = coordinator(&addresses, 0, "billing", "strange");
     let long = "m".repeat(249);
@@ -260,7 +260,7 @@ fn a_rejoining_static_member_keeps_its_assignment_and_fences_its_old_id() {
 
 /// Source: KIP-848 is available from 4.0; `ApiKeys` in 2.8.
 #[test]
-fn an_old_broker_offers_what_it_had() {
+fn an_old_broker_offers_only_the_apis_of_its_release() {
     let (live, addresses) = start("release 2.8\nbrokers 1\n");
     let mut client = Client::to(addresses[0], "old");
     let told: ApiVersionsResponse = client.ask(

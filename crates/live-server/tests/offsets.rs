@@ -176,7 +176,7 @@ impl Billing {
 
 /// Source: `OffsetMetadataManager.commitOffset`, `fetchOffsets`, `replay`.
 #[test]
-fn metadata_and_leader_epochs_are_returned_with_their_offsets_also_by_the_next_coordinator() {
+fn offset_metadata_and_leader_epochs_are_returned_even_after_a_coordinator_failover() {
     let mut group = Billing::start();
     assert_eq!(group.commit("orders", &[(1, 0, "first"), (2, 0, "second")]), [0, 0]);
     assert_eq!(group.commit("orders", &[(5, 3, "my note # 订单"), (6, -1, "")]), [0, 0]);

@@ -99,7 +99,7 @@ fn a_fetch_waits_for_min_bytes_until_its_timeout() {
 }
 
 #[test]
-fn a_new_leader_says_where_the_epoch_before_it_ends() {
+fn a_new_leader_reports_the_end_offset_of_the_previous_epoch() {
     let (live, addresses) = start(THREE);
     let orders = topic(&addresses, "orders");
     let first = orders.partitions[0].leader_id.0;

@@ -169,7 +169,7 @@ fn a_batch_that_unpacks_to_more_than_the_limit_is_rejected() {
 }
 
 #[test]
-fn one_record_from_tomorrow_rejects_its_batch() {
+fn one_record_with_a_future_timestamp_fails_its_batch() {
     let mut broker = Broker::with("");
     let response = broker
         .produce(Compression::Gzip, &[now(), now() + 24 * HOUR, now()].map(|time| (None, Some(10), time)));

@@ -194,7 +194,7 @@ impl Producer {
 }
 
 #[test]
-fn a_second_producer_with_the_same_id_aborts_what_is_open_and_fences_the_first() {
+fn a_second_producer_with_the_same_id_aborts_the_open_transaction_and_fences_the_first() {
     let (live, addresses) = start(THREE);
     let mut first = Producer::new(&addresses, "first");
     assert_eq!((first.add_partition(), first.send("lost")), (0, 0));
@@ -220,7 +220,7 @@ fn a_second_producer_with_the_same_id_aborts_what_is_open_and_fences_the_first()
 }
 
 #[test]
-fn offsets_that_belong_to_a_transaction_count_when_it_is_committed() {
+fn transactional_offsets_take_effect_when_the_transaction_commits() {
     let (live, addresses) = start(THREE);
     let mut producer = Producer::new(&addresses, "shop");
     let add = AddOffsetsToTxnRequest::default()
@@ -316,7 +316,7 @@ fn an_abort_right_after_a_commit_does_not_fence_the_producer() {
 
 /// Source: TransactionStateManager.validateTransactionTimeoutMs.
 #[test]
-fn the_largest_transaction_timeout_is_a_setting_of_the_brokers() {
+fn the_maximum_transaction_timeout_is_a_broker_setting() {
     let (live, addresses) = start(&format!("{THREE}set transaction.max.timeout.ms 1000000\n"));
     let mut coordinator = coordinator(&addresses, 1, "shop", "shop");
     let errors = [1_000_000, 1_000_001, 0].map(|timeout| {

@@ -77,14 +77,14 @@ fn unknown_paths_are_not_found() {
 }
 
 #[test]
-fn a_port_in_use_gives_the_next_free_one() {
+fn a_port_in_use_falls_back_to_the_next_free_one() {
     let (first, _) = serve("a");
     let second = Server::start(Site::default(), first.port()).unwrap();
     assert!(second.port() > first.port());
 }
 
 #[test]
-fn an_open_page_hears_of_a_new_build_and_gets_it() {
+fn an_open_page_is_notified_of_a_new_build_and_can_load_it() {
     let (server, _) = serve("old");
     let (before, mut lines) = listen(&server);
     let mut site = Site::default();
@@ -95,7 +95,7 @@ fn an_open_page_hears_of_a_new_build_and_gets_it() {
 }
 
 #[test]
-fn the_program_and_an_open_page_talk() {
+fn the_program_and_an_open_page_exchange_messages() {
     let (server, _) = serve("page");
     let pages = [listen(&server).1, listen(&server).1];
     let said = server.hear();

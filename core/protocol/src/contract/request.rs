@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn owned_and_recent_requests_are_kept_and_the_others_are_freed() {
+    fn owned_and_recent_requests_are_kept_and_the_rest_are_freed() {
         let mut table = Table::new(10 * ENTRY_BYTES);
         let (owned, unowned) = (table.insert(request(0)), table.insert(request(1)));
         let owner = Arc::clone(&table.entries[&owned].message);

@@ -226,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_timer_reads_back_as_it_was_printed() {
+    fn a_timer_round_trips_through_text() {
         for text in ["Election", "LogDirFailure", "QuorumRequest:controller-2", "DelayedFetch:3"] {
             assert_eq!(Timer::parse(text).map(|timer| format!("{timer}")).as_deref(), Ok(text));
         }

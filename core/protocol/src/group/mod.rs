@@ -69,7 +69,7 @@ mod tests {
 
     /// Source: GroupCoordinatorService.partitionFor, `Utils.abs(groupId.hashCode()) % numPartitions`.
     #[test]
-    fn a_group_is_kept_by_the_partition_of_its_hash() {
+    fn a_group_is_stored_in_the_partition_that_its_hash_selects() {
         assert_eq!((of_fifty("group"), of_fifty("my-group"), of_fifty("test-group")), (47, 12, 12));
         assert_eq!((of_fifty("console-consumer"), of_fifty("g1"), of_fifty("g2")), (40, 42, 43));
         assert_eq!((of_fifty("orders"), of_fifty("payments")), (31, 13));
@@ -77,7 +77,7 @@ mod tests {
 
     /// Source: Utils.abs. "polygenelubricants" is a well-known string that hashes to `Integer.MIN_VALUE`.
     #[test]
-    fn the_least_hash_counts_as_zero() {
+    fn the_minimum_hash_counts_as_zero() {
         assert_eq!(of_fifty("polygenelubricants"), 0);
     }
 }

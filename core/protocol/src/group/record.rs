@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_name_has_room_for_a_member_beside_it() {
+    fn the_longest_group_name_leaves_room_for_a_member_id() {
         let group = Text::new(&"g".repeat(crate::id::LONGEST_NAME as usize)).expect("a name");
         let member = member_id(NodeId::consumer(4999), 99_999);
         let record = GroupRecord::new(Kind::Target(member), 3).encode(group, NodeId::broker(1));
@@ -283,7 +283,7 @@ mod tests {
 
     /// Source: GroupCoordinatorRecordSerdeTest.testDeserialize.
     #[test]
-    fn a_fact_is_read_back_from_its_record() {
+    fn a_group_record_round_trips() {
         let (group, member) = (Text::new("ten-lettrs"), member_id(NodeId::consumer(12), 98_765));
         let at = TopicPartition { topic: TopicId(19), partition: 199 };
         let assigned = GroupRecord::of(Kind::Assigned(member), at);
@@ -303,7 +303,7 @@ mod tests {
     /// Source: GroupCoordinatorRecordHelpersTest.testNewConsumerGroupMemberSubscriptionRecord: clients may choose
     /// arbitrary member and instance ids.
     #[test]
-    fn ids_that_clients_have_chosen_are_read_back() {
+    fn client_chosen_ids_round_trip() {
         let text = |text: &str| Text::new(text).expect("it fits");
         for id in ["3XkaQ-_8TvKq0example7A", "consumer-shop", "host:9092=1", "100%3A", "-"] {
             let kind = Kind::Assigned(text(id));
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn a_produced_record_tells_no_fact() {
+    fn an_ordinary_record_does_not_decode_as_a_group_record() {
         let record = |key| Record::new(Text::new(key).expect("short"), NodeId::producer(1), 1);
         assert_eq!(GroupRecord::decode(&record("")), None);
         assert_eq!(GroupRecord::decode(&record("user:42")), None);

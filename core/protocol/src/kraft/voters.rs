@@ -93,7 +93,7 @@ mod tests {
 
     /// Source: `VoterSetHistoryTest.testAddAt`, `testTruncateTo`.
     #[test]
-    fn the_last_set_holds_and_a_cut_brings_the_one_before_back() {
+    fn the_latest_voter_set_applies_and_truncation_restores_the_previous_one() {
         let mut history = VoterHistory::read(set(&[1, 2, 3]), &QuorumDisk::default());
         assert_eq!((history.last(), history.last_offset()), (&set(&[1, 2, 3]), None));
         history.append(Offset(10), set(&[1, 2, 3, 4]), Offset(5));
@@ -108,7 +108,7 @@ mod tests {
 
     /// Source: `VoterSetHistoryTest.testTruncateOldEntries`.
     #[test]
-    fn sets_below_the_log_start_but_the_last_are_forgotten() {
+    fn only_the_latest_voter_set_below_the_log_start_is_kept() {
         let mut history = VoterHistory::read(set(&[1]), &QuorumDisk::default());
         for (offset, numbers) in [(10, &[1, 2][..]), (20, &[1, 2, 3]), (30, &[1, 2, 3, 4])] {
             history.append(Offset(offset), set(numbers), Offset(offset - 5));

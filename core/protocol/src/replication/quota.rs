@@ -107,7 +107,7 @@ mod tests {
     /// Source: `ReplicationQuotaManagerTest.shouldExceedQuotaThenReturnBackBelowBoundAsTimePasses`, with its limit of
     /// 100 per second.
     #[test]
-    fn a_quota_that_is_exceeded_is_kept_again_as_time_passes() {
+    fn an_exceeded_quota_recovers_over_time() {
         let at = |millis| Time::ZERO + Span::millis(millis);
         let mut passed = WindowedRate::default();
         assert!(!passed.exceeds(at(0), 100));

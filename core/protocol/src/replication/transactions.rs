@@ -314,7 +314,7 @@ mod tests {
 
     /// Source: ProducerStateManagerTest.testFirstUnstableOffset, testFirstUnstableOffsetAfterEviction.
     #[test]
-    fn the_first_unstable_offset_is_that_of_the_oldest_open_transaction() {
+    fn the_first_unstable_offset_is_the_start_of_the_oldest_open_transaction() {
         let found = log(&[data(1), data(2), data(1), end(1, true), data(2)]);
         assert_eq!(found.first_unstable_offset(Offset(5)), Some(Offset(1)));
         let found = log(&[data(1), data(2), data(1), end(1, true), end(2, false)]);
@@ -324,7 +324,7 @@ mod tests {
     /// Source: ProducerStateManagerTest.testOnHighWatermarkUpdated ("unreplicatedTxns"): a marker above the high
     /// watermark may still be lost.
     #[test]
-    fn an_end_counts_when_it_is_committed() {
+    fn a_marker_takes_effect_when_it_is_committed() {
         let found = log(&[data(1), end(1, true)]);
         assert_eq!(found.first_unstable_offset(Offset(1)), Some(Offset(0)));
         assert_eq!(found.fate(&data(1), Offset(0), Offset(1)), Some(TransactionFate::Open));
@@ -333,7 +333,7 @@ mod tests {
 
     /// Source: TransactionIndexTest.testCollectAbortedTransactions.
     #[test]
-    fn a_reader_is_told_of_the_aborted_transactions_that_it_meets() {
+    fn a_fetch_lists_the_aborted_transactions_in_its_range() {
         let found = log(&[data(1), end(1, false), data(2), data(1), end(2, true), end(1, false)]);
         let first = |from, until| {
             let found = found.aborted_within(Offset(from), Offset(until));
@@ -345,7 +345,7 @@ mod tests {
     /// Source: ProducerStateManagerTest.testNonTransactionalAppendWithOngoingTransaction, testAppendEmptyControlBatch:
     /// a marker without a transaction does not affect the last stable offset.
     #[test]
-    fn an_end_without_a_transaction_ends_nothing() {
+    fn a_marker_without_an_open_transaction_has_no_effect() {
         let found = log(&[end(1, true)]);
         assert_eq!((found.ended().len(), found.first_unstable_offset(Offset(1))), (0, None));
         assert_eq!(found.last_marker(ProducerId(1)).map(|marker| marker.offset), Some(Offset(0)));

@@ -163,13 +163,13 @@ mod tests {
     }
 
     #[test]
-    fn release_3_9_is_the_last_with_zookeeper_and_the_first_with_a_group_per_partition() {
+    fn release_3_9_is_the_last_with_zookeeper_and_the_first_with_kafkaraft() {
         assert_eq!(Release::of_mode(Mode::ZooKeeper).last(), Some(&Release::V3_9));
         assert_eq!(Release::of_mode(Mode::KafkaRaft), Release::KRAFT);
     }
 
     #[test]
-    fn all_releases_are_named_once_and_in_order() {
+    fn release_names_are_unique_and_sorted() {
         assert!(Release::ALL.is_sorted());
         for release in Release::ALL {
             assert_eq!(Release::parse(release.name()), Some(release));

@@ -401,7 +401,7 @@ mod tests {
 
     /// Source: KIP-996 (4.0), KIP-1166 (4.1), `CandidateState` of 4.1, `LeaderState` of 4.2.
     #[test]
-    fn each_kraft_release_turns_its_own_switches() {
+    fn each_kraft_release_sets_its_own_switches() {
         let [v3_9, v4_0, v4_1, v4_2, v4_3, v4_4] = Release::KRAFT.map(Features::of);
         assert!(!v3_9.pre_vote && v4_0.pre_vote && v4_1.pre_vote && v4_2.pre_vote);
         assert!(!v3_9.unattached_voter_fetches && v4_0.unattached_voter_fetches);
@@ -419,7 +419,7 @@ mod tests {
 
     /// Source: KIP-101 (0.11), KIP-279 (2.0), KIP-320 (2.1), KIP-595 (2.7).
     #[test]
-    fn old_releases_truncate_as_they_did() {
+    fn old_releases_use_their_original_truncation_rules() {
         let truncation = |release| Features::of(release).truncation;
         assert_eq!(truncation(Release::V0_10), Truncation::HighWatermark);
         assert_eq!(truncation(Release::V1_1), Truncation::LeaderEpoch);
@@ -431,7 +431,7 @@ mod tests {
 
     /// Source: KIP-841 (3.3), KAFKA-14154 (3.4), KIP-903 (3.5), KAFKA-15021 (3.6), KAFKA-15221 (3.7).
     #[test]
-    fn the_rules_for_who_may_be_in_an_isr_come_one_by_one() {
+    fn isr_eligibility_rules_are_introduced_release_by_release() {
         let [v3_1, v3_3, v3_4, v3_5, v3_6, v3_7] =
             [Release::V3_1, Release::V3_3, Release::V3_4, Release::V3_5, Release::V3_6, Release::V3_7]
                 .map(Features::of);
@@ -444,7 +444,7 @@ mod tests {
 
     /// Source: KAFKA-6082 (2.1), KIP-380 (2.2), KIP-570 (2.6), KIP-497 (2.7), KAFKA-10149 (3.4).
     #[test]
-    fn the_rules_of_zookeeper_mode_come_one_by_one() {
+    fn zookeeper_mode_rules_are_introduced_release_by_release() {
         let [v2_0, v2_3, v2_6, v2_8, v3_3, v3_4] =
             [Release::V2_0, Release::V2_3, Release::V2_6, Release::V2_8, Release::V3_3, Release::V3_4]
                 .map(Features::of);
@@ -457,7 +457,7 @@ mod tests {
     }
 
     #[test]
-    fn a_switch_is_turned_by_name_and_told_back() {
+    fn a_switch_can_be_set_and_read_by_name() {
         let mut features = Features::of(Release::V4_2);
         assert_eq!(features.set("elr", "off"), Ok(()));
         assert_eq!(features.set("truncation", "high-watermark"), Ok(()));

@@ -140,7 +140,7 @@ mod tests {
 
     /// Source: LeaderEpochFileCacheTest (S-85, S-86).
     #[test]
-    fn a_later_truth_removes_the_lines_that_contradict_it() {
+    fn a_new_epoch_entry_removes_conflicting_entries() {
         assert_eq!(lines(&cache(&[(2, 6), (3, 5)])), [(3, 5)]);
         assert_eq!(lines(&cache(&[(2, 9), (3, 9)])), [(3, 9)]);
         let mut empty_epoch = cache(&[(0, 0), (1, 0)]);
@@ -154,7 +154,7 @@ mod tests {
 
     /// Source: LeaderEpochFileCacheTest (S-78, S-87, S-88).
     #[test]
-    fn truncation_drops_lines_at_either_end() {
+    fn truncation_drops_entries_at_either_end() {
         let mut cache_78 = cache(&[(2, 10), (4, 15), (10, 20)]);
         cache_78.truncate_from_end(Offset(18));
         assert_eq!(cache_78.latest().map(|l| l.epoch.0), Some(4));

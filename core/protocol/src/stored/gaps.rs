@@ -117,14 +117,14 @@ mod tests {
     }
 
     #[test]
-    fn neighbours_are_one_gap_in_whatever_order_they_go() {
+    fn adjacent_gaps_merge_in_any_order() {
         assert_eq!(runs(&gaps(&[5, 3, 4, 9, 3, 10, 0])), [(0, 1), (3, 6), (9, 11)]);
         let found: Vec<u64> = (0..12).filter(|&at| gaps(&[5, 3, 4, 9]).contains(Offset(at))).collect();
         assert_eq!(found, [3, 4, 5, 9]);
     }
 
     #[test]
-    fn a_reader_counts_what_is_there_and_passes_what_is_not() {
+    fn a_read_counts_existing_records_and_skips_gaps() {
         let gaps = gaps(&[2, 3, 4, 7]);
         assert_eq!(gaps.count(Offset(3), Offset(8)), 3);
         assert_eq!(gaps.reach(Offset(0), 2), Offset(2));
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_at_either_end_is_no_gap_any_more() {
+    fn truncation_at_either_end_removes_gaps() {
         let mut gaps = gaps(&[1, 2, 5, 6, 7]);
         gaps.truncate_to(Offset(6));
         gaps.drop_before(Offset(2));

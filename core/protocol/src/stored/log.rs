@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_appended_is_read_back_across_chunks() {
+    fn appended_entries_are_read_back_across_chunks() {
         let log = log(200);
         assert_eq!(log.end(), Offset(200));
         assert_eq!(log.get(Offset(130)).map(|e| e.body), Some(130));
@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_removes_the_suffix_and_the_log_goes_on_from_there() {
+    fn truncation_removes_the_suffix_and_appends_continue_from_there() {
         for cut in [0, 1, 63, 64, 65, 128, 199] {
             let mut log = log(200);
             assert!(log.truncate_to(Offset(cut)));
@@ -309,14 +309,14 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_at_the_end_removes_nothing() {
+    fn truncation_at_the_log_end_removes_nothing() {
         let mut log = log(5);
         assert!(!log.truncate_to(Offset(5)));
         assert_eq!(log.truncations(), 0);
     }
 
     #[test]
-    fn a_log_that_starts_anew_anywhere_goes_on_from_there() {
+    fn a_log_that_is_reset_to_any_offset_continues_from_there() {
         for start in [0, 5, 64, 70, 150, 1000] {
             let mut log = log(150);
             log.reset_to(Offset(start));
@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_without_its_oldest_entries_goes_on_as_before() {
+    fn dropping_the_oldest_entries_does_not_affect_the_rest() {
         for start in [1, 63, 64, 65, 127, 128, 150, 199, 200] {
             let mut log = log(200);
             assert!(log.drop_before(Offset(start)));
@@ -374,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_are_the_same_when_they_agree_where_both_have_entries() {
+    fn logs_match_if_they_agree_where_they_overlap() {
         let (mine, mut theirs) = (log(200), log(200));
         theirs.drop_before(Offset(130));
         assert!(mine.is_same(&theirs) && theirs.is_same(&mine));

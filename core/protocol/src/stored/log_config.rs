@@ -265,7 +265,7 @@ mod tests {
 
     /// Source: LogConfigTest, DynamicBrokerConfigTest: a topic's override takes precedence, under either name.
     #[test]
-    fn a_topic_overrides_its_brokers() {
+    fn a_topic_config_overrides_the_broker_default() {
         let mut settings = Settings::of(Release::V4_2);
         assert!(!LogConfig::of(&settings, &LogOverrides::default()).needs_segments());
         assert_eq!(settings.set("log.retention.ms", "5000"), Ok(()));
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_reads_back_as_it_was_printed() {
+    fn a_value_round_trips_through_text() {
         for (key, text) in [
             (TopicConfig::CleanupPolicy, "compact"),
             (TopicConfig::MinCleanableDirtyRatio, "0.01"),

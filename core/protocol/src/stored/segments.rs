@@ -297,7 +297,7 @@ mod tests {
 
     /// Source: UnifiedLogTest.testSizeBasedLogRoll; LogSegment.shouldRoll: a batch is never split.
     #[test]
-    fn a_batch_that_does_not_fit_begins_a_segment() {
+    fn a_batch_that_does_not_fit_rolls_a_new_segment() {
         let (segments, end) = log(&[2, 2, 1, 2, 2, 9, 1], FOUR);
         assert_eq!((bases(&segments), end), (vec![0, 4, 7, 9, 18], Offset(19)));
         assert_eq!((segments.size(0, end), segments.size(4, end)), (4, 1));
@@ -314,7 +314,7 @@ mod tests {
 
     /// Source: LocalLog.truncateTo, LogCleanerManager.maybeTruncateCheckpoint.
     #[test]
-    fn a_cut_makes_the_segment_in_which_it_lies_active_again() {
+    fn truncation_reactivates_the_segment_that_contains_the_offset() {
         let (mut segments, _) = log(&[2, 2, 2, 2, 2], FOUR);
         segments.cleaned(Offset(8), &[4, 4], 4);
         segments.remove(Offset(5));
@@ -328,7 +328,7 @@ mod tests {
 
     /// Source: UnifiedLog.deleteLogStartOffsetBreachedSegments.
     #[test]
-    fn a_segment_stays_as_long_as_the_log_begins_in_it() {
+    fn a_segment_is_kept_while_it_contains_the_log_start() {
         let (mut segments, _) = log(&[4, 4, 4], FOUR);
         segments.drop_before(Offset(7));
         assert_eq!(bases(&segments), [4, 8]);
@@ -338,7 +338,7 @@ mod tests {
 
     /// Source: LogCleanerTest.testSegmentGrouping.
     #[test]
-    fn cleaned_segments_that_fit_into_one_become_one() {
+    fn cleaned_segments_are_merged_if_they_fit_into_one() {
         let (mut segments, end) = log(&[4, 4, 4, 4], FOUR);
         segments.remove(Offset(0));
         segments.remove(Offset(1));

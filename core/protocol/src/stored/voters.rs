@@ -193,7 +193,7 @@ mod tests {
 
     /// Source: `VoterSetTest.testAddVoter`.
     #[test]
-    fn a_voter_is_added_unless_its_id_is_a_voter_on_whatever_disk() {
+    fn a_voter_cannot_be_added_if_its_id_is_a_voter_on_any_disk() {
         let three = set(&[1, 2, 3]);
         assert_eq!(three.with(at_home(1)), None);
         assert_eq!(three.with(Voter { key: key(2, 99), address: Address(0) }), None);
@@ -203,7 +203,7 @@ mod tests {
 
     /// Source: `VoterSetTest.testRemoveVoter`, `testCannotRemoveToEmptyVoterSet`.
     #[test]
-    fn a_voter_is_removed_by_its_id_and_directory_but_never_the_last() {
+    fn a_voter_is_removed_by_id_and_directory_unless_it_is_the_last() {
         let three = set(&[1, 2, 3]);
         assert_eq!(three.without(key(4, 4)), None);
         assert_eq!(three.without(key(2, 99)), None);
@@ -213,7 +213,7 @@ mod tests {
 
     /// Source: `VoterSetTest.testUpdateVoter`, `testVoterNodeNeedsUpdate` family.
     #[test]
-    fn a_voter_is_updated_only_under_its_own_directory() {
+    fn a_voter_update_requires_a_matching_directory() {
         let three = set(&[1, 2, 3]);
         let moved = Voter { address: Address(5), ..at_home(3) };
         assert!(!three.needs_update(at_home(3)) && three.needs_update(moved));
@@ -226,7 +226,7 @@ mod tests {
 
     /// Source: `VoterSetTest.testIsVoterWithDirectoryId`, `testIsOnlyVoterInStandalone`.
     #[test]
-    fn an_id_on_another_disk_is_no_voter() {
+    fn the_same_id_on_another_disk_is_not_a_voter() {
         let three = set(&[1, 2, 3]);
         assert!(three.contains(key(1, 1)) && !three.contains(key(1, 99)) && !three.contains(key(4, 4)));
         assert!(!three.is_only(key(1, 1)));

@@ -359,7 +359,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_read_as_it_is_printed() {
+    fn a_path_round_trips_through_text() {
         let at = TopicPartition { topic: TopicId(2), partition: 17 };
         for path in [
             Path::Controller,

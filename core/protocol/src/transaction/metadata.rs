@@ -324,7 +324,7 @@ mod tests {
     /// Source: TransactionCoordinatorTest.shouldGenerateNewProducerIdIfNoStateAndNoProducerIdAndEpochProvided,
     /// shouldIncrementEpochAndUpdateMetadataInCompleteCommitState.
     #[test]
-    fn each_producer_that_takes_an_id_over_has_the_next_epoch() {
+    fn each_producer_that_takes_over_an_id_gets_the_next_epoch() {
         assert_eq!(begun().producer, epoch(0));
         let Ok(Init::Next(second)) = begun().init(None, LONG) else { panic!("nothing is open") };
         assert_eq!(second.producer, epoch(1));
@@ -334,7 +334,7 @@ mod tests {
     /// Source: TransactionCoordinatorTest.shouldAbortTransactionOnHandleInitPidWhenExistingTransactionInOngoingState,
     /// shouldRespondWithConcurrentTransactionsOnAddPartitionsWhenStateIsPrepareCommit.
     #[test]
-    fn who_takes_over_an_open_transaction_waits_until_it_is_aborted() {
+    fn taking_over_an_open_transaction_waits_until_it_is_aborted() {
         assert_eq!(ongoing().init(None, LONG), Ok(Init::Abort));
         let aborted = ongoing().fenced();
         assert_eq!((aborted.producer, aborted.state), (epoch(1), TransactionState::PrepareAbort));
@@ -344,7 +344,7 @@ mod tests {
 
     /// Source: TransactionMetadataTest.testAttemptedEpochBumpWithNewlyCreatedMetadata, testEpochBumpWithLastEpoch (KIP-360).
     #[test]
-    fn a_producer_that_asks_for_the_next_epoch_twice_gets_one() {
+    fn a_retried_epoch_bump_bumps_the_epoch_only_once() {
         let Ok(Init::Next(next)) = begun().init(Some(epoch(0)), LONG) else { panic!("it is its own") };
         assert_eq!((next.producer, next.last_epoch), (epoch(1), ProducerEpoch(0)));
         let Ok(Init::Next(again)) = next.init(Some(epoch(0)), LONG) else { panic!("it is the last") };
@@ -355,7 +355,7 @@ mod tests {
 
     /// Source: TransactionCoordinatorTest.shouldReplyWithInvalidPidMappingOnAddPartitions…, shouldRespondWithSuccessOnAddPartitions….
     #[test]
-    fn partitions_that_are_in_a_transaction_are_not_written_again() {
+    fn partitions_already_in_a_transaction_are_not_written_again() {
         assert_eq!(ongoing().add(epoch(0), &[AT], Time(9)), Ok(None));
         assert_eq!(ongoing().verify(epoch(0), &[AT]), Ok(()));
         assert_eq!(begun().verify(epoch(0), &[AT]), Err(ErrorCode::TransactionAbortable));
@@ -363,7 +363,7 @@ mod tests {
 
     /// Source: TransactionCoordinatorTest.testEndTxnWhenStatusIsCompleteCommitAndResultIsCommitInV1, …IsAbortInV1.
     #[test]
-    fn who_ends_a_transaction_twice_is_told_how_it_ended() {
+    fn a_retried_end_txn_returns_the_original_result() {
         let decided = ended(&ongoing(), true, false);
         assert_eq!((decided.producer, decided.state), (epoch(0), TransactionState::PrepareCommit));
         assert_eq!(decided.end(epoch(0), true, false), Err(ErrorCode::ConcurrentTransactions));
@@ -376,7 +376,7 @@ mod tests {
 
     /// Source: TransactionCoordinatorTest.testEndTxnWhenStatusIsCompleteCommitAndResultIsCommitInV2, …IsAbortInV2, KIP-890.
     #[test]
-    fn in_version_2_each_transaction_has_an_epoch_of_its_own() {
+    fn in_version_2_each_transaction_has_its_own_epoch() {
         let decided = ended(&ongoing(), true, true);
         assert_eq!(decided.producer, epoch(1));
         assert_eq!(decided.end(epoch(0), true, true), Err(ErrorCode::ConcurrentTransactions));

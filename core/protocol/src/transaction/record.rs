@@ -106,7 +106,7 @@ mod tests {
 
     /// Source: TransactionLogTest.shouldReadWriteMessages.
     #[test]
-    fn a_state_is_read_back_from_its_records() {
+    fn transaction_state_round_trips_through_its_records() {
         let id = Text::new("billing").expect("short");
         let metadata = TransactionMetadata {
             producer: ProducerIdAndEpoch { producer_id: ProducerId(1000), epoch: ProducerEpoch(3) },

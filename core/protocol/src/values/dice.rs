@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn half_of_what_wanes_is_left_after_each_half_life() {
+    fn waning_spans_are_distributed_by_their_half_life() {
         let mut dice = Rng::new(1);
         let drawn: [Span; 4000] = core::array::from_fn(|_| dice.waning(Span::millis(10)));
         let longer = |than| drawn.iter().filter(|span| **span >= Span::millis(than)).count();

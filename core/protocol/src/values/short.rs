@@ -391,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_map_does_what_a_tree_does_and_has_its_digest() {
+    fn a_short_map_matches_a_btree_map_in_behaviour_and_digest() {
         let (mut dice, mut short, mut tree) = (Rng::stream(7, 1), ShortMap::new(), BTreeMap::new());
         for turn in 0..2000 {
             let key = dice.below(12);
@@ -412,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_set_does_what_a_tree_does_and_has_its_digest() {
+    fn a_short_set_matches_a_btree_set_in_behaviour_and_digest() {
         let (mut dice, mut short, mut tree) = (Rng::stream(8, 1), ShortSet::new(), BTreeSet::new());
         for _ in 0..2000 {
             let item = NodeId::broker(dice.below(12) as u16);

@@ -64,7 +64,7 @@ mod tests {
     use crate::dice::Rng;
 
     #[test]
-    fn lists_of_every_length_are_sorted_and_what_is_equal_keeps_its_order() {
+    fn sorting_is_stable_for_lists_of_every_length() {
         let mut dice = Rng::stream(1, 1);
         for length in 0..100 {
             let mut list: Vec<(u32, usize)> = (0..length).map(|place| (dice.below(10), place)).collect();

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_are_taken_once_and_in_their_order() {
+    fn messages_are_delivered_once_and_in_order() {
         let mut stream = Stream::new(3);
         stream.arrived(place(1), ZooKeeperMessage::SessionClosed);
         assert_eq!(stream.take(), None);
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_first_message_opens_a_connection() {
+    fn only_the_first_message_opens_a_connection() {
         assert_eq!(Stream::opened_by(place(0)), Some(Stream::new(3)));
         assert_eq!(Stream::opened_by(place(1)), None);
         assert!(Stream::new(3).is_of(place(7)));

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_decision_begins_where_its_leader_had_collected_everything_before() {
+    fn batch_boundaries_are_tracked_per_leader_epoch() {
         let mut batches = Batches::default();
         batches.begins(LeaderEpoch(1), Offset(5));
         batches.begins(LeaderEpoch(1), Offset(5));

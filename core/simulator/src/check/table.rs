@@ -389,7 +389,7 @@ mod tests {
 
     /// Source: there is no metadata log with ZooKeeper, no ISR in a Raft group, no ensemble in KRaft.
     #[test]
-    fn each_mode_has_the_rules_that_concern_it() {
+    fn each_mode_has_only_its_applicable_invariants() {
         let of = |mode: Mode| {
             [
                 InvariantId::Z1,
@@ -407,7 +407,7 @@ mod tests {
     }
 
     #[test]
-    fn the_discriminant_of_a_rule_is_its_row() {
+    fn an_invariants_discriminant_is_its_row_index() {
         assert_eq!(InvariantId::K1.invariant().name, "ElectionSafety");
         assert_eq!(format!("{:?}", InvariantId::S9), INVARIANTS[InvariantId::S9 as usize].id);
         assert_eq!(InvariantId::M2 as usize, INVARIANTS.len() - 1);

@@ -203,7 +203,7 @@ mod tests {
     /// Source: `ReplicationControlManager.getTopicEffectiveMinIsr`, which reads the state before the records of the
     /// same event are replayed (`QuorumController.ControllerWriteEvent.run`).
     #[test]
-    fn p4_counts_with_the_replicas_of_partition_0_as_they_were_before_the_decision() {
+    fn p4_uses_the_replicas_that_partition_0_had_before_the_decision() {
         assert!(!p4_is_broken(Offset(4)), "both in one decision");
         assert!(p4_is_broken(Offset(3)), "the second decision knows the first");
     }

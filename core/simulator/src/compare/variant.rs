@@ -195,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_variant_changes_what_it_names_and_nothing_else() {
+    fn a_variant_changes_only_the_settings_that_it_names() {
         let base = Genesis::default();
         let variant = Variant { mode: Some(Mode::ZooKeeper), ..Variant::default() };
         let other = variant.of(&base).expect("a cluster");
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_compared_reads_back_as_it_was_printed() {
+    fn a_dimension_round_trips_through_text() {
         let lines = [
             "compare modes zookeeper kraft kafkaraft",
             "compare releases 0.10.2 4.1",
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn variants_are_every_combination_of_what_is_asked_for() {
+    fn variants_cover_every_combination_of_the_dimensions() {
         let values = [(String::from("acks"), ["1", "all"].map(String::from).to_vec())];
         let all = Variant::all(&[Mode::ZooKeeper, Mode::KRaft], &[], &values);
         let names: Vec<String> = all.iter().map(|variant| variant.name(&Genesis::default())).collect();

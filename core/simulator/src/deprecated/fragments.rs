@@ -323,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_client_asks_for_is_read_as_it_was_printed() {
+    fn client_requests_round_trip_through_text() {
         let names = Names(Vec::from([Text::new("orders").expect("short")]));
         let lines = [
             "records orders-0 17 3 key-1 1000/0/5",

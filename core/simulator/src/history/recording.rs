@@ -109,7 +109,7 @@ mod tests {
     use kraftscope_protocol::time::Span;
 
     #[test]
-    fn the_pieces_of_a_request_share_a_line_and_mean_the_same_again() {
+    fn request_fragments_share_a_line_and_round_trip() {
         let text = "brokers 1\ntopic orders partitions 1\nproducer from outside\n----\nuntil running producer-1\n\
             call producer-1 pass broker-1 records orders-0 0 1 a -\ncall producer-1 pass broker-1 produce all 30s\n\
             call producer-1 pass broker-1 metadata\nrun 1s\n";
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happens_at_the_same_instant_between_two_requests_parts_their_lines() {
+    fn an_action_between_two_simultaneous_requests_splits_their_line() {
         let mut history =
             History::from_text("brokers 1\nproducer from outside\n----\nuntil running producer-1\n")
                 .expect("a run");
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_letter_is_noticed_and_a_text_without_an_end_says_nothing() {
+    fn the_checksum_detects_an_edit_and_is_optional() {
         let text =
             write(&Genesis::default(), &Names::default(), [], Moment { time: Time(2_500_000), nth: 3 });
         assert!(text.starts_with("format 3\n") && text.contains("\nseek 2500ms+3\nend "), "{text}");

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn snapshots_stand_close_at_the_cursor_and_at_the_end_and_take_no_more_than_their_room() {
+    fn snapshots_are_densest_near_the_cursor_and_the_end_and_stay_within_the_size_limit() {
         let mut sim = Sim::new(Genesis::default()).expect("the default makes a cluster");
         let mut all = Snapshots::of(&sim);
         let weight = MAX_TOTAL_BYTES / 20;

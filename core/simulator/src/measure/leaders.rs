@@ -236,7 +236,7 @@ mod tests {
     /// Broker 1 leads partition 0 and broker 2 leads partition 1. Broker 1 dies after 2 s, and broker 2 takes over
     /// after 9 s.
     #[test]
-    fn a_partition_is_without_a_leader_from_the_death_of_one_until_another_was_told() {
+    fn a_partition_is_leaderless_from_the_leaders_crash_until_its_successor_is_notified() {
         let mut leaders = Leaders::default();
         leaders.leads(ONE, broker(1), LeaderEpoch(0), NONE);
         leaders.leads(TWO, broker(2), LeaderEpoch(0), NONE);
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_stands_still_leads_again_when_it_goes_on_but_a_dead_one_has_forgotten() {
+    fn a_paused_leader_leads_again_on_resume_but_a_crashed_one_does_not() {
         let mut leaders = Leaders::default();
         leaders.leads(ONE, broker(1), LeaderEpoch(0), NONE);
         leaders.health(broker(1), false, false);
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_told_a_lower_epoch_leads_nothing() {
+    fn a_leader_with_a_stale_epoch_does_not_count() {
         let mut leaders = Leaders::default();
         leaders.leads(ONE, broker(1), LeaderEpoch(0), NONE);
         leaders.follows(ONE, broker(3), LeaderEpoch(1), Some(broker(2)));
@@ -281,7 +281,7 @@ mod tests {
     /// Source: in ZooKeeper mode the controller takes a dead follower out of the ISR in a new leader epoch
     /// (`ReplicaStateMachine`, `removeReplicasFromIsr`).
     #[test]
-    fn who_goes_on_leading_in_a_later_epoch_was_never_missed() {
+    fn an_epoch_bump_for_the_same_leader_causes_no_downtime() {
         let mut leaders = Leaders::default();
         leaders.leads(ONE, broker(1), LeaderEpoch(0), NONE);
         leaders.follows(ONE, broker(3), LeaderEpoch(1), Some(broker(1)));
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn the_leader_of_a_raft_group_needs_a_majority_of_it() {
+    fn a_raft_group_leader_needs_a_majority() {
         let mut leaders = Leaders::default();
         leaders.leads(ONE, broker(1), LeaderEpoch(1), NodeList::brokers(&[1, 2, 3]));
         leaders.health(broker(2), false, true);

@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failover_lasts_from_the_loss_of_a_controller_to_the_next_one() {
+    fn a_failover_lasts_from_the_loss_of_a_controller_until_the_next_is_active() {
         let (one, two) = (NodeId::controller(1), NodeId::controller(2));
         let mut office = ControllerDowntime::default();
         office.taken(one, Time(5));
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_controller_that_is_heard_again_in_time_was_never_replaced() {
+    fn a_controller_that_recovers_in_time_causes_no_failover() {
         let mut office = ControllerDowntime::default();
         office.taken(NodeId::controller(1), Time(5));
         office.left(NodeId::controller(1), Time(10));
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_controller_that_died_is_missing_until_it_takes_office_again() {
+    fn a_crashed_controller_counts_as_missing_until_it_is_active_again() {
         let mut office = ControllerDowntime::default();
         office.taken(NodeId::controller(1), Time(5));
         office.died(NodeId::controller(1), Time(10));

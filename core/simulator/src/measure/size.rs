@@ -383,7 +383,7 @@ mod tests {
 
     /// Source: KIP-227: an unchanged partition is omitted from a session's requests and responses.
     #[test]
-    fn a_fetch_lists_a_partition_only_when_something_about_it_is_new() {
+    fn a_fetch_lists_a_partition_only_when_it_has_changed() {
         let (follower, leader) = (NodeId::broker(2), NodeId::broker(1));
         let mut sessions = Sessions::default();
         let mut ask = |offset| bytes(follower, leader, &asked(offset), &mut sessions);

@@ -196,12 +196,12 @@ mod tests {
         pause broker-1\nrun 12s\nresume broker-1\nrun 2s\ncrash broker-2\nrun 12s\nstart broker-2\nrun 5s\n";
 
     #[test]
-    fn the_notes_tell_what_a_node_was_with_kraft() {
+    fn node_states_are_derived_from_notes_in_kraft_mode() {
         compare(&format!("controllers 3\n{FAULTS}crash controller\nrun 5s\n"));
     }
 
     #[test]
-    fn the_notes_tell_what_a_node_was_with_zookeeper() {
+    fn node_states_are_derived_from_notes_in_zookeeper_mode() {
         compare(&format!("mode zookeeper\n{FAULTS}"));
     }
 }

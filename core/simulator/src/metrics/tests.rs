@@ -71,12 +71,12 @@ const FAULTS: &str = "crash broker-3\nrun 12s\ncrash broker-2\nrun 12s\ncrash br
     run 5s\nstart broker-2\nstart broker-3\nrun 5s\npause broker-2\nrun 40s\nresume broker-2\nrun 5s\n";
 
 #[test]
-fn gauges_are_what_the_picture_shows_with_kraft() {
+fn gauges_match_the_view_in_kraft_mode() {
     compare(&format!("controllers 3\n{CLUSTER}{FAULTS}crash controller\nrun 5s\n"));
 }
 
 #[test]
-fn gauges_are_what_the_picture_shows_with_zookeeper() {
+fn gauges_match_the_view_in_zookeeper_mode() {
     compare(&format!("mode zookeeper\n{CLUSTER}{FAULTS}"));
 }
 
@@ -99,7 +99,7 @@ fn partitions_are_under_replicated_then_below_min_isr_then_offline() {
 
 /// Source: `Partition.maybeShrinkIsr`: leaders count their own shrinks, but removals by the controller are not counted.
 #[test]
-fn a_slow_follower_is_shrunk_and_expanded_and_a_dead_one_only_taken_out() {
+fn a_slow_follower_counts_as_an_isr_shrink_and_expand_but_a_dead_one_does_not() {
     let (_, metrics) = after("cut broker-3 broker-1\nrun 60s\nheal broker-3 broker-1\nrun 5s\n");
     assert_eq!((sum(&metrics, SHRINKS), sum(&metrics, EXPANDS)), (2, 2));
     let (_, metrics) = after("crash broker-3\nrun 12s\n");
@@ -107,7 +107,7 @@ fn a_slow_follower_is_shrunk_and_expanded_and_a_dead_one_only_taken_out() {
 }
 
 #[test]
-fn an_old_controller_that_wakes_up_is_a_second_one_for_a_moment() {
+fn a_resumed_old_controller_briefly_counts_as_a_second_active_one() {
     let (history, metrics) = after("pause controller 10s\nrun 12s\n");
     assert_eq!(metrics.value(CONTROLLERS, history.now()), Some(1));
     assert_eq!(most(&metrics, CONTROLLERS), 2);
@@ -137,7 +137,7 @@ fn a_produce_request_takes_as_long_as_its_leader_waits_for_the_isr() {
 }
 
 #[test]
-fn records_are_counted_in_the_second_in_which_they_came() {
+fn records_are_counted_in_the_second_of_their_arrival() {
     let (history, metrics) = after("run 3s\n");
     let appended = history.notes(0..history.note_count()).filter_map(|log| match log.note {
         Note::RecordsAppended { count, .. } => Some((log.time, count)),
@@ -153,7 +153,7 @@ fn records_are_counted_in_the_second_in_which_they_came() {
 
 /// Source: `ReplicaManager.appendToLocalLog`: not enough replicas is a failure, a wrong leader is not.
 #[test]
-fn a_produce_below_min_isr_is_refused_and_fails_in_the_end() {
+fn a_produce_below_min_isr_is_rejected_and_eventually_fails() {
     let (_, metrics) = after("crash broker-3\nrun 12s\ncrash broker-2\nrun 150s\n");
     assert!(sum(&metrics, FAILED_PRODUCE) > 10);
     assert!(sum(&metrics, ERRORS) > 0);
@@ -162,14 +162,14 @@ fn a_produce_below_min_isr_is_refused_and_fails_in_the_end() {
 }
 
 #[test]
-fn a_consumer_that_stands_still_falls_behind_and_catches_up() {
+fn a_paused_consumer_falls_behind_and_catches_up() {
     let (history, metrics) = after("run 1s\npause consumer-1\nrun 8s\nresume consumer-1\nrun 2s\n");
     assert!(metrics.value(LAG, Time(history.now().0 - 2_500_000)).is_some_and(|lag| lag >= 5));
     assert!(metrics.value(LAG, history.now()).is_some_and(|lag| lag <= 1));
 }
 
 #[test]
-fn a_mode_has_the_metrics_that_it_has() {
+fn each_mode_has_only_its_applicable_metrics() {
     let names = |mode| METRICS.iter().filter(|metric| metric.exists(mode)).count();
     assert_eq!([Mode::KRaft, Mode::ZooKeeper, Mode::KafkaRaft].map(names), [13, 12, 7]);
 }

@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_reads_the_same_however_it_was_saved() {
+    fn a_text_parses_the_same_however_an_editor_saved_it() {
         let clean = "brokers 3\n----\nrun 5s\n";
         let units: Vec<u16> = clean.encode_utf16().collect();
         let utf16 = |mark: [u8; 2], bytes: fn(u16) -> [u8; 2]| {

@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_zero_of_an_old_recording_becomes_unlimited() {
+    fn zero_becomes_unlimited_only_in_old_recordings() {
         let run = "topic a retention.bytes 0 segment.bytes 0\nset metadata.max.retention.bytes 0\n----\n\
                    @5s call controller-1 config a retention.bytes 0\n";
         let migrated = "format 2\ntopic a retention.bytes -1 segment.bytes 0\nset metadata.max.retention.bytes 0\n----\n\

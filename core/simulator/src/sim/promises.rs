@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_grow_together() {
+    fn adjacent_ranges_are_merged() {
         let mut promises = AckedRecords::default();
         for (first, end) in [(0, 2), (5, 6), (2, 5), (9, 10), (3, 4)] {
             promises.add(NodeId::producer(1), first, end);

@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_the_other_cluster_does_not_have_cannot_be_crashed_in_it() {
+    fn a_server_that_the_target_cluster_lacks_cannot_be_crashed() {
         let crash = |node| Action::Crash(node, Loss::Nothing);
         let (zookeeper, kraft) = (world(Mode::ZooKeeper), world(Mode::KRaft));
         assert_eq!(adapt(crash(NodeId::controller(1)), &zookeeper), None);
@@ -135,7 +135,7 @@ mod tests {
 
     /// Source: an admin request goes to the controller or, in ZooKeeper mode, to the znode tree through any broker.
     #[test]
-    fn what_is_asked_of_the_controller_goes_to_whoever_may_be_it() {
+    fn a_controller_command_is_routed_to_the_target_clusters_controller() {
         let mut world = world(Mode::ZooKeeper);
         world.slots[1].health = Health::Up;
         let command = Command::ElectLeader { partition: TopicPartition::default(), unclean: true };
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_of_one_run_is_none_of_the_other() {
+    fn a_message_action_does_not_carry_over_to_another_run() {
         assert_eq!(adapt(Action::Drop(PacketId(7)), &world(Mode::KafkaRaft)), None);
     }
 }

@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_clock_counts_less_and_its_timers_take_longer() {
+    fn a_slow_clock_falls_behind_and_its_timers_take_longer() {
         let clock = Clock { since: at(10), shown: at(10), percent: 50 };
         assert_eq!(clock.show(at(14)), at(12));
         assert_eq!(clock.takes(Span::secs(2)), Span::secs(4));
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timer_of_a_clock_that_stood_still_has_left_what_it_had() {
+    fn a_timer_keeps_its_remaining_time_while_its_clock_is_stopped() {
         let clock = Clock { since: at(10), shown: at(10), percent: 0 };
         assert_eq!(clock.show(at(14)), at(10));
         assert_eq!(clock.left(at(9), at(13), at(20)), Span::secs(3), "armed before");

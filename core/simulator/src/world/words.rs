@@ -217,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_span_reads_back_as_it_was_printed() {
+    fn a_span_round_trips_through_text() {
         for micros in [0, 1, 250, 1000, 1500, 20_000, 9_000_000, 31_234_567] {
             assert_eq!(span(&show_span(Span(micros))), Ok(Span(micros)));
         }

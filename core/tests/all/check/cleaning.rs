@@ -40,7 +40,7 @@ fn replaced_and_last(lab: &mut Lab) -> (Offset, Offset) {
 
 /// Source: KIP-58, `Cleaner.shouldRetainRecord`.
 #[test]
-fn l8_the_last_value_of_a_key_is_gone() {
+fn l8_detects_that_the_last_value_of_a_key_is_gone() {
     let mut lab = several_keys();
     let (replaced, last) = replaced_and_last(&mut lab);
     assert!(with_segments(&mut lab, |segments| segments.remove(replaced)).is_empty());
@@ -49,7 +49,7 @@ fn l8_the_last_value_of_a_key_is_gone() {
 
 /// Source: `LogCleanerManager.cleanableOffsets`: the active segment is always uncleanable.
 #[test]
-fn l9_a_cleaner_was_in_the_active_segment() {
+fn l9_detects_cleaning_in_the_active_segment() {
     let mut lab = several_keys();
     let end = lab.log(1).leo();
     let rolled = |segments: &mut Segments| segments.roll(end, Time::ZERO);
@@ -66,7 +66,7 @@ fn l9_a_cleaner_was_in_the_active_segment() {
 
 /// Source: KIP-58: "any consumer that reads from the beginning sees at least the final state of all records".
 #[test]
-fn c15_a_reader_does_not_see_the_last_value_of_a_key() {
+fn c15_detects_a_reader_that_misses_the_last_value_of_a_key() {
     let mut lab = several_keys();
     let (replaced, last) = replaced_and_last(&mut lab);
     let mut reads_behind = |gap: Offset| {

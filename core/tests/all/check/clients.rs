@@ -42,7 +42,7 @@ fn entry(lab: &mut Lab, offset: Offset) -> Consumed {
 
 /// Source: Jepsen.
 #[test]
-fn p10_an_acknowledgement_of_nothing() {
+fn p10_detects_an_acknowledgement_without_an_append() {
     let mut lab = Lab::new();
     assert!(lab.look(PRODUCER, vec![sent(1)]).is_empty());
     assert_eq!(lab.look_at(PRODUCER, vec![acknowledged(Offset(2))], answer()), ["P10"]);
@@ -50,7 +50,7 @@ fn p10_an_acknowledgement_of_nothing() {
 
 /// Source: Jepsen.
 #[test]
-fn p11_an_acknowledgement_after_a_failure() {
+fn p11_detects_an_acknowledgement_after_a_failure() {
     let mut lab = Lab::new();
     let failed = Note::ProduceFailed {
         partition: ORDERS,
@@ -65,7 +65,7 @@ fn p11_an_acknowledgement_after_a_failure() {
 
 /// Source: Jepsen.
 #[test]
-fn p11_a_failure_after_an_acknowledgement() {
+fn p11_detects_a_failure_after_an_acknowledgement() {
     let mut lab = Lab::new();
     let failed = Note::ProduceFailed {
         partition: ORDERS,
@@ -79,7 +79,7 @@ fn p11_a_failure_after_an_acknowledgement() {
 
 /// Source: Jepsen, G1a.
 #[test]
-fn c2_a_record_that_was_never_written_is_read() {
+fn c2_detects_a_read_of_a_record_that_was_never_written() {
     let mut lab = Lab::new();
     let offset = lab.append(1, FIRST);
     lab.copy(1).hw = offset.next();
@@ -96,7 +96,7 @@ fn c2_a_record_that_was_never_written_is_read() {
 
 /// Source: Jepsen, inconsistent offsets.
 #[test]
-fn c3_another_record_at_a_known_offset() {
+fn c3_detects_a_different_record_at_a_known_offset() {
     let mut lab = Lab::new();
     let mut read = entry(&mut lab, Offset(1));
     read.record.value += 1;
@@ -106,7 +106,7 @@ fn c3_another_record_at_a_known_offset() {
 
 /// Source: Jepsen, poll-skip.
 #[test]
-fn c5_a_consumer_that_leaves_out_a_record() {
+fn c5_detects_a_consumer_that_skips_a_record() {
     let mut lab = Lab::new();
     let (first, third) = (entry(&mut lab, Offset(0)), entry(&mut lab, Offset(2)));
     let reset = Note::PositionReset { partition: ORDERS, from: Offset(0), to: Offset(0) };
@@ -116,7 +116,7 @@ fn c5_a_consumer_that_leaves_out_a_record() {
 
 /// Source: Jepsen.
 #[test]
-fn c7_a_read_above_the_high_watermark() {
+fn c7_detects_a_read_above_the_high_watermark() {
     let mut lab = Lab::new();
     let offset = lab.append(1, 0);
     let read = entry(&mut lab, offset);
@@ -125,7 +125,7 @@ fn c7_a_read_above_the_high_watermark() {
 
 /// Source: KIP-207.
 #[test]
-fn s14_a_consumer_that_is_sent_back() {
+fn s14_detects_a_consumer_that_is_forced_to_rewind() {
     let mut lab = Lab::new();
     let reset = Note::PositionReset { partition: ORDERS, from: Offset(3), to: Offset(1) };
     assert_eq!(lab.look(CONSUMER, vec![reset]), ["S14"]);
@@ -133,7 +133,7 @@ fn s14_a_consumer_that_is_sent_back() {
 
 /// Source: Jepsen, nonmonotonic-poll.
 #[test]
-fn c5_a_consumer_that_goes_back_without_a_word() {
+fn c5_detects_a_consumer_that_rewinds_silently() {
     let mut lab = Lab::new();
     let (first, second) = (entry(&mut lab, Offset(0)), entry(&mut lab, Offset(1)));
     lab.look(CONSUMER, vec![Note::PositionReset { partition: ORDERS, from: Offset(0), to: Offset(0) }]);

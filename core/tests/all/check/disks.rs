@@ -5,7 +5,7 @@ use kraftscope_core::directories::LogDirSet;
 use kraftscope_core::record::{MetadataRecord, PartitionChange};
 
 #[test]
-fn m1_an_append_exceeds_the_disk() {
+fn m1_detects_an_append_that_exceeds_the_disk() {
     let mut lab = Lab::new();
     let disk = &mut lab.broker(1).replicas.disk;
     disk.set_dirs(1, Some(disk.used(0) + 1));
@@ -17,7 +17,7 @@ fn m1_an_append_exceeds_the_disk() {
 
 /// Source: KIP-858, `ReplicationControlManager.LeaderAcceptor`.
 #[test]
-fn m2_a_replica_in_an_offline_directory_is_elected() {
+fn m2_detects_the_election_of_a_replica_in_an_offline_directory() {
     let mut lab = Lab::new();
     assert!(
         lab.commit(MetadataRecord::OfflineLogDirs { broker: broker(2), offline: LogDirSet::EMPTY.with(0) })

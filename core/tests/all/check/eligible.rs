@@ -37,13 +37,13 @@ fn register_again(lab: &mut Lab) -> Vec<&'static str> {
 
 /// Source: KIP-966: a replica that left an ISR below the minimum still has every committed record.
 #[test]
-fn an_eligible_replica_that_holds_everything_is_fine() {
+fn an_eligible_replica_with_every_committed_record_is_valid() {
     assert_eq!(Lab::new().change(alone()), NOTHING);
 }
 
 /// Source: kip-966 TLA+, LeaderCandidateCompleteness.
 #[test]
-fn s4_an_eligible_replica_without_a_committed_record() {
+fn s4_detects_an_eligible_replica_that_lacks_a_committed_record() {
     let mut lab = Lab::new();
     lab.log(3).truncate_to(Offset(1));
     assert_eq!(lab.change(alone()), ["S4"]);
@@ -51,7 +51,7 @@ fn s4_an_eligible_replica_without_a_committed_record() {
 
 /// Source: kip-966 TLA+, ReplicationQuorumSuperset.
 #[test]
-fn s6_a_leader_that_commits_without_an_eligible_replica() {
+fn s6_detects_a_leader_that_can_commit_without_an_eligible_replica() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(alone()), NOTHING);
     let leader = lab.leader();
@@ -66,7 +66,7 @@ fn s6_a_leader_that_commits_without_an_eligible_replica() {
 /// Source: `ReplicationControlManager.handleBrokerUnfenced`: any unfenced broker can be elected, even one that was
 /// shutting down and was unfenced by a late heartbeat. Such a broker cannot join through an ISR change.
 #[test]
-fn s8_a_broker_that_is_shutting_down_may_be_elected_and_may_not_join() {
+fn s8_lets_a_stopping_broker_be_elected_but_not_join_the_isr() {
     let leave = |lab: &mut Lab| {
         let nobody =
             PartitionChange { leader: Some(None), elr: Some(NodeList::brokers(&[1, 2, 3])), ..isr(&[]) };
@@ -95,7 +95,7 @@ fn s8_a_broker_that_is_shutting_down_may_be_elected_and_may_not_join() {
 
 /// Source: KIP-966, PreviousBrokerEpoch.
 #[test]
-fn s9_a_broker_that_comes_back_without_its_records_and_stays_in_the_isr() {
+fn s9_detects_a_broker_that_returns_without_its_records_and_stays_in_the_isr() {
     let mut lab = Lab::new();
     assert_eq!(lab.power_loss(3, 1), NOTHING);
     assert_eq!(register_again(&mut lab), ["S9"]);
@@ -103,7 +103,7 @@ fn s9_a_broker_that_comes_back_without_its_records_and_stays_in_the_isr() {
 
 /// Source: KIP-966: the broker cannot be elected until it registers again.
 #[test]
-fn s9_a_broker_that_is_down_without_its_records_may_be_eligible() {
+fn s9_allows_an_eligible_replica_that_lost_records_while_it_is_down() {
     let mut lab = Lab::new();
     assert_eq!(lab.power_loss(3, 1), NOTHING);
     assert_eq!(lab.change(alone()), NOTHING);
@@ -147,14 +147,14 @@ fn joins_without_a_disk(fetched: u64) -> Vec<&'static str> {
 /// Source: KIP-903: the controller compares broker epochs, and detects a dead process only by its missing heartbeats.
 /// The leader's assumption also holds for an empty log.
 #[test]
-fn s9_who_had_fetched_nothing_may_join_without_a_disk() {
+fn s9_lets_a_replica_that_had_fetched_nothing_join_after_losing_its_disk() {
     assert_eq!(joins_without_a_disk(0), NOTHING);
     assert_eq!(joins_without_a_disk(1), ["S9"]);
 }
 
 /// Source: kip-966 TLA+, NoGlobalDataLoss: min.insync.replicas=2 tolerates one lost disk.
 #[test]
-fn s11_an_acknowledged_record_that_is_nowhere() {
+fn s11_detects_an_acknowledged_record_that_no_replica_has() {
     let mut lab = Lab::new();
     for number in [2, 3] {
         lab.log(number).truncate_to(Offset(1));
@@ -164,7 +164,7 @@ fn s11_an_acknowledged_record_that_is_nowhere() {
 
 /// Source: KIP-966: the minimum is two, and two disks are lost.
 #[test]
-fn s11_is_not_promised_when_too_many_copies_lost_records() {
+fn s11_is_void_when_too_many_replicas_lost_records() {
     let mut lab = Lab::new();
     for number in [1, 2, 3] {
         assert_eq!(lab.power_loss(number, 1), NOTHING);
@@ -175,7 +175,7 @@ fn s11_is_not_promised_when_too_many_copies_lost_records() {
 
 /// Source: KIP-455: the controller does not know yet that the only remaining replica lost its disk.
 #[test]
-fn s11_is_not_promised_when_a_reassignment_leaves_only_a_copy_that_lost_records() {
+fn s11_is_void_when_a_reassignment_leaves_only_a_replica_that_lost_records() {
     let mut lab = Lab::new();
     assert_eq!(lab.power_loss(3, 1), NOTHING);
     let moved = PartitionChange {
@@ -190,7 +190,7 @@ fn s11_is_not_promised_when_a_reassignment_leaves_only_a_copy_that_lost_records(
 
 /// Source: KIP-704; a zombie of the old epoch may commit while the new leader makes its followers truncate.
 #[test]
-fn s15_is_not_promised_after_an_unclean_election() {
+fn s15_is_void_after_an_unclean_election() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(alone()), NOTHING);
     let elected = PartitionChange {
@@ -208,7 +208,7 @@ fn s15_is_not_promised_after_an_unclean_election() {
 
 /// Source: KIP-966, before 3.7.
 #[test]
-fn s15_is_not_promised_where_the_high_watermark_does_not_wait() {
+fn s15_is_void_if_the_high_watermark_ignores_min_isr() {
     let lab = Lab::with(|features| features.strict_min_isr = false);
     assert_eq!(state(&lab, InvariantId::S15), State::NotApplicable { why: VoidReason::MinIsrNotEnforced });
 }
@@ -216,7 +216,7 @@ fn s15_is_not_promised_where_the_high_watermark_does_not_wait() {
 /// Source: ReplicationControlManager.changePartitionReassignment: a second reassignment replaces the first and drops
 /// the replicas that were still being added.
 #[test]
-fn s17_lets_another_reassignment_drop_who_was_being_added() {
+fn s17_lets_a_second_reassignment_drop_replicas_that_were_being_added() {
     let mut lab = Lab::new();
     let set = |brokers: &[u16]| Some(NodeList::brokers(brokers));
     let adding =
@@ -228,7 +228,7 @@ fn s17_lets_another_reassignment_drop_who_was_being_added() {
 
 /// Source: KAFKA-15665.
 #[test]
-fn s17_a_reassignment_that_shrinks_the_isr_below_the_minimum() {
+fn s17_detects_a_reassignment_that_shrinks_the_isr_below_the_minimum() {
     let mut lab = Lab::new();
     let replicas = Some(NodeList::brokers(&[1, 2]));
     let leader = Some(Some(broker(1)));
@@ -237,7 +237,7 @@ fn s17_a_reassignment_that_shrinks_the_isr_below_the_minimum() {
 
 /// Source: KIP-455.
 #[test]
-fn s17_a_reassignment_that_completes_without_who_was_added() {
+fn s17_detects_a_reassignment_that_completes_without_the_added_replicas() {
     let mut lab = Lab::new();
     let adding = |brokers: &[u16]| Some(NodeList::brokers(brokers));
     assert_eq!(lab.change(PartitionChange { adding: adding(&[3]), ..isr(&[1, 2]) }), NOTHING);
@@ -263,13 +263,13 @@ fn elected(in_sync: &[u16], eligible: &[u16]) -> PartitionChange {
 /// Source: `PartitionChangeBuilder.build`: `maybePopulateTargetElr` runs before `tryElection`, which removes only the
 /// new leader from the ELR.
 #[test]
-fn p4_an_election_from_the_elr_may_leave_the_rest_of_it() {
+fn p4_lets_an_election_from_the_elr_keep_the_other_eligible_replicas() {
     assert_eq!(leaderless(&[1, 2, 3]).change(elected(&[1], &[2, 3])), NOTHING);
 }
 
 /// Source: as above; the next change finds the ISR large enough and clears the ELR, including dropped replicas.
 #[test]
-fn p4_an_elr_that_no_election_leaves() {
+fn p4_detects_an_elr_that_no_election_explains() {
     let mut lab = leaderless(&[1, 2]);
     assert_eq!(lab.change(elected(&[1], &[2])), NOTHING);
     assert!(lab.change(PartitionChange { elr: Some(NodeList::brokers(&[3])), ..isr(&[1]) }).contains(&"P4"));
@@ -282,7 +282,7 @@ fn p4_an_elr_that_no_election_leaves() {
 
 /// Source: `PartitionChangeBuilder.maybeUpdateRecordElr`, `maybeUpdateLastKnownLeader`.
 #[test]
-fn p4_the_last_leader_is_known_until_somebody_leads() {
+fn p4_keeps_the_last_known_leader_until_a_leader_is_elected() {
     let (elr, last_known_elr) = (Some(NodeList::EMPTY), Some(NodeList::brokers(&[1])));
     let waits = PartitionChange { elr, last_known_elr, ..isr(&[1]) };
     assert_eq!(leaderless(&[1]).change(waits), NOTHING);
@@ -295,7 +295,7 @@ fn p4_the_last_leader_is_known_until_somebody_leads() {
 /// the minimum from the replicas of partition 0, so another partition may keep an ELR even though it has only one
 /// replica.
 #[test]
-fn a_dropped_replica_that_comes_back_as_eligible_voids_the_promise() {
+fn a_dropped_replica_that_returns_as_eligible_voids_the_guarantee() {
     let partition = TopicPartition { partition: 1, ..ORDERS };
     let brokers = |numbers: &[u16]| Some(NodeList::brokers(numbers));
     let leader = Some(Some(broker(2)));
@@ -317,7 +317,7 @@ fn a_dropped_replica_that_comes_back_as_eligible_voids_the_promise() {
 /// Source: a reassignment removes replicas and deletes their logs, while a leader that has not seen it yet still counts
 /// their fetch offsets.
 #[test]
-fn s1_s15_do_not_ask_a_dropped_replica_for_its_log() {
+fn s1_s15_ignore_the_log_of_a_dropped_replica() {
     let mut lab = Lab::new();
     let replicas = Some(NodeList::brokers(&[1, 2]));
     assert_eq!(lab.change(PartitionChange { replicas, ..isr(&[1, 2]) }), NOTHING);
@@ -333,7 +333,7 @@ fn s1_s15_do_not_ask_a_dropped_replica_for_its_log() {
 
 /// Source: PartitionReassignmentRevert: no ISR member is left, so the first replica is used.
 #[test]
-fn an_unclean_return_from_a_reassignment_voids_the_promise() {
+fn an_unclean_reassignment_revert_voids_the_guarantee() {
     let mut lab = Lab::new();
     let set = |brokers: &[u16]| Some(NodeList::brokers(brokers));
     let moving =

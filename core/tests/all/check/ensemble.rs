@@ -35,7 +35,7 @@ fn apply(lab: &mut Lab, id: NodeId, proposal: Option<Proposal>) -> Vec<&'static 
 
 /// Source: `DataTree.killSession`: an ephemeral znode is removed only when its session ends or it is deleted.
 #[test]
-fn z5_ephemeral_znodes_that_go_while_their_sessions_live() {
+fn z5_detects_ephemeral_znodes_deleted_during_their_sessions() {
     let mut lab = lab();
     assert!(apply(&mut lab, MEMBER, None).is_empty());
     let server = member(&mut lab, MEMBER);
@@ -51,7 +51,7 @@ fn z5_ephemeral_znodes_that_go_while_their_sessions_live() {
 
 /// Source: ZAB, total order.
 #[test]
-fn z6_members_that_apply_different_transactions() {
+fn z6_detects_members_that_apply_different_transactions() {
     let mut lab = lab();
     assert!(apply(&mut lab, MEMBER, None).is_empty());
     let moved = Some(Proposal::SessionMoved(SessionId(1)));
@@ -60,7 +60,7 @@ fn z6_members_that_apply_different_transactions() {
 
 /// Source: ZAB, one leader per epoch.
 #[test]
-fn z6_two_leaders_of_one_epoch() {
+fn z6_detects_two_leaders_in_one_epoch() {
     let mut lab = lab();
     let leads = |lab: &mut Lab, id| member(lab, id).is_leader();
     let ids = [1, 2, 3].map(NodeId::zookeeper);

@@ -57,7 +57,7 @@ fn committed(to: u64) -> Note {
 
 /// Source: KIP-62: within a group, each partition has one consumer.
 #[test]
-fn g1_a_partition_of_two_members() {
+fn g1_detects_a_partition_owned_by_two_members() {
     let mut lab = lab();
     let shards = &mut lab.broker(2).groups.shards;
     let groups = shards.values_mut().flat_map(|shard| shard.groups.values_mut());
@@ -71,7 +71,7 @@ fn g1_a_partition_of_two_members() {
 
 /// Source: KIP-62, KIP-848: within a generation or a target assignment, each partition is assigned to one member.
 #[test]
-fn g2_a_partition_that_two_members_were_given_in_one_generation() {
+fn g2_detects_a_partition_assigned_to_two_members_in_one_generation() {
     let mut lab = lab();
     assert!(assigned(&mut lab, CONSUMER).is_empty());
     assert!(assigned(&mut lab, CONSUMER).is_empty());
@@ -80,7 +80,7 @@ fn g2_a_partition_that_two_members_were_given_in_one_generation() {
 
 /// Source: `OffsetMetadataManager`: a commit is acknowledged only once it is durable.
 #[test]
-fn g3_a_member_that_begins_before_what_was_committed() {
+fn g3_detects_a_member_that_starts_before_the_committed_offset() {
     let mut lab = lab();
     assert!(assigned(&mut lab, CONSUMER).is_empty());
     assert!(lab.look(CONSUMER, vec![consumed(7), committed(7)]).is_empty());
@@ -91,7 +91,7 @@ fn g3_a_member_that_begins_before_what_was_committed() {
 
 /// Source: Jepsen, poll-skip.
 #[test]
-fn g4_a_member_that_begins_behind_what_its_group_has_read() {
+fn g4_detects_a_member_that_starts_past_what_its_group_has_read() {
     let mut lab = lab();
     assert!(assigned(&mut lab, CONSUMER).is_empty());
     lab.look(CONSUMER, vec![consumed(700), committed(700)]);

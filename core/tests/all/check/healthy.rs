@@ -28,35 +28,35 @@ fn check(seeds: u64, seconds: u64, rates: &[(Rate, u32)]) {
 }
 
 #[test]
-fn an_undisturbed_cluster_breaks_no_promise() {
+fn an_undisturbed_cluster_violates_no_invariant() {
     check(1, 60, &[]);
 }
 
 const RECOVER: (Rate, u32) = (Rate::Recover, 150_000);
 
 #[test]
-fn crashes_that_keep_the_page_cache_break_no_promise() {
+fn crashes_that_keep_the_page_cache_violate_no_invariant() {
     check(4, 120, &[(Rate::Crash, 40_000), RECOVER]);
 }
 
 /// A broker that lost its log tail must not keep leading in its old epoch, and no replica may rely on it.
 #[test]
-fn power_losses_break_no_promise() {
+fn power_losses_violate_no_invariant() {
     check(6, 120, &[(Rate::LossyCrash, 30_000), RECOVER]);
 }
 
 #[test]
-fn pauses_and_slow_machines_break_no_promise() {
+fn pauses_and_slow_machines_violate_no_invariant() {
     check(3, 120, &[(Rate::Pause, 30_000), (Rate::Slow, 30_000), RECOVER]);
 }
 
 #[test]
-fn cut_links_break_no_promise() {
+fn cut_links_violate_no_invariant() {
     check(4, 120, &[(Rate::Cut, 10_000), (Rate::Fence, 10_000), RECOVER]);
 }
 
 #[test]
-fn a_network_that_loses_doubles_and_delays_breaks_no_promise() {
+fn lost_duplicated_and_delayed_messages_violate_no_invariant() {
     let each = 20_000;
     check(
         3,
@@ -66,7 +66,7 @@ fn a_network_that_loses_doubles_and_delays_breaks_no_promise() {
 }
 
 #[test]
-fn everything_at_once_breaks_no_promise() {
+fn all_faults_at_once_violate_no_invariant() {
     let rates = [
         (Rate::Crash, 10_000),
         (Rate::LossyCrash, 10_000),
@@ -139,7 +139,7 @@ fn whim(sim: &Sim, dice: &mut Rng) -> Action {
 }
 
 #[test]
-fn random_clusters_in_random_weather_break_no_promise() {
+fn random_clusters_under_random_faults_violate_no_invariant() {
     for seed in 0..60 {
         let mut dice = Rng::stream(seed, 99);
         let mut cluster = Watched::new(any_cluster(seed));

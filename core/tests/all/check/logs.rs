@@ -7,7 +7,7 @@ use kraftscope_core::time::Time;
 
 /// Source: KafkaReplication.tla, TypeOk.
 #[test]
-fn l1_a_high_watermark_beyond_the_log_end() {
+fn l1_detects_a_high_watermark_beyond_the_log_end() {
     let mut lab = Lab::new();
     let leo = lab.log(2).leo();
     lab.copy(2).hw = leo.plus(5);
@@ -16,7 +16,7 @@ fn l1_a_high_watermark_beyond_the_log_end() {
 
 /// Source: KIP-101.
 #[test]
-fn l2_an_epoch_that_goes_down() {
+fn l2_detects_a_decreasing_epoch() {
     let mut lab = Lab::new();
     let (node, body) = (lab.follower(0), MetadataRecord::NoOp);
     let disk = &mut lab.quorum(node).disk;
@@ -27,7 +27,7 @@ fn l2_an_epoch_that_goes_down() {
 
 /// Source: KAFKA-18723.
 #[test]
-fn l2_a_record_of_an_epoch_that_the_replica_does_not_know_yet() {
+fn l2_detects_a_record_from_an_epoch_that_the_replica_does_not_know_yet() {
     let mut lab = Lab::new();
     let entry = Entry { epoch: LeaderEpoch(3), body: Lab::record(0) };
     lab.log(2).append(entry, Time::ZERO);
@@ -36,7 +36,7 @@ fn l2_a_record_of_an_epoch_that_the_replica_does_not_know_yet() {
 
 /// Source: KAFKA-7415.
 #[test]
-fn l3_a_leader_that_did_not_store_where_its_epoch_begins() {
+fn l3_detects_a_leader_that_did_not_store_its_epoch_start_offset() {
     let mut lab = Lab::new();
     lab.copy(1).leader_epoch = LeaderEpoch(1);
     let broken = lab.look(broker(1), vec![]);
@@ -45,7 +45,7 @@ fn l3_a_leader_that_did_not_store_where_its_epoch_begins() {
 
 /// Source: Partition.makeFollower.
 #[test]
-fn l6_a_replica_whose_partition_epoch_goes_back() {
+fn l6_detects_a_decreasing_partition_epoch() {
     let mut lab = Lab::new();
     let known = lab.copy(3).partition_epoch;
     lab.copy(3).partition_epoch = known.next();
@@ -56,7 +56,7 @@ fn l6_a_replica_whose_partition_epoch_goes_back() {
 
 /// Source: LeaderEpochFileCache.
 #[test]
-fn l3_an_epoch_cache_that_lacks_an_epoch() {
+fn l3_detects_a_missing_epoch_cache_entry() {
     let mut lab = Lab::new();
     let entry = Entry { epoch: LeaderEpoch(3), body: Lab::record(0) };
     lab.log(2).log.append(entry);
@@ -65,7 +65,7 @@ fn l3_an_epoch_cache_that_lacks_an_epoch() {
 
 /// Source: Raft, Log Matching.
 #[test]
-fn l4_two_records_of_one_offset_and_epoch() {
+fn l4_detects_different_records_with_the_same_offset_and_epoch() {
     let mut lab = Lab::new();
     lab.append(1, 0);
     lab.append(2, 1);
@@ -74,7 +74,7 @@ fn l4_two_records_of_one_offset_and_epoch() {
 
 /// Source: raft.tla.
 #[test]
-fn l5_an_entry_of_an_epoch_that_nobody_led() {
+fn l5_detects_an_entry_from_an_epoch_without_a_leader() {
     let mut lab = Lab::new();
     lab.log(3).append(Entry { epoch: LeaderEpoch(8), body: Lab::record(0) }, Time::ZERO);
     assert_eq!(lab.look(broker(3), vec![]), ["L5", "L2"]);
@@ -82,7 +82,7 @@ fn l5_an_entry_of_an_epoch_that_nobody_led() {
 
 /// Source: raft.tla.
 #[test]
-fn l5_a_metadata_record_that_a_leader_writes_in_another_epoch() {
+fn l5_detects_a_metadata_record_that_a_leader_writes_in_another_epoch() {
     let mut lab = Lab::new();
     let node = lab.active();
     let disk = &mut lab.quorum(node).disk;
@@ -95,7 +95,7 @@ fn l5_a_metadata_record_that_a_leader_writes_in_another_epoch() {
 
 /// Source: RaftEventSimulationTest, MonotonicEpoch.
 #[test]
-fn l6_a_stored_epoch_that_goes_back() {
+fn l6_detects_a_decreasing_stored_epoch() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     lab.quorum(node).disk.election.leader_epoch = LeaderEpoch(0);
@@ -104,7 +104,7 @@ fn l6_a_stored_epoch_that_goes_back() {
 
 /// Source: Raft, Leader Append-Only.
 #[test]
-fn l7_a_leader_that_cuts_its_log() {
+fn l7_detects_a_leader_that_truncates_its_log() {
     let mut lab = Lab::new();
     let leo = lab.log(1).leo();
     lab.log(1).truncate_to(Offset(leo.0 - 1));
@@ -113,7 +113,7 @@ fn l7_a_leader_that_cuts_its_log() {
 
 /// Source: `UnifiedLog`: the high watermark is never below the log start offset.
 #[test]
-fn l1_a_log_that_begins_above_its_high_watermark() {
+fn l1_detects_a_log_start_above_the_high_watermark() {
     let mut lab = Lab::new();
     let end = lab.log(3).leo();
     lab.log(3).log.drop_before(end);
@@ -124,7 +124,7 @@ fn l1_a_log_that_begins_above_its_high_watermark() {
 
 /// Source: LeaderEpochFileCache: one entry per epoch, plus at most one more at the end.
 #[test]
-fn l3_an_epoch_cache_with_a_line_in_the_middle() {
+fn l3_detects_a_stray_entry_in_the_middle_of_the_epoch_cache() {
     let mut lab = Lab::new();
     lab.log(2).epochs.assign(LeaderEpoch(4), Offset(2));
     lab.append(2, 0);

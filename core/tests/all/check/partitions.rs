@@ -14,27 +14,27 @@ fn isr(brokers: &[u16]) -> PartitionChange {
 
 /// Source: ValidControllerIsrAndElr.
 #[test]
-fn p2_an_isr_with_a_stranger() {
+fn p2_detects_an_isr_member_that_is_not_a_replica() {
     let broken = Lab::new().change(isr(&[1, 2, 9]));
     assert!(broken.contains(&"P2"), "{broken:?}");
 }
 
 /// Source: Kip320.tla, LeaderInIsr.
 #[test]
-fn p3_a_leader_outside_the_isr() {
+fn p3_detects_a_leader_outside_the_isr() {
     assert_eq!(Lab::new().change(isr(&[2, 3])), ["P3"]);
 }
 
 /// Source: KIP-966.
 #[test]
-fn p4_an_eligible_replica_while_the_isr_suffices() {
+fn p4_detects_an_eligible_replica_while_the_isr_is_large_enough() {
     let elr = Some(NodeList::brokers(&[3]));
     assert_eq!(Lab::new().change(PartitionChange { elr, ..isr(&[1, 2]) }), ["P4"]);
 }
 
 /// Source: PartitionChangeBuilder.
 #[test]
-fn p5_an_empty_isr() {
+fn p5_detects_an_empty_isr() {
     let empty = PartitionChange { leader: Some(None), ..isr(&[]) };
     assert_eq!(Lab::without_elr().change(empty), ["P5"]);
     assert_eq!(Lab::new().change(empty), Vec::<&str>::new());
@@ -42,7 +42,7 @@ fn p5_an_empty_isr() {
 
 /// Source: kip-966 TLA+, ValidControllerState.
 #[test]
-fn p5_a_fenced_broker_in_an_isr() {
+fn p5_detects_a_fenced_broker_in_an_isr() {
     let mut lab = Lab::new();
     let broker_epoch = lab.broker(3).broker_epoch().unwrap();
     let fenced = MetadataRecord::BrokerRegistrationChange {
@@ -89,7 +89,7 @@ fn back(in_sync: &[u16], replicas: &[u16]) -> PartitionChange {
 
 /// Source: `PartitionReassignmentRevert`, `ReplicationControlManager.cancelPartitionReassignment`.
 #[test]
-fn p5_a_cancelled_reassignment_goes_back_to_the_first_replica_alive_or_not() {
+fn p5_lets_a_cancelled_reassignment_revert_to_a_fenced_first_replica() {
     let mut lab = moving(true);
     assert_eq!(lab.change(back(&[1], &[1, 2, 3])), Vec::<&str>::new());
     let stays = PartitionChange { elr: Some(NodeList::EMPTY), ..PartitionChange::default() };
@@ -99,7 +99,7 @@ fn p5_a_cancelled_reassignment_goes_back_to_the_first_replica_alive_or_not() {
 /// Source: as above: this applies only to the first of the old replicas, only if unclean elections are enabled, and
 /// only when a reassignment is cancelled.
 #[test]
-fn p5_a_fenced_broker_that_no_cancelled_reassignment_brings_back() {
+fn p5_detects_a_fenced_broker_that_no_cancelled_reassignment_explains() {
     assert!(moving(false).change(back(&[1], &[1, 2, 3])).contains(&"P5"), "no unclean elections");
     assert!(moving(true).change(back(&[1], &[2, 1, 3])).contains(&"P5"), "other replicas");
     assert!(moving(true).change(back(&[1, 2], &[1, 2, 3])).contains(&"P5"), "not alone");
@@ -109,7 +109,7 @@ fn p5_a_fenced_broker_that_no_cancelled_reassignment_brings_back() {
 /// Source: `ReplicationControlManager.handleBrokerFenced`: a broker leaves the ISR before it is fenced, even if the
 /// partition has no leader. Only a cancelled reassignment leaves it in the ISR.
 #[test]
-fn p5_the_last_member_of_a_leaderless_isr_is_fenced_and_stays() {
+fn p5_lets_the_last_member_of_a_leaderless_isr_stay_when_fenced() {
     let mut lab = Lab::new();
     let leaderless = PartitionChange { leader: Some(None), ..isr(&[1]) };
     assert_eq!(lab.change(leaderless), Vec::<&str>::new());
@@ -127,7 +127,7 @@ fn p5_the_last_member_of_a_leaderless_isr_is_fenced_and_stays() {
 
 /// Source: KIP-497.
 #[test]
-fn p6_a_leader_with_an_isr_of_its_own() {
+fn p6_detects_a_leader_whose_isr_differs_from_the_controllers() {
     let mut lab = Lab::new();
     lab.leader().isr = IsrState::Committed { isr: NodeList::brokers(&[1, 2]) };
     let broken = lab.look(broker(1), vec![]);
@@ -136,7 +136,7 @@ fn p6_a_leader_with_an_isr_of_its_own() {
 
 /// Source: PartitionTest, SingleInFlightAlterIsr.
 #[test]
-fn p7_a_second_proposal_before_the_first_is_decided() {
+fn p7_detects_a_second_proposal_while_the_first_is_pending() {
     let mut lab = Lab::new();
     let isr = NodeList::brokers(&[1, 2, 3]);
     lab.leader().isr = IsrState::PendingShrink { isr, out: NodeList::brokers(&[2]) };
@@ -147,7 +147,7 @@ fn p7_a_second_proposal_before_the_first_is_decided() {
 
 /// Source: v3.5 TLA+, ValidFetcherState.
 #[test]
-fn p8_a_leader_that_still_fetches() {
+fn p8_detects_a_leader_that_still_fetches() {
     let mut lab = Lab::new();
     let role = Role::Leader(lab.leader().clone());
     let copy = lab.copy(2);
@@ -158,7 +158,7 @@ fn p8_a_leader_that_still_fetches() {
 
 /// Source: v3.5 TLA+, ValidFetcherState.
 #[test]
-fn p8_a_follower_that_no_fetcher_serves() {
+fn p8_detects_a_follower_without_a_fetcher() {
     let mut lab = Lab::new();
     let copy = lab.copy(2);
     copy.leader_epoch = LeaderEpoch(1);
@@ -169,7 +169,7 @@ fn p8_a_follower_that_no_fetcher_serves() {
 
 /// Source: KIP-631.
 #[test]
-fn p9_a_new_life_under_an_old_broker_epoch() {
+fn p9_detects_a_new_incarnation_with_an_old_broker_epoch() {
     let (incarnation, broker_epoch) = (Incarnation(9), BrokerEpoch(1));
     let record = MetadataRecord::RegisterBroker {
         broker: broker(1),
@@ -191,13 +191,13 @@ fn hasty(lab: &mut Lab) -> Vec<&'static str> {
 
 /// Source: Kip320.tla, WeakIsr and StrongIsr; Partition.maybeIncrementLeaderHW; KIP-966.
 #[test]
-fn s1_s2_s7_s15_a_commit_that_does_not_wait() {
+fn s1_s2_s7_s15_detect_a_premature_commit() {
     assert_eq!(hasty(&mut Lab::new()), ["S7", "S15", "S1", "S2"]);
 }
 
 /// Source: Kip320.tla, WeakIsr: the followers report a record that they do not have.
 #[test]
-fn s1_a_follower_that_lied() {
+fn s1_detects_a_follower_that_misreports_its_log_end() {
     let mut lab = Lab::new();
     let end = lab.log(1).leo().next();
     for follower in &mut lab.leader().followers {
@@ -209,7 +209,7 @@ fn s1_a_follower_that_lied() {
 
 /// Source: KIP-966: strict min ISR.
 #[test]
-fn s7_a_commit_below_min_insync_replicas() {
+fn s7_detects_a_commit_below_min_insync_replicas() {
     let mut lab = Lab::new();
     lab.leader().isr = IsrState::Committed { isr: NodeList::brokers(&[1]) };
     assert!(hasty(&mut lab).contains(&"S7"));
@@ -217,7 +217,7 @@ fn s7_a_commit_below_min_insync_replicas() {
 
 /// Source: KIP-320: a position reported by a fetch in another leader epoch does not count.
 #[test]
-fn s7_a_follower_that_fetched_in_another_epoch() {
+fn s7_detects_a_commit_based_on_a_fetch_from_another_epoch() {
     let mut lab = Lab::new();
     for follower in &mut lab.leader().followers {
         follower.leader_epoch = LeaderEpoch(7);
@@ -228,7 +228,7 @@ fn s7_a_follower_that_fetched_in_another_epoch() {
 
 /// Source: KAFKA-14704: the follower adopted the high watermark and then truncated its log below it.
 #[test]
-fn s3_a_record_that_was_shown_before_it_was_cut() {
+fn s3_detects_a_record_that_was_exposed_and_then_truncated() {
     let mut lab = Lab::new();
     let to = lab.log(3).leo();
     let from = lab.append(3, 0).next();
@@ -240,7 +240,7 @@ fn s3_a_record_that_was_shown_before_it_was_cut() {
 
 /// Source: kip-966 TLA+, LogMatching.
 #[test]
-fn s3_a_replica_that_differs_below_its_high_watermark() {
+fn s3_detects_a_replica_that_diverges_below_its_high_watermark() {
     let mut lab = Lab::new();
     let leo = lab.log(3).leo();
     lab.log(3).truncate_to(Offset(leo.0 - 1));
@@ -251,7 +251,7 @@ fn s3_a_replica_that_differs_below_its_high_watermark() {
 
 /// Source: kip-966 TLA+, LeaderCandidateCompleteness.
 #[test]
-fn s4_a_candidate_without_a_committed_record() {
+fn s4_detects_a_candidate_that_lacks_a_committed_record() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     lab.append(1, 0);
@@ -275,7 +275,7 @@ fn empty_leader(lab: &mut Lab) -> Vec<&'static str> {
 
 /// Source: kip-966 TLA+, LeaderCompleteness; v3.5 TLA+, ConsistentRead; Jepsen, lost-write.
 #[test]
-fn s5_s13_c1_a_new_leader_with_an_empty_log() {
+fn s5_s13_c1_detect_a_new_leader_with_an_empty_log() {
     let broken = empty_leader(&mut Lab::new());
     for id in ["S5", "S13", "C1"] {
         assert!(broken.contains(&id), "{id} in {broken:?}");
@@ -284,7 +284,7 @@ fn s5_s13_c1_a_new_leader_with_an_empty_log() {
 
 /// Source: KIP-497, ReplicationQuorumSuperset.
 #[test]
-fn s6_a_leader_that_does_not_wait_for_a_member_of_the_isr() {
+fn s6_detects_a_leader_that_does_not_wait_for_an_isr_member() {
     let mut lab = Lab::new();
     let leader = lab.leader();
     leader.isr = IsrState::Committed { isr: NodeList::brokers(&[1, 2]) };
@@ -297,7 +297,7 @@ fn s6_a_leader_that_does_not_wait_for_a_member_of_the_isr() {
 
 /// Source: KIP-320.
 #[test]
-fn s8_a_proposal_for_a_replica_that_lags() {
+fn s8_detects_a_proposal_to_add_a_lagging_replica() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let leader = lab.leader();
@@ -311,7 +311,7 @@ fn s8_a_proposal_for_a_replica_that_lags() {
 
 /// Source: KIP-320.
 #[test]
-fn s8_a_proposal_for_a_replica_that_fetched_in_another_epoch() {
+fn s8_detects_a_proposal_to_add_a_replica_that_fetched_in_another_epoch() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let leader = lab.leader();
@@ -325,7 +325,7 @@ fn s8_a_proposal_for_a_replica_that_fetched_in_another_epoch() {
 
 /// Source: KIP-841.
 #[test]
-fn s8_a_fenced_broker_that_joins() {
+fn s8_detects_a_fenced_broker_joining_the_isr() {
     let mut lab = Lab::without_elr();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let broker_epoch = lab.broker(3).broker_epoch().expect("registered");
@@ -342,7 +342,7 @@ fn s8_a_fenced_broker_that_joins() {
 
 /// Source: KIP-101, KIP-279.
 #[test]
-fn s10_a_truncation_of_a_committed_record() {
+fn s10_detects_truncation_of_a_committed_record() {
     let mut lab = Lab::new();
     let leo = lab.log(3).leo();
     let to = Offset(leo.0 - 2);
@@ -377,14 +377,14 @@ fn committed_an_epoch_later() -> Lab {
 /// Source: `Partition.readRecords`: a follower in an older leader epoch can fetch only from the leader of that epoch,
 /// which may lack records that a later leader commits.
 #[test]
-fn s10_does_not_hold_for_who_has_not_heard_of_the_committing_epoch() {
+fn s10_exempts_a_replica_that_has_not_seen_the_committing_epoch() {
     let mut lab = committed_an_epoch_later();
     assert_eq!(lab.look(broker(3), vec![]), Vec::<&str>::new());
 }
 
 /// Source: Kip320.tla, StrongIsr: an ISR member must still have every committed record.
 #[test]
-fn s10_holds_for_a_member_of_the_isr_whatever_epoch_it_knows() {
+fn s10_applies_to_an_isr_member_regardless_of_its_epoch() {
     let mut lab = committed_an_epoch_later();
     assert_eq!(lab.change(isr(&[1, 2, 3])), ["S4"]);
     assert_eq!(lab.look(broker(3), vec![]), ["S10"]);
@@ -393,7 +393,7 @@ fn s10_holds_for_a_member_of_the_isr_whatever_epoch_it_knows() {
 /// Source: KIP-320: a leader has every record committed up to its own leader epoch, and its followers may be outside
 /// the ISR.
 #[test]
-fn s10_a_truncation_of_what_was_committed_in_the_own_epoch() {
+fn s10_detects_truncation_of_records_committed_in_the_replicas_own_epoch() {
     let mut lab = committed_an_epoch_later();
     lab.copy(3).leader_epoch = LeaderEpoch(1);
     assert_eq!(lab.look(broker(3), vec![]), ["S10"]);
@@ -401,7 +401,7 @@ fn s10_a_truncation_of_what_was_committed_in_the_own_epoch() {
 
 /// Source: KIP-207.
 #[test]
-fn s14_a_high_watermark_that_goes_back() {
+fn s14_detects_a_decreasing_high_watermark() {
     let mut lab = Lab::new();
     lab.copy(1).hw = Offset(1);
     assert_eq!(lab.look(broker(1), vec![]), ["S14"]);
@@ -409,7 +409,7 @@ fn s14_a_high_watermark_that_goes_back() {
 
 /// Source: KIP-704.
 #[test]
-fn s16_an_unclean_election_that_is_not_marked() {
+fn s16_detects_an_unmarked_unclean_election() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let elected = PartitionChange { leader: Some(Some(broker(3))), ..isr(&[1, 2, 3]) };
@@ -429,7 +429,7 @@ fn s9_does_not_apply_without_eligible_leader_replicas() {
 
 /// A persistent violation is reported only once.
 #[test]
-fn a_broken_promise_is_told_once() {
+fn a_violation_is_reported_once() {
     let mut lab = Lab::new();
     hasty(&mut lab);
     let before = lab.checker.broken_count();
@@ -445,7 +445,7 @@ fn a_broken_promise_is_told_once() {
 
 /// Source: ValidControllerIsrAndElr: the ISR and the ELR are disjoint and contain no duplicates.
 #[test]
-fn p2_a_replica_in_the_isr_and_in_the_elr() {
+fn p2_detects_a_replica_in_both_the_isr_and_the_elr() {
     let elr = Some(NodeList::brokers(&[2]));
     let broken = Lab::new().change(PartitionChange { elr, ..isr(&[1, 2]) });
     assert!(broken.contains(&"P2"), "{broken:?}");
@@ -453,7 +453,7 @@ fn p2_a_replica_in_the_isr_and_in_the_elr() {
 
 /// Source: KIP-497: a leader receives partition epochs from the controller and never creates them.
 #[test]
-fn p6_a_leader_with_a_partition_epoch_that_the_controller_never_wrote() {
+fn p6_detects_a_partition_epoch_that_the_controller_never_wrote() {
     let mut lab = Lab::new();
     let known = lab.copy(1).partition_epoch;
     lab.copy(1).partition_epoch = known.next();
@@ -462,7 +462,7 @@ fn p6_a_leader_with_a_partition_epoch_that_the_controller_never_wrote() {
 
 /// Source: ClusterControlManager: the broker epoch is the offset of the registration.
 #[test]
-fn p9_a_broker_epoch_from_beyond_the_log() {
+fn p9_detects_a_broker_epoch_beyond_the_metadata_log() {
     let (incarnation, broker_epoch) = (Incarnation(9), BrokerEpoch(1_000_000));
     let record = MetadataRecord::RegisterBroker {
         broker: broker(1),
@@ -478,7 +478,7 @@ fn p9_a_broker_epoch_from_beyond_the_log() {
 /// Source: KAFKA-7128: a follower must reach the start of the leader epoch; reaching a stale high watermark is not
 /// enough.
 #[test]
-fn s8_a_proposal_for_a_replica_before_the_start_of_the_epoch() {
+fn s8_detects_a_proposal_to_add_a_replica_that_is_behind_the_epoch_start() {
     let mut lab = Lab::new();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let end = lab.log(1).leo();
@@ -491,7 +491,7 @@ fn s8_a_proposal_for_a_replica_before_the_start_of_the_epoch() {
 
 /// Source: KIP-841: a broker in controlled shutdown cannot join either.
 #[test]
-fn s8_a_broker_that_shuts_down_and_joins() {
+fn s8_detects_a_stopping_broker_joining_the_isr() {
     let mut lab = Lab::without_elr();
     assert_eq!(lab.change(isr(&[1, 2])), Vec::<&str>::new());
     let broker_epoch = lab.broker(3).broker_epoch().expect("registered");

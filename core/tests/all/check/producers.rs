@@ -20,14 +20,14 @@ fn commit_like_the_last(lab: &mut Lab, change: impl FnOnce(&mut Record)) -> Vec<
 
 /// Source: Jepsen, duplicate; KIP-98.
 #[test]
-fn c4_a_record_that_is_committed_twice() {
+fn c4_detects_a_record_that_is_committed_twice() {
     let broken = commit_like_the_last(&mut Lab::new(), |_| {});
     assert!(broken.contains(&"C4") && !broken.contains(&"C6"), "{broken:?}");
 }
 
 /// Source: Jepsen, nonmonotonic-send; KAFKA-5494.
 #[test]
-fn c6_a_record_that_was_overtaken() {
+fn c6_detects_reordered_records() {
     let mut lab = Lab::new();
     commit_like_the_last(&mut lab, |record| record.value += 100_000);
     let broken = commit_like_the_last(&mut lab, |record| record.value -= 50_000);
@@ -43,7 +43,7 @@ fn a_record_may_be_written_again_in_a_new_producer_epoch() {
 
 /// Source: KIP-98: there are no guarantees without a producer id.
 #[test]
-fn a_producer_without_idempotence_may_write_twice() {
+fn a_non_idempotent_producer_may_write_duplicates() {
     let mut lab = Lab::new();
     commit_like_the_last(&mut lab, |record| record.stamp = BatchHeader::NONE);
     let broken = commit_like_the_last(&mut lab, |record| record.stamp = BatchHeader::NONE);
@@ -52,7 +52,7 @@ fn a_producer_without_idempotence_may_write_twice() {
 
 /// Source: KIP-679: acks=1 turns idempotence off.
 #[test]
-fn without_an_idempotent_producer_the_promises_are_not_asked_for() {
+fn idempotence_invariants_are_skipped_without_an_idempotent_producer() {
     let lab = Lab::with_acks_one();
     let state = lab.checker.state(InvariantId::C4 as u32);
     assert_eq!(state, Some(State::NotApplicable { why: VoidReason::NoIdempotence }));

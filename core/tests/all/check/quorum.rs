@@ -25,7 +25,7 @@ fn usurper(lab: &mut Lab) -> NodeId {
 
 /// Source: Raft, Election Safety.
 #[test]
-fn k1_two_leaders_of_one_epoch() {
+fn k1_detects_two_leaders_in_one_epoch() {
     let mut lab = Lab::new();
     let node = usurper(&mut lab);
     let broken = lab.look(node, vec![]);
@@ -34,7 +34,7 @@ fn k1_two_leaders_of_one_epoch() {
 
 /// Source: pull-raft.tla.
 #[test]
-fn k2_two_leaders_named_for_one_epoch() {
+fn k2_detects_voters_that_recognize_different_leaders_for_one_epoch() {
     let mut lab = Lab::new();
     let (node, other) = (lab.follower(0), lab.follower(1));
     lab.quorum(node).disk.election.leader = Some(other);
@@ -43,7 +43,7 @@ fn k2_two_leaders_named_for_one_epoch() {
 
 /// Source: Raft, KIP-595.
 #[test]
-fn k3_two_votes_in_one_epoch() {
+fn k3_detects_two_votes_in_one_epoch() {
     let mut lab = Lab::new();
     let (node, epoch) = (lab.follower(0), LeaderEpoch(99));
     let vote = |candidate| Note::VoteGranted { candidate, epoch, pre_vote: false };
@@ -55,7 +55,7 @@ fn k3_two_votes_in_one_epoch() {
 
 /// Source: Raft, Log Matching.
 #[test]
-fn k4_logs_that_meet_again_after_they_parted() {
+fn k4_detects_logs_that_match_again_after_diverging() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     let disk = &mut lab.quorum(node).disk;
@@ -72,7 +72,7 @@ fn k4_logs_that_meet_again_after_they_parted() {
 
 /// Source: Raft, Leader Completeness.
 #[test]
-fn k5_a_new_leader_without_the_committed_records() {
+fn k5_detects_a_new_leader_that_lacks_committed_records() {
     let mut lab = Lab::new();
     let node = usurper(&mut lab);
     let disk = &mut lab.quorum(node).disk;
@@ -84,7 +84,7 @@ fn k5_a_new_leader_without_the_committed_records() {
 
 /// Source: RaftEventSimulationTest, ConsistentCommittedData.
 #[test]
-fn k6_a_committed_record_that_changes() {
+fn k6_detects_a_changed_committed_record() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     let disk = &mut lab.quorum(node).disk;
@@ -101,7 +101,7 @@ fn k6_a_committed_record_that_changes() {
 
 /// Source: RaftEventSimulationTest, MajorityReachedHighWatermark.
 #[test]
-fn k7_a_commit_that_no_majority_holds() {
+fn k7_detects_a_commit_without_a_majority() {
     let mut lab = Lab::new();
     let (active, follower, now) = (lab.active(), lab.follower(0), lab.world.now);
     let mut out = Out::default();
@@ -113,7 +113,7 @@ fn k7_a_commit_that_no_majority_holds() {
 
 /// Source: Raft paper, section 5.4.2.
 #[test]
-fn k8_a_commit_before_the_epoch_of_the_leader() {
+fn k8_detects_a_commit_before_the_start_of_the_leaders_epoch() {
     let mut lab = Lab::new();
     let active = lab.active();
     let mut hw = Offset(0);
@@ -127,7 +127,7 @@ fn k8_a_commit_before_the_epoch_of_the_leader() {
 
 /// Source: KAFKA-12460.
 #[test]
-fn k9_a_cut_below_the_high_watermark() {
+fn k9_detects_truncation_below_the_high_watermark() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     let disk = &mut lab.quorum(node).disk;
@@ -139,7 +139,7 @@ fn k9_a_cut_below_the_high_watermark() {
 
 /// Source: RaftFsync.tla, KAFKA-10533.
 #[test]
-fn k10_a_voter_that_does_not_flush() {
+fn k10_detects_a_voter_that_does_not_flush() {
     let mut lab = Lab::new();
     let (active, node) = (lab.active(), lab.follower(0));
     let epoch = lab.quorum(active).epoch();
@@ -170,7 +170,7 @@ fn another(number: u16) -> Voter {
 
 /// Source: KIP-853, hasOverlappingMajority.
 #[test]
-fn k11_two_voters_added_at_once() {
+fn k11_detects_two_voters_added_at_once() {
     let mut lab = Lab::new();
     let two = |voters: &VoterSet| {
         voters.with(another(4)).and_then(|voters| voters.with(another(5))).expect("new ids")
@@ -180,7 +180,7 @@ fn k11_two_voters_added_at_once() {
 
 /// Source: KIP-853: a change cannot start until the previous one is committed.
 #[test]
-fn k11_a_change_on_top_of_one_that_is_not_committed() {
+fn k11_detects_a_voter_change_while_another_is_uncommitted() {
     let mut lab = Lab::new();
     let one = |number| move |voters: &VoterSet| voters.with(another(number)).expect("a new id");
     assert!(write_voters(&mut lab, one(4)).is_empty());
@@ -189,7 +189,7 @@ fn k11_a_change_on_top_of_one_that_is_not_committed() {
 
 /// Source: KIP-853.
 #[test]
-fn k12_a_replica_that_goes_by_other_voters_than_its_log() {
+fn k12_detects_a_voter_set_that_differs_from_the_log() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     let quorum = lab.quorum(node);
@@ -202,7 +202,7 @@ fn k12_a_replica_that_goes_by_other_voters_than_its_log() {
 
 /// Source: KIP-853: a voter is identified by its id and its disk.
 #[test]
-fn k3_a_vote_on_another_disk_is_another_voters() {
+fn k3_treats_the_same_id_on_another_disk_as_a_different_voter() {
     let mut lab = Lab::new();
     let (node, epoch) = (lab.follower(0), LeaderEpoch(99));
     let vote = |candidate| Note::VoteGranted { candidate, epoch, pre_vote: false };
@@ -214,7 +214,7 @@ fn k3_a_vote_on_another_disk_is_another_voters() {
 
 /// Source: KAFKA-16530: a voter with a different disk is a different voter.
 #[test]
-fn k7_a_commit_that_only_a_replaced_disk_holds() {
+fn k7_detects_a_commit_that_relies_on_a_replaced_disk() {
     let mut lab = Lab::new();
     let follower = lab.follower(0);
     lab.world.slot_mut(follower).expect("it exists").directory = DirectoryId(999);
@@ -223,7 +223,7 @@ fn k7_a_commit_that_only_a_replaced_disk_holds() {
 
 /// Source: QuorumState.
 #[test]
-fn k13_a_follower_that_leads_without_an_election() {
+fn k13_detects_a_follower_that_leads_without_an_election() {
     let mut lab = Lab::new();
     let (node, epoch) = (lab.follower(0), LeaderEpoch(99));
     let granting = Default::default();
@@ -233,7 +233,7 @@ fn k13_a_follower_that_leads_without_an_election() {
 
 /// Source: QuorumState.
 #[test]
-fn k13_a_role_that_changes_without_a_word() {
+fn k13_detects_a_role_change_without_a_note() {
     let mut lab = Lab::new();
     let node = usurper(&mut lab);
     assert!(lab.look(node, vec![]).contains(&"K13"));
@@ -241,7 +241,7 @@ fn k13_a_role_that_changes_without_a_word() {
 
 /// Source: KIP-996.
 #[test]
-fn k14_a_pre_vote_that_is_written_down() {
+fn k14_detects_a_persisted_pre_vote() {
     let mut lab = Lab::new();
     let (node, other) = (lab.follower(0), lab.follower(1));
     let candidate = lab.quorum(other).me();
@@ -253,7 +253,7 @@ fn k14_a_pre_vote_that_is_written_down() {
 
 /// Source: KIP-996.
 #[test]
-fn k14_a_prospective_that_raises_its_epoch() {
+fn k14_detects_a_prospective_voter_that_raises_its_epoch() {
     let mut lab = Lab::new();
     let (node, epoch) = (lab.follower(0), LeaderEpoch(99));
     let broken = lab.look(node, vec![Note::BecameProspective { epoch }]);
@@ -262,7 +262,7 @@ fn k14_a_prospective_that_raises_its_epoch() {
 
 /// Source: RaftEventSimulationTest, SnapshotAtLogStart.
 #[test]
-fn k15_a_log_that_lost_its_beginning_without_a_snapshot() {
+fn k15_detects_a_log_prefix_deleted_without_a_snapshot() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     let disk = &mut lab.quorum(node).disk;
@@ -273,7 +273,7 @@ fn k15_a_log_that_lost_its_beginning_without_a_snapshot() {
 
 /// Source: KIP-630: a snapshot is the state of the state machine at the snapshot's end offset.
 #[test]
-fn k15_a_snapshot_that_says_something_else() {
+fn k15_detects_a_snapshot_that_differs_from_the_log() {
     let mut lab = Lab::new();
     let (active, node) = (lab.active(), lab.follower(0));
     let image = lab.controller(node).control.stable().image().clone();
@@ -288,7 +288,7 @@ fn k15_a_snapshot_that_says_something_else() {
 
 /// Source: `RaftLog.createNewSnapshot`: a snapshot never ends beyond the high watermark or has the wrong epoch.
 #[test]
-fn k15_a_snapshot_of_what_is_not_committed() {
+fn k15_detects_a_snapshot_of_uncommitted_records() {
     for (epoch, end) in [(1, 99_999), (99, 5)] {
         let mut lab = Lab::new();
         let node = lab.follower(0);
@@ -302,7 +302,7 @@ fn k15_a_snapshot_of_what_is_not_committed() {
 
 /// Source: RaftEventSimulationTest, LeaderNeverLoadSnapshot.
 #[test]
-fn k15_an_active_controller_that_reads_a_snapshot() {
+fn k15_detects_an_active_controller_loading_a_snapshot() {
     let mut lab = Lab::new();
     let (active, end, epoch) = (lab.active(), Offset(5), LeaderEpoch(1));
     assert_eq!(lab.look(active, vec![Note::SnapshotLoaded { end, epoch }]), ["K15"]);
@@ -314,7 +314,7 @@ fn k15_an_active_controller_that_reads_a_snapshot() {
 
 /// Source: KIP-631.
 #[test]
-fn k16_two_active_controllers_of_one_epoch() {
+fn k16_detects_two_active_controllers_in_one_epoch() {
     let mut lab = Lab::new();
     let (active, node) = (lab.active(), usurper(&mut lab));
     lab.controller(node).control = lab.controller(active).control.clone();
@@ -323,7 +323,7 @@ fn k16_two_active_controllers_of_one_epoch() {
 
 /// Source: kip-966 TLA+, MetadataLogMatching.
 #[test]
-fn k16_a_broker_that_applies_what_is_not_committed() {
+fn k16_detects_a_broker_that_applies_uncommitted_records() {
     let mut lab = Lab::new();
     lab.broker(2).kraft_mut().expect("in KRaft").applied = Offset(99_999);
     assert_eq!(lab.look(broker(2), vec![]), ["K16"]);
@@ -331,7 +331,7 @@ fn k16_a_broker_that_applies_what_is_not_committed() {
 
 /// Source: kip-966 TLA+, MetadataLogMatching.
 #[test]
-fn k16_a_broker_that_misreads_the_metadata() {
+fn k16_detects_a_broker_with_a_wrong_metadata_image() {
     let mut lab = Lab::new();
     assert!(lab.commit(MetadataRecord::NoOp).is_empty());
     let active = lab.active();
@@ -344,7 +344,7 @@ fn k16_a_broker_that_misreads_the_metadata() {
 
 /// Source: KIP-595, ResignedState.
 #[test]
-fn k17_a_leader_that_leads_on_after_a_restart() {
+fn k17_detects_a_leader_that_keeps_leading_after_a_restart() {
     let mut lab = Lab::new();
     let active = lab.active();
     let quorum = lab.quorum(active).clone();
@@ -361,7 +361,7 @@ fn k17_a_leader_that_leads_on_after_a_restart() {
 
 /// Source: KIP-853: no change is allowed until the leader has committed in its own epoch (the bug in the Raft thesis).
 #[test]
-fn k11_a_change_before_a_commit_in_the_own_epoch() {
+fn k11_detects_a_voter_change_before_the_first_commit_of_the_epoch() {
     let mut lab = Lab::new();
     let active = lab.active();
     edit(lab.quorum(active), |value| value["hw"] = Value::Null);
@@ -373,7 +373,7 @@ fn k11_a_change_before_a_commit_in_the_own_epoch() {
 
 /// Source: RaftEventSimulationTest, MonotonicHighWatermark.
 #[test]
-fn k9_a_high_watermark_that_goes_back() {
+fn k9_detects_a_decreasing_high_watermark() {
     let mut lab = Lab::new();
     let node = lab.follower(0);
     edit(lab.quorum(node), |value| value["hw"] = Value::from(1));

@@ -35,21 +35,21 @@ fn reads(lab: &mut Lab, from: Offset, offset: Offset) -> Vec<&'static str> {
 
 /// Source: KIP-98: "in read_committed mode, the consumer will return only … transactional messages which have been committed".
 #[test]
-fn t1_a_reader_gets_a_record_of_an_open_transaction() {
+fn t1_detects_a_read_from_an_open_transaction() {
     assert!(reads(&mut lab(4), Offset(0), Offset(0)).is_empty());
     assert_eq!(reads(&mut lab(1000), Offset(0), Offset(0)), ["T1"]);
 }
 
 /// Source: as above: a consumer sees all the records of a committed transaction, not just some.
 #[test]
-fn t1_a_reader_passes_a_record_of_a_committed_transaction() {
+fn t1_detects_a_skipped_record_of_a_committed_transaction() {
     let broken = reads(&mut lab(4), Offset(0), Offset(1));
     assert!(broken.contains(&"T1"), "{broken:?}");
 }
 
 /// Source: `TransactionCoordinator.endTransaction`: the decision is logged before any leader is notified.
 #[test]
-fn t2_a_leader_ends_a_transaction_that_nobody_has_decided() {
+fn t2_detects_a_marker_for_an_undecided_transaction() {
     let mut lab = lab(1000);
     let (producer_id, epoch) = (ProducerId(0), ProducerEpoch(0));
     let (first, offset) = (Offset(0), Offset(1));
@@ -60,7 +60,7 @@ fn t2_a_leader_ends_a_transaction_that_nobody_has_decided() {
 
 /// Source: `UnifiedLog.lastStableOffset`, `ProducerStateManager.firstUnstableOffset`.
 #[test]
-fn t3_a_replica_has_forgotten_an_open_transaction() {
+fn t3_detects_a_replica_that_has_forgotten_an_open_transaction() {
     let mut lab = lab(1000);
     assert!(lab.look(broker(1), vec![]).is_empty());
     lab.log(1).producers = ProducerStateManager::default();
@@ -72,7 +72,7 @@ fn t3_a_replica_has_forgotten_an_open_transaction() {
 
 /// Source: KIP-890, "hanging transactions".
 #[test]
-fn t4_a_transaction_of_which_no_coordinator_knows() {
+fn t4_detects_a_transaction_unknown_to_any_coordinator() {
     let mut lab = lab(1000);
     let opened = |producer_id| {
         let (epoch, offset) = (ProducerEpoch(0), Offset(0));

@@ -26,7 +26,7 @@ fn outcome(history: &History, rule: InvariantId) -> (State, u32) {
 
 /// Source: KIP-966 motivation, "last replica standing".
 #[test]
-fn a_last_in_sync_replica_that_lost_records_voids_the_promise() {
+fn a_last_in_sync_replica_that_lost_records_voids_the_guarantee() {
     // The page cache is flushed every five seconds, so three seconds of records are lost.
     let lines = [
         "min-isr orders 1",
@@ -52,7 +52,7 @@ fn a_last_in_sync_replica_that_lost_records_voids_the_promise() {
 
 /// Source: KIP-106, unclean.leader.election.enable.
 #[test]
-fn an_unclean_election_voids_the_promise() {
+fn an_unclean_election_voids_the_guarantee() {
     let lines = [
         "crash broker-3",
         "run 20s",
@@ -75,7 +75,7 @@ fn an_unclean_election_voids_the_promise() {
 
 /// Source: the documentation of `acks`.
 #[test]
-fn with_acks_1_a_lost_record_is_counted_and_breaks_nothing() {
+fn with_acks_1_a_lost_record_is_counted_but_violates_no_invariant() {
     let mut genesis = Genesis::default();
     genesis.producers[0].acks = Some(kraftscope_core::config::Acks::One);
     let history = played(
@@ -122,13 +122,13 @@ fn commits_with_who_lost_it(lab: &mut Lab) -> (Vec<&'static str>, Vec<VoidReason
 
 /// Source: KIP-966: a broker that returns from an unclean shutdown is removed from the ISR, and the ELR has the record.
 #[test]
-fn who_is_elected_before_its_loss_is_known_may_be_counted_by_the_old_leader() {
+fn with_elr_the_old_leader_may_count_a_replica_whose_loss_is_not_yet_known() {
     assert_eq!(commits_with_who_lost_it(&mut Lab::new()), (vec![], vec![]));
 }
 
 /// Source: KIP-966, motivation: before this KIP, nothing checked whether a replica had lost its disk.
 #[test]
-fn what_an_old_leader_commits_with_who_lost_it_and_leads_is_not_promised() {
+fn without_elr_electing_a_replica_that_lost_records_voids_the_old_leaders_commits() {
     let (broken, void) = commits_with_who_lost_it(&mut Lab::without_elr());
     assert_eq!(broken, Vec::<&str>::new());
     assert!(
@@ -139,7 +139,7 @@ fn what_an_old_leader_commits_with_who_lost_it_and_leads_is_not_promised() {
 
 /// Source: KIP-101: a power loss on one replica loses no data while others are in sync.
 #[test]
-fn a_power_loss_of_one_leader_voids_nothing() {
+fn a_power_loss_on_one_leader_does_not_void_the_guarantee() {
     let history =
         played(Genesis::default(), &["crash broker-1 unflushed", "run 3s", "start broker-1", "run 60s"]);
     let (state, lost) = outcome(&history, InvariantId::S5);
@@ -174,7 +174,7 @@ fn accepted_after_refusals(lab: &mut Lab, waits: bool) -> Vec<VoidReason> {
 /// Source: Partition.handleAlterPartitionError: INELIGIBLE_REPLICA means that the request was not applied, and no other
 /// controller may apply it. If the network duplicates messages, the same controller can.
 #[test]
-fn a_refused_proposal_that_is_accepted_voids_the_promise_only_where_messages_are_doubled() {
+fn accepting_a_rejected_proposal_voids_the_guarantee_only_if_messages_are_duplicated() {
     assert_eq!(accepted_after_refusals(&mut Lab::new(), false), []);
     let mut lab = Lab::new();
     lab.double_a_message();
@@ -188,7 +188,7 @@ fn a_refused_proposal_that_is_accepted_voids_the_promise_only_where_messages_are
 /// Source: Partition.updateAssignmentAndIsr: a registration with the same partition epoch replaces a pending change
 /// while the request is still in flight. The leader has not waited for the replica that joined.
 #[test]
-fn a_proposal_that_its_leader_forgot_voids_the_promise_when_it_is_accepted() {
+fn accepting_a_proposal_that_its_leader_forgot_voids_the_guarantee() {
     let change =
         |brokers: &[u16]| PartitionChange { isr: Some(NodeList::brokers(brokers)), ..Default::default() };
     let mut lab = Lab::new();
@@ -252,7 +252,7 @@ fn nobody_and_then(leader: u16, rest: &[u16]) -> [PartitionChange; 2] {
 /// Source: KAFKA-16540: all brokers must use the same minimum. The controller considers 2 of 3 too few and keeps broker
 /// 3 eligible.
 #[test]
-fn a_leader_that_has_not_heard_of_a_larger_minimum_voids_the_promise_when_it_commits() {
+fn a_commit_by_a_leader_with_a_stale_min_isr_voids_the_guarantee() {
     let (broken, void) = commits_below(3, &[]);
     assert_eq!(broken, [""; 0]);
     assert!(matches!(void[..], [VoidReason::MinIsrUnheardOf { .. }]), "{void:?}");
@@ -261,7 +261,7 @@ fn a_leader_that_has_not_heard_of_a_larger_minimum_voids_the_promise_when_it_com
 /// Source: as above; `PartitionChangeBuilder.electLeader`: if the ISR is empty, an eligible replica is elected. The old
 /// leader has seen neither the new minimum nor the election.
 #[test]
-fn so_does_one_that_has_a_successor_out_of_the_elr() {
+fn a_stale_min_isr_voids_the_guarantee_if_a_successor_was_elected_from_the_elr() {
     for rest in [&[1, 2][..], &[1], &[]] {
         let (broken, void) = commits_below(3, &nobody_and_then(3, rest));
         assert_eq!(broken, [""; 0]);
@@ -273,7 +273,7 @@ fn so_does_one_that_has_a_successor_out_of_the_elr() {
 /// continues in a new epoch. A late AlterPartition response belongs to the epoch that the leader knows
 /// (`Partition.handleAlterPartitionUpdate`), so it commits.
 #[test]
-fn so_does_one_that_has_not_heard_of_its_own_next_epoch() {
+fn a_stale_min_isr_voids_the_guarantee_if_the_leader_missed_its_own_epoch_bump() {
     let next = PartitionChange { leader: Some(Some(broker(1))), ..Default::default() };
     let (broken, void) = commits_below(3, &[next]);
     assert_eq!(broken, [""; 0]);
@@ -283,7 +283,7 @@ fn so_does_one_that_has_not_heard_of_its_own_next_epoch() {
 /// Source: KIP-966: if all nodes use the same minimum, a replica that is elected without the record should not have
 /// been eligible.
 #[test]
-fn one_that_knows_the_minimum_voids_nothing() {
+fn a_leader_with_the_current_min_isr_does_not_void_the_guarantee() {
     assert_eq!(commits_below(2, &[]), (vec![], vec![]));
     let (broken, void) = commits_below(2, &nobody_and_then(3, &[1, 2]));
     assert!(broken.contains(&"S2"), "{broken:?}");
@@ -292,7 +292,7 @@ fn one_that_knows_the_minimum_voids_nothing() {
 
 /// Source: BrokerServer.startup: publishers are installed after `initialCatchUpFuture`.
 #[test]
-fn a_broker_that_is_stopped_before_it_caught_up_leads_nothing() {
+fn a_broker_that_is_stopped_before_catching_up_leads_no_partition() {
     let lines = ["crash broker-1", "start broker-1", "run 50ms", "shutdown broker-1", "run 20ms"];
     let history = played(Genesis::default(), &lines);
     let led = history.notes(0..u64::MAX).filter(|log| log.node == Some(broker(1)));

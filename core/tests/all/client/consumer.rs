@@ -41,7 +41,7 @@ pub(crate) fn reading_of(settings: Settings) -> Desk<Consumer> {
 
 /// Source: `OffsetFetcher.resetPositionsIfNeeded`, `AbstractFetch.prepareFetchRequests`.
 #[test]
-fn a_consumer_looks_up_the_earliest_offset_and_reads_on_from_there() {
+fn a_consumer_looks_up_the_earliest_offset_and_reads_from_there() {
     let mut desk = booted(steady(), cluster(&[(1, 0)]));
     desk.looked_up(ErrorCode::None, 3).fetched(ErrorCode::None, None, &[entry(0, 0), entry(0, 1)]);
     desk.check(expect![[r#"
@@ -59,7 +59,7 @@ fn a_consumer_looks_up_the_earliest_offset_and_reads_on_from_there() {
 
 /// The checker compares the offset, epoch and contents of each consumed record with the committed log.
 #[test]
-fn what_was_read_in_the_last_step_can_be_checked() {
+fn the_records_read_in_the_last_step_are_exposed_to_the_checker() {
     let mut desk = booted(steady(), cluster(&[(1, 0)]));
     desk.looked_up(ErrorCode::None, 3).fetched(ErrorCode::None, None, &[entry(0, 7), entry(1, 8)]);
     let read: Vec<_> =
@@ -72,7 +72,7 @@ fn what_was_read_in_the_last_step_can_be_checked() {
 
 /// Source: `nodesWithPendingFetchRequests`: one fetch in flight per broker, with all its partitions.
 #[test]
-fn one_fetch_per_leader_waits_for_records() {
+fn a_consumer_keeps_one_long_poll_per_leader() {
     let mut desk = booted(steady(), cluster(&[(1, 0), (1, 4), (2, 0)]));
     (0..3).for_each(|_| {
         desk.looked_up(ErrorCode::None, 0);
@@ -90,7 +90,7 @@ fn one_fetch_per_leader_waits_for_records() {
 
 /// Source: `FetchConfig.maxPollRecords`.
 #[test]
-fn records_are_handed_over_max_poll_records_at_a_time() {
+fn records_are_delivered_max_poll_records_at_a_time() {
     let mut desk = booted(Settings { max_poll_records: 2, ..steady() }, cluster(&[(1, 0)]));
     desk.looked_up(ErrorCode::None, 0).quiet();
     desk.fetched(ErrorCode::None, None, &[entry(0, 0), entry(0, 1), entry(0, 2)]);
@@ -103,7 +103,7 @@ fn records_are_handed_over_max_poll_records_at_a_time() {
 
 /// Source: `FetcherTest.testFetchNotLeaderOrFollower...` and KIP-951: the hint is used at once.
 #[test]
-fn a_consumer_follows_the_leader_that_a_refusal_names() {
+fn a_consumer_follows_the_leader_hint_in_an_error_response() {
     let mut desk = reading();
     desk.fetched(ErrorCode::NotLeaderOrFollower, hint(2, 1), &[]);
     desk.check(expect![[r#"
@@ -146,7 +146,7 @@ fn a_fenced_epoch_makes_a_consumer_refresh_and_follow() {
 /// Source: `FetchCollector.handleInitializeErrors`: the broker is behind, so the fetch is retried without a metadata
 /// refresh.
 #[test]
-fn an_unknown_leader_epoch_is_fetched_again() {
+fn a_fetch_is_retried_after_unknown_leader_epoch() {
     let mut desk = reading();
     desk.fetched(ErrorCode::UnknownLeaderEpoch, None, &[]);
     desk.check(expect![[r#"
@@ -169,7 +169,7 @@ fn an_offset_out_of_range_is_reset_to_the_earliest() {
 
 /// Source: `OffsetFetcherUtils`: a failed lookup is retried after retry.backoff.ms.
 #[test]
-fn a_look_up_that_is_refused_is_repeated_after_the_back_off() {
+fn a_failed_offset_lookup_is_retried_after_the_backoff() {
     let mut desk = booted(steady(), cluster(&[(1, 0)]));
     desk.wait_ms(500).quiet();
     desk.cluster = cluster(&[(2, 1)]);
@@ -185,7 +185,7 @@ fn a_look_up_that_is_refused_is_repeated_after_the_back_off() {
 /// Source: `FetchCollector.handleInitializeSuccess`: a response for any offset other than the current position is
 /// stale.
 #[test]
-fn an_answer_that_does_not_continue_the_position_is_dropped() {
+fn a_response_that_does_not_match_the_position_is_dropped() {
     let mut desk = reading();
     desk.cluster = cluster(&[(2, 1)]);
     desk.client.network.metadata.request_update();
@@ -206,7 +206,7 @@ fn an_answer_that_does_not_continue_the_position_is_dropped() {
 
 /// Source: `NetworkClient.processDisconnection`: the fetch is lost with the connection and is sent again.
 #[test]
-fn a_crashed_leader_is_left_for_the_next_one() {
+fn a_consumer_switches_to_the_new_leader_after_a_crash() {
     let mut desk = reading();
     desk.cluster = cluster(&[(0, 1)]);
     desk.crash(1).wait_ms(300).quiet();
@@ -224,7 +224,7 @@ fn a_crashed_leader_is_left_for_the_next_one() {
 
 /// Source: `request.timeout.ms`: an unresponsive connection is detected after thirty seconds.
 #[test]
-fn a_silent_leader_is_asked_again_after_the_request_timeout() {
+fn an_unresponsive_leader_is_retried_after_the_request_timeout() {
     let mut desk = reading();
     desk.outbox.clear();
     desk.wait_ms(28_999);
@@ -237,7 +237,7 @@ fn a_silent_leader_is_asked_again_after_the_request_timeout() {
 
 /// Source: `Metadata.requestUpdate(false)` for UNKNOWN_TOPIC_OR_PARTITION in a metadata response.
 #[test]
-fn a_topic_that_appears_later_is_read() {
+fn a_topic_that_is_created_later_is_consumed() {
     let mut desk = booted(Settings::default(), cluster(&[]));
     desk.cluster.topics.clear();
     desk.wait_ms(3000);
@@ -249,7 +249,7 @@ fn a_topic_that_appears_later_is_read() {
 
 /// Source: `SubscriptionState`: new partitions are also read from the earliest offset.
 #[test]
-fn a_partition_that_is_added_is_found_with_the_next_refresh() {
+fn an_added_partition_is_discovered_at_the_next_refresh() {
     let mut desk = reading();
     desk.cluster = cluster(&[(1, 0), (2, 0)]);
     desk.wait(Span::secs(300));
@@ -258,7 +258,7 @@ fn a_partition_that_is_added_is_found_with_the_next_refresh() {
 
 /// A consumer cannot resign.
 #[test]
-fn a_command_for_somebody_else_is_refused() {
+fn a_command_for_another_kind_of_node_is_rejected() {
     let mut desk = reading();
     desk.call(Command::Resign);
     desk.check(expect![["1.000 s reply 1: Refused(InvalidRequest)\n"]]);

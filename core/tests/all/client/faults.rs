@@ -12,7 +12,7 @@ use kraftscope_core::wire::ErrorCode;
 /// oldest fails first and each batch is requeued at the front, so without idempotence the batches are reordered
 /// (`RecordAccumulator.reenqueue`).
 #[test]
-fn a_broken_connection_fails_what_was_in_flight_at_once() {
+fn a_broken_connection_immediately_fails_in_flight_requests() {
     let mut desk = desk(Settings { batch_records: 1, ..steady() });
     desk.call(send(0, 2)).quiet();
     desk.cluster = cluster(&[(2, 1), (2, 0)]);
@@ -32,7 +32,7 @@ fn a_broken_connection_fails_what_was_in_flight_at_once() {
 /// Source: `NetworkClient.ready`: requests are sent only over an established connection, so a refused connection does
 /// not use up an attempt; `ClusterConnectionStates`: the client reconnects after 50 ms.
 #[test]
-fn a_refused_connection_costs_no_attempt() {
+fn a_refused_connection_does_not_count_as_an_attempt() {
     let mut desk = desk(steady());
     desk.dead.insert(broker(1));
     desk.call(send(0, 1)).wait_ms(60);
@@ -51,7 +51,7 @@ fn a_refused_connection_costs_no_attempt() {
 
 /// Source: `ClusterConnectionStates.updateReconnectBackoff`: 50, 100, 200, 400, 800, 1000 ms, 20 % jitter.
 #[test]
-fn the_wait_before_a_reconnect_doubles_up_to_its_maximum() {
+fn the_reconnect_backoff_doubles_up_to_its_maximum() {
     let mut desk = desk(plain());
     desk.dead.insert(broker(1));
     desk.call(send(0, 1)).wait_ms(5);
@@ -72,7 +72,7 @@ fn the_wait_before_a_reconnect_doubles_up_to_its_maximum() {
 
 /// Source: `ClusterConnectionStates.ready` resets the failure count.
 #[test]
-fn a_connection_that_stood_waits_the_shortest_time_again() {
+fn a_successful_connection_resets_the_reconnect_backoff() {
     let mut desk = desk(plain());
     desk.dead.insert(broker(1));
     desk.call(send(0, 1)).wait_ms(1000);
@@ -84,7 +84,7 @@ fn a_connection_that_stood_waits_the_shortest_time_again() {
 /// Source: `NetworkClient.handleTimedOutRequests`, `Sender.handleProduceResponse`, `wasTimedOut`: a cut link is
 /// detected after request.timeout.ms, which fails every request on the connection.
 #[test]
-fn a_silent_link_is_noticed_after_the_request_timeout() {
+fn an_unresponsive_link_is_detected_after_the_request_timeout() {
     let mut desk = desk(Settings { batch_records: 1, ..steady() });
     desk.call(send(0, 1)).wait_ms(5).acknowledge(0);
     desk.cut.insert(broker(1));
@@ -101,7 +101,7 @@ fn a_silent_link_is_noticed_after_the_request_timeout() {
 
 /// Source: `ClusterConnectionStates.connectionSetupTimeoutMs`, `socket.connection.setup.timeout.ms`.
 #[test]
-fn a_connection_that_does_not_open_is_given_up_after_the_setup_timeout() {
+fn a_connection_attempt_is_abandoned_after_the_setup_timeout() {
     let mut desk = desk(steady());
     desk.cut.insert(broker(1));
     desk.call(send(0, 1)).wait_ms(10_004).quiet();
@@ -113,7 +113,7 @@ fn a_connection_that_does_not_open_is_given_up_after_the_setup_timeout() {
 
 /// Losing an idle connection has no effect, and a broken connection cannot break again.
 #[test]
-fn a_break_without_requests_loses_nothing() {
+fn a_disconnect_without_in_flight_requests_loses_nothing() {
     let mut desk = desk(steady());
     desk.crash(3);
     desk.check(expect![[""]]);
@@ -154,7 +154,7 @@ fn a_producer_finds_the_new_leader_within_a_second_of_the_election() {
 
 /// A duplicate or late response matches no pending request.
 #[test]
-fn an_answer_nobody_waits_for_is_ignored() {
+fn an_unexpected_response_is_ignored() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(5);
     let waiting = desk.outbox[0].clone();

@@ -99,7 +99,7 @@ fn nothing_is_sent_before_there_is_a_producer_id() {
 
 /// Source: `TransactionManager.InitProducerIdHandler.handleResponse`: the request is retried after a disconnect.
 #[test]
-fn a_request_for_an_id_that_is_lost_is_made_again() {
+fn a_lost_init_producer_id_request_is_retried() {
     let mut desk = Desk::new(producer(settings(), ProducerSpec::default()), cluster(&[(1, 0), (2, 0)]));
     desk.gives_ids = false;
     desk.boot();
@@ -114,7 +114,7 @@ fn a_request_for_an_id_that_is_lost_is_made_again() {
 
 /// Source: `SenderTest.testIdempotenceWithMultipleInflights`.
 #[test]
-fn up_to_five_batches_are_in_flight_with_rising_numbers() {
+fn up_to_five_batches_are_in_flight_with_increasing_sequence_numbers() {
     let mut desk = desk();
     desk.call(send(0, 6));
     desk.check(expect![[r#"
@@ -144,7 +144,7 @@ fn up_to_five_batches_are_in_flight_with_rising_numbers() {
 
 /// Source: `SenderTest.testIdempotenceWithMultipleInflightsRetriedInOrder`.
 #[test]
-fn batches_of_a_broken_connection_are_sent_again_in_order_and_one_by_one() {
+fn after_a_disconnect_batches_are_resent_in_order_one_at_a_time() {
     let mut desk = desk();
     desk.call(send(0, 3)).quiet();
     desk.crash(1);
@@ -176,7 +176,7 @@ fn batches_of_a_broken_connection_are_sent_again_in_order_and_one_by_one() {
 
 /// Source: `SenderTest.testCorrectHandlingOfOutOfOrderResponses`.
 #[test]
-fn a_later_batch_whose_refusal_comes_first_waits_for_the_earlier_one() {
+fn a_later_batch_that_fails_first_waits_for_the_earlier_batch() {
     let mut desk = desk();
     desk.call(send(0, 2)).quiet();
     // The first batch goes to the new leader while the second is still in flight to the old leader.
@@ -223,7 +223,7 @@ fn a_later_batch_may_be_acknowledged_first() {
 
 /// Source: `SenderTest.testIdempotenceWithMultipleInflightsWhereFirstFailsFatallyAndSequenceOfFutureBatchesIsAdjusted`.
 #[test]
-fn after_a_fatal_error_the_batches_behind_it_are_numbered_anew() {
+fn after_a_fatal_error_later_batches_get_new_sequence_numbers() {
     let mut desk = desk();
     desk.call(send(0, 3)).quiet();
     answer(&mut desk, 0, ErrorCode::InvalidRequest, None);
@@ -251,7 +251,7 @@ fn after_a_fatal_error_the_batches_behind_it_are_numbered_anew() {
 
 /// Source: `SenderTest.testEpochBumpOnOutOfOrderSequenceForNextBatch`.
 #[test]
-fn a_gap_in_the_log_begins_a_new_epoch() {
+fn a_sequence_gap_in_the_log_bumps_the_epoch() {
     let mut desk = desk();
     desk.call(send(0, 1)).acknowledge(0).call(send(0, 2)).quiet();
     answer(&mut desk, 0, ErrorCode::OutOfOrderSequenceNumber, None);
@@ -275,7 +275,7 @@ fn a_gap_in_the_log_begins_a_new_epoch() {
 
 /// Source: `SenderTest.testExpiryOfUnsentBatchesShouldNotCauseUnresolvedSequences`.
 #[test]
-fn batches_that_were_never_sent_expire_without_a_trace() {
+fn unsent_batches_expire_without_affecting_the_sequence() {
     let mut desk = desk();
     desk.cluster = cluster(&[(0, 1), (2, 0)]);
     desk.wait(Span::secs(300));
@@ -292,7 +292,7 @@ fn short() -> Desk<Producer> {
 
 /// Source: `SenderTest.testExpiryOfFirstBatchShouldNotCauseUnresolvedSequencesIfFutureBatchesSucceed`.
 #[test]
-fn a_batch_that_was_given_up_was_appended_if_the_next_one_is_taken() {
+fn an_expired_batch_counts_as_appended_if_the_next_one_is_accepted() {
     let mut desk = short();
     desk.call(send(0, 1)).wait_ms(1000).call(send(0, 1)).wait_ms(500);
     assert_eq!(desk.client.failed, 1);
@@ -306,7 +306,7 @@ fn a_batch_that_was_given_up_was_appended_if_the_next_one_is_taken() {
 
 /// Source: `SenderTest.testExpiryOfFirstBatchShouldCauseEpochBumpIfFutureBatchesFail`.
 #[test]
-fn a_batch_that_was_given_up_was_lost_if_the_next_one_is_out_of_order() {
+fn an_expired_batch_counts_as_lost_if_the_next_one_is_out_of_order() {
     let mut desk = short();
     desk.call(send(0, 1)).wait_ms(1000).call(send(0, 1)).wait_ms(500);
     assert!(unresolved(&desk));
@@ -327,7 +327,7 @@ fn a_batch_that_was_given_up_was_lost_if_the_next_one_is_out_of_order() {
 
 /// Source: `SenderTest.testExpiryOfAllSentBatchesShouldCauseUnresolvedSequences`.
 #[test]
-fn when_all_batches_were_given_up_a_new_epoch_begins() {
+fn the_epoch_is_bumped_when_all_batches_have_expired() {
     let mut desk = short();
     desk.call(send(0, 1)).wait_ms(1500).quiet();
     assert_eq!(desk.client.failed, 1);
@@ -342,7 +342,7 @@ fn when_all_batches_were_given_up_a_new_epoch_begins() {
 
 /// Source: `RecordAccumulator.shouldStopDrainBatchesForPartition`, `TransactionManager.hasStaleProducerIdAndEpoch`.
 #[test]
-fn another_partition_keeps_its_epoch_until_its_batches_have_a_fate() {
+fn other_partitions_keep_the_old_epoch_until_their_batches_complete() {
     let mut desk = desk();
     desk.call(send(0, 1)).call(send(1, 1)).quiet();
     answer(&mut desk, 0, ErrorCode::InvalidRequest, None);
@@ -362,7 +362,7 @@ fn another_partition_keeps_its_epoch_until_its_batches_have_a_fate() {
 
 /// Source: `TransactionManager.bumpIdempotentProducerEpoch`.
 #[test]
-fn an_id_whose_epochs_are_used_up_is_replaced() {
+fn a_producer_id_with_exhausted_epochs_is_replaced() {
     let mut desk = desk();
     let transactions = desk.client.transactions.as_mut().expect("it is idempotent");
     transactions.producer.epoch = ProducerEpoch::MAX;
@@ -381,7 +381,7 @@ fn an_id_whose_epochs_are_used_up_is_replaced() {
 
 /// Source: KIP-951: batches are sent to the new leader immediately, in their original order.
 #[test]
-fn batches_follow_the_leader_in_order() {
+fn batches_are_sent_to_a_new_leader_in_order() {
     let mut desk = desk();
     desk.call(send(0, 2)).quiet();
     for _ in 0..2 {
@@ -404,7 +404,7 @@ fn batches_follow_the_leader_in_order() {
 
 /// Source: `DefaultRecordBatch.incrementSequence`.
 #[test]
-fn numbers_wrap() {
+fn sequence_numbers_wrap_around() {
     let mut desk = desk();
     desk.call(send(0, 1)).acknowledge(0);
     let transactions = desk.client.transactions.as_mut().expect("it is idempotent");
@@ -416,7 +416,7 @@ fn numbers_wrap() {
 /// Source: `ProducerConfig`: idempotence that is only enabled by default is silently disabled if it conflicts with
 /// `acks`.
 #[test]
-fn with_other_acks_there_is_no_producer_id() {
+fn without_acks_all_there_is_no_producer_id() {
     let mut desk = desk_with(Settings { enable_idempotence: EnableIdempotence::Default(true), ..settings() });
     desk.call(Command::SetAcks(Acks::One)).call(send(0, 1)).quiet();
     assert_eq!(desk.client.transactions, None);
@@ -435,7 +435,7 @@ fn with_other_acks_there_is_no_producer_id() {
 /// Source: `InFlightRequests.completeNext`: responses arrive in request order. A lost response breaks the connection;
 /// otherwise more than five batches could overtake the unanswered one.
 #[test]
-fn a_lost_answer_breaks_the_connection() {
+fn a_lost_response_closes_the_connection() {
     let mut desk = desk();
     desk.call(send(0, 3)).quiet();
     answer(&mut desk, 1, ErrorCode::None, Some(1));

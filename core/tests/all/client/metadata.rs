@@ -39,7 +39,7 @@ fn metadata_is_refreshed_when_it_is_too_old() {
 
 /// Source: `Metadata.timeToAllowUpdate`, KIP-580: each response with no new information doubles the backoff.
 #[test]
-fn while_a_leader_is_missing_metadata_is_asked_for_less_and_less_often() {
+fn metadata_requests_back_off_while_a_leader_is_missing() {
     let mut desk = desk(plain());
     desk.call(send(0, 1)).wait_ms(5);
     desk.cluster = cluster(&[(0, 1), (2, 0)]);
@@ -58,7 +58,7 @@ fn while_a_leader_is_missing_metadata_is_asked_for_less_and_less_often() {
 /// Source: `NetworkClient.DefaultMetadataUpdater.handleSuccessfulResponse`: a broker that is still starting returns an
 /// empty broker list.
 #[test]
-fn an_answer_without_brokers_counts_as_a_failure() {
+fn a_response_without_brokers_counts_as_a_failure() {
     let mut desk = Desk::new(producer(steady(), ProducerSpec::default()), cluster(&[(1, 0)]));
     desk.cluster.brokers = NodeList::EMPTY.into();
     desk.boot().wait_ms(250);
@@ -86,7 +86,7 @@ fn a_client_falls_back_to_its_bootstrap_servers() {
 
 /// Source: `Metadata.updateLatestMetadata` (KIP-320).
 #[test]
-fn metadata_of_an_older_epoch_is_not_believed() {
+fn metadata_with_an_older_epoch_is_ignored() {
     let settings = steady();
     let mut metadata = knows(&[(1, 5)], &settings);
     metadata.update(&cluster(&[(2, 4)]), &settings, Time::ZERO, &mut Out::new(1));
@@ -97,7 +97,7 @@ fn metadata_of_an_older_epoch_is_not_believed() {
 /// Source: `Metadata.updateLatestMetadata`, `updatePartitionLeadership`: metadata without an epoch cannot be compared,
 /// so it replaces the cached state. Any leader hint then counts as newer.
 #[test]
-fn metadata_without_an_epoch_is_believed_and_any_hint_corrects_it() {
+fn metadata_without_an_epoch_is_accepted_and_any_hint_overrides_it() {
     let settings = steady();
     let mut metadata = knows(&[(1, 5)], &settings);
     let mut guess = cluster(&[(2, 0)]);
@@ -112,7 +112,7 @@ fn metadata_without_an_epoch_is_believed_and_any_hint_corrects_it() {
 
 /// Source: `Metadata.updateLatestMetadata`: metadata with the same epoch may report that the leader is gone.
 #[test]
-fn metadata_of_the_same_epoch_is_believed() {
+fn metadata_with_the_same_epoch_is_accepted() {
     let settings = steady();
     let mut metadata = knows(&[(1, 5)], &settings);
     let mut out = Out::new(1);
@@ -123,7 +123,7 @@ fn metadata_of_the_same_epoch_is_believed() {
 
 /// The timeline shows leader changes, but not epoch-only changes or the initial leader.
 #[test]
-fn only_another_leader_is_worth_a_note() {
+fn only_a_leader_change_emits_a_note() {
     let settings = steady();
     let mut out = Out::new(1);
     let mut metadata = Metadata::new(NodeList::brokers(&[1]), Vec::new());
@@ -134,7 +134,7 @@ fn only_another_leader_is_worth_a_note() {
 
 /// Source: `Metadata.updatePartitionLeadership` (KIP-951).
 #[test]
-fn a_hint_is_believed_for_a_known_partition_and_a_newer_epoch_only() {
+fn a_hint_is_accepted_only_for_a_known_partition_and_a_newer_epoch() {
     let settings = steady();
     let mut metadata = knows(&[(1, 5)], &settings);
     let mut out = Out::new(1);
@@ -149,7 +149,7 @@ fn a_hint_is_believed_for_a_known_partition_and_a_newer_epoch_only() {
 
 /// Source: `Metadata.timeToNextUpdate`.
 #[test]
-fn a_request_waits_for_the_back_off_of_the_last_answer() {
+fn a_request_waits_for_the_backoff_after_the_last_response() {
     let settings = steady();
     let mut metadata = knows(&[(1, 5)], &settings);
     assert_eq!(metadata.next_update(&settings), Time::ZERO + settings.metadata_max_age);
@@ -161,7 +161,7 @@ fn a_request_waits_for_the_back_off_of_the_last_answer() {
 
 /// Source: `Metadata.failedUpdate`.
 #[test]
-fn failures_double_the_wait_and_a_success_ends_it() {
+fn failures_double_the_backoff_and_a_success_resets_it() {
     let settings = Settings { retry_backoff_max: Span::millis(1000), ..steady() };
     let mut metadata = Metadata::new(NodeList::brokers(&[1]), Vec::new());
     let mut out = Out::new(1);
@@ -181,7 +181,7 @@ fn failures_double_the_wait_and_a_success_ends_it() {
 
 /// Source: `NetworkClient.leastLoadedNode`: the client prefers an established connection to opening a new one.
 #[test]
-fn a_standing_connection_is_asked_first() {
+fn an_established_connection_is_preferred() {
     let mut desk = desk(steady());
     desk.wait(Span::secs(300)).wait(Span::secs(300)).wait(Span::secs(300));
     assert_eq!(desk.client.network.connections.len(), 1);

@@ -74,7 +74,7 @@ fn spread_with(partitioner: &BuiltInPartitioner, metadata: &Metadata, settings: 
 
 /// Source: `BuiltInPartitioner.updatePartitionLoadStats`.
 #[test]
-fn equal_queues_one_queue_and_no_queue_have_no_weights() {
+fn there_are_no_weights_for_equal_queues_or_fewer_than_two() {
     assert_eq!(LoadStats::of([(0, 2), (1, 2)].into_iter(), 2), None);
     assert_eq!(LoadStats::of([(0, 7)].into_iter(), 1), None);
     assert_eq!(LoadStats::of([].into_iter(), 3), None);
@@ -94,7 +94,7 @@ fn shorter_queues_get_more_records() {
 
 /// Source: KIP-1123, `BuiltInPartitioner.createPartitionLoadStatsForThisRackIfNeeded`.
 #[test]
-fn a_producer_that_prefers_its_rack_weighs_the_queues_there() {
+fn a_rack_aware_producer_weighs_only_the_queues_in_its_rack() {
     let racks = |text| Racks::parse(text).expect("racks");
     let settings = Settings {
         partitioner_rack_aware: Rare(true),
@@ -112,21 +112,21 @@ fn a_producer_that_prefers_its_rack_weighs_the_queues_there() {
 
 /// Source: `BuiltInPartitionerTest.unavailablePartitionsTest`.
 #[test]
-fn without_weights_all_partitions_with_a_leader_are_alike() {
+fn without_weights_all_partitions_with_a_leader_are_equally_likely() {
     let [a, b, c] = spread(&BuiltInPartitioner::default(), &metadata(&[1, 0, 3]));
     assert!((3800..4200).contains(&a) && b == 0 && (3800..4200).contains(&c), "{a} {b} {c}");
 }
 
 /// Source: `BuiltInPartitioner.nextPartition`.
 #[test]
-fn without_any_leader_all_partitions_are_alike() {
+fn without_any_leader_all_partitions_are_equally_likely() {
     let [a, b, c] = spread(&BuiltInPartitioner::default(), &metadata(&[0, 0, 0]));
     assert!(a > 2400 && b > 2400 && c > 2400, "{a} {b} {c}");
 }
 
 /// Source: KIP-794: the switch is deferred while the last batch can still grow, up to twice `batch.size`.
 #[test]
-fn a_switch_that_is_put_off_comes_at_twice_the_batch_size() {
+fn a_deferred_switch_is_forced_at_twice_the_batch_size() {
     let (metadata, settings) = (metadata(&[1, 2, 3]), Settings { batch_records: 4, ..Settings::default() });
     let mut out = Out::new(3);
     let mut partitioner = BuiltInPartitioner { sticky: Some(1), ..BuiltInPartitioner::default() };
@@ -138,7 +138,7 @@ fn a_switch_that_is_put_off_comes_at_twice_the_batch_size() {
 /// Source: `RecordAccumulator.partitionChanged`: once the batch has been sent, there is no open batch for the next
 /// record.
 #[test]
-fn a_switch_that_was_put_off_happens_once_the_batch_is_gone() {
+fn a_deferred_switch_happens_once_the_batch_is_drained() {
     let (metadata, settings) = (metadata(&[1, 0, 0]), Settings { batch_records: 4, ..Settings::default() });
     let mut accumulator = RecordAccumulator::default();
     append(&mut accumulator, &metadata, &settings, 3);
@@ -153,7 +153,7 @@ fn a_switch_that_was_put_off_happens_once_the_batch_is_gone() {
 
 /// Source: `RecordAccumulator.partitionReady`: there are no weights until every partition has a queue.
 #[test]
-fn queues_are_weighed_once_every_partition_has_one() {
+fn queues_are_weighted_once_every_partition_has_one() {
     let metadata = metadata(&[1, 2, 3]);
     let settings = Settings { batch_records: 1, ..Settings::default() };
     let mut accumulator = RecordAccumulator::default();
@@ -179,6 +179,6 @@ fn the_sign_bit_is_dropped() {
 
 /// A topic without partitions is rejected earlier, but the hash must still not divide by zero.
 #[test]
-fn no_partitions_give_partition_zero() {
+fn a_topic_without_partitions_yields_partition_zero() {
     assert_eq!(partition_for_key(b"abc", 0), 0);
 }

@@ -28,7 +28,7 @@ fn refresh(desk: &mut Desk<Consumer>, news: MetadataResponse) {
 
 /// Source: `OffsetFetcherTest.testOffsetValidationRequestGrouping`, `SubscriptionState.maybeValidatePosition`.
 #[test]
-fn a_new_leader_is_asked_where_the_epoch_of_the_last_record_ends() {
+fn a_position_is_validated_against_a_new_leader() {
     let mut desk = validating(OffsetReset::Latest);
     desk.check(expect![[r#"
         1.000 s   MetadataUpdated, partition:orders-0, leader:2, leader_epoch:1
@@ -46,7 +46,7 @@ fn a_new_leader_is_asked_where_the_epoch_of_the_last_record_ends() {
 /// Source: `SubscriptionState.TopicPartitionState.validatePosition`: if the leader's epoch is unknown, the consumer
 /// fetches without validating.
 #[test]
-fn a_leader_whose_epoch_is_unknown_is_not_asked_where_epochs_end() {
+fn a_position_is_not_validated_against_a_leader_with_an_unknown_epoch() {
     let mut desk = reading_with(OffsetReset::Latest);
     let mut guess = cluster(&[(2, 0)]);
     guess.partitions[0].leader_epoch = None;
@@ -60,7 +60,7 @@ fn a_leader_whose_epoch_is_unknown_is_not_asked_where_epochs_end() {
 
 /// Source: `FetcherTest.testTruncationDetected`, `SubscriptionStateTest.testTruncationDetectionWithResetPolicy`.
 #[test]
-fn a_truncated_position_moves_to_where_the_logs_part() {
+fn a_truncated_position_moves_to_the_diverging_offset() {
     let mut desk = validating(OffsetReset::Latest);
     desk.quiet().epoch_ends(ErrorCode::None, Some((0, 1)));
     desk.check(expect![[r#"
@@ -74,7 +74,7 @@ fn a_truncated_position_moves_to_where_the_logs_part() {
 
 /// Source: `SubscriptionStateTest.testTruncationDetectionUnknownDivergentOffsetWithResetPolicy`.
 #[test]
-fn a_leader_that_knows_nothing_of_the_epoch_makes_a_consumer_look_up_an_offset() {
+fn an_epoch_unknown_to_the_leader_triggers_an_offset_reset() {
     let mut desk = validating(OffsetReset::Earliest);
     desk.quiet().epoch_ends(ErrorCode::None, None).looked_up(ErrorCode::None, 0);
     desk.check(expect![[r#"
@@ -87,7 +87,7 @@ fn a_leader_that_knows_nothing_of_the_epoch_makes_a_consumer_look_up_an_offset()
 
 /// Source: `SubscriptionStateTest.testTruncationDetectionWithoutResetPolicy`, `LogTruncationException`.
 #[test]
-fn without_a_reset_policy_the_application_is_told_and_the_position_stays() {
+fn without_a_reset_policy_truncation_is_reported_and_the_position_is_kept() {
     let mut desk = validating(OffsetReset::None);
     desk.quiet().epoch_ends(ErrorCode::None, Some((0, 1))).wait(Span::secs(60));
     desk.check(expect![[r#"
@@ -100,7 +100,7 @@ fn without_a_reset_policy_the_application_is_told_and_the_position_stays() {
 
 /// Source: `OffsetFetcherTest.testOffsetValidationFencing`, `OffsetsForLeaderEpochUtils.handleResponse`.
 #[test]
-fn a_validation_that_is_refused_is_repeated_after_the_back_off() {
+fn a_failed_validation_is_retried_after_the_backoff() {
     let mut desk = validating(OffsetReset::Latest);
     desk.quiet().wait_ms(500).epoch_ends(ErrorCode::UnknownLeaderEpoch, None).wait_ms(100);
     desk.check(expect![[r#"
@@ -111,7 +111,7 @@ fn a_validation_that_is_refused_is_repeated_after_the_back_off() {
 
 /// Source: `OffsetFetcherUtils.onFailedResponseForValidatingPositions`.
 #[test]
-fn a_validation_is_lost_with_its_connection_and_asked_again() {
+fn a_validation_is_retried_after_a_disconnect() {
     let mut desk = validating(OffsetReset::Latest);
     desk.quiet().crash(2).dead.clear();
     desk.wait_ms(200);
@@ -125,7 +125,7 @@ fn a_validation_is_lost_with_its_connection_and_asked_again() {
 /// Source: `SubscriptionStateTest.testMaybeCompleteValidationAfterPositionChange`,
 /// `OffsetFetcherTest.testOffsetValidationFencing`: the response refers to an earlier leader.
 #[test]
-fn an_answer_about_an_earlier_leader_validates_nothing() {
+fn a_validation_response_from_an_earlier_leader_is_ignored() {
     let mut desk = validating(OffsetReset::Latest);
     desk.wait_ms(200).quiet();
     refresh(&mut desk, cluster(&[(3, 2)]));
@@ -138,7 +138,7 @@ fn an_answer_about_an_earlier_leader_validates_nothing() {
 
 /// Source: `SubscriptionState.validatePosition`: without an epoch there is nothing to compare.
 #[test]
-fn a_position_without_a_record_read_needs_no_validation() {
+fn a_position_needs_no_validation_before_the_first_record_is_read() {
     let mut desk = reading_with(OffsetReset::Latest);
     desk.fetched(ErrorCode::OffsetOutOfRange, None, &[]).looked_up(ErrorCode::None, 7).quiet();
     desk.fetched(ErrorCode::NotLeaderOrFollower, hint(2, 1), &[]);
@@ -152,7 +152,7 @@ fn a_position_without_a_record_read_needs_no_validation() {
 /// Source: `SubscriptionState.maybeValidatePosition`: while there is no leader, the position still refers to the old
 /// one.
 #[test]
-fn while_nobody_leads_the_old_leader_is_asked_on() {
+fn a_consumer_keeps_fetching_from_the_old_leader_while_there_is_no_new_one() {
     let mut desk = reading_with(OffsetReset::Latest);
     refresh(&mut desk, cluster(&[(0, 1)]));
     desk.quiet().fetched(ErrorCode::None, None, &[entry(0, 2)]);
@@ -177,7 +177,7 @@ fn an_offset_out_of_range_is_reset_to_the_latest() {
 
 /// Source: `FetcherTest.testFetchedRecordsRaisesOnOffsetOutOfRange...`, `OffsetOutOfRangeException`.
 #[test]
-fn an_offset_out_of_range_without_a_reset_policy_is_told_to_the_application() {
+fn without_a_reset_policy_an_offset_out_of_range_is_reported_to_the_application() {
     let mut desk = reading_with(OffsetReset::None);
     desk.fetched(ErrorCode::OffsetOutOfRange, None, &[]).wait(Span::secs(60));
     desk.check(expect![[r#"
@@ -187,7 +187,7 @@ fn an_offset_out_of_range_without_a_reset_policy_is_told_to_the_application() {
 
 /// Source: KIP-320; before 2.3, consumers did not validate their position.
 #[test]
-fn before_2_3_a_consumer_reads_on_at_the_same_offset() {
+fn before_2_3_a_consumer_continues_at_the_same_offset() {
     let mut settings = steady();
     settings.features.consumer_detects_truncation = false;
     let mut desk = reading_of(settings);

@@ -29,7 +29,7 @@ pub(crate) fn send(partition: u16, count: u32) -> Command {
 
 /// Source: `RecordAccumulatorTest.testLinger`, `SenderTest.testSimple`.
 #[test]
-fn a_record_lingers_then_goes_out_and_is_acknowledged() {
+fn a_record_lingers_and_is_then_sent_and_acknowledged() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(4).wait_ms(1).wait_ms(2).acknowledge(41);
     desk.check(expect![[r#"
@@ -69,7 +69,7 @@ fn a_full_batch_does_not_linger() {
 /// Source: `RecordAccumulator.drainBatchesForOneNode`: a request to a broker also drains the batches that are still
 /// lingering for it.
 #[test]
-fn one_request_carries_one_batch_of_each_partition_of_a_leader() {
+fn one_request_carries_one_batch_for_each_partition_of_a_leader() {
     let mut desk = desk(steady());
     desk.cluster = cluster(&[(1, 0), (1, 0)]);
     desk.wait(Span::secs(300)).quiet();
@@ -86,7 +86,7 @@ fn one_request_carries_one_batch_of_each_partition_of_a_leader() {
 
 /// Source: `InFlightRequests.canSendMore`, `max.in.flight.requests.per.connection`.
 #[test]
-fn no_more_than_max_in_flight_requests_wait_on_one_connection() {
+fn a_connection_has_at_most_max_in_flight_requests() {
     let mut desk = desk(Settings { batch_records: 1, ..steady() });
     desk.call(send(0, 8));
     assert_eq!(desk.outbox.len(), 5);
@@ -97,7 +97,7 @@ fn no_more_than_max_in_flight_requests_wait_on_one_connection() {
 
 /// Source: `Sender.handleProduceResponse`, as in `SenderTest.testAcks0`: no response is expected.
 #[test]
-fn with_acks_0_nothing_is_in_flight_and_nothing_is_promised() {
+fn with_acks_0_nothing_is_in_flight_or_acknowledged() {
     let mut desk = desk(Settings { acks: Acks::Zero, ..steady() });
     desk.call(send(0, 2)).wait_ms(5);
     desk.check(expect![[r#"
@@ -113,7 +113,7 @@ fn with_acks_0_nothing_is_in_flight_and_nothing_is_promised() {
 
 /// Source: `RetriableException` and its subclasses, `Sender.canRetry`.
 #[test]
-fn every_retriable_error_is_tried_again() {
+fn every_retriable_error_is_retried() {
     let errors = [
         ErrorCode::NotLeaderOrFollower,
         ErrorCode::FencedLeaderEpoch,
@@ -168,7 +168,7 @@ fn every_fatal_error_reaches_the_application_at_once() {
 /// Source: `Sender.completeBatch`: `InvalidMetadataException` triggers a metadata refresh; NOT_ENOUGH_REPLICAS does
 /// not.
 #[test]
-fn only_stale_metadata_errors_ask_for_metadata() {
+fn only_stale_metadata_errors_trigger_a_metadata_refresh() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(5).quiet().refuse(ErrorCode::NotEnoughReplicas, None).wait_ms(50);
     desk.check(expect![[r#"
@@ -183,7 +183,7 @@ fn only_stale_metadata_errors_ask_for_metadata() {
 
 /// Source: `SenderTest.testWhenProduceResponseReturnsWithALeaderShipChangeErrorAndNewLeaderInfo` (KIP-951).
 #[test]
-fn a_newer_leader_in_the_refusal_is_used_at_once_without_back_off() {
+fn a_newer_leader_hint_is_used_immediately_without_backoff() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(5).quiet().refuse(ErrorCode::NotLeaderOrFollower, hint(3, 1));
     desk.check(expect![[r#"
@@ -210,7 +210,7 @@ fn an_old_hint_is_ignored() {
 
 /// Source: `ProducerBatch.hasLeaderChangedForTheOngoingRetry`: newer metadata also ends the backoff.
 #[test]
-fn metadata_that_names_a_new_leader_ends_the_back_off() {
+fn metadata_with_a_new_leader_ends_the_backoff() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(5).quiet();
     desk.cluster = cluster(&[(2, 1), (2, 0)]);
@@ -226,7 +226,7 @@ fn metadata_that_names_a_new_leader_ends_the_back_off() {
 
 /// Source: `ExponentialBackoff`, KIP-580: 100, 200, 400, 800 ms with 20 % jitter, never above 1000 ms.
 #[test]
-fn the_back_off_of_a_batch_doubles_up_to_its_maximum() {
+fn the_retry_backoff_doubles_up_to_its_maximum() {
     let mut desk = desk(plain());
     desk.call(send(0, 1)).wait_ms(5);
     let waits: Vec<u64> = (0..6)
@@ -243,7 +243,7 @@ fn the_back_off_of_a_batch_doubles_up_to_its_maximum() {
 
 /// Source: `Sender.canRetry`, `retries`.
 #[test]
-fn after_so_many_retries_the_application_gets_the_error() {
+fn the_application_gets_the_error_when_retries_are_exhausted() {
     let mut desk = desk(Settings { retries: 1, ..steady() });
     desk.call(send(0, 1)).wait_ms(5).quiet().refuse(ErrorCode::NotEnoughReplicas, None).wait_ms(100);
     desk.refuse(ErrorCode::NotEnoughReplicas, None);
@@ -257,7 +257,7 @@ fn after_so_many_retries_the_application_gets_the_error() {
 
 /// Source: KIP-91, `SenderTest.testInflightBatchesExpireOnDeliveryTimeout`.
 #[test]
-fn a_batch_in_flight_expires_and_its_late_answer_is_ignored() {
+fn an_in_flight_batch_expires_and_its_late_response_is_ignored() {
     let settings =
         Settings { delivery_timeout: Span::millis(1000), request_timeout: Span::millis(900), ..steady() };
     let mut desk = desk(Settings { request_timeout: Span::secs(30), ..settings });
@@ -285,7 +285,7 @@ fn a_batch_without_a_leader_expires_in_its_queue() {
 
 /// Source: `Sender.canRetry`: an error after the delivery timeout is final.
 #[test]
-fn an_error_at_the_delivery_timeout_is_not_tried_again() {
+fn an_error_at_the_delivery_timeout_is_not_retried() {
     let mut desk = desk(Settings { delivery_timeout: Span::millis(30_005), ..steady() });
     desk.call(send(0, 1)).wait_ms(29_000).quiet();
     desk.now = Time(1_000_000) + Span::millis(30_005);
@@ -317,7 +317,7 @@ fn with_one_request_in_flight_a_retry_keeps_the_order() {
 
 /// Source: `ProducerConfig`, `retries`: without idempotence, several requests in flight can be reordered.
 #[test]
-fn with_more_requests_in_flight_a_retry_may_overtake() {
+fn with_more_requests_in_flight_a_retry_may_reorder_batches() {
     let mut desk = desk(Settings { batch_records: 1, ..steady() });
     desk.call(send(0, 2)).quiet().refuse(ErrorCode::NotEnoughReplicas, None).acknowledge(0);
     desk.wait_ms(100).acknowledge(1);
@@ -341,7 +341,7 @@ fn a_retried_batch_takes_no_new_records() {
 
 /// The batches as the UI lists them: in-flight batches first, with their deadlines.
 #[test]
-fn batches_tell_how_often_and_where_they_were_sent() {
+fn batches_report_their_attempts_and_destination() {
     let mut desk = desk(Settings { batch_records: 1, ..steady() });
     desk.call(send(0, 2)).refuse(ErrorCode::NotEnoughReplicas, None);
     let [in_flight, queued] = desk.client.batches()[..] else { panic!("two batches") };
@@ -353,7 +353,7 @@ fn batches_tell_how_often_and_where_they_were_sent() {
 
 /// Source: `ProduceResponse` includes every partition of its request; a missing partition is treated as a fatal error.
 #[test]
-fn a_batch_that_the_answer_forgets_fails() {
+fn a_batch_missing_from_the_response_fails() {
     let mut desk = desk(steady());
     desk.call(send(0, 1)).wait_ms(5).quiet();
     let empty = kraftscope_core::wire::ProduceResponse { results: Vec::new() };
@@ -376,7 +376,7 @@ fn a_send_to_an_unknown_topic_blocks_and_fails_after_max_block() {
 
 /// Source: `KafkaProducer.waitOnMetadata`: the producer waits for a partition that does not exist yet.
 #[test]
-fn a_send_to_a_partition_that_appears_later_goes_through() {
+fn a_send_to_a_partition_that_is_created_later_succeeds() {
     let mut desk = desk(steady());
     desk.call(send(2, 1)).wait_ms(1000);
     assert_eq!(desk.client.blocked.len(), 1);
@@ -387,7 +387,7 @@ fn a_send_to_a_partition_that_appears_later_goes_through() {
 
 /// A user can send many records, but not enough to freeze the page.
 #[test]
-fn a_send_of_too_many_records_is_refused() {
+fn a_send_of_too_many_records_is_rejected() {
     let mut desk = desk(steady());
     desk.call(send(0, 10_001));
     desk.check(expect![["1.000 s reply 1: Refused(InvalidRequest)\n"]]);
@@ -395,7 +395,7 @@ fn a_send_of_too_many_records_is_refused() {
 
 /// A producer cannot resign, fail as a controller or fence brokers.
 #[test]
-fn a_command_for_somebody_else_is_refused() {
+fn a_command_for_another_kind_of_node_is_rejected() {
     let mut desk = desk(steady());
     desk.call(Command::Resign).call(Command::FailController).call(Command::FenceBroker(broker(1)));
     desk.check(expect![[r#"
@@ -407,7 +407,7 @@ fn a_command_for_somebody_else_is_refused() {
 
 /// The next request uses the new `acks`; requests already sent are unaffected.
 #[test]
-fn acks_can_be_changed_while_it_runs() {
+fn acks_can_be_changed_at_run_time() {
     let mut desk = desk(steady());
     desk.call(Command::SetAcks(Acks::One)).call(send(0, 1)).wait_ms(5).acknowledge(0);
     desk.check(expect![[r#"
@@ -431,7 +431,7 @@ fn workload(interval: u64, keys: u32) -> ProducerSpec {
 
 /// Source: `BuiltInPartitioner.partitionForKey`: key-0 and key-1 with two partitions.
 #[test]
-fn the_workload_sends_a_record_every_interval_with_keys_in_turn() {
+fn the_workload_sends_one_record_per_interval_and_cycles_through_its_keys() {
     let mut desk = Desk::new(producer(steady(), workload(200, 2)), cluster(&[(1, 0), (2, 0)]));
     desk.boot().quiet().wait_ms(410);
     desk.check(expect![[r#"
@@ -467,7 +467,7 @@ fn the_workload_waits_while_its_topic_is_unknown() {
 
 /// A second rate command while a record is blocked must not start a second workload.
 #[test]
-fn a_blocked_workload_stays_one_workload() {
+fn changing_the_rate_of_a_blocked_workload_does_not_start_a_second_one() {
     let mut desk = Desk::new(producer(steady(), workload(200, 0)), cluster(&[]));
     desk.cluster.topics.clear();
     desk.boot().wait_ms(300).call(Command::SetRate { interval: Span::millis(50) }).wait_ms(1000);
@@ -479,7 +479,7 @@ fn a_blocked_workload_stays_one_workload() {
 
 /// Records stay unique within a run, even across a crash.
 #[test]
-fn after_a_restart_serial_numbers_go_on() {
+fn serial_numbers_continue_after_a_restart() {
     let mut desk = desk(steady());
     desk.call(send(0, 3)).call(Command::SetAcks(Acks::One));
     let restarted = desk.client.restarted();

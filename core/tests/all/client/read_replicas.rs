@@ -22,7 +22,7 @@ fn sent_to_broker_2() -> Desk<Consumer> {
 
 /// Source: `FetcherTest.testPreferredReadReplica`.
 #[test]
-fn a_consumer_goes_on_at_the_replica_that_the_leader_names() {
+fn a_consumer_switches_to_the_preferred_read_replica() {
     let mut desk = sent_to_broker_2();
     desk.fetched(ErrorCode::None, None, &[entry(0, 2)]);
     desk.check(expect![[r#"
@@ -35,7 +35,7 @@ fn a_consumer_goes_on_at_the_replica_that_the_leader_names() {
 
 /// Source: `FetchRequest.rackId`.
 #[test]
-fn a_fetch_names_the_rack_of_the_consumer() {
+fn a_fetch_includes_the_consumers_rack() {
     let desk = sent_to_broker_2();
     let racks = desk.outbox.iter().map(|waiting| match &waiting.message {
         Message::FetchRequest(request) => request.rack,
@@ -46,7 +46,7 @@ fn a_fetch_names_the_rack_of_the_consumer() {
 
 /// Source: `FetcherTest.testPreferredReadReplica`: the preference expires after `metadata.max.age.ms`.
 #[test]
-fn after_metadata_max_age_the_leader_is_asked_again() {
+fn a_consumer_returns_to_the_leader_after_metadata_max_age() {
     let mut desk = sent_to_broker_2();
     desk.client.positions.values_mut().for_each(|position| {
         position.preferred = position.preferred.map(|(replica, _)| (replica, Time::ZERO));
@@ -94,7 +94,7 @@ fn an_error_sends_a_consumer_back_to_the_leader() {
 
 /// Source: `SubscriptionState.maybeValidatePosition`.
 #[test]
-fn a_new_leader_ends_the_choice() {
+fn a_new_leader_clears_the_preferred_read_replica() {
     let mut desk = sent_to_broker_2();
     desk.quiet().fetched(ErrorCode::FencedLeaderEpoch, hint(3, 1), &[]);
     desk.check(expect![[r#"
@@ -109,7 +109,7 @@ fn a_new_leader_ends_the_choice() {
 
 /// Source: `AbstractFetch.selectReadReplica`.
 #[test]
-fn a_replica_that_the_metadata_does_not_know_is_not_read_from() {
+fn a_read_replica_missing_from_the_metadata_is_not_used() {
     let mut desk = sent_to_broker_2();
     desk.cluster = cluster(&[(1, 0)]);
     desk.cluster.brokers = NodeList::brokers(&[1, 3]).into();

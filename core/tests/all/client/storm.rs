@@ -106,7 +106,7 @@ fn storm_of_produces(seed: u64) -> Desk<Producer> {
 
 /// Every record is in exactly one state: acknowledged, failed, unanswered or still pending.
 #[test]
-fn no_record_is_lost_or_counted_twice_in_a_storm() {
+fn no_record_is_lost_or_counted_twice_under_random_faults() {
     for seed in 0..200 {
         let desk = storm_of_produces(seed);
         let producer = &desk.client;
@@ -118,7 +118,7 @@ fn no_record_is_lost_or_counted_twice_in_a_storm() {
 
 /// Once the faults stop, every pending record completes.
 #[test]
-fn after_a_storm_nothing_waits_for_ever() {
+fn no_record_stays_pending_after_faults_are_healed() {
     for seed in 0..20 {
         let mut desk = storm_of_produces(seed);
         desk.client.spec.interval = Span::ZERO;
@@ -158,7 +158,7 @@ fn storm_of_fetches(seed: u64) -> Desk<Consumer> {
 
 /// Once the faults stop, the consumer fetches every partition from its leader again.
 #[test]
-fn after_a_storm_a_consumer_fetches_again() {
+fn a_consumer_resumes_fetching_after_faults_are_healed() {
     for seed in 0..200 {
         let mut desk = storm_of_fetches(seed);
         desk.dead.clear();

@@ -87,7 +87,7 @@ fn a_record_is_sent_when_its_partition_is_in_the_transaction() {
 /// Source: KIP-890, TransactionManagerTest.testTransactionManagerEnablesV2: leaders add the partitions, and the EndTxn
 /// response carries the next epoch.
 #[test]
-fn in_version_2_it_sends_at_once_and_has_another_epoch_for_each_transaction() {
+fn in_version_2_a_producer_sends_immediately_and_bumps_its_epoch_per_transaction() {
     let mut desk = desk(Release::V4_2);
     call(&mut desk, TransactionCommand::Begin);
     send(&mut desk);
@@ -113,7 +113,7 @@ fn nothing_is_sent_outside_of_a_transaction() {
 /// Source: TransactionManagerTest.testCommitTransactionWithNoProducerIdOrEpoch…, "Not sending EndTxn for completed transaction since no
 /// partitions or offsets were successfully added".
 #[test]
-fn a_transaction_without_records_ends_without_a_word() {
+fn an_empty_transaction_ends_without_a_request() {
     let mut desk = desk(Release::V4_2);
     call(&mut desk, TransactionCommand::Begin);
     call(&mut desk, TransactionCommand::Commit);
@@ -122,7 +122,7 @@ fn a_transaction_without_records_ends_without_a_word() {
 
 /// Source: TransactionManagerTest.testAbortableErrorWhileAbortInProgress, testBumpTransactionalEpochOnAbortableError (KIP-360).
 #[test]
-fn after_a_failed_record_it_can_only_abort_and_needs_another_epoch() {
+fn a_failed_record_forces_an_abort_and_an_epoch_bump() {
     let mut desk = desk(Release::V3_5);
     call(&mut desk, TransactionCommand::Begin);
     send(&mut desk);
@@ -140,7 +140,7 @@ fn after_a_failed_record_it_can_only_abort_and_needs_another_epoch() {
 
 /// Source: TransactionManagerTest.testProducerFencedExceptionInInitProducerId, testProducerFencedInEndTxn.
 #[test]
-fn a_fenced_producer_is_of_no_use_any_more() {
+fn a_fenced_producer_fails_permanently() {
     let mut desk = desk(Release::V4_2);
     call(&mut desk, TransactionCommand::Begin);
     send(&mut desk);

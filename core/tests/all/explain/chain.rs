@@ -34,7 +34,7 @@ fn line(link: &Link) -> String {
 }
 
 #[test]
-fn a_new_leader_goes_back_to_the_crash_of_the_old_one() {
+fn a_new_leader_is_traced_to_the_crash_of_the_old_one() {
     let mut history = cluster();
     play(&mut history, &["crash broker-1"]);
     expect![[r#"
@@ -59,7 +59,7 @@ fn a_new_leader_goes_back_to_the_crash_of_the_old_one() {
 }
 
 #[test]
-fn an_election_of_the_quorum_goes_back_to_the_leader_that_was_paused() {
+fn a_quorum_election_is_traced_to_the_paused_leader() {
     let mut history = cluster();
     let leader = history.sim().world().active_controller().expect("a controller");
     play(&mut history, &[&format!("pause {leader}")]);
@@ -84,7 +84,7 @@ fn an_election_of_the_quorum_goes_back_to_the_leader_that_was_paused() {
 }
 
 #[test]
-fn a_shrunk_isr_goes_back_to_the_link_that_was_cut() {
+fn an_isr_shrink_is_traced_to_the_cut_link() {
     let mut history = cluster();
     play(&mut history, &["cut broker-3 broker-1"]);
     expect![[r#"
@@ -108,7 +108,7 @@ fn a_shrunk_isr_goes_back_to_the_link_that_was_cut() {
 }
 
 #[test]
-fn a_commit_goes_back_to_the_record_that_was_sent() {
+fn a_commit_is_traced_to_the_send() {
     let mut history = cluster();
     expect![[r#"
             HighWatermarkAdvanced at broker-1 by Deliver
@@ -139,7 +139,7 @@ fn a_commit_goes_back_to_the_record_that_was_sent() {
 }
 
 #[test]
-fn a_broker_that_comes_back_goes_back_to_its_start() {
+fn a_returning_broker_is_traced_to_its_start() {
     let mut history = cluster();
     play(&mut history, &["crash broker-2"]);
     history.seek_time(Time(30_000_000), 100_000);
@@ -173,7 +173,7 @@ fn names_the_fault(mut history: History, note: &str, fault: &str) {
 /// Incidents reproduced on a real Kafka 4.2.0 cluster: the explanation leads to the injected fault, not to an older
 /// one.
 #[test]
-fn who_asks_why_a_client_is_in_trouble_is_led_to_the_fault() {
+fn a_client_error_is_traced_to_the_fault() {
     let grouped = || {
         let mut genesis = Genesis { seed: 12, ..Genesis::default() };
         genesis.consumers[0].group = Text::new("billing");
@@ -193,7 +193,7 @@ fn who_asks_why_a_client_is_in_trouble_is_led_to_the_fault() {
 }
 
 #[test]
-fn a_broker_that_is_gone_goes_back_to_its_own_shutdown() {
+fn a_stopped_broker_is_traced_to_its_own_shutdown() {
     let mut history = cluster();
     play(&mut history, &["shutdown broker-2", "run 100ms", "shutdown broker-3"]);
     let mut asked = Vec::new();

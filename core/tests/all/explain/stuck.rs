@@ -19,12 +19,12 @@ fn waits_in(genesis: Genesis, lines: &[&str]) -> String {
 }
 
 #[test]
-fn a_cluster_that_works_waits_for_nothing() {
+fn a_healthy_cluster_waits_for_nothing() {
     assert_eq!(waits(&["run 5s"]), "");
 }
 
 #[test]
-fn two_of_three_controllers_down_are_no_quorum() {
+fn two_of_three_controllers_down_means_no_quorum() {
     expect![[r#"
         NoQuorum { up: 1, needed: 2 }
     "#]]
@@ -32,7 +32,7 @@ fn two_of_three_controllers_down_are_no_quorum() {
 }
 
 #[test]
-fn two_of_three_members_down_are_no_ensemble() {
+fn two_of_three_zookeeper_servers_down_means_no_ensemble() {
     expect![[r#"
         NoEnsemble { up: 1, needed: 2 }
     "#]]
@@ -43,7 +43,7 @@ fn two_of_three_members_down_are_no_ensemble() {
 }
 
 #[test]
-fn controllers_that_cannot_talk_are_no_quorum() {
+fn disconnected_controllers_have_no_quorum() {
     expect![[r#"
         NoQuorum { up: 1, needed: 2 }
     "#]]
@@ -51,12 +51,12 @@ fn controllers_that_cannot_talk_are_no_quorum() {
 }
 
 #[test]
-fn a_paused_controller_does_not_make_the_leaders_silent() {
+fn leaders_are_not_reported_as_unresponsive_when_the_controller_is_paused() {
     assert_eq!(waits(&["pause controller-3", "run 100ms"]), "NoControllerYet\n");
 }
 
 #[test]
-fn after_the_active_controller_died_there_is_none_yet() {
+fn no_active_controller_is_reported_right_after_it_crashes() {
     expect![[r#"
         NoControllerYet
     "#]]
@@ -64,7 +64,7 @@ fn after_the_active_controller_died_there_is_none_yet() {
 }
 
 #[test]
-fn a_leader_that_died_is_not_missed_before_its_session_ends() {
+fn a_crashed_leader_is_not_detected_until_its_session_expires() {
     expect![[r#"
             LeaderSilent { partition: TopicPartition { topic: TopicId(0), partition: 0 }, leader: NodeId(1), session_until: Some(Time(18402582)) }
             ProduceWaitsForIsr { partition: TopicPartition { topic: TopicId(1), partition: 0 }, waiting_for: Offset(11), member: NodeId(1) }
@@ -142,7 +142,7 @@ fn below_min_insync_replicas_nothing_is_committed() {
 }
 
 #[test]
-fn a_follower_that_stands_still_holds_up_commits() {
+fn a_paused_follower_blocks_commits() {
     expect![[r#"
             ProduceWaitsForIsr { partition: TopicPartition { topic: TopicId(0), partition: 0 }, waiting_for: Offset(4), member: NodeId(3) }
             HighWatermarkWaitsFor { partition: TopicPartition { topic: TopicId(0), partition: 0 }, member: NodeId(3), its_leo: Some(Offset(3)), leo: Offset(4), lagging_at: Some(Time(39683947)) }
@@ -177,7 +177,7 @@ fn an_isr_change_needs_a_controller() {
 
 /// Source: Raft: neither a controller nor an ISR can help a group that has no majority.
 #[test]
-fn a_raft_group_without_a_majority_waits_for_it_and_for_nothing_else() {
+fn a_raft_group_without_a_majority_waits_only_for_a_majority() {
     expect![[r#"
             NoGroupMajority { partition: TopicPartition { topic: TopicId(0), partition: 0 }, up: 1, needed: 2 }
             NoGroupMajority { partition: TopicPartition { topic: TopicId(0), partition: 1 }, up: 1, needed: 2 }
@@ -191,7 +191,7 @@ fn a_raft_group_without_a_majority_waits_for_it_and_for_nothing_else() {
 /// Source: KIP-500, "motivation": with ZooKeeper, no broker becomes controller until the old controller's session
 /// expires.
 #[test]
-fn a_controller_that_died_keeps_its_znode_until_its_session_ends() {
+fn a_crashed_controller_keeps_its_znode_until_its_session_expires() {
     expect![[r#"
         ControllerSilent { controller: NodeId(2), session_until: Some(Time(27000000)) }
         ProduceWaitsForIsr { partition: TopicPartition { topic: TopicId(0), partition: 0 }, waiting_for: Offset(4), member: NodeId(2) }
@@ -206,7 +206,7 @@ fn a_controller_that_died_keeps_its_znode_until_its_session_ends() {
 /// Source: a controller that does not know it was replaced (KAFKA-6082) is no evidence of which brokers are
 /// unresponsive.
 #[test]
-fn who_reaches_zookeeper_is_not_silent_because_a_zombie_cannot_hear_it() {
+fn a_broker_is_not_reported_as_unresponsive_because_a_zombie_controller_cannot_reach_it() {
     expect![[r#"
         NoControllerYet
         BrokerNotRegistered { broker: NodeId(2), session_until: None }

@@ -29,7 +29,7 @@ fn a_log_ahead_of_the_stored_epoch_boots_unattached_in_the_logs_epoch_and_forget
 
 /// Source: `KafkaRaftClientTest.testInitializeAsResignedLeaderFromStateStore` (S-16).
 #[test]
-fn a_restarted_leader_boots_resigned_and_leaves_its_epoch_before_it_stands_again() {
+fn a_restarted_leader_boots_resigned_and_leaves_its_epoch_before_running_again() {
     let mut replica = Replica::boot(2, disk(elected(2, L), &[]));
     assert_eq!(replica.election(), ("Resigned", 2, Some(1), None));
     assert_eq!(replica.told(), [Note::BecameResigned { epoch: epoch(2), reason: ResignReason::Restarted }]);
@@ -64,7 +64,7 @@ fn a_follower_that_had_voted_for_itself_boots_as_candidate_since_4_0() {
 
 /// Source: `QuorumState.initialize`: the stored vote is a self-vote only if the directory id also matches (KIP-853).
 #[test]
-fn a_vote_of_the_same_id_on_another_disk_is_not_my_candidacy() {
+fn a_stored_vote_for_the_same_id_on_another_disk_is_not_a_self_vote() {
     let other_disk = ReplicaKey { directory: kraftscope_core::id::DirectoryId(99), ..key(L) };
     let election = ElectionState { voted: Some(other_disk), ..unknown_leader(5) };
     let replica = Replica::boot(3, disk(election, &[]));
@@ -110,7 +110,7 @@ fn a_broker_boots_as_an_observer_without_any_election_timer() {
 
 /// Source: invariant K10, `KafkaMetadataLog` epoch checkpoint; a crash truncates both the log and the cache.
 #[test]
-fn a_lossy_crash_cuts_the_log_and_the_epoch_cache_together() {
+fn a_lossy_crash_truncates_the_log_and_the_epoch_cache_together() {
     let mut disk = disk(elected(3, 2), &[(1, 2)]);
     disk.epochs.assign(epoch(3), Offset(2));
     disk.log.append(Entry { epoch: epoch(3), body: MetadataRecord::NoOp });

@@ -74,7 +74,7 @@ fn assert_goes_on(cluster: &mut Watched, seed: u64, records: u64) {
 
 /// Source: `RaftEventSimulationTest.canElectInitialLeader` (S-01).
 #[test]
-fn any_quorum_elects_a_leader_and_everybody_follows_it() {
+fn a_quorum_of_any_size_elects_a_leader_that_all_replicas_follow() {
     for release in Release::KRAFT {
         for seed in 0..30 {
             assert_goes_on(&mut cluster(release, seed, 1 + seed % 5, seed % 6), seed, 10);
@@ -120,7 +120,7 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_by_itself() {
 
 /// Source: `RaftEventSimulationTest.canMakeProgressIfMajorityIsReachable` (S-05): five voters, 0 to 3 observers.
 #[test]
-fn of_a_split_quorum_the_larger_part_makes_progress_and_healing_brings_the_rest_along() {
+fn the_majority_of_a_split_quorum_makes_progress_and_the_rest_catch_up_after_healing() {
     for seed in 0..12 {
         let mut cluster = running(seed, 5, seed % 4);
         let (minority, majority) = ([1, 2].map(c), [3, 4, 5].map(c));
@@ -137,7 +137,7 @@ fn of_a_split_quorum_the_larger_part_makes_progress_and_healing_brings_the_rest_
 /// Source: `RaftEventSimulationTest.canMakeProgressAfterBackToBackLeaderFailures` (S-08): 3 to 5 voters, 0 to 5
 /// observers.
 #[test]
-fn leaders_that_are_cut_off_one_after_the_other_stop_nothing() {
+fn the_quorum_survives_isolating_one_leader_after_another() {
     for seed in 0..18 {
         let mut cluster = running(seed, 3 + seed % 3, seed / 3);
         let (_, first) = leader(&cluster.sim).expect("a leader");
@@ -155,7 +155,7 @@ fn leaders_that_are_cut_off_one_after_the_other_stop_nothing() {
 
 /// Source: `RaftEventSimulationTest.canRecoverAfterAllNodesKilled`: 1 to 5 voters, 0 to 5 observers.
 #[test]
-fn a_majority_that_returns_after_everybody_was_killed_goes_on() {
+fn a_majority_that_restarts_after_a_total_outage_makes_progress() {
     for seed in 0..30 {
         let voters = 1 + seed % 5;
         let mut cluster = running(seed, voters, seed % 6);
@@ -179,7 +179,7 @@ fn ping_pong(cluster: &mut Watched, [a, b, c, d, e]: [NodeId; 5]) {
 
 /// Source: `RaftEventSimulationTest.leadershipAssignedOnlyOnceWithNetworkPartitionIfThereExistsMajority` (KIP-996).
 #[test]
-fn in_a_network_that_cannot_see_all_of_itself_one_leader_is_elected_once() {
+fn a_partially_connected_quorum_elects_a_leader_only_once() {
     for seed in 0..12 {
         let mut cluster = cluster(Release::V4_2, seed, 5, seed % 4);
         ping_pong(&mut cluster, [1, 2, 3, 4, 5].map(c));
@@ -200,7 +200,7 @@ fn in_a_network_that_cannot_see_all_of_itself_one_leader_is_elected_once() {
 /// Source: `RaftEventSimulationTest.leadershipWillNotChangeDuringNetworkPartitionIfMajorityStillReachable` (S-07), for
 /// any elected leader and 0 to 3 observers.
 #[test]
-fn the_leader_of_such_a_network_stays() {
+fn a_partially_connected_quorum_keeps_its_leader() {
     for seed in 0..12 {
         let mut cluster = running(seed, 5, seed % 4);
         let elected = leader(&cluster.sim);
@@ -244,7 +244,7 @@ const IN_A_STORM: [&str; 12] = [
 /// Source: invariants K1 to K17, L2, L3; `RaftEventSimulationTest`, whose state machine takes snapshots constantly. The
 /// test injects random faults and then heals them all.
 #[test]
-fn no_promise_breaks_in_any_weather_and_the_quorum_recovers() {
+fn random_faults_violate_no_invariant_and_the_quorum_recovers() {
     let mut seen = BTreeSet::new();
     for seed in 0..48 {
         let release = Release::KRAFT[seed as usize % Release::KRAFT.len()];

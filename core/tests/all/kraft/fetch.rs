@@ -14,7 +14,7 @@ fn leader() -> Replica {
 
 /// Source: `KafkaRaftClientTest.testLeaderImmediatelySendsDivergingEpoch` (S-22).
 #[test]
-fn a_fetch_of_an_epoch_the_leader_never_saw_is_told_at_once_where_the_logs_part() {
+fn a_fetch_with_an_epoch_that_the_leader_never_saw_gets_the_diverging_epoch_immediately() {
     let mut leader = leader();
     let response = leader.fetch(2, 6, 2).expect("not parked");
     assert_eq!((response.error, parts_at(&response)), (ErrorCode::None, (1, 3)));
@@ -31,7 +31,7 @@ fn a_fetch_of_an_epoch_the_leader_never_saw_is_told_at_once_where_the_logs_part(
 
 /// Source: `RaftLog.validateOffsetAndEpoch`, `KafkaMetadataLogTest.testValidateOffset*`.
 #[test]
-fn offset_and_epoch_of_a_fetch_are_checked_against_the_leaders_log() {
+fn the_fetch_offset_and_epoch_are_validated_against_the_leaders_log() {
     let mut leader = leader();
     let mut parts = |offset, epoch| leader.fetch(2, offset, epoch).map(|r| parts_at(&r));
     assert_eq!(parts(5, 1), Some((1, 3)), "beyond the end of that epoch");
@@ -61,7 +61,7 @@ fn a_last_fetched_epoch_beyond_the_requests_epoch_is_invalid() {
 
 /// Source: `validateLeaderOnlyRequest`; a leader does not step down because a fetch has a higher epoch.
 #[test]
-fn fetches_of_other_epochs_are_refused_and_change_nothing() {
+fn fetches_from_other_epochs_are_rejected_and_change_nothing() {
     let mut leader = leader();
     let mut error = |e: u32| {
         let request =
@@ -96,7 +96,7 @@ fn a_parked_fetch_is_answered_by_the_next_append() {
 
 /// Source: KIP-1166, `isHighWatermarkUpdated`, `fetchPurgatory.completeAll` in `onUpdateLeaderHighWatermark`.
 #[test]
-fn from_4_1_everybody_who_waits_is_told_of_a_new_high_watermark() {
+fn from_4_1_a_new_high_watermark_completes_all_parked_fetches() {
     let told = |release| {
         let mut leader = Replica::leader_with(5, 1, &[], settings(release));
         for n in [9, 3] {
@@ -117,7 +117,7 @@ fn from_4_1_everybody_who_waits_is_told_of_a_new_high_watermark() {
 
 /// Source: KIP-1166: a fetch that carries an older high watermark is answered immediately.
 #[test]
-fn from_4_1_a_fetch_that_does_not_know_the_high_watermark_is_not_kept_waiting() {
+fn from_4_1_a_fetch_with_a_stale_high_watermark_is_not_parked() {
     let answered = |release| {
         let mut leader = Replica::leader_with(3, 1, &[], settings(release));
         leader.fetch(2, 1, 1);
@@ -131,7 +131,7 @@ fn from_4_1_a_fetch_that_does_not_know_the_high_watermark_is_not_kept_waiting() 
 /// Source: `handleFetchRequest`: "just return the original fetch response"; before 4.1 that may be an old high
 /// watermark.
 #[test]
-fn before_4_1_a_fetch_that_times_out_brings_the_high_watermark_of_its_arrival() {
+fn before_4_1_a_timed_out_fetch_returns_the_high_watermark_from_its_arrival() {
     let mut leader = Replica::leader_with(5, 1, &[], settings(Release::V4_0));
     assert_eq!(leader.fetch(9, 1, 1), None);
     leader.fetch(2, 1, 1);
@@ -146,7 +146,7 @@ fn before_4_1_a_fetch_that_times_out_brings_the_high_watermark_of_its_arrival() 
 
 /// Source: KafkaRaftClient constant `MAX_FETCH_SIZE_BYTES`, measured in records here.
 #[test]
-fn a_fetch_brings_at_most_so_many_records() {
+fn a_fetch_returns_a_limited_number_of_records() {
     let mut leader = Replica::leader(3, 2, &[(1, MAX_FETCH_RECORDS + 5)]);
     let response = leader.fetch(2, 0, 0).expect("an answer");
     assert_eq!(count(&response) as u64, MAX_FETCH_RECORDS);
@@ -155,7 +155,7 @@ fn a_fetch_brings_at_most_so_many_records() {
 /// Source: TCP never duplicates messages, but the simulated network can. A duplicate must not displace the parked
 /// fetch.
 #[test]
-fn a_late_copy_of_an_older_fetch_does_not_replace_the_parked_one() {
+fn a_late_duplicate_of_an_older_fetch_does_not_replace_the_parked_one() {
     let mut leader = Replica::leader(3, 1, &[]);
     leader.fetch(2, 1, 1);
     assert_eq!(leader.fetch(2, 1, 1), None);
@@ -167,7 +167,7 @@ fn a_late_copy_of_an_older_fetch_does_not_replace_the_parked_one() {
 
 /// Source: once the connection is closed, no client is waiting for the response.
 #[test]
-fn a_broken_connection_forgets_the_parked_fetch() {
+fn a_disconnect_drops_the_parked_fetch() {
     let mut leader = Replica::leader(3, 1, &[]);
     leader.fetch(2, 1, 1);
     assert_eq!(leader.fetch(2, 1, 1), None);

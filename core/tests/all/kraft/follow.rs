@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// Source: `KafkaRaftClientTest.testFollowerLogReconciliation` (S-23).
 #[test]
-fn a_follower_cuts_its_log_where_the_leader_says_and_asks_again_from_there() {
+fn a_follower_truncates_to_the_diverging_offset_and_fetches_from_there() {
     let mut follower = Replica::follower(3, 5, 3, &[(3, 3)]);
     let request = follower.asked_to_fetch(3);
     assert_eq!((request.fetch_offset, request.last_fetched_epoch), (Offset(3), Some(epoch(3))));
@@ -31,7 +31,7 @@ fn a_follower_cuts_its_log_where_the_leader_says_and_asks_again_from_there() {
 
 /// Source: `RaftLog.truncateToEndOffset`, `KafkaMetadataLogTest.testTruncate*`.
 #[test]
-fn the_cut_is_found_in_the_own_epochs() {
+fn the_truncation_offset_comes_from_the_followers_own_epoch_cache() {
     let cut = |at: (u32, u64)| {
         let mut follower = Replica::follower(3, 9, 3, &[(1, 3), (3, 3), (5, 3)]);
         follower.answer(3, follower.diverging(at.0, at.1, None));
@@ -47,7 +47,7 @@ fn the_cut_is_found_in_the_own_epochs() {
 
 /// Source: `LeaderEpochFileCache.truncateFromEnd`: an epoch's entry is removed with its records.
 #[test]
-fn a_cut_takes_the_lines_of_the_epoch_cache_along() {
+fn truncation_also_truncates_the_epoch_cache() {
     let mut follower = Replica::follower(3, 9, 3, &[(1, 3), (3, 3)]);
     follower.answer(3, follower.diverging(1, 3, None));
     assert_eq!(follower.q.disk.epochs.entries().len(), 1);
@@ -57,7 +57,7 @@ fn a_cut_takes_the_lines_of_the_epoch_cache_along() {
 
 /// Source: `handleFetchResponse`, `updateFollowerHighWatermark`.
 #[test]
-fn fetched_records_are_appended_and_flushed_and_the_high_watermark_stays_within_the_own_log() {
+fn fetched_records_are_flushed_and_the_high_watermark_is_capped_at_the_log_end() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetched(&[(5, 2)], Some(9)));
     assert_eq!((follower.leo(), follower.hw(), follower.q.log().flushed()), (2, Some(2), Offset(2)));
@@ -76,7 +76,7 @@ fn before_4_1_a_fetch_carries_no_high_watermark() {
 
 /// Source: `FollowerState.updateHighWatermark`: a smaller value throws an exception.
 #[test]
-fn a_high_watermark_that_goes_back_stops_the_follower() {
+fn a_decreasing_high_watermark_halts_the_follower() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetched(&[(5, 2)], Some(2)));
     follower.answer(3, follower.fetched(&[], Some(1)));
@@ -87,7 +87,7 @@ fn a_high_watermark_that_goes_back_stops_the_follower() {
 
 /// Source: `handleFetchResponse`, `KafkaRaftLog.truncateTo`: truncation below the high watermark is fatal
 #[test]
-fn a_follower_stops_for_good_rather_than_cut_committed_records() {
+fn a_follower_halts_rather_than_truncate_committed_records() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetched(&[(5, 4)], Some(3)));
     follower.told();
@@ -109,7 +109,7 @@ fn a_follower_stops_for_good_rather_than_cut_committed_records() {
 /// Source: `KafkaRaftLog`: the log keeps its high watermark across role changes, so the check also applies to a former
 /// leader.
 #[test]
-fn an_ex_leader_does_not_cut_what_it_had_committed() {
+fn a_former_leader_does_not_truncate_records_that_it_committed() {
     let mut leader = Replica::leader(3, 5, &[]);
     leader.append(2);
     leader.fetch(2, 3, 5);
@@ -124,7 +124,7 @@ fn an_ex_leader_does_not_cut_what_it_had_committed() {
 
 /// Source: `RequestManager`, `ConnectionState.onResponseError`: 20 ms after a failure.
 #[test]
-fn after_a_failure_the_leader_is_left_alone_for_the_retry_backoff_and_another_voter_is_asked() {
+fn after_a_failed_fetch_the_follower_backs_off_from_the_leader_and_tries_another_voter() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetch_error(ErrorCode::BrokerNotAvailable));
     assert_eq!(follower.remaining(Timer::QuorumBackoff(c(3))), Some(ms(20)));
@@ -137,7 +137,7 @@ fn after_a_failure_the_leader_is_left_alone_for_the_retry_backoff_and_another_vo
 
 /// Source: `maybeSendFetchToBestNode` in 3.9: only observers try other nodes.
 #[test]
-fn before_4_0_a_voter_whose_leader_fails_asks_nobody_else() {
+fn before_4_0_a_voter_does_not_try_other_voters_when_its_leader_fails() {
     let mut follower = Replica::boot_as(1, 3, disk(elected(5, 3), &[]), settings(Release::V3_9));
     follower.answer(3, follower.fetch_error(ErrorCode::BrokerNotAvailable));
     assert_eq!(follower.asked(2), None);
@@ -147,7 +147,7 @@ fn before_4_0_a_voter_whose_leader_fails_asks_nobody_else() {
 
 /// Source: `RequestManager.hasRequestTimedOut` in `maybeSendFetchToBestNode`.
 #[test]
-fn when_the_leader_does_not_answer_in_time_another_voter_is_asked_once() {
+fn after_a_leader_timeout_another_voter_is_tried_once() {
     let patient = Settings { controller_quorum_fetch_timeout: ms(60_000), ..settings(Release::V4_2) };
     let mut follower = Replica::boot_as(1, 2, disk(elected(5, 3), &[]), patient);
     assert_eq!(follower.role(), "Unattached", "the leader is not among the voters");
@@ -163,7 +163,7 @@ fn when_the_leader_does_not_answer_in_time_another_voter_is_asked_once() {
 
 /// Source: the Raft client's `NetworkClient`: `reconnect.backoff` 50 ms, doubling up to 500 ms, 20% jitter.
 #[test]
-fn an_unreachable_node_is_tried_less_and_less_often() {
+fn retries_to_an_unreachable_node_back_off() {
     let patient = Settings { controller_quorum_fetch_timeout: ms(60_000), ..settings(Release::V3_9) };
     let mut follower = Replica::boot_as(1, 3, disk(elected(5, 3), &[]), patient);
     let mut waits = Vec::new();
@@ -180,7 +180,7 @@ fn an_unreachable_node_is_tried_less_and_less_often() {
 
 /// Source: `KafkaRaftClient.pollUnattached`, `findReadyBootstrapServer`.
 #[test]
-fn whoever_knows_no_leader_asks_one_voter_and_rests_after_a_useless_answer() {
+fn a_replica_without_a_leader_polls_one_voter_and_backs_off_if_it_learns_nothing() {
     let mut replica = Replica::boot(3, QuorumDisk::default());
     let asked: Vec<u16> = [2, 3].into_iter().filter(|&n| replica.awaits(n, "Fetch")).collect();
     let [n] = asked[..] else { panic!("asked {asked:?}") };
@@ -192,7 +192,7 @@ fn whoever_knows_no_leader_asks_one_voter_and_rests_after_a_useless_answer() {
 
 /// Source: `maybeHandleCommonResponse` case 3: an observer learns the leader and appends in one response.
 #[test]
-fn an_observer_finds_the_leader_and_appends_in_the_same_response_without_flushing_if_it_is_a_broker() {
+fn a_broker_observer_finds_the_leader_and_appends_from_the_same_response_without_flushing() {
     let appended = |me: NodeId| {
         let me = ReplicaKey { id: me, directory: DirectoryId(77) };
         let mut observer =
@@ -234,7 +234,7 @@ fn an_observer_has_no_election_timers_in_any_role() {
 
 /// Source: `RequestManager.resetAll` on every change of role.
 #[test]
-fn a_new_role_forgets_the_requests_of_the_old_one() {
+fn a_role_change_drops_pending_requests() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     let old = follower.correlation(3);
     follower.begin_quorum_epoch(2, 6);
@@ -247,7 +247,7 @@ fn a_new_role_forgets_the_requests_of_the_old_one() {
 /// that led an epoch without writing anything reports that epoch; the response gives the diverging epoch, and the cache
 /// entry is removed (KAFKA-10706).
 #[test]
-fn a_replica_that_led_and_never_wrote_names_that_epoch_until_it_is_told_where_the_logs_part() {
+fn a_former_leader_that_wrote_nothing_reports_its_epoch_until_it_gets_a_diverging_epoch() {
     let mut follower = Replica::follower(3, 9, 3, &[(1, 3)]);
     follower.q.disk.epochs.assign(epoch(5), Offset(3));
     follower.answer(3, follower.fetched(&[], None));

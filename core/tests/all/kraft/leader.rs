@@ -65,7 +65,7 @@ fn records_of_an_older_epoch_on_a_majority_are_not_committed_by_that_alone() {
 /// Source: the follower counterpart of `LeaderStateTest.testNonMonotonicLocalEndOffsetUpdate`: `updateReplicaState`
 /// logs a warning and the high watermark does not change.
 #[test]
-fn a_follower_whose_end_goes_back_does_not_take_the_high_watermark_back() {
+fn a_decreasing_follower_log_end_does_not_lower_the_high_watermark() {
     let mut leader = Replica::leader(3, 5, &[(4, 10)]);
     leader.fetch(2, 11, 5);
     assert_eq!(leader.hw(), Some(11));
@@ -113,7 +113,7 @@ fn a_lone_voter_never_resigns_for_lack_of_fetches() {
 /// Source: `KafkaRaftClientTest.testLeaderShouldResignLeadershipIfNotGetFetchRequestFromMajorityVoters`: diverging
 /// fetches update nothing.
 #[test]
-fn a_diverging_fetch_is_neither_progress_nor_a_sign_of_life() {
+fn a_diverging_fetch_counts_neither_as_progress_nor_for_check_quorum() {
     let mut leader = Replica::leader(3, 5, &[(1, 3), (3, 3)]);
     leader.advance(ms(1000));
     assert_eq!(leader.fetch(2, 6, 2).map(|r| parts_at(&r)), Some((1, 3)));
@@ -142,7 +142,7 @@ fn a_new_leader_announces_itself_to_every_other_voter_at_once() {
 
 /// Source: `LeaderState` in 4.2 (`voters that have not fetched within the begin quorum period`) and in 4.1.
 #[test]
-fn from_4_2_only_silent_voters_are_told_again() {
+fn from_4_2_begin_quorum_epoch_is_resent_only_to_voters_that_have_not_fetched() {
     let told_again = |release| {
         let mut leader = Replica::leader_with(3, 5, &[], settings(release));
         for n in [2, 3] {
@@ -160,7 +160,7 @@ fn from_4_2_only_silent_voters_are_told_again() {
 
 /// Source: `KafkaRaftClient.append`, `BatchAccumulator` linger of 25 ms.
 #[test]
-fn appends_are_collected_for_the_linger_and_know_their_offset_before() {
+fn appends_are_batched_during_the_linger_and_get_their_offsets_in_advance() {
     let lingering = Settings { controller_quorum_append_linger: ms(25), ..settings(Release::V4_2) };
     let mut leader = Replica::leader_with(3, 5, &[], lingering);
     assert_eq!(leader.append(2), Some(Offset(1)));
@@ -176,7 +176,7 @@ fn appends_are_collected_for_the_linger_and_know_their_offset_before() {
 
 /// Source: `BatchAccumulator.close` on a change of role; `KafkaRaftClientTest.testAppendFailedWithNotLeaderException`.
 #[test]
-fn collected_records_are_dropped_with_the_leadership_and_followers_append_nothing() {
+fn batched_records_are_dropped_on_losing_leadership_and_followers_cannot_append() {
     let lingering = Settings { controller_quorum_append_linger: ms(25), ..settings(Release::V4_2) };
     let mut leader = Replica::leader_with(3, 5, &[], lingering);
     leader.append(2);
@@ -188,7 +188,7 @@ fn collected_records_are_dropped_with_the_leadership_and_followers_append_nothin
 
 /// Source: `LeaderState`: "the leader does not retain the high watermark that was known in the previous state".
 #[test]
-fn a_new_leader_knows_no_high_watermark_but_will_not_cut_what_it_knew() {
+fn a_new_leader_has_no_high_watermark_but_does_not_truncate_below_the_previous_one() {
     let mut replica = Replica::follower(3, 4, 3, &[(4, 5)]);
     replica.answer(3, replica.fetched(&[], Some(5)));
     replica.fire(Timer::QuorumFetch);

@@ -73,7 +73,7 @@ fn bodies(leader: &Replica) -> Vec<MetadataRecord> {
 
 /// Source: `KafkaRaftClientReconfigTest.testLeaderWritesBootstrapRecords`.
 #[test]
-fn the_first_leader_writes_kraft_version_and_voters_behind_its_leader_change() {
+fn the_first_leader_writes_kraft_version_and_voters_after_its_leader_change() {
     let leader = leader(2);
     let change =
         MetadataRecord::LeaderChange { leader: c(1), voters: nodes(&[1, 2]), granting: nodes(&[1, 2]) };
@@ -96,7 +96,7 @@ fn a_later_leader_writes_only_its_leader_change() {
 /// Source: `KafkaRaftClientReconfigTest.testLeaderDoesNotBootstrapRecordsWithKraftVersion0`; switch
 /// `kraft_version_1` (KIP-853).
 #[test]
-fn with_kraft_version_0_the_log_says_nothing_of_voters_and_they_cannot_change() {
+fn with_kraft_version_0_voters_are_not_in_the_log_and_cannot_change() {
     let mut leader = Replica::leader(2, 5, &[]);
     assert_eq!((leader.leo(), leader.q.voters_offset()), (1, None));
     leader.fetch(2, 1, 5);
@@ -107,7 +107,7 @@ fn with_kraft_version_0_the_log_says_nothing_of_voters_and_they_cannot_change() 
 
 /// Source: `KafkaRaftClientReconfigTest.testAddVoter`.
 #[test]
-fn a_caught_up_observer_votes_from_the_append_and_the_answer_waits_for_the_commit() {
+fn an_added_voter_counts_from_the_append_and_the_response_waits_for_the_commit() {
     let mut leader = committed(2, &[3]);
     let asked = leader.add_with_versions(3);
     assert_eq!(leader.q.voters(), &keys(3));
@@ -126,7 +126,7 @@ fn a_caught_up_observer_votes_from_the_append_and_the_answer_waits_for_the_commi
 
 /// Source: `KafkaRaftClientReconfigTest.testAddVoterCompletesEarlyWithAckWhenCommittedFalse` (KIP-1186).
 #[test]
-fn who_does_not_want_to_wait_is_answered_at_the_append() {
+fn without_ack_when_committed_the_response_is_sent_at_the_append() {
     let mut leader = committed(2, &[3]);
     let asked = leader.ask(c(3), add(key(3), false));
     leader.answer(3, versions(ErrorCode::None, 1));
@@ -151,7 +151,7 @@ fn only_the_leader_changes_voters() {
 /// Source: `KafkaRaftClientReconfigTest.testAddVoterWithMissingDefaultListener`: a broker has no listener for
 /// controllers.
 #[test]
-fn a_broker_gets_no_vote() {
+fn a_broker_cannot_become_a_voter() {
     let mut leader = committed(2, &[]);
     let broker = ReplicaKey { id: NodeId::broker(1), directory: DirectoryId(1) };
     assert_eq!(leader.request(c(ADMIN), add(broker, true)), added(ErrorCode::InvalidRequest));
@@ -160,7 +160,7 @@ fn a_broker_gets_no_vote() {
 /// Source: `KafkaRaftClientReconfigTest.testAddVoterWithPendingAddVoter`, `testRemoveVoterWithPendingAddVoter`,
 /// `testAddVoterWithPendingRemoveVoter`, `testRemoveVoterWithPendingRemoveVoter`.
 #[test]
-fn one_change_at_a_time() {
+fn only_one_voter_change_runs_at_a_time() {
     let mut leader = committed(3, &[4]);
     leader.ask_to_add(4);
     assert_eq!(leader.request(c(ADMIN), add(key(5), true)), added(ErrorCode::RequestTimedOut));
@@ -174,7 +174,7 @@ fn one_change_at_a_time() {
 /// Source: `KafkaRaftClientReconfigTest.testAddVoterWithoutFencedPreviousLeaders`,
 /// `testRemoveVoterWithoutFencedPreviousLeaders`.
 #[test]
-fn no_change_before_the_leader_has_committed_in_its_epoch() {
+fn voters_cannot_change_until_the_leader_has_committed_in_its_epoch() {
     let mut leader = leader(3);
     leader.fetch(4, 3, 5);
     assert_eq!(leader.request(c(ADMIN), add(key(4), true)), added(ErrorCode::RequestTimedOut));
@@ -201,7 +201,7 @@ fn a_change_that_timed_out_blocks_the_next_until_it_is_committed() {
 /// Source: `KafkaRaftClientReconfigTest.testAddVoterWithApiVersionsFromIncorrectNode`,
 /// `testAddVoterInvalidFeatureVersion`, `testAddVoterWithLaggingNewVoter`.
 #[test]
-fn a_new_voter_must_answer_support_kraft_version_1_and_have_caught_up() {
+fn a_new_voter_must_respond_support_kraft_version_1_and_be_caught_up() {
     let case = |caught_up: &[u16], answer: Message| {
         let mut leader = committed(2, caught_up);
         let asked = leader.ask_to_add(3);
@@ -250,7 +250,7 @@ fn a_leader_that_resigns_fails_the_change() {
 
 /// Source: `KafkaRaftClientReconfigTest.testRemoveVoter`.
 #[test]
-fn a_removed_voter_counts_no_more_from_the_append() {
+fn a_removed_voter_stops_counting_at_the_append() {
     let mut leader = committed(3, &[]);
     let asked = leader.ask(c(ADMIN), remove(key(3)));
     assert_eq!((leader.q.voters(), leader.hw()), (&keys(2), Some(3)));
@@ -263,7 +263,7 @@ fn a_removed_voter_counts_no_more_from_the_append() {
 
 /// Source: `KafkaRaftClientReconfigTest.testRemoveVoterIsLeader`.
 #[test]
-fn a_leader_that_was_removed_leads_without_counting_itself_until_the_commit_and_then_resigns() {
+fn a_removed_leader_leads_without_counting_itself_until_the_commit_and_then_resigns() {
     let mut leader = committed(3, &[]);
     let asked = leader.ask(c(ADMIN), remove(key(1)));
     assert!(leader.q.is_leader() && leader.q.is_observer());
@@ -280,7 +280,7 @@ fn a_leader_that_was_removed_leads_without_counting_itself_until_the_commit_and_
 
 /// Source: `LeaderState.maybeExpirePendingOperation`, `RemoveVoterHandler.highWatermarkUpdated`.
 #[test]
-fn a_leader_whose_removal_timed_out_leads_on_as_in_kafka() {
+fn a_leader_whose_removal_timed_out_keeps_leading_as_in_kafka() {
     let mut leader = committed(3, &[]);
     leader.ask(c(ADMIN), remove(key(1)));
     leader.advance(ms(2000));
@@ -292,7 +292,7 @@ fn a_leader_whose_removal_timed_out_leads_on_as_in_kafka() {
 /// Source: `KafkaRaftClientReconfigTest.testRemoveVoterWithNoneVoter`, `testRemoveVoterWithNoneVoterId`,
 /// `testRemoveVoterToEmptyVoterSet`.
 #[test]
-fn who_is_no_voter_or_the_last_one_cannot_be_removed() {
+fn a_non_voter_or_the_last_voter_cannot_be_removed() {
     let mut leader = committed(3, &[]);
     assert_eq!(leader.request(c(ADMIN), remove(other_disk(3))), removed(ErrorCode::VoterNotFound));
     assert_eq!(leader.request(c(ADMIN), remove(key(4))), removed(ErrorCode::VoterNotFound));
@@ -302,7 +302,7 @@ fn who_is_no_voter_or_the_last_one_cannot_be_removed() {
 
 /// Source: `KafkaRaftClientReconfigTest.testUpdateVoter` and the related rejection tests.
 #[test]
-fn a_voter_that_has_moved_is_written_down_and_answered_at_once() {
+fn a_voters_new_address_is_appended_and_acknowledged_immediately() {
     let update = |e, replica| {
         let voter = Voter { key: replica, address: Address(1) };
         Message::UpdateRaftVoterRequest(UpdateRaftVoterRequest { current_leader_epoch: epoch(e), voter })
@@ -323,7 +323,7 @@ fn a_voter_that_has_moved_is_written_down_and_answered_at_once() {
 
 /// Source: `KafkaRaftClientReconfigTest.testLeaderUpdatesVoter`.
 #[test]
-fn a_leader_that_has_moved_says_so_at_the_start_of_its_epoch() {
+fn a_leader_with_a_new_address_records_it_at_the_start_of_its_epoch() {
     let before = leader(2);
     let mut disk = before.q.disk.clone();
     disk.election = unknown_leader(7);
@@ -336,7 +336,7 @@ fn a_leader_that_has_moved_says_so_at_the_start_of_its_epoch() {
 
 /// A user command gets the same response as a request.
 #[test]
-fn a_call_adds_a_disk_and_removes_by_id() {
+fn a_command_adds_a_voter_with_its_directory_and_removes_it_by_id() {
     let mut leader = committed(2, &[]);
     for replica in [key(3), other_disk(3)] {
         let mut request = leader.fetch_request(3, 3, 5);

@@ -38,7 +38,7 @@ fn joining() -> Settings {
 
 /// Source: `KafkaRaftClientReconfigTest.testFollowerReadsKRaftBootstrapRecords`; KIP-853: effective when appended.
 #[test]
-fn a_follower_takes_the_voters_that_it_reads_before_they_are_committed() {
+fn a_follower_applies_a_voter_set_before_it_is_committed() {
     let mut observer = follower(&[2, 3], dynamic(Release::V4_2));
     assert!(observer.q.is_observer() && observer.remaining(Timer::QuorumFetch).is_none());
     observer.told();
@@ -52,7 +52,7 @@ fn a_follower_takes_the_voters_that_it_reads_before_they_are_committed() {
 
 /// Source: `KRaftControlRecordStateMachineTest.testTruncateEntriesWithVoterSet` (invariant K12).
 #[test]
-fn a_cut_takes_the_voter_set_back() {
+fn truncation_restores_the_previous_voter_set() {
     let mut replica = follower(&[1, 2, 3], dynamic(Release::V4_2));
     replica.answer(2, replica.fetched_entries(&[voters(4, &[1, 2, 3]), voters(4, &[2, 3])], None));
     assert!(replica.q.is_observer());
@@ -65,7 +65,7 @@ fn a_cut_takes_the_voter_set_back() {
 
 /// Source: `KRaftControlRecordStateMachine.updateState` at start.
 #[test]
-fn after_a_restart_the_log_says_who_votes() {
+fn after_a_restart_the_voter_set_is_read_from_the_log() {
     let mut replica = follower(&[1, 2, 3], dynamic(Release::V4_2));
     replica.answer(2, replica.fetched_entries(&[voters(5, &[1, 2])], None));
     let settings = dynamic(Release::V4_2).into();
@@ -75,7 +75,7 @@ fn after_a_restart_the_log_says_who_votes() {
 
 /// Source: KIP-853: identity is (id, directory id).
 #[test]
-fn a_voters_id_on_an_empty_disk_observes_and_is_no_voter_that_can_be_asked() {
+fn a_voters_id_on_an_empty_disk_is_only_an_observer() {
     let me = ReplicaKey { directory: DirectoryId(999), ..key(1) };
     let mut replica = Replica::boot_as(1, 3, QuorumDisk::default(), dynamic(Release::V4_2));
     replica.q = Quorum::new(me, keys(3), dynamic(Release::V4_2).into(), QuorumDisk::default());
@@ -86,7 +86,7 @@ fn a_voters_id_on_an_empty_disk_observes_and_is_no_voter_that_can_be_asked() {
 
 /// Source: `KafkaRaftClientAutoJoinTest.testAutoAddNewVoter`, `FollowerState.updateVoterPeriodMs`.
 #[test]
-fn an_observer_asks_for_a_vote_after_a_fetch_timeout_and_again_until_it_has_one() {
+fn an_observer_asks_to_join_after_a_fetch_timeout_and_retries_until_it_is_a_voter() {
     let mut observer = follower(&[2, 3], joining());
     assert_eq!(observer.remaining(Timer::UpdateVoterSet), Some(ms(2000)));
     observer.fire(Timer::UpdateVoterSet);
@@ -106,7 +106,7 @@ fn an_observer_asks_for_a_vote_after_a_fetch_timeout_and_again_until_it_has_one(
 
 /// Source: KIP-1186; with the switch `add_voter_answers_early` off, the response waits for the commit.
 #[test]
-fn before_kip_1186_an_observer_waits_for_the_commit_of_its_own_vote() {
+fn before_kip_1186_a_joining_observer_waits_for_its_addition_to_commit() {
     let mut settings = joining();
     settings.features.add_voter_answers_early = false;
     let mut observer = follower(&[2], settings);
@@ -117,7 +117,7 @@ fn before_kip_1186_an_observer_waits_for_the_commit_of_its_own_vote() {
 
 /// Source: `KafkaRaftClientAutoJoinTest.testObserverRemovesOldVoterAndAutoJoins`.
 #[test]
-fn an_observer_whose_id_votes_on_another_disk_removes_that_one_first() {
+fn an_observer_first_removes_a_voter_with_the_same_id_on_another_disk() {
     let mut observer = follower(&[2, 3], joining());
     let old = ReplicaKey { directory: DirectoryId(999), ..key(1) };
     let with_old: VoterSet = [old, key(2), key(3)].into_iter().collect();
@@ -148,7 +148,7 @@ fn without_the_setting_or_with_kraft_version_0_an_observer_only_observes() {
 /// Source: `KafkaRaftClientReconfigTest.testFollowerSendsUpdateVoter`,
 /// `testFollowerSendsUpdateVoterWhenDifferent`.
 #[test]
-fn a_voter_that_has_moved_tells_the_leader() {
+fn a_voter_reports_its_new_address_to_the_leader() {
     let same = follower(&[1, 2, 3], dynamic(Release::V4_2));
     assert_eq!(same.remaining(Timer::UpdateVoterSet), None);
     let mut moved = follower(&[1, 2, 3], dynamic(Release::V4_2));

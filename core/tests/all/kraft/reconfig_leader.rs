@@ -19,7 +19,7 @@ fn add_voter(leader: &mut Replica, n: u16) {
 
 /// Source: `LeaderStateTest.testHighWatermarkDoesNotDecreaseFromNewVoter`.
 #[test]
-fn a_new_voter_that_lags_does_not_take_the_high_watermark_back() {
+fn a_lagging_new_voter_does_not_lower_the_high_watermark() {
     let mut leader = leader(3, 15);
     leader.fetch(4, 15, 5);
     leader.fetch(2, 15, 5);
@@ -37,7 +37,7 @@ fn a_new_voter_that_lags_does_not_take_the_high_watermark_back() {
 
 /// Source: `LeaderStateTest.testUpdateHighWatermarkRemovingFollowerFromVoterStates`.
 #[test]
-fn without_the_voter_that_was_ahead_the_high_watermark_waits_for_the_others() {
+fn after_the_most_advanced_voter_is_removed_the_high_watermark_waits_for_the_others() {
     let mut leader = leader(3, 15);
     leader.fetch(2, 15, 5);
     leader.fetch(3, 10, 5);
@@ -107,7 +107,7 @@ fn check_quorum_follows_the_voter_set() {
 /// Source: `LeaderState.timeUntilCheckQuorumExpires`: a single voter never times out; observer fetches restart the
 /// window that applies once there are two voters.
 #[test]
-fn a_lone_leader_that_gets_a_second_voter_has_to_be_fetched_from() {
+fn a_lone_leader_starts_check_quorum_when_a_second_voter_is_added() {
     let mut lone = Replica::boot_as(1, 1, disk(unknown_leader(0), &[]), dynamic(Release::V4_2));
     lone.advance(ms(60_000));
     assert_eq!((lone.remaining(Timer::CheckQuorum), lone.remaining(Timer::BeginQuorumEpoch)), (None, None));
@@ -124,7 +124,7 @@ fn a_lone_leader_that_gets_a_second_voter_has_to_be_fetched_from() {
 /// Source: `LeaderState.maybeUpdateHighWatermark`: with one voter left, the removal is committed as soon as it is
 /// appended.
 #[test]
-fn the_last_but_one_voter_leaves_at_once() {
+fn removing_the_second_of_two_voters_commits_immediately() {
     let mut leader = committed(2, &[]);
     leader.ask(c(30), remove(key(2)));
     assert_eq!((leader.hw(), leader.q.voters()), (Some(4), &keys(1)));

@@ -12,7 +12,7 @@ fn acknowledged(replica: &Replica) -> Message {
 
 /// Source: `KafkaRaftClientTest.testElectionTimeoutAfterUserInitiatedResign` (S-17).
 #[test]
-fn a_leader_that_was_asked_to_resign_tells_the_voters_once_and_names_itself_until_it_leaves_the_epoch() {
+fn a_resigned_leader_notifies_the_voters_once_and_stays_the_known_leader_of_its_epoch() {
     let mut leader = Replica::leader(2, 5, &[]);
     leader.fetch(2, 1, 5);
     assert!(leader.resign());
@@ -38,7 +38,7 @@ fn a_leader_that_was_asked_to_resign_tells_the_voters_once_and_names_itself_unti
 
 /// Source: `KafkaRaftClient.pollResigned` in 3.9.
 #[test]
-fn before_4_0_a_resigned_leader_stands_again_in_the_next_epoch() {
+fn before_4_0_a_resigned_leader_becomes_a_candidate_in_the_next_epoch() {
     let mut leader = Replica::leader_with(2, 5, &[], settings(Release::V3_9));
     leader.resign();
     leader.fire(Timer::Election);
@@ -47,7 +47,7 @@ fn before_4_0_a_resigned_leader_stands_again_in_the_next_epoch() {
 
 /// Source: `KafkaRaftClient.maybeSendRequests` in `pollResigned`: an unanswered EndQuorumEpoch is sent again.
 #[test]
-fn a_resigned_leader_repeats_itself_to_voters_that_do_not_answer() {
+fn a_resigned_leader_resends_end_quorum_epoch_to_unresponsive_voters() {
     let mut leader = Replica::leader(3, 5, &[]);
     leader.latest = true;
     leader.resign();
@@ -77,7 +77,7 @@ fn parked_fetches_fail_when_the_leader_resigns() {
 
 /// Source: `KafkaRaftClientTest.testHandleEndQuorumEpochRequest`, `strictExponentialElectionBackoffMs`.
 #[test]
-fn the_first_successor_starts_its_election_at_once_the_others_in_turn() {
+fn the_first_successor_starts_an_election_immediately_and_the_others_in_turn() {
     let backoff = |successors: &[u16]| {
         let mut follower = Replica::follower(3, 5, 3, &[]);
         assert_eq!(follower.end_quorum_epoch(3, 5, successors).error, ErrorCode::None);
@@ -97,7 +97,7 @@ fn the_first_successor_starts_its_election_at_once_the_others_in_turn() {
 
 /// Source: `KafkaRaftClient.strictExponentialElectionBackoffMs`, max 1000.
 #[test]
-fn successor_backoffs_double_from_position_to_position() {
+fn successor_backoffs_double_with_each_position() {
     let of = |n: u32| (0..=n).map(|p| successor_backoff(p, n, ms(1000)).as_millis()).collect::<Vec<_>>();
     assert_eq!(of(0), [0]);
     assert_eq!(of(1), [0, 1000]);
@@ -108,7 +108,7 @@ fn successor_backoffs_double_from_position_to_position() {
 
 /// Source: `FollowerState.overrideFetchTimeout`; the wait does not end because of the fetch timeout.
 #[test]
-fn a_successor_whose_turn_it_is_stands_for_election_without_a_fetch_timeout() {
+fn a_successor_starts_an_election_after_its_backoff_without_a_fetch_timeout() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.end_quorum_epoch(3, 5, &[1, 2]);
     follower.told();
@@ -119,7 +119,7 @@ fn a_successor_whose_turn_it_is_stands_for_election_without_a_fetch_timeout() {
 
 /// Source: tests related to `KafkaRaftClientTest.testEndQuorumEpochRetriesWhileResigned`; old epochs are fenced.
 #[test]
-fn an_end_quorum_epoch_of_an_older_epoch_is_fenced() {
+fn an_end_quorum_epoch_request_from_an_older_epoch_is_fenced() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.told();
     let answer = follower.end_quorum_epoch(2, 4, &[1]);
@@ -137,7 +137,7 @@ fn an_end_quorum_epoch_of_an_older_epoch_is_fenced() {
 /// Source: `handleEndQuorumEpochRequest`: the replica first moves to the higher epoch, then applies the successor
 /// backoff.
 #[test]
-fn an_end_quorum_epoch_of_a_higher_epoch_makes_a_follower_of_it_first() {
+fn an_end_quorum_epoch_request_from_a_higher_epoch_first_makes_the_replica_a_follower() {
     let mut replica = Replica::boot(3, disk(unknown_leader(4), &[]));
     replica.end_quorum_epoch(3, 5, &[2, 1]);
     assert_eq!(replica.election(), ("Follower", 5, Some(3), None));
@@ -146,7 +146,7 @@ fn an_end_quorum_epoch_of_a_higher_epoch_makes_a_follower_of_it_first() {
 
 /// Source: `KafkaRaftClientTest.testHandleBeginQuorumRequest*`.
 #[test]
-fn a_begin_quorum_epoch_is_followed_fenced_or_meant_for_somebody_else() {
+fn a_begin_quorum_epoch_request_is_followed_fenced_or_rejected_as_misaddressed() {
     let mut replica = Replica::boot(3, disk(voted(5, 2), &[]));
     assert_eq!(replica.begin_quorum_epoch(2, 5).error, ErrorCode::None);
     assert_eq!(replica.election(), ("Follower", 5, Some(2), Some(2)));
@@ -159,7 +159,7 @@ fn a_begin_quorum_epoch_is_followed_fenced_or_meant_for_somebody_else() {
 
 /// Source: `KafkaRaftClient.maybeTransition`: BeginQuorumEpoch does not restart the fetch timer.
 #[test]
-fn a_repeated_begin_quorum_epoch_leaves_the_fetch_timer_alone() {
+fn a_repeated_begin_quorum_epoch_request_does_not_reset_the_fetch_timer() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.advance(ms(700));
     follower.begin_quorum_epoch(3, 5);
@@ -168,7 +168,7 @@ fn a_repeated_begin_quorum_epoch_leaves_the_fetch_timer_alone() {
 
 /// Source: `KafkaRaftClient.hasConsistentLeader`: its IllegalStateException terminates the process.
 #[test]
-fn two_leaders_of_one_epoch_stop_the_replica() {
+fn two_leaders_in_one_epoch_halt_the_replica() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.told();
     let request = BeginQuorumEpochRequest { leader: c(2), leader_epoch: epoch(5), voter: key(1) };
@@ -185,7 +185,7 @@ fn two_leaders_of_one_epoch_stop_the_replica() {
 
 /// Source: `hasConsistentLeader`: a message wrongly names the receiver as the leader.
 #[test]
-fn being_called_the_leader_of_an_epoch_that_one_does_not_lead_stops_the_replica() {
+fn being_wrongly_named_as_the_leader_halts_the_replica() {
     let mut replica = Replica::boot(3, disk(unknown_leader(4), &[]));
     let request = BeginQuorumEpochRequest { leader: c(1), leader_epoch: epoch(5), voter: key(1) };
     replica.request(c(2), Message::BeginQuorumEpochRequest(request));
@@ -194,7 +194,7 @@ fn being_called_the_leader_of_an_epoch_that_one_does_not_lead_stops_the_replica(
 
 /// Source: `KafkaRaftClientTest.testLeaderGracefulShutdown`.
 #[test]
-fn a_leader_that_shuts_down_resigns_and_is_done_when_another_leads() {
+fn a_stopping_leader_resigns_and_finishes_when_a_successor_is_elected() {
     let mut leader = Replica::leader(3, 5, &[]);
     leader.shut_down();
     assert_eq!(leader.role(), "Resigned");
@@ -207,7 +207,7 @@ fn a_leader_that_shuts_down_resigns_and_is_done_when_another_leads() {
 
 /// Source: `KafkaRaftClientTest.testFollowerGracefulShutdown`, `pollFollowerAsVoter`.
 #[test]
-fn a_follower_that_shuts_down_is_done_at_once_and_starts_no_election() {
+fn a_stopping_follower_finishes_immediately_and_starts_no_election() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.shut_down();
     assert!(follower.q.is_shut_down());
@@ -217,7 +217,7 @@ fn a_follower_that_shuts_down_is_done_at_once_and_starts_no_election() {
 
 /// Source: `validateLeaderOnlyRequest`; a candidate that wins while it shuts down resigns at the next poll.
 #[test]
-fn a_candidate_that_shuts_down_goes_on_and_resigns_when_it_wins() {
+fn a_stopping_candidate_continues_and_resigns_if_it_wins() {
     let mut candidate = Replica::boot(3, disk(voted(5, 1), &[]));
     candidate.shut_down();
     assert_eq!(candidate.role(), "Candidate");

@@ -34,7 +34,7 @@ fn disk_from(end: u64, runs: &[(u32, u64)]) -> QuorumDisk {
 
 /// Source: `KafkaMetadataLogTest.testCreateSnapshot`, `SnapshotWriterReaderTest`: header, data, footer.
 #[test]
-fn a_snapshot_is_named_by_its_end_and_the_epoch_of_the_record_before_it() {
+fn a_snapshot_id_is_its_end_offset_and_the_epoch_of_its_last_record() {
     let mut leader = committed_leader(&[(2, 3), (4, 3)]);
     assert_eq!(leader.snapshot_of(4, 2, false), Some((4, 4)));
     assert_eq!(leader.snapshot(3, false), Some((3, 2)));
@@ -62,7 +62,7 @@ fn a_snapshot_lies_between_log_start_and_high_watermark_and_is_made_once() {
 
 /// Source: `KafkaMetadataLogTest.testUpdateLogStartOffset`, `testUpdateLogStartOffsetWillRemoveOlderSnapshot`.
 #[test]
-fn cleaning_moves_the_log_start_to_the_snapshot_and_forgets_older_ones() {
+fn cleaning_moves_the_log_start_to_the_snapshot_and_deletes_older_snapshots() {
     let mut leader = committed_leader(&[(2, 3), (4, 3)]);
     leader.snapshot(3, false);
     assert_eq!(leader.snapshot(5, true), Some((5, 4)));
@@ -96,7 +96,7 @@ fn the_retention_limit_is_soft_and_the_latest_snapshot_stays() {
 /// Source: `KafkaMetadataLogTest.testCreateReplicatedLogTruncatesFully`: the replica downloaded a snapshot and crashed
 /// before it could reset its log.
 #[test]
-fn a_log_that_ends_before_its_snapshot_begins_anew_there_at_the_start() {
+fn a_log_that_ends_before_its_snapshot_is_reset_to_it_at_startup() {
     let later = disk_from(5, &[(2, 3), (4, 3)]);
     let disk = QuorumDisk { snapshots: later.snapshots, ..disk(elected(5, 2), &[(2, 3)]) };
     let replica = Replica::boot(3, disk);
@@ -111,7 +111,7 @@ fn a_log_that_ends_before_its_snapshot_begins_anew_there_at_the_start() {
 /// Source: `KafkaMetadataLogTest.testDoesntTruncateFully`; `LogLoader.load` drops an epoch cache entry that starts at
 /// the end of an empty log, so the last epoch is the snapshot's.
 #[test]
-fn a_log_that_reaches_its_snapshot_stays_as_it_is() {
+fn a_log_that_reaches_its_snapshot_is_unchanged() {
     for (end, clean) in [(5, false), (5, true), (7, true)] {
         let mut leader = committed_leader(&[(2, 3), (4, 3)]);
         leader.snapshot(end, clean);
@@ -126,7 +126,7 @@ fn a_log_that_reaches_its_snapshot_stays_as_it_is() {
 /// Source: a broker's metadata log is never flushed (`followersAlwaysFlush`), but its snapshots are durable once
 /// frozen.
 #[test]
-fn a_power_loss_leaves_the_snapshot_and_a_log_that_begins_there() {
+fn a_power_loss_leaves_the_snapshot_and_a_log_that_starts_at_its_end() {
     let mut lost = committed_leader(&[(2, 3), (4, 3)]);
     lost.snapshot(5, false);
     let mut disk = QuorumDisk { log: Default::default(), ..lost.q.disk.clone() };
@@ -175,7 +175,7 @@ fn an_epoch_below_the_log_ends_at_the_oldest_snapshot() {
 /// Source: `KafkaRaftClient.tryCompleteFetchRequest`, `testFetchRequestOffsetAtZero`: the snapshot is always cheaper
 /// than the log.
 #[test]
-fn an_empty_replica_is_told_of_the_snapshot_although_the_log_reaches_back() {
+fn an_empty_replica_gets_the_snapshot_even_if_the_log_is_complete() {
     let mut leader = committed_leader(&[(4, 6)]);
     leader.snapshot(5, false);
     let answer = leader.fetch(2, 0, 0).expect("not parked");
@@ -195,7 +195,7 @@ fn a_fetch_at_the_log_start_is_valid_only_with_the_epoch_of_the_snapshot() {
 
 /// Source: `KafkaRaftClientTest`, `LeaderState.updateReplicaState`: only valid fetches count.
 #[test]
-fn a_fetch_that_needs_a_snapshot_is_neither_progress_nor_a_sign_of_life() {
+fn a_fetch_that_needs_a_snapshot_counts_neither_as_progress_nor_for_check_quorum() {
     let mut leader = committed_leader(&[(4, 6)]);
     leader.snapshot(7, true);
     let before = (leader.state().voters().to_vec(), leader.state().fetched_voters());
@@ -205,7 +205,7 @@ fn a_fetch_that_needs_a_snapshot_is_neither_progress_nor_a_sign_of_life() {
 
 /// Source: `KafkaMetadataLog.lastFetchedEpoch`: an empty log has the epoch of its snapshot.
 #[test]
-fn a_log_that_is_nothing_but_a_snapshot_votes_with_the_epoch_of_the_snapshot() {
+fn a_replica_with_only_a_snapshot_votes_with_the_snapshots_epoch() {
     let disk = disk_from(7, &[(4, 6)]);
     let mut replica = Replica::boot(3, QuorumDisk { election: elected(6, 2), ..disk });
     replica.fire(kraftscope_core::node::Timer::QuorumFetch);
@@ -217,7 +217,7 @@ fn a_log_that_is_nothing_but_a_snapshot_votes_with_the_epoch_of_the_snapshot() {
 
 /// Source: `UnifiedLog`: when a log is opened, its high watermark is its start offset.
 #[test]
-fn a_replica_that_starts_knows_its_log_start_to_be_committed() {
+fn a_starting_replica_treats_its_log_start_as_committed() {
     let (me, voters) = (super::driver::key(1), super::driver::keys(3));
     let quorum = Quorum::new(me, voters, Arc::new(settings(Release::V4_2)), disk_from(5, &[(2, 3), (4, 3)]));
     assert_eq!((quorum.committed(), quorum.high_watermark()), (Offset(5), None));

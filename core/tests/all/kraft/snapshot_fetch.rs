@@ -25,7 +25,7 @@ fn downloading() -> Replica {
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotRequestAsLeader`, `testPartialFetchSnapshotRequestAsLeader`.
 #[test]
-fn a_leader_hands_out_a_snapshot_in_parts() {
+fn a_leader_serves_a_snapshot_in_chunks() {
     let mut leader = leader();
     let part = |r: &FetchSnapshotResponse| (r.error, r.size, r.position, r.records.len());
     assert_eq!(part(&leader.fetch_snapshot(2, 3, 2, 0)), (ErrorCode::None, 4, 0, 2));
@@ -46,7 +46,7 @@ fn an_unknown_snapshot_is_not_found() {
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotRequestAsFollower`.
 #[test]
-fn a_follower_hands_out_nothing() {
+fn a_follower_does_not_serve_snapshots() {
     let mut follower = Replica::follower(3, 5, 2, &[(2, 3)]);
     let refused = follower.fetch_snapshot(3, 3, 2, 0);
     assert_eq!((refused.error, refused.leader), (ErrorCode::NotLeaderOrFollower, Some(c(2))));
@@ -54,7 +54,7 @@ fn a_follower_hands_out_nothing() {
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchResponseWithSnapshotId`.
 #[test]
-fn a_follower_fetches_the_snapshot_and_begins_anew_there() {
+fn a_follower_fetches_the_snapshot_and_resets_its_log_to_it() {
     let mut follower = downloading();
     assert_eq!(follower.asked_for_part(2), (9, 4, 0));
     follower.receive_part(follower.part(9, 4, 0, 3, 3));
@@ -74,7 +74,7 @@ fn a_follower_fetches_the_snapshot_and_begins_anew_there() {
 
 /// Source: `FollowerState.resetFetchTimeoutForSuccessfulFetch`.
 #[test]
-fn each_part_restarts_the_fetch_timer() {
+fn each_chunk_restarts_the_fetch_timer() {
     let mut follower = downloading();
     assert_eq!(follower.remaining(Timer::QuorumFetch), Some(ms(2000)));
     follower.advance(ms(1500));
@@ -84,7 +84,7 @@ fn each_part_restarts_the_fetch_timer() {
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotResponseMissingSnapshot`.
 #[test]
-fn a_snapshot_that_the_leader_has_deleted_is_given_up() {
+fn a_download_is_abandoned_if_the_leader_has_deleted_the_snapshot() {
     let mut follower = downloading();
     follower.receive_part(follower.part(9, 4, 0, 2, 5));
     follower.advance(ms(1500));
@@ -98,7 +98,7 @@ fn a_snapshot_that_the_leader_has_deleted_is_given_up() {
 
 /// Source: `KafkaRaftClient.handleUnexpectedError`, `RequestManager`: the connection backs off.
 #[test]
-fn a_refused_position_is_a_failure_and_does_not_restart_the_fetch_timer() {
+fn a_rejected_position_is_a_failure_and_does_not_restart_the_fetch_timer() {
     let mut follower = downloading();
     follower.advance(ms(1500));
     let error = ErrorCode::PositionOutOfRange;
@@ -109,7 +109,7 @@ fn a_refused_position_is_a_failure_and_does_not_restart_the_fetch_timer() {
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotResponseWithInvalidId`.
 #[test]
-fn a_part_of_another_snapshot_or_place_is_not_taken() {
+fn a_chunk_with_the_wrong_snapshot_or_position_is_ignored() {
     for wrong in [(8, 4, 0), (9, 3, 0), (9, 4, 1)] {
         let mut follower = downloading();
         follower.receive_part(follower.part(wrong.0, wrong.1, wrong.2, 2, 2));
@@ -129,7 +129,7 @@ fn a_restart_loses_a_download_in_progress() {
 
 /// Source: `RaftLog.createNewSnapshotUnchecked`: a snapshot that is already stored is not fetched again.
 #[test]
-fn a_snapshot_that_is_there_is_not_fetched() {
+fn an_existing_snapshot_is_not_fetched_again() {
     let mut follower = Replica::follower(3, 5, 2, &[(2, 3)]);
     follower.answer(2, follower.fetched(&[(4, 3)], Some(6)));
     assert_eq!(follower.snapshot(4, false), Some((4, 4)));
@@ -139,7 +139,7 @@ fn a_snapshot_that_is_there_is_not_fetched() {
 
 /// Source: `KafkaRaftClient.handleFetchSnapshotResponse` ("Full log truncation expected but didn't happen").
 #[test]
-fn a_snapshot_that_does_not_replace_the_log_stops_the_replica() {
+fn a_snapshot_that_does_not_replace_the_log_halts_the_replica() {
     let mut follower = Replica::follower(3, 7, 2, &[(2, 3), (6, 1)]);
     follower.answer(2, follower.offered(9, 4));
     follower.receive_part(follower.part(9, 4, 0, 3, 3));
@@ -148,7 +148,7 @@ fn a_snapshot_that_does_not_replace_the_log_stops_the_replica() {
 
 /// Source: KIP-630: the whole exchange, from the snapshot id to the last record.
 #[test]
-fn a_replica_that_was_away_for_long_catches_up_from_a_snapshot() {
+fn a_replica_that_was_down_for_a_long_time_catches_up_from_a_snapshot() {
     let mut leader = leader();
     leader.append(4);
     leader.fetch(2, 11, 5);

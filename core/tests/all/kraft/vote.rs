@@ -37,7 +37,7 @@ fn stale(n: u16, pre_vote: bool) -> VoteRequest {
 
 /// Source: `UnattachedStateTest.testGrantVote`, `KafkaRaftClientPreVoteTest.testHandlePreVoteRequestAsUnattached*`.
 #[test]
-fn an_unattached_voter_without_vote_and_leader_grants_whoever_is_up_to_date() {
+fn an_unattached_voter_without_a_vote_or_leader_grants_any_up_to_date_candidate() {
     let unattached = || voter(unknown_leader(5));
     assert_eq!(answer(&mut unattached(), fresh(2, STANDARD)), Ok(()));
     assert_eq!(answer(&mut unattached(), stale(2, STANDARD)), Err(VoteRefusal::LogBehind));
@@ -47,7 +47,7 @@ fn an_unattached_voter_without_vote_and_leader_grants_whoever_is_up_to_date() {
 
 /// Source: `UnattachedStateWithVoteTest.testCanGrantVoteWithDirectoryId`.
 #[test]
-fn an_unattached_voter_that_voted_repeats_that_vote_whatever_the_log_and_grants_pre_votes_to_anybody() {
+fn an_unattached_voter_repeats_its_vote_regardless_of_the_log_and_grants_any_pre_vote() {
     let has_voted = || voter(voted(5, 2));
     assert_eq!(answer(&mut has_voted(), fresh(2, STANDARD)), Ok(()));
     assert_eq!(answer(&mut has_voted(), stale(2, STANDARD)), Ok(()));
@@ -130,7 +130,7 @@ fn a_longer_log_of_an_older_epoch_is_behind() {
 
 /// Source: `KafkaRaftClientTest.testHandleVoteRequestAsFollowerWithElectedLeader` and `unattachedAddVotedState`.
 #[test]
-fn a_granted_vote_is_on_disk_and_draws_the_election_timer_anew() {
+fn a_granted_vote_is_persisted_and_resets_the_election_timer() {
     let mut replica = voter(unknown_leader(5));
     replica.advance(ms(400));
     assert_eq!(replica.remaining(Timer::Election), Some(ms(600)));
@@ -144,7 +144,7 @@ fn a_granted_vote_is_on_disk_and_draws_the_election_timer_anew() {
 
 /// Source: `QuorumState.prospectiveAddVotedState`.
 #[test]
-fn a_prospective_that_votes_starts_its_round_of_pre_votes_over() {
+fn a_prospective_voter_that_votes_restarts_its_pre_vote_round() {
     let mut replica = Replica::boot(5, disk(unknown_leader(5), &[(3, 1)]));
     replica.fire(Timer::Election);
     replica.answer(2, replica.vote_response(true));
@@ -157,7 +157,7 @@ fn a_prospective_that_votes_starts_its_round_of_pre_votes_over() {
 
 /// Source: `KafkaRaftClientTest.testVoteRequestInvalid*`, `handleVoteRequest` steps 2, 3, 5.
 #[test]
-fn impossible_and_outdated_vote_requests_get_kafkas_errors() {
+fn invalid_and_stale_vote_requests_get_kafkas_errors() {
     let error = |request| voter(unknown_leader(5)).vote(request).error;
     assert_eq!(error(vote_request(2, 5, 5, 9, STANDARD)), ErrorCode::InvalidRequest);
     assert_eq!(error(vote_request(2, 5, 5, 9, PRE)), ErrorCode::None);
@@ -172,7 +172,7 @@ fn impossible_and_outdated_vote_requests_get_kafkas_errors() {
 /// Source: `KafkaRaftClientTest.testInvalidVoterReplicaVoteRequest`: the voter adopts the epoch before it rejects the
 /// key.
 #[test]
-fn a_vote_request_for_somebody_else_still_bumps_the_epoch() {
+fn a_misaddressed_vote_request_still_bumps_the_epoch() {
     let mut replica = voter(unknown_leader(5));
     let response = replica.vote(VoteRequest { voter: key(3), ..vote_request(2, 7, 3, 1, STANDARD) });
     assert_eq!((response.error, response.epoch), (ErrorCode::InvalidVoterKey, epoch(7)));
@@ -311,7 +311,7 @@ fn backoffs(release: Release, times: u32) -> Vec<u64> {
 
 /// Source: `KafkaRaftClient.pollCandidate` in 3.9 and 4.0.
 #[test]
-fn after_the_backoff_3_9_takes_a_new_epoch_and_4_0_asks_first() {
+fn after_the_backoff_3_9_bumps_the_epoch_and_4_0_sends_pre_votes_first() {
     let lost = |release| {
         let mut replica = Replica::boot_as(1, 2, disk(voted(1, 1), &[]), settings(release));
         replica.answer(2, replica.vote_response(false));
@@ -326,7 +326,7 @@ fn after_the_backoff_3_9_takes_a_new_epoch_and_4_0_asks_first() {
 /// Source: `pollCandidate`: in 3.9, an election that times out is followed by the same backoff; in 4.0, the candidate
 /// becomes Prospective.
 #[test]
-fn a_candidate_whose_time_is_up_backs_off_in_3_9_and_asks_again_in_4_0() {
+fn a_timed_out_candidate_backs_off_in_3_9_and_sends_pre_votes_in_4_0() {
     let timed_out = |release| {
         let mut replica = Replica::boot_as(1, 2, disk(voted(1, 1), &[]), settings(release));
         replica.fire(Timer::Election);
@@ -338,7 +338,7 @@ fn a_candidate_whose_time_is_up_backs_off_in_3_9_and_asks_again_in_4_0() {
 
 /// Source: `handleVoteResponse` in 3.9: responses still count while the candidate is backing off.
 #[test]
-fn a_late_grant_makes_a_leader_of_a_candidate_that_backs_off() {
+fn a_late_vote_elects_a_candidate_that_is_backing_off() {
     let mut replica = Replica::boot_as(1, 3, disk(voted(1, 1), &[]), settings(Release::V3_9));
     replica.latest = true;
     replica.timers.retain(|timer, _| *timer == Timer::Election);
@@ -386,7 +386,7 @@ fn a_candidate_that_learns_of_the_leader_of_its_epoch_follows_it() {
 
 /// Source: `maybeHandleCommonResponse` case 2.
 #[test]
-fn an_answer_of_a_higher_epoch_ends_the_candidacy() {
+fn a_response_with_a_higher_epoch_ends_the_candidacy() {
     let mut replica = Replica::boot(3, disk(voted(5, 1), &[]));
     let response = VoteResponse {
         error: ErrorCode::FencedLeaderEpoch,
@@ -404,7 +404,7 @@ fn an_answer_of_a_higher_epoch_ends_the_candidacy() {
 
 /// Source: `KafkaRaftClientTest.testLeaderIgnoreVoteRequestOnSameEpoch`, and its higher-epoch sibling.
 #[test]
-fn a_leader_leaves_for_a_higher_epoch_and_keeps_nothing_of_its_reign() {
+fn a_leader_steps_down_for_a_higher_epoch_and_discards_its_leader_state() {
     let mut leader = Replica::leader(3, 5, &[(3, 1)]);
     leader.fetch(2, 2, 5);
     assert_eq!(leader.fetch(2, 2, 5), None);

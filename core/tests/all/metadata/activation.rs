@@ -45,7 +45,7 @@ fn activation_starts_the_periodic_tasks() {
 
 /// `auto.leader.rebalance.enable` = false, `metadata.max.idle.interval.ms` = 0.
 #[test]
-fn tasks_that_are_switched_off_are_not_started() {
+fn disabled_tasks_are_not_started() {
     let settings = Settings {
         auto_leader_rebalance_enable: false,
         metadata_max_idle_interval: Span::ZERO,
@@ -76,7 +76,7 @@ fn sessions_of_unfenced_brokers_restart_at_activation() {
 
 /// ControllerWriteEvent, DeferredEventQueue: the future completes when the high watermark passes the record.
 #[test]
-fn an_answer_waits_until_what_it_promises_is_committed() {
+fn a_response_waits_until_its_records_are_committed() {
     let mut harness = Harness::new(&three_brokers());
     harness.deliver(b(4), registration(4, 40));
     assert_eq!(harness.messages(), []);
@@ -90,7 +90,7 @@ fn an_answer_waits_until_what_it_promises_is_committed() {
 /// ControllerWriteEvent.run: "this read was done from the latest in-memory state, which might contain uncommitted
 /// data", so it follows the highest pending offset.
 #[test]
-fn an_answer_that_writes_nothing_waits_behind_one_that_does() {
+fn a_read_only_response_waits_behind_an_earlier_write() {
     let mut harness = Harness::new(&three_brokers());
     harness.deliver(b(1), Message::BrokerHeartbeatRequest(beat(1)));
     assert_eq!(harness.messages().len(), 1);
@@ -168,7 +168,7 @@ fn a_controller_that_loses_the_quorum_stops_its_tasks() {
 
 /// A user command must get an outcome, like any other request.
 #[test]
-fn a_call_that_was_not_committed_fails_with_not_controller() {
+fn an_uncommitted_command_fails_with_not_controller() {
     let mut harness = Harness::new(&three_brokers());
     harness.controller.on_command(
         harness.now,
@@ -183,7 +183,7 @@ fn a_call_that_was_not_committed_fails_with_not_controller() {
 
 /// ControllerExceptions.newWrongControllerException.
 #[test]
-fn a_controller_that_is_not_active_refuses_everything_with_not_controller() {
+fn an_inactive_controller_rejects_everything_with_not_controller() {
     let mut harness = Harness::new(&three_brokers());
     harness.resign();
     assert_eq!(harness.heartbeat(beat(1)).error, ErrorCode::NotController);
@@ -212,7 +212,7 @@ fn an_active_controller_writes_a_no_op_every_interval() {
 
 /// Records appended to the log without the controller (as in a benchmark of the bare quorum) do not affect it.
 #[test]
-fn appends_of_others_do_not_disturb_the_controller() {
+fn appends_by_other_writers_do_not_affect_the_controller() {
     let mut harness = Harness::new(&three_brokers());
     harness.quorum.append(harness.now, &[kraftscope_core::record::MetadataRecord::NoOp; 3], &mut harness.out);
     assert_eq!(harness.register(4, 40).broker_epoch.0, 10);

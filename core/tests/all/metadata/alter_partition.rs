@@ -73,7 +73,7 @@ fn a_proposal_that_changes_nothing_succeeds_without_a_record() {
 
 /// S-60: ReplicationControlManagerTest.testInvalidAlterPartitionRequests.
 #[test]
-fn a_stale_broker_epoch_refuses_the_whole_request() {
+fn a_stale_broker_epoch_fails_the_whole_request() {
     let stale = AlterPartitionRequest { broker_epoch: BrokerEpoch(999), ..proposal(0, &[0, 1]) };
     assert_eq!(refusal_of(stale), ErrorCode::StaleBrokerEpoch);
     let mut harness = harness();
@@ -86,7 +86,7 @@ fn a_stale_broker_epoch_refuses_the_whole_request() {
 
 /// S-60: ReplicationControlManagerTest.testInvalidAlterPartitionRequests.
 #[test]
-fn an_isr_must_be_made_of_replicas_and_hold_the_leader() {
+fn an_isr_must_consist_of_replicas_and_include_the_leader() {
     assert_eq!(refusal_of(proposal(0, &[0, 1, 3])), ErrorCode::InvalidRequest);
     assert_eq!(refusal_of(proposal(0, &[1, 2])), ErrorCode::InvalidRequest);
     assert_eq!(refusal_of(proposal(0, &[])), ErrorCode::InvalidRequest);
@@ -112,7 +112,7 @@ fn at(broker: u16, leader_epoch: u32, partition_epoch: u32) -> AlterPartitionReq
 
 /// ReplicationControlManager.validateAlterPartitionData: each check takes precedence over the next.
 #[test]
-fn the_checks_come_in_kafkas_order() {
+fn the_checks_run_in_kafkas_order() {
     assert_eq!(error_of(&mut moved(), at(0, 0, 9)), ErrorCode::NotController, "ahead before fenced");
     assert_eq!(error_of(&mut moved(), at(0, 0, 0)), ErrorCode::FencedLeaderEpoch, "fenced before sender");
     assert_eq!(error_of(&mut moved(), at(0, 1, 0)), ErrorCode::InvalidRequest, "sender before version");
@@ -125,7 +125,7 @@ fn the_checks_come_in_kafkas_order() {
 
 /// ReplicationControlManager.ineligibleReplicasForIsr; KIP-903.
 #[test]
-fn a_member_that_shuts_down_or_is_of_another_life_is_not_eligible() {
+fn a_member_that_is_shutting_down_or_has_a_stale_broker_epoch_is_ineligible() {
     let mut seed = [1, 2, 3].map(|n| broker(n, false)).to_vec();
     seed.extend([topic("foo"), partition(0, &[1, 2, 3], &[1]), partition(1, &[2, 1], &[2])]);
     let mut harness = Harness::new(&seed);
@@ -161,7 +161,7 @@ fn recovering() -> Harness {
 
 /// KIP-704; ReplicationControlManager.validateAlterPartitionData.
 #[test]
-fn a_recovering_leader_stands_alone_until_it_says_that_it_recovered() {
+fn a_recovering_leader_is_alone_in_the_isr_until_it_reports_recovery() {
     let mut too_many = proposal(1, &[1, 2]);
     too_many.partitions[0].leader_recovery_state = LeaderRecoveryState::Recovering;
     assert_eq!(error_of(&mut recovering(), too_many), ErrorCode::InvalidRequest);
@@ -175,7 +175,7 @@ fn a_recovering_leader_stands_alone_until_it_says_that_it_recovered() {
 
 /// One request, one batch: ReplicationControlManager.alterPartition answers each partition independently.
 #[test]
-fn a_refused_partition_does_not_hold_back_the_others() {
+fn a_rejected_partition_does_not_affect_the_others() {
     let mut seed = [1, 2].map(|n| broker(n, false)).to_vec();
     seed.extend([topic("foo"), partition(0, &[1, 2], &[1, 2]), partition(1, &[1, 2], &[1, 2])]);
     let mut harness = Harness::new(&seed);

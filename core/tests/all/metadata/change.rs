@@ -84,7 +84,7 @@ fn check(builder: Builder, expected: Expect) {
 
 /// `PartitionChangeBuilder.electPreferredLeader`: the remaining replicas are tried in list order.
 #[test]
-fn a_preferred_election_without_first_replica_and_leader_takes_the_next_in_order() {
+fn a_leaderless_preferred_election_falls_back_to_assignment_order() {
     let lost = plain(lost(&[2, 1, 3]), &[1, 3]);
     check(election(lost, Election::Preferred), expect!["0-0: leader 1 (InSync)"]);
 }
@@ -97,7 +97,7 @@ fn an_online_election_follows_the_assignment_and_not_the_isr() {
 
 /// `PartitionRegistration.merge`.
 #[test]
-fn the_partition_epoch_rises_with_every_record_the_leader_epoch_only_with_a_leader_field() {
+fn every_record_bumps_the_partition_epoch_but_only_a_leader_field_bumps_the_leader_epoch() {
     let epochs = |change: PartitionChange| {
         let after = partition(&[2, 1, 3], &[2, 1, 3], Some(1)).merge(&change);
         (after.leader_epoch.0, after.partition_epoch.0)
@@ -117,7 +117,7 @@ fn the_last_in_sync_replica_stays_in_the_isr_when_the_leader_is_lost() {
 
 /// `PartitionChangeBuilder.tryElection`: the state is written only when it changes.
 #[test]
-fn a_second_unclean_election_does_not_say_again_that_the_leader_recovers() {
+fn a_second_unclean_election_does_not_repeat_the_recovering_state() {
     let registration = PartitionRegistration { recovery: LeaderRecoveryState::Recovering, ..lost(&[3]) };
     check(election(plain(registration, &[1]), Election::Unclean), expect!["0-0: isr [1] leader 1 (Unclean)"]);
 }
@@ -132,7 +132,7 @@ fn an_offline_partition_stays_offline_without_unclean_election() {
 
 /// `PartitionChangeBuilder.build`, last step.
 #[test]
-fn a_leader_that_says_it_recovered_is_recorded_as_recovered() {
+fn a_leader_that_reports_recovery_is_recorded_as_recovered() {
     let mut registration = partition(&[2, 1, 3], &[1], Some(1));
     registration.recovery = LeaderRecoveryState::Recovering;
     let says = set(plain(registration, &[1]), |it| it.target_recovery = LeaderRecoveryState::Recovered);
@@ -141,13 +141,13 @@ fn a_leader_that_says_it_recovered_is_recorded_as_recovered() {
 
 /// The election kind in the note is "preferred" only if a PREFERRED election chose the first replica.
 #[test]
-fn an_online_election_that_lands_on_the_first_replica_is_called_in_sync() {
+fn an_online_election_of_the_first_replica_is_reported_as_an_isr_election() {
     check(plain(lost(&[2, 1, 3]), &[2]), expect!["0-0: leader 2 (InSync)"]);
 }
 
 /// PartitionChangeBuilderTest.testEligibleLeaderReplicas_IsrExpandAboveMinISR.
 #[test]
-fn nobody_is_eligible_when_the_isr_suffices_again() {
+fn the_elr_is_cleared_when_the_isr_is_large_enough_again() {
     let low = with_elr(partition(&[1, 2, 3, 4], &[1, 2], Some(1)), &[3], &[4]);
     let enough = isr(builder(low, &[1, 2, 4], 3), &[1, 2, 3]);
     let without_balance = set(enough, |it| it.use_last_known_leader = false);
@@ -198,7 +198,7 @@ fn before_kip_704_an_unclean_leader_was_not_marked() {
 
 /// PartitionChangeBuilderTest.testRevertReassignment.
 #[test]
-fn a_reassignment_is_undone_with_another_leader_epoch() {
+fn reverting_a_reassignment_bumps_the_leader_epoch() {
     let revert = Revert::of(&bar()).unwrap();
     assert_eq!((revert.replicas, revert.isr), (list(&[1, 2, 3]), list(&[1, 2, 3])));
     assert!(!revert.unclean);
@@ -212,7 +212,7 @@ fn a_reassignment_is_undone_with_another_leader_epoch() {
 
 /// `PartitionReassignmentRevert`: callers must reject this case unless unclean election is enabled.
 #[test]
-fn undoing_a_reassignment_whose_isr_is_all_new_falls_back_on_the_first_replica() {
+fn reverting_a_reassignment_whose_isr_is_all_new_falls_back_to_the_first_replica() {
     let new_only = PartitionRegistration { isr: list(&[4]), leader: Some(NodeId::broker(4)), ..bar() };
     let revert = Revert::of(&new_only).unwrap();
     assert_eq!((revert.isr, revert.unclean), (list(&[1]), true));
@@ -220,7 +220,7 @@ fn undoing_a_reassignment_whose_isr_is_all_new_falls_back_on_the_first_replica()
 
 /// PartitionChangeBuilderTest.testStoppedLeaderIsDemotedAfterReassignmentCompletesEvenIfNoNewEligibleLeaders.
 #[test]
-fn a_leader_that_a_reassignment_removes_does_not_lead_on() {
+fn a_leader_that_a_reassignment_removes_stops_leading() {
     let registration = partition(&[2, 3, 4, 1], &[4, 1], Some(4));
     let moving = PartitionRegistration { removing: list(&[1, 4]), adding: list(&[2, 3]), ..registration };
     check(
@@ -231,7 +231,7 @@ fn a_leader_that_a_reassignment_removes_does_not_lead_on() {
 
 /// KAFKA-15665 (3.8) and KAFKA-19975 (4.3): replica 3 stays and is out of sync.
 #[test]
-fn whether_a_reassignment_waits_for_who_stays_depends_on_the_release() {
+fn whether_a_reassignment_waits_for_the_retained_replicas_depends_on_the_release() {
     let lagging = PartitionRegistration { isr: list(&[1, 2]), ..bar() };
     let completed = |features| {
         let builder = PartitionChangeBuilder::new(lagging, list(&[1, 2, 4]), 2, features);

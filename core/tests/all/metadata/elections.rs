@@ -19,7 +19,7 @@ fn unclean_topic() -> MetadataRecord {
 
 /// S-57: ReplicationControlManagerTest.testPreferredElectionDoesNotTriggerUncleanElection.
 #[test]
-fn a_preferred_election_never_goes_outside_the_isr() {
+fn a_preferred_election_never_elects_outside_the_isr() {
     let mut seed = vec![broker(1, true), broker(2, false), broker(3, true), topic("foo"), unclean_topic()];
     seed.push(leaderless(0, &[1, 2, 3], &[1]));
     let mut harness = Harness::new(&seed);
@@ -86,7 +86,7 @@ fn a_preferred_leader_that_is_back_in_the_isr_is_elected() {
 
 /// ReplicationControlManager.electLeader, UNCLEAN.
 #[test]
-fn an_unclean_election_is_for_partitions_without_a_leader() {
+fn an_unclean_election_applies_only_to_leaderless_partitions() {
     let mut seed = vec![broker(1, true), broker(2, false), topic("foo")];
     seed.extend([partition(0, &[2, 1], &[2]), leaderless(1, &[1, 2], &[1]), leaderless(2, &[1, 3], &[1])]);
     let mut harness = Harness::new(&seed);
@@ -123,7 +123,7 @@ fn an_unclean_election_is_for_partitions_without_a_leader() {
 /// ReplicationControlManager.electLeader: an unclean election for a leaderless partition still elects a leader when the
 /// preferred replica would qualify.
 #[test]
-fn an_unclean_election_prefers_a_replica_in_sync() {
+fn an_unclean_election_prefers_an_in_sync_replica() {
     let mut seed = vec![broker(1, false), broker(2, false), topic("foo")];
     seed.push(leaderless(0, &[1, 2], &[2]));
     let mut harness = Harness::new(&seed);
@@ -151,7 +151,7 @@ fn balancing_moves_leadership_back_wherever_it_can() {
 /// ReplicationControlManager.maybeBalancePartitionLeaders: at most 1000 elections per run; the next run starts
 /// immediately.
 #[test]
-fn balancing_does_a_thousand_elections_in_a_round() {
+fn balancing_runs_at_most_a_thousand_elections_per_round() {
     let mut seed = vec![broker(1, false), broker(2, false), topic("foo")];
     seed.extend((0..1001).map(|n| partition(n, &[1, 2], &[2, 1])));
     let mut harness = Harness::new(&seed);
@@ -167,7 +167,7 @@ fn balancing_does_a_thousand_elections_in_a_round() {
 
 /// ReplicationControlManager.maybeElectUncleanLeaders, every 5 minutes.
 #[test]
-fn the_background_election_serves_topics_that_allow_it() {
+fn the_periodic_unclean_election_covers_topics_that_allow_it() {
     let mut seed = vec![broker(1, true), broker(2, false), topic("foo"), leaderless(0, &[1, 2], &[1])];
     let mut harness = Harness::new(&seed);
     harness.fire(Timer::UncleanElection);
@@ -185,7 +185,7 @@ fn the_background_election_serves_topics_that_allow_it() {
 /// ReplicationConfigs.UNCLEAN_LEADER_ELECTION_ENABLE_DOC, KAFKA-12670: in KRaft, enabling it triggers no election until
 /// the periodic check.
 #[test]
-fn switching_unclean_election_on_waits_for_the_background_election() {
+fn enabling_unclean_election_takes_effect_at_the_next_periodic_election() {
     let seed = [broker(1, true), broker(2, false), topic("foo"), leaderless(0, &[1, 2], &[1])];
     let mut harness = Harness::new(&seed);
     let command = Command::ConfigureTopic { topic: TopicId(0), key: UNCLEAN, value: 1 };

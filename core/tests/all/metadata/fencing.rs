@@ -30,7 +30,7 @@ fn answer(is_fenced: bool, should_shut_down: bool) -> BrokerHeartbeatResponse {
 
 /// ReplicationControlManager.handleBrokerFenced: the broker's record comes last.
 #[test]
-fn a_fenced_broker_leaves_isr_and_leadership_before_its_record() {
+fn a_broker_loses_isr_membership_and_leadership_before_its_fencing_record() {
     let mut harness = Harness::new(&trio());
     harness.call(Command::FenceBroker(b(1)));
     expect![[r#"
@@ -91,7 +91,7 @@ fn fencing_the_last_in_sync_replica_leaves_the_partition_without_a_leader() {
 
 /// ReplicationControlManager.generateLeaderAndIsrUpdates with unclean election enabled.
 #[test]
-fn fencing_the_last_in_sync_replica_elects_another_where_unclean_election_is_on() {
+fn fencing_the_last_in_sync_replica_elects_another_if_unclean_election_is_enabled() {
     let mut seed = brokers(&[1, 2], &[]);
     seed.push(partition(0, &[1, 2], &[1]));
     let key = TopicConfig::UncleanLeaderElectionEnable;
@@ -107,7 +107,7 @@ fn fencing_the_last_in_sync_replica_elects_another_where_unclean_election_is_on(
 
 /// ReplicationControlManager.handleBrokerUnfenced: only partitions without a leader.
 #[test]
-fn unfencing_restores_no_isr_and_elects_only_where_nobody_leads() {
+fn unfencing_restores_no_isr_and_elects_only_for_leaderless_partitions() {
     let mut seed = brokers(&[2, 3], &[1]);
     seed.push(partition(0, &[1, 2, 3], &[2, 3]));
     seed.push(leaderless(1, &[1, 2], &[1]));
@@ -204,7 +204,7 @@ fn a_stopping_broker_may_stop_when_all_others_have_applied_its_records() {
 
 /// ReplicationControlManager.processBrokerHeartbeat: UNFENCED without leaderships goes to SHUTDOWN_NOW.
 #[test]
-fn a_broker_that_leads_nothing_may_stop_at_once() {
+fn a_broker_that_leads_no_partition_may_stop_immediately() {
     let mut harness = Harness::new(&trio());
     assert_eq!(harness.heartbeat(beat_to_shut_down(3)), answer(true, true));
     expect![[r#"
@@ -216,7 +216,7 @@ fn a_broker_that_leads_nothing_may_stop_at_once() {
 
 /// ReplicationControlManager.generateLeaderAndIsrUpdates: a broker in controlled shutdown is not active.
 #[test]
-fn a_broker_that_shuts_down_gets_no_leadership() {
+fn a_stopping_broker_is_not_elected_leader() {
     let mut harness = Harness::new(&trio());
     harness.heartbeat(beat_to_shut_down(1));
     harness.call(Command::FenceBroker(b(2)));
@@ -237,7 +237,7 @@ fn a_broker_fenced_while_it_shuts_down_may_stop_at_its_next_heartbeat() {
 
 /// ReplicationControlManager.maybeFenceOneStaleBroker; PeriodicTask's immediate period of 10 ms.
 #[test]
-fn one_stale_broker_is_fenced_in_a_run_and_the_next_run_follows_after_10_ms() {
+fn each_run_fences_one_stale_broker_and_the_next_run_follows_after_10_ms() {
     let mut harness = Harness::new(&trio());
     harness.wait(ms(9000)).fire(Timer::FenceStaleBrokers);
     assert_eq!(
@@ -277,7 +277,7 @@ fn a_broker_that_heartbeats_in_time_is_not_fenced() {
 
 /// QuorumController.processBrokerHeartbeat: the session of an earlier incarnation expires with no effect.
 #[test]
-fn the_expired_session_of_an_earlier_life_fences_nobody() {
+fn an_expired_session_of_an_earlier_incarnation_does_not_fence_the_broker() {
     let mut harness = Harness::new(&brokers(&[], &[1]));
     let old = BrokerHeartbeatRequest { broker_epoch: kraftscope_core::id::BrokerEpoch(3), ..beat(1) };
     assert_eq!(harness.heartbeat(old).error, ErrorCode::StaleBrokerEpoch);

@@ -50,13 +50,13 @@ fn a_fenced_broker_is_unfenced_once_it_has_applied_its_own_registration() {
 
 /// BrokerHeartbeatManager.calculateNextBrokerState, FENCED.
 #[test]
-fn a_fenced_broker_that_wants_to_stay_fenced_stays_so() {
+fn a_fenced_broker_that_wants_to_stay_fenced_is_not_unfenced() {
     assert_eq!(next(Fenced, wants(true, false)), Fenced);
 }
 
 /// BrokerHeartbeatManager.calculateNextBrokerState, UNFENCED.
 #[test]
-fn an_unfenced_broker_gets_what_it_wants() {
+fn an_unfenced_broker_moves_to_the_state_that_it_requests() {
     assert_eq!(next(Unfenced, wants(true, true)), ShutdownNow);
     assert_eq!(next(Unfenced, wants(true, false)), Fenced);
     assert_eq!(next(Unfenced, wants(false, false)), Unfenced);
@@ -64,14 +64,14 @@ fn an_unfenced_broker_gets_what_it_wants() {
 
 /// BrokerHeartbeatManager.calculateNextBrokerState, UNFENCED.
 #[test]
-fn an_unfenced_broker_that_leads_something_shuts_down_in_a_controlled_way() {
+fn an_unfenced_broker_that_leads_partitions_enters_controlled_shutdown() {
     assert_eq!(next(Unfenced, wants(false, true)), ControlledShutdown);
     assert_eq!(next_without_leaderships(Unfenced, wants(false, true), false), ShutdownNow);
 }
 
 /// BrokerHeartbeatManager.calculateNextBrokerState, CONTROLLED_SHUTDOWN.
 #[test]
-fn a_controlled_shutdown_ends_when_nothing_is_led_and_the_others_know() {
+fn a_controlled_shutdown_ends_when_leadership_has_moved_and_all_brokers_have_seen_it() {
     assert_eq!(next(ControlledShutdown, wants(false, true)), ControlledShutdown);
     assert_eq!(next_without_leaderships(ControlledShutdown, wants(false, true), false), ControlledShutdown);
     assert_eq!(next_without_leaderships(ControlledShutdown, wants(false, true), true), ShutdownNow);
@@ -94,7 +94,7 @@ fn alive_at(millis: u64) -> bool {
 
 /// BrokerHeartbeatTracker.isExpired: `contact + timeout < now`, strictly.
 #[test]
-fn a_session_lives_up_to_and_including_its_timeout() {
+fn a_session_is_valid_up_to_and_including_its_timeout() {
     assert!(alive_at(8999));
     assert!(alive_at(9000));
     assert!(!alive_at(9001));
@@ -102,7 +102,7 @@ fn a_session_lives_up_to_and_including_its_timeout() {
 
 /// BrokerHeartbeatTracker: sessions are keyed by broker and epoch.
 #[test]
-fn the_session_of_one_life_is_not_that_of_the_next() {
+fn each_incarnation_has_its_own_session() {
     let mut table = HeartbeatTable::default();
     table.contact(Time::ZERO, b(1), BrokerEpoch(7));
     assert!(table.has_valid_session(Time::ZERO, b(1), BrokerEpoch(7), TIMEOUT));
@@ -115,7 +115,7 @@ fn expired(table: &mut HeartbeatTable, millis: u64) -> Option<NodeId> {
 
 /// BrokerHeartbeatTrackerTest.testMaybeRemoveExpiredWithAllExpired.
 #[test]
-fn expired_sessions_are_taken_out_one_at_a_time() {
+fn expired_sessions_are_removed_one_at_a_time() {
     let mut table = HeartbeatTable::default();
     table.contact(Time::ZERO, b(1), epoch(1));
     table.contact(Time::ZERO + ms(500), b(2), epoch(2));
@@ -146,7 +146,7 @@ fn a_stopping_broker_waits_for_the_slowest_active_broker() {
 
 /// BrokerHeartbeatManager.lowestActiveOffset without active brokers is `Long.MAX_VALUE`.
 #[test]
-fn a_stopping_broker_waits_for_nobody_when_nobody_is_active() {
+fn a_stopping_broker_does_not_wait_if_no_other_broker_is_active() {
     let mut table = table(None, None);
     table.touch(b(1), true, None);
     table.begin_controlled_shutdown(b(2), Offset(100));
@@ -155,7 +155,7 @@ fn a_stopping_broker_waits_for_nobody_when_nobody_is_active() {
 
 /// BrokerHeartbeatManagerTest.testControlledShutdownOffsetIsOnlyUpdatedOnce.
 #[test]
-fn the_first_offset_of_a_controlled_shutdown_counts() {
+fn only_the_first_controlled_shutdown_offset_is_kept() {
     let mut table = table(Some(100), Some(100));
     table.begin_controlled_shutdown(b(3), Offset(200));
     assert!(table.others_caught_up(b(3)));
@@ -181,7 +181,7 @@ fn a_fenced_broker_cannot_enter_controlled_shutdown() {
 
 /// BrokerHeartbeatManager.register: the offset survives only a change of the fenced flag.
 #[test]
-fn a_registration_that_changes_nothing_forgets_the_reported_offset() {
+fn an_unchanged_registration_resets_the_reported_metadata_offset() {
     let mut table = table(Some(100), Some(100));
     table.register(b(1), false);
     assert!(!table.others_caught_up(b(3)));
@@ -192,7 +192,7 @@ fn a_registration_that_changes_nothing_forgets_the_reported_offset() {
 
 /// BrokerHeartbeatManagerTest.testUsableBrokerIterator.
 #[test]
-fn brokers_that_shut_down_get_no_new_replicas() {
+fn stopping_brokers_get_no_new_replicas() {
     let mut table = table(Some(1), None);
     table.touch(b(4), true, None);
     assert_eq!(table.usable(), (vec![b(1), b(2)], vec![b(4)]));

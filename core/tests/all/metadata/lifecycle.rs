@@ -203,7 +203,7 @@ fn the_first_heartbeat_follows_the_registration_at_once() {
 
 /// BrokerLifecycleManager.scheduleNextCommunicationAfterFailure.
 #[test]
-fn a_refused_registration_is_tried_again_after_the_heartbeat_interval() {
+fn a_rejected_registration_is_retried_after_the_heartbeat_interval() {
     let mut broker = Broker::starting();
     broker.answer_registration(ErrorCode::DuplicateBrokerRegistration);
     assert_eq!((broker.life.broker_epoch(), broker.next_in()), (None, Some(ms(2000))));
@@ -222,7 +222,7 @@ fn a_broker_that_cannot_register_gives_up() {
 
 /// BrokerLifecycleManager.RegistrationTimeoutEvent: `if (!initialRegistrationSucceeded)`.
 #[test]
-fn the_registration_timeout_means_nothing_once_registered() {
+fn the_registration_timeout_is_ignored_after_registering() {
     let mut broker = Broker::registered();
     broker.fire(Timer::RegistrationTimeout);
     assert_eq!((broker.life.state(), broker.out.effects.len()), (BrokerState::Starting, 0));
@@ -230,7 +230,7 @@ fn the_registration_timeout_means_nothing_once_registered() {
 
 /// BrokerLifecycleManager.BrokerHeartbeatResponseEvent, STARTING: every 10 ms until caught up.
 #[test]
-fn a_broker_that_is_not_caught_up_asks_again_after_10_ms() {
+fn a_broker_that_is_not_caught_up_heartbeats_again_after_10_ms() {
     let mut broker = Broker::registered();
     broker.answer_heartbeat(false, true, false);
     assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Starting, Some(ms(10))));
@@ -248,7 +248,7 @@ fn a_broker_that_is_caught_up_but_has_published_nothing_stays_fenced() {
 
 /// BrokerServer.startup: acceptors are opened after `initialCatchUpFuture`.
 #[test]
-fn nobody_can_connect_to_a_broker_before_it_has_caught_up() {
+fn a_broker_refuses_connections_until_it_has_caught_up() {
     assert!(!Broker::starting().life.accepts_connections());
     assert!(!Broker::registered().life.accepts_connections());
     assert!(Broker::recovering().life.accepts_connections());
@@ -282,7 +282,7 @@ fn readiness_during_a_request_makes_the_next_one_immediate() {
 
 /// BrokerLifecycleManager.BrokerHeartbeatResponseEvent, RECOVERY to RUNNING.
 #[test]
-fn a_broker_runs_when_a_response_says_that_it_is_not_fenced() {
+fn a_broker_is_running_once_a_response_reports_it_unfenced() {
     let mut broker = Broker::recovering();
     assert!(!broker.heartbeat().want_fence);
     broker.answer_heartbeat(true, false, false);
@@ -300,7 +300,7 @@ fn a_broker_that_is_still_fenced_waits_for_its_next_heartbeat() {
 
 /// BrokerLifecycleManager, RUNNING: IsFenced in the response is ignored.
 #[test]
-fn a_running_broker_that_the_controller_fenced_goes_on_and_does_not_ask_for_it() {
+fn a_running_broker_that_is_fenced_keeps_running_and_does_not_request_fencing() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.answer_heartbeat(true, true, false);
@@ -311,7 +311,7 @@ fn a_running_broker_that_the_controller_fenced_goes_on_and_does_not_ask_for_it()
 
 /// BrokerLifecycleManager.scheduleNextCommunicationAfterFailure.
 #[test]
-fn a_refused_heartbeat_is_followed_by_another_after_the_interval() {
+fn a_rejected_heartbeat_is_retried_after_the_interval() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.refuse_heartbeat(ErrorCode::StaleBrokerEpoch);
@@ -320,7 +320,7 @@ fn a_refused_heartbeat_is_followed_by_another_after_the_interval() {
 
 /// BrokerLifecycleManager.BeginControlledShutdownEvent; KAFKA-13167: the heartbeat is sent immediately.
 #[test]
-fn a_controlled_shutdown_is_asked_for_at_once() {
+fn a_controlled_shutdown_is_requested_immediately() {
     let mut broker = Broker::running();
     broker.out.effects.clear();
     broker.life.begin_shutdown(&mut broker.out);
@@ -332,7 +332,7 @@ fn a_controlled_shutdown_is_asked_for_at_once() {
 
 /// BrokerLifecycleManager.BrokerHeartbeatResponseEvent, PENDING_CONTROLLED_SHUTDOWN.
 #[test]
-fn the_second_request_to_stop_follows_after_50_ms_and_later_ones_after_the_interval() {
+fn the_second_shutdown_request_follows_after_50_ms_and_later_ones_after_the_interval() {
     let mut broker = Broker::stopping();
     broker.answer_heartbeat(true, false, false);
     assert_eq!((broker.next_in(), broker.exit()), (Some(ms(50)), None));
@@ -343,7 +343,7 @@ fn the_second_request_to_stop_follows_after_50_ms_and_later_ones_after_the_inter
 
 /// BrokerLifecycleManager: "The controller has asked us to exit controlled shutdown."
 #[test]
-fn a_broker_stops_when_the_controller_lets_it() {
+fn a_broker_stops_when_the_controller_allows_it() {
     let mut broker = Broker::stopping();
     broker.answer_heartbeat(true, true, true);
     assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
@@ -354,7 +354,7 @@ fn a_broker_stops_when_the_controller_lets_it() {
 
 /// BrokerServer.shutdown: after `controlledShutdownFuture.get(5, MINUTES)`, the broker shuts down anyway.
 #[test]
-fn a_broker_stops_by_itself_when_the_controller_does_not_let_it_for_five_minutes() {
+fn a_broker_stops_after_five_minutes_without_the_controllers_permission() {
     let mut broker = Broker::running();
     broker.out.effects.clear();
     broker.life.begin_shutdown(&mut broker.out);
@@ -366,7 +366,7 @@ fn a_broker_stops_by_itself_when_the_controller_does_not_let_it_for_five_minutes
 
 /// BrokerLifecycleManager.BeginControlledShutdownEvent: only a RUNNING broker requests a controlled shutdown.
 #[test]
-fn a_broker_that_does_not_run_stops_at_once() {
+fn a_broker_that_is_not_yet_running_stops_immediately() {
     let mut broker = Broker::registered();
     broker.life.begin_shutdown(&mut broker.out);
     assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
@@ -402,7 +402,7 @@ fn asking_twice_to_shut_down_changes_nothing() {
 /// NodeToControllerRequestThread.handleResponse: NOT_CONTROLLER never reaches the caller; the request is resent to the
 /// next known controller.
 #[test]
-fn a_request_answered_not_controller_goes_to_the_next_controller() {
+fn after_not_controller_a_request_goes_to_the_next_controller() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     let request = broker.heartbeat();
@@ -415,7 +415,7 @@ fn a_request_answered_not_controller_goes_to_the_next_controller() {
 
 /// NetworkClient: a node that has just failed is not retried until the 50 ms reconnect backoff has elapsed.
 #[test]
-fn a_request_goes_back_to_the_same_controller_only_after_the_back_off() {
+fn a_request_is_retried_on_the_same_controller_only_after_the_backoff() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.disconnect(C1);
@@ -430,7 +430,7 @@ fn a_request_goes_back_to_the_same_controller_only_after_the_back_off() {
 /// NodeToControllerRequestThread.generateRequests; BrokerServer (KAFKA-19294): the retry timeout of the heartbeat
 /// channel is the heartbeat interval.
 #[test]
-fn a_request_without_a_controller_is_given_up_after_the_heartbeat_interval() {
+fn a_request_without_a_controller_times_out_after_the_heartbeat_interval() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.disconnect(C1);
@@ -445,7 +445,7 @@ fn a_request_without_a_controller_is_given_up_after_the_heartbeat_interval() {
 
 /// NetworkClient's request timeout: min(`controller.socket.timeout.ms`, retry timeout); KAFKA-19294.
 #[test]
-fn a_request_that_nobody_answers_is_given_up_after_the_heartbeat_interval() {
+fn an_unanswered_request_times_out_after_the_heartbeat_interval() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     assert_eq!(armed(&broker.out), [(Timer::HeartbeatRequest, ms(2000))]);
@@ -456,7 +456,7 @@ fn a_request_that_nobody_answers_is_given_up_after_the_heartbeat_interval() {
 
 /// NodeToControllerRequestThread.doWork: the address is looked up only when none is cached.
 #[test]
-fn a_new_leader_does_not_take_a_request_from_the_old_one() {
+fn an_in_flight_request_is_not_redirected_to_a_new_controller() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.learn(Some(C2));
@@ -468,7 +468,7 @@ fn a_new_leader_does_not_take_a_request_from_the_old_one() {
 
 /// NetworkClient matches responses to requests by correlation id.
 #[test]
-fn an_answer_that_nobody_waits_for_is_ignored() {
+fn an_unexpected_response_is_ignored() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.answer_heartbeat(true, false, false);
@@ -480,7 +480,7 @@ fn an_answer_that_nobody_waits_for_is_ignored() {
 
 /// Neither a TCP connection nor a response on it outlives the process.
 #[test]
-fn an_answer_to_an_earlier_life_is_ignored() {
+fn a_response_to_an_earlier_incarnation_is_ignored() {
     let mut broker = Broker::with(Settings::default());
     broker.life.boot(Time(107_000_000), &mut broker.out);
     broker.learn(Some(C1));

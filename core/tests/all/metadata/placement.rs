@@ -29,13 +29,13 @@ fn check(unfenced: &[u16], fenced: &[u16], partitions: u16, factor: u16, expecte
 
 /// The formula of StripedReplicaPlacer with one rack: `[(o+p) mod N, (o+p+1) mod N, ...]`.
 #[test]
-fn each_partition_starts_one_broker_further() {
+fn each_partition_starts_at_the_next_broker() {
     check(&[0, 1, 2, 3, 4], &[], 5, 3, expect!["[2, 3, 4] [3, 4, 0] [4, 0, 1] [0, 1, 2] [1, 2, 3]"]);
 }
 
 /// StripedReplicaPlacer: the starting offset is random.
 #[test]
-fn the_first_broker_depends_on_the_luck_of_the_draw() {
+fn the_first_broker_is_random() {
     let firsts = [1, 2, 3, 4, 5, 6].map(|seed| place(&[1, 2, 3], &[], 1, 3, seed));
     expect!["[2, 3, 1] [2, 3, 1] [1, 2, 3] [2, 3, 1] [2, 3, 1] [3, 1, 2]"]
         .assert_eq(&firsts.map(|placed| placed.unwrap_or_default()).join(" "));
@@ -69,7 +69,7 @@ fn one_broker_leads_everything() {
 
 /// StripedReplicaPlacerTest.testNotEnoughBrokers, testNonPositiveReplicationFactor, testAllBrokersFenced.
 #[test]
-fn a_replication_factor_that_cannot_be_met_is_refused() {
+fn an_impossible_replication_factor_is_rejected() {
     let refused = Err(ErrorCode::InvalidReplicationFactor);
     assert_eq!(place(&[1, 2, 3], &[], 1, 0, 1), refused);
     assert_eq!(place(&[1, 2, 3], &[], 1, 4, 1), refused);

@@ -31,7 +31,7 @@ const fn block(start: u32) -> AllocateProducerIdsResponse {
 
 /// Source: ProducerIdControlManagerTest.testInitialResult, testMonotonic.
 #[test]
-fn blocks_of_a_thousand_follow_one_another() {
+fn blocks_of_a_thousand_ids_are_consecutive() {
     let mut harness = Harness::new(&[broker(1, false), broker(2, true)]);
     assert_eq!(allocate(&mut harness, request(1)), block(0));
     assert_eq!(allocate(&mut harness, request(2)), block(1000));
@@ -41,7 +41,7 @@ fn blocks_of_a_thousand_follow_one_another() {
 
 /// Source: ProducerIdControlManagerTest.testUnknownBrokerOrEpoch.
 #[test]
-fn a_broker_of_another_life_gets_no_block() {
+fn a_stale_broker_epoch_gets_no_block() {
     let mut harness = Harness::new(&[broker(1, false)]);
     let stale = AllocateProducerIdsRequest { broker_epoch: epoch(9), ..request(1) };
     assert_eq!(allocate(&mut harness, stale).error, ErrorCode::StaleBrokerEpoch);
@@ -51,7 +51,7 @@ fn a_broker_of_another_life_gets_no_block() {
 
 /// Source: ProducerIdControlManagerTest.testMaxValue.
 #[test]
-fn when_the_ids_are_used_up_there_is_no_block() {
+fn no_block_is_allocated_when_the_ids_are_exhausted() {
     let (broker_epoch, next_producer_id) = (epoch(1), ProducerId(u32::MAX - 1000));
     let last = MetadataRecord::ProducerIds { broker: b(1), broker_epoch, next_producer_id };
     let mut harness = Harness::new(&[broker(1, false), last]);
@@ -111,7 +111,7 @@ const COME_AGAIN: Result<u32, ErrorCode> = Err(ErrorCode::CoordinatorLoadInProgr
 
 /// Source: ProducerIdManagerTest: the first id has to wait for the first block (RPCProducerIdManager).
 #[test]
-fn the_first_producer_comes_again_when_the_first_block_is_there() {
+fn the_first_producer_retries_until_the_first_block_arrives() {
     let mut stock = Stock::new();
     assert_eq!(stock.ask(), COME_AGAIN);
     assert_eq!(stock.ask(), COME_AGAIN);
@@ -122,7 +122,7 @@ fn the_first_producer_comes_again_when_the_first_block_is_there() {
 
 /// Source: RPCProducerIdManager.generateProducerId, PID_PREFETCH_THRESHOLD.
 #[test]
-fn the_next_block_is_fetched_when_nine_tenths_are_given_out() {
+fn the_next_block_is_prefetched_when_nine_tenths_are_used() {
     let mut stock = Stock::new();
     assert_eq!(stock.ask(), COME_AGAIN);
     stock.answer(AllocateProducerIdsResponse { len: 10, ..block(0) });
@@ -137,7 +137,7 @@ fn the_next_block_is_fetched_when_nine_tenths_are_given_out() {
 
 /// Source: ProducerIdManagerTest.testRetryBackoff.
 #[test]
-fn after_an_error_it_asks_again_in_50_ms() {
+fn a_failed_request_is_retried_after_50_ms() {
     let mut stock = Stock::new();
     assert_eq!(stock.ask(), COME_AGAIN);
     stock.answer(AllocateProducerIdsResponse { error: ErrorCode::UnknownServerError, ..block(0) });
@@ -154,7 +154,7 @@ fn after_an_error_it_asks_again_in_50_ms() {
 
 /// Source: NodeToControllerRequestThread: NOT_CONTROLLER is hidden from the caller.
 #[test]
-fn a_request_follows_the_controller() {
+fn a_request_goes_to_the_current_controller() {
     let mut stock = Stock::new();
     assert_eq!(stock.ask(), COME_AGAIN);
     stock.answer(AllocateProducerIdsResponse { error: ErrorCode::NotController, ..block(0) });

@@ -58,7 +58,7 @@ fn a_broker_that_restarts_quickly_waits_until_its_old_session_expires() {
 /// ReplicationControlManager.handleBrokerShutdown: the old incarnation is cleaned up before the RegisterBrokerRecord;
 /// the epoch is the first offset of the batch.
 #[test]
-fn the_old_life_leaves_isr_and_leadership_before_the_new_one_is_registered() {
+fn the_old_incarnation_loses_isr_and_leadership_before_the_new_one_is_registered() {
     let mut harness = pair();
     assert_eq!(harness.wait(ms(9001)).register(1, 99).broker_epoch, BrokerEpoch(6));
     expect![[r#"
@@ -80,7 +80,7 @@ fn the_old_life_leaves_isr_and_leadership_before_the_new_one_is_registered() {
 
 /// QuorumController.processBrokerHeartbeat: caught up means past the RegisterBrokerRecord itself, not past the epoch.
 #[test]
-fn a_new_life_is_caught_up_at_the_offset_of_its_register_record() {
+fn a_new_incarnation_is_caught_up_at_the_offset_of_its_register_record() {
     let mut harness = pair();
     let broker_epoch = harness.wait(ms(9001)).register(1, 99).broker_epoch;
     let at = |offset| BrokerHeartbeatRequest {
@@ -95,7 +95,7 @@ fn a_new_life_is_caught_up_at_the_offset_of_its_register_record() {
 
 /// ClusterControlManager.registerBroker: "Amending registration"; the epoch and the fenced state do not change.
 #[test]
-fn the_same_incarnation_keeps_its_epoch_and_its_standing() {
+fn the_same_incarnation_keeps_its_epoch_and_state() {
     let mut harness = pair();
     let response = harness.register(1, 1);
     assert_eq!((response.error, response.broker_epoch), (ErrorCode::None, epoch(1)));
@@ -109,7 +109,7 @@ fn the_same_incarnation_keeps_its_epoch_and_its_standing() {
 
 /// ClusterControlManager.registerBroker: `record.setInControlledShutdown(existing.inControlledShutdown())`.
 #[test]
-fn a_registration_that_arrives_twice_does_not_end_a_controlled_shutdown() {
+fn a_duplicate_registration_does_not_end_a_controlled_shutdown() {
     let mut harness = pair();
     harness.heartbeat(beat_to_shut_down(1));
     assert_eq!(harness.register(1, 1).error, ErrorCode::None);
@@ -118,7 +118,7 @@ fn a_registration_that_arrives_twice_does_not_end_a_controlled_shutdown() {
 
 /// ClusterControlManager.checkBrokerEpoch.
 #[test]
-fn heartbeats_of_the_old_life_are_stale_after_the_new_one_registered() {
+fn heartbeats_of_the_old_incarnation_are_stale_once_the_new_one_has_registered() {
     let mut harness = pair();
     harness.wait(ms(9001)).register(1, 99);
     assert_eq!(harness.heartbeat(beat(1)).error, ErrorCode::StaleBrokerEpoch);
@@ -148,7 +148,7 @@ fn a_session_begins_with_the_first_heartbeat() {
 /// ClusterControlManager.registerBroker: only the session matters, and a controlled shutdown does not end it, either
 /// while in progress or once approved (see KAFKA-19047).
 #[test]
-fn a_broker_that_shut_down_in_order_waits_for_its_old_session_too() {
+fn a_gracefully_stopped_broker_also_waits_for_its_old_session() {
     let duplicate = ErrorCode::DuplicateBrokerRegistration;
     let mut harness = pair();
     assert!(!harness.heartbeat(beat_to_shut_down(1)).should_shut_down);
@@ -162,7 +162,7 @@ fn a_broker_that_shut_down_in_order_waits_for_its_old_session_too() {
 /// `ClusterControlManager.registerBroker`: a new registration is rejected while the old session is valid, even if the
 /// broker is fenced.
 #[test]
-fn a_fenced_broker_with_a_live_session_is_still_taken() {
+fn a_fenced_broker_with_a_live_session_still_blocks_a_new_registration() {
     let mut harness = pair();
     harness.call(Command::FenceBroker(b(1)));
     harness.heartbeat(BrokerHeartbeatRequest { want_fence: true, ..beat(1) });

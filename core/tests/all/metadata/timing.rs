@@ -54,7 +54,7 @@ fn a_broker_that_died_before_the_failover_is_fenced_a_session_timeout_after_it()
 /// `ClusterControlManager.registerBroker`, `BrokerLifecycleManager.scheduleNextCommunicationAfterFailure`: a broker
 /// that restarts after a crash retries every 2 seconds until its old session has expired.
 #[test]
-fn a_quick_restart_is_let_in_after_9_to_11_seconds() {
+fn a_quickly_restarted_broker_registers_after_9_to_11_seconds() {
     let mut harness = Harness::new(&seed());
     let tries: Vec<(u64, ErrorCode)> = (0..7)
         .map(|n| {
@@ -70,7 +70,7 @@ fn a_quick_restart_is_let_in_after_9_to_11_seconds() {
 /// `BrokerHeartbeatManager.calculateNextBrokerState`: the first heartbeat moves all leaderships away. The broker stops
 /// at its first heartbeat after every other active broker has reported the offset of that change.
 #[test]
-fn a_controlled_shutdown_moves_leaders_at_once_and_ends_when_the_others_know() {
+fn a_controlled_shutdown_moves_leaders_immediately_and_ends_when_all_brokers_have_seen_it() {
     let mut harness = Harness::new(&seed());
     let behind = BrokerHeartbeatRequest { current_metadata_offset: Some(Offset(4)), ..beat(2) };
     harness.heartbeat(behind);

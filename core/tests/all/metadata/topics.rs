@@ -61,7 +61,7 @@ fn a_manual_assignment_follows_the_ring_of_brokers() {
 
 /// ReplicationControlManager.validateManualPartitionAssignment.
 #[test]
-fn a_manual_assignment_names_registered_brokers_once() {
+fn a_manual_assignment_must_list_distinct_registered_brokers() {
     let mut harness = three();
     assert_eq!(harness.call(manual(1, 1, 9)), refused(ErrorCode::InvalidReplicaAssignment));
     assert_eq!(harness.call(manual(1, 4, 1)), refused(ErrorCode::InvalidReplicaAssignment));
@@ -86,7 +86,7 @@ fn a_manual_assignment_needs_an_active_replica_in_each_partition() {
 
 /// ReplicationControlManager.createTopics, in the order of its checks.
 #[test]
-fn a_topic_that_cannot_be_created_is_refused() {
+fn an_invalid_topic_is_rejected() {
     let mut harness = three();
     assert_eq!(harness.call(new_topic("t", 1, 0)), refused(ErrorCode::InvalidReplicationFactor));
     assert_eq!(harness.call(new_topic("t", 1, 4)), refused(ErrorCode::InvalidReplicationFactor));
@@ -107,7 +107,7 @@ fn no_topic_is_created_while_every_broker_is_fenced() {
 /// ReplicationControlManager.createTopic: a broker that is unfenced but shutting down is not active, so the ISR would
 /// be empty.
 #[test]
-fn no_topic_is_created_on_a_broker_that_shuts_down() {
+fn no_topic_is_placed_on_a_stopping_broker() {
     let shuts_down = MetadataRecord::BrokerRegistrationChange {
         broker: b(1),
         broker_epoch: epoch(1),
@@ -143,7 +143,7 @@ fn a_setting_needs_a_topic_and_a_value_within_bounds() {
 /// `ConfigurationControlManager.incrementalAlterConfigResource`: a topic config is written only if its value changes,
 /// so setting the same min.insync.replicas does not clear the ELR (`createClearElrRecordsAsNeeded`).
 #[test]
-fn a_setting_that_the_topic_has_already_is_not_written_again() {
+fn an_unchanged_topic_setting_is_not_written_again() {
     let mut harness = Harness::new(&[broker(1, false), topic("foo")]);
     let set = |key, value| Command::ConfigureTopic { topic: TopicId(0), key, value };
     let (min_isr, unclean) = (TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable);

@@ -20,7 +20,7 @@ fn figure_8() -> Lab {
 
 /// Source: the paper, figure 8 (a) to (d): an entry from epoch 2 is stored on a majority and is still overwritten.
 #[test]
-fn an_entry_of_an_earlier_epoch_is_not_committed_by_counting() {
+fn an_entry_from_an_earlier_epoch_is_not_committed_by_counting_replicas() {
     let mut lab = figure_8();
     // (c): server 1 leads epoch 4 and replicates its epoch 2 entry to server 3, but no entry from epoch 4.
     lab.fire(1);
@@ -58,7 +58,7 @@ fn an_entry_of_the_leaders_own_epoch_commits_all_before_it() {
 
 /// Source: the paper, section 5.1: a group of five tolerates the failure of a minority.
 #[test]
-fn two_of_five_may_be_dead() {
+fn a_group_of_five_tolerates_two_failures() {
     let mut lab = Lab::new(5);
     lab.down(&[4, 5]);
     lab.elect(1);

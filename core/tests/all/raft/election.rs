@@ -8,7 +8,7 @@ use kraftscope_core::time::Span;
 
 /// Source: the paper, section 5.2.
 #[test]
-fn who_times_out_first_wins_and_appends_a_no_op_at_once() {
+fn the_first_member_to_time_out_wins_and_appends_a_no_op() {
     let mut lab = Lab::new(3);
     lab.elect(2);
     assert_eq!(lab.epochs(2), [1]);
@@ -37,7 +37,7 @@ fn a_member_votes_once_in_an_epoch() {
 
 /// Source: the paper, figure 2, persistent state.
 #[test]
-fn a_vote_outlives_a_crash_without_power() {
+fn a_vote_survives_a_power_loss() {
     let mut lab = Lab::new(3);
     lab.fire(1);
     lab.flying.remove(0);
@@ -52,7 +52,7 @@ fn a_vote_outlives_a_crash_without_power() {
 
 /// Source: the paper, section 5.4.1: the later last epoch wins, then the longer log.
 #[test]
-fn a_vote_goes_only_to_a_log_that_is_as_complete_as_the_voters() {
+fn a_vote_is_granted_only_to_an_up_to_date_log() {
     let mut lab = Lab::new(3);
     lab.log(1, &[1, 1, 1]);
     lab.log(2, &[1, 2]);
@@ -82,7 +82,7 @@ fn a_split_vote_ends_with_the_next_timeout() {
 
 /// Source: the paper, section 5.2: "each candidate restarts its randomized election timeout".
 #[test]
-fn election_timeouts_are_drawn_anew_within_their_range() {
+fn election_timeouts_are_redrawn_within_their_range() {
     let mut lab = Lab::new(3);
     lab.down(&[1]);
     let drawn: Vec<Span> = (0..50)
@@ -124,7 +124,7 @@ fn a_candidate_follows_the_leader_of_its_epoch() {
 
 /// Source: the thesis, section 9.6.
 #[test]
-fn with_pre_vote_a_member_that_comes_back_disturbs_nobody() {
+fn with_pre_vote_a_returning_member_does_not_disrupt_the_leader() {
     let options = RaftOptions { pre_vote: true, ..RaftOptions::default() };
     let mut lab = Lab::with(3, options);
     lab.elect(1);
@@ -143,7 +143,7 @@ fn with_pre_vote_a_member_that_comes_back_disturbs_nobody() {
 
 /// Source: the paper, section 5.2; this is the problem that pre-vote solves.
 #[test]
-fn without_pre_vote_a_member_that_comes_back_unseats_the_leader() {
+fn without_pre_vote_a_returning_member_deposes_the_leader() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.down(&[3]);
@@ -157,7 +157,7 @@ fn without_pre_vote_a_member_that_comes_back_unseats_the_leader() {
 
 /// Source: the paper, section 6: servers disregard RequestVote when they believe that a leader exists.
 #[test]
-fn with_check_quorum_nobody_votes_while_a_leader_is_heard() {
+fn with_check_quorum_votes_are_rejected_while_the_leader_is_in_contact() {
     let options = RaftOptions { check_quorum: true, ..RaftOptions::default() };
     let mut lab = Lab::with(3, options);
     lab.elect(1);
@@ -173,7 +173,7 @@ fn with_check_quorum_nobody_votes_while_a_leader_is_heard() {
 
 /// Source: the thesis, section 6.2.
 #[test]
-fn with_check_quorum_a_leader_that_nobody_answers_resigns() {
+fn with_check_quorum_a_leader_without_responses_resigns() {
     let options = RaftOptions { check_quorum: true, ..RaftOptions::default() };
     let mut lab = Lab::with(3, options);
     lab.elect(1);

@@ -25,7 +25,7 @@ fn a_round_that_a_majority_answers_confirms_the_leader() {
 
 /// Source: the thesis, section 6.4.
 #[test]
-fn a_deposed_leader_gets_no_round_confirmed() {
+fn a_deposed_leader_cannot_confirm_a_round() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.down(&[1]);
@@ -41,7 +41,7 @@ fn a_deposed_leader_gets_no_round_confirmed() {
 
 /// Source: the paper, section 8: a new leader does not know which entries are committed until its no-op is committed.
 #[test]
-fn a_new_leader_knows_what_is_committed_with_its_no_op() {
+fn a_new_leader_learns_the_commit_index_when_its_no_op_commits() {
     let mut lab = Lab::new(3);
     lab.fire(1);
     while !lab.is_leader(1) {
@@ -54,7 +54,7 @@ fn a_new_leader_knows_what_is_committed_with_its_no_op() {
 
 /// Source: the thesis, section 6.4.1.
 #[test]
-fn a_lease_ends_before_anybody_else_can_be_elected() {
+fn a_lease_expires_before_another_leader_can_be_elected() {
     let options = RaftOptions { check_quorum: true, ..RaftOptions::default() };
     let mut lab = Lab::with(3, options);
     lab.elect(1);

@@ -7,7 +7,7 @@ use kraftscope_core::wire::{AppendEntriesRequest, AppendOutcome, RaftMessage};
 
 /// Source: the paper, section 5.3.
 #[test]
-fn what_is_appended_is_pushed_at_once_and_committed_by_a_majority() {
+fn appended_entries_are_pushed_immediately_and_committed_by_a_majority() {
     let mut lab = Lab::new(5);
     lab.elect(1);
     lab.down(&[4, 5]);
@@ -22,7 +22,7 @@ fn what_is_appended_is_pushed_at_once_and_committed_by_a_majority() {
 
 /// Source: the paper, figure 2: only a leader accepts commands.
 #[test]
-fn a_member_that_does_not_lead_appends_nothing() {
+fn only_the_leader_can_append() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     assert_eq!(lab.append(2, &[7]), None);
@@ -30,7 +30,7 @@ fn a_member_that_does_not_lead_appends_nothing() {
 
 /// Source: the paper, section 5.3, fourth paragraph from the end; figure 7 (d) and (f).
 #[test]
-fn backing_up_takes_one_round_per_epoch() {
+fn backtracking_takes_one_round_per_epoch() {
     let mut lab = Lab::new(3);
     lab.log(1, &[1, 1, 4, 4, 5, 5, 6, 6]);
     lab.log(2, &[1, 1, 4, 4, 5, 5, 6, 6]);
@@ -71,7 +71,7 @@ fn a_short_log_is_filled_from_its_end() {
 
 /// Source: the paper, figure 2, AppendEntries, step 3: only entries that conflict are deleted.
 #[test]
-fn an_old_append_entries_cuts_nothing_that_is_equal() {
+fn a_stale_append_entries_does_not_truncate_matching_entries() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.append(1, &[7]);
@@ -86,7 +86,7 @@ fn an_old_append_entries_cuts_nothing_that_is_equal() {
 
 /// Source: the paper, figure 2, AppendEntries, step 1.
 #[test]
-fn an_append_entries_of_an_old_epoch_is_refused() {
+fn an_append_entries_from_an_old_epoch_is_rejected() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.down(&[1]);
@@ -110,7 +110,7 @@ fn an_append_entries_of_an_old_epoch_is_refused() {
 
 /// Source: the paper, section 5.3: the leader retries indefinitely.
 #[test]
-fn what_was_lost_goes_out_again_after_a_heartbeat() {
+fn lost_entries_are_resent_after_a_heartbeat() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.append(1, &[7]);
@@ -144,7 +144,7 @@ fn one_append_entries_carries_no_more_than_its_limit() {
 
 /// Source: the paper, figure 2: entries are on disk before they are acknowledged.
 #[test]
-fn an_acknowledged_entry_outlives_a_power_loss_of_everybody() {
+fn an_acknowledged_entry_survives_a_power_loss_on_all_members() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.append(1, &[7]);
@@ -158,7 +158,7 @@ fn an_acknowledged_entry_outlives_a_power_loss_of_everybody() {
 
 /// Source: the paper assumes that disks never fail; here, a replaced disk is refilled.
 #[test]
-fn a_follower_with_an_empty_disk_is_filled_again() {
+fn a_follower_with_an_empty_disk_catches_up() {
     let mut lab = Lab::new(3);
     lab.elect(1);
     lab.append(1, &[7, 8]);

@@ -271,6 +271,6 @@ fn without_power_loss_and_unclean_elections_nothing_committed_is_lost() {
 
 /// Source: KIP-101 for the structure of the logs; their contents are not guaranteed.
 #[test]
-fn power_losses_and_unclean_elections_leave_well_formed_logs_that_meet_again() {
+fn logs_stay_well_formed_and_converge_after_power_losses_and_unclean_elections() {
     run(1000..1400, Chaos::Unclean);
 }

@@ -84,7 +84,7 @@ fn a_log_is_cleaned_when_enough_of_it_is_dirty() {
 
 /// Source: LogCleanerManagerTest.testCleanableOffsetsForTime, LogCleanerLagIntegrationTest.
 #[test]
-fn records_younger_than_the_lag_stay() {
+fn records_younger_than_the_compaction_lag_are_kept() {
     let mut lab = lab(&[("log.cleaner.min.compaction.lag.ms", "6000")]);
     write(&mut lab, "a a a");
     lab.advance(Span::secs(4));
@@ -109,7 +109,7 @@ fn nothing_beyond_the_high_watermark_is_cleaned() {
 /// Source: LogCleanerTest.testDeletedBatchesWithNoMessagesRead, testTombstone...; KIP-534: the first pass over a
 /// tombstone sets its delete horizon, and a later pass removes it.
 #[test]
-fn a_tombstone_stays_for_its_time_after_a_cleaner_has_met_it() {
+fn a_tombstone_is_kept_for_delete_retention_after_its_first_cleaning() {
     let mut lab = lab(&[("log.cleaner.min.cleanable.ratio", "0")]);
     write(&mut lab, "a -a b c");
     lab.advance(Span::secs(3));
@@ -123,7 +123,7 @@ fn a_tombstone_stays_for_its_time_after_a_cleaner_has_met_it() {
 
 /// Source: LogValidator.validateKey: "Compacted topic cannot accept message without key".
 #[test]
-fn a_compacted_topic_takes_no_record_without_a_key() {
+fn a_compacted_topic_rejects_records_without_a_key() {
     let mut lab = lab(&[]);
     lab.produce(B1, Acks::All, 1);
     assert_eq!(lab.acks(), [(ErrorCode::InvalidRecord, None)]);
@@ -132,7 +132,7 @@ fn a_compacted_topic_takes_no_record_without_a_key() {
 
 /// Source: FileRecords.searchForOffsetWithSize: a fetch at a removed offset starts at the next remaining record.
 #[test]
-fn a_reader_passes_the_gaps() {
+fn a_reader_skips_the_gaps() {
     let mut lab = lab(&[]);
     write(&mut lab, "a a a b a b b");
     lab.advance(Span::secs(3));
@@ -149,7 +149,7 @@ fn a_reader_passes_the_gaps() {
 
 /// Source: Cleaner preserves batch offsets, and a follower appends the batches unchanged.
 #[test]
-fn a_follower_copies_the_gaps_and_leads_with_them() {
+fn a_follower_copies_the_gaps_and_keeps_them_as_leader() {
     let mut lab = lab(&[]);
     lab.crash(B2, Loss::Nothing);
     lab.elect(Some(B1), &[1]);
@@ -168,7 +168,7 @@ fn a_follower_copies_the_gaps_and_leads_with_them() {
 /// Source: UnifiedLog.truncateTo, LogCleanerManager.maybeTruncateCheckpoint: after a truncation, a new record is
 /// visible even if its offset had been compacted away.
 #[test]
-fn a_cut_forgets_the_gaps_behind_it() {
+fn truncation_drops_later_gaps() {
     let mut lab = lab(&[]);
     write(&mut lab, "a a a a a");
     lab.advance(Span::secs(3));
@@ -182,7 +182,7 @@ fn a_cut_forgets_the_gaps_behind_it() {
 /// Source: KIP-58, the documentation of `delete.retention.ms`: a replica that is offline for longer misses the
 /// tombstone.
 #[test]
-fn a_deleted_key_comes_back_with_a_replica_that_was_away_for_too_long() {
+fn a_deleted_key_reappears_from_a_replica_that_was_down_too_long() {
     let mut lab = lab(&[("log.cleaner.min.cleanable.ratio", "0")]);
     write(&mut lab, "a b");
     lab.advance(Span::secs(1));
@@ -200,7 +200,7 @@ fn a_deleted_key_comes_back_with_a_replica_that_was_away_for_too_long() {
 
 /// Source: LogCleaner.cleanFilthiestLog, LogCleanerManager.deletableLogs: the cleaner also deletes segments.
 #[test]
-fn compact_and_delete_do_both() {
+fn the_compact_and_delete_policy_does_both() {
     let mut lab = lab(&[("log.cleanup.policy", "compact,delete"), ("log.retention.ms", "6000")]);
     write(&mut lab, "a a b");
     lab.advance(Span::secs(3));

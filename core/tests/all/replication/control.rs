@@ -92,7 +92,7 @@ fn stopped(error: ErrorCode) -> ControlMessage {
 
 /// Source: `ReplicaManager.becomeLeaderOrFollower`, KAFKA-1188.
 #[test]
-fn a_controller_of_an_earlier_epoch_is_not_obeyed() {
+fn requests_from_an_older_controller_epoch_are_rejected() {
     let mut desk = Desk::new(Release::V3_9);
     assert_eq!(desk.leader_and_isr(2, B1, 0), told(ErrorCode::None));
     let refused = ControlMessage::LeaderAndIsrResponse(ErrorCode::StaleControllerEpoch, Vec::new());
@@ -103,7 +103,7 @@ fn a_controller_of_an_earlier_epoch_is_not_obeyed() {
 
 /// Source: `ReplicaManager.becomeLeaderOrFollower`.
 #[test]
-fn a_partition_takes_only_a_later_leader_epoch() {
+fn a_partition_accepts_only_a_newer_leader_epoch() {
     let mut desk = Desk::new(Release::V3_9);
     assert_eq!(desk.leader_and_isr(1, B1, 5), told(ErrorCode::None));
     assert_eq!(desk.leader_and_isr(1, B2, 5), told(ErrorCode::StaleControllerEpoch));
@@ -115,7 +115,7 @@ fn a_partition_takes_only_a_later_leader_epoch() {
 
 /// Source: `ReplicaManager.makeFollowers`: only the log is created, to preserve its high watermark (KAFKA-1647).
 #[test]
-fn a_replica_does_not_follow_a_leader_that_it_does_not_know_to_live() {
+fn a_replica_does_not_follow_a_leader_that_is_not_known_to_be_alive() {
     let mut desk = Desk::new(Release::V3_9);
     assert_eq!(desk.leader_and_isr(1, B3, 0), told(ErrorCode::None));
     assert!(desk.replicas.partition(TP).is_none());
@@ -124,7 +124,7 @@ fn a_replica_does_not_follow_a_leader_that_it_does_not_know_to_live() {
 
 /// Source: `ReplicaManager.stopReplicas`, KIP-570.
 #[test]
-fn a_replica_is_not_stopped_in_the_name_of_an_epoch_that_is_over() {
+fn stop_replica_with_a_stale_epoch_is_ignored() {
     let mut desk = Desk::new(Release::V3_9);
     desk.leader_and_isr(1, B2, 5);
     assert_eq!(desk.stop_replica(Some(4), true), stopped(ErrorCode::FencedLeaderEpoch));
@@ -137,7 +137,7 @@ fn a_replica_is_not_stopped_in_the_name_of_an_epoch_that_is_over() {
 
 /// Source: `Partition.shrinkIsr`, `maybeUpdateIsrAndVersion` (2.3): "Cached zkVersion not equal, skip".
 #[test]
-fn a_leader_whose_znode_has_another_version_keeps_its_isr_and_tries_again() {
+fn a_leader_keeps_its_isr_and_retries_after_a_znode_version_conflict() {
     let mut desk = Desk::new(Release::V2_3);
     desk.leader_and_isr(7, B1, 3);
     let writes = desk.writes_at(11);
@@ -164,7 +164,7 @@ fn a_leader_whose_znode_has_another_version_keeps_its_isr_and_tries_again() {
 
 /// Source: `DefaultAlterPartitionManager`, KIP-497: since 2.7, ISR changes go through the controller.
 #[test]
-fn a_leader_writes_nothing_itself_where_the_controller_is_asked() {
+fn a_leader_that_uses_alter_partition_does_not_write_to_zookeeper() {
     let mut desk = Desk::new(Release::V2_8);
     desk.leader_and_isr(7, B1, 3);
     assert!(desk.writes_at(31).is_empty());

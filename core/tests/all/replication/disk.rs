@@ -53,7 +53,7 @@ fn a_follower_whose_disk_fails_stops_fetching() {
 
 /// Source: LogLoader: the cache ends where the log ends.
 #[test]
-fn an_epoch_line_without_records_does_not_survive_a_restart() {
+fn an_epoch_entry_without_records_does_not_survive_a_restart() {
     let mut lab = Lab::new(&[1], &[1]);
     lab.produce(B1, Acks::One, 2);
     lab.elect(Some(B1), &[1]);
@@ -88,7 +88,7 @@ fn a_clean_stop_keeps_every_record_and_the_high_watermark() {
 
 /// Source: LogManager: the checkpoint also models the operating system's write-back.
 #[test]
-fn what_was_there_at_the_last_checkpoint_survives_a_power_loss() {
+fn records_before_the_last_checkpoint_survive_a_power_loss() {
     let mut lab = Lab::new(&[1], &[1]);
     lab.produce(B1, Acks::All, 4);
     lab.advance(Span::secs(5));

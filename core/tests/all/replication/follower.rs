@@ -117,7 +117,7 @@ fn a_follower_fetches_from_its_log_end_with_its_latest_epoch() {
 
 /// Source: AbstractFetcherThread.processFetchRequest (3.8).
 #[test]
-fn records_are_appended_and_the_next_fetch_goes_on_behind_them() {
+fn records_are_appended_and_the_next_fetch_continues_after_them() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (correlation, ..) = asked(&mut lab).unwrap();
     answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[0, 1, 1])));
@@ -130,7 +130,7 @@ fn records_are_appended_and_the_next_fetch_goes_on_behind_them() {
 
 /// Source: KAFKA-18723.
 #[test]
-fn records_of_an_epoch_beyond_the_known_one_are_left_out() {
+fn records_from_an_epoch_newer_than_the_known_one_are_skipped() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (correlation, ..) = asked(&mut lab).unwrap();
     answer(&mut lab, correlation, fetched(ErrorCode::None, 9, entries(&[1, 2, 2])));
@@ -160,7 +160,7 @@ fn all_partitions_of_a_leader_share_one_request_in_flight() {
 
 /// Source: AbstractFetcherThread: the thread blocks on one request, so a new partition waits for its response.
 #[test]
-fn a_partition_that_joins_goes_with_the_next_request() {
+fn an_added_partition_is_included_in_the_next_request() {
     let mut lab = follower_over(&[(0, 2)], 2, 0);
     let (correlation, ..) = asked(&mut lab).unwrap();
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
@@ -174,7 +174,7 @@ fn a_partition_that_joins_goes_with_the_next_request() {
 
 /// Source: AbstractFetcherThread.processFetchRequest: the offset and epoch must match the request.
 #[test]
-fn an_answer_to_a_request_of_an_earlier_epoch_is_not_applied() {
+fn a_response_to_a_request_from_an_earlier_epoch_is_not_applied() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (correlation, ..) = asked(&mut lab).unwrap();
     lab.elect(Some(B1), &[1, 2]);
@@ -186,7 +186,7 @@ fn an_answer_to_a_request_of_an_earlier_epoch_is_not_applied() {
 
 /// Source: each fetcher has one connection, and unexpected responses are dropped.
 #[test]
-fn late_doubled_and_foreign_answers_are_dropped() {
+fn late_duplicate_and_unrelated_responses_are_dropped() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (correlation, ..) = asked(&mut lab).unwrap();
     answer(&mut lab, Correlation(999), fetched(ErrorCode::None, 3, entries(&[1])));
@@ -202,7 +202,7 @@ fn late_doubled_and_foreign_answers_are_dropped() {
 
 /// Source: TCP: a response cannot outlive its connection. In the simulator, it can be delayed indefinitely.
 #[test]
-fn an_answer_to_an_earlier_life_is_dropped() {
+fn a_response_to_an_earlier_incarnation_is_dropped() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (old, ..) = asked(&mut lab).unwrap();
     lab.crash(B2, Loss::Nothing);
@@ -226,7 +226,7 @@ fn after(error: ErrorCode) -> (FetchState, bool) {
 
 /// Source: AbstractFetcherThread.processFetchRequest, onPartitionFenced (3.8).
 #[test]
-fn errors_wait_a_second_but_a_fenced_epoch_stops_the_partition() {
+fn errors_back_off_for_a_second_but_a_fenced_epoch_stops_the_partition() {
     let start = Lab::new(&[1], &[]).now;
     let waits = (FetchState::Delayed(start + BACKOFF), true);
     assert_eq!(after(ErrorCode::UnknownLeaderEpoch), waits);
@@ -269,7 +269,7 @@ fn refuse_one(lab: &mut Lab, partition: u16) {
 
 /// Source: PartitionFetchState.dueMs: each partition has its own delay.
 #[test]
-fn partitions_that_are_delayed_at_different_times_come_back_one_by_one() {
+fn partitions_delayed_at_different_times_resume_one_by_one() {
     let mut lab = Lab::new(&[1, 2], &[]);
     let same = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
     lab.image.partitions.insert(TP1, same);
@@ -292,7 +292,7 @@ fn partitions_that_are_delayed_at_different_times_come_back_one_by_one() {
 
 /// Source: AbstractFetcherThread.onPartitionFenced, failedPartitions: until the next leader epoch.
 #[test]
-fn a_stopped_partition_goes_on_with_the_next_leader_epoch() {
+fn a_stopped_partition_resumes_with_the_next_leader_epoch() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     refuse(&mut lab, ErrorCode::FencedLeaderEpoch);
     assert!(lab.brokers[&B2].fetchers().is_empty());
@@ -306,7 +306,7 @@ fn a_stopped_partition_goes_on_with_the_next_leader_epoch() {
 
 /// Source: AbstractFetcherThread.processFetchRequest: an exception delays every partition of the thread.
 #[test]
-fn a_broken_connection_delays_the_fetcher_and_is_tried_again() {
+fn a_fetcher_backs_off_and_retries_after_a_disconnect() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     requests(&mut lab);
     lab.disconnect(B2, B1);
@@ -321,7 +321,7 @@ fn a_broken_connection_delays_the_fetcher_and_is_tried_again() {
 
 /// Source: ReplicaFetcherBlockingSend, `replica.socket.timeout.ms`: a cut link produces no error.
 #[test]
-fn without_any_answer_the_fetcher_waits_for_the_socket_timeout() {
+fn without_a_response_the_fetcher_waits_for_the_socket_timeout() {
     let mut lab = follower_over(&[(0, 2)], 2, 1);
     let (late, ..) = asked(&mut lab).unwrap();
     lab.advance(Span::secs(30));
@@ -338,7 +338,7 @@ fn without_any_answer_the_fetcher_waits_for_the_socket_timeout() {
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader's log is shorter (3.11).
 #[test]
-fn a_follower_beyond_the_leaders_end_is_cut_to_it() {
+fn a_follower_beyond_the_leaders_log_end_truncates_to_it() {
     let mut lab = follower_over(&[(0, 8)], 6, 1);
     refuse(&mut lab, ErrorCode::OffsetOutOfRange);
     let (correlation, request) = offsets_asked(&mut lab).pop().unwrap();
@@ -355,7 +355,7 @@ fn a_follower_beyond_the_leaders_end_is_cut_to_it() {
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader has deleted the records that this follower needs
 /// (3.11).
 #[test]
-fn a_follower_before_the_leaders_start_begins_anew_there() {
+fn a_follower_below_the_leaders_log_start_resets_its_log_to_it() {
     let mut lab = follower_over(&[(0, 8)], 6, 1);
     refuse(&mut lab, ErrorCode::OffsetOutOfRange);
     let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
@@ -374,7 +374,7 @@ fn a_follower_before_the_leaders_start_begins_anew_there() {
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader's log has grown in the meantime (3.11).
 #[test]
-fn a_follower_within_the_leaders_log_just_goes_on() {
+fn a_follower_within_the_leaders_log_keeps_fetching() {
     let mut lab = follower_over(&[(0, 8)], 6, 1);
     refuse(&mut lab, ErrorCode::OffsetOutOfRange);
     let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
@@ -396,7 +396,7 @@ fn after_offset(error: ErrorCode) -> FetchState {
 
 /// Source: AbstractFetcherThread.handleOutOfRangeError.
 #[test]
-fn a_refused_offset_question_waits_or_stops_like_a_fetch() {
+fn a_failed_list_offsets_request_backs_off_or_stops_like_a_fetch() {
     let delayed = FetchState::Delayed(Lab::new(&[1], &[]).now + BACKOFF);
     assert_eq!(after_offset(ErrorCode::NotLeaderOrFollower), delayed);
     assert_eq!(after_offset(ErrorCode::UnknownLeaderEpoch), delayed);
@@ -405,7 +405,7 @@ fn a_refused_offset_question_waits_or_stops_like_a_fetch() {
 
 /// Source: AbstractFetcherThread: the same thread sends both offset requests and fetches.
 #[test]
-fn a_connection_that_breaks_during_the_offset_question_delays_that_partition_alone() {
+fn a_disconnect_during_list_offsets_delays_only_that_partition() {
     let mut lab = follower_over(&[(0, 8)], 6, 1);
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
     lab.image.partitions.insert(TP1, second);
@@ -421,7 +421,7 @@ fn a_connection_that_breaks_during_the_offset_question_delays_that_partition_alo
 
 /// Source: AbstractFetcherManager.removeFetcherForPartitions, shutdownIdleFetcherThreads.
 #[test]
-fn a_fetcher_without_partitions_ends_with_its_timers() {
+fn a_fetcher_without_partitions_is_removed_with_its_timers() {
     let mut lab = follower_over(&[(0, 8)], 6, 1);
     let (late, ..) = asked(&mut lab).unwrap();
     lab.elect(Some(B2), &[2]);

@@ -104,7 +104,7 @@ fn proposed_epoch(release: Release) -> Option<BrokerEpoch> {
 
 /// Source: KAFKA-15221; Partition.addBrokerEpochToIsr before that fix.
 #[test]
-fn a_decision_about_an_earlier_life_is_proposed_under_its_broker_epoch_from_3_7() {
+fn from_3_7_a_proposal_uses_the_broker_epoch_of_the_incarnation_that_fetched() {
     assert_eq!(proposed_epoch(Release::V3_4), None);
     assert_eq!(proposed_epoch(Release::V3_6), Some(BrokerEpoch(99)));
     assert_eq!(proposed_epoch(Release::V3_7), Some(BrokerEpoch(12)));
@@ -113,7 +113,7 @@ fn a_decision_about_an_earlier_life_is_proposed_under_its_broker_epoch_from_3_7(
 /// Source: NodeToControllerRequestThread: the channel keeps using a controller until it disconnects or reports that it
 /// is not the controller.
 #[test]
-fn isr_changes_go_to_the_controller_of_the_channel_until_it_says_that_it_is_none() {
+fn isr_changes_go_to_the_same_controller_until_it_returns_not_controller() {
     let mut lab = expanding();
     let (correlation, _) = lab.proposals()[0].clone();
     lab.controller = Some(NodeId::controller(2));
@@ -128,7 +128,7 @@ fn isr_changes_go_to_the_controller_of_the_channel_until_it_says_that_it_is_none
 
 /// Source: S-73, PartitionTest.testMaybeShrinkIsr.
 #[test]
-fn a_lagging_follower_is_proposed_out_and_holds_the_high_watermark_until_that_is_accepted() {
+fn a_lagging_follower_blocks_the_high_watermark_until_the_isr_shrink_is_accepted() {
     let mut lab = three_in_sync();
     lab.fetch_as(B2, B1, 10, Some(0));
     lab.drive(B1, |manager, now, image, ctx, out| manager.on_timer(now, image, ctx, Timer::IsrCheck, out));
@@ -155,7 +155,7 @@ fn a_lagging_follower_is_proposed_out_and_holds_the_high_watermark_until_that_is
 
 /// Source: ReplicaManager: "isr-expiration" runs every `replica.lag.time.max.ms` / 2 (3.5, rule 2).
 #[test]
-fn a_dead_follower_leaves_between_one_and_one_and_a_half_lag_times() {
+fn a_dead_follower_is_removed_after_one_to_one_and_a_half_lag_times() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.advance(Span::secs(1));
     lab.produce(B1, Acks::One, 1);
@@ -168,7 +168,7 @@ fn a_dead_follower_leaves_between_one_and_one_and_a_half_lag_times() {
 
 /// Source: Partition.isBrokerEpochIsrEligible, KIP-903.
 #[test]
-fn a_fetch_under_a_broker_epoch_that_the_leader_has_not_replayed_may_not_join_yet() {
+fn a_follower_cannot_join_with_a_broker_epoch_that_the_leader_has_not_replayed() {
     let mut lab = follower_outside();
     let asked = lab.ask(TP, 10, Some(0));
     lab.fetch_from(Fetcher::Replica(B2, Some(BrokerEpoch(99))), B2, B1, vec![asked]);
@@ -180,7 +180,7 @@ fn a_fetch_under_a_broker_epoch_that_the_leader_has_not_replayed_may_not_join_ye
 
 /// Source: Partition.addBrokerEpochToIsr: a member that has not fetched yet is sent with broker epoch -1.
 #[test]
-fn a_member_that_has_not_fetched_in_this_reign_is_proposed_without_broker_epoch() {
+fn a_member_that_has_not_fetched_from_this_leader_is_proposed_without_a_broker_epoch() {
     let mut lab = Lab::with(Settings::default(), &[1, 2, 3], &[1, 2], &[1]);
     lab.fetch_as(B3, B1, 0, None);
     let (_, request) = lab.proposals()[0].clone();
@@ -190,7 +190,7 @@ fn a_member_that_has_not_fetched_in_this_reign_is_proposed_without_broker_epoch(
 
 /// Source: PartitionTest.testSingleInFlightAlterIsr (P7).
 #[test]
-fn one_change_of_a_partition_is_in_flight_at_a_time() {
+fn a_partition_has_one_isr_change_in_flight_at_a_time() {
     let mut lab = Lab::with(Settings::default(), &[1, 2, 3], &[1], &[1]);
     lab.fetch_as(B2, B1, 0, None);
     lab.fetch_as(B3, B1, 0, None);
@@ -223,7 +223,7 @@ fn a_lost_request_is_sent_again() {
 
 /// Source: DefaultAlterPartitionManager: one inflightRequest at a time.
 #[test]
-fn a_late_or_doubled_answer_is_dropped() {
+fn a_late_or_duplicate_response_is_dropped() {
     let mut lab = expanding();
     let (late, _) = lab.proposals()[0].clone();
     lab.disconnect(B1, CONTROLLER);
@@ -252,7 +252,7 @@ fn a_proposal_waits_for_a_controller() {
 
 /// Source: DefaultAlterPartitionManager.maybePropagateIsrChanges.
 #[test]
-fn what_comes_up_while_a_request_is_in_flight_goes_with_the_next_one() {
+fn changes_made_while_a_request_is_in_flight_go_in_the_next_one() {
     let mut lab = follower_outside();
     let second = PartitionRegistration::new(list(&[1, 2]), list(&[1]));
     lab.image.partitions.insert(TP1, second);
@@ -270,7 +270,7 @@ fn what_comes_up_while_a_request_is_in_flight_goes_with_the_next_one() {
 
 /// Source: DefaultAlterPartitionManager: "was sent but not included in the response".
 #[test]
-fn a_partition_that_the_answer_forgot_is_sent_again() {
+fn a_partition_missing_from_the_response_is_resent() {
     let mut lab = expanding();
     let (correlation, _) = lab.proposals()[0].clone();
     lab.answer_isr(B1, correlation, ErrorCode::None, vec![]);

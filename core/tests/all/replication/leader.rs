@@ -35,7 +35,7 @@ fn leader_of_epoch_8() -> Lab {
 
 /// Source: Partition.makeLeader (3.3).
 #[test]
-fn a_new_leader_starts_from_its_own_high_watermark_and_knows_nobodys_log_end() {
+fn a_new_leader_starts_from_its_own_high_watermark_with_unknown_follower_log_ends() {
     let lab = leader_of_epoch_8();
     assert_eq!(lab.hw(B1), 3);
     assert_eq!(lab.leader(B1).epoch_start, Offset(4));
@@ -47,14 +47,14 @@ fn a_new_leader_starts_from_its_own_high_watermark_and_knows_nobodys_log_end() {
 
 /// Source: Replica.resetReplicaState (3.3).
 #[test]
-fn members_outside_the_isr_get_no_benefit_of_the_doubt() {
+fn replicas_outside_the_isr_start_without_a_caught_up_time() {
     let lab = Lab::with(Settings::default(), &[1, 2], &[1], &[1]);
     assert_eq!(lab.follower(B1, B2).last_caught_up, None);
 }
 
 /// Source: Replica.resetReplicaState: isNewLeader is false (3.3).
 #[test]
-fn a_leader_that_is_elected_again_keeps_what_it_knows_of_its_followers() {
+fn a_reelected_leader_keeps_its_follower_state() {
     let mut lab = leader_with_ten();
     lab.fetch_as(B2, B1, 7, Some(0));
     lab.elect(Some(B1), &[1, 2]);
@@ -65,7 +65,7 @@ fn a_leader_that_is_elected_again_keeps_what_it_knows_of_its_followers() {
 
 /// Source: PartitionTest.testDoNotUpdateEpochStartOffsetIfLeaderEpochIsNotBumped.
 #[test]
-fn the_epoch_start_stays_while_the_leader_epoch_stays() {
+fn the_epoch_start_offset_is_unchanged_within_a_leader_epoch() {
     let mut lab = leader_with_ten();
     let isr = Some(NodeList::brokers(&[1]));
     lab.change(PartitionChange { isr, ..PartitionChange::default() });
@@ -78,7 +78,7 @@ fn the_epoch_start_stays_while_the_leader_epoch_stays() {
 /// Source: Partition.makeLeader, updateAssignmentAndIsr: a replica added by a reassignment starts with an unknown
 /// state.
 #[test]
-fn an_added_replica_is_followed_from_then_on() {
+fn the_leader_starts_tracking_an_added_replica() {
     let mut lab = leader_with_ten();
     let replicas = Some(NodeList::brokers(&[1, 2, 3]));
     lab.change(PartitionChange { replicas, ..PartitionChange::default() });
@@ -104,7 +104,7 @@ fn the_leader_epoch_is_checked_before_leadership() {
 
 /// Source: Partition.followerReplicaOrThrow (3.5, rule 5).
 #[test]
-fn a_fetch_of_a_broker_that_is_no_replica_is_told_to_try_later() {
+fn a_fetch_from_a_broker_that_is_not_a_replica_gets_a_retriable_error() {
     let mut lab = leader_with_ten();
     let asked = lab.ask(TP, 0, None);
     assert_eq!(lab.refusal(B3, B1, asked), ErrorCode::UnknownLeaderEpoch);
@@ -113,7 +113,7 @@ fn a_fetch_of_a_broker_that_is_no_replica_is_told_to_try_later() {
 
 /// Source: Partition.readRecords (3.8): each check takes precedence over the next.
 #[test]
-fn last_fetched_epoch_comes_before_the_offset_range() {
+fn the_last_fetched_epoch_is_checked_before_the_offset_range() {
     let mut lab = leader_of_epoch_8();
     let undefined = lab.ask(TP, 2, Some(9));
     assert_eq!(lab.refusal(B2, B1, undefined), ErrorCode::OffsetOutOfRange);
@@ -126,7 +126,7 @@ fn last_fetched_epoch_comes_before_the_offset_range() {
 
 /// Source: Partition.readRecords, KIP-595 (3.8).
 #[test]
-fn a_follower_whose_last_epoch_ends_earlier_here_is_told_where() {
+fn a_follower_that_is_past_the_end_of_its_last_epoch_gets_the_diverging_epoch() {
     let mut lab = leader_of_epoch_8();
     lab.fetch_as(B2, B1, 3, Some(0));
     assert_eq!(lab.answers(), [Answer::Diverging(0, 2)]);
@@ -148,7 +148,7 @@ fn a_follower_whose_last_epoch_ends_earlier_here_is_told_where() {
 
 /// Source: Partition.fetchRecords: updateFetchState is called only if there is no diverging epoch.
 #[test]
-fn a_diverging_fetch_is_no_progress() {
+fn a_diverging_fetch_does_not_count_as_progress() {
     let mut lab = leader_of_epoch_8();
     lab.fetch_as(B2, B1, 3, Some(0));
     assert_eq!(lab.follower(B1, B2).leo, None);
@@ -194,7 +194,7 @@ fn unknown_topics_unknown_partitions_and_foreign_partitions_have_their_own_error
 
 /// Source: KIP-951.
 #[test]
-fn whoever_asks_the_wrong_broker_or_in_an_old_epoch_is_told_the_leader() {
+fn a_request_to_the_wrong_broker_or_with_an_old_epoch_gets_a_leader_hint() {
     let mut lab = Lab::new(&[1, 2], &[1, 2]);
     lab.elect(Some(B1), &[1, 2]);
     let hint = Some(LeaderHint { leader: B1, leader_epoch: LeaderEpoch(1) });
@@ -215,7 +215,7 @@ fn whoever_asks_the_wrong_broker_or_in_an_old_epoch_is_told_the_leader() {
 
 /// Source: Partition.readRecords: initialHighWatermark (3.8).
 #[test]
-fn an_answer_carries_the_high_watermark_from_before_the_fetch() {
+fn a_response_carries_the_high_watermark_from_before_the_fetch() {
     let mut lab = leader_with_ten();
     lab.fetch_as(B2, B1, 5, Some(0));
     assert_eq!(lab.hw(B1), 5);
@@ -226,7 +226,7 @@ fn an_answer_carries_the_high_watermark_from_before_the_fetch() {
 
 /// Source: FetchIsolation.HIGH_WATERMARK, LocalLog.read.
 #[test]
-fn a_consumer_reads_below_the_high_watermark_and_nothing_between_it_and_the_log_end() {
+fn a_consumer_reads_only_below_the_high_watermark() {
     let mut lab = leader_with_ten();
     lab.fetch_as(B2, B1, 5, Some(0));
     lab.fetched();
@@ -245,7 +245,7 @@ fn a_consumer_reads_below_the_high_watermark_and_nothing_between_it_and_the_log_
 
 /// Source: `replica.fetch.max.bytes`, `max.partition.fetch.bytes`, counted in records here.
 #[test]
-fn no_more_records_are_read_than_were_asked_for() {
+fn a_read_returns_at_most_the_requested_number_of_records() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     for count in [2, 3, 4] {
         lab.produce(B1, Acks::One, count);
@@ -261,7 +261,7 @@ fn no_more_records_are_read_than_were_asked_for() {
 
 /// Source: KIP-74: batches are read whole, and the first batch is returned even if it exceeds the requested size.
 #[test]
-fn a_batch_that_is_too_large_is_read_all_the_same() {
+fn an_oversized_batch_is_still_returned() {
     let mut lab = leader_with_ten();
     let asked = FetchPartition { max_records: 3, ..lab.ask(TP, 0, None) };
     lab.fetch_with(B2, B1, asked);

@@ -22,7 +22,7 @@ fn five() -> Lab {
 /// Source: Partition.deleteRecordsOnLeader, DelayedDeleteRecords: the request completes once every live follower has
 /// advanced its log start.
 #[test]
-fn a_deletion_is_done_when_the_followers_begin_there_too() {
+fn a_deletion_completes_when_the_followers_reach_the_new_log_start() {
     let mut lab = five();
     assert_eq!(lab.delete_records(B1, Some(3)), []);
     lab.assert_note(B1, Note::LogStartMoved { partition: TP, from: Offset(0), to: Offset(3) });
@@ -36,7 +36,7 @@ fn a_deletion_is_done_when_the_followers_begin_there_too() {
 
 /// Source: Partition.lowWatermarkIfLeader: brokers that are not alive do not count.
 #[test]
-fn a_fenced_follower_does_not_hold_a_deletion_back() {
+fn a_fenced_follower_does_not_block_a_deletion() {
     let mut lab = five();
     lab.crash(B2, Loss::Nothing);
     assert_eq!(lab.delete_records(B1, Some(3)), []);
@@ -48,7 +48,7 @@ fn a_fenced_follower_does_not_hold_a_deletion_back() {
 
 /// Source: DelayedDeleteRecords.onExpiration.
 #[test]
-fn a_deletion_that_a_follower_does_not_follow_times_out() {
+fn a_deletion_times_out_if_a_follower_does_not_apply_it() {
     let mut lab = five();
     lab.crash(B2, Loss::Nothing);
     lab.delete_records(B1, Some(3));
@@ -83,7 +83,7 @@ fn only_a_leader_deletes() {
 
 /// Source: UnifiedLog.maybeIncrementLogStartOffset: deleted records stay deleted, and a smaller offset is not an error.
 #[test]
-fn a_log_start_never_goes_back() {
+fn the_log_start_never_decreases() {
     let mut lab = five();
     lab.delete_records(B1, Some(3));
     lab.advance(Span::secs(1));
@@ -97,7 +97,7 @@ fn a_log_start_never_goes_back() {
 
 /// Source: LeaderEpochFileCache.truncateFromStart; Partition.readRecords.
 #[test]
-fn the_epoch_cache_begins_with_the_log_and_readers_below_are_refused() {
+fn the_epoch_cache_follows_the_log_start_and_reads_below_it_are_rejected() {
     let mut lab = Lab::new(&[1, 2], &[]);
     lab.image.partitions.get_mut(&TP).unwrap().leader_epoch = LeaderEpoch(5);
     lab.start(B1, disk_with(&[(0, 3), (2, 3)], 6));
@@ -114,7 +114,7 @@ fn the_epoch_cache_begins_with_the_log_and_readers_below_are_refused() {
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate (3.11): the whole log is deleted.
 #[test]
-fn a_follower_that_ends_before_the_leader_begins_starts_anew_there() {
+fn a_follower_that_ends_before_the_leaders_log_start_resets_its_log_to_it() {
     let mut lab = five();
     lab.crash(B2, Loss::Nothing);
     lab.elect(Some(B1), &[1]);
@@ -129,7 +129,7 @@ fn a_follower_that_ends_before_the_leader_begins_starts_anew_there() {
 
 /// Source: UnifiedLog.truncateTo, which calls truncateFullyAndStartAt for an offset before the first segment.
 #[test]
-fn a_follower_whose_log_begins_behind_the_end_of_its_leader_starts_anew() {
+fn a_follower_that_starts_after_the_leaders_log_end_resets_its_log() {
     let mut lab = five();
     lab.delete_records(B1, None);
     lab.advance(Span::secs(1));

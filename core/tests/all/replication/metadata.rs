@@ -15,7 +15,7 @@ fn list(brokers: &[u16]) -> NodeList {
 
 /// Source: Partition.makeLeader, makeFollower: partitionEpoch guard (2.12, 3.3).
 #[test]
-fn metadata_older_than_what_is_known_is_skipped() {
+fn stale_metadata_is_skipped() {
     let mut lab = Lab::with(Settings::default(), &[1, 2], &[1], &[1]);
     lab.produce(B1, Acks::One, 1);
     lab.fetch_as(B2, B1, 1, Some(0));
@@ -29,7 +29,7 @@ fn metadata_older_than_what_is_known_is_skipped() {
 
 /// Source: 2.12: reapplying a change that already arrived in the AlterPartition response is harmless.
 #[test]
-fn the_record_of_an_accepted_change_is_applied_again_without_harm() {
+fn reapplying_the_record_of_an_accepted_change_is_harmless() {
     let mut lab = Lab::with(Settings::default(), &[1, 2], &[1], &[1]);
     lab.fetch_as(B2, B1, 0, None);
     let (correlation, _) = lab.proposals()[0].clone();
@@ -43,7 +43,7 @@ fn the_record_of_an_accepted_change_is_applied_again_without_harm() {
 /// Source: Partition.makeLeader: a record with an equal partition epoch is applied, which discards any proposal made
 /// since.
 #[test]
-fn the_record_of_an_accepted_change_ends_a_proposal_that_was_made_since() {
+fn the_record_of_an_accepted_change_clears_a_later_proposal() {
     let mut lab = Lab::with(Settings::default(), &[1, 2, 3], &[1], &[1]);
     lab.fetch_as(B2, B1, 0, None);
     let (correlation, _) = lab.proposals()[0].clone();
@@ -114,21 +114,21 @@ fn leads_again_unawares(leader_across_epochs_keeps_log_ends: bool) -> Lab {
 /// Source: Partition.makeLeader (isNewLeader), Replica.resetReplicaState. Found by the random runs. S7 is violated: the
 /// leader commits records that broker 2 has truncated.
 #[test]
-fn a_leader_that_missed_an_epoch_in_between_trusts_log_ends_of_before() {
+fn a_leader_that_missed_an_epoch_trusts_stale_follower_log_ends() {
     let lab = leads_again_unawares(true);
     assert_eq!((lab.hw(B1), lab.follower(B1, B2).leo), (10, Some(Offset(10))));
 }
 
 /// Source: as above, but log end offsets are kept across only one epoch.
 #[test]
-fn a_leader_that_forgets_log_ends_of_before_waits_for_the_next_fetch() {
+fn a_leader_that_discards_stale_follower_log_ends_waits_for_the_next_fetch() {
     let lab = leads_again_unawares(false);
     assert_eq!((lab.hw(B1), lab.follower(B1, B2).leo), (5, None));
 }
 
 /// Source: ReplicaManager.applyDelta: deletions, leaders, followers (2.12).
 #[test]
-fn leaders_come_before_followers() {
+fn leader_changes_are_applied_before_follower_changes() {
     let mut lab = Lab::empty(Settings::default(), &[1, 2]);
     lab.image.partitions.insert(TP, PartitionRegistration::new(list(&[2, 1]), list(&[2, 1])));
     lab.image.partitions.insert(TP1, PartitionRegistration::new(list(&[1, 2]), list(&[1, 2])));
@@ -142,7 +142,7 @@ fn leaders_come_before_followers() {
 
 /// Source: TopicDelta.localChanges, deletes: the log of an unassigned replica is deleted.
 #[test]
-fn a_replica_that_is_not_assigned_any_more_is_deleted() {
+fn an_unassigned_replica_is_deleted() {
     let mut lab = Lab::new(&[1, 2], &[2]);
     assert_eq!(lab.brokers[&B2].fetchers().len(), 1);
     let replicas = Some(list(&[1]));
@@ -166,7 +166,7 @@ fn an_isr_change_does_not_disturb_a_follower() {
 
 /// Source: ReplicaManager.applyLocalFollowersDelta: isInControlledShutdown (2.12).
 #[test]
-fn a_stopping_broker_stops_fetching_what_it_is_out_of_sync_with() {
+fn a_stopping_broker_stops_fetching_its_out_of_sync_partitions() {
     let mut lab = Lab::new(&[1, 2], &[2]);
     lab.brokers.get_mut(&B2).unwrap().begin_controlled_shutdown();
     lab.change(PartitionChange::default());
@@ -209,7 +209,7 @@ fn a_booting_broker_starts_its_periodic_tasks() {
 
 /// Source: KafkaApis.handleTopicMetadataRequest, MetadataCache.getAliveBrokers.
 #[test]
-fn clients_see_living_brokers_and_living_leaders() {
+fn clients_see_only_live_brokers_and_leaders() {
     let mut lab = Lab::new(&[1, 2], &[2]);
     lab.image.partitions.insert(TP1, PartitionRegistration::new(list(&[2, 1]), list(&[2])));
     lab.image.brokers.get_mut(&B1).unwrap().fenced = true;

@@ -20,7 +20,7 @@ fn min_isr(min_insync_replicas: u32, strict: bool) -> Settings {
 
 /// Source: ReplicaManager.appendRecords (3.7).
 #[test]
-fn acks_0_gets_no_answer_but_is_appended() {
+fn acks_0_is_appended_without_a_response() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::Zero, 2);
     assert!(lab.outside.is_empty());
@@ -63,7 +63,7 @@ fn acks_all_with_an_isr_of_one_is_answered_at_once() {
 
 /// Source: Partition.appendRecordsToLeader: the check uses the committed ISR, and nothing is appended.
 #[test]
-fn acks_all_below_min_isr_is_refused_before_the_append() {
+fn acks_all_below_min_isr_is_rejected_before_the_append() {
     let mut lab = Lab::with(min_isr(2, true), &[1, 2], &[1], &[1]);
     lab.fetch_as(B2, B1, 0, None);
     assert_eq!(lab.maximal_isr(B1), NodeList::brokers(&[1, 2]));
@@ -77,7 +77,7 @@ fn acks_all_below_min_isr_is_refused_before_the_append() {
 
 /// Source: 3.7, KIP-966: with strict min ISR the high watermark does not advance, so the request times out.
 #[test]
-fn with_the_strict_rule_such_a_produce_times_out_and_its_records_stay() {
+fn with_strict_min_isr_a_produce_times_out_after_an_isr_shrink_and_its_records_stay() {
     let mut lab = Lab::with(min_isr(2, true), &[1, 2], &[1, 2], &[1]);
     lab.produce(B1, Acks::All, 3);
     let isr = Some(NodeList::brokers(&[1]));
@@ -95,7 +95,7 @@ fn with_the_strict_rule_such_a_produce_times_out_and_its_records_stay() {
 
 /// Source: checkEnoughReplicasReachOffset: this check uses the maximal ISR.
 #[test]
-fn a_member_that_is_about_to_join_counts_as_enough_after_the_append() {
+fn a_pending_isr_member_counts_towards_min_isr_after_the_append() {
     let mut lab = Lab::with(min_isr(2, false), &[1, 2, 3], &[1, 2], &[1]);
     lab.fetch_as(B3, B1, 0, None);
     let (correlation, _) = lab.proposals()[0].clone();
@@ -111,7 +111,7 @@ fn a_member_that_is_about_to_join_counts_as_enough_after_the_append() {
 
 /// Source: DelayedProduce, completeDelayedOperationsWhenNotPartitionLeader (3.7), KIP-951.
 #[test]
-fn a_leader_that_steps_down_fails_what_waits_and_names_the_new_leader() {
+fn a_leader_that_steps_down_fails_pending_produces_and_names_the_new_leader() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::All, 1);
     lab.elect(Some(B2), &[1, 2]);
@@ -124,7 +124,7 @@ fn a_leader_that_steps_down_fails_what_waits_and_names_the_new_leader() {
 
 /// Source: Partition.appendRecordsToLeader; KafkaApis.handleProduceRequest.
 #[test]
-fn a_produce_to_the_wrong_place_is_refused_with_kafkas_error() {
+fn a_misdirected_produce_is_rejected_with_kafkas_error() {
     let mut lab = Lab::new(&[1, 2], &[1, 2]);
     lab.produce(B2, Acks::One, 1);
     let result = lab.results()[0];
@@ -146,7 +146,7 @@ fn a_produce_to_the_wrong_place_is_refused_with_kafkas_error() {
 
 /// Source: DelayedProduce: a single response is sent once every partition in the request has a result.
 #[test]
-fn a_request_of_several_partitions_is_answered_once_when_all_are_decided() {
+fn a_multi_partition_request_gets_one_response_when_all_partitions_complete() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
     lab.image.partitions.insert(TP1, second);
@@ -167,7 +167,7 @@ fn a_request_of_several_partitions_is_answered_once_when_all_are_decided() {
 
 /// Source: DelayedProduce: completed partitions keep their results when the others time out.
 #[test]
-fn a_timeout_concerns_only_the_partitions_that_still_wait() {
+fn a_timeout_affects_only_the_pending_partitions() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
     lab.image.partitions.insert(TP1, second);
@@ -187,7 +187,7 @@ fn a_timeout_concerns_only_the_partitions_that_still_wait() {
 
 /// Source: the broker's side of a closed connection.
 #[test]
-fn who_hangs_up_is_not_answered() {
+fn a_disconnected_producer_gets_no_response() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::All, 1);
     lab.disconnect(B1, PRODUCER);
@@ -217,7 +217,7 @@ fn produce_in_epoch(lab: &mut Lab, epoch: u16, sequence: u32) -> ErrorCode {
 
 /// Source: `ProducerAppendInfo.checkProducerEpoch`.
 #[test]
-fn a_producer_whose_epoch_is_over_is_refused() {
+fn a_stale_producer_epoch_is_rejected() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     assert_eq!(produce_in_epoch(&mut lab, 1, 0), NONE);
     assert_eq!(produce_in_epoch(&mut lab, 0, 1), ErrorCode::InvalidProducerEpoch);
@@ -229,7 +229,7 @@ fn a_producer_whose_epoch_is_over_is_refused() {
 
 /// Source: `ProducerAppendInfo.checkSequence`.
 #[test]
-fn a_batch_that_leaves_a_gap_is_refused() {
+fn a_batch_with_a_sequence_gap_is_rejected() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     assert_eq!(produce_in_epoch(&mut lab, 0, 0), NONE);
     assert_eq!(produce_in_epoch(&mut lab, 0, 2), ErrorCode::OutOfOrderSequenceNumber);

@@ -56,7 +56,7 @@ fn remembered(log: &ReplicaLog, id: u32) -> Vec<(u32, u32)> {
 
 /// Source: ProducerStateManagerTest.testProducerSequenceInvalidWrapAround.
 #[test]
-fn after_the_largest_sequence_1_is_out_of_order() {
+fn sequence_1_is_out_of_order_after_the_maximum_sequence() {
     let mut log = ReplicaLog::default();
     assert_eq!(produce(&mut log, producer(1, 15), Sequence::MAX.0, 1), Ok(()));
     assert_eq!(produce(&mut log, producer(1, 15), 1, 1), OUT_OF_ORDER);
@@ -64,7 +64,7 @@ fn after_the_largest_sequence_1_is_out_of_order() {
 
 /// Source: ProducerStateManagerTest.testAcceptAppendWithSequenceGapsOnReplica.
 #[test]
-fn a_follower_takes_over_a_gap_without_a_word() {
+fn a_follower_accepts_a_sequence_gap() {
     let mut log = ReplicaLog::default();
     replicate(&mut log, producer(1, 5), 0, 1);
     assert_eq!(produce(&mut log, producer(1, 5), 3, 1), OUT_OF_ORDER);
@@ -85,7 +85,7 @@ fn a_new_epoch_forgets_the_batches_of_the_old_one() {
 
 /// Source: ProducerStateManager.truncateAndReload, UnifiedLog.rebuildProducerState.
 #[test]
-fn after_a_cut_the_state_is_what_the_rest_of_the_log_says() {
+fn after_truncation_the_state_is_rebuilt_from_the_remaining_log() {
     let mut log = ReplicaLog::default();
     for batch in 0..8 {
         replicate(&mut log, producer(1, 0), 2 * batch, 2);
@@ -99,7 +99,7 @@ fn after_a_cut_the_state_is_what_the_rest_of_the_log_says() {
 
 /// Source: ProducerStateManager.truncateAndReload.
 #[test]
-fn a_cut_brings_an_older_epoch_back() {
+fn truncation_restores_an_older_epoch() {
     let mut log = ReplicaLog::default();
     replicate(&mut log, producer(1, 0), 0, 1);
     replicate(&mut log, producer(1, 0), 1, 1);
@@ -111,7 +111,7 @@ fn a_cut_brings_an_older_epoch_back() {
 
 /// Source: ProducerStateManagerTest.testTruncateFullyAndStartAt.
 #[test]
-fn a_log_that_begins_anew_knows_no_producer() {
+fn resetting_the_log_clears_the_producer_state() {
     let mut log = ReplicaLog::default();
     replicate(&mut log, producer(1, 0), 0, 3);
     log.restart_at(Offset(40));
@@ -155,7 +155,7 @@ fn restarted(clean: bool) -> ReplicaDisk {
 
 /// Source: LogSegment.recover: a log always ends with a complete batch.
 #[test]
-fn a_power_loss_takes_whole_batches() {
+fn a_power_loss_drops_whole_batches() {
     let mut disk = ReplicaDisk::default();
     let log = disk.replicas.entry(Default::default()).or_default();
     replicate(log, producer(1, 0), 0, 4);

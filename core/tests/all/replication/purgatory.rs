@@ -29,7 +29,7 @@ fn new_records_wake_a_parked_follower() {
 
 /// Source: DelayedOperation.onExpiration (3.8).
 #[test]
-fn a_parked_fetch_is_answered_after_its_wait() {
+fn a_parked_fetch_completes_after_its_max_wait() {
     let mut lab = parked();
     lab.advance(Span::millis(499));
     assert_eq!(lab.answers(), []);
@@ -39,7 +39,7 @@ fn a_parked_fetch_is_answered_after_its_wait() {
 
 /// Source: DelayedFetch: there is no case for the high watermark.
 #[test]
-fn a_moved_high_watermark_alone_wakes_no_follower_but_consumers() {
+fn a_high_watermark_advance_wakes_consumers_but_not_followers() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     let asked = lab.ask(TP, 0, None);
     lab.fetch_from(Fetcher::Consumer, CONSUMER, B1, vec![asked]);
@@ -61,7 +61,7 @@ fn a_leader_that_steps_down_wakes_parked_fetches() {
 
 /// Source: DelayedFetch, case C.
 #[test]
-fn a_replica_that_is_taken_away_wakes_parked_fetches() {
+fn removing_a_replica_wakes_parked_fetches() {
     let mut lab = parked();
     let (replicas, isr) = (Some(NodeList::brokers(&[2])), Some(NodeList::brokers(&[2])));
     lab.change(PartitionChange { replicas, isr, leader: Some(Some(B2)), ..PartitionChange::default() });
@@ -71,7 +71,7 @@ fn a_replica_that_is_taken_away_wakes_parked_fetches() {
 
 /// Source: DelayedFetch, case E: checked whenever something happens to the partition.
 #[test]
-fn a_fetch_of_an_old_epoch_is_fenced_when_it_is_looked_at() {
+fn a_parked_fetch_with_an_old_epoch_is_fenced_when_it_is_rechecked() {
     let mut lab = parked();
     lab.elect(Some(B1), &[1, 2]);
     lab.produce(B1, Acks::One, 1);
@@ -80,7 +80,7 @@ fn a_fetch_of_an_old_epoch_is_fenced_when_it_is_looked_at() {
 
 /// Source: `fetch.min.bytes`, counted in records here.
 #[test]
-fn a_fetch_waits_for_as_many_records_as_it_wants() {
+fn a_fetch_waits_for_its_minimum_number_of_records() {
     let mut lab = parked();
     let request = FetchRequest {
         fetcher: Fetcher::Consumer,
@@ -100,7 +100,7 @@ fn a_fetch_waits_for_as_many_records_as_it_wants() {
 
 /// Source: ReplicaManager.fetchMessages: fetchMaxWait of zero.
 #[test]
-fn a_fetch_that_does_not_want_to_wait_is_answered_at_once() {
+fn a_fetch_without_a_max_wait_completes_immediately() {
     let mut lab = parked();
     let request = FetchRequest {
         fetcher: Fetcher::Consumer,
@@ -116,7 +116,7 @@ fn a_fetch_that_does_not_want_to_wait_is_answered_at_once() {
 
 /// Source: ReplicaManager.fetchMessages: errorReadingData; KafkaApis: unknown partitions do not count as read errors.
 #[test]
-fn one_refused_partition_answers_the_whole_request_but_an_unknown_one_waits_with_the_rest() {
+fn a_partition_error_completes_the_fetch_but_an_unknown_partition_waits_with_the_rest() {
     let mut lab = parked();
     let elsewhere = PartitionRegistration::new(NodeList::brokers(&[3]), NodeList::brokers(&[3]));
     lab.image.partitions.insert(TP1, elsewhere);
@@ -136,7 +136,7 @@ fn one_refused_partition_answers_the_whole_request_but_an_unknown_one_waits_with
 /// Source: ReplicaManager.readFromLog(readFromPurgatory = true): the follower's state was recorded when the fetch
 /// arrived.
 #[test]
-fn the_answer_from_the_purgatory_is_no_second_fetch() {
+fn completing_a_parked_fetch_does_not_count_as_a_second_fetch() {
     let mut lab = parked();
     let arrived = lab.now;
     lab.advance(Span::millis(500));
@@ -146,7 +146,7 @@ fn the_answer_from_the_purgatory_is_no_second_fetch() {
 
 /// Source: the leader's side of a closed connection.
 #[test]
-fn who_hangs_up_is_forgotten_and_its_place_used_again() {
+fn a_disconnect_drops_the_parked_fetch_and_frees_its_slot() {
     let mut lab = parked();
     lab.disconnect(B1, B2);
     assert_eq!(lab.timer(B1, Timer::DelayedFetch(0)), None);

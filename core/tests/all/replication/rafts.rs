@@ -111,7 +111,7 @@ fn described(lab: &mut Lab, by: NodeId) -> (Option<NodeId>, Option<LeaderEpoch>)
 /// Only replicas know their group's leader. Other brokers omit the epoch so that the client accepts their guess
 /// (`Metadata.updateLatestMetadata`).
 #[test]
-fn a_broker_without_a_replica_names_one_that_lives_and_no_epoch() {
+fn a_broker_without_a_replica_reports_a_live_replica_as_leader_without_an_epoch() {
     let mut lab = groups(&[4], ReadMode::ReadIndex);
     lab.image.brokers.get_mut(&B1).unwrap().fenced = true;
     lab.image.brokers.get_mut(&B3).unwrap().fenced = true;
@@ -122,7 +122,7 @@ fn a_broker_without_a_replica_names_one_that_lives_and_no_epoch() {
 /// The epoch of a failed election has no leader. A client that cached it would reject every leader elected in an
 /// earlier epoch.
 #[test]
-fn a_replica_that_knows_no_leader_names_the_epoch_of_its_last_record() {
+fn a_replica_without_a_leader_reports_the_epoch_of_its_last_record() {
     let mut lab = groups(&[1], ReadMode::ReadIndex);
     lab.advance(Span::secs(20));
     assert!(epoch(&lab, TP) > LeaderEpoch(5));
@@ -134,7 +134,7 @@ fn a_replica_that_knows_no_leader_names_the_epoch_of_its_last_record() {
 
 /// Source: the paper, section 8: a newly elected leader does not know which entries are committed.
 #[test]
-fn a_partition_that_was_not_led_when_the_question_came_is_refused_although_it_is_led_now() {
+fn a_read_that_arrived_before_leadership_is_rejected_even_after_the_election() {
     let mut lab = leading();
     fetch(&mut lab, &[TP, TP1]);
     assert_eq!(lab.answers(), [], "a round for the first is under way");
@@ -147,7 +147,7 @@ fn a_partition_that_was_not_led_when_the_question_came_is_refused_although_it_is
 /// Source: the paper, section 8; KIP-320: a deposed leader does not know about later epochs and would make the consumer
 /// rewind.
 #[test]
-fn where_epochs_end_and_where_the_log_ends_is_told_after_a_round() {
+fn epoch_and_log_end_offsets_are_returned_after_a_confirmation_round() {
     let mut lab = leading();
     let asked =
         OffsetForLeaderPartition { partition: TP, current_leader_epoch: None, leader_epoch: LeaderEpoch(9) };
@@ -173,7 +173,7 @@ fn where_epochs_end_and_where_the_log_ends_is_told_after_a_round() {
 
 /// Source: the paper, figure 3 (leader completeness): a stale leader must not make a consumer rewind, in any read mode.
 #[test]
-fn who_has_read_more_than_a_leader_has_is_not_told_that_the_log_was_cut() {
+fn a_consumer_that_is_ahead_of_a_stale_leader_is_not_told_to_rewind() {
     let mut lab = groups(&[1], ReadMode::LeaderLocal);
     lead(&mut lab);
     let later = epoch(&lab, TP).next();
@@ -192,7 +192,7 @@ fn who_has_read_more_than_a_leader_has_is_not_told_that_the_log_was_cut() {
 /// Source: the thesis, section 6.4: a round cannot complete without a majority, so the fetch would block all of its
 /// partitions for nothing.
 #[test]
-fn a_leader_that_no_majority_has_answered_for_an_election_timeout_refuses_at_once() {
+fn a_leader_without_a_majority_for_an_election_timeout_rejects_reads_immediately() {
     let mut lab = leading();
     fetch(&mut lab, &[TP]);
     assert_eq!(lab.answers(), []);
@@ -212,7 +212,7 @@ fn a_leader_that_no_majority_has_answered_for_an_election_timeout_refuses_at_onc
 
 /// Source: the paper, figure 2: state is written to stable storage before any response is sent.
 #[test]
-fn a_replica_whose_disk_has_failed_says_nothing_and_stands_for_no_election() {
+fn a_replica_with_a_failed_disk_sends_nothing_and_starts_no_election() {
     let mut lab = leading();
     lab.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
     lab.produce(B1, Acks::All, 1);
@@ -226,7 +226,7 @@ fn a_replica_whose_disk_has_failed_says_nothing_and_stands_for_no_election() {
 
 /// Source: as above; KAFKA-10778: anything appended after a partial batch is lost when the log is reloaded.
 #[test]
-fn a_leader_whose_first_entry_cannot_be_written_leads_nothing() {
+fn a_leader_that_cannot_write_its_first_entry_does_not_lead() {
     let mut lab = leading();
     lab.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP1, out));
     vote(&mut lab, TP1);

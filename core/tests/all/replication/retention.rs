@@ -40,7 +40,7 @@ fn produce(lab: &mut Lab, batches: &[u32]) {
 /// Source: UnifiedLog.maybeRoll in appendAsLeader and appendAsFollower: a follower decides based on all the records of
 /// a fetch.
 #[test]
-fn each_replica_rolls_for_itself() {
+fn each_replica_rolls_segments_independently() {
     let mut lab = lab(&[("log.segment.bytes", "6")]);
     produce(&mut lab, &[3]);
     lab.advance(Span::secs(1));
@@ -66,7 +66,7 @@ fn a_segment_that_is_old_enough_is_rolled_with_the_next_record() {
 
 /// Source: UnifiedLog.roll, which flushes everything before the new segment.
 #[test]
-fn a_power_loss_takes_only_the_active_segment() {
+fn a_power_loss_affects_only_the_active_segment() {
     let mut lab = lab(&[("log.segment.bytes", "2")]);
     produce(&mut lab, &[2, 2, 1]);
     assert_eq!(lab.crash(B1, Loss::Unflushed), 1);
@@ -75,7 +75,7 @@ fn a_power_loss_takes_only_the_active_segment() {
 
 /// Source: UnifiedLogTest.shouldDeleteTimeBasedSegmentsReadyToBeDeleted; deleteRetentionMsBreachedSegments.
 #[test]
-fn a_segment_goes_when_its_latest_record_is_too_old() {
+fn a_segment_is_deleted_when_its_latest_record_expires() {
     let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.ms", "10000")]);
     produce(&mut lab, &[1]);
     lab.advance(Span::secs(5));
@@ -91,7 +91,7 @@ fn a_segment_goes_when_its_latest_record_is_too_old() {
 
 /// Source: UnifiedLog.deleteSegments: if every segment would be deleted, a new one is created first.
 #[test]
-fn the_active_segment_goes_when_all_of_it_has_expired() {
+fn the_active_segment_is_deleted_when_all_its_records_have_expired() {
     let mut lab = lab(&[("log.retention.ms", "5000")]);
     produce(&mut lab, &[2, 2]);
     lab.advance(Span::secs(8));
@@ -103,7 +103,7 @@ fn the_active_segment_goes_when_all_of_it_has_expired() {
 
 /// Source: UnifiedLogTest.shouldDeleteSizeBasedSegments, shouldNotDeleteSizeBasedSegmentsWhenUnderRetentionSize.
 #[test]
-fn the_oldest_segments_go_while_the_others_are_enough() {
+fn the_oldest_segments_are_deleted_while_the_rest_reach_the_size_limit() {
     let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.bytes", "3")]);
     produce(&mut lab, &[2, 2]);
     lab.advance(Span::secs(6));
@@ -129,7 +129,7 @@ fn nothing_beyond_the_high_watermark_is_deleted() {
 
 /// Source: UnifiedLog.maybeIncrementLogStartOffset with LeaderOffsetIncremented; ReplicaFetcherThread.processPartitionData.
 #[test]
-fn a_follower_learns_where_its_leaders_log_begins() {
+fn a_follower_learns_the_leaders_log_start_offset() {
     let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.ms", "6000")]);
     produce(&mut lab, &[2, 2, 1]);
     lab.advance(Span::secs(4));
@@ -148,7 +148,7 @@ fn a_follower_learns_where_its_leaders_log_begins() {
 
 /// Source: LogConfig, UnifiedLog.updateConfig: a topic override applies as soon as the broker learns of it.
 #[test]
-fn a_topic_keeps_its_records_for_as_long_as_it_says() {
+fn a_topic_keeps_its_records_for_its_own_retention_time() {
     let mut lab = lab(&[("log.retention.ms", "3000")]);
     let topic = lab.image.topics.get_mut(&TopicId(0)).unwrap();
     topic.configure(TopicConfig::RetentionMs, 3_600_000);
@@ -165,7 +165,7 @@ fn a_topic_keeps_its_records_for_as_long_as_it_says() {
 /// Source: LogManager.startup: retention is not checked while nothing can expire; a topic override is enough to start
 /// the checks.
 #[test]
-fn nobody_looks_for_old_segments_until_something_asks_for_it() {
+fn retention_checks_start_only_when_a_setting_requires_them() {
     let mut lab = lab(&[]);
     produce(&mut lab, &[3]);
     lab.advance(Span::secs(20));
@@ -178,7 +178,7 @@ fn nobody_looks_for_old_segments_until_something_asks_for_it() {
 
 /// Source: Partition.readRecords: OFFSET_OUT_OF_RANGE; the consumer's reaction depends on auto.offset.reset.
 #[test]
-fn a_reader_of_deleted_records_is_told_so() {
+fn a_fetch_of_deleted_records_gets_an_error() {
     let mut lab = lab(&[("log.retention.ms", "3000")]);
     produce(&mut lab, &[3]);
     lab.advance(Span::secs(9));

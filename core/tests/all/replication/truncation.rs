@@ -65,7 +65,7 @@ fn with_0_10_a_log_longer_than_the_leaders_stops_the_broker() {
 
 /// Source: ReplicaFetcherThread.handleOffsetOutOfRange, branch 0.10.2.
 #[test]
-fn with_0_10_it_is_cut_where_unclean_election_is_allowed() {
+fn with_0_10_a_longer_log_is_truncated_if_unclean_election_is_allowed() {
     let lab = longer_than_the_leader(settings(Release::V0_10), true);
     assert_eq!((lab.exited.len(), lab.leo(B1)), (0, 2));
 }
@@ -84,7 +84,7 @@ fn refused(settings: Settings) -> Lab {
 /// Source: AbstractFetcherThread.handlePartitionsWithErrors: the partition stays in the truncating state and the
 /// request is retried.
 #[test]
-fn a_question_that_is_refused_is_asked_again_after_a_while() {
+fn a_rejected_epoch_request_is_retried_after_a_backoff() {
     let mut lab = refused(settings(Release::V1_1));
     assert_eq!(truncating(&lab), FetchState::Truncating(lab.now + Span::secs(1)));
     assert_eq!(lab.timer(B2, Timer::ReplicaFetchBackoff(B1)), Some(Span::secs(1)));
@@ -97,7 +97,7 @@ fn a_question_that_is_refused_is_asked_again_after_a_while() {
 
 /// Source: AbstractFetcherThread: after a disconnect, the request is retried with a delay.
 #[test]
-fn a_question_whose_connection_breaks_is_asked_again_after_a_while() {
+fn an_epoch_request_is_retried_after_a_disconnect_and_a_backoff() {
     let mut lab = refused(settings(Release::V1_1));
     lab.advance(Span::secs(1));
     lab.disconnect(B2, B1);
@@ -128,7 +128,7 @@ fn with_1_1_an_epoch_below_the_first_known_one_has_no_end() {
 
 /// Source: KAFKA-18723 (3.9.1): records from a later leader epoch are left for a later fetch.
 #[test]
-fn a_follower_takes_records_of_later_epochs_where_nobody_checks() {
+fn without_the_epoch_check_a_follower_accepts_records_from_later_epochs() {
     let mut settings = settings(Release::V2_0);
     settings.features.truncation = Truncation::EpochAndEndOffset;
     let mut late = |refuses| {
@@ -148,7 +148,7 @@ fn a_follower_takes_records_of_later_epochs_where_nobody_checks() {
 /// Source: OffsetsForLeaderEpochRequest: a broker returns an error for a partition that it does not host or does not
 /// lead.
 #[test]
-fn a_question_to_the_wrong_broker_is_refused() {
+fn an_epoch_request_to_the_wrong_broker_is_rejected() {
     use kraftscope_core::wire::{Fetcher, OffsetForLeaderEpochRequest, OffsetForLeaderPartition};
     let mut lab = pair(Settings::default());
     let mut ask = |to, partition, epoch: Option<u32>| {
@@ -191,7 +191,7 @@ fn late_fetch(checks: bool, needs_current: bool) -> (Vec<Vec<u16>>, usize) {
 
 /// Source: KIP-320: a fetch in another leader epoch fails with FENCED_LEADER_EPOCH and cannot expand the ISR.
 #[test]
-fn a_fetch_of_an_older_epoch_brings_nobody_into_the_isr() {
+fn a_fetch_from_an_older_epoch_does_not_expand_the_isr() {
     assert_eq!(late_fetch(true, true), (vec![], 1));
     assert_eq!(late_fetch(false, true), (vec![], 0));
     assert_eq!(late_fetch(false, false), (vec![vec![1, 2]], 0));

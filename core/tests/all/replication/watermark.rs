@@ -35,7 +35,7 @@ fn the_high_watermark_is_the_lowest_log_end_in_the_isr() {
 
 /// Source: 3.4, rule 3: an unknown log end offset holds back the high watermark.
 #[test]
-fn a_member_that_has_not_fetched_holds_the_high_watermark() {
+fn a_member_that_has_not_fetched_blocks_the_high_watermark() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::One, 3);
     assert_eq!(lab.hw(B1), 0);
@@ -51,7 +51,7 @@ fn a_lone_leader_commits_at_once() {
 
 /// Source: UnifiedLog.maybeIncrementHighWatermark: only if larger.
 #[test]
-fn a_leaders_high_watermark_never_goes_back() {
+fn a_leaders_high_watermark_never_decreases() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::One, 10);
     lab.fetch_as(B2, B1, 10, Some(0));
@@ -62,7 +62,7 @@ fn a_leaders_high_watermark_never_goes_back() {
 
 /// Source: PendingShrinkIsr, PartitionTest.testMaybeShrinkIsr.
 #[test]
-fn a_shrink_that_is_not_confirmed_releases_nothing() {
+fn an_unconfirmed_isr_shrink_does_not_advance_the_high_watermark() {
     let mut lab = Lab::new(&[1, 2], &[1]);
     lab.produce(B1, Acks::One, 1);
     lab.advance(Span::secs(46));
@@ -80,7 +80,7 @@ fn a_shrink_that_is_not_confirmed_releases_nothing() {
 
 /// Source: shouldWaitForReplicaToJoinIsr (3.4, rule 2).
 #[test]
-fn a_busy_leader_waits_for_a_replica_that_caught_up_lately_and_may_join() {
+fn a_busy_leader_waits_for_an_eligible_replica_that_recently_caught_up() {
     let mut lab = Lab::with(Settings::default(), &[1, 2, 3], &[1, 3], &[1]);
     lab.produce(B1, Acks::One, 10);
     lab.fetch_as(B2, B1, 10, Some(0));
@@ -96,7 +96,7 @@ fn a_busy_leader_waits_for_a_replica_that_caught_up_lately_and_may_join() {
 
 /// Source: shouldWaitForReplicaToJoinIsr: caught up and eligible.
 #[test]
-fn a_replica_that_may_not_join_is_not_waited_for() {
+fn the_leader_does_not_wait_for_an_ineligible_replica() {
     let mut lab = Lab::with(Settings::default(), &[1, 2], &[1], &[1]);
     lab.image.brokers.get_mut(&B2).unwrap().fenced = true;
     lab.publish();
@@ -107,7 +107,7 @@ fn a_replica_that_may_not_join_is_not_waited_for() {
 
 /// Source: PartitionTest.testHighWatermarkAdvanceShouldNotAdvanceWhenUnderMinISR, KIP-966.
 #[test]
-fn below_min_isr_the_high_watermark_stands_still_and_says_so_once() {
+fn below_min_isr_the_high_watermark_freezes_and_emits_one_note() {
     let mut lab = Lab::with(min_isr(2), &[1, 2, 3], &[1], &[1]);
     lab.produce(B1, Acks::One, 3);
     lab.produce(B1, Acks::One, 3);
@@ -138,7 +138,7 @@ fn the_high_watermark_thaws_when_the_isr_is_large_enough_and_can_freeze_again() 
 
 /// Source: Partition.effectiveMinIsr (3.7): capped by the replication factor; the topic override takes precedence.
 #[test]
-fn min_isr_is_the_topics_and_never_more_than_there_are_replicas() {
+fn min_isr_comes_from_the_topic_and_is_capped_at_the_replica_count() {
     let mut capped = Lab::with(min_isr(3), &[1], &[1], &[1]);
     capped.produce(B1, Acks::One, 1);
     assert_eq!(capped.hw(B1), 1);
@@ -170,7 +170,7 @@ fn a_follower_learns_the_high_watermark_with_a_later_fetch() {
 /// Source: UnifiedLog.updateHighWatermark: on a follower, the value is clamped to its own log and is not monotonic
 /// (3.8).
 #[test]
-fn a_followers_high_watermark_stays_within_its_log_and_may_go_down() {
+fn a_followers_high_watermark_stays_within_its_log_and_may_decrease() {
     let mut lab = Lab::new(&[1, 2], &[]);
     lab.start(B1, disk_with(&[(0, 8)], 5));
     lab.start(B2, disk_with(&[(0, 8)], 7));
@@ -206,7 +206,7 @@ fn after_a_crash_a_replica_has_the_checkpointed_high_watermark() {
 
 /// Source: Partition.fetchOffsetForTimestamp, KIP-207 (S14).
 #[test]
-fn consumers_are_not_told_the_end_while_the_high_watermark_is_below_the_epoch_start() {
+fn consumers_cannot_list_the_log_end_while_the_high_watermark_is_below_the_epoch_start() {
     use kraftscope_core::wire::{ListOffsetsRequest, Message, OffsetSpec};
     let mut lab = Lab::new(&[1, 2], &[]);
     lab.start(B1, disk_with(&[(0, 6)], 3));

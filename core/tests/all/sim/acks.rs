@@ -39,7 +39,7 @@ const TOGETHER: &str = "until isr events-0 size = 3";
 
 /// Source: F10, F16; a leader has no lease, and acks=1 involves no other replica.
 #[test]
-fn a_cut_off_leader_goes_on_acknowledging_acks_1_and_loses_it_all() {
+fn an_isolated_leader_keeps_acknowledging_acks_1_and_loses_those_records() {
     let mut history = cluster("1");
     play(&mut history, &CUT_OFF);
     play(&mut history, &["until leader events-0 = broker-2"]);
@@ -52,7 +52,7 @@ fn a_cut_off_leader_goes_on_acknowledging_acks_1_and_loses_it_all() {
 
 /// Source: F10, F16; the leader cannot shrink its ISR because it cannot reach the controller.
 #[test]
-fn a_cut_off_leader_acknowledges_nothing_with_acks_all() {
+fn an_isolated_leader_acknowledges_nothing_with_acks_all() {
     let mut history = cluster("all");
     play(&mut history, &CUT_OFF);
     play(&mut history, &["run 100ms"]);
@@ -66,7 +66,7 @@ fn a_cut_off_leader_acknowledges_nothing_with_acks_all() {
 
 /// Source: F10, in one direction only: the leader receives nothing, but its heartbeats still arrive.
 #[test]
-fn a_leader_that_only_hears_nothing_is_not_fenced_by_it() {
+fn a_leader_that_can_send_but_not_receive_is_not_fenced() {
     let mut history = cluster("all");
     let deaf = ["cut broker-2 -> broker-1", "cut broker-3 -> broker-1"];
     play(&mut history, &deaf);
@@ -77,7 +77,7 @@ fn a_leader_that_only_hears_nothing_is_not_fenced_by_it() {
 
 /// Source: KAFKA-7128, min.insync.replicas: an ISR above the minimum can lose a replica.
 #[test]
-fn with_one_replica_gone_acks_all_goes_on_after_the_fencing() {
+fn with_one_replica_down_acks_all_resumes_after_fencing() {
     let mut history = cluster("all");
     play(&mut history, &["crash broker-3", "until fenced broker-3", "run 1s"]);
     let before = count(&history, Count::Acked);
@@ -88,7 +88,7 @@ fn with_one_replica_gone_acks_all_goes_on_after_the_fencing() {
 
 /// Source: `Partition.appendRecordsToLeader`: NOT_ENOUGH_REPLICAS before anything is appended.
 #[test]
-fn below_min_insync_replicas_acks_all_is_refused_and_nothing_appended() {
+fn below_min_insync_replicas_acks_all_is_rejected_and_nothing_is_appended() {
     let mut history = cluster("all");
     play(&mut history, &["crash broker-2", "crash broker-3", "until isr events-0 = 1"]);
     play(&mut history, &["until note ProduceRefused"]);
@@ -113,7 +113,7 @@ fn below_min_insync_replicas_acks_1_is_acknowledged_but_not_visible() {
 
 /// Source: the documentation of acks=0.
 #[test]
-fn with_acks_0_nothing_is_promised_and_nothing_reported() {
+fn with_acks_0_nothing_is_guaranteed_or_reported() {
     let mut history = cluster("0");
     play(
         &mut history,
@@ -126,7 +126,7 @@ fn with_acks_0_nothing_is_promised_and_nothing_reported() {
 
 /// Source: F9: a leader that is paused for longer than its session timeout has been replaced by the time it resumes.
 #[test]
-fn a_leader_that_stood_still_for_20_seconds_loses_nothing_of_acks_all() {
+fn a_leader_paused_for_20_seconds_loses_no_acks_all_records() {
     let mut history = cluster("all");
     play(
         &mut history,
@@ -160,7 +160,7 @@ fn a_follower_that_is_slow_by_two_seconds_stays_in_the_isr_and_slows_acks_all_do
 
 /// Source: F20; a fenced broker that is still running is unfenced by its next heartbeat, with the same broker epoch.
 #[test]
-fn a_broker_that_was_fenced_by_hand_is_back_with_its_next_heartbeat() {
+fn a_manually_fenced_broker_is_unfenced_by_its_next_heartbeat() {
     let mut history = cluster("all");
     play(&mut history, &["fence broker-1", "expect leader events-0 = broker-2"]);
     let fenced = history.now();
@@ -172,7 +172,7 @@ fn a_broker_that_was_fenced_by_hand_is_back_with_its_next_heartbeat() {
 
 /// Source: KIP-500: the data plane keeps working without a controller; only metadata changes have to wait.
 #[test]
-fn without_any_controller_records_are_acknowledged_all_the_same() {
+fn records_are_acknowledged_without_any_controller() {
     let mut history = cluster("all");
     play(&mut history, &["crash controller-1", "crash controller-2", "crash controller-3"]);
     let before = count(&history, Count::Acked);
@@ -185,7 +185,7 @@ fn without_any_controller_records_are_acknowledged_all_the_same() {
 
 /// Source: F3: all replicas lose their page caches at once, and acks=all does not wait for the disk.
 #[test]
-fn a_power_loss_of_all_brokers_may_take_acknowledged_records_and_says_so() {
+fn a_power_loss_on_all_brokers_may_lose_acknowledged_records_and_reports_it() {
     let mut history = cluster("all");
     // The page cache is flushed every five seconds.
     play(
@@ -244,7 +244,7 @@ fn with_elr_a_last_leader_that_shut_down_cleanly_is_eligible() {
 /// enabled while the partition is leaderless, it takes effect at the controller's next check, which runs every 5
 /// minutes.
 #[test]
-fn switching_unclean_elections_on_elects_at_the_next_check() {
+fn enabling_unclean_elections_elects_at_the_next_check() {
     let mut history = leader_dies_alone("4.2", false);
     play(&mut history, &["unclean events on", "run 5s", "expect leader events-0 = none"]);
     play(&mut history, &["run 280s", "expect leader events-0 = broker-2 and isr events-0 = 2"]);
@@ -252,7 +252,7 @@ fn switching_unclean_elections_on_elects_at_the_next_check() {
 
 /// Source: `BrokerServer.startup`: acceptors open once the controller reports that the broker has caught up.
 #[test]
-fn a_broker_that_waits_for_its_old_session_leads_nothing_and_answers_nobody() {
+fn a_broker_that_waits_for_its_old_session_neither_leads_nor_responds() {
     let mut history = cluster("all");
     play(&mut history, &["crash broker-1", "start broker-1", "until note ConnectionRefused"]);
     play(&mut history, &["run 3s", "expect leader events-0 = broker-1"]);

@@ -54,7 +54,7 @@ commit-txn shop 1000/0
 abort-txn shop 1000/0 same-epoch";
 
 #[test]
-fn a_request_is_printed_and_serialized_as_it_was_parsed() {
+fn a_request_round_trips_through_text_and_serialization() {
     for request in REQUESTS.lines() {
         let action = parse(request).unwrap();
         assert_eq!(actions::show(&action, &names()), format!("{CALL} {request}"));
@@ -86,7 +86,7 @@ fn an_invalid_request_is_rejected_with_the_reason() {
 }
 
 #[test]
-fn no_word_in_any_place_of_a_request_causes_a_panic() {
+fn no_token_at_any_position_of_a_request_causes_a_panic() {
     let (mut history, long) = (History::from_text(CLUSTER).unwrap(), "x".repeat(249));
     for request in REQUESTS.lines() {
         let words: Vec<&str> = request.split(' ').collect();

@@ -30,7 +30,7 @@ fn told(step: &Step, is_it: fn(&Note) -> bool) -> bool {
 
 /// Source: the actions of `sim::Action`.
 #[test]
-fn a_message_that_is_dropped_by_hand_is_gone_and_told() {
+fn a_manually_dropped_message_is_removed_and_reported() {
     let (mut sim, id) = at_work();
     let step = sim.apply(Action::Drop(id)).unwrap();
     assert!(told(&step, |note| matches!(note, Note::MessageDropped { .. })));
@@ -39,7 +39,7 @@ fn a_message_that_is_dropped_by_hand_is_gone_and_told() {
 
 /// Source: the actions of `sim::Action`.
 #[test]
-fn a_message_that_is_doubled_by_hand_is_under_way_twice_and_told() {
+fn a_manually_duplicated_message_is_in_flight_twice_and_reported() {
     let (mut sim, id) = at_work();
     let before = sim.enabled().len();
     let step = sim.apply(Action::Duplicate(id)).unwrap();
@@ -49,7 +49,7 @@ fn a_message_that_is_doubled_by_hand_is_under_way_twice_and_told() {
 
 /// Source: the actions of `sim::Action`.
 #[test]
-fn a_message_that_is_held_back_by_hand_is_told() {
+fn a_manually_delayed_message_is_reported() {
     let (mut sim, id) = at_work();
     let step = sim.apply(Action::Delay(id, Span::millis(50))).unwrap();
     assert!(told(&step, |note| matches!(note, Note::MessageDelayed { .. })));
@@ -57,7 +57,7 @@ fn a_message_that_is_held_back_by_hand_is_told() {
 
 /// Healing also cancels random faults that have been chosen but not yet applied.
 #[test]
-fn heal_all_calls_off_the_faults_that_chance_has_just_decided() {
+fn heal_all_cancels_pending_random_faults() {
     let mut sim = Sim::new(genesis("rate cut 1000000\nrate pause 1000000")).unwrap();
     while sim.apply(Action::Roll).is_ok() && sim.next() != Some(Action::Pause(NodeId::broker(1))) {
         sim.step();
@@ -72,7 +72,7 @@ fn heal_all_calls_off_the_faults_that_chance_has_just_decided() {
 
 /// The checker identifies a record by its serial number, so a restarted producer must not reuse one.
 #[test]
-fn a_producer_that_was_restarted_goes_on_counting() {
+fn a_restarted_producer_continues_its_numbering() {
     let text = "controllers 1\nbrokers 1\ntopic orders\nproducer topics orders interval 50ms\n----\nuntil acked >= 5\n\
                 crash producer-1\nrun 1s\nstart producer-1\nrun 5s\n";
     let history = History::from_text(text).unwrap();
@@ -96,7 +96,7 @@ fn a_controller_that_shuts_down_ends_its_process() {
 
 /// Source: `QuorumController.handleEventException`: only the active controller has anything to renounce.
 #[test]
-fn a_controller_that_is_not_active_refuses_to_fail() {
+fn an_inactive_controller_rejects_the_fail_command() {
     let text = "seed 3\ncontrollers 3\nbrokers 0\n----\nuntil controller = controller-2\nfail controller-1\n";
     let history = History::from_text(text).unwrap();
     let count = |is_it: fn(&Note) -> bool| history.notes(0..u64::MAX).filter(|log| is_it(&log.note)).count();
@@ -107,7 +107,7 @@ fn a_controller_that_is_not_active_refuses_to_fail() {
 /// A controller loses its uncommitted records when it resigns, so the cluster setup retries, even with the same
 /// controller.
 #[test]
-fn topics_are_asked_for_again_when_the_only_controller_resigns() {
+fn topic_creation_is_retried_when_the_only_controller_resigns() {
     let text = "controllers 1\nbrokers 1\ntopic orders\nproducer topics orders interval 50ms\n----\n\
                 until unfenced broker-1\nstep\ncall controller-1 resign\nuntil acked >= 1\n";
     History::from_text(text).expect("everything comes as expected");
@@ -117,7 +117,7 @@ fn topics_are_asked_for_again_when_the_only_controller_resigns() {
 /// With a limit of one, a fetch parked at the only live broker would keep the consumer from learning the second
 /// partition's new leader.
 #[test]
-fn a_consumer_asks_for_metadata_while_its_fetch_waits() {
+fn a_consumer_refreshes_metadata_while_its_fetch_is_pending() {
     let text = "seed 444\ncontrollers 1\nbrokers 3\nlatency fixed\n\
                 topic orders partitions 2 replicas 3 min.insync.replicas 1 first-broker 3\n\
                 producer topics orders\nconsumer topics orders\nset max.in.flight.requests.per.connection 1\n----\n\
@@ -136,7 +136,7 @@ fn consumer(history: &History) -> &Consumer {
 /// Source: KIP-1102. The consumer knows two brokers: one is dead and the other drops every packet. Only the bootstrap
 /// servers list the third.
 #[test]
-fn a_client_begins_anew_with_the_bootstrap_servers_after_five_minutes_without_metadata() {
+fn a_client_rebootstraps_after_five_minutes_without_metadata() {
     let text = "seed 8\ncontrollers 1\nbrokers 3\nlatency fixed\ntopic orders replicas 3\n\
                 producer topics orders interval 20ms acks all\nconsumer topics orders\n\
                 set metadata.max.age.ms 1000\n----\n\
@@ -151,7 +151,7 @@ fn a_client_begins_anew_with_the_bootstrap_servers_after_five_minutes_without_me
 /// Source: `NetworkClient.handleRebootstrap`: requests in flight to unreachable leaders do not block a client that is
 /// rebootstrapping. A consumer never stops trying to reach those leaders (`SubscriptionState.maybeValidatePosition`).
 #[test]
-fn a_client_that_begins_anew_does_not_wait_for_leaders_that_it_cannot_reach() {
+fn a_rebootstrapping_client_does_not_wait_for_unreachable_leaders() {
     let text = "seed 25\nrelease 3.9\ncontrollers 1\nbrokers 5\nlatency fixed\n\
                 topic orders partitions 3 replicas 1 first-broker 4\ntopic logs partitions 1 replicas 2\n\
                 producer topics orders,logs interval 5ms keys 0 acks 1\nconsumer topics orders,logs\n----\n\

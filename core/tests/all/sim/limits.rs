@@ -61,7 +61,7 @@ fn one_slow_follower_disk_slows_only_writes_with_acks_all() {
 }
 
 #[test]
-fn a_request_takes_the_same_time_whatever_its_batch_holds() {
+fn a_request_takes_the_same_time_regardless_of_its_batch() {
     let cluster = |batch| {
         format!(
             "brokers 1\ntopic orders\nproducer topics orders\nset batch.size {batch}\nlimit brokers request-time 10ms"
@@ -106,7 +106,7 @@ fn recovery_takes_time_by_size_and_only_after_an_unclean_stop() {
 
 /// Source: Kafka 4.2.0 with the Java consumer took 10.6 s for 1,000 records at 10 ms each, in ten polls.
 #[test]
-fn a_consumer_takes_its_time_for_each_record() {
+fn a_consumer_spends_processing_time_on_each_record() {
     let cluster = "brokers 1\ntopic orders\nproducer topics orders\nconsumer topics orders group g\n\
         set batch.size 1040000\nset max.poll.records 100\nlimit consumers record-time 10ms";
     let send = "send producer-1 orders-0 - 1000";
@@ -173,7 +173,7 @@ fn a_throttle_applies_to_a_running_broker() {
 }
 
 #[test]
-fn limits_and_settings_of_nodes_read_back_as_they_were_printed() {
+fn node_limits_and_settings_round_trip_through_text() {
     let text = "limit brokers disk-size 2GiB log-dirs 2\nbrokers 2\ntopic orders\nconsumer topics orders fails-on junk\n\
         set consumer-1 max.poll.records 5\nlimit consumer-1 record-time 1.5ms\n----\n";
     let first = Scenario::parse(text).expect("valid").genesis;
@@ -183,7 +183,7 @@ fn limits_and_settings_of_nodes_read_back_as_they_were_printed() {
 }
 
 #[test]
-fn a_wrong_limit_is_explained() {
+fn an_invalid_limit_is_explained() {
     for (text, hint) in [
         ("limit broker-1 bandwidth fast\n----", "such as 50MB/s"),
         ("limit broker-1 record-time 1ms\n----", "expected one of bandwidth"),

@@ -33,14 +33,14 @@ fn an_action_that_can_have_no_effect_is_an_error() {
 }
 
 #[test]
-fn a_saved_run_with_such_actions_opens() {
+fn a_saved_run_with_ineffective_actions_still_opens() {
     let script = "@5s call producer-1 busy 5s\n@6s cut producer-1 -> controller-1\n@7s call producer-1 shutdown\nseek 8s";
     let history = History::from_text(&format!("format 2\n{CLUSTER}----\n{script}\n")).unwrap();
     assert_eq!((history.interventions().len(), history.unplayed().len()), (3, 0));
 }
 
 #[test]
-fn a_genesis_line_in_the_script_is_sent_above_the_rule() {
+fn a_genesis_line_in_the_script_gets_an_error_that_says_to_move_it() {
     for line in
         ["set acks 1", "brokers 5", "topic late", "consumer topics jobs", "switch elr off", "production"]
     {
@@ -53,7 +53,7 @@ fn a_genesis_line_in_the_script_is_sent_above_the_rule() {
 }
 
 #[test]
-fn only_comments_and_rules_make_an_empty_scenario() {
+fn a_scenario_with_only_comments_and_separators_is_empty() {
     assert!(["", "\u{feff}\r\n", "# to do\n----\n"].into_iter().all(is_empty));
     assert!(!is_empty("brokers 3") && !is_empty("----\nrun 1s"));
 }

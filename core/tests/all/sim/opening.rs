@@ -22,14 +22,14 @@ fn until(history: &mut History, condition: &str) {
 }
 
 #[test]
-fn the_opening_cluster_elects_a_controller_and_commits_records() {
+fn the_default_cluster_elects_a_controller_and_commits_records() {
     let mut history = opened();
     until(&mut history, "acked >= 20 and consumed >= 20");
     until(&mut history, "isr orders-0 = 1,2,3 and leader orders-0 = broker-1");
 }
 
 #[test]
-fn one_genesis_and_script_have_one_digest() {
+fn the_same_genesis_and_script_give_the_same_digest() {
     let run = || {
         let mut history = opened();
         let now = history.now();
@@ -72,7 +72,7 @@ fn acting_in_the_past_keeps_the_old_future() {
 
 /// A user who is looking for the right moment moves the same intervention many times.
 #[test]
-fn moving_an_intervention_again_keeps_the_course_before_the_first_move_only() {
+fn moving_an_intervention_repeatedly_keeps_only_the_original_branch() {
     let mut history = opened();
     let began = history.now();
     history.act(began, Action::Pause(NodeId::broker(2))).expect("broker 2 runs");
@@ -91,7 +91,7 @@ fn moving_an_intervention_again_keeps_the_course_before_the_first_move_only() {
 
 /// KIP-392: showing the racks in the picture explains which replica each consumer reads from.
 #[test]
-fn the_picture_names_the_racks() {
+fn the_view_includes_the_racks() {
     let text = "brokers 3\ntopic orders partitions 1 replicas 3\nconsumer topics orders\n\
                 set broker.rack a,-,c\nset client.rack c\n----\n";
     let view = History::from_text(text).expect("a run").sim().view(1);
@@ -100,7 +100,7 @@ fn the_picture_names_the_racks() {
 }
 
 #[test]
-fn a_run_reads_back_from_its_own_text() {
+fn a_run_round_trips_through_text() {
     let mut history = opened();
     let now = history.now();
     history.act(now, Action::Crash(NodeId::broker(1), Loss::Unflushed)).expect("broker 1 runs");
@@ -111,7 +111,7 @@ fn a_run_reads_back_from_its_own_text() {
 }
 
 #[test]
-fn a_picture_of_the_opening_cluster_shows_who_leads_and_who_is_in_sync() {
+fn the_view_of_the_default_cluster_shows_leaders_and_isrs() {
     let mut history = opened();
     until(&mut history, "hw orders-0 >= 1 and time >= 10s");
     let view = history.sim().view(8);
@@ -136,7 +136,7 @@ fn a_picture_of_the_opening_cluster_shows_who_leads_and_who_is_in_sync() {
 
 /// A connection belongs to one incarnation of a process.
 #[test]
-fn what_was_sent_to_an_earlier_life_does_not_reach_the_next() {
+fn messages_to_an_earlier_incarnation_do_not_reach_the_next() {
     let mut history = opened();
     until(&mut history, "time >= 10s");
     let to_broker_2 = |history: &History| {

@@ -41,7 +41,7 @@ fn servers() -> [NodeId; 6] {
 }
 
 #[test]
-fn a_picture_shows_where_snapshots_end() {
+fn the_view_shows_where_snapshots_end() {
     let history = played(
         Genesis::default(),
         &["run 1s", "snapshot controller-2 keep-log", "run 1s", "snapshot controller-2"],
@@ -54,7 +54,7 @@ fn a_picture_shows_where_snapshots_end() {
 
 /// Source: `SnapshotGenerator`: every node creates its own snapshots from the records that it has replayed.
 #[test]
-fn brokers_and_controllers_make_snapshots_by_themselves() {
+fn brokers_and_controllers_create_snapshots_automatically() {
     let history = played(genesis(50, 120), &["run 60s"]);
     for node in servers() {
         let quorum = quorum(history.sim(), node);
@@ -66,7 +66,7 @@ fn brokers_and_controllers_make_snapshots_by_themselves() {
 
 /// Source: `MetadataLogConfig`: after an hour, or 20 MiB.
 #[test]
-fn an_ordinary_run_makes_no_snapshot() {
+fn an_ordinary_run_creates_no_snapshot() {
     let history = played(Genesis::default(), &["run 60s"]);
     assert!(servers().iter().all(|&node| quorum(history.sim(), node).snapshots().latest().is_none()));
 }
@@ -105,7 +105,7 @@ fn a_long_run_needs_no_more_memory_than_a_short_one() {
 /// Source: `ReplicaManager.applyDelta` on the delta of a snapshot: the broker becomes a follower of the partitions that
 /// it led.
 #[test]
-fn a_running_broker_gives_up_what_a_snapshot_has_given_to_others() {
+fn a_running_broker_gives_up_leadership_that_a_snapshot_shows_has_moved() {
     let lines = [
         "isolate broker-1",
         "run 30s",

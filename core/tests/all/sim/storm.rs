@@ -73,22 +73,22 @@ fn leaders_and_isrs(plane: &str, release: &str, seed: u64, restart: Option<Span>
 }
 
 #[test]
-fn after_a_storm_release_3_9_comes_together_and_broke_no_promise() {
+fn release_3_9_converges_without_violations_after_random_faults() {
     (1..=5).for_each(|seed| leaders_and_isrs("controllers", "3.9", seed, None));
 }
 
 #[test]
-fn after_a_storm_release_4_0_comes_together_and_broke_no_promise() {
+fn release_4_0_converges_without_violations_after_random_faults() {
     (1..=5).for_each(|seed| leaders_and_isrs("controllers", "4.0", seed, None));
 }
 
 #[test]
-fn after_a_storm_release_4_1_comes_together_and_broke_no_promise() {
+fn release_4_1_converges_without_violations_after_random_faults() {
     (1..=5).for_each(|seed| leaders_and_isrs("controllers", "4.1", seed, None));
 }
 
 #[test]
-fn after_a_storm_release_4_2_comes_together_and_broke_no_promise() {
+fn release_4_2_converges_without_violations_after_random_faults() {
     (1..=5).for_each(|seed| leaders_and_isrs("controllers", "4.2", seed, None));
 }
 
@@ -96,7 +96,7 @@ fn after_a_storm_release_4_2_comes_together_and_broke_no_promise() {
 /// over, and leaderless partitions get a leader. If a lost response leaves Kafka stuck in ZooKeeper mode, restarting
 /// the brokers resolves it (the case files `zookeeper/a-lost-answer-*`).
 #[test]
-fn after_a_storm_a_cluster_on_zookeeper_comes_together_and_broke_no_promise() {
+fn a_zookeeper_cluster_converges_without_violations_after_random_faults() {
     let restart = Some(Span::secs(90));
     (1..=5).for_each(|seed| leaders_and_isrs("mode zookeeper\nzookeepers", "3.9", seed, restart));
 }
@@ -146,12 +146,12 @@ fn groups(seed: u64) {
 
 /// Source: the Raft paper, figure 3 (safety); section 5.2 (a leader is elected once messages get through).
 #[test]
-fn after_a_storm_every_raft_group_comes_together_and_broke_no_promise() {
+fn every_raft_group_converges_without_violations_after_random_faults() {
     (1..=4).for_each(groups);
 }
 
 /// Source: as above.
 #[test]
-fn after_a_storm_with_pre_vote_or_a_lease_it_is_the_same() {
+fn raft_groups_with_pre_vote_or_a_lease_converge_after_random_faults() {
     (5..=8).for_each(groups);
 }

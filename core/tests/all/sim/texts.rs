@@ -22,7 +22,7 @@ fn of_format_1(history: &History, shift: u64) -> String {
 }
 
 #[test]
-fn a_text_whose_events_have_other_numbers_by_now_is_the_same_run() {
+fn a_recording_replays_the_same_run_after_event_numbers_change() {
     let script = "until ready\nrun 5s\ncrash broker-1\nrun 12s\nisolate broker-2\nrun 1s\nheal all\nrun 3s\n";
     let history = History::from_text(&format!("{CLUSTER}{script}")).expect("a run");
     for shift in [0, 7, 300] {
@@ -33,7 +33,7 @@ fn a_text_whose_events_have_other_numbers_by_now_is_the_same_run() {
 }
 
 #[test]
-fn what_is_impossible_by_now_is_named_and_the_rest_is_played() {
+fn lines_that_are_no_longer_possible_are_reported_and_the_rest_are_replayed() {
     let script = "@9000 15s start broker-1\n@9001 16s drop 40\n@9002 16s crash broker-2\n";
     let history = History::from_text(&format!("{CLUSTER}{script}")).expect("a text of format 1");
     let unplayed: Vec<String> = history.unplayed().iter().map(ToString::to_string).collect();
@@ -56,7 +56,7 @@ fn actions_with_the_same_timestamp_are_all_performed_in_order() {
 }
 
 #[test]
-fn a_message_is_found_by_what_it_is() {
+fn a_message_is_found_by_its_description() {
     let mut history = History::from_text(&format!("{CLUSTER}until ready\nrun 2s\n")).expect("a run");
     while history.sim().queue().packets().next().is_none() {
         history.step();
@@ -69,7 +69,7 @@ fn a_message_is_found_by_what_it_is() {
 }
 
 #[test]
-fn the_line_production_is_printed_as_the_lines_that_it_stands_for() {
+fn the_production_line_is_printed_in_expanded_form() {
     let text = "set min.insync.replicas 1\nproduction\nstart-time 9s\nbrokers 3\n----\n";
     let genesis = Scenario::parse(text).expect("a cluster").genesis;
     let printed = print_genesis(&genesis);
@@ -81,13 +81,13 @@ fn the_line_production_is_printed_as_the_lines_that_it_stands_for() {
 }
 
 #[test]
-fn a_text_of_a_format_to_come_is_refused_with_the_remedy() {
+fn a_newer_format_is_rejected_with_advice() {
     let error = History::from_text("format 4\nbrokers 3\n----\n").expect_err("it is too new");
     assert!(error.message.contains("reads formats up to 3"), "{error}");
 }
 
 #[test]
-fn a_run_of_more_events_than_a_line_may_compute_opens_again() {
+fn a_run_longer_than_the_event_limit_per_line_can_be_reopened() {
     let mut history = History::from_text(&format!("{CLUSTER}until ready\n")).expect("a run");
     history.seek(StepId(MAX_EVENTS_PER_LINE + 20_000));
     let again = History::from_text(&history.to_text()).expect("a run");
@@ -95,7 +95,7 @@ fn a_run_of_more_events_than_a_line_may_compute_opens_again() {
 }
 
 #[test]
-fn one_line_computes_no_more_than_it_may() {
+fn a_line_stops_at_its_event_limit() {
     let error = History::from_text(&format!("{CLUSTER}step {}\n", MAX_EVENTS_PER_LINE + 1))
         .expect_err("it is too far");
     assert!(error.message.contains(&MAX_EVENTS_PER_LINE.to_string()), "{error}");

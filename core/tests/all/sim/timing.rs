@@ -86,7 +86,7 @@ fn a_crashed_controller_is_replaced_in_about_two_seconds_without_moving_a_partit
 
 /// Source: `ClusterControlManager.activate`: all sessions restart with the new controller.
 #[test]
-fn a_broker_that_died_with_the_controller_is_fenced_a_session_after_the_next_one_is_active() {
+fn a_broker_that_crashed_with_the_controller_is_fenced_one_session_after_the_failover() {
     for seed in SEEDS {
         let mut history = cluster(seed, PRODUCER);
         let old = controller(&history);
@@ -137,7 +137,7 @@ fn a_controlled_shutdown_moves_leaders_in_milliseconds() {
 
 /// Source: replica.lag.time.max.ms 30000, checked every 15 s.
 #[test]
-fn a_follower_that_does_not_fetch_but_lives_leaves_the_isr_after_30_to_45_seconds() {
+fn a_live_follower_that_stops_fetching_leaves_the_isr_after_30_to_45_seconds() {
     for seed in SEEDS {
         let mut history = cluster(seed, "producer topics orders interval 1s keys 6 acks 1");
         let cut = ["cut broker-3 broker-1", "until isr orders-0 lacks broker-3"];
@@ -169,7 +169,7 @@ fn a_follower_learns_the_last_high_watermark_up_to_500_ms_late() {
 /// Source: TCP: when a process is killed, its host resets the connections. A host without power sends nothing, so the
 /// producer waits for request.timeout.ms 30000.
 #[test]
-fn a_killed_process_is_noticed_at_once_and_a_powerless_machine_after_the_request_timeout() {
+fn a_killed_process_is_detected_immediately_and_a_power_loss_after_the_request_timeout() {
     let in_flight = [
         "send producer-1 payments-0 key 1",
         "run 1s",
@@ -191,7 +191,7 @@ fn a_killed_process_is_noticed_at_once_and_a_powerless_machine_after_the_request
 
 /// Source: `ClusterControlManager.registerBroker`: only an unexpired session blocks registration.
 #[test]
-fn a_broker_that_comes_back_after_more_than_a_session_is_let_in_at_once() {
+fn a_broker_that_returns_after_its_session_expired_registers_immediately() {
     let mut history = cluster(1, PRODUCER);
     play(&mut history, &["shutdown broker-1", "run 15s"]);
     let registered = took(&mut history, &["start broker-1", "until note BrokerRegistered"]);
@@ -201,7 +201,7 @@ fn a_broker_that_comes_back_after_more_than_a_session_is_let_in_at_once() {
 
 /// Source: `NodeToControllerRequestThread`: brokers learn of the resignation from NOT_CONTROLLER and continue.
 #[test]
-fn the_resignation_of_the_active_controller_fences_nobody() {
+fn a_controller_resignation_fences_no_broker() {
     let mut history = cluster(1, PRODUCER);
     let old = controller(&history);
     play(&mut history, &[&format!("resign {old}"), "until note HeartbeatRefused", "run 30s"]);

@@ -35,7 +35,7 @@ fn leader(history: &mut History) -> u16 {
 
 /// Source: quorum_reconfiguration_test (ducktape), KIP-853.
 #[test]
-fn a_cluster_moves_to_other_controllers_one_by_one_and_goes_on() {
+fn a_cluster_keeps_working_while_its_controllers_are_replaced_one_by_one() {
     let mut history = played(&format!("controllers 3 spare 3\nbrokers 3\n{DATA}\n----\nuntil ready\n"));
     for (old, new) in [(1, 4), (2, 5), (3, 6)] {
         play(&mut history, &[&format!("start controller-{new}"), "run 2s"]);
@@ -55,7 +55,7 @@ fn a_cluster_moves_to_other_controllers_one_by_one_and_goes_on() {
 
 /// Source: KIP-853, `controller.quorum.auto.join.enable`; fault F7.
 #[test]
-fn a_controller_with_a_new_disk_joins_again_by_itself() {
+fn a_controller_with_a_new_disk_rejoins_automatically() {
     let text = "controllers 3\nbrokers 1\nset controller.quorum.auto.join.enable true\n----\n";
     let mut history = played(text);
     let other = NodeId::controller(leader(&mut history) % 3 + 1);
@@ -92,7 +92,7 @@ fn a_run_with_voter_changes_is_replayed_from_its_text() {
 /// `QuorumState.transitionToProspective`, where an observer cannot. Only the removed leader has the record, so it
 /// neither starts an election nor votes for the other voter, whose log is shorter.
 #[test]
-fn a_leader_that_removed_itself_unheard_blocks_the_quorum_as_in_kafka() {
+fn a_leader_whose_own_removal_was_not_replicated_blocks_the_quorum_as_in_kafka() {
     let mut history = played("controllers 2 spare 1\nbrokers 0\nseed 3\n----\n");
     let leader = leader(&mut history);
     let (leader, other) = (NodeId::controller(leader), NodeId::controller(3 - leader));
@@ -194,7 +194,7 @@ fn assert_healthy(seed: u64, cluster: &Watched) {
 
 /// Source: invariants K1 to K17 after every step, V1, V3; fault F21 (voter changes under faults), F7.
 #[test]
-fn voters_that_change_in_a_storm_break_no_promise_and_come_together() {
+fn voter_changes_under_random_faults_violate_no_invariant_and_converge() {
     let mut committed = 0;
     for seed in 1..=8 {
         let mut cluster = storm(seed, false);
@@ -213,6 +213,6 @@ fn voters_that_change_in_a_storm_break_no_promise_and_come_together() {
 /// A leader that removed itself and was cut off before replicating the record can neither start an election nor vote
 /// for replicas that lack the record, so this test checks only the invariants.
 #[test]
-fn leaders_that_remove_themselves_in_a_storm_break_no_promise() {
+fn leaders_that_remove_themselves_under_random_faults_violate_no_invariant() {
     (1..=8).for_each(|seed| assert_healthy(seed, &storm(seed, true)));
 }

@@ -161,7 +161,7 @@ fn children() -> Result<ZkReply, ZooKeeperError> {
 
 /// Source: `ClientCnxn.SendThread.primeConnection`, `onConnected`.
 #[test]
-fn a_client_without_a_session_asks_for_a_new_one_and_sends_nothing_before_it_has_it() {
+fn a_client_without_a_session_requests_one_before_sending_anything_else() {
     let mut desk = Desk::new();
     desk.ask(Caller::Broker, 1, &[GET]);
     assert_eq!(desk.sent(), [connect(SessionId(0), 0)]);
@@ -172,7 +172,7 @@ fn a_client_without_a_session_asks_for_a_new_one_and_sends_nothing_before_it_has
 
 /// Source: `ClientCnxn.SendThread.run`: readTimeout is two thirds of the timeout, a ping is due after half of that.
 #[test]
-fn a_client_that_has_nothing_to_say_pings_after_a_third_of_the_timeout() {
+fn an_idle_client_pings_after_a_third_of_the_timeout() {
     let mut desk = Desk::connected();
     assert!(desk.wait(Span::millis(5_999)).is_empty());
     assert_eq!(desk.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
@@ -182,7 +182,7 @@ fn a_client_that_has_nothing_to_say_pings_after_a_third_of_the_timeout() {
 
 /// Source: `ClientCnxn.SendThread.run`: `getIdleSend` is measured from the last message of any kind.
 #[test]
-fn a_request_is_as_good_as_a_ping() {
+fn a_request_counts_as_a_ping() {
     let mut desk = Desk::connected();
     desk.wait(Span::secs(4));
     desk.ask(Caller::Broker, 1, &[GET]);
@@ -194,7 +194,7 @@ fn a_request_is_as_good_as_a_ping() {
 
 /// Source: `ClientCnxn.SendThread.run`, `readTimeout`; `StaticHostProvider.next`.
 #[test]
-fn a_member_that_is_silent_for_two_thirds_of_the_timeout_is_left_for_another() {
+fn a_client_switches_servers_after_two_thirds_of_the_timeout_without_a_response() {
     let mut desk = Desk::connected();
     let silent = desk.member.0;
     assert_eq!(desk.wait(Span::millis(11_999)), [ZooKeeperMessage::Ping(SESSION)]);
@@ -208,7 +208,7 @@ fn a_member_that_is_silent_for_two_thirds_of_the_timeout_is_left_for_another() {
 
 /// Source: `ClientCnxn`, `connectTimeout`: the session's timeout divided by the number of members.
 #[test]
-fn a_member_that_does_not_take_the_session_is_given_its_share_of_the_timeout() {
+fn each_server_gets_an_equal_share_of_the_timeout_to_accept_the_session() {
     let mut desk = Desk::new();
     desk.sent();
     let first = desk.member.0;
@@ -220,7 +220,7 @@ fn a_member_that_does_not_take_the_session_is_given_its_share_of_the_timeout() {
 /// Source: `ClientCnxn.SendThread.startConnect`, `StaticHostProvider.next(1000)`: the client waits up to a second, plus
 /// another second once it has tried every member.
 #[test]
-fn a_client_that_finds_nobody_tries_all_members_before_it_pauses() {
+fn a_client_tries_all_servers_before_backing_off() {
     let mut desk = Desk::new();
     desk.sent();
     let mut tried = vec![desk.member.0];
@@ -268,7 +268,7 @@ fn a_watch_that_has_fired_or_was_never_set_is_not_set_again() {
 
 /// Source: `KafkaZkClient.retryRequestsUntilConnected`: requests that fail with CONNECTIONLOSS are retried.
 #[test]
-fn what_a_broken_connection_left_without_an_answer_is_asked_again() {
+fn unanswered_requests_are_resent_after_a_disconnect() {
     let mut desk = Desk::connected();
     desk.ask(Caller::Broker, 1, &[GET, LIST]);
     desk.ask(Caller::Controller, 2, &[EXISTS]);
@@ -289,7 +289,7 @@ fn what_a_broken_connection_left_without_an_answer_is_asked_again() {
 
 /// Source: `ZooKeeperClient.handleRequests`: the responses to a batch are returned together.
 #[test]
-fn the_answers_to_one_question_come_together_and_those_of_one_asker_in_their_order() {
+fn the_responses_to_a_batch_arrive_together_and_in_order_per_caller() {
     let mut desk = Desk::connected();
     desk.ask(Caller::Broker, 1, &[GET, LIST]);
     desk.ask(Caller::Broker, 2, &[EXISTS]);
@@ -302,7 +302,7 @@ fn the_answers_to_one_question_come_together_and_those_of_one_asker_in_their_ord
 
 /// Source: `ZooKeeperClient`, `maxInFlightRequests`; KAFKA-5642: 1 before 1.1.
 #[test]
-fn no_more_requests_are_under_way_than_the_setting_allows() {
+fn in_flight_requests_are_limited_by_the_setting() {
     let mut desk = Desk::with(Settings { zookeeper_max_in_flight_requests: 2, ..Settings::default() });
     desk.sent();
     desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
@@ -315,7 +315,7 @@ fn no_more_requests_are_under_way_than_the_setting_allows() {
 /// Source: `ZooKeeperClient.ZooKeeperClientWatcher`, `reinitialize`: Expired is delivered first, then pending requests
 /// fail with SESSIONEXPIRED, and then a new session is requested immediately.
 #[test]
-fn a_session_that_is_over_is_followed_by_another_and_nothing_of_it_is_asked_again() {
+fn an_expired_session_is_replaced_and_its_requests_are_not_resent() {
     let mut desk = Desk::connected();
     desk.ask(Caller::Controller, 1, &[GET]);
     desk.answer(vec![data()], 3);
@@ -336,7 +336,7 @@ fn a_session_that_is_over_is_followed_by_another_and_nothing_of_it_is_asked_agai
 
 /// Source: `ClientCnxn.onConnected`: the negotiated timeout applies, not the requested one.
 #[test]
-fn a_client_pings_by_the_timeout_that_was_agreed_on() {
+fn a_client_pings_according_to_the_negotiated_timeout() {
     let mut desk = Desk::new();
     desk.sent();
     desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: Span::secs(6) });
@@ -346,7 +346,7 @@ fn a_client_pings_by_the_timeout_that_was_agreed_on() {
 
 /// Source: `ZooKeeper.close`: the session ends immediately, and pending requests get no response.
 #[test]
-fn a_client_that_closes_its_session_asks_for_no_other() {
+fn a_client_that_closes_its_session_does_not_open_another() {
     let mut desk = Desk::connected();
     assert!(desk.client.close(desk.now, &mut desk.out).is_empty());
     assert_eq!(desk.sent(), [ZooKeeperMessage::CloseSession(SESSION)]);
@@ -357,7 +357,7 @@ fn a_client_that_closes_its_session_asks_for_no_other() {
 
 /// Source: TCP: messages from an earlier connection never arrive on the next one.
 #[test]
-fn an_answer_of_an_earlier_connection_is_not_heard() {
+fn a_response_from_an_earlier_connection_is_ignored() {
     let mut desk = Desk::connected();
     desk.ask(Caller::Broker, 1, &[GET]);
     let earlier = desk.member.clone();

@@ -38,7 +38,7 @@ fn a_session_ends_at_the_next_whole_tick_after_its_timeout() {
 
 /// Source: `ExpiryQueue.poll`.
 #[test]
-fn nothing_ends_before_its_bucket_and_everything_in_it_ends_together() {
+fn the_sessions_in_a_bucket_expire_together_and_not_earlier() {
     let mut tracker = heard(0, 18_000);
     tracker.add(at(1_500), S2, Span::millis(17_000), Some(M2));
     assert_eq!(tracker.next(), Some(at(21_000)));
@@ -49,7 +49,7 @@ fn nothing_ends_before_its_bucket_and_everything_in_it_ends_together() {
 
 /// Source: `ExpiryQueue.update`.
 #[test]
-fn who_is_heard_of_moves_to_a_later_bucket() {
+fn a_touched_session_moves_to_a_later_bucket() {
     let mut tracker = heard(0, 18_000);
     assert!(tracker.touch(at(1_000), S1));
     assert_eq!(expires(&tracker), 21_000);
@@ -61,7 +61,7 @@ fn who_is_heard_of_moves_to_a_later_bucket() {
 
 /// Source: `SessionTrackerImpl.touchSession` on a session that is closing.
 #[test]
-fn a_session_that_is_over_is_not_brought_back() {
+fn an_expired_session_cannot_be_revived() {
     let mut tracker = heard(0, 18_000);
     tracker.take_expired(at(21_000));
     assert!(!tracker.touch(at(21_001), S1));
@@ -71,7 +71,7 @@ fn a_session_that_is_over_is_not_brought_back() {
 
 /// Source: `LearnerHandler`, REVALIDATE: a client can resume its session on any member before it times out.
 #[test]
-fn a_client_that_comes_to_another_member_in_time_keeps_its_session() {
+fn a_client_that_reconnects_to_another_server_in_time_keeps_its_session() {
     let mut tracker = heard(0, 18_000);
     assert!(tracker.move_to(at(17_000), S1, M2));
     assert_eq!(expires(&tracker), 36_000);
@@ -80,7 +80,7 @@ fn a_client_that_comes_to_another_member_in_time_keeps_its_session() {
 
 /// Source: `SessionTrackerImpl.checkSession`: SESSIONMOVED.
 #[test]
-fn writes_of_a_session_count_only_by_the_member_that_it_is_at() {
+fn only_the_server_that_owns_a_session_may_write_for_it() {
     let mut tracker = heard(0, 18_000);
     assert!(tracker.is_owned(S1, M1));
     tracker.move_to(at(1_000), S1, M2);
@@ -90,7 +90,7 @@ fn writes_of_a_session_count_only_by_the_member_that_it_is_at() {
 
 /// Source: `SessionTrackerImpl.checkSession`: if the owner is unknown, the first member to ask becomes the owner.
 #[test]
-fn after_a_change_of_the_leader_the_first_that_asks_is_the_owner() {
+fn after_a_leader_change_the_first_server_to_ask_owns_the_session() {
     let mut tracker = SessionTracker::default();
     tracker.add(at(0), S1, Span::secs(18), None);
     assert!(tracker.is_owned(S1, M2));
@@ -99,7 +99,7 @@ fn after_a_change_of_the_leader_the_first_that_asks_is_the_owner() {
 
 /// Source: `ExpiryQueue.remove`.
 #[test]
-fn a_session_that_is_closed_leaves_its_bucket() {
+fn a_closed_session_is_removed_from_its_bucket() {
     let mut tracker = heard(0, 18_000);
     tracker.remove(S1);
     assert_eq!(tracker.next(), None);

@@ -108,7 +108,7 @@ fn a_znode_is_created_once_and_only_below_its_parent() {
 
 /// Source: `DataTree.setData`, `StatPersisted`: version and mzxid change, but czxid does not.
 #[test]
-fn new_data_is_one_more_version_and_does_not_change_who_created_it() {
+fn setting_data_bumps_the_version_and_keeps_the_creating_transaction() {
     let mut desk = Desk::with(&[create(Path::ControllerEpoch)]);
     desk.write(5, S2, &[set(Path::ControllerEpoch, 2, Some(0))]).unwrap();
     desk.write(6, S2, &[set(Path::ControllerEpoch, 3, None)]).unwrap();
@@ -119,7 +119,7 @@ fn new_data_is_one_more_version_and_does_not_change_who_created_it() {
 
 /// Source: `PrepRequestProcessor.checkAndIncVersion`: BADVERSION; -1 matches every version.
 #[test]
-fn a_write_that_names_another_version_is_refused() {
+fn a_write_with_the_wrong_version_is_rejected() {
     let mut desk = Desk::with(&[create(Path::ControllerEpoch), set(Path::ControllerEpoch, 2, None)]);
     assert_eq!(desk.refusal(set(Path::ControllerEpoch, 3, Some(0))), ZooKeeperError::BadVersion);
     assert_eq!(desk.refusal(set(Path::ControllerEpoch, 3, Some(2))), ZooKeeperError::BadVersion);
@@ -131,7 +131,7 @@ fn a_write_that_names_another_version_is_refused() {
 
 /// Source: `PrepRequestProcessor.getRecordForPath`.
 #[test]
-fn what_is_not_there_is_neither_changed_nor_deleted_nor_checked() {
+fn a_missing_znode_cannot_be_changed_deleted_or_checked() {
     let mut desk = Desk::default();
     assert_eq!(desk.refusal(set(Path::Controller, 1, None)), ZooKeeperError::NoNode);
     assert_eq!(desk.refusal(delete(Path::Controller, None)), ZooKeeperError::NoNode);
@@ -140,7 +140,7 @@ fn what_is_not_there_is_neither_changed_nor_deleted_nor_checked() {
 
 /// Source: `PrepRequestProcessor.pRequest2Txn`, delete: the version is checked before the children.
 #[test]
-fn a_znode_with_children_stays() {
+fn a_znode_with_children_cannot_be_deleted() {
     let mut desk = Desk::with(&[topic(), create(STATE)]);
     assert_eq!(desk.refusal(delete(TOPIC, None)), ZooKeeperError::NotEmpty);
     assert_eq!(desk.refusal(delete(TOPIC, Some(4))), ZooKeeperError::BadVersion);
@@ -150,7 +150,7 @@ fn a_znode_with_children_stays() {
 
 /// Source: `KeeperException.NoChildrenForEphemeralsException`: Kafka's ephemeral znodes are leaves.
 #[test]
-fn no_path_lies_below_an_ephemeral_one() {
+fn an_ephemeral_znode_cannot_have_children() {
     let mut desk = Desk::with(&[ephemeral(Path::Controller), ephemeral(broker(1))]);
     assert!(desk.children(Path::Controller).is_empty());
     assert!(desk.children(broker(1)).is_empty());
@@ -160,7 +160,7 @@ fn no_path_lies_below_an_ephemeral_one() {
 
 /// Source: `PrepRequestProcessor.rollbackPendingChanges`.
 #[test]
-fn a_transaction_that_fails_uses_up_no_sequential_number() {
+fn a_failed_transaction_does_not_consume_a_sequence_number() {
     let mut desk = Desk::default();
     let failing = [sequential(), Op::Check(Path::Controller, 0)];
     assert_eq!(desk.write(1, S1, &failing), Err((1, ZooKeeperError::NoNode)));
@@ -181,7 +181,7 @@ fn a_parent_counts_the_changes_of_its_children() {
 
 /// Source: `PrepRequestProcessor.pRequest`, multi; `OpResult.ErrorResult`: KAFKA-6082 relies on it.
 #[test]
-fn a_multi_of_which_one_fails_leaves_everything_as_it_was() {
+fn a_multi_with_a_failing_operation_changes_nothing() {
     let mut desk = Desk::with(&[create(Path::ControllerEpoch), ephemeral(broker(2)), topic()]);
     let before = desk.tree.clone();
     let ops = [
@@ -200,7 +200,7 @@ fn a_multi_of_which_one_fails_leaves_everything_as_it_was() {
 
 /// Source: `PrepRequestProcessor`: an operation sees the change records of earlier operations (`outstandingChanges`).
 #[test]
-fn an_operation_of_a_multi_sees_those_before_it() {
+fn an_operation_in_a_multi_sees_the_earlier_operations() {
     let mut desk = Desk::with(&[ephemeral(broker(1))]);
     let ops = [
         create(Path::ControllerEpoch),
@@ -220,7 +220,7 @@ fn an_operation_of_a_multi_sees_those_before_it() {
 
 /// Source: `DataTree.killSession`.
 #[test]
-fn the_ephemeral_znodes_of_a_session_go_with_it_and_no_others() {
+fn closing_a_session_deletes_only_its_own_ephemeral_znodes() {
     let mut desk =
         Desk::with(&[ephemeral(broker(1)), create(Path::ControllerEpoch), ephemeral(Path::Controller)]);
     desk.write(4, S2, &[ephemeral(broker(2))]).unwrap();
@@ -235,7 +235,7 @@ fn the_ephemeral_znodes_of_a_session_go_with_it_and_no_others() {
 
 /// Source: `DataTree.deleteNode` removes the path from `ephemerals`; KIP-380: a broker epoch is a czxid.
 #[test]
-fn an_ephemeral_znode_that_was_deleted_and_made_anew_belongs_to_its_new_session() {
+fn a_recreated_ephemeral_znode_belongs_to_its_new_session() {
     let mut desk = Desk::with(&[ephemeral(broker(1)), delete(broker(1), None)]);
     desk.write(3, S2, &[ephemeral(broker(1))]).unwrap();
     desk.tree.end_session(Zxid(4), S1, &mut desk.changes);

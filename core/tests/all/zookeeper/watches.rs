@@ -54,7 +54,7 @@ fn a_watch_on_data_sees_creation_change_and_deletion() {
 
 /// Source: `DataTree.createNode`, `deleteNode`: the parent's children have changed; `setData` does not touch them.
 #[test]
-fn a_watch_on_children_sees_which_ones_there_are_not_what_they_hold() {
+fn a_child_watch_fires_for_added_and_removed_children_but_not_for_their_data() {
     let parent = Path::BrokerIds;
     for event in [CREATED, DELETED] {
         let mut manager = watching(&[(B1, parent, WatchKind::Children)]);
@@ -66,7 +66,7 @@ fn a_watch_on_children_sees_which_ones_there_are_not_what_they_hold() {
 
 /// Source: `DataTree.deleteNode`: `childWatches.triggerWatch` skips watchers already notified by `dataWatches`.
 #[test]
-fn who_watches_data_and_children_is_told_of_a_deletion_once() {
+fn a_client_that_watches_data_and_children_is_notified_of_a_deletion_once() {
     let topics = Path::Topics;
     let mut manager = watching(&[
         (B1, topics, WatchKind::Data),
@@ -78,7 +78,7 @@ fn who_watches_data_and_children_is_told_of_a_deletion_once() {
 
 /// Source: `DataTree.createNode`: the znode's own watches fire before its parent's.
 #[test]
-fn the_znode_comes_before_its_parent() {
+fn watches_on_a_znode_fire_before_those_on_its_parent() {
     let mut manager =
         watching(&[(B1, Path::BrokerIds, WatchKind::Children), (B2, BROKER, WatchKind::Exists)]);
     let expected = [(B2, BROKER, CREATED), (B1, Path::BrokerIds, CHILDREN)];
@@ -87,7 +87,7 @@ fn the_znode_comes_before_its_parent() {
 
 /// Source: `WatchManager.removeWatcher`: watches belong to a connection.
 #[test]
-fn watches_go_with_the_connection() {
+fn watches_are_removed_with_the_connection() {
     let mut manager = watching(&[
         (B1, BROKER, WatchKind::Data),
         (B2, BROKER, WatchKind::Data),
@@ -115,7 +115,7 @@ fn set_again(path: Path, kind: WatchKind, seen: u64) -> (Option<EventType>, bool
 
 /// Source: `DataTree.setWatches`, `dataWatches`: fires if mzxid is above the last transaction that the client saw.
 #[test]
-fn a_data_watch_that_is_set_again_tells_what_was_missed() {
+fn a_restored_data_watch_reports_a_missed_change() {
     assert_eq!(set_again(BROKER, WatchKind::Data, 5), (Some(CHANGED), false));
     assert_eq!(set_again(BROKER, WatchKind::Data, 6), (None, true));
     assert_eq!(set_again(Path::Controller, WatchKind::Data, 6), (Some(DELETED), false));
@@ -123,14 +123,14 @@ fn a_data_watch_that_is_set_again_tells_what_was_missed() {
 
 /// Source: `DataTree.setWatches`, `existWatches`: fires if the znode exists, regardless of when it was created.
 #[test]
-fn a_watch_for_a_znode_to_come_tells_that_it_has_come() {
+fn a_restored_exists_watch_reports_a_missed_creation() {
     assert_eq!(set_again(BROKER, WatchKind::Exists, 6), (Some(CREATED), false));
     assert_eq!(set_again(Path::Controller, WatchKind::Exists, 6), (None, true));
 }
 
 /// Source: `DataTree.setWatches`, `childWatches`: fires if pzxid is above the last transaction that the client saw.
 #[test]
-fn a_child_watch_that_is_set_again_tells_of_children_that_came() {
+fn a_restored_child_watch_reports_new_children() {
     assert_eq!(set_again(Path::BrokerIds, WatchKind::Children, 4), (Some(CHILDREN), false));
     assert_eq!(set_again(Path::BrokerIds, WatchKind::Children, 5), (None, true));
     assert_eq!(set_again(Path::Controller, WatchKind::Children, 5), (Some(DELETED), false));

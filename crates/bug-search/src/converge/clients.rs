@@ -232,7 +232,7 @@ mod tests {
     /// Source: `Partition.maybeIncrementLeaderHW` (KIP-966) is not called when a topic is reconfigured, and
     /// `CoordinatorRuntime` completes responses in write order.
     #[test]
-    fn a_group_whose_coordinator_cannot_commit_is_not_answered() {
+    fn a_group_whose_coordinator_cannot_commit_gets_no_response() {
         let (mut sim, id) = with_group();
         let mut patience = LivenessDeadlines::default();
         let controller = sim.world().active_controller().expect("there is one");

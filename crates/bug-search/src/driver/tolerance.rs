@@ -82,7 +82,7 @@ mod tests {
 
     /// Source: Raft paper, figure 2: state is written to stable storage before responding.
     #[test]
-    fn all_members_of_a_group_may_lose_their_power_and_all_of_an_isr_may_not() {
+    fn a_whole_raft_group_may_lose_power_but_a_whole_isr_may_not() {
         let all: Vec<NodeId> = (1..=3).map(NodeId::broker).collect();
         let settled = |mode| aged(Genesis::default().in_mode(mode), Span::secs(10));
         let allows = |mode| Tolerance::new(SafetyRequirement::MustBeSafe).allows_loss(&settled(mode), &all);

@@ -90,7 +90,7 @@ mod tests {
 
     /// Replacing a disk just after requesting a removal could destroy the majority that the removal needs.
     #[test]
-    fn voters_are_changed_once_at_a_moment() {
+    fn at_most_one_voter_change_is_made_at_a_time() {
         let (sim, plan) = settled();
         let mut driver = Driver::new(plan);
         let removal = Act::Controller(Command::RemoveVoter(NodeId::controller(1)));

@@ -114,7 +114,7 @@ mod tests {
 
     /// Source: the definition of a set.
     #[test]
-    fn messages_are_kept_once_and_in_order() {
+    fn messages_are_deduplicated_and_sorted() {
         let mut board = GlobalState::new([0; MAX_NODES], 0);
         for message in [5, 3, 9, 3] {
             board.put(message).unwrap();
@@ -127,7 +127,7 @@ mod tests {
 
     /// Source: an overflow must be reported.
     #[test]
-    fn one_message_too_many_is_refused() {
+    fn a_message_beyond_the_limit_is_rejected() {
         let mut board = GlobalState::new([0; MAX_NODES], 0);
         (0..MAX_IN_FLIGHT_MESSAGES as u32).for_each(|message| board.put(message).unwrap());
         assert_eq!(board.put(99), Err(TooManyMessages));

@@ -416,7 +416,7 @@ mod tests {
 
     /// Source: by definition; node lists and maps keyed by node are unordered.
     #[test]
-    fn a_renamed_state_is_the_state_of_the_renamed_nodes() {
+    fn renaming_a_state_is_equivalent_to_renaming_its_nodes() {
         let ids = [NodeId(1), NodeId(2), NodeId(3)];
         let names = Names::permuted(&ids, &[2, 0, 1]);
         assert_eq!(essence(&state([1, 2, 3]), rules, &names), plain(&state([3, 1, 2])));

@@ -420,7 +420,7 @@ mod tests {
 
     /// Source: by definition; a node in a world chooses among at most three others.
     #[test]
-    fn the_seeds_of_luck_lead_to_every_choice() {
+    fn the_choice_seeds_cover_every_choice() {
         for choices in 2..=4 {
             let mut seen: Vec<u32> = CHOICE_SEEDS.map(|seed| Rng::new(seed).below(choices)).collect();
             seen.sort_unstable();

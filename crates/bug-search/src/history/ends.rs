@@ -192,7 +192,7 @@ mod tests {
     /// Source: `OffsetFetcher.resetPositionsIfNeeded`, KIP-207: the leader may return `OFFSET_NOT_AVAILABLE`
     /// indefinitely.
     #[test]
-    fn a_consumer_reads_from_the_moment_when_it_knows_where_to_begin() {
+    fn a_consumer_counts_as_reading_once_it_has_a_position() {
         let mut sim = Sim::new(Genesis::default()).expect("the genesis is valid");
         let asking = |sim: &Sim| {
             let asks = |slot: &Slot| match &slot.process {

@@ -158,7 +158,7 @@ mod tests {
     /// bug.
     /// Source: KafkaRaftClient.MAX_FETCH_WAIT_MS.
     #[test]
-    fn controllers_of_every_ground_wait_longer_than_a_leader_holds_a_fetch() {
+    fn every_profile_has_a_fetch_timeout_above_the_fetch_max_wait() {
         let longest = Span(MAX_FETCH_WAIT.0 + 50_000);
         for bug in BUGS {
             let settings = bug.draw(0).0.settings;
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn every_bug_has_switches_that_exist_and_a_ground_that_makes_clusters() {
+    fn every_bug_has_valid_switches_and_a_profile_that_generates_clusters() {
         for bug in BUGS {
             let mut features = bug.release.features();
             for (name, value) in bug.switches {

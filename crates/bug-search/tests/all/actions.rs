@@ -7,7 +7,7 @@ use kraftscope_search::run::Run;
 use kraftscope_search::swarm::draw;
 
 #[test]
-fn every_action_of_random_runs_reads_back_as_it_was_printed() {
+fn every_action_of_random_runs_round_trips_through_text() {
     let mut read = 0;
     for preset in PRESETS {
         for seed in 0..3 {

@@ -55,7 +55,7 @@ fn no_message_order_violates_a_partition_invariant() {
 /// Source: KIP-320. Nothing relies on a replica outside the ISR that follows the leader of an old epoch, so it may
 /// truncate records committed since then (the checker's S10).
 #[test]
-fn an_outsider_of_an_old_epoch_may_cut_its_log() {
+fn a_replica_outside_the_isr_in_an_old_epoch_may_truncate_its_log() {
     let bounds = Bounds { fences: 2, elections: 0, lags: 0, records: 1, ..Bounds::PARTITION };
     let walk = Walk::new(ClusterWorld::new(bounds, &Settings::default()));
     let limits = Limits { stop_when_broken: true, states: 30_000, ..Limits::default() };
@@ -90,7 +90,7 @@ fn a_follower_that_exposes_records_it_then_truncates_is_found() {
 
 /// Source: KAFKA-13141.
 #[test]
-fn a_diverging_fetch_that_counts_is_found() {
+fn counting_a_diverging_fetch_as_progress_is_found() {
     let expected =
         [InvariantId::S1, InvariantId::S2].map(|rule| (rule, 7, vec![InvariantId::S1, InvariantId::S2]));
     assert_eq!(found(&finds("b12")), expected);
@@ -137,14 +137,14 @@ fn every_bug_with_a_depth_is_in_the_zoo() {
 /// Source: the simulator. Its processes match the world's at every step, so the fields that the search ignores make no
 /// difference.
 #[test]
-fn the_simulator_follows_whatever_happens_to_a_partition() {
+fn the_simulator_replays_explored_partition_paths() {
     let bounds = Bounds { records: 1, max_leader_epoch: 1, elections: 0, lags: 0, ..Bounds::PARTITION };
     assert_eq!(astray(&explore(bounds, &Settings::default())), Vec::<u32>::new());
 }
 
 /// Source: the simulator.
 #[test]
-fn the_simulator_follows_brokers_that_crash() {
+fn the_simulator_replays_explored_broker_crashes() {
     let search = explore(Bounds { brokers: 2, crashes: 1, ..Bounds::CLUSTER }, &Settings::default());
     assert_eq!(astray(&search), Vec::<u32>::new());
 }

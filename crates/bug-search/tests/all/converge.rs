@@ -75,14 +75,14 @@ fn send(sim: &mut Sim) {
 }
 
 #[test]
-fn v1_a_quorum_without_a_leader() {
+fn v1_is_unmet_while_the_quorum_has_no_leader() {
     let sim = Sim::new(Genesis::default()).expect("a valid genesis");
     assert_eq!(goal(&sim, &[]), Some(Goal::V1));
 }
 
 /// Source: KAFKA-15489.
 #[test]
-fn v14_a_leader_that_is_cut_off_and_does_not_know_yet() {
+fn v14_is_unmet_while_an_isolated_leader_has_not_stepped_down() {
     let mut sim = at_rest();
     let leader = sim.world().active_controller().expect("there is one");
     act(&mut sim, Action::Isolate(leader));
@@ -90,14 +90,14 @@ fn v14_a_leader_that_is_cut_off_and_does_not_know_yet() {
 }
 
 #[test]
-fn v5_a_broker_that_is_down() {
+fn v5_is_unmet_while_a_broker_is_down() {
     let mut sim = at_rest();
     act(&mut sim, Action::Crash(FOLLOWER, Loss::Nothing));
     assert_eq!(goal(&sim, &[]), Some(Goal::V5));
 }
 
 #[test]
-fn v6_a_broker_that_has_not_heard_the_news() {
+fn v6_is_unmet_while_a_broker_has_stale_metadata() {
     let mut sim = at_rest();
     let controller = sim.world().active_controller().expect("there is one");
     act(&mut sim, Action::Call(controller, Command::FenceBroker(FOLLOWER)));
@@ -105,14 +105,14 @@ fn v6_a_broker_that_has_not_heard_the_news() {
 }
 
 #[test]
-fn v15_a_partition_whose_leader_is_gone() {
+fn v15_is_unmet_while_a_partitions_leader_is_down() {
     let mut sim = at_rest();
     act(&mut sim, Action::Crash(LEADER, Loss::Nothing));
     assert_eq!(goal(&sim, &[LEADER]), Some(Goal::V15));
 }
 
 #[test]
-fn v7_v8_a_follower_that_cannot_fetch_leaves_the_isr() {
+fn v7_v8_are_unmet_when_a_follower_cannot_fetch_and_leaves_the_isr() {
     let mut sim = at_rest();
     act(&mut sim, Action::Cut(Link { from: FOLLOWER, to: LEADER }));
     send(&mut sim);
@@ -121,7 +121,7 @@ fn v7_v8_a_follower_that_cannot_fetch_leaves_the_isr() {
 }
 
 #[test]
-fn v9_v12_a_record_on_its_way_to_the_followers() {
+fn v9_v12_are_unmet_while_a_record_is_being_replicated() {
     let mut sim = at_rest();
     send(&mut sim);
     assert!(comes_to(&mut sim, &[], Goal::V9, Span::secs(1)));
@@ -130,7 +130,7 @@ fn v9_v12_a_record_on_its_way_to_the_followers() {
 
 /// Source: `Sender.runOnce`, `TransactionManager.InitProducerIdHandler`.
 #[test]
-fn v10_a_producer_without_a_producer_id_is_excused_while_a_broker_that_is_not_healed_listens_to_it() {
+fn v10_excuses_a_producer_without_an_id_while_it_is_connected_to_an_unhealed_broker() {
     let mut sim = at_rest();
     act(&mut sim, Action::Crash(PRODUCER, Loss::Nothing));
     act(&mut sim, Action::Start(PRODUCER));
@@ -154,7 +154,7 @@ fn is_connected(sim: &Sim) -> bool {
 
 /// The same case, but the producer has a producer ID.
 #[test]
-fn v10_a_producer_with_a_producer_id_gives_up() {
+fn v10_expects_a_producer_with_an_id_to_give_up() {
     let mut sim = at_rest();
     let brokers = [1, 2, 3].map(NodeId::broker);
     send(&mut sim);
@@ -165,7 +165,7 @@ fn v10_a_producer_with_a_producer_id_gives_up() {
 }
 
 #[test]
-fn v10_a_record_that_waits_in_its_producer() {
+fn v10_is_unmet_while_a_record_waits_in_its_producer() {
     let mut sim = at_rest();
     act(&mut sim, Action::Cut(Link { from: PRODUCER, to: LEADER }));
     send(&mut sim);
@@ -173,7 +173,7 @@ fn v10_a_record_that_waits_in_its_producer() {
 }
 
 #[test]
-fn c14_a_consumer_that_is_down_or_behind() {
+fn c14_is_unmet_while_a_consumer_is_down_or_behind() {
     let mut sim = at_rest();
     let mut dead = sim.clone();
     act(&mut dead, Action::Crash(CONSUMER, Loss::Nothing));
@@ -195,7 +195,7 @@ fn in_group(consumers: usize, change: impl Fn(&mut Genesis)) -> Sim {
 
 /// Source: KIP-62: a dead member is detected when its session expires.
 #[test]
-fn v18_a_partition_of_a_member_that_is_gone() {
+fn v18_is_unmet_while_a_departed_member_owns_a_partition() {
     let mut sim = in_group(2, |_| {});
     act(&mut sim, Action::Call(PRODUCER, Command::SetRate { interval: Span::ZERO }));
     pass(&mut sim, Span::secs(5));
@@ -209,7 +209,7 @@ fn v18_a_partition_of_a_member_that_is_gone() {
 
 /// Source: KIP-207; `Partition.fetchOffsetForTimestamp`, `OFFSET_NOT_AVAILABLE`.
 #[test]
-fn a_member_waits_in_vain_for_the_end_of_a_log_that_cannot_be_committed() {
+fn a_member_cannot_list_the_log_end_while_the_log_cannot_be_committed() {
     let mut sim = in_group(1, |genesis| {
         genesis.topics[0].min_insync_replicas = Some(3);
         genesis.topics[0].partitions = 1;
@@ -233,7 +233,7 @@ fn a_member_waits_in_vain_for_the_end_of_a_log_that_cannot_be_committed() {
 /// registration, a duplicated request from the current one takes it back with a new broker epoch, and the broker never
 /// finds out.
 #[test]
-fn a_broker_that_was_registered_behind_its_back_is_started_again() {
+fn a_broker_whose_registration_was_replaced_without_its_knowledge_is_restarted() {
     let mut sim = at_rest();
     act(&mut sim, Action::Crash(FOLLOWER, Loss::Nothing));
     pass(&mut sim, Span::secs(15));

@@ -70,7 +70,7 @@ faults! {
 
 /// This fault only replaces brokers' disks. Voters' disks are replaced by the `voters` fault.
 #[test]
-fn f7_leaves_the_disks_of_controllers_alone() {
+fn f7_does_not_replace_controller_disks() {
     let of_controller =
         |note: &Note| matches!(note, Note::DiskReplaced { node, .. } if node.kind() != NodeKind::Broker);
     assert!(!notes_of(Fault::ReplaceDisk, 4).iter().any(of_controller));

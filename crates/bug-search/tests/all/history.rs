@@ -133,14 +133,14 @@ fn good() -> Case {
 }
 
 #[test]
-fn a_good_history_breaks_nothing() {
+fn a_valid_history_violates_no_invariant() {
     assert_eq!(good().within_the_storm(), None);
     assert_eq!(good().judged(), None);
 }
 
 /// Source: Jepsen, lost-write; `replication_test.py`: acknowledged records are a subset of consumed records.
 #[test]
-fn c1_an_acknowledged_record_that_is_gone() {
+fn c1_detects_a_lost_acknowledged_record() {
     let lost =
         || Case::default().push(HistoryEvent::Crashed).sent(ALICE, 0..2).committed(2).acked(ALICE, 0, 0);
     assert_eq!(lost().log(&[(ALICE, 0)]).judged(), Some(ClientInvariant::C1));
@@ -165,7 +165,7 @@ fn no_invariant_applies_once_the_guarantees_are_void() {
 
 /// Source: Jepsen, G1a.
 #[test]
-fn c2_a_record_that_was_refused_and_is_read() {
+fn c2_detects_a_read_of_a_rejected_record() {
     let refused = |case: Case| case.failed(ALICE, 0, Some(ErrorCode::NotEnoughReplicas));
     let sent = || Case::default().sent(ALICE, 0..1).committed(1);
     let read = |case: Case| case.read(READER, 0, written(0, ALICE, 0));
@@ -176,7 +176,7 @@ fn c2_a_record_that_was_refused_and_is_read() {
 
 /// Source: KAFKA-13574. NOT_LEADER_OR_FOLLOWER leaves the outcome unknown, as does any rejection of a retry.
 #[test]
-fn c2_does_not_count_what_may_have_been_written() {
+fn c2_ignores_records_that_may_have_been_written() {
     let read = |case: Case| case.read(READER, 0, written(0, ALICE, 0));
     let sent = || Case::default().sent(ALICE, 0..1).committed(1);
     let moved = sent().failed(ALICE, 0, Some(ErrorCode::NotLeaderOrFollower));
@@ -190,7 +190,7 @@ fn c2_does_not_count_what_may_have_been_written() {
 
 /// Source: Jepsen, inconsistent offsets.
 #[test]
-fn c3_two_consumers_that_read_different_records() {
+fn c3_detects_two_consumers_that_read_different_records() {
     let case = Case::default().sent(ALICE, 0..1).sent(BOB, 0..1).committed(1);
     let case = case.read(READER, 0, written(0, ALICE, 0)).read(OTHER, 0, written(1, BOB, 0));
     assert_eq!(case.within_the_storm(), Some(ClientInvariant::C3));
@@ -198,7 +198,7 @@ fn c3_two_consumers_that_read_different_records() {
 
 /// Source: Jepsen, duplicate; KIP-98.
 #[test]
-fn c4_a_retry_that_was_written_twice() {
+fn c4_detects_a_retry_that_was_written_twice() {
     let retried = |idempotent| {
         let case = Case::default().send(ALICE, 0..1, Acks::All, idempotent).again(ALICE, 0);
         case.committed(2).acked(ALICE, 0, 1).log(&[(ALICE, 0), (ALICE, 0)])
@@ -211,7 +211,7 @@ fn c4_a_retry_that_was_written_twice() {
 /// Source: `TransactionManager.startSequencesAtBeginning`. A new epoch renumbers only the batches that have a sequence
 /// number but no response.
 #[test]
-fn c4_holds_of_all_but_the_batches_that_were_in_flight_when_a_new_epoch_began() {
+fn c4_exempts_only_batches_that_were_in_flight_at_an_epoch_bump() {
     let renumbered = |producer| HistoryEvent::Renumbered(producer, ORDERS);
     let sent = || Case::default().send(ALICE, 0..1, Acks::All, true);
     let twice = |case: Case| case.committed(2).log(&[(ALICE, 0), (ALICE, 0)]).judged();
@@ -228,7 +228,7 @@ fn c4_holds_of_all_but_the_batches_that_were_in_flight_when_a_new_epoch_began() 
 
 /// Source: Jepsen, poll-skip and nonmonotonic-poll.
 #[test]
-fn c5_a_consumer_that_skips_or_goes_back() {
+fn c5_detects_a_consumer_that_skips_or_rewinds() {
     let read = |offsets: [u64; 2]| {
         let case = Case::default().sent(ALICE, 0..3).committed(3);
         let read = |case: Case, offset: u64| case.read(READER, offset, written(0, ALICE, offset as u32));
@@ -242,14 +242,14 @@ fn c5_a_consumer_that_skips_or_goes_back() {
 
 /// Source: DeleteRecords: records below the log start offset can no longer be read.
 #[test]
-fn c5_lets_a_consumer_skip_what_was_deleted() {
+fn c5_lets_a_consumer_skip_deleted_records() {
     let case = Case::default().sent(ALICE, 0..3).committed(3).push(HistoryEvent::Deleted(ORDERS, Offset(2)));
     assert_eq!(case.read(READER, 2, written(0, ALICE, 2)).within_the_storm(), None);
 }
 
 /// Source: Jepsen, nonmonotonic-send.
 #[test]
-fn c6_a_later_batch_that_comes_first() {
+fn c6_detects_reordered_batches() {
     let case = Case::default().sent(ALICE, 0..1).acked(ALICE, 0, 5).sent(ALICE, 1..2).acked(ALICE, 1, 3);
     assert_eq!(case.within_the_storm(), Some(ClientInvariant::C6));
     let overlapping =
@@ -259,21 +259,21 @@ fn c6_a_later_batch_that_comes_first() {
 
 /// Source: `Partition.fetchRecords`: a consumer reads up to the high watermark.
 #[test]
-fn c7_a_record_above_every_high_watermark() {
+fn c7_detects_a_read_above_every_high_watermark() {
     let case = Case::default().sent(ALICE, 0..1).read(READER, 0, written(0, ALICE, 0));
     assert_eq!(case.within_the_storm(), Some(ClientInvariant::C7));
 }
 
 /// Source: v3.5 TLA+, ConsistentRead.
 #[test]
-fn c7_a_record_that_was_read_and_is_gone() {
+fn c7_detects_a_record_that_was_read_and_then_lost() {
     let case = Case::default().send(ALICE, 0..1, Acks::One, false).committed(1);
     assert_eq!(case.read(READER, 0, written(0, ALICE, 0)).log(&[]).judged(), Some(ClientInvariant::C7));
 }
 
 /// Source: openraft's oracle, read-your-writes.
 #[test]
-fn c8_a_consumer_that_finds_another_record_where_one_was_acknowledged() {
+fn c8_detects_a_different_record_at_an_acknowledged_offset() {
     let case = Case::default().sent(ALICE, 0..1).sent(BOB, 0..1).committed(1).acked(ALICE, 0, 0);
     assert_eq!(case.read(READER, 0, written(1, BOB, 0)).within_the_storm(), Some(ClientInvariant::C8));
     let before = Case::default().sent(ALICE, 0..1).sent(BOB, 0..1).committed(1);
@@ -283,14 +283,14 @@ fn c8_a_consumer_that_finds_another_record_where_one_was_acknowledged() {
 
 /// Source: `ProduceResponse.baseOffset`.
 #[test]
-fn c9_an_acknowledgement_with_the_wrong_offset() {
+fn c9_detects_an_acknowledgement_with_the_wrong_offset() {
     let case = Case::default().sent(ALICE, 0..1).sent(BOB, 0..1).committed(2).acked(ALICE, 0, 0);
     assert_eq!(case.log(&[(BOB, 0), (ALICE, 0)]).judged(), Some(ClientInvariant::C9));
 }
 
 /// Source: linearizability of an append-only list.
 #[test]
-fn c10_a_batch_that_comes_before_what_was_known_when_it_was_sent() {
+fn c10_detects_a_batch_placed_before_records_seen_when_it_was_sent() {
     let acked = Case::default().sent(BOB, 0..1).acked(BOB, 0, 5).sent(ALICE, 0..1).acked(ALICE, 0, 3);
     assert_eq!(acked.within_the_storm(), Some(ClientInvariant::C10));
     let read = Case::default().sent(BOB, 0..1).committed(1).read(READER, 0, written(0, BOB, 0));
@@ -299,7 +299,7 @@ fn c10_a_batch_that_comes_before_what_was_known_when_it_was_sent() {
 
 /// Source: openraft's oracle, phantom value.
 #[test]
-fn c10_a_record_that_nobody_sent() {
+fn c10_detects_a_record_that_was_never_sent() {
     let phantom = || Case::default().sent(ALICE, 0..1).committed(1).read(READER, 0, written(0, ALICE, 7));
     assert_eq!(phantom().within_the_storm(), Some(ClientInvariant::C10));
     assert_eq!(Case::default().log(&[(BOB, 0)]).judged(), Some(ClientInvariant::C10));
@@ -309,7 +309,7 @@ fn c10_a_record_that_nobody_sent() {
 
 /// Source: KIP-320: the log was truncated below the consumer's position and has since grown again.
 #[test]
-fn c11_a_position_that_is_used_again_after_a_truncation() {
+fn c11_detects_a_position_that_is_reused_after_a_truncation() {
     let case = |start| {
         let case = Case::default().led(0, 0).sent(ALICE, 0..1).sent(BOB, 0..2).committed(2);
         let case = case.read(READER, 0, written(0, ALICE, 0)).led(1, start);
@@ -334,14 +334,14 @@ fn c11_holds_after_an_unclean_election_where_positions_are_validated() {
 
 /// Source: `replication_test.py`, clean bounces.
 #[test]
-fn c12_a_record_that_a_controlled_shutdown_lost() {
+fn c12_detects_a_record_lost_in_a_controlled_shutdown() {
     let case = Case::default().sent(ALICE, 0..1).committed(1).acked(ALICE, 0, 0).push(HistoryEvent::ShutDown);
     assert_eq!(case.log(&[]).judged(), Some(ClientInvariant::C12));
 }
 
 /// Source: Jepsen: an operation with an unknown outcome happened either once or not at all.
 #[test]
-fn c13_a_batch_of_unknown_fate_that_is_there_twice() {
+fn c13_detects_a_duplicated_batch_with_an_unknown_outcome() {
     let unknown = || Case::default().sent(ALICE, 0..1).failed(ALICE, 0, None);
     assert_eq!(unknown().log(&[(ALICE, 0), (ALICE, 0)]).judged(), Some(ClientInvariant::C13));
     assert_eq!(unknown().log(&[(ALICE, 0)]).judged(), None);
@@ -354,7 +354,7 @@ fn c13_a_batch_of_unknown_fate_that_is_there_twice() {
 
 /// Source: Jepsen, unseen.
 #[test]
-fn c14_an_acknowledged_record_that_a_consumer_never_read() {
+fn c14_detects_an_acknowledged_record_that_a_consumer_never_read() {
     let case = || Case::default().sent(ALICE, 0..1).committed(1).acked(ALICE, 0, 0).log(&[(ALICE, 0)]);
     assert_eq!(case().readers(&[READER]).judged(), Some(ClientInvariant::C14));
     let read = case().read(READER, 0, written(0, ALICE, 0));
@@ -363,7 +363,7 @@ fn c14_an_acknowledged_record_that_a_consumer_never_read() {
 
 /// Source: `replication_test.py`. This uses a real run with all of its client operations.
 #[test]
-fn the_history_of_a_run_holds_what_its_clients_saw() {
+fn the_history_of_a_run_records_what_its_clients_saw() {
     let drawn = draw(3, Preset::find("one-partition").expect("a preset"));
     let run = Run::play(drawn).expect("a valid genesis");
     let has =

@@ -32,7 +32,7 @@ fn first_mismatch(switches: &[(&str, &str)], seeds: std::ops::Range<u64>) -> Opt
 const ANY_EPOCH: (&str, &str) = ("fetch_checks_leader_epoch", "off");
 
 #[test]
-fn every_step_of_a_correct_run_is_one_of_the_model() {
+fn every_step_of_a_correct_run_is_allowed_by_the_model() {
     let runs: Vec<Run> = (0..44).map(|seed| run(seed, &[])).collect();
     assert!(runs.iter().all(|run| run.mismatch().is_none()));
     let steps: u64 = runs.iter().filter_map(Run::refinement).map(|model| model.steps()).sum();
@@ -157,7 +157,7 @@ impl CheckedRun {
 /// Source: `UnifiedLog.maybeUpdateHighWatermark`: a follower adopts its leader's high watermark, even a lower one.
 /// `Partition.createLog`: a restart restores the checkpointed one.
 #[test]
-fn a_restart_may_recall_a_high_watermark_that_the_leader_has_not_reached() {
+fn a_restart_may_restore_a_high_watermark_that_the_leader_has_not_reached() {
     let genesis = Scenario::parse(LEFT).expect("a scenario").genesis;
     let mut held = CheckedRun { sim: Sim::new(genesis).expect("a cluster"), model: Refinement::default() };
     let left = NodeId::broker(1);

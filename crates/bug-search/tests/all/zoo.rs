@@ -18,20 +18,20 @@ fn missed(part: usize) -> Vec<&'static str> {
 
 /// Source: every entry names its Kafka issue or KIP.
 #[test]
-fn bugs_that_few_seeds_show_are_found_first_half() {
+fn bugs_that_need_few_seeds_are_found_first_half() {
     assert_eq!(missed(0), [""; 0]);
 }
 
 /// Source: every entry names its Kafka issue or KIP.
 #[test]
-fn bugs_that_few_seeds_show_are_found_second_half() {
+fn bugs_that_need_few_seeds_are_found_second_half() {
     assert_eq!(missed(1), [""; 0]);
 }
 
 /// A bug must come from its release and switches: without them, its search profile finds nothing.
 /// Source: 4.2 has none of the bugs.
 #[test]
-fn the_same_seeds_show_nothing_in_the_release_without_the_bugs() {
+fn the_same_seeds_find_nothing_in_a_release_without_the_bugs() {
     let sound = |bug: &Bug| Bug { release: Release::default(), switches: &[], ..*bug };
     let few = BUGS.iter().filter(|bug| matches!(bug.reach, Reach::Seeds(seeds) if seeds <= 20));
     let shown = few.filter(|bug| sound(bug).search(0, 5) != Ok(None));

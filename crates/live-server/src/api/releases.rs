@@ -113,7 +113,7 @@ mod tests {
 
     /// Source: KIP-896 removed old versions in 4.0.
     #[test]
-    fn a_release_has_the_versions_of_its_time() {
+    fn each_release_supports_its_own_api_versions() {
         let of = |key, release| versions(key, release, Mode::KRaft);
         assert_eq!(of(ApiKey::Produce, Release::V2_8), Some((0, 9)));
         assert_eq!(of(ApiKey::Fetch, Release::V3_4), Some((0, 13)));

@@ -15,7 +15,7 @@ use kraftscope_tutorials::{CHAPTERS, Lesson};
 use kraftscope_words::Lang;
 
 #[test]
-fn every_card_of_every_lesson_is_a_sound_film() {
+fn every_lesson_card_renders_valid_beats() {
     let mut findings = Findings::default();
     for chapter in CHAPTERS {
         let lesson = chapter.lesson(Lang::English).unwrap();
@@ -45,16 +45,16 @@ fn random_faults(mode: Mode) {
 }
 
 #[test]
-fn random_faults_in_kraft_mode_make_sound_films() {
+fn random_faults_in_kraft_mode_render_valid_beats() {
     random_faults(Mode::KRaft);
 }
 
 #[test]
-fn random_faults_in_zookeeper_mode_make_sound_films() {
+fn random_faults_in_zookeeper_mode_render_valid_beats() {
     random_faults(Mode::ZooKeeper);
 }
 
 #[test]
-fn random_faults_in_kafkaraft_mode_make_sound_films() {
+fn random_faults_in_kafkaraft_mode_render_valid_beats() {
     random_faults(Mode::KafkaRaft);
 }

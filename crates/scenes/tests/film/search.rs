@@ -9,7 +9,7 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::time::Time;
 
 #[test]
-fn the_beats_before_a_position_are_the_last_of_those_from_the_start() {
+fn searching_backwards_finds_the_same_beats_as_searching_forwards() {
     for mode in Mode::ALL {
         let (history, (_, until)) = with_faults(mode, 1);
         for subject in Subject::all(&history.sim().view(0), 1) {

@@ -46,7 +46,7 @@ fn a_zookeeper_session_has_the_length_of_its_setting() {
 }
 
 #[test]
-fn a_write_that_a_scene_does_not_show_has_not_stalled() {
+fn a_write_outside_the_scene_is_not_reported_as_stalled() {
     let genesis = SMALL.replace("partitions 1", "partitions 2");
     for scene in [PARTITION, "quorum", "log orders-0"] {
         let script = "send producer-1 orders-1 - 1; run 1s; send producer-1 orders a; run 1s; send producer-1 orders b; run 1s";
@@ -84,7 +84,7 @@ fn acks_0_has_no_acknowledgement() {
 }
 
 #[test]
-fn a_power_loss_shows_the_records_that_it_takes() {
+fn a_power_loss_shows_the_lost_records() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
     play(&mut history, "send producer-1 orders-0 - 2; run 100ms");
     let beats = story(&mut history, PARTITION, "crash broker-2 unflushed");
@@ -166,7 +166,7 @@ fn only_a_repeated_write_is_a_retry() {
 }
 
 #[test]
-fn the_crown_goes_to_where_the_new_leader_ends_up() {
+fn the_crown_moves_to_the_new_leaders_final_position() {
     for mode in [Mode::KRaft, Mode::ZooKeeper] {
         let mut history = cluster(mode, 1, SMALL);
         let beats = story(&mut history, PARTITION, "crash broker-1; until note BecameLeader");
@@ -177,7 +177,7 @@ fn the_crown_goes_to_where_the_new_leader_ends_up() {
 }
 
 #[test]
-fn a_timer_is_drawn_while_it_is_waited_for_and_not_in_the_beats_between() {
+fn a_timer_is_drawn_only_in_beats_that_wait_for_it() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
     for beat in story(&mut history, PARTITION, "crash broker-3; send producer-1 orders-0; until acked > 0") {
         let last = frame(&mut history, PARTITION, &beat, 1.0);

@@ -437,7 +437,7 @@ mod tests {
     /// Source: `AbstractCoordinator.markCoordinatorUnknown`. Otherwise a late JoinGroup response would trigger a
     /// SyncGroup with no coordinator to send it to.
     #[test]
-    fn a_classic_member_that_loses_its_coordinator_waits_for_nothing_there() {
+    fn a_classic_member_that_loses_its_coordinator_drops_its_pending_requests() {
         let mut membership = joining();
         membership.lose_coordinator(&Settings::default(), Time(1), &mut Out::default());
         assert_eq!(membership.asked, [(Correlation(3), GroupRequest::Find)]);
@@ -446,7 +446,7 @@ mod tests {
 
     /// Source: `CoordinatorRequestManager.markCoordinatorUnknown`.
     #[test]
-    fn a_member_of_kip_848_that_loses_its_coordinator_still_hears_its_answers() {
+    fn a_kip_848_member_that_loses_its_coordinator_still_handles_its_responses() {
         let mut membership = joining();
         let settings = Settings { group_protocol: GroupProtocol::Consumer, ..Settings::default() };
         membership.lose_coordinator(&settings, Time(1), &mut Out::default());

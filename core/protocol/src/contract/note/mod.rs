@@ -69,7 +69,7 @@ mod tests {
     use alloc::vec::Vec;
 
     #[test]
-    fn a_note_is_known_by_the_name_of_its_variant() {
+    fn a_note_is_named_after_its_variant() {
         let fenced = Note::BrokerFenced {
             broker: NodeId::broker(2),
             silent: Span::secs(9),
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_on_the_timeline_but_does_not_stop_it() {
+    fn a_vote_is_on_the_timeline_but_is_not_notable() {
         let (candidate, epoch) = (NodeId::controller(1), LeaderEpoch(1));
         let row = Note::VoteGranted { candidate, epoch, pre_vote: false }.row();
         assert_eq!((row.lane, row.notable), (Some(Lane::Elections), false));
@@ -90,7 +90,7 @@ mod tests {
 
     /// Source: a replica in a Raft group becomes leader only through its group's votes.
     #[test]
-    fn a_leader_has_another_source_where_its_group_elects_it() {
+    fn a_raft_group_election_cites_a_different_source() {
         let (partition, epoch) = (TopicPartition::default(), LeaderEpoch(1));
         let led = Note::BecameLeader { partition, epoch, epoch_start: Offset(0), hw: Offset(0) };
         assert_eq!(led.row().source(Mode::KRaft), "Partition.makeLeader");
@@ -100,7 +100,7 @@ mod tests {
     /// Source: `ConfigurationControlManager` is part of the KRaft controller; before KRaft, `AdminZkClient` wrote
     /// znodes.
     #[test]
-    fn the_controller_of_the_zookeeper_era_has_its_own_classes() {
+    fn the_zookeeper_controller_cites_its_own_classes() {
         let allowed = Note::ShutdownAllowed { broker: NodeId::broker(1) };
         assert_eq!(allowed.row().source(Mode::ZooKeeper), "KafkaController.doControlledShutdown");
         assert_eq!(allowed.row().source(Mode::KRaft), "KIP-631, BrokerHeartbeatManager");

@@ -255,7 +255,7 @@ mod tests {
     /// Source: `GroupMetadataManager.classicGroupSyncToClassicGroup`, `setAndPropagateAssignment` in its
     /// `appendFuture`; `GroupCoordinator.doSyncGroup` before 4.0.
     #[test]
-    fn a_group_is_stable_when_its_assignment_is_committed_and_not_before() {
+    fn a_group_becomes_stable_only_when_its_assignment_is_committed() {
         let mut out = Out::default();
         let mut group = syncing(&mut out);
         group.on_stored(Time(2), ErrorCode::None, &Settings::default(), &mut out);
@@ -267,7 +267,7 @@ mod tests {
     /// Source: `GroupMetadataManager.classicGroupSyncToClassicGroup`, `resetAndPropagateAssignmentWithError` in its
     /// `appendFuture`.
     #[test]
-    fn members_join_again_when_their_assignment_could_not_be_committed() {
+    fn members_rejoin_if_their_assignment_could_not_be_committed() {
         let mut out = Out::default();
         let mut group = syncing(&mut out);
         let error = ErrorCode::CoordinatorNotAvailable;

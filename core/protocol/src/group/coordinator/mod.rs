@@ -394,7 +394,7 @@ mod tests {
     /// Source: `CoordinatorRuntime.CoordinatorWriteEvent`, `CoordinatorReadEvent`: a timeout completes the event, not
     /// the deferred event queue.
     #[test]
-    fn an_answer_waits_for_what_was_written_although_the_writer_has_given_up() {
+    fn a_response_waits_for_an_earlier_write_even_if_that_write_timed_out() {
         let waits = |correlation, required| Deferred {
             required: Offset(required),
             deadline: Time(5),
@@ -415,7 +415,7 @@ mod tests {
 
     /// Source: `CoordinatorLoaderImpl` reads to the log end, and the deferred event queue is empty afterwards.
     #[test]
-    fn an_answer_that_writes_nothing_may_tell_what_was_loaded_and_is_not_committed() {
+    fn a_read_only_response_may_expose_loaded_but_uncommitted_state() {
         let shard = Shard { loaded: Offset(7), ..Shard::default() };
         assert_eq!(shard.required(None, false), None, "as Kafka");
         assert_eq!(shard.required(None, true), Some(Offset(7)), "without the hole");

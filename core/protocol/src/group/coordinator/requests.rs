@@ -397,7 +397,7 @@ mod tests {
 
     /// Source: `GroupMetadataManager.groupMetadataTopicPartitionCount`, read once at startup.
     #[test]
-    fn a_broker_on_zookeeper_looks_for_no_group_in_another_partition() {
+    fn a_zookeeper_mode_broker_does_not_look_up_a_group_in_the_wrong_partition() {
         let image = first_partition_only();
         let settings = Arc::new(Settings { offsets_topic_num_partitions: 2, ..Settings::default() });
         let group = Text::new("billing").expect("a name");

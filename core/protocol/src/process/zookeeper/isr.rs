@@ -159,14 +159,14 @@ mod tests {
 
     /// Source: `ReplicaManager.maybePropagateIsrChanges`: more than `IsrChangePropagationBlackOut`.
     #[test]
-    fn isr_changes_are_published_when_nothing_has_changed_for_more_than_five_seconds() {
+    fn isr_changes_are_published_after_five_seconds_without_a_change() {
         assert!(!is_due(105, 100, 90));
         assert!(is_due(106, 100, 90));
     }
 
     /// Source: `ReplicaManager.maybePropagateIsrChanges`: more than `IsrChangePropagationInterval`.
     #[test]
-    fn isr_changes_that_do_not_end_are_published_after_more_than_a_minute() {
+    fn continuous_isr_changes_are_published_after_a_minute() {
         assert!(!is_due(160, 159, 100));
         assert!(is_due(161, 160, 100));
     }

@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_size_switches_only_the_defaults() {
+    fn setting_a_record_size_changes_only_the_defaults() {
         let mut settings = Settings::default();
         assert_eq!(settings.set("log.segment.bytes", "7"), Ok(()));
         assert_eq!(settings.set(RECORD_BYTES, "100"), Ok(()));

@@ -214,7 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_crowd_has_room_for_every_broker() {
+    fn a_node_list_has_room_for_every_broker() {
         let crowd: NodeVec = (1..=50).map(NodeId::broker).collect();
         assert_eq!((crowd.len(), crowd.iter().count()), (50, 50));
         assert_eq!(

@@ -155,7 +155,7 @@ mod tests {
     use alloc::string::ToString;
 
     #[test]
-    fn every_number_is_read_back_as_the_node_that_it_names() {
+    fn every_node_number_round_trips() {
         type Make = fn(u16) -> NodeId;
         let kinds: [(&str, Make); 5] = [
             ("broker", NodeId::broker),
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn brokers_stand_in_the_order_of_their_numbers() {
+    fn brokers_are_ordered_by_number() {
         let ids = [0, 1, 99, 100, 1001, 29_999].map(NodeId::broker);
         assert!(ids.is_sorted() && ids.iter().all(|id| id.kind() == NodeKind::Broker));
     }

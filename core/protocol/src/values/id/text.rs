@@ -175,7 +175,7 @@ mod tests {
 
     /// Source: `Topic.MAX_NAME_LENGTH`.
     #[test]
-    fn a_text_of_any_length_is_read_back_and_one_that_is_too_long_is_refused() {
+    fn texts_round_trip_up_to_the_maximum_length_and_longer_ones_are_rejected() {
         for length in [0, 1, 22, 23, 24, 25, 249, 280] {
             let text = "x".repeat(length);
             let read = Text::new(&text).map(|text| String::from(text.as_str()));
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn long_texts_are_equal_and_in_order_whichever_came_first() {
+    fn long_texts_compare_by_content_regardless_of_interning_order() {
         let text =
             |end: &str| Text::new(&format!("a-name-that-is-longer-than-its-room-{end}")).expect("it fits");
         let (later, sooner) = (text("b"), text("a"));

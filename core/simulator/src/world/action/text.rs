@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn an_action_reads_back_as_it_was_printed() {
+    fn an_action_round_trips_through_text() {
         let lines = [
             "crash broker-1",
             "crash controller-2 unflushed",
@@ -363,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_line_says_what_was_expected() {
+    fn an_invalid_line_reports_what_was_expected() {
         let error = |line| parse(line, &names(), NodeId::controller(1)).expect_err("is refused");
         assert!(error("explode broker-1").contains("is not an action"));
         assert!(error("crash toaster-1").contains("is not a node name"));
