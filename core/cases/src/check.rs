@@ -220,7 +220,7 @@ ok
 ";
 
     fn error(text: &str) -> (u32, String) {
-        let error = check(text).expect_err("is refused");
+        let error = check(text).expect_err("the input is invalid");
         (error.line, error.message)
     }
 

@@ -320,7 +320,7 @@ mod tests {
 
     fn refused(text: &str) -> String {
         let fits = Command::parse(1, text).and_then(|command| command.fits(VERBS));
-        fits.expect_err("is refused")
+        fits.expect_err("the input is invalid")
     }
 
     #[test]

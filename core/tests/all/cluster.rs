@@ -89,7 +89,7 @@ impl Watched {
             if self.sim.now() >= end {
                 return false;
             }
-            assert!(self.sim.step_into(&mut self.step), "something always happens");
+            assert!(self.sim.step_into(&mut self.step), "there is always a next event");
             self.look();
         }
         true

@@ -9,15 +9,15 @@ use kraftscope_core::time::Span;
 
 fn with(pairs: &[(&str, &str)]) -> Settings {
     let mut settings = Settings::default();
-    pairs.iter().for_each(|(key, value)| settings.set(key, value).expect("a legal value"));
+    pairs.iter().for_each(|(key, value)| settings.set(key, value).expect("a valid value"));
     settings
 }
 
 fn refused(key: &str, value: &str, expected: Expect) {
     let mut settings = Settings::default();
-    let error = settings.set(key, value).expect_err("an illegal value");
+    let error = settings.set(key, value).expect_err("an invalid value");
     expected.assert_eq(&error.to_string());
-    assert_eq!(settings, Settings::default(), "a refused value changes nothing");
+    assert_eq!(settings, Settings::default(), "a rejected value changes nothing");
 }
 
 fn warned(pairs: &[(&str, &str)], replication_factor: u32) -> Vec<Warning> {
@@ -163,7 +163,7 @@ fn every_setting_has_its_current_kafka_default() {
 /// Source: KIP-1030 raised the default of `linger.ms` from 0 to 5 in 4.0.
 #[test]
 fn linger_is_zero_in_3_9_and_five_from_4_0_on() {
-    let linger = find("linger.ms").expect("in the table");
+    let linger = find("linger.ms").expect("the setting is in the table");
     let defaults = Release::KRAFT.map(|release| linger.default_of(release));
     assert_eq!((defaults[0], &defaults[1..]), (Value::Number(0), &[Value::Number(5); 5][..]));
 }
@@ -180,7 +180,7 @@ fn every_default_round_trips_through_text() {
     let mut copy = Settings::default();
     for setting in settings() {
         let text = setting.default_of(Release::default()).to_string();
-        copy.set(setting.key, &text).expect("a default is legal");
+        copy.set(setting.key, &text).expect("a default is valid");
     }
     // For a few settings, it matters that the default was set explicitly.
     let (enable_idempotence, explicit_defaults) = (EnableIdempotence::Explicit(true), copy.explicit_defaults);
@@ -268,7 +268,7 @@ fn retention_can_be_set_in_several_units() {
     let changed = with(&written).changed();
     let wanted = [("log.segment.bytes", "50"), ("log.roll.ms", "7200000"), ("log.retention.ms", "3600000")];
     assert_eq!(changed, wanted.map(|(key, value)| (key, String::from(value))));
-    assert_eq!(with(&[("retention.ms", "-1")]).log_retention.0, i32::MAX as u32, "-1 keeps all");
+    assert_eq!(with(&[("retention.ms", "-1")]).log_retention.0, i32::MAX as u32, "-1 means unlimited");
 }
 
 /// Source: `ConfigDef.Range.ensureValid`.
@@ -300,7 +300,7 @@ fn the_lower_bound_is_inclusive() {
 /// cluster would loop forever at one instant.
 #[test]
 fn a_bound_that_kafka_does_not_check_is_marked_as_a_simulator_limit() {
-    let bound = |key| find(key).expect("in the table").bound;
+    let bound = |key| find(key).expect("the setting is in the table").bound;
     assert_eq!(bound("replica.lag.time.max.ms"), Bound::Simulator);
     assert_eq!(bound("broker.heartbeat.interval.ms"), Bound::Simulator);
     assert_eq!(bound("max.in.flight.requests.per.connection"), Bound::Kafka);

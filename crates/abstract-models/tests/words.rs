@@ -6,7 +6,7 @@ use kraftscope_models::run::{Search, Subject};
 use kraftscope_models::spec::{Size, Spec};
 
 fn check(subject: Subject, size: Size, promise: usize, expected: Expect) {
-    let mut search = Search::new(subject, size, Limits::default()).expect("a size that fits");
+    let mut search = Search::new(subject, size, Limits::default()).expect("a supported size");
     while search.advance(1 << 16) {}
     let steps = &search.verdicts()[promise].steps;
     let lines: Vec<String> = steps.iter().map(|(done, state)| format!("{done}\n  {state}\n")).collect();

@@ -261,14 +261,14 @@ mod tests {
         let (sim, id, mut patience) = settled();
         assert!(!patience.is_late(Goal::V8, &sim));
         patience.since[PARTITIONS] = Time::ZERO;
-        assert!(!patience.is_late(Goal::V8, &sim), "ten seconds are not too long");
+        assert!(!patience.is_late(Goal::V8, &sim), "ten seconds is within the deadline");
         let mut later = sim.clone();
         pass(&mut later, Span::secs(390));
         assert!(patience.clone().is_late(Goal::V8, &later));
         assert!(patience.clone().is_late(Goal::V1, &later));
         patience.work.entry(id).or_default().copy = Backlog { all: u64::MAX, left: u64::MAX };
         patience.look(&later, &everybody(&later));
-        assert!(!patience.is_late(Goal::V8, &later), "there was less to copy than before");
+        assert!(!patience.is_late(Goal::V8, &later), "the backlog has shrunk");
     }
 
     /// With a very slow follower, the backlog seen while there is no leader says nothing about the backlog once the
@@ -277,22 +277,23 @@ mod tests {
     fn a_leaderless_partition_does_not_count_as_replicated() {
         let (sim, id, mut patience) = settled();
         let core = everybody(&sim);
-        let leader = truth(&sim).and_then(|image| image.partitions[&id].leader).expect("it leads");
+        let leader =
+            truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let slow = Backlog { all: u64::MAX, left: 5 };
         patience.work.entry(id).or_default().copy = slow;
         let mut away = sim.clone();
         act(&mut away, Action::Crash(leader, Loss::Nothing));
         patience.look(&away, &core);
-        assert_eq!(patience.work[&id].copy, slow, "its leader is down");
+        assert_eq!(patience.work[&id].copy, slow, "the partition's leader is down");
         patience.look(&sim, &core);
-        assert_eq!(patience.work[&id].copy, Backlog { left: 0, ..slow }, "its followers have everything");
+        assert_eq!(patience.work[&id].copy, Backlog { left: 0, ..slow }, "the followers are caught up");
     }
 
     #[test]
     fn a_broker_must_know_what_was_committed_two_seconds_ago() {
         let (sim, _, mut patience) = settled();
         let end = patience.ends[0].1;
-        assert_eq!(patience.known_by_now(sim.now()), None, "it was committed just now");
+        assert_eq!(patience.known_by_now(sim.now()), None, "the record was only just committed");
         let mut later = sim.clone();
         pass(&mut later, MAX_METADATA_DELAY);
         patience.look(&later, &Core::default());
@@ -313,46 +314,62 @@ mod tests {
     #[test]
     fn a_high_watermark_may_wait_for_a_dead_replica_only_outside_the_isr() {
         let (sim, id, mut patience) = settled();
-        let leader = truth(&sim).and_then(|image| image.partitions[&id].leader).expect("it leads");
+        let leader =
+            truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
-        let mut state = found.and_then(|partition| partition.as_leader()).expect("it leads").clone();
+        let mut state =
+            found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
         let (end, lag) = (Offset(u64::MAX), Span::secs(30));
-        assert!(!patience.stands_still(id, &state, end, lag), "all are in the ISR");
+        assert!(!patience.stands_still(id, &state, end, lag), "all replicas are in the ISR");
         let alone: NodeList = [leader].into_iter().collect();
         state.isr = kraftscope_core::replication::IsrState::Committed { isr: alone };
-        assert!(patience.stands_still(id, &state, end, lag), "it was outside before anybody looked");
+        assert!(
+            patience.stands_still(id, &state, end, lag),
+            "the replica left the ISR before the first observation"
+        );
         let before = state.followers.iter().map(|follower| follower.id).chain([leader]).collect();
-        let seen = patience.isrs.get_mut(&id).expect("it was seen");
+        let seen = patience.isrs.get_mut(&id).expect("the ISR was observed");
         let mut fenced = seen.clone();
         seen.change(before, alone, ChangeReason::AlterPartition, Time(11_000_000));
         fenced.change(before, alone, ChangeReason::Fenced, Time(11_000_000));
-        assert!(patience.stands_still(id, &state, end, lag), "it was in time when the leader got its way");
-        assert!(!patience.stands_still(id, &state, end, Span::millis(100)), "it was late");
+        assert!(
+            patience.stands_still(id, &state, end, lag),
+            "the replica was within the lag limit when it was removed"
+        );
+        assert!(
+            !patience.stands_still(id, &state, end, Span::millis(100)),
+            "the replica exceeded the lag limit"
+        );
         patience.isrs.insert(id, fenced);
         assert!(!patience.stands_still(id, &state, end, lag), "a leader does not wait for a fenced replica");
         let unfenced = |follower: &FollowerState| Note::BrokerUnfenced { broker: follower.id };
         let back: Vec<Note> = state.followers.iter().map(unfenced).collect();
         patience.hear(&back, Time(12_000_000));
-        assert!(patience.stands_still(id, &state, end, lag), "it came back, and was in time not long ago");
+        assert!(
+            patience.stands_still(id, &state, end, lag),
+            "the replica is back and was recently caught up"
+        );
     }
 
     /// Source: `Partition.maybeIncrementLeaderHW` (KIP-966) is not called when a topic is reconfigured.
     #[test]
     fn a_high_watermark_may_stay_frozen_only_when_the_minimum_was_lowered() {
         let (sim, id, mut patience) = settled();
-        let leader = truth(&sim).and_then(|image| image.partitions[&id].leader).expect("it leads");
+        let leader =
+            truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
-        let mut state = found.and_then(|partition| partition.as_leader()).expect("it leads").clone();
+        let mut state =
+            found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
         state.frozen = true;
         let (end, lag) = (Offset(u64::MAX), Span::secs(30));
         let isr = patience.isrs[&id].isr;
-        let seen = patience.isrs.get_mut(&id).expect("it was seen");
+        let seen = patience.isrs.get_mut(&id).expect("the ISR was observed");
         seen.change(isr, isr, ChangeReason::AlterPartition, Time(11_000_000));
         assert!(!patience.stands_still(id, &state, end, lag), "the ISR has changed since");
         let key = TopicConfig::MinInsyncReplicas;
         patience.hear(&[Note::TopicConfigured { topic: id.topic, key, value: 1 }], Time(12_000_000));
         assert!(patience.stands_still(id, &state, end, lag));
         state.frozen = false;
-        assert!(!patience.stands_still(id, &state, end, lag), "nothing holds it back");
+        assert!(!patience.stands_still(id, &state, end, lag), "nothing blocks the high watermark");
     }
 }

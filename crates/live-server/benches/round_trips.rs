@@ -64,9 +64,9 @@ fn frame<R: Request>(version: i16, request: &R) -> Vec<u8> {
 
 /// Sends a frame and returns the response without its correlation id.
 fn ask(stream: &mut TcpStream, frame: &[u8]) -> Bytes {
-    stream.write_all(frame).expect("it listens");
+    stream.write_all(frame).expect("the connection is open");
     let mut length = [0; 4];
-    stream.read_exact(&mut length).expect("an answer");
+    stream.read_exact(&mut length).expect("a response");
     let mut answer = vec![0; u32::from_be_bytes(length) as usize];
     stream.read_exact(&mut answer).expect("a complete response");
     let mut answer = Bytes::from(answer);
@@ -75,7 +75,7 @@ fn ask(stream: &mut TcpStream, frame: &[u8]) -> Bytes {
 }
 
 fn connect(address: SocketAddr) -> TcpStream {
-    let stream = TcpStream::connect(address).expect("somebody listens");
+    let stream = TcpStream::connect(address).expect("the server is listening");
     stream.set_nodelay(true).expect("a socket");
     stream
 }
@@ -118,7 +118,7 @@ fn prepare(address: SocketAddr) {
     ask(&mut stream, &frame(4, &request));
     let request = frame(8, &produce(-1));
     let is_written = |mut answer: Bytes| {
-        let told = kafka_protocol::messages::ProduceResponse::decode(&mut answer, 8).expect("an answer");
+        let told = kafka_protocol::messages::ProduceResponse::decode(&mut answer, 8).expect("a response");
         told.responses[0].partition_responses[0].error_code == 0
     };
     while !is_written(ask(&mut stream, &request)) {
@@ -149,7 +149,7 @@ fn measure(address: SocketAddr, kind: &Kind) -> Measured {
             count
         };
         let threads: Vec<_> = (0..CONNECTIONS).map(|number| scope.spawn(move || ask_on(number))).collect();
-        threads.into_iter().map(|thread| thread.join().expect("it counts")).sum::<usize>()
+        threads.into_iter().map(|thread| thread.join().expect("the thread does not panic")).sum::<usize>()
     });
     Measured {
         median: times[times.len() / 2],
@@ -167,7 +167,7 @@ fn main() {
         assert!(address.ip().is_loopback(), "the cluster must be on a loopback address");
         address
     });
-    let live = Live::start("controllers 3\nbrokers 3\n", None, Arc::new(drop)).expect("it starts");
+    let live = Live::start("controllers 3\nbrokers 3\n", None, Arc::new(drop)).expect("the cluster starts");
     let simulated = live.addresses().next().expect("a broker").1;
     [Some(simulated), real].into_iter().flatten().for_each(prepare);
     let ms = |time: Duration| time.as_secs_f64() * 1e3;

@@ -344,7 +344,7 @@ mod tests {
         assert_eq!(header(&broken), Err(code::CORRUPT_MESSAGE));
         assert_eq!(header(&batch[..40]), Err(code::CORRUPT_MESSAGE));
         let two = [batch.clone(), batch].concat();
-        assert_eq!(header(&two), Err(code::INVALID_RECORD), "a produce has one batch for a partition");
+        assert_eq!(header(&two), Err(code::INVALID_RECORD), "a produce request has one batch per partition");
     }
 
     #[test]
@@ -366,7 +366,7 @@ mod tests {
         for (commit, kind) in [(false, 0), (true, 1)] {
             let mut placed = Vec::new();
             place(&txn_marker(producer, commit, 7, 5), (40, 3), &mut placed);
-            assert!(header(&placed).is_err(), "no producer may write it");
+            assert!(header(&placed).is_err(), "producers may not write control batches");
             let set = RecordBatchDecoder::decode(&mut bytes::Bytes::from(placed)).expect("a batch");
             let record = &set.records[0];
             assert!(record.control && record.transactional);

@@ -138,7 +138,7 @@ mod tests {
     fn the_least_recently_used_slot_is_reassigned() {
         let (one, two) = (NodeId::producer(1), NodeId::producer(2));
         let mut client_slots = ClientSlots::new([one, two]);
-        let mut sit = |client: &str| client_slots.of(client, |_| false).expect("there are seats");
+        let mut sit = |client: &str| client_slots.of(client, |_| false).expect("a slot is available");
         assert_eq!([sit("a"), sit("b"), sit("a")], [(one, true), (two, true), (one, false)]);
         assert_eq!([sit("c"), sit("a")], [(two, true), (one, false)]);
     }

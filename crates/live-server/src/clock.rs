@@ -109,7 +109,7 @@ mod tests {
         clock.set(Time(1_000));
         clock.hold(true, Time(2_000));
         assert_eq!((clock.time(Time::ZERO), clock.is_held()), (Time(2_000), true));
-        assert_eq!(clock.time(Time(2_001)), Time(2_001), "it is never before the last event");
+        assert_eq!(clock.time(Time(2_001)), Time(2_001), "the clock is never before the last event");
         assert_eq!(clock.wall_duration(Span::ZERO, Duration::from_secs(1)), Duration::from_secs(1));
         clock.hold(false, Time(2_001));
         assert!(clock.time(Time::ZERO) >= Time(2_001));

@@ -146,7 +146,7 @@ mod tests {
         assert!(fits("[s]b", &one_topic));
         assert!(!fits("[s]b", &one_topic[..8]));
         assert!(fits("[s]b", &[255, 255, 255, 255, 1]), "null");
-        assert!(!fits("[s]b", &[127, 255, 255, 255, 0, 2, b'h', b'i', 1]), "a count that is only claimed");
+        assert!(!fits("[s]b", &[127, 255, 255, 255, 0, 2, b'h', b'i', 1]), "the count exceeds the data");
         assert!(!fits("[s]", &[255, 255, 255, 254]) && !fits("s", &[128, 0]));
         assert!(fits("[s[i]]i", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 1, 0, 0, 0, 9, 0, 0, 0, 7]));
     }
@@ -157,7 +157,7 @@ mod tests {
         assert_eq!(length("i(S(i)t)t", &[0, 0, 0, 9, 2, 3, b'h', b'i', 0, 0, 1, 5, 2, 7, 7, 99]), Some(15));
         assert_eq!((length("?(S)b", &[255, 7]), length("?(S)b", &[1, 2, b'h', 7])), (Some(2), Some(4)));
         assert!(!fits("(S)", &[255, 255, 255, 255, 7]) && !fits("S", &[128]) && !fits("t", &[1, 0, 9]));
-        assert!(!fits("(S)", &[255, 255, 255, 255, 255, 255]), "no number ends there");
+        assert!(!fits("(S)", &[255, 255, 255, 255, 255, 255]), "the varint is not terminated");
     }
 
     #[test]

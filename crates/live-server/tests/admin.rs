@@ -39,7 +39,7 @@ fn old_metadata_versions_list_and_create_topics() {
     }
     wait_for(|| ask(1, &["fresh"]).topics[0].partitions.pop());
 
-    live.act("shutdown broker-3").expect("it runs");
+    live.act("shutdown broker-3").expect("the action is enabled");
     let old = wait_for(|| ask(0, &["orders"]).topics[0].partitions.pop().filter(|it| it.error_code != 0));
     assert_eq!((old.error_code, old.replica_nodes.len()), (9, 2), "REPLICA_NOT_AVAILABLE");
     let newer = ask(1, &["orders"]).topics[0].partitions.remove(0);
@@ -113,7 +113,8 @@ fn exactly_one_of_several_concurrent_requests_creates_a_topic() {
         };
         let threads: Vec<_> =
             addresses.iter().map(|&address| std::thread::spawn(move || race(address))).collect();
-        let created: usize = threads.into_iter().map(|thread| thread.join().expect("no panic")).sum();
+        let created: usize =
+            threads.into_iter().map(|thread| thread.join().expect("the thread does not panic")).sum();
         assert_eq!(created, 5, "{mode}");
         assert_replays(&live.stop());
     }
@@ -139,9 +140,9 @@ fn delete_records_times_out_while_a_live_follower_is_cut_off() {
         let answer: DeleteRecordsResponse = client.ask(ApiKey::DeleteRecords, 2, &request);
         (answer.topics[0].partitions[0].error_code, answer.topics[0].partitions[0].low_watermark)
     };
-    live.act("cut broker-1 broker-2").expect("it runs");
+    live.act("cut broker-1 broker-2").expect("the action is enabled");
     assert_eq!(delete(1, 100).0, 7, "REQUEST_TIMED_OUT");
-    live.act("heal all").expect("it runs");
+    live.act("heal all").expect("the action is enabled");
     assert_eq!(delete(-1, 20_000), (0, 2));
     assert_replays(&live.stop());
 }
@@ -149,8 +150,8 @@ fn delete_records_times_out_while_a_live_follower_is_cut_off() {
 #[test]
 fn a_setting_without_effect_is_reported_once_per_key_and_resource() {
     let (sender, news) = channel();
-    let live =
-        Live::start("brokers 1\n", None, Arc::new(move |it| drop(sender.send(it)))).expect("it starts");
+    let live = Live::start("brokers 1\n", None, Arc::new(move |it| drop(sender.send(it))))
+        .expect("the cluster starts");
     let mut client = Client::to(live.addresses().next().expect("a broker").1, "admin");
     let pairs = [("preallocate", "true"), ("retention.ms", "60000"), ("cleanup.policy", "")];
     let config =

@@ -32,8 +32,8 @@ struct Client(TcpStream);
 
 impl Client {
     fn to(address: SocketAddr) -> Client {
-        let stream = TcpStream::connect(address).expect("somebody listens");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
+        let stream = TcpStream::connect(address).expect("the server is listening");
+        stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
         Client(stream)
     }
 
@@ -60,11 +60,11 @@ impl Client {
 
     fn ask<A: Decodable>(&mut self, key: ApiKey, version: i16, request: &impl Encodable) -> Option<A> {
         let mut body = BytesMut::new();
-        request.encode(&mut body, version).expect("a request that can be written");
+        request.encode(&mut body, version).expect("the request encodes");
         self.0.write_all(&Client::frame(key, version, 7, &body)).ok()?;
         let (correlation, mut answer) = self.hear()?;
         assert_eq!(correlation, 7);
-        Some(A::decode(&mut answer, version).expect("an answer that can be read"))
+        Some(A::decode(&mut answer, version).expect("the response decodes"))
     }
 }
 
@@ -108,10 +108,10 @@ fn fetch(client: &mut Client, from: i64, wait: i32) -> Vec<(i64, String)> {
         .with_min_bytes(1)
         .with_max_bytes(1 << 20)
         .with_topics(vec![topic]);
-    let answer: FetchResponse = client.ask(ApiKey::Fetch, 11, &request).expect("an answer");
+    let answer: FetchResponse = client.ask(ApiKey::Fetch, 11, &request).expect("a response");
     let partition = &answer.responses[0].partitions[0];
     assert_eq!(partition.error_code, 0);
-    let mut bytes = partition.records.clone().expect("no records are an empty text, not nothing");
+    let mut bytes = partition.records.clone().expect("an empty record set is empty bytes, not null");
     let mut read = Vec::new();
     while !bytes.is_empty() {
         let set = RecordBatchDecoder::decode(&mut bytes).expect("a batch");
@@ -138,9 +138,9 @@ fn records_survive_a_leader_crash_and_the_session_replays() {
     assert_eq!(fetch(&mut client, 2, 500).last(), Some(&(2, "c".into())));
     let begun = Instant::now();
     assert_eq!(fetch(&mut client, 3, 200), []);
-    assert!(begun.elapsed() >= Duration::from_millis(200), "an empty answer is held back");
+    assert!(begun.elapsed() >= Duration::from_millis(200), "an empty response is delayed");
 
-    live.act(&format!("crash broker-{first}")).expect("it runs");
+    live.act(&format!("crash broker-{first}")).expect("the action is enabled");
     assert_eq!(produce(&mut client, &["lost"]), None, "the connection is closed");
     let other = addresses[first as usize % 3];
     let mut any = Client::to(other);
@@ -160,7 +160,7 @@ fn a_member_joins_commits_and_finds_its_offset_again() {
     let group = GroupId(word("billing"));
     let find = FindCoordinatorRequest::default().with_key(word("billing"));
     let found: FindCoordinatorResponse =
-        Client::to(addresses[0]).ask(ApiKey::FindCoordinator, 2, &find).expect("an answer");
+        Client::to(addresses[0]).ask(ApiKey::FindCoordinator, 2, &find).expect("a response");
     assert_eq!(found.error_code, 0);
     let mut client = Client::to(addresses[found.node_id.0 as usize - 1]);
     let protocol =
@@ -173,12 +173,12 @@ fn a_member_joins_commits_and_finds_its_offset_again() {
         .with_protocols(vec![protocol]);
     // A new coordinator has to load its log first.
     let refused = wait_for(|| {
-        let answer: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 5, &join).expect("an answer");
+        let answer: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 5, &join).expect("a response");
         (answer.error_code != 14).then_some(answer)
     });
     assert_eq!(refused.error_code, 79, "MEMBER_ID_REQUIRED");
     join.member_id = refused.member_id;
-    let joined: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 5, &join).expect("an answer");
+    let joined: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 5, &join).expect("a response");
     assert_eq!((joined.error_code, joined.generation_id), (0, 1));
     assert_eq!((&joined.leader, joined.protocol_name), (&joined.member_id, Some(word("mine"))));
     assert_eq!(joined.members[0].metadata, Bytes::from("told"));
@@ -191,7 +191,7 @@ fn a_member_joins_commits_and_finds_its_offset_again() {
         .with_generation_id(1)
         .with_member_id(joined.member_id.clone())
         .with_assignments(vec![given]);
-    let synced: SyncGroupResponse = client.ask(ApiKey::SyncGroup, 3, &sync).expect("an answer");
+    let synced: SyncGroupResponse = client.ask(ApiKey::SyncGroup, 3, &sync).expect("a response");
     assert_eq!((synced.error_code, synced.assignment), (0, Bytes::from("yours")));
 
     let partition = OffsetCommitRequestPartition::default().with_committed_offset(5);
@@ -201,15 +201,15 @@ fn a_member_joins_commits_and_finds_its_offset_again() {
         .with_generation_id_or_member_epoch(1)
         .with_member_id(joined.member_id)
         .with_topics(vec![topic]);
-    let committed: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 7, &commit).expect("an answer");
+    let committed: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 7, &commit).expect("a response");
     assert_eq!(committed.topics[0].partitions[0].error_code, 0);
     commit.generation_id_or_member_epoch = 9;
-    let refused: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 7, &commit).expect("an answer");
+    let refused: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 7, &commit).expect("a response");
     assert_eq!(refused.topics[0].partitions[0].error_code, 22, "ILLEGAL_GENERATION");
 
     let topic = OffsetFetchRequestTopic::default().with_name(orders()).with_partition_indexes(vec![0]);
     let fetch = OffsetFetchRequest::default().with_group_id(group).with_topics(Some(vec![topic]));
-    let found: OffsetFetchResponse = client.ask(ApiKey::OffsetFetch, 5, &fetch).expect("an answer");
+    let found: OffsetFetchResponse = client.ask(ApiKey::OffsetFetch, 5, &fetch).expect("a response");
     assert_eq!(found.topics[0].partitions[0].committed_offset, 5);
     assert_replays(&live.stop());
 }
@@ -231,7 +231,7 @@ fn a_malformed_frame_closes_only_its_own_connection() {
     ];
     for frame in &broken {
         let mut client = Client::to(address);
-        client.0.write_all(frame).expect("it listens");
+        client.0.write_all(frame).expect("the connection is open");
         assert_eq!(client.hear(), None, "{frame:?}");
         let told = wait_for(|| news.try_recv().ok().filter(|news| matches!(news, Notification::Trouble(_))));
         assert!(
@@ -254,11 +254,11 @@ fn a_malformed_frame_closes_only_its_own_connection() {
             continue;
         }
         let mut client = Client::to(address);
-        client.0.write_all(&Client::frame(key, round / 23 % 9, 1, &body)).expect("it listens");
-        client.0.shutdown(std::net::Shutdown::Write).expect("it is open");
+        client.0.write_all(&Client::frame(key, round / 23 % 9, 1, &body)).expect("the connection is open");
+        client.0.shutdown(std::net::Shutdown::Write).expect("the connection is open");
         client.hear();
     }
-    assert!(leader(&mut good).is_some(), "others are served as before");
+    assert!(leader(&mut good).is_some(), "other clients are still served");
     live.stop();
 }
 
@@ -267,14 +267,14 @@ fn a_malformed_frame_closes_only_its_own_connection() {
 fn an_unsupported_api_versions_request_gets_the_supported_range_in_version_0() {
     let (live, _news) = live("brokers 1\n");
     let mut client = Client::to(live.addresses().next().expect("a broker").1);
-    client.0.write_all(&Client::frame(ApiKey::ApiVersions, 99, 3, &[])).expect("it listens");
-    let (correlation, mut answer) = client.hear().expect("an answer");
+    client.0.write_all(&Client::frame(ApiKey::ApiVersions, 99, 3, &[])).expect("the connection is open");
+    let (correlation, mut answer) = client.hear().expect("a response");
     let told = ApiVersionsResponse::decode(&mut answer, 0).expect("version 0");
     assert_eq!((correlation, told.error_code, told.api_keys.len()), (3, 35, 1));
     assert_eq!((told.api_keys[0].api_key, told.api_keys[0].max_version), (18, 4));
     // Pipelined requests are answered in order.
     let two = [5, 6].map(|number| Client::frame(ApiKey::ApiVersions, 0, number, &[])).concat();
-    client.0.write_all(&two).expect("it is open");
+    client.0.write_all(&two).expect("the connection is open");
     assert_eq!([client.hear(), client.hear()].map(|answer| answer.map(|it| it.0)), [Some(5), Some(6)]);
     live.stop();
 }

@@ -131,17 +131,17 @@ struct GoodClient(TcpStream);
 
 impl GoodClient {
     fn to(address: SocketAddr) -> GoodClient {
-        let stream = TcpStream::connect(address).expect("somebody listens");
-        stream.set_read_timeout(Some(MAX_LATENCY)).expect("a time-out");
+        let stream = TcpStream::connect(address).expect("the server is listening");
+        stream.set_read_timeout(Some(MAX_LATENCY)).expect("the timeout can be set");
         GoodClient(stream)
     }
 
     fn ask(&mut self, frame: &[u8]) -> Bytes {
-        send(&mut self.0, frame).expect("it listens");
+        send(&mut self.0, frame).expect("the connection is open");
         let mut length = [0; 4];
-        self.0.read_exact(&mut length).expect("an answer");
+        self.0.read_exact(&mut length).expect("a response");
         let mut answer = vec![0; u32::from_be_bytes(length) as usize];
-        self.0.read_exact(&mut answer).expect("a whole answer");
+        self.0.read_exact(&mut answer).expect("a complete response");
         assert_eq!(answer[..4], [0, 0, 0, 7]);
         Bytes::from(answer).slice(4..)
     }
@@ -153,7 +153,7 @@ impl GoodClient {
 
     fn versions(&mut self) -> Vec<ApiVersion> {
         let mut answer = self.ask(&request(ApiKey::ApiVersions as i16, 0, &[], false));
-        ApiVersionsResponse::decode(&mut answer, 0).expect("an answer that can be read").api_keys
+        ApiVersionsResponse::decode(&mut answer, 0).expect("the response decodes").api_keys
     }
 }
 
@@ -224,7 +224,7 @@ fn malformed_requests_cause_no_panic_and_do_not_affect_other_clients() {
         let addresses: Vec<SocketAddr> = live.addresses().map(|(_, address)| address).collect();
         let mut good = GoodClient::to(addresses[0]);
         let requests = requests(&good.versions());
-        assert!(requests.len() > 100, "there is something to change");
+        assert!(requests.len() > 100, "there are enough requests to mutate");
         let mut rng = Rng((seed + cluster) as u64);
         let (mut slowest, mut answered) = (Duration::ZERO, 0);
         for visitor in 0..CLIENTS_PER_CLUSTER {
@@ -253,8 +253,8 @@ fn malformed_requests_cause_no_panic_and_do_not_affect_other_clients() {
 /// Opens connections and sends a request on each. Returns those that got an answer.
 fn served(address: SocketAddr, count: usize) -> Vec<TcpStream> {
     let connect = |_| {
-        let stream = TcpStream::connect(address).expect("it listens");
-        stream.set_read_timeout(Some(MAX_LATENCY)).expect("a time-out");
+        let stream = TcpStream::connect(address).expect("the server is listening");
+        stream.set_read_timeout(Some(MAX_LATENCY)).expect("the timeout can be set");
         stream
     };
     let mut streams: Vec<TcpStream> = (0..count).map(connect).collect();
@@ -297,8 +297,9 @@ fn a_client_that_keeps_sending_bad_requests_does_not_flood_the_log() {
     let (live, news) = live("brokers 1\n");
     let address = live.addresses().next().expect("a broker").1;
     for _ in 0..100 {
-        let mut stream = TcpStream::connect(address).expect("it listens");
-        send(&mut stream, &request(ApiKey::SaslHandshake as i16, 1, &[0, 0], false)).expect("it is open");
+        let mut stream = TcpStream::connect(address).expect("the server is listening");
+        send(&mut stream, &request(ApiKey::SaslHandshake as i16, 1, &[0, 0], false))
+            .expect("the connection is open");
         assert!(stream.read_exact(&mut [0]).is_err(), "the connection is closed");
     }
     assert!((20..50).contains(&troubles(&news).len()));

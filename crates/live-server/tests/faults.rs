@@ -50,7 +50,7 @@ fn a_fault_waits_for_its_client_and_spares_any_number_of_other_clients() {
     assert_eq!(produce(leader, "i"), Some(10));
     assert!(!cut_off.is_finished(), "the record was appended, but its response is held");
     assert!(execute(&live, "heal broker-1 client:my%20app").warnings.is_empty());
-    assert_eq!(cut_off.join().expect("it is answered"), Some(9));
+    assert_eq!(cut_off.join().expect("the request gets a response"), Some(9));
     assert_replays(&live.stop());
 }
 
@@ -60,7 +60,7 @@ fn a_bare_id_names_a_known_client_unless_it_is_a_node_name() {
     assert!(live.act("crash shop").is_err_and(|error| error.contains("client:ID")));
     assert!(live.act("slow client:typo fast").is_err(), "an invalid line reserves no slot");
     for client in ["shop", "producer-1"] {
-        produce(addresses[0], client).expect("it is acknowledged");
+        produce(addresses[0], client).expect("the record is acknowledged");
     }
     let clients = ["producer-1 client:shop", "producer-2 client:producer-1"].map(String::from);
     assert_eq!(execute(&live, "clients").output, Output::Lines(clients.into()));

@@ -78,26 +78,27 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
     let (one, two) = ("3XkaQ-_8TvKq0example7A", "9aabQ-_8TvKq0example7B");
     let told = beat(&mut client, &joins(one, &["orders"]));
     assert_eq!((told.error_code, told.member_epoch, given(&told)), (0, 1, Some(vec![0, 1])));
-    let assigned = told.assignment.expect("it was just there").topic_partitions;
-    assert_eq!(assigned[0].topic_id, orders.topic_id, "as Metadata says");
+    let assigned = told.assignment.expect("the response has an assignment").topic_partitions;
+    assert_eq!(assigned[0].topic_id, orders.topic_id, "the same as in Metadata");
     assert_eq!(given(&beat(&mut client, &lives(one, 1))), None, "nothing has changed");
 
     // The second member waits for the first to revoke a partition.
     let told = beat(&mut client, &joins(two, &["orders"]));
     assert_eq!((told.member_epoch, given(&told)), (2, Some(Vec::new())));
     let told = beat(&mut client, &lives(one, 1));
-    let kept = given(&told).expect("less than before");
+    let kept = given(&told).expect("a reduced assignment");
     assert_eq!((told.member_epoch, kept.len()), (1, 1));
     let owned = TopicPartitions::default().with_topic_id(orders.topic_id).with_partitions(kept.clone());
     let told = beat(&mut client, &lives(one, 1).with_topic_partitions(Some(vec![owned])));
     assert_eq!(told.member_epoch, 2);
-    let other = given(&beat(&mut client, &lives(two, 2))).expect("what the first gave up");
+    let other =
+        given(&beat(&mut client, &lives(two, 2))).expect("the partitions that the first member gave up");
     assert!(other.len() == 1 && other != kept);
 
     assert_eq!(commit(&mut client, (one, 2), 5), 0);
     assert_eq!(commit(&mut client, (one, 1), 6), STALE_MEMBER_EPOCH);
     let place = addresses.iter().position(|&address| Some(address) == client.peer()).expect("a broker");
-    live.act(&format!("crash broker-{}", place + 1)).expect("it runs");
+    live.act(&format!("crash broker-{}", place + 1)).expect("the action is enabled");
     let mut client = wait_for(|| {
         let mut client = coordinator(&addresses, 0, "billing", "first");
         client.try_ask::<ConsumerGroupHeartbeatResponse>(
@@ -108,7 +109,7 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
         Some(client)
     });
     let told = beat(&mut client, &lives(one, 2));
-    assert_eq!((told.error_code, told.member_epoch), (0, 2), "its id was in the log");
+    assert_eq!((told.error_code, told.member_epoch), (0, 2), "the member id was restored from the log");
 
     let describe = ConsumerGroupDescribeRequest::default().with_group_ids(vec![GroupId(word("billing"))]);
     let told: ConsumerGroupDescribeResponse = client.ask(ApiKey::ConsumerGroupDescribe, 1, &describe);
@@ -136,7 +137,7 @@ fn a_new_topic_is_assigned_to_existing_subscribers() {
     let mut client = coordinator(&addresses, 0, "billing", "waits");
     let told = beat(&mut client, &joins("3XkaQ", &["later"]));
     assert_eq!(given(&told), Some(Vec::new()));
-    live.act("create-topic later 1 1").expect("there is none");
+    live.act("create-topic later 1 1").expect("the topic does not exist yet");
     topic(&addresses, "later");
     let mut epoch = told.member_epoch;
     let partitions = wait_for(|| {
@@ -179,7 +180,7 @@ fn members_with_unusual_ids_survive_a_coordinator_failover_or_are_rejected() {
         assert_ne!(beat(&mut client, &joins(id, &["orders"])).error_code, 0);
     }
     let place = addresses.iter().position(|&address| Some(address) == client.peer()).expect("a broker");
-    live.act(&format!("crash broker-{}", place + 1)).expect("it runs");
+    live.act(&format!("crash broker-{}", place + 1)).expect("the action is enabled");
     let describe = ConsumerGroupDescribeRequest::default().with_group_ids(vec![GroupId(word("billing"))]);
     let members = wait_for(|| {
         let mut client = coordinator(&addresses, 0, "billing", "strange");

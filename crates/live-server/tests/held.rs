@@ -15,7 +15,7 @@ use std::time::Duration;
 const ASKS: [u8; 23] = *b"\0\0\0\x13\0\x03\0\x04\0\0\0\x07\0\x04shop\0\0\0\0\0";
 
 fn hears(client: &mut TcpStream, patience: u64) -> bool {
-    client.set_read_timeout(Some(Duration::from_millis(patience))).expect("a time-out");
+    client.set_read_timeout(Some(Duration::from_millis(patience))).expect("the timeout can be set");
     client.read(&mut [0; 4096]).is_ok_and(|read| read > 0)
 }
 
@@ -23,25 +23,25 @@ fn hears(client: &mut TcpStream, patience: u64) -> bool {
 fn a_paused_cluster_sends_no_responses_and_a_step_is_one_event() {
     let (live, _news) = live(QUICK);
     let (_, address) = live.addresses().next().expect("a broker");
-    let mut client = TcpStream::connect(address).expect("it listens");
-    client.write_all(&ASKS).expect("it is open");
+    let mut client = TcpStream::connect(address).expect("the server is listening");
+    client.write_all(&ASKS).expect("the connection is open");
     assert!(hears(&mut client, 20_000));
 
     let hand = live.hand();
-    live.act("hold").expect("it can be held");
+    live.act("hold").expect("the cluster can be paused");
     let held = hand.look(Cursor::default());
     assert!(held.is_held);
-    client.write_all(&ASKS).expect("it is open");
-    assert!(!hears(&mut client, 300), "the cluster stands still");
+    client.write_all(&ASKS).expect("the connection is open");
+    assert!(!hears(&mut client, 300), "the cluster is paused");
     let look = hand.look(held.known);
     assert_eq!(look.waiting.iter().map(|it| it.client.as_str()).collect::<Vec<_>>(), ["shop"]);
     assert!(look.time.since(held.time) < Span::millis(1), "{} {}", look.time, held.time);
-    live.act("step").expect("something is left to happen");
+    live.act("step").expect("there is a next event");
     assert_eq!(hand.look(held.known).event, look.event.next());
-    live.act("step notable").expect("something is left to happen");
+    live.act("step notable").expect("there is a next event");
     assert!(hand.look(held.known).is_held);
-    live.act("pace 0.5").expect("it can be slower");
-    live.act("go").expect("it can go on");
+    live.act("pace 0.5").expect("the pace can be changed");
+    live.act("go").expect("the cluster can be resumed");
     assert!(hears(&mut client, 20_000));
     assert!(
         live.act("pace 3").is_err() && live.act("until nonsense").is_err() && live.act("step 9").is_err()
@@ -53,7 +53,7 @@ fn a_paused_cluster_sends_no_responses_and_a_step_is_one_event() {
 fn the_cluster_pauses_when_the_until_condition_is_true() {
     let (live, _news) = live(&format!("{QUICK}topic orders partitions 1 replicas 3 first-broker 1\n"));
     live.act("until leader orders-0 = broker-2").expect("a condition");
-    live.act("crash broker-1").expect("it runs");
+    live.act("crash broker-1").expect("the action is enabled");
     let hand = live.hand();
     let held = (0..400).find(|_| {
         std::thread::sleep(Duration::from_millis(25));
@@ -72,22 +72,22 @@ fn an_observer_reproduces_the_run_event_by_event() {
     let hand = live.hand();
     let mut own = History::from_text(&hand.beginning()).expect("a beginning");
     let (_, address) = live.addresses().next().expect("a broker");
-    let mut client = TcpStream::connect(address).expect("it listens");
+    let mut client = TcpStream::connect(address).expect("the server is listening");
     let mut known = Cursor::default();
     for round in 0..8 {
-        client.write_all(&ASKS).expect("it is open");
+        client.write_all(&ASKS).expect("the connection is open");
         assert!(hears(&mut client, 20_000));
         if round == 3 {
-            live.act("crash broker-3").expect("it runs");
+            live.act("crash broker-3").expect("the action is enabled");
         }
         if round == 7 {
-            live.act("hold").expect("it can be held");
+            live.act("hold").expect("the cluster can be paused");
         }
         let look = hand.look(known);
         let mut lines = look.lines.into_iter().peekable();
         while own.event() < look.event {
             match lines.next_if(|(event, _)| *event == own.event().next()) {
-                Some((_, line)) => own.redo(&line).expect("it was possible there"),
+                Some((_, line)) => own.redo(&line).expect("the action replays"),
                 None => drop(own.step()),
             }
         }

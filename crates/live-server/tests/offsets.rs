@@ -170,7 +170,7 @@ impl Billing {
 
     fn crash_coordinator(&self) {
         let index = self.addresses.iter().position(|&it| Some(it) == self.client.peer()).expect("a broker");
-        self.live.act(&format!("crash broker-{}", index + 1)).expect("it is running");
+        self.live.act(&format!("crash broker-{}", index + 1)).expect("the broker is running");
     }
 }
 

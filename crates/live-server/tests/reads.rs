@@ -80,7 +80,7 @@ fn a_fetch_waits_for_min_bytes_until_its_timeout() {
     let (error, little) = fetch(&mut reader, &orders, 1, 5000);
     assert!(error == 0 && little > 10);
     let begun = Instant::now();
-    assert_eq!(fetch(&mut reader, &orders, 1000, 300), (0, little), "its time is up");
+    assert_eq!(fetch(&mut reader, &orders, 1000, 300), (0, little), "the fetch times out");
     assert!(begun.elapsed() >= Duration::from_millis(300));
 
     let waits = std::thread::spawn({
@@ -90,7 +90,7 @@ fn a_fetch_waits_for_min_bytes_until_its_timeout() {
     std::thread::sleep(Duration::from_millis(100));
     let begun = Instant::now();
     assert_eq!(produce(&mut writer, &orders, 2000), 0);
-    let (error, much) = waits.join().expect("an answer");
+    let (error, much) = waits.join().expect("a response");
     assert!(error == 0 && much > 2000 && begun.elapsed() < Duration::from_secs(10));
 
     let other = MetadataResponseTopic::default();
@@ -105,7 +105,7 @@ fn a_new_leader_reports_the_end_offset_of_the_previous_epoch() {
     let first = orders.partitions[0].leader_id.0;
     let mut writer = Client::to(addresses[first as usize - 1], "writes");
     assert_eq!((produce(&mut writer, &orders, 1), produce(&mut writer, &orders, 1)), (0, 0));
-    live.act(&format!("crash broker-{first}")).expect("it runs");
+    live.act(&format!("crash broker-{first}")).expect("the action is enabled");
     let others: Vec<_> = addresses.iter().copied().filter(|&it| Some(it) != writer.peer()).collect();
     let (next, epoch) = wait_for(|| {
         let partition = &topic(&others, "orders").partitions[0];
@@ -133,7 +133,7 @@ fn connections_with_the_same_client_id_do_not_block_each_other() {
     let leader = orders.partitions[0].leader_id.0;
     let [mut one, mut two] = [(); 2].map(|()| Client::to(addresses[leader as usize - 1], "rdkafka"));
     for follower in (1..=3).filter(|broker| *broker != leader) {
-        live.act(&format!("pause broker-{follower} 1500ms")).expect("it runs");
+        live.act(&format!("pause broker-{follower} 1500ms")).expect("the action is enabled");
     }
     let first = std::thread::spawn({
         let orders = orders.clone();
@@ -144,7 +144,7 @@ fn connections_with_the_same_client_id_do_not_block_each_other() {
     let begun = Instant::now();
     assert_eq!(produce_with(&mut two, &orders, 1, 1), 0);
     let soon = begun.elapsed();
-    let (error, late) = first.join().expect("an answer");
+    let (error, late) = first.join().expect("a response");
     assert!(error == 0 && soon * 2 < late, "{soon:?} {late:?}");
     assert_replays(&live.stop());
 }

@@ -178,7 +178,7 @@ fn one_record_with_a_future_timestamp_fails_its_batch() {
     assert_eq!(
         broker.produce(Compression::None, &[(None, Some(10), -1)]).base_offset,
         0,
-        "no timestamp is fine"
+        "a record without a timestamp is accepted"
     );
     broker.end();
 }

@@ -148,7 +148,7 @@ fn read(client: &mut Client, committed: bool) -> (Vec<String>, Vec<(i64, i64)>, 
     assert_eq!(partition.error_code, 0);
     let aborted = partition.aborted_transactions.iter().flatten();
     let aborted: Vec<(i64, i64)> = aborted.map(|it| (it.producer_id.0, it.first_offset)).collect();
-    let mut bytes = partition.records.clone().expect("no records are an empty text");
+    let mut bytes = partition.records.clone().expect("an empty record set is empty bytes");
     let mut values = Vec::new();
     while !bytes.is_empty() {
         for record in RecordBatchDecoder::decode(&mut bytes).expect("a batch").records {
@@ -170,7 +170,7 @@ fn read_committed_stops_at_open_transactions_and_lists_aborted_ones() {
     let mut producer = Producer::new(&addresses, "shop");
     assert_eq!((producer.add_partition(), producer.send("a")), (0, 0));
     let mut reader = producer.leader_again(&addresses);
-    assert_eq!(read(&mut reader, true), (Vec::new(), Vec::new(), 0), "it is open");
+    assert_eq!(read(&mut reader, true), (Vec::new(), Vec::new(), 0), "the connection is open");
     assert_eq!(read(&mut reader, false).0, ["a"]);
     assert_eq!(producer.end(true), 0);
     let values = wait_for(|| Some(read(&mut reader, true).0).filter(|values| values.len() == 2));
@@ -181,7 +181,7 @@ fn read_committed_stops_at_open_transactions_and_lists_aborted_ones() {
         wait_for(|| Some(read(&mut reader, true)).filter(|(values, ..)| values.len() == 4));
     assert_eq!(values, ["a", "(commit)", "b", "(abort)"]);
     assert_eq!((aborted, stable), (vec![(producer.id.0, 2)], 4));
-    assert_eq!(read(&mut reader, false).1, [], "who reads everything skips nothing");
+    assert_eq!(read(&mut reader, false).1, [], "read_uncommitted lists no aborted transactions");
     assert_replays(&live.stop());
 }
 

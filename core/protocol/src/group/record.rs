@@ -304,7 +304,7 @@ mod tests {
     /// arbitrary member and instance ids.
     #[test]
     fn client_chosen_ids_round_trip() {
-        let text = |text: &str| Text::new(text).expect("it fits");
+        let text = |text: &str| Text::new(text).expect("the text is within the length limit");
         for id in ["3XkaQ-_8TvKq0example7A", "consumer-shop", "host:9092=1", "100%3A", "-"] {
             let kind = Kind::Assigned(text(id));
             assert_eq!(round(kind, 9).map(|(_, fact)| fact), Some(GroupRecord::new(kind, 9)));

@@ -113,9 +113,9 @@ mod tests {
         assert!(!passed.exceeds(at(0), 100));
         passed.record(at(0), 1);
         passed.record(at(0), 300);
-        assert!(passed.exceeds(at(0), 100), "301 in a second");
-        assert!(passed.exceeds(at(3000), 100), "301 in three seconds");
+        assert!(passed.exceeds(at(0), 100), "301 in one second exceeds the quota");
+        assert!(passed.exceeds(at(3000), 100), "301 in three seconds is within the quota");
         assert!(!passed.exceeds(at(3500), 100));
-        assert!(!passed.exceeds(at(11_000), 0), "it is forgotten");
+        assert!(!passed.exceeds(at(11_000), 0), "old samples have expired");
     }
 }

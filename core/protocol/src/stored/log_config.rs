@@ -295,7 +295,7 @@ mod tests {
             (TopicConfig::RetentionBytes, "0"),
             (TopicConfig::MaxCompactionLagMs, "9223372036854775807"),
         ] {
-            let value = key.read(text).expect("is read");
+            let value = key.read(text).expect("a valid value");
             assert_eq!((key.show(value).as_str(), key.allows(value)), (text, true));
         }
         assert!(TopicConfig::CleanupPolicy.read("shred").is_err());

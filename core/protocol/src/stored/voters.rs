@@ -198,7 +198,7 @@ mod tests {
         assert_eq!(three.with(at_home(1)), None);
         assert_eq!(three.with(Voter { key: key(2, 99), address: Address(0) }), None);
         assert_eq!(three.with(at_home(4)), Some(set(&[1, 2, 3, 4])));
-        assert_eq!(set(&[1, 4]).with(at_home(3)), Some(set(&[1, 3, 4])), "the order is that of the ids");
+        assert_eq!(set(&[1, 4]).with(at_home(3)), Some(set(&[1, 3, 4])), "voters are ordered by id");
     }
 
     /// Source: `VoterSetTest.testRemoveVoter`, `testCannotRemoveToEmptyVoterSet`.
@@ -219,7 +219,7 @@ mod tests {
         assert!(!three.needs_update(at_home(3)) && three.needs_update(moved));
         assert_eq!(three.updated(Voter { key: key(3, 99), ..moved }), None);
         assert_eq!(three.updated(Voter { key: key(4, 4), ..moved }), None);
-        let updated = three.updated(moved).expect("it is a voter");
+        let updated = three.updated(moved).expect("the key belongs to a voter");
         assert_eq!(updated.voter(NodeId::controller(3)), Some(moved));
         assert!(updated != three && updated.ids() == three.ids());
     }

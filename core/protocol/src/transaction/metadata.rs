@@ -311,7 +311,10 @@ mod tests {
     }
 
     fn ongoing() -> TransactionMetadata {
-        begun().add(epoch(0), &[AT], Time(5)).expect("its own").expect("something new")
+        begun()
+            .add(epoch(0), &[AT], Time(5))
+            .expect("the producer epoch is current")
+            .expect("the partition is new to the transaction")
     }
 
     fn ended(of: &TransactionMetadata, commit: bool, bumps: bool) -> TransactionMetadata {
@@ -326,7 +329,7 @@ mod tests {
     #[test]
     fn each_producer_that_takes_over_an_id_gets_the_next_epoch() {
         assert_eq!(begun().producer, epoch(0));
-        let Ok(Init::Next(second)) = begun().init(None, LONG) else { panic!("nothing is open") };
+        let Ok(Init::Next(second)) = begun().init(None, LONG) else { panic!("no transaction is open") };
         assert_eq!(second.producer, epoch(1));
         assert_eq!(second.add(epoch(0), &[AT], Time(0)), Err(ErrorCode::ProducerFenced));
     }
@@ -345,11 +348,15 @@ mod tests {
     /// Source: TransactionMetadataTest.testAttemptedEpochBumpWithNewlyCreatedMetadata, testEpochBumpWithLastEpoch (KIP-360).
     #[test]
     fn a_retried_epoch_bump_bumps_the_epoch_only_once() {
-        let Ok(Init::Next(next)) = begun().init(Some(epoch(0)), LONG) else { panic!("it is its own") };
+        let Ok(Init::Next(next)) = begun().init(Some(epoch(0)), LONG) else {
+            panic!("the current epoch should be bumped")
+        };
         assert_eq!((next.producer, next.last_epoch), (epoch(1), ProducerEpoch(0)));
-        let Ok(Init::Next(again)) = next.init(Some(epoch(0)), LONG) else { panic!("it is the last") };
+        let Ok(Init::Next(again)) = next.init(Some(epoch(0)), LONG) else {
+            panic!("the previous epoch should be accepted as a retry")
+        };
         assert_eq!(again.producer, epoch(1));
-        let Ok(Init::Next(other)) = again.init(None, LONG) else { panic!("nothing is open") };
+        let Ok(Init::Next(other)) = again.init(None, LONG) else { panic!("no transaction is open") };
         assert_eq!(other.init(Some(epoch(0)), LONG), Err(ErrorCode::ProducerFenced));
     }
 
@@ -381,10 +388,17 @@ mod tests {
         assert_eq!(decided.producer, epoch(1));
         assert_eq!(decided.end(epoch(0), true, true), Err(ErrorCode::ConcurrentTransactions));
         let done = decided.completed();
-        assert_eq!(done.end(epoch(0), true, true), Ok(End::Done), "it has not heard the answer");
-        assert_eq!(done.end(epoch(1), true, true), Err(ErrorCode::InvalidTxnState), "the next one is empty");
-        assert_eq!(ended(&done, false, true).producer, epoch(2), "an abort fences what is under way");
-        let next = done.add(epoch(1), &[AT], Time(9)).expect("its own").expect("something new");
-        assert_eq!(next.end(epoch(0), true, true), Err(ErrorCode::ProducerFenced), "a late end");
+        assert_eq!(done.end(epoch(0), true, true), Ok(End::Done), "a retry after a lost response");
+        assert_eq!(
+            done.end(epoch(1), true, true),
+            Err(ErrorCode::InvalidTxnState),
+            "the next transaction is empty"
+        );
+        assert_eq!(ended(&done, false, true).producer, epoch(2), "an abort fences in-flight requests");
+        let next = done
+            .add(epoch(1), &[AT], Time(9))
+            .expect("the producer epoch is current")
+            .expect("the partition is new to the transaction");
+        assert_eq!(next.end(epoch(0), true, true), Err(ErrorCode::ProducerFenced), "a late EndTxn request");
     }
 }

@@ -50,7 +50,7 @@ mod tests {
         batches.begins(LeaderEpoch(1), Offset(8));
         batches.begins(LeaderEpoch(2), Offset(6));
         assert!(batches.begin_at(LeaderEpoch(1), Offset(5)));
-        assert!(!batches.begin_at(LeaderEpoch(1), Offset(6)), "another leader wrote there");
+        assert!(!batches.begin_at(LeaderEpoch(1), Offset(6)), "another leader wrote at that offset");
         batches.forget(Offset(6), LeaderEpoch(2));
         assert_eq!(batches.0, [(LeaderEpoch(2), Offset(6))]);
     }

@@ -204,7 +204,7 @@ mod tests {
     /// same event are replayed (`QuorumController.ControllerWriteEvent.run`).
     #[test]
     fn p4_uses_the_replicas_that_partition_0_had_before_the_decision() {
-        assert!(!p4_is_broken(Offset(4)), "both in one decision");
-        assert!(p4_is_broken(Offset(3)), "the second decision knows the first");
+        assert!(!p4_is_broken(Offset(4)), "both changes are in one decision");
+        assert!(p4_is_broken(Offset(3)), "the second decision sees the first");
     }
 }

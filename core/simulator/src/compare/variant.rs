@@ -200,7 +200,7 @@ mod tests {
         let variant = Variant { mode: Some(Mode::ZooKeeper), ..Variant::default() };
         let other = variant.of(&base).expect("a cluster");
         assert_eq!((other.zookeepers, other.controllers, other.seed), (3, 0, base.seed));
-        assert_eq!(variant.name(&base), "zookeeper 3.9", "the last release that has it");
+        assert_eq!(variant.name(&base), "zookeeper 3.9", "the last release that supports the mode");
         let setting = alloc::vec![(String::from("min.insync.replicas"), String::from("1"))];
         let one = Variant { settings: setting, ..Variant::default() }.of(&base).expect("a cluster");
         assert_eq!(one.settings.min_insync_replicas, 1);

@@ -127,11 +127,11 @@ mod tests {
             History::from_text("brokers 1\nproducer from outside\n----\nuntil running producer-1\n")
                 .expect("a run");
         let ask = |history: &mut History, at: Time| {
-            for action in read(history, "call producer-1 pass broker-1 metadata").expect("an action") {
-                history.act(at, action).expect("it is there");
+            for action in read(history, "call producer-1 pass broker-1 metadata").expect("a valid action") {
+                history.act(at, action).expect("the action is enabled");
             }
         };
-        let at = history.next_due().expect("something is left to happen");
+        let at = history.next_due().expect("there is a next event");
         ask(&mut history, at);
         history.step();
         ask(&mut history, at);

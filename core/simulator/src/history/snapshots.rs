@@ -110,7 +110,7 @@ mod tests {
 
     #[test]
     fn only_new_events_get_fewer_snapshots_at_the_size_limit() {
-        let mut sim = Sim::new(Genesis::default()).expect("the default makes a cluster");
+        let mut sim = Sim::new(Genesis::default()).expect("the default genesis is valid");
         let (mut all, weight) = (Snapshots::of(&sim), sim.weight());
         assert_eq!(all.spacing(weight, true), SPACING);
         sim.step();
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn snapshots_are_densest_near_the_cursor_and_the_end_and_stay_within_the_size_limit() {
-        let mut sim = Sim::new(Genesis::default()).expect("the default makes a cluster");
+        let mut sim = Sim::new(Genesis::default()).expect("the default genesis is valid");
         let mut all = Snapshots::of(&sim);
         let weight = MAX_TOTAL_BYTES / 20;
         for _ in 0..60 {

@@ -243,7 +243,7 @@ mod tests {
         leaders.pass(second(2));
         leaders.health(broker(1), false, true);
         assert_eq!((leaders.missing(), leaders.leader(ONE)), (1, None));
-        assert_eq!(leaders.longest(second(5)), Span::secs(3), "while it lasts");
+        assert_eq!(leaders.longest(second(5)), Span::secs(3), "an ongoing outage counts");
         leaders.pass(second(9));
         leaders.leads(ONE, broker(2), LeaderEpoch(1), NONE);
         assert_eq!(leaders.total(second(20)), Span::secs(7));

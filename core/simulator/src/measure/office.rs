@@ -76,7 +76,7 @@ mod tests {
         let mut office = ControllerDowntime::default();
         office.taken(one, Time(5));
         office.left(two, Time(6));
-        assert_eq!(office.lost_since(), None, "another one died");
+        assert_eq!(office.lost_since(), None, "a different controller crashed");
         office.left(one, Time(10));
         office.left(one, Time(11));
         office.taken(two, Time(30));

@@ -132,7 +132,7 @@ fn a_produce_request_takes_as_long_as_its_leader_waits_for_the_isr() {
     let longest = most(&metrics, PRODUCE_TIME);
     assert!((2_000_000..3_100_000).contains(&longest), "{longest} µs");
     let text = format!("controllers 3\n{}", CLUSTER.replace("acks all", "acks 1"));
-    assert_eq!(most(&run(&text).1, PRODUCE_TIME), 0, "with acks=1 nobody is waited for");
+    assert_eq!(most(&run(&text).1, PRODUCE_TIME), 0, "acks=1 does not wait for followers");
     assert_eq!(show(PRODUCE_TIME, Some(1_250)), "1.2");
 }
 
@@ -177,7 +177,7 @@ fn each_mode_has_only_its_applicable_metrics() {
 #[test]
 fn the_next_change_is_found_in_both_directions() {
     let (_, metrics) = after("crash broker-3\nrun 12s\n");
-    let fall = metrics.turn(UNDER_REPLICATED, Time(3_000_000), true).expect("it changes");
+    let fall = metrics.turn(UNDER_REPLICATED, Time(3_000_000), true).expect("the metric changes");
     assert_eq!(metrics.value(UNDER_REPLICATED, fall), Some(3));
     assert!(metrics.turn(UNDER_REPLICATED, fall, false) < Some(fall));
     assert_eq!(metrics.turn(UNDER_REPLICATED, fall, true), None);

@@ -34,7 +34,8 @@ fn replaced_and_last(lab: &mut Lab) -> (Offset, Offset) {
     let log = &lab.log(1).log;
     let keys: Vec<_> = log.iter(log.start(), log.end()).map(|(_, entry)| entry.body.key).collect();
     let comes_again = |at: usize| keys[at + 1..].contains(&keys[at]);
-    let find = |again| (0..keys.len() - 1).rev().find(|&at| comes_again(at) == again).expect("there is one");
+    let find =
+        |again| (0..keys.len() - 1).rev().find(|&at| comes_again(at) == again).expect("such a record exists");
     (Offset(find(true) as u64), Offset(find(false) as u64))
 }
 
@@ -72,7 +73,7 @@ fn c15_detects_a_reader_that_misses_the_last_value_of_a_key() {
     let mut reads_behind = |gap: Offset| {
         with_segments(&mut lab, |segments| segments.remove(gap));
         let offset = gap.next();
-        let entry = *lab.log(1).log.get(offset).expect("there are records behind it");
+        let entry = *lab.log(1).log.get(offset).expect("later records exist");
         let (epoch, record) = (entry.epoch, entry.body);
         let Process::Consumer(consumer) = lab.process(CONSUMER) else { panic!("not a consumer") };
         consumer.last_step = vec![Consumed { partition: ORDERS, offset, epoch, record }];

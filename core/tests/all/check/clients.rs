@@ -36,7 +36,7 @@ fn consume(lab: &mut Lab, records: Vec<Consumed>) -> Vec<&'static str> {
 
 /// The leader's record at `offset`.
 fn entry(lab: &mut Lab, offset: Offset) -> Consumed {
-    let entry = *lab.log(1).log.get(offset).expect("it is there");
+    let entry = *lab.log(1).log.get(offset).expect("the offset is in the log");
     Consumed { partition: ORDERS, offset, epoch: entry.epoch, record: entry.body }
 }
 

@@ -19,7 +19,7 @@ fn alone() -> PartitionChange {
 }
 
 fn state(lab: &Lab, rule: InvariantId) -> State {
-    lab.checker.state(rule as u32).expect("it is in the table")
+    lab.checker.state(rule as u32).expect("the invariant is in the table")
 }
 
 /// Registers a new incarnation of broker 3 without removing the old one from any replica set.
@@ -273,11 +273,17 @@ fn p4_detects_an_elr_that_no_election_explains() {
     let mut lab = leaderless(&[1, 2]);
     assert_eq!(lab.change(elected(&[1], &[2])), NOTHING);
     assert!(lab.change(PartitionChange { elr: Some(NodeList::brokers(&[3])), ..isr(&[1]) }).contains(&"P4"));
-    assert!(leaderless(&[1, 2]).change(elected(&[1], &[2, 3])).contains(&"P4"), "it was not eligible");
-    assert!(leaderless(&[1, 2, 3]).change(elected(&[1, 2], &[3])).contains(&"P4"), "not alone");
+    assert!(
+        leaderless(&[1, 2]).change(elected(&[1], &[2, 3])).contains(&"P4"),
+        "the replica was not eligible"
+    );
+    assert!(
+        leaderless(&[1, 2, 3]).change(elected(&[1, 2], &[3])).contains(&"P4"),
+        "the elected replica is not alone in the ISR"
+    );
     assert!(leaderless(&[2]).change(elected(&[1], &[2])).contains(&"P4"), "unclean");
     let dropped = PartitionChange { replicas: Some(NodeList::brokers(&[1, 2])), ..elected(&[1, 2], &[3]) };
-    assert!(Lab::new().change(dropped).contains(&"P4"), "the ISR suffices without an election");
+    assert!(Lab::new().change(dropped).contains(&"P4"), "the ISR is large enough without an election");
 }
 
 /// Source: `PartitionChangeBuilder.maybeUpdateRecordElr`, `maybeUpdateLastKnownLeader`.

@@ -19,7 +19,7 @@ fn lab() -> Lab {
 fn member(lab: &mut Lab, id: NodeId) -> &mut ZooKeeperServer {
     match lab.process(id) {
         Process::ZooKeeper(member) => member,
-        other => panic!("no member: {other:?}"),
+        other => panic!("not a ZooKeeper server: {other:?}"),
     }
 }
 
@@ -64,7 +64,7 @@ fn z6_detects_two_leaders_in_one_epoch() {
     let mut lab = lab();
     let leads = |lab: &mut Lab, id| member(lab, id).is_leader();
     let ids = [1, 2, 3].map(NodeId::zookeeper);
-    let leader = ids.into_iter().find(|&id| leads(&mut lab, id)).expect("one leads");
+    let leader = ids.into_iter().find(|&id| leads(&mut lab, id)).expect("the ensemble has a leader");
     let other = ids.into_iter().find(|&id| id != leader).expect("another");
     *member(&mut lab, other) = member(&mut lab, leader).clone();
     assert_eq!(lab.look(other, vec![]), ["Z6"]);

@@ -12,7 +12,7 @@ const CONSUMER: NodeId = NodeId::consumer(1);
 const OTHER: NodeId = NodeId::consumer(2);
 
 fn group() -> Text {
-    Text::new("billing").expect("short enough")
+    Text::new("billing").expect("a short name")
 }
 
 /// A cluster with two consumers in a group.
@@ -62,7 +62,7 @@ fn g1_detects_a_partition_owned_by_two_members() {
     let shards = &mut lab.broker(2).groups.shards;
     let groups = shards.values_mut().flat_map(|shard| shard.groups.values_mut());
     let Some(Members::Classic(group)) = groups.map(|group| &mut group.members).next() else {
-        panic!("no classic group")
+        panic!("not a classic group")
     };
     let all = (0..3).map(|partition| TopicPartition { partition, ..ORDERS }).collect::<Vec<_>>();
     group.members.values_mut().for_each(|member| member.assignment.clone_from(&all));

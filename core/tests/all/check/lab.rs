@@ -72,7 +72,7 @@ impl Lab {
     }
 
     pub(crate) fn process(&mut self, node: NodeId) -> &mut Process {
-        self.world.slot_mut(node).and_then(|slot| slot.process.as_mut()).expect("it runs")
+        self.world.slot_mut(node).and_then(|slot| slot.process.as_mut()).expect("the node is running")
     }
 
     pub(crate) fn broker(&mut self, number: u16) -> &mut Broker {
@@ -124,7 +124,7 @@ impl Lab {
     /// invariants.
     pub(crate) fn power_loss(&mut self, number: u16, records: u64) -> Vec<&'static str> {
         let slot = self.world.slot_mut(broker(number)).expect("a broker");
-        let mut disk = slot.process.take().expect("it runs").into_disk(false);
+        let mut disk = slot.process.take().expect("the node is running").into_disk(false);
         let replica = disk.replicas.replicas.get_mut(&ORDERS).expect("hosted");
         replica.truncate_to(Offset(replica.leo().0 - records));
         slot.disk = disk;
@@ -185,7 +185,7 @@ impl Lab {
         let (active, now, mut out) = (self.active(), self.world.now, Out::default());
         let follower = self.follower(0);
         let quorum = self.quorum(active);
-        quorum.append(now, &[record], &mut out).expect("it leads");
+        quorum.append(now, &[record], &mut out).expect("the node is the leader");
         quorum.on_timer(now, Timer::AppendLinger, &mut out);
         let entries: Vec<_> =
             quorum.log().iter(Offset(0), quorum.log().end()).map(|(_, entry)| *entry).collect();

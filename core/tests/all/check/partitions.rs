@@ -102,8 +102,11 @@ fn p5_lets_a_cancelled_reassignment_revert_to_a_fenced_first_replica() {
 fn p5_detects_a_fenced_broker_that_no_cancelled_reassignment_explains() {
     assert!(moving(false).change(back(&[1], &[1, 2, 3])).contains(&"P5"), "no unclean elections");
     assert!(moving(true).change(back(&[1], &[2, 1, 3])).contains(&"P5"), "other replicas");
-    assert!(moving(true).change(back(&[1, 2], &[1, 2, 3])).contains(&"P5"), "not alone");
-    assert!(moving(true).change(isr(&[1])).contains(&"P5"), "still moving");
+    assert!(
+        moving(true).change(back(&[1, 2], &[1, 2, 3])).contains(&"P5"),
+        "the elected replica is not alone in the ISR"
+    );
+    assert!(moving(true).change(isr(&[1])).contains(&"P5"), "the reassignment is still in progress");
 }
 
 /// Source: `ReplicationControlManager.handleBrokerFenced`: a broker leaves the ISR before it is fenced, even if the

@@ -11,7 +11,7 @@ use kraftscope_core::time::Time;
 fn commit_like_the_last(lab: &mut Lab, change: impl FnOnce(&mut Record)) -> Vec<&'static str> {
     let log = lab.log(1);
     let last = Offset(log.leo().0 - 1);
-    let mut entry = *log.log.get(last).expect("there is one");
+    let mut entry = *log.log.get(last).expect("the offset is in the log");
     change(&mut entry.body);
     let offset = log.append(entry, Time::ZERO);
     lab.copy(1).hw = offset.next();

@@ -11,9 +11,9 @@ use serde_json::Value;
 
 /// A replica with one private field changed.
 fn edit(quorum: &mut Quorum, change: impl FnOnce(&mut Value)) {
-    let mut value = serde_json::to_value(&*quorum).expect("it can be written down");
+    let mut value = serde_json::to_value(&*quorum).expect("the quorum serializes");
     change(&mut value);
-    *quorum = serde_json::from_value(value).expect("it is still a replica");
+    *quorum = serde_json::from_value(value).expect("the edited quorum deserializes");
 }
 
 /// A follower that believes it is the leader.
@@ -105,7 +105,7 @@ fn k7_detects_a_commit_without_a_majority() {
     let mut lab = Lab::new();
     let (active, follower, now) = (lab.active(), lab.follower(0), lab.world.now);
     let mut out = Out::default();
-    lab.quorum(active).append(now, &[MetadataRecord::NoOp], &mut out).expect("it leads");
+    lab.quorum(active).append(now, &[MetadataRecord::NoOp], &mut out).expect("the node is the leader");
     lab.quorum(active).on_timer(now, Timer::AppendLinger, &mut out);
     lab.fake_fetch(follower);
     assert_eq!(lab.look(active, vec![]), ["K7"]);
@@ -118,7 +118,7 @@ fn k8_detects_a_commit_before_the_start_of_the_leaders_epoch() {
     let active = lab.active();
     let mut hw = Offset(0);
     edit(lab.quorum(active), |value| {
-        hw = Offset(value["hw"].as_u64().expect("it is known"));
+        hw = Offset(value["hw"].as_u64().expect("the high watermark is known"));
         value["hw"] = Value::from(hw.0 - 1);
         value["role"]["Leader"]["epoch_start"] = Value::from(hw.0 + 10);
     });
@@ -154,7 +154,7 @@ fn write_voters(lab: &mut Lab, change: impl FnOnce(&VoterSet) -> VoterSet) -> Ve
     let (voters, epoch) = (change(quorum.voters()), quorum.epoch());
     quorum.disk.log.append(Entry { epoch, body: MetadataRecord::Voters { voters } });
     quorum.disk.log.flush();
-    let voters = serde_json::to_value(voters).expect("plain data");
+    let voters = serde_json::to_value(voters).expect("the value serializes");
     let offset = quorum.log().end().0 - 1;
     edit(quorum, |value| {
         let records = value["voters"]["records"].as_array_mut().expect("a list");
@@ -208,7 +208,7 @@ fn k3_treats_the_same_id_on_another_disk_as_a_different_voter() {
     let vote = |candidate| Note::VoteGranted { candidate, epoch, pre_vote: false };
     let (first, second) = (vote(lab.active()), vote(lab.follower(1)));
     assert!(lab.look(node, vec![first]).is_empty());
-    lab.world.slot_mut(node).expect("it exists").directory = DirectoryId(999);
+    lab.world.slot_mut(node).expect("the node exists").directory = DirectoryId(999);
     assert!(!lab.look(node, vec![second]).contains(&"K3"));
 }
 
@@ -217,7 +217,7 @@ fn k3_treats_the_same_id_on_another_disk_as_a_different_voter() {
 fn k7_detects_a_commit_that_relies_on_a_replaced_disk() {
     let mut lab = Lab::new();
     let follower = lab.follower(0);
-    lab.world.slot_mut(follower).expect("it exists").directory = DirectoryId(999);
+    lab.world.slot_mut(follower).expect("the node exists").directory = DirectoryId(999);
     assert!(lab.commit(MetadataRecord::NoOp).contains(&"K7"));
 }
 
@@ -348,10 +348,10 @@ fn k17_detects_a_leader_that_keeps_leading_after_a_restart() {
     let mut lab = Lab::new();
     let active = lab.active();
     let quorum = lab.quorum(active).clone();
-    let slot = lab.world.slot_mut(active).expect("it exists");
+    let slot = lab.world.slot_mut(active).expect("the node exists");
     let process = slot.process.take();
     lab.look(active, vec![]);
-    let slot = lab.world.slot_mut(active).expect("it exists");
+    let slot = lab.world.slot_mut(active).expect("the node exists");
     slot.incarnation = slot.incarnation.next();
     slot.process = process;
     *lab.quorum(active) = quorum;

@@ -25,7 +25,7 @@ fn lab(records: u32) -> Lab {
 
 /// Delivers the record at `offset` to the consumer, which had already reached it.
 fn reads(lab: &mut Lab, from: Offset, offset: Offset) -> Vec<&'static str> {
-    let entry = *lab.log(1).log.get(offset).expect("it is there");
+    let entry = *lab.log(1).log.get(offset).expect("the offset is in the log");
     let (epoch, record) = (entry.epoch, entry.body);
     let Process::Consumer(consumer) = lab.process(CONSUMER) else { panic!("not a consumer") };
     consumer.last_step = vec![Consumed { partition: ORDERS, offset, epoch, record }];

@@ -21,7 +21,7 @@ fn played(genesis: Genesis, lines: &[&str]) -> History {
 fn outcome(history: &History, rule: InvariantId) -> (State, u32) {
     let checker = history.sim().checker().expect("checks are on");
     assert_eq!(checker.broken_count(), 0);
-    (checker.state(rule as u32).expect("it is in the table"), checker.lost().count() as u32)
+    (checker.state(rule as u32).expect("the invariant is in the table"), checker.lost().count() as u32)
 }
 
 /// Source: KIP-966 motivation, "last replica standing".
@@ -114,7 +114,7 @@ fn commits_with_who_lost_it(lab: &mut Lab) -> (Vec<&'static str>, Vec<VoidReason
     let isr = Some(NodeList::brokers(&[3]));
     let leader = Some(Some(broker(3)));
     broken.extend(lab.change(PartitionChange { leader, isr, elr, ..PartitionChange::default() }));
-    assert_eq!(lab.checker.void().count(), 0, "what is committed is there");
+    assert_eq!(lab.checker.void().count(), 0, "no committed record is missing");
     lab.copy(1).hw = end;
     broken.extend(lab.look(broker(1), vec![]));
     (broken, lab.checker.void().map(|(_, why)| why).collect())
@@ -182,7 +182,11 @@ fn accepting_a_rejected_proposal_voids_the_guarantee_only_if_messages_are_duplic
     assert!(matches!(void[..], [VoidReason::ForgottenProposal { .. }]), "{void:?}");
     let mut lab = Lab::new();
     lab.double_a_message();
-    assert_eq!(accepted_after_refusals(&mut lab, true), [], "it was made again, and the leader waits");
+    assert_eq!(
+        accepted_after_refusals(&mut lab, true),
+        [],
+        "the proposal was repeated, so the leader waits for it"
+    );
 }
 
 /// Source: Partition.updateAssignmentAndIsr: a registration with the same partition epoch replaces a pending change
@@ -297,5 +301,5 @@ fn a_broker_that_is_stopped_before_catching_up_leads_no_partition() {
     let history = played(Genesis::default(), &lines);
     let led = history.notes(0..u64::MAX).filter(|log| log.node == Some(broker(1)));
     let led = led.filter(|log| kraftscope_core::explain::key(&log.note) == "BecameLeader").count();
-    assert_eq!(led, 1, "orders-0, when the cluster was new");
+    assert_eq!(led, 1, "only the initial election of orders-0");
 }

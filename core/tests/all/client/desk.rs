@@ -153,7 +153,12 @@ impl<C: Client> Desk<C> {
         self.inputs.push_back(input);
         while let Some(input) = self.inputs.pop_front() {
             self.at_this_instant += 1;
-            assert!(self.at_this_instant < MAX_INPUTS_PER_INSTANT, "a loop at {}:\n{}", self.now, self.log);
+            assert!(
+                self.at_this_instant < MAX_INPUTS_PER_INSTANT,
+                "an infinite loop at {}:\n{}",
+                self.now,
+                self.log
+            );
             self.client.take(self.now, input, &mut self.out);
             for effect in std::mem::take(&mut self.out.effects) {
                 self.effect(effect);
@@ -173,7 +178,7 @@ impl<C: Client> Desk<C> {
             }
             Effect::Reply(call, outcome) => self.say(&format!("reply {call}: {outcome:?}")),
             Effect::Note(note) => {
-                let note = serde_json::to_string(&note).expect("a note is plain data");
+                let note = serde_json::to_string(&note).expect("a note serializes");
                 let note = note.replace(r#"{"topic":0,"partition":0}"#, "orders-0");
                 let note = note.replace(r#"{"topic":0,"partition":1}"#, "orders-1");
                 self.say(&note.replace(['"', '{', '}'], "").replace("note:", "  ").replace(',', ", "));
@@ -208,7 +213,7 @@ impl<C: Client> Desk<C> {
     }
 
     fn say(&mut self, line: &str) {
-        writeln!(self.log, "{} {line}", self.now).expect("a string grows");
+        writeln!(self.log, "{} {line}", self.now).expect("writing to a string cannot fail");
     }
 
     pub(crate) fn boot(&mut self) -> &mut Self {
@@ -247,7 +252,7 @@ impl<C: Client> Desk<C> {
 
     /// Answers the oldest pending request.
     pub(crate) fn answer(&mut self, message: Message) -> &mut Self {
-        let waiting = self.outbox.pop_front().expect("a request waits");
+        let waiting = self.outbox.pop_front().expect("a request is pending");
         let input = self.answer_of(&waiting, message);
         self.input(input)
     }
@@ -264,7 +269,7 @@ impl<C: Client> Desk<C> {
 
     fn answer_produce(&mut self, error: ErrorCode, base: Option<u64>, hint: Option<LeaderHint>) -> &mut Self {
         let Some(Waiting { message: Message::ProduceRequest(request), .. }) = self.outbox.front() else {
-            panic!("no produce request waits: {:?}", self.outbox)
+            panic!("no pending produce request: {:?}", self.outbox)
         };
         let result = |partition| ProduceResult {
             partition,
@@ -285,7 +290,7 @@ impl<C: Client> Desk<C> {
         records: &[Entry<Record>],
     ) -> &mut Self {
         let Some(Waiting { message: Message::FetchRequest(request), .. }) = self.outbox.front() else {
-            panic!("no fetch waits: {:?}", self.outbox)
+            panic!("no pending fetch: {:?}", self.outbox)
         };
         let answer = |asked: &kraftscope_core::wire::FetchPartition| FetchedPartition {
             partition: asked.partition,
@@ -304,7 +309,7 @@ impl<C: Client> Desk<C> {
     /// Answers the oldest request, which must be ListOffsets.
     pub(crate) fn looked_up(&mut self, error: ErrorCode, offset: u64) -> &mut Self {
         let Some(Waiting { message: Message::ListOffsetsRequest(request), .. }) = self.outbox.front() else {
-            panic!("no look-up waits: {:?}", self.outbox)
+            panic!("no pending offset lookup: {:?}", self.outbox)
         };
         let ListOffsetsRequest { partition, offset: which, .. } = *request;
         self.answer(Message::ListOffsetsResponse(ListOffsetsResponse {
@@ -322,7 +327,7 @@ impl<C: Client> Desk<C> {
         let Some(Waiting { message: Message::OffsetForLeaderEpochRequest(request), .. }) =
             self.outbox.front()
         else {
-            panic!("no validation waits: {:?}", self.outbox)
+            panic!("no pending validation: {:?}", self.outbox)
         };
         let answer = |asked: &OffsetForLeaderPartition| EpochEndAnswer {
             partition: asked.partition,

@@ -45,7 +45,7 @@ fn answer_with(
     let Some(Waiting { to, correlation, message: Message::ProduceRequest(request) }) =
         desk.outbox.remove(index)
     else {
-        panic!("no produce request waits there")
+        panic!("no produce request is pending on that broker")
     };
     let result = |partition| ProduceResult {
         partition,
@@ -61,7 +61,7 @@ fn answer_with(
 
 /// The epoch, the next sequence, the last acknowledged sequence and the number of incomplete batches.
 fn numbers(desk: &Desk<Producer>, partition: u16) -> (u16, u32, Option<u32>, u32) {
-    let transactions = desk.client.transactions.as_ref().expect("it is idempotent");
+    let transactions = desk.client.transactions.as_ref().expect("the producer is idempotent");
     let entry = &transactions.partitions()[&orders(partition)];
     let last = entry.last_acked_sequence.map(|sequence| sequence.0);
     (entry.producer.epoch.0, entry.next_sequence.0, last, entry.in_flight())
@@ -77,7 +77,7 @@ fn nothing_is_sent_before_there_is_a_producer_id() {
     let mut desk = Desk::new(producer(settings(), ProducerSpec::default()), cluster(&[(1, 0), (2, 0)]));
     desk.gives_ids = false;
     desk.boot().call(send(0, 1));
-    assert_eq!(desk.outbox.len(), 1, "the request for an id and no other");
+    assert_eq!(desk.outbox.len(), 1, "only the InitProducerId request was sent");
     let refusal = InitProducerIdResponse {
         error: ErrorCode::CoordinatorLoadInProgress,
         producer: kraftscope_core::sequence::ProducerIdAndEpoch::NONE,
@@ -108,7 +108,7 @@ fn a_lost_init_producer_id_request_is_retried() {
     desk.dead.clear();
     desk.gives_ids = true;
     desk.wait_ms(100);
-    let transactions = desk.client.transactions.as_ref().expect("it is idempotent");
+    let transactions = desk.client.transactions.as_ref().expect("the producer is idempotent");
     assert_eq!((transactions.producer, transactions.init), (producer_id(1), InitProducerId::Idle));
 }
 
@@ -364,7 +364,7 @@ fn other_partitions_keep_the_old_epoch_until_their_batches_complete() {
 #[test]
 fn a_producer_id_with_exhausted_epochs_is_replaced() {
     let mut desk = desk();
-    let transactions = desk.client.transactions.as_mut().expect("it is idempotent");
+    let transactions = desk.client.transactions.as_mut().expect("the producer is idempotent");
     transactions.producer.epoch = ProducerEpoch::MAX;
     desk.call(send(0, 1)).quiet();
     answer(&mut desk, 0, ErrorCode::InvalidRequest, None);
@@ -407,7 +407,7 @@ fn batches_are_sent_to_a_new_leader_in_order() {
 fn sequence_numbers_wrap_around() {
     let mut desk = desk();
     desk.call(send(0, 1)).acknowledge(0);
-    let transactions = desk.client.transactions.as_mut().expect("it is idempotent");
+    let transactions = desk.client.transactions.as_mut().expect("the producer is idempotent");
     transactions.set_next_sequence(orders(0), Sequence::MAX);
     desk.call(send(0, 2));
     assert_eq!(numbers(&desk, 0).1, 1);

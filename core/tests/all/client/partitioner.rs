@@ -107,7 +107,7 @@ fn a_rack_aware_producer_weighs_only_the_queues_in_its_rack() {
     let [a, b, c] = spread_with(&partitioner, &metadata(&[1, 2, 3]), &settings);
     assert!((1850..2150).contains(&a) && b == 0 && (5850..6150).contains(&c), "{a} {b} {c}");
     let [a, b, c] = spread_with(&partitioner, &metadata(&[2, 2, 2]), &settings);
-    assert!(a > 0 && b > c && c > a, "nobody leads in its rack: {a} {b} {c}");
+    assert!(a > 0 && b > c && c > a, "no partition has a leader in the producer's rack: {a} {b} {c}");
 }
 
 /// Source: `BuiltInPartitionerTest.unavailablePartitionsTest`.
@@ -148,7 +148,7 @@ fn a_deferred_switch_happens_once_the_batch_is_drained() {
     assert_eq!(produced(&accumulator), 6, "a batch that grows keeps the partition");
     accumulator.drain_up_to((NodeId::broker(1), u32::MAX), &metadata, &BTreeSet::new(), None, Time::ZERO);
     append(&mut accumulator, &metadata, &settings, 1);
-    assert_eq!(produced(&accumulator), 1, "the switch began a new count");
+    assert_eq!(produced(&accumulator), 1, "the switch reset the count");
 }
 
 /// Source: `RecordAccumulator.partitionReady`: there are no weights until every partition has a queue.

@@ -91,7 +91,7 @@ fn a_connection_has_at_most_max_in_flight_requests() {
     desk.call(send(0, 8));
     assert_eq!(desk.outbox.len(), 5);
     desk.acknowledge(0);
-    assert_eq!(desk.outbox.len(), 5, "an answer makes room for one more");
+    assert_eq!(desk.outbox.len(), 5, "a response makes room for one more request");
     assert_eq!(desk.client.accumulator.queued(), 2);
 }
 
@@ -135,7 +135,7 @@ fn every_retriable_error_is_retried() {
         );
         assert!(desk.log().starts_with(&expected), "{error:?}");
         desk.wait_ms(99);
-        assert_eq!(desk.outbox.len(), 0, "{error:?} waits for its back-off");
+        assert_eq!(desk.outbox.len(), 0, "{error:?} waits for the backoff");
         desk.wait_ms(1).acknowledge(0);
         assert_eq!(desk.client.acknowledged, 1, "{error:?}");
     }
@@ -474,7 +474,7 @@ fn changing_the_rate_of_a_blocked_workload_does_not_start_a_second_one() {
     assert_eq!(desk.client.blocked.len(), 1);
     desk.cluster = cluster(&[(1, 0)]);
     desk.wait_ms(100);
-    assert!(desk.client.next_record.is_some(), "it goes on");
+    assert!(desk.client.next_record.is_some(), "the workload continues");
 }
 
 /// Records stay unique within a run, even across a crash.

@@ -56,7 +56,7 @@ fn asks(desk: &Desk<Producer>) -> Vec<&'static str> {
 }
 
 fn phase(desk: &Desk<Producer>) -> Phase {
-    desk.client.transaction.as_ref().expect("it has a transactional id").phase
+    desk.client.transaction.as_ref().expect("the producer has a transactional id").phase
 }
 
 fn call(desk: &mut Desk<Producer>, command: TransactionCommand) {
@@ -95,9 +95,9 @@ fn in_version_2_a_producer_sends_immediately_and_bumps_its_epoch_per_transaction
     desk.acknowledge(0);
     call(&mut desk, TransactionCommand::Commit);
     say(&mut desk, TransactionMessage::EndTxnResponse(epoch(1)));
-    let numbers = desk.client.transactions.as_ref().expect("it is idempotent");
+    let numbers = desk.client.transactions.as_ref().expect("the producer is idempotent");
     assert_eq!(numbers.producer, epoch(1).producer);
-    assert!(numbers.partitions().get(&orders(0)).is_none(), "sequence numbers begin anew");
+    assert!(numbers.partitions().get(&orders(0)).is_none(), "sequence numbers restart");
 }
 
 /// Source: TransactionManagerTest.testRaiseErrorWhenNoPartitionsPendingOnDrain, KafkaProducer.send: "Cannot call send in state READY".
@@ -161,7 +161,7 @@ fn a_coordinator_that_has_moved_is_looked_up_again() {
     desk.acknowledge(0);
     call(&mut desk, TransactionCommand::Commit);
     say(&mut desk, TransactionMessage::EndTxnResponse(refused(ErrorCode::NotCoordinator)));
-    assert!(asks(&desk).is_empty(), "not before retry.backoff.ms is over");
+    assert!(asks(&desk).is_empty(), "not before retry.backoff.ms has elapsed");
     desk.wait_ms(100);
     assert_eq!(asks(&desk), ["FindCoordinator"]);
 }

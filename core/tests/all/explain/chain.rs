@@ -20,7 +20,7 @@ fn cluster() -> History {
 fn why(history: &mut History, note: &str) -> String {
     let is_here = history.notes_of(history.event()).any(|found| explain::key(found) == note);
     let condition = Condition::parse(&format!("note {note}"), &history.names()).expect("a condition");
-    assert!(is_here || history.until(&condition, 200_000), "{note} never came");
+    assert!(is_here || history.until(&condition, 200_000), "{note} was never emitted");
     let number = history.notes_of(history.event()).position(|found| explain::key(found) == note);
     let chain = explain::why(history, history.event(), number.map(|number| number as u32));
     chain.iter().map(line).collect()
@@ -199,7 +199,7 @@ fn a_stopped_broker_is_traced_to_its_own_shutdown() {
     let mut asked = Vec::new();
     for _ in 0..2 {
         let stopped = Condition::parse("note BrokerStopped", &history.names()).expect("a condition");
-        assert!(history.until(&stopped, 200_000), "both stop");
+        assert!(history.until(&stopped, 200_000), "both brokers stop");
         let chain = explain::why(&history, history.event(), None);
         let node = chain.first().and_then(|link| link.node);
         let root = chain.last().and_then(|link| link.action);

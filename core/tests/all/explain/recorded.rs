@@ -29,7 +29,7 @@ const ASKED: &[(&str, &str, &str)] = &[
 /// Runs the first part of a case file, up to its expected output.
 fn played(name: &str) -> History {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/scenarios/recorded/{name}.txt"));
-    let text = std::fs::read_to_string(path).expect("it is recorded");
+    let text = std::fs::read_to_string(path).expect("the recording exists");
     let body =
         |line: &&str| !line.starts_with("scenario:") && !line.starts_with("component:") && !line.is_empty();
     let mut parts = text.split("----\n");

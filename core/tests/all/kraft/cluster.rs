@@ -262,7 +262,7 @@ fn random_faults_violate_no_invariant_and_the_quorum_recovers() {
         seen.extend(cluster.notes.iter().map(explain::key));
     }
     let unseen: Vec<&str> = IN_A_STORM.into_iter().filter(|note| !seen.contains(note)).collect();
-    assert!(unseen.is_empty(), "the storms are too mild: {unseen:?}");
+    assert!(unseen.is_empty(), "the random faults are too mild: {unseen:?}");
 }
 
 /// Source: `KafkaRaftClient`: idle followers fetch twice a second and send no other requests. The active controller

@@ -254,7 +254,7 @@ impl Replica {
     pub fn fetch_now(&mut self, n: u16, offset: u64, last_epoch: u32) {
         let request =
             MetadataFetchRequest { max_wait: Span::ZERO, ..self.fetch_request(n, offset, last_epoch) };
-        self.fetch_with(n, request).expect("answered at once");
+        self.fetch_with(n, request).expect("an immediate response");
     }
 
     pub fn fetch_with(&mut self, n: u16, request: MetadataFetchRequest) -> Option<MetadataFetchResponse> {

@@ -51,7 +51,7 @@ fn the_fetch_offset_and_epoch_are_validated_against_the_leaders_log() {
 #[test]
 fn a_last_fetched_epoch_beyond_the_requests_epoch_is_invalid() {
     let mut leader = leader();
-    let response = leader.fetch(2, 10, 7).expect("an answer");
+    let response = leader.fetch(2, 10, 7).expect("a response");
     assert_eq!(response.error, ErrorCode::InvalidRequest);
     assert_eq!(
         leader.told(),
@@ -91,7 +91,7 @@ fn a_parked_fetch_is_answered_by_the_next_append() {
         matches!(&leader.sent[..], [(to, _, Message::MetadataFetchResponse(r))] if *to == c(2) && count(r) == 3)
     );
     assert_eq!(leader.remaining(Timer::ParkedFetch(c(2))), None);
-    assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(3000)), "the answer counts as a fetch");
+    assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(3000)), "the response counts as a fetch");
 }
 
 /// Source: KIP-1166, `isHighWatermarkUpdated`, `fetchPurgatory.completeAll` in `onUpdateLeaderHighWatermark`.
@@ -148,7 +148,7 @@ fn before_4_1_a_timed_out_fetch_returns_the_high_watermark_from_its_arrival() {
 #[test]
 fn a_fetch_returns_a_limited_number_of_records() {
     let mut leader = Replica::leader(3, 2, &[(1, MAX_FETCH_RECORDS + 5)]);
-    let response = leader.fetch(2, 0, 0).expect("an answer");
+    let response = leader.fetch(2, 0, 0).expect("a response");
     assert_eq!(count(&response) as u64, MAX_FETCH_RECORDS);
 }
 

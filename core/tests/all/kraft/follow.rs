@@ -37,9 +37,9 @@ fn the_truncation_offset_comes_from_the_followers_own_epoch_cache() {
         follower.answer(3, follower.diverging(at.0, at.1, None));
         follower.leo()
     };
-    assert_eq!(cut((5, 7)), 7, "the epoch is known: the smaller end");
+    assert_eq!(cut((5, 7)), 7, "a known epoch: the smaller end offset");
     assert_eq!(cut((3, 8)), 6);
-    assert_eq!(cut((4, 8)), 6, "unknown: the end of the largest known epoch below");
+    assert_eq!(cut((4, 8)), 6, "an unknown epoch: the end of the largest earlier epoch");
     assert_eq!(cut((2, 8)), 3);
     assert_eq!(cut((0, 4)), 4, "epoch 0 has no entry of its own");
     assert_eq!(cut((0, 50)), 9);
@@ -103,7 +103,7 @@ fn a_follower_halts_rather_than_truncate_committed_records() {
     );
     assert!(follower.exited);
     assert_eq!(follower.leo(), 4);
-    assert_eq!(follower.fetch(2, 0, 0), None, "it answers nobody");
+    assert_eq!(follower.fetch(2, 0, 0), None, "a halted replica does not respond");
 }
 
 /// Source: `KafkaRaftLog`: the log keeps its high watermark across role changes, so the check also applies to a former
@@ -158,7 +158,7 @@ fn after_a_leader_timeout_another_voter_is_tried_once() {
     let asked = [follower2.awaits(2, "Fetch"), follower2.awaits(3, "Fetch")];
     assert_eq!(asked.iter().filter(|a| **a).count(), 1);
     follower2.answer_late(3, late, follower2.fetched(&[(5, 1)], None));
-    assert_eq!(follower2.leo(), 0, "the late answer is ignored");
+    assert_eq!(follower2.leo(), 0, "the late response is ignored");
 }
 
 /// Source: the Raft client's `NetworkClient`: `reconnect.backoff` 50 ms, doubling up to 500 ms, 20% jitter.
@@ -175,7 +175,7 @@ fn retries_to_an_unreachable_node_back_off() {
     assert_eq!(waits, [40, 80, 160, 320, 400, 400]);
     follower.answer(3, follower.fetched(&[], None));
     follower.disconnect(3);
-    assert_eq!(follower.remaining(Timer::QuorumBackoff(c(3))), Some(ms(40)), "an answer starts it over");
+    assert_eq!(follower.remaining(Timer::QuorumBackoff(c(3))), Some(ms(40)), "a response resets the backoff");
 }
 
 /// Source: `KafkaRaftClient.pollUnattached`, `findReadyBootstrapServer`.
@@ -238,7 +238,7 @@ fn a_role_change_drops_pending_requests() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     let old = follower.correlation(3);
     follower.begin_quorum_epoch(2, 6);
-    assert!(follower.awaits(2, "Fetch"), "the new leader at once");
+    assert!(follower.awaits(2, "Fetch"), "the new leader is contacted immediately");
     follower.answer_late(3, old, follower.fetched(&[(5, 1)], None));
     assert_eq!(follower.leo(), 0);
 }

@@ -189,7 +189,7 @@ fn a_change_that_timed_out_blocks_the_next_until_it_is_committed() {
     let asked = leader.add_with_versions(4);
     leader.advance(ms(2000));
     assert_eq!(leader.answered(asked), added(ErrorCode::RequestTimedOut));
-    assert!(leader.q.voters().contains(key(4)), "what was appended stays");
+    assert!(leader.q.voters().contains(key(4)), "the appended record is kept");
     assert_eq!(leader.request(c(ADMIN), remove(key(2))), removed(ErrorCode::RequestTimedOut));
     for n in [2, 3] {
         leader.fetch(n, 4, 5);

@@ -100,7 +100,7 @@ fn an_observer_asks_to_join_after_a_fetch_timeout_and_retries_until_it_is_a_vote
     observer.answer(2, observer.fetched_entries(&[voters(5, &[1, 2, 3])], Some(0)));
     observer.fire(Timer::UpdateVoterSet);
     observer.answer(2, observer.fetched_entries(&[], Some(1)));
-    assert!(observer.awaits(2, "Fetch"), "it has its vote");
+    assert!(observer.awaits(2, "Fetch"), "the replica is now a voter");
     assert_eq!(observer.remaining(Timer::UpdateVoterSet), None);
 }
 

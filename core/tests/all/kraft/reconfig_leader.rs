@@ -93,13 +93,21 @@ fn check_quorum_follows_the_voter_set() {
     add_voter(&mut leader, 4);
     leader.advance(ms(1500));
     leader.fetch_now(2, 9, 5);
-    assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(1500)), "two others of four are needed");
+    assert_eq!(
+        leader.remaining(Timer::CheckQuorum),
+        Some(ms(1500)),
+        "two of the other four voters are needed"
+    );
     leader.fetch_now(3, 9, 5);
     assert_eq!(leader.remaining(Timer::CheckQuorum), Some(window));
     leader.ask(c(30), remove(key(1)));
     leader.advance(ms(1500));
     leader.fetch_now(3, 9, 5);
-    assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(1500)), "two of three, and not itself");
+    assert_eq!(
+        leader.remaining(Timer::CheckQuorum),
+        Some(ms(1500)),
+        "two of three voters, excluding the leader"
+    );
     leader.fetch_now(2, 9, 5);
     assert_eq!(leader.remaining(Timer::CheckQuorum), Some(window));
 }

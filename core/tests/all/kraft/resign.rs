@@ -33,7 +33,7 @@ fn a_resigned_leader_notifies_the_voters_once_and_stays_the_known_leader_of_its_
     assert_eq!(leader.remaining(Timer::Election), Some(ms(0)));
     leader.fire(Timer::Election);
     assert_eq!(leader.role(), "Prospective");
-    assert!(!leader.resign(), "nothing to resign from");
+    assert!(!leader.resign(), "only a leader can resign");
 }
 
 /// Source: `KafkaRaftClient.pollResigned` in 3.9.
@@ -180,7 +180,7 @@ fn two_leaders_in_one_epoch_halt_the_replica() {
         [Note::QuorumHalted { reason: HaltReason::InconsistentLeader, .. }]
     ));
     follower.advance(ms(60_000));
-    assert_eq!(follower.role(), "Follower", "it does nothing any more");
+    assert_eq!(follower.role(), "Follower", "a halted replica does nothing");
 }
 
 /// Source: `hasConsistentLeader`: a message wrongly names the receiver as the leader.
@@ -200,7 +200,7 @@ fn a_stopping_leader_resigns_and_finishes_when_a_successor_is_elected() {
     assert_eq!(leader.role(), "Resigned");
     assert!(!leader.q.is_shut_down());
     leader.fire(Timer::Election);
-    assert_eq!(leader.role(), "Resigned", "it waits for a successor");
+    assert_eq!(leader.role(), "Resigned", "the leader waits for a successor");
     leader.begin_quorum_epoch(2, 6);
     assert!(leader.q.is_shut_down());
 }

@@ -28,7 +28,7 @@ fn ids(snapshots: &Snapshots) -> Vec<(u64, u32)> {
 /// A disk with these runs of records, cleaned so that the log starts at the snapshot `(end, epoch)`.
 fn disk_from(end: u64, runs: &[(u32, u64)]) -> QuorumDisk {
     let mut leader = committed_leader(runs);
-    leader.snapshot(end, true).expect("it is committed");
+    leader.snapshot(end, true).expect("the snapshot covers only committed records");
     leader.q.disk
 }
 
@@ -39,7 +39,7 @@ fn a_snapshot_id_is_its_end_offset_and_the_epoch_of_its_last_record() {
     assert_eq!(leader.snapshot_of(4, 2, false), Some((4, 4)));
     assert_eq!(leader.snapshot(3, false), Some((3, 2)));
     assert_eq!(ids(leader.q.snapshots()), [(3, 2), (4, 4)]);
-    let frozen = leader.q.snapshots().latest().expect("there is one");
+    let frozen = leader.q.snapshots().latest().expect("a snapshot exists");
     let (header, footer) = (MetadataRecord::SnapshotHeader, MetadataRecord::SnapshotFooter);
     assert_eq!(frozen.records, [header, MetadataRecord::NoOp, MetadataRecord::NoOp, footer]);
     let created = |end: u64, e, records| Note::SnapshotCreated { end: Offset(end), epoch: epoch(e), records };

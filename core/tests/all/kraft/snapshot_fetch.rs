@@ -161,9 +161,9 @@ fn a_replica_that_was_down_for_a_long_time_catches_up_from_a_snapshot() {
     );
     let mut parts = 0;
     while follower.leo() < leader.leo() {
-        let request = follower.asked(1).cloned().expect("it fetches");
+        let request = follower.asked(1).cloned().expect("the follower has sent a fetch");
         parts += u32::from(matches!(request, Message::FetchSnapshotRequest(_)));
-        let response = leader.request(c(3), request).expect("answered at once");
+        let response = leader.request(c(3), request).expect("an immediate response");
         follower.answer(1, response);
     }
     assert_eq!((parts, follower.q.log().start(), follower.leo()), (1, Offset(10), leader.leo()));

@@ -152,7 +152,7 @@ fn a_prospective_voter_that_votes_restarts_its_pre_vote_round() {
     replica.vote(fresh(3, STANDARD));
     assert_eq!(replica.election(), ("Prospective", 5, None, Some(3)));
     assert_eq!(replica.q.role().ballots().map(|b| b.granted), Some(nodes(&[1])));
-    assert!(replica.asked_for_vote(2).pre_vote, "asked again");
+    assert!(replica.asked_for_vote(2).pre_vote, "a repeated request");
 }
 
 /// Source: `KafkaRaftClientTest.testVoteRequestInvalid*`, `handleVoteRequest` steps 2, 3, 5.
@@ -200,7 +200,7 @@ fn a_candidate_that_lost_waits_for_the_rest_of_its_election_timeout() {
     assert_eq!(replica.told(), [Note::ElectionLost { epoch: epoch(1), pre_vote: false }]);
     replica.advance(ms(989));
     assert_eq!(replica.election(), ("Candidate", 1, None, Some(1)));
-    assert_eq!(replica.asked(2), None, "the election cannot be won any more");
+    assert_eq!(replica.asked(2), None, "the election can no longer be won");
     replica.advance(ms(1));
     assert_eq!(replica.election(), ("Prospective", 1, None, Some(1)));
     assert_eq!(
@@ -251,7 +251,7 @@ fn a_lost_pre_vote_leads_back_to_the_known_leader_or_to_unattached() {
     alone.advance(ms(300));
     alone.answer(3, alone.vote_response(false));
     assert_eq!(alone.election(), ("Unattached", 5, None, Some(2)));
-    assert_eq!(alone.remaining(Timer::Election), Some(ms(1000)), "rejected: drawn anew");
+    assert_eq!(alone.remaining(Timer::Election), Some(ms(1000)), "the timeout is redrawn after a rejection");
     assert!(alone.told().contains(&Note::ElectionLost { epoch: epoch(5), pre_vote: true }));
 }
 

@@ -25,7 +25,7 @@ fn error_of(harness: &mut Harness, request: AlterPartitionRequest) -> ErrorCode 
 fn refusal_of(request: AlterPartitionRequest) -> ErrorCode {
     let mut harness = harness();
     let error = error_of(&mut harness, request);
-    assert_eq!(harness.written(), "", "a refusal writes nothing");
+    assert_eq!(harness.written(), "", "a rejection writes nothing");
     error
 }
 
@@ -113,13 +113,33 @@ fn at(broker: u16, leader_epoch: u32, partition_epoch: u32) -> AlterPartitionReq
 /// ReplicationControlManager.validateAlterPartitionData: each check takes precedence over the next.
 #[test]
 fn the_checks_run_in_kafkas_order() {
-    assert_eq!(error_of(&mut moved(), at(0, 0, 9)), ErrorCode::NotController, "ahead before fenced");
-    assert_eq!(error_of(&mut moved(), at(0, 0, 0)), ErrorCode::FencedLeaderEpoch, "fenced before sender");
-    assert_eq!(error_of(&mut moved(), at(0, 1, 0)), ErrorCode::InvalidRequest, "sender before version");
-    assert_eq!(error_of(&mut moved(), at(1, 1, 0)), ErrorCode::InvalidUpdateVersion, "version before ISR");
+    assert_eq!(
+        error_of(&mut moved(), at(0, 0, 9)),
+        ErrorCode::NotController,
+        "an epoch that is ahead is checked before a fenced one"
+    );
+    assert_eq!(
+        error_of(&mut moved(), at(0, 0, 0)),
+        ErrorCode::FencedLeaderEpoch,
+        "the leader epoch is checked before the sender"
+    );
+    assert_eq!(
+        error_of(&mut moved(), at(0, 1, 0)),
+        ErrorCode::InvalidRequest,
+        "the sender is checked before the partition epoch"
+    );
+    assert_eq!(
+        error_of(&mut moved(), at(1, 1, 0)),
+        ErrorCode::InvalidUpdateVersion,
+        "the partition epoch is checked before the ISR"
+    );
     let mut bad_isr = at(1, 1, 1);
     bad_isr.partitions[0].new_isr = vec![(b(2), Some(BrokerEpoch(5)))];
-    assert_eq!(error_of(&mut moved(), bad_isr), ErrorCode::InvalidRequest, "ISR before eligibility");
+    assert_eq!(
+        error_of(&mut moved(), bad_isr),
+        ErrorCode::InvalidRequest,
+        "the ISR is checked before eligibility"
+    );
     assert_eq!(error_of(&mut moved(), at(1, 1, 1)), ErrorCode::None);
 }
 

@@ -135,7 +135,7 @@ impl Broker {
     fn heartbeat(&self) -> BrokerHeartbeatRequest {
         match self.sent() {
             Some((_, _, Message::BrokerHeartbeatRequest(request))) => request,
-            other => panic!("no heartbeat: {other:?}"),
+            other => panic!("expected a heartbeat, got {other:?}"),
         }
     }
 

@@ -17,7 +17,7 @@ fn allocate(harness: &mut Harness, request: AllocateProducerIdsRequest) -> Alloc
     harness.commit();
     match harness.messages().pop() {
         Some(Message::AllocateProducerIdsResponse(response)) => response,
-        other => panic!("no block but {other:?}"),
+        other => panic!("expected a block request, got {other:?}"),
     }
 }
 
@@ -76,7 +76,9 @@ impl Stock {
     fn ask(&mut self) -> Result<u32, ErrorCode> {
         self.ids.on_init(self.now, KNOWN, (PRODUCER, Correlation(7)), &mut self.out);
         let answer = self.sent(PRODUCER).pop().map(|(_, message)| message);
-        let Some(Message::InitProducerIdResponse(response)) = answer else { panic!("no answer: {answer:?}") };
+        let Some(Message::InitProducerIdResponse(response)) = answer else {
+            panic!("unexpected response: {answer:?}")
+        };
         if response.error.is_none() { Ok(response.producer.producer_id.0) } else { Err(response.error) }
     }
 

@@ -30,8 +30,8 @@ fn an_entry_from_an_earlier_epoch_is_not_committed_by_counting_replicas() {
     lab.member(1).disk.log.truncate_to(kraftscope_core::id::Offset(2));
     lab.flying.clear();
     lab.heartbeat(1);
-    assert_eq!(lab.epochs(3), [1, 2], "on three of five");
-    assert_eq!(lab.hw(1), 0, "and not committed");
+    assert_eq!(lab.epochs(3), [1, 2], "the entry is on three of five members");
+    assert_eq!(lab.hw(1), 0, "the entry is not committed");
     // (d): server 5 leads and overwrites it.
     lab.down(&[1]);
     lab.fire(5);
@@ -68,7 +68,7 @@ fn a_group_of_five_tolerates_two_failures() {
     lab.down(&[3, 4, 5]);
     lab.append(1, &[8]);
     lab.settle();
-    assert_eq!(lab.hw(1), 2, "three may not");
+    assert_eq!(lab.hw(1), 2, "three failures prevent a commit");
 }
 
 /// Source: the paper, figure 2: a single-member group commits each entry once it is written.

@@ -61,7 +61,7 @@ fn a_vote_is_granted_only_to_an_up_to_date_log() {
     lab.settle();
     lab.fire(1);
     lab.settle();
-    assert!(!lab.is_leader(1), "longer, but of an earlier epoch");
+    assert!(!lab.is_leader(1), "the log is longer, but from an earlier epoch");
     lab.elect(3);
     assert_eq!(lab.epochs(1), [1, 2, 4]);
 }
@@ -102,7 +102,7 @@ fn a_leader_that_hears_of_a_later_epoch_steps_down() {
     lab.elect(1);
     lab.down(&[1]);
     lab.elect(2);
-    assert!(lab.is_leader(1), "it does not know yet");
+    assert!(lab.is_leader(1), "the old leader has not noticed yet");
     lab.down(&[]);
     lab.heartbeat(1);
     assert!(!lab.is_leader(1));
@@ -133,11 +133,11 @@ fn with_pre_vote_a_returning_member_does_not_disrupt_the_leader() {
     lab.settle();
     lab.fire(3);
     lab.settle();
-    assert_eq!(lab.member(3).disk.epoch, epoch(1), "nobody answered: its epoch stays");
+    assert_eq!(lab.member(3).disk.epoch, epoch(1), "without responses the epoch is unchanged");
     lab.down(&[]);
     lab.fire(3);
     lab.settle();
-    assert!(lab.is_leader(1), "who hears the leader says no");
+    assert!(lab.is_leader(1), "a member in contact with the leader rejects the vote");
     assert_eq!(lab.member(1).disk.epoch, epoch(1));
 }
 

@@ -88,7 +88,7 @@ impl Lab {
     }
 
     pub(crate) fn member(&mut self, number: u16) -> &mut Member {
-        self.members.get_mut(&n(number)).expect("it is a member")
+        self.members.get_mut(&n(number)).expect("a member of the group")
     }
 
     pub(crate) fn input(&mut self, number: u16, what: impl FnOnce(&mut Member, Time, &mut RaftOut<Word>)) {

@@ -15,7 +15,7 @@ fn appended_entries_are_pushed_immediately_and_committed_by_a_majority() {
     lab.settle();
     assert_eq!(lab.hw(1), 3);
     assert_eq!(lab.epochs(2), [1, 1, 1]);
-    assert_eq!(lab.hw(2), 1, "a follower learns of it with the next AppendEntries");
+    assert_eq!(lab.hw(2), 1, "followers learn of the commit from the next AppendEntries");
     lab.heartbeat(1);
     assert_eq!(lab.hw(2), 3);
 }
@@ -52,7 +52,7 @@ fn backtracking_takes_one_round_per_epoch() {
         lab.deliver();
         seen += conflicts(&lab).saturating_sub(before);
     }
-    assert_eq!(seen, 3, "epochs 3, 2 and 1 of the follower");
+    assert_eq!(seen, 3, "one round for each of the follower's epochs 3, 2 and 1");
     assert_eq!(lab.epochs(3), lab.epochs(1));
     assert!(lab.told(3, RaftEvent::Truncated { from: at(11), to: at(2), leader: n(1) }));
 }
@@ -103,7 +103,7 @@ fn an_append_entries_from_an_old_epoch_is_rejected() {
     let message = RaftMessage::Append(request);
     lab.input(3, |member, now, out| member.group.on_message(&mut member.disk, now, n(1), message, out));
     let Some(RaftMessage::Appended(answer)) = lab.flying.last().map(|packet| packet.message.clone()) else {
-        panic!("no answer")
+        panic!("no response")
     };
     assert_eq!((answer.outcome, answer.epoch), (AppendOutcome::Stale, epoch(2)));
 }

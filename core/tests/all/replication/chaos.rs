@@ -221,9 +221,9 @@ impl Run {
             return;
         }
         let both = hw.min(self.committed.len());
-        assert_eq!(log[..both], self.committed[..both], "{broker} changed what was committed");
+        assert_eq!(log[..both], self.committed[..both], "{broker} changed a committed record");
         if newest {
-            assert!(log.len() >= self.committed.len(), "{broker} leads without what was committed");
+            assert!(log.len() >= self.committed.len(), "{broker} leads without all committed records");
             assert_eq!(log[..self.committed.len()], self.committed[..], "{broker}");
         }
         if hw > self.committed.len() {
@@ -244,7 +244,7 @@ impl Run {
             self.check();
         }
         self.lab.advance(Span::millis(3_000));
-        let leader = self.lab.image.partitions[&TP].leader.expect("everybody is back");
+        let leader = self.lab.image.partitions[&TP].leader.expect("all replicas are back");
         assert_eq!(self.lab.image.partitions[&TP].isr.len(), 3);
         for broker in [B1, B2, B3] {
             assert_eq!(self.lab.log(broker), self.lab.log(leader));

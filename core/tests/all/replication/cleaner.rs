@@ -115,7 +115,7 @@ fn a_tombstone_is_kept_for_delete_retention_after_its_first_cleaning() {
     lab.advance(Span::secs(3));
     assert_eq!(left(&lab, B1), "1a 2b 3c");
     lab.advance(Span::secs(9));
-    assert_eq!(left(&lab, B1), "1a 2b 3c", "nothing new is dirty: nobody looks");
+    assert_eq!(left(&lab, B1), "1a 2b 3c", "the cleaner does not run without new dirty records");
     write(&mut lab, "d");
     lab.advance(Span::secs(3));
     assert_eq!(left(&lab, B1), "2b 3c 4d");
@@ -144,7 +144,7 @@ fn a_reader_skips_the_gaps() {
     let Fetched::Records(entries) = answer.data else { panic!("no records") };
     let there: Vec<u64> =
         (1..).zip(&entries).filter(|(_, entry)| !entry.body.is_no_op()).map(|(offset, _)| offset).collect();
-    assert_eq!(there, [4, 5], "what is gone does not count");
+    assert_eq!(there, [4, 5], "removed records do not count");
 }
 
 /// Source: Cleaner preserves batch offsets, and a follower appends the batches unchanged.

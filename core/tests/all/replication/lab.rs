@@ -208,7 +208,7 @@ impl Lab {
             let Some(envelope) = self.mail.pop_front() else { return };
             self.deliver(envelope);
         }
-        panic!("messages without end: {:#?}", self.mail);
+        panic!("the messages never stop: {:#?}", self.mail);
     }
 
     /// Advances the clock, firing timers in deadline order and delivering messages immediately.
@@ -444,7 +444,7 @@ impl Lab {
     /// Sends a fetch that must fail immediately and returns the error.
     pub(super) fn refusal(&mut self, follower: NodeId, to: NodeId, asked: FetchPartition) -> ErrorCode {
         self.fetch_with(follower, to, asked);
-        self.fetched().first().expect("answered at once").error
+        self.fetched().first().expect("an immediate response").error
     }
 
     // The controller.
@@ -530,7 +530,7 @@ impl Lab {
     }
 
     pub(super) fn follower(&self, leader: NodeId, follower: NodeId) -> &FollowerState {
-        self.leader(leader).follower(follower).expect("is a replica")
+        self.leader(leader).follower(follower).expect("the broker is a replica")
     }
 
     pub(super) fn isr(&self, leader: NodeId) -> NodeList {
@@ -568,7 +568,11 @@ impl Lab {
     /// Asserts that this broker emitted exactly this note.
     #[track_caller]
     pub(super) fn assert_note(&self, broker: NodeId, note: Note) {
-        assert!(self.notes.contains(&(broker, note)), "{broker} did not say {note:?} but {:#?}", self.notes);
+        assert!(
+            self.notes.contains(&(broker, note)),
+            "{broker} did not emit {note:?}; it emitted {:#?}",
+            self.notes
+        );
     }
 
     /// The number of matching notes that a broker has emitted.

@@ -137,7 +137,7 @@ fn a_replica_without_a_leader_reports_the_epoch_of_its_last_record() {
 fn a_read_that_arrived_before_leadership_is_rejected_even_after_the_election() {
     let mut lab = leading();
     fetch(&mut lab, &[TP, TP1]);
-    assert_eq!(lab.answers(), [], "a round for the first is under way");
+    assert_eq!(lab.answers(), [], "a confirmation round for the first partition is in progress");
     vote(&mut lab, TP1);
     assert!(lab.brokers[&B1].partition(TP1).unwrap().is_leader());
     follow(&mut lab, TP);
@@ -168,7 +168,7 @@ fn epoch_and_log_end_offsets_are_returned_after_a_confirmation_round() {
         Message::ListOffsetsResponse(response) => Some(response.error),
         _ => None,
     });
-    assert_eq!(refused, Some(ErrorCode::NotLeaderOrFollower), "nobody has answered");
+    assert_eq!(refused, Some(ErrorCode::NotLeaderOrFollower), "no follower has responded");
 }
 
 /// Source: the paper, figure 3 (leader completeness): a stale leader must not make a consumer rewind, in any read mode.
@@ -197,11 +197,11 @@ fn a_leader_without_a_majority_for_an_election_timeout_rejects_reads_immediately
     fetch(&mut lab, &[TP]);
     assert_eq!(lab.answers(), []);
     lab.advance(Span::millis(1000));
-    assert_eq!(lab.answers(), [Answer::Error(ErrorCode::NotLeaderOrFollower)], "its wait is over");
+    assert_eq!(lab.answers(), [Answer::Error(ErrorCode::NotLeaderOrFollower)], "the request has timed out");
     fetch(&mut lab, &[TP]);
     let refused = lab.fetched();
     assert_eq!(refused[0].error, ErrorCode::NotLeaderOrFollower);
-    assert_eq!(refused[0].current_leader, None, "it knows no other leader");
+    assert_eq!(refused[0].current_leader, None, "the broker knows no other leader");
     lab.outside.clear();
     lab.advance(Span::millis(200));
     follow(&mut lab, TP);

@@ -81,7 +81,7 @@ fn a_segment_is_deleted_when_its_latest_record_expires() {
     lab.advance(Span::secs(5));
     produce(&mut lab, &[1, 1]);
     lab.advance(Span::secs(9));
-    assert_eq!(lab.start_of(B1), 0, "record 0 is 14 s old, but not the one beside it");
+    assert_eq!(lab.start_of(B1), 0, "record 0 is 14 s old, but the other record in its segment is newer");
     lab.advance(Span::secs(3));
     let retention = Span::secs(10);
     let (from, to) = (Offset(0), Offset(3));
@@ -107,7 +107,7 @@ fn the_oldest_segments_are_deleted_while_the_rest_reach_the_size_limit() {
     let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.bytes", "3")]);
     produce(&mut lab, &[2, 2]);
     lab.advance(Span::secs(6));
-    assert_eq!(lab.start_of(B1), 0, "without the first there are 2");
+    assert_eq!(lab.start_of(B1), 0, "deleting the first segment would leave only 2 records");
     produce(&mut lab, &[1]);
     lab.advance(Span::secs(2));
     let (from, to) = (Offset(0), Offset(2));

@@ -13,11 +13,11 @@ fn cluster(acks: &str) -> History {
         "release 4.2\nseed 11\ntopic events partitions 1 replicas 3 min.insync.replicas 2 first-broker 1\n\
          producer topics events interval 200ms acks {acks}\nconsumer topics events\n----\nuntil ready\nrun 10s\n"
     );
-    History::from_text(&text).expect("it opens")
+    History::from_text(&text).expect("the scenario is valid")
 }
 
 fn count(history: &History, count: Count) -> u64 {
-    count.of(history.sim()).expect("there is something to count")
+    count.of(history.sim()).expect("the count is available")
 }
 
 /// The number of lost acknowledged records. Asserts that no invariant is violated.
@@ -92,7 +92,7 @@ fn below_min_insync_replicas_acks_all_is_rejected_and_nothing_is_appended() {
     let mut history = cluster("all");
     play(&mut history, &["crash broker-2", "crash broker-3", "until isr events-0 = 1"]);
     play(&mut history, &["until note ProduceRefused"]);
-    let partition = history.names().partition("events-0").expect("it exists");
+    let partition = history.names().partition("events-0").expect("the partition exists");
     let end = count(&history, Count::LogEnd(partition, kraftscope_core::id::NodeId::broker(1)));
     play(&mut history, &["run 5s", &format!("expect leo events-0 broker-1 = {end}")]);
     play(&mut history, &["start broker-2", "until isr events-0 = 1,2", "run 5s", "expect failed = 0"]);
@@ -211,7 +211,7 @@ fn leader_dies_alone(release: &str, unclean: bool) -> History {
          send producer-1 events second\nuntil acked = 2\ncrash broker-1\nuntil leader events-0 = none\n\
          start broker-2\nuntil unfenced broker-2\n"
     );
-    History::from_text(&text).expect("it plays")
+    History::from_text(&text).expect("the scenario runs")
 }
 
 /// Source: KIP-966, balanced recovery: a killed leader did not shut down cleanly, so it is not eligible. It is still
@@ -258,7 +258,8 @@ fn a_broker_that_waits_for_its_old_session_neither_leads_nor_responds() {
     play(&mut history, &["run 3s", "expect leader events-0 = broker-1"]);
     let before = count(&history, Count::Acked);
     play(&mut history, &["run 2s", &format!("expect acked = {before}")]);
-    let process = history.sim().world().process(kraftscope_core::id::NodeId::broker(1)).expect("it runs");
+    let process =
+        history.sim().world().process(kraftscope_core::id::NodeId::broker(1)).expect("the node is running");
     assert!(process.broker().expect("a broker").replicas.partitions().is_empty());
     play(&mut history, &["until leader events-0 = broker-2", TOGETHER, "run 40s", "expect failed = 0"]);
     assert_eq!(lost(&history), 0);

@@ -91,7 +91,7 @@ fn a_controller_that_shuts_down_ends_its_process() {
                 call controller-1 shutdown\ncall controller-2 shutdown\ncall controller-3 shutdown\nrun 6s\n\
                 expect down controller-1\nexpect down controller-2\nexpect down controller-3\n\
                 start controller-1\nstart controller-2\nuntil controller exists\n";
-    History::from_text(text).expect("everything comes as expected");
+    History::from_text(text).expect("the scenario runs to its end");
 }
 
 /// Source: `QuorumController.handleEventException`: only the active controller has anything to renounce.
@@ -110,7 +110,7 @@ fn an_inactive_controller_rejects_the_fail_command() {
 fn topic_creation_is_retried_when_the_only_controller_resigns() {
     let text = "controllers 1\nbrokers 1\ntopic orders\nproducer topics orders interval 50ms\n----\n\
                 until unfenced broker-1\nstep\ncall controller-1 resign\nuntil acked >= 1\n";
-    History::from_text(text).expect("everything comes as expected");
+    History::from_text(text).expect("the scenario runs to its end");
 }
 
 /// Source: `ConsumerUtils.CONSUMER_MAX_INFLIGHT_REQUESTS_PER_CONNECTION` is 100, regardless of the producer setting.

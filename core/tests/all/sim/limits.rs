@@ -28,7 +28,7 @@ fn assert_near(what: &str, found: f64, expected: f64, tolerance: f64) {
 }
 
 fn load(history: &History, broker: u16) -> &Load {
-    history.sim().world().machines.loads.get(&NodeId::broker(broker)).expect("it has carried traffic")
+    history.sim().world().machines.loads.get(&NodeId::broker(broker)).expect("the broker has handled traffic")
 }
 
 const SEND_100_MB: &str = "send producer-1 orders-0 - 10000\n";

@@ -12,7 +12,7 @@ use kraftscope_core::time::{Span, Time};
 fn opened() -> History {
     let mut history = History::new(Genesis::default()).expect("the default genesis is valid");
     let ready = Condition::parse("ready", &history.names()).expect("a condition");
-    assert!(history.until(&ready, 20_000), "the opening cluster gets ready");
+    assert!(history.until(&ready, 20_000), "the default cluster becomes ready");
     history
 }
 
@@ -106,7 +106,7 @@ fn a_run_round_trips_through_text() {
     history.act(now, Action::Crash(NodeId::broker(1), Loss::Unflushed)).expect("broker 1 runs");
     until(&mut history, "leader orders-0 != broker-1");
     let text = history.to_text();
-    let again = History::from_text(&text).expect("its own text");
+    let again = History::from_text(&text).expect("the printed run parses");
     assert_eq!((again.event(), again.digest(), again.to_text()), (history.event(), history.digest(), text));
 }
 
@@ -146,7 +146,7 @@ fn messages_to_an_earlier_incarnation_do_not_reach_the_next() {
     while to_broker_2(&history).is_none() {
         history.step();
     }
-    let flight = to_broker_2(&history).expect("the request is on its way");
+    let flight = to_broker_2(&history).expect("the request is in flight");
     let later = Time(flight.sent_at.0.max(history.now().0) + 1);
     history.act(later, Action::Crash(NodeId::broker(2), Loss::Nothing)).expect("broker 2 runs");
     history.act(later, Action::Start(NodeId::broker(2))).expect("broker 2 is down");

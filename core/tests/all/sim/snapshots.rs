@@ -32,7 +32,7 @@ fn played(genesis: Genesis, lines: &[&str]) -> History {
 }
 
 fn quorum(sim: &Sim, node: NodeId) -> &Quorum {
-    crate::cluster::quorum(sim, node).expect("it runs")
+    crate::cluster::quorum(sim, node).expect("the node is running")
 }
 
 fn servers() -> [NodeId; 6] {
@@ -58,7 +58,7 @@ fn brokers_and_controllers_create_snapshots_automatically() {
     let history = played(genesis(50, 120), &["run 60s"]);
     for node in servers() {
         let quorum = quorum(history.sim(), node);
-        let latest = quorum.snapshots().latest_id().expect("there is one");
+        let latest = quorum.snapshots().latest_id().expect("a snapshot exists");
         assert!(quorum.log().end().saturating_sub(latest.end) <= 60, "{node}: {latest:?}");
         assert!(quorum.log().start() > Offset(0), "{node}");
     }
@@ -119,8 +119,8 @@ fn a_running_broker_gives_up_leadership_that_a_snapshot_shows_has_moved() {
     genesis.settings.auto_leader_rebalance_enable = false;
     let history = played(genesis, &lines);
     let process = history.sim().world().process(NodeId::broker(1)).and_then(|process| process.broker());
-    let broker = process.expect("it runs");
-    assert!(broker.quorum().expect("in KRaft").log().start() > Offset(0), "it has read a snapshot");
+    let broker = process.expect("the node is running");
+    assert!(broker.quorum().expect("in KRaft").log().start() > Offset(0), "the broker has loaded a snapshot");
     assert!(!broker.replicas.partition(ORDERS).expect("hosted").is_leader());
     assert_ne!(broker.image.partitions[&ORDERS].leader, Some(NodeId::broker(1)));
     let view = history.sim().view(4);
@@ -132,8 +132,8 @@ fn a_running_broker_gives_up_leadership_that_a_snapshot_shows_has_moved() {
 fn a_restart_reads_its_own_snapshot_even_after_a_power_loss() {
     let lines = ["snapshot broker-2", "run 5s", "crash broker-2 unflushed", "run 1s"];
     let mut history = played(Genesis::default(), &lines);
-    let down = &history.sim().world().slot(NodeId::broker(2)).expect("it exists").disk.quorum;
-    let at = down.snapshots.latest_id().expect("it survives").end;
+    let down = &history.sim().world().slot(NodeId::broker(2)).expect("the node exists").disk.quorum;
+    let at = down.snapshots.latest_id().expect("the snapshot survives").end;
     assert_eq!((down.log.start(), down.log.end()), (at, at));
     play(&mut history, &["start broker-2", "run 15s"]);
     let loaded = |log: &&NoteLog| matches!(log.note, Note::SnapshotLoaded { end, .. } if end == at);

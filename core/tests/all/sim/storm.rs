@@ -138,10 +138,10 @@ fn groups(seed: u64) {
     );
     let Watched { sim, .. } =
         check(&text, &Calm { within: Span::secs(90), restart: None, apart: groups_apart });
-    assert!(Count::Acked.of(&sim) > Some(100), "seed {seed}: hardly anything was acknowledged");
-    assert!(read(&sim) > 50, "seed {seed}: hardly anything was read");
-    let lost = sim.checker().expect("it is on").lost().filter(|(_, lost)| lost.by_all);
-    assert_eq!(lost.count(), 0, "seed {seed}: acknowledged with acks=all, and lost");
+    assert!(Count::Acked.of(&sim) > Some(100), "seed {seed}: too few records were acknowledged");
+    assert!(read(&sim) > 50, "seed {seed}: too few records were read");
+    let lost = sim.checker().expect("the checker is enabled").lost().filter(|(_, lost)| lost.by_all);
+    assert_eq!(lost.count(), 0, "seed {seed}: records acknowledged with acks=all were lost");
 }
 
 /// Source: the Raft paper, figure 3 (safety); section 5.2 (a leader is elected once messages get through).

@@ -62,7 +62,9 @@ fn a_message_is_found_by_its_description() {
         history.step();
     }
     let (_, id, _) = history.sim().queue().packets().next().expect("a message in flight");
-    history.act(history.now(), kraftscope_core::sim::action::Action::Drop(id)).expect("it is in flight");
+    history
+        .act(history.now(), kraftscope_core::sim::action::Action::Drop(id))
+        .expect("the message is in flight");
     let text = history.to_text();
     assert!(text.contains(" -> ") && !text.contains(&format!("drop {id}")), "{text}");
     assert_eq!(History::from_text(&text).expect("a run").digest(), history.digest());
@@ -82,7 +84,7 @@ fn the_production_line_is_printed_in_expanded_form() {
 
 #[test]
 fn a_newer_format_is_rejected_with_advice() {
-    let error = History::from_text("format 4\nbrokers 3\n----\n").expect_err("it is too new");
+    let error = History::from_text("format 4\nbrokers 3\n----\n").expect_err("the format is too new");
     assert!(error.message.contains("reads formats up to 3"), "{error}");
 }
 
@@ -97,7 +99,7 @@ fn a_run_longer_than_the_event_limit_per_line_can_be_reopened() {
 #[test]
 fn a_line_stops_at_its_event_limit() {
     let error = History::from_text(&format!("{CLUSTER}step {}\n", MAX_EVENTS_PER_LINE + 1))
-        .expect_err("it is too far");
+        .expect_err("the line exceeds the event limit");
     assert!(error.message.contains(&MAX_EVENTS_PER_LINE.to_string()), "{error}");
 }
 

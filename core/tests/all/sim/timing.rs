@@ -19,7 +19,7 @@ fn cluster(seed: u64, more: &str) -> History {
          topic payments partitions 1 replicas 3 min.insync.replicas 2 first-broker 2\n\
          {more}\n----\nuntil ready\nrun 20s\n"
     );
-    History::from_text(&text).expect("it opens")
+    History::from_text(&text).expect("the scenario is valid")
 }
 
 const PRODUCER: &str = "producer topics orders interval 200ms keys 6 acks all";
@@ -36,7 +36,7 @@ fn within(what: &str, seed: u64, range: core::ops::RangeInclusive<u64>, found: u
 }
 
 fn controller(history: &History) -> NodeId {
-    history.sim().world().active_controller().expect("there is one")
+    history.sim().world().active_controller().expect("a controller is active")
 }
 
 /// Source: broker.session.timeout.ms 9000, checked every 1125 ms, counted from a heartbeat up to 2000 ms earlier.
@@ -60,8 +60,8 @@ fn a_crashed_follower_stops_acks_all_until_it_is_fenced() {
     for seed in SEEDS {
         let mut history = cluster(seed, PRODUCER);
         play(&mut history, &["crash broker-3", "run 1s"]);
-        let hw = Count::HighWatermark(history.names().partition("orders-0").expect("it exists"));
-        let before = hw.of(history.sim()).expect("it leads");
+        let hw = Count::HighWatermark(history.names().partition("orders-0").expect("the partition exists"));
+        let before = hw.of(history.sim()).expect("the partition has a leader");
         play(&mut history, &["run 5s", &format!("expect hw orders-0 = {before}"), "until fenced broker-3"]);
         let again = took(&mut history, &[&format!("until hw orders-0 > {before}")]);
         within("committed again", seed, 0..=50, again);

@@ -18,7 +18,7 @@ const DATA: &str = "topic orders partitions 2 replicas 3 min.insync.replicas 2\n
                     producer topics orders interval 100ms\nconsumer topics orders";
 
 fn played(text: &str) -> History {
-    let history = History::from_text(text).expect("it plays");
+    let history = History::from_text(text).expect("the scenario runs");
     assert_eq!(Count::Broken.of(history.sim()), Some(0));
     history
 }
@@ -30,7 +30,7 @@ fn voters(history: &History) -> Vec<u16> {
 /// Waits until a controller has been active and writing to its log for a while, and returns its number.
 fn leader(history: &mut History) -> u16 {
     play(history, &["until controller exists", "run 2s"]);
-    history.sim().world().active_controller().expect("still there").number()
+    history.sim().world().active_controller().expect("a controller is still active").number()
 }
 
 /// Source: quorum_reconfiguration_test (ducktape), KIP-853.
@@ -100,7 +100,7 @@ fn a_leader_whose_own_removal_was_not_replicated_blocks_the_quorum_as_in_kafka()
     let back = [format!("crash {leader}"), format!("heal {leader} {other}"), format!("start {leader}")];
     unheard.iter().chain(&back).for_each(|line| play(&mut history, &[line]));
     play(&mut history, &["run 60s"]);
-    let quorum = |node| quorum(history.sim(), node).expect("it runs");
+    let quorum = |node| quorum(history.sim(), node).expect("the node is running");
     assert!(quorum(leader).is_observer() && !quorum(other).is_observer());
     assert!(quorum(leader).log().end() > quorum(other).log().end());
     assert_eq!(history.sim().world().active_controller(), None);
@@ -207,7 +207,7 @@ fn voter_changes_under_random_faults_violate_no_invariant_and_converge() {
         let changes = cluster.notes.iter().filter(|note| matches!(note, Note::VotersCommitted { .. }));
         committed += changes.count();
     }
-    assert!(committed >= 20, "the storms must let some changes through: {committed}");
+    assert!(committed >= 20, "too few voter changes were committed: {committed}");
 }
 
 /// A leader that removed itself and was cut off before replicating the record can neither start an election nor vote

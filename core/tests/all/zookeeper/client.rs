@@ -79,7 +79,7 @@ impl Desk {
                     self.timers.remove(&timer);
                 }
                 Effect::Note(note) => self.notes.push(note),
-                other => panic!("a client does not {other:?}"),
+                other => panic!("a client must not emit {other:?}"),
             }
         }
         sent

@@ -206,7 +206,7 @@ mod tests {
         let mut sim = Sim::new(genesis).expect("the genesis is valid");
         run(&mut sim, &mut LivenessDeadlines::default(), Span::secs(15));
         let image = truth(&sim).expect("a controller is active");
-        let id = partition_of(image, Text::new("billing").expect("a name")).expect("there is such a topic");
+        let id = partition_of(image, Text::new("billing").expect("a name")).expect("the topic exists");
         (sim, id)
     }
 
@@ -223,7 +223,7 @@ mod tests {
     fn answers(sim: &Sim, patience: &LivenessDeadlines) -> [bool; 2] {
         let (world, everybody) = (sim.world(), Core::whole(sim));
         let Some(Process::Consumer(consumer)) = world.process(NodeId::consumer(1)) else { return [false; 2] };
-        let group = consumer.membership.as_ref().expect("it has a group");
+        let group = consumer.membership.as_ref().expect("the consumer is in a group");
         let image = truth(sim).expect("a controller is active");
         [patience, &LivenessDeadlines::default()]
             .map(|patience| coordinator_responds(world, &everybody, patience, image, group))
@@ -235,8 +235,9 @@ mod tests {
     fn a_group_whose_coordinator_cannot_commit_gets_no_response() {
         let (mut sim, id) = with_group();
         let mut patience = LivenessDeadlines::default();
-        let controller = sim.world().active_controller().expect("there is one");
-        let leader = truth(&sim).and_then(|image| image.partitions[&id].leader).expect("it leads");
+        let controller = sim.world().active_controller().expect("a controller is active");
+        let leader =
+            truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         assert_eq!(answers(&sim, &patience), [true; 2]);
         let others: NodeList = sim.world().genesis.broker_ids().filter(|broker| *broker != leader).collect();
         for broker in others.iter() {
@@ -246,9 +247,13 @@ mod tests {
         assert_eq!(answers(&sim, &patience), [false; 2], "the ISR is too small");
         let (topic, key) = (id.topic, TopicConfig::MinInsyncReplicas);
         let lower = Command::ConfigureTopic { topic, key, value: 1 };
-        let asked = sim.apply(Action::Call(controller, lower)).expect("it is asked");
+        let asked = sim.apply(Action::Call(controller, lower)).expect("the command is accepted");
         patience.hear(&asked.notes, sim.now());
         run(&mut sim, &mut patience, Span::millis(50));
-        assert_eq!(answers(&sim, &patience), [false, true], "what was written waits for the next write");
+        assert_eq!(
+            answers(&sim, &patience),
+            [false, true],
+            "the written record is not committed until the next write"
+        );
     }
 }

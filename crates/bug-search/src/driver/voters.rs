@@ -99,6 +99,6 @@ mod tests {
         assert_eq!(acts.len(), 1);
         acts.clear();
         (0..200).for_each(|_| driver.voter_fault(&sim, &mut acts));
-        assert_eq!(acts.len(), 1, "and again at the next moment");
+        assert_eq!(acts.len(), 1, "another change is allowed later");
     }
 }

@@ -182,7 +182,7 @@ mod tests {
             dead: Vec::new(),
         };
         let id = *truth(&sim).expect("a controller is active").partitions.keys().next().expect("a partition");
-        let (leader, _) = sim.world().raft_leader(id).expect("it was elected");
+        let (leader, _) = sim.world().raft_leader(id).expect("a leader was elected");
         let logs = |core: &Core| ends(&sim, Some(core)).iter().filter(|end| end.log.is_some()).count();
         let all = ends(&sim, None).len();
         assert_eq!(logs(&brokers(&[1, 2, 3])), all);
@@ -202,7 +202,7 @@ mod tests {
             sim.world().slots.iter().find(|slot| asks(slot)).map(|slot| slot.id)
         };
         while asking(&sim).is_none() && sim.step().is_some() {}
-        let consumer = asking(&sim).expect("it asks where to begin");
+        let consumer = asking(&sim).expect("the consumer is still looking up its position");
         assert!(readers(&sim).iter().all(|(reader, _)| *reader != consumer));
         pass(&mut sim, Span::secs(10));
         assert!(readers(&sim).iter().any(|(reader, _)| *reader == consumer));

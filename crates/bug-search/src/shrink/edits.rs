@@ -238,6 +238,9 @@ mod tests {
         genesis.settings.broker_heartbeat_interval = Span::millis(250);
         assert!(genesis_edits(&genesis).iter().all(heartbeats_in_time));
         genesis.settings.broker_heartbeat_interval = Span::millis(1500);
-        assert!(genesis_edits(&genesis).iter().any(|edit| !heartbeats_in_time(edit)), "it was asked for");
+        assert!(
+            genesis_edits(&genesis).iter().any(|edit| !heartbeats_in_time(edit)),
+            "some edit makes the heartbeats too slow"
+        );
     }
 }

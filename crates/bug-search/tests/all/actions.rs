@@ -12,7 +12,7 @@ fn every_action_of_random_runs_round_trips_through_text() {
     for preset in PRESETS {
         for seed in 0..3 {
             let (genesis, plan) = draw(seed, preset);
-            let mut run = Run::new(genesis, plan).expect("a seed draws a cluster");
+            let mut run = Run::new(genesis, plan).expect("the seed generates a valid cluster");
             while !run.advance(5_000) {}
             let names = run.sim().world().names();
             for done in run.done() {
@@ -23,5 +23,5 @@ fn every_action_of_random_runs_round_trips_through_text() {
             }
         }
     }
-    assert!(read > 500, "only {read} actions were drawn");
+    assert!(read > 500, "only {read} actions were generated");
 }

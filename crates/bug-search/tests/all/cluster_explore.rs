@@ -27,10 +27,10 @@ fn astray(search: &Explorer<Walk<ClusterWorld>>) -> Vec<u32> {
 
 /// Searches for a bug in the world and bounds recorded for it.
 fn finds(name: &str) -> Report {
-    let depth = Depth::of(name).expect("a bug that is met");
+    let depth = Depth::of(name).expect("exhaustive search can find the bug");
     let mut bounds = if depth.world == "cluster" { Bounds::CLUSTER } else { Bounds::PARTITION };
     depth.bounds.iter().for_each(|(name, value)| bounds.set(name, *value).expect("a bound"));
-    let report = search(bounds, &Bug::find(name).expect("a bug of the zoo").settings());
+    let report = search(bounds, &Bug::find(name).expect("the bug is in the zoo").settings());
     let nearest = &report.breaches[0];
     assert_eq!((nearest.rule, nearest.length), (depth.promise, depth.length));
     assert_eq!(report.states, u64::from(depth.states));
@@ -39,7 +39,8 @@ fn finds(name: &str) -> Report {
 
 /// Each violation found, with its path length and the violations that the simulator's checker reports.
 fn found(report: &Report) -> Vec<(InvariantId, u32, Vec<InvariantId>)> {
-    let played = |breach: &Breach| breach.played.as_ref().expect("the simulator follows").broken.clone();
+    let played =
+        |breach: &Breach| breach.played.as_ref().expect("the simulator replays the path").broken.clone();
     report.breaches.iter().map(|breach| (breach.rule, breach.length, played(breach))).collect()
 }
 
@@ -77,8 +78,8 @@ fn truncation_to_the_high_watermark_is_found_and_replayed() {
     let expected =
         [InvariantId::S1, InvariantId::S2, InvariantId::S10].map(|rule| (rule, 6, vec![InvariantId::S10]));
     assert_eq!(found(&report), expected);
-    let scenario = &report.breaches[0].played.as_ref().expect("the simulator follows").scenario;
-    let history = History::from_text(scenario).expect("the scenario plays");
+    let scenario = &report.breaches[0].played.as_ref().expect("the simulator replays the path").scenario;
+    let history = History::from_text(scenario).expect("the scenario runs");
     assert_eq!(history.sim().checker().map(|checker| checker.broken_count()), Some(1));
 }
 

@@ -84,7 +84,7 @@ fn v1_is_unmet_while_the_quorum_has_no_leader() {
 #[test]
 fn v14_is_unmet_while_an_isolated_leader_has_not_stepped_down() {
     let mut sim = at_rest();
-    let leader = sim.world().active_controller().expect("there is one");
+    let leader = sim.world().active_controller().expect("a controller is active");
     act(&mut sim, Action::Isolate(leader));
     assert!(comes_to(&mut sim, &[leader], Goal::V14, Span::secs(5)));
 }
@@ -99,7 +99,7 @@ fn v5_is_unmet_while_a_broker_is_down() {
 #[test]
 fn v6_is_unmet_while_a_broker_has_stale_metadata() {
     let mut sim = at_rest();
-    let controller = sim.world().active_controller().expect("there is one");
+    let controller = sim.world().active_controller().expect("a controller is active");
     act(&mut sim, Action::Call(controller, Command::FenceBroker(FOLLOWER)));
     assert!(comes_to(&mut sim, &[], Goal::V6, Span::secs(1)));
 }
@@ -139,12 +139,12 @@ fn v10_excuses_a_producer_without_an_id_while_it_is_connected_to_an_unhealed_bro
         assert!(sim.step().is_some());
     }
     let brokers = [1, 2, 3].map(NodeId::broker);
-    assert_eq!(goal(&sim, &[]), Some(Goal::V10), "all are healed");
-    assert_eq!(goal(&sim, &brokers), None, "none is");
+    assert_eq!(goal(&sim, &[]), Some(Goal::V10), "all brokers are healed");
+    assert_eq!(goal(&sim, &brokers), None, "no broker is healed");
     for broker in brokers {
         act(&mut sim, Action::Crash(broker, Loss::Nothing));
     }
-    assert_eq!(goal(&sim, &brokers), Some(Goal::V10), "nobody listens");
+    assert_eq!(goal(&sim, &brokers), Some(Goal::V10), "no broker accepts connections");
 }
 
 fn is_connected(sim: &Sim) -> bool {
@@ -224,7 +224,9 @@ fn a_member_cannot_list_the_log_end_while_the_log_cannot_be_committed() {
     act(&mut sim, Action::Start(CONSUMER));
     act(&mut sim, Action::Call(PRODUCER, Command::SetRate { interval: Span::ZERO }));
     pass(&mut sim, Span::secs(340));
-    let Some(Process::Consumer(consumer)) = sim.world().process(CONSUMER) else { panic!("it runs") };
+    let Some(Process::Consumer(consumer)) = sim.world().process(CONSUMER) else {
+        panic!("the consumer should be running")
+    };
     let asks = consumer.positions.get(&TopicPartition::default()).is_some_and(|at| at.awaits_reset());
     assert_eq!((asks, goal(&sim, &[FOLLOWER])), (true, None));
 }

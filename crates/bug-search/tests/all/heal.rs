@@ -63,7 +63,7 @@ fn rivals() -> Sim {
         pass(&mut sim, Span::secs(300));
         sim.world().active_controller().is_none()
     };
-    (1..20).map(rivals_of).find(stays).expect("chance parts few")
+    (1..20).map(rivals_of).find(stays).expect("some seed keeps the tie")
 }
 
 fn rivals_of(seed: u64) -> Sim {
@@ -73,7 +73,7 @@ fn rivals_of(seed: u64) -> Sim {
     while !(backs_off(&sim, FIRST) && backs_off(&sim, SECOND)) {
         assert!(sim.step().is_some());
     }
-    assert_eq!(restarts(&sim, &[FIRST]), [], "it stands alone");
+    assert_eq!(restarts(&sim, &[FIRST]), [], "there is no rival candidate");
     act(&mut sim, Action::HealAll);
     act(&mut sim, Action::SetTimer(FIRST, Timer::CandidateBackoff, Span::millis(1)));
     act(&mut sim, Action::SetTimer(SECOND, Timer::CandidateBackoff, Span::millis(1)));
@@ -109,16 +109,17 @@ fn heals_all(sim: &Sim) -> bool {
 #[test]
 fn a_quorum_is_fully_healed_even_if_a_voter_change_is_only_on_disk() {
     let mut sim = quorum(3, Settings::default());
-    assert!(!heals_all(&sim), "any two of three will do");
-    let leader = sim.world().active_controller().expect("there is one");
-    let removed = [FIRST, SECOND, THIRD].into_iter().find(|id| *id != leader).expect("it is another");
+    assert!(!heals_all(&sim), "any two of the three voters are enough");
+    let leader = sim.world().active_controller().expect("a controller is active");
+    let removed =
+        [FIRST, SECOND, THIRD].into_iter().find(|id| *id != leader).expect("another controller exists");
     act(&mut sim, Action::Isolate(removed));
     act(&mut sim, Action::Call(leader, Command::RemoveVoter(removed)));
     pass(&mut sim, Span::secs(1));
     for id in [FIRST, SECOND, THIRD].into_iter().filter(|id| *id != removed) {
         act(&mut sim, Action::Crash(id, Loss::Nothing));
     }
-    assert_eq!(sim.world().voters().len(), 3, "who is up has not heard of it");
+    assert_eq!(sim.world().voters().len(), 3, "the running voters have not seen the change");
     assert!(heals_all(&sim));
 }
 
@@ -130,7 +131,7 @@ fn lost_fetch() -> (Sim, NodeId, Timer, Span) {
         Timer::ReplicaFetchRequest(leader) => Some((leader, armed.timer, armed.due.since(sim.now()))),
         _ => None,
     });
-    let (leader, timer, left) = fetch.expect("it follows");
+    let (leader, timer, left) = fetch.expect("a follower has a fetch timer");
     act(&mut sim, Action::Cut(Link { from: leader, to: follower }));
     (sim, follower, timer, left)
 }
@@ -148,13 +149,13 @@ fn a_repeatedly_postponed_timer_fires_on_time_after_healing() {
     let (mut sim, follower, timer, left) = lost_fetch();
     act(&mut sim, Action::SetTimer(follower, timer, Span::secs(100)));
     assert_eq!(clocks_set(&sim, &[follower]), [Act::Do(Action::SetTimer(follower, timer, left))]);
-    assert_eq!(clocks_set(&sim, &[NodeId::broker(1)]), [], "it is not healed");
+    assert_eq!(clocks_set(&sim, &[NodeId::broker(1)]), [], "the node is not healed");
     let mut later = sim.clone();
     pass(&mut later, Span::secs(40));
     let at_once = Act::Do(Action::SetTimer(follower, timer, Span::ZERO));
-    assert_eq!(clocks_set(&later, &[follower]), [at_once], "its time was over");
+    assert_eq!(clocks_set(&later, &[follower]), [at_once], "the timer was overdue");
     act(&mut sim, Action::Pause(follower));
-    assert_eq!(clocks_set(&sim, &[follower]).len(), 1, "it is resumed before");
+    assert_eq!(clocks_set(&sim, &[follower]).len(), 1, "a paused node is resumed first");
 }
 
 /// A clock may still be wrong when the storm ends; the liveness deadlines allow for that.
@@ -175,7 +176,7 @@ fn after_a_lost_answer(before: &str, moment: &str) -> Sim {
          until ready\nuntil time >= 30s\nexpect controller = broker-1\n{before}\nuntil note {moment}\n\
          cut zookeeper-1 -> broker-1\nuntil note MemberSilent\nheal all\n"
     );
-    History::from_text(&text).expect("everything comes as expected").sim().clone()
+    History::from_text(&text).expect("the scenario runs to its end").sim().clone()
 }
 
 const BROKERS: [NodeId; 3] = [NodeId::broker(1), NodeId::broker(2), NodeId::broker(3)];
@@ -185,26 +186,26 @@ const BROKERS: [NodeId; 3] = [NodeId::broker(1), NodeId::broker(2), NodeId::brok
 fn a_leader_with_a_stale_zk_version_is_restarted() {
     let before = "cut broker-2 broker-3\nsend producer-1 orders-0";
     let mut sim = after_a_lost_answer(before, "IsrShrinkProposed");
-    assert_eq!(restarts(&sim, &BROKERS), [], "the controller has not answered");
+    assert_eq!(restarts(&sim, &BROKERS), [], "the controller has not responded");
     pass(&mut sim, Span::secs(5));
     let again = [Act::Do(Action::Crash(BROKERS[1], Loss::Nothing))];
     assert_eq!(restarts(&sim, &BROKERS), again);
     act(&mut sim, Action::Crash(BROKERS[1], Loss::Nothing));
     act(&mut sim, Action::Start(BROKERS[1]));
     pass(&mut sim, Span::secs(30));
-    assert_eq!(restarts(&sim, &BROKERS), [], "it got another leader epoch");
+    assert_eq!(restarts(&sim, &BROKERS), [], "the partition has a new leader epoch");
 }
 
 /// Source: `ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions` (3.x).
 #[test]
 fn a_controller_that_conflicts_with_its_own_write_is_replaced() {
     let mut sim = after_a_lost_answer("create-topic late 1 3 2", "TopicCreated");
-    assert_eq!(restarts(&sim, &BROKERS), [], "it has no answer yet");
+    assert_eq!(restarts(&sim, &BROKERS), [], "the request has no response yet");
     pass(&mut sim, Span::secs(5));
     assert_eq!(restarts(&sim, &BROKERS), [Act::Controller(Command::Resign)]);
     act(&mut sim, Action::Call(BROKERS[0], Command::Resign));
     pass(&mut sim, Span::secs(5));
-    assert_eq!(restarts(&sim, &BROKERS), [], "another one has read it");
+    assert_eq!(restarts(&sim, &BROKERS), [], "another controller has loaded the state");
 }
 
 /// Source: `AdminZkClient.changeTopicConfig` writes the config and the notification separately.
@@ -213,7 +214,7 @@ fn a_setting_whose_notification_was_never_written_is_changed_again() {
     let text = "release 3.9\nmode zookeeper\nzookeepers 1\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 2\n\
                 set zookeeper.max.in.flight.requests 1\n----\nuntil ready\nuntil time >= 30s\n\
                 call broker-1 min-isr orders 2\nuntil note ZnodeChanged\ncrash broker-1\n";
-    let mut sim = History::from_text(text).expect("everything comes as expected").sim().clone();
+    let mut sim = History::from_text(text).expect("the scenario runs to its end").sim().clone();
     let others = &BROKERS[1..];
     let setting =
         Command::ConfigureTopic { topic: TopicId(0), key: TopicConfig::MinInsyncReplicas, value: 2 };
@@ -221,7 +222,7 @@ fn a_setting_whose_notification_was_never_written_is_changed_again() {
     assert_eq!(restarts(&sim, others), [Act::Do(again)]);
     act(&mut sim, again);
     pass(&mut sim, Span::secs(5));
-    assert_eq!(restarts(&sim, others), [], "everybody has read it");
+    assert_eq!(restarts(&sim, others), [], "all brokers have read the change");
 }
 
 /// Source: `ControllerChangeHandler`, `KafkaController.processControllerChange`, `maybeResign`. The watch that reported
@@ -232,11 +233,11 @@ fn a_broker_is_restarted_when_all_missed_the_controller_deletion() {
     let text = "release 3.9\nmode zookeeper\nzookeepers 1\nbrokers 1\ntopic orders\n\
                 set kraftscope.controller.partition.us 1000000\n----\nuntil note ControllerElected\n\
                 call broker-1 resign\nuntil note ControllerResigned\nrun 60s\n";
-    let mut sim = History::from_text(text).expect("everything comes as expected").sim().clone();
+    let mut sim = History::from_text(text).expect("the scenario runs to its end").sim().clone();
     assert_eq!(restarts(&sim, &BROKERS[..1]), [Act::Do(Action::Crash(BROKERS[0], Loss::Nothing))]);
     act(&mut sim, Action::Crash(BROKERS[0], Loss::Nothing));
     act(&mut sim, Action::Start(BROKERS[0]));
     pass(&mut sim, Span::secs(60));
-    assert_eq!(restarts(&sim, &BROKERS[..1]), [], "it stands for election");
+    assert_eq!(restarts(&sim, &BROKERS[..1]), [], "the broker runs for controller");
     assert!(sim.world().active_controller().is_some());
 }

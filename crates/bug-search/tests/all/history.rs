@@ -349,7 +349,7 @@ fn c13_detects_a_duplicated_batch_with_an_unknown_outcome() {
     let doubled = Case::default().sent(ALICE, 0..1).push(HistoryEvent::Doubled(ALICE)).failed(ALICE, 0, None);
     assert_eq!(doubled.log(&[(ALICE, 0), (ALICE, 0)]).judged(), None);
     let given_up = unknown().push(HistoryEvent::Doubled(ALICE));
-    assert_eq!(given_up.log(&[(ALICE, 0), (ALICE, 0)]).judged(), None, "it may still be on its way");
+    assert_eq!(given_up.log(&[(ALICE, 0), (ALICE, 0)]).judged(), None, "the record may still be in flight");
 }
 
 /// Source: Jepsen, unseen.

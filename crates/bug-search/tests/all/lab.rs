@@ -12,7 +12,7 @@ pub(crate) fn pass(sim: &mut Sim, span: Span) {
 }
 
 pub(crate) fn act(sim: &mut Sim, action: Action) {
-    sim.apply(action).expect("it can be done");
+    sim.apply(action).expect("the action is enabled");
 }
 
 /// Creates a cluster and runs it for `span`.

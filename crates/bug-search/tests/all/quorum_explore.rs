@@ -63,9 +63,9 @@ fn an_empty_disk_with_the_old_directory_id_is_found_and_replayed() {
     let bounds = Bounds { crashes: 1, disks: 1, ..QUIET };
     let report = Report::of(&search(bounds, &without("voter_directory_id")));
     assert_eq!(report.breaches.iter().map(|breach| breach.rule).collect::<Vec<_>>(), [InvariantId::L6]);
-    let played = report.breaches[0].played.as_ref().expect("the simulator follows");
+    let played = report.breaches[0].played.as_ref().expect("the simulator replays the path");
     assert_eq!(played.broken, [InvariantId::L6]);
-    let history = History::from_text(&played.scenario).expect("the scenario plays");
+    let history = History::from_text(&played.scenario).expect("the scenario runs");
     assert_eq!(history.sim().checker().map(|checker| checker.broken_count()), Some(1));
 }
 

@@ -38,7 +38,7 @@ fn every_step_of_a_correct_run_is_allowed_by_the_model() {
     let steps: u64 = runs.iter().filter_map(Run::refinement).map(|model| model.steps()).sum();
     assert!(steps > 100_000, "{steps} steps of the model");
     let within = runs.iter().filter_map(Run::refinement).filter(|model| !model.is_outside()).count();
-    assert!(within > 22, "{within} of 44 runs stayed within what the model knows");
+    assert!(within > 22, "only {within} of 44 runs stayed within the model's scope");
 }
 
 /// Source: KIP-101: a follower keeps the records that it shares with its leader.
@@ -63,7 +63,7 @@ fn mismatches_of_case(case: &str) -> Vec<&'static str> {
     let mut done = history.interventions().iter().peekable();
     while sim.event() < history.event() {
         match done.next_if(|done| done.event == sim.event().next()) {
-            Some(done) => step = sim.apply_at(done.time, done.action).expect("as it was played"),
+            Some(done) => step = sim.apply_at(done.time, done.action).expect("the recorded action replays"),
             None => assert!(sim.step_into(&mut step)),
         }
         found.extend(model.see(&sim, &step).err().map(|mismatch| mismatch.did));
@@ -131,21 +131,21 @@ impl CheckedRun {
     fn until(&mut self, time: Time) {
         let mut step = Step::default();
         while self.sim.next_due().is_some_and(|due| due <= time) && self.sim.step_into(&mut step) {
-            self.model.see(&self.sim, &step).expect("a step of the model");
+            self.model.see(&self.sim, &step).expect("the model allows the step");
         }
     }
 
     /// Runs until broker 1 hosts the partition.
     fn until_hosted(&mut self) {
         while self.hw(1).is_none() {
-            let next = self.sim.next_due().expect("time goes on");
+            let next = self.sim.next_due().expect("there is a next event");
             self.until(next);
         }
     }
 
     fn act(&mut self, action: Action) {
-        let step = self.sim.apply(action).expect("it can be done");
-        self.model.see(&self.sim, &step).expect("a step of the model");
+        let step = self.sim.apply(action).expect("the action is enabled");
+        self.model.see(&self.sim, &step).expect("the model allows the step");
     }
 
     fn hw(&self, number: u16) -> Option<Offset> {
@@ -171,7 +171,7 @@ fn a_restart_may_restore_a_high_watermark_that_the_leader_has_not_reached() {
     // The leader cannot expand the ISR, so its high watermark does not move.
     held.act(Action::Cut(Link { from: NodeId::broker(2), to: NodeId::controller(1) }));
     held.until(held.sim.now() + Span::secs(1));
-    assert!(held.hw(1) < Some(written), "the leader knows less");
+    assert!(held.hw(1) < Some(written), "the leader's high watermark is lower");
     held.act(Action::Crash(left, Loss::Nothing));
     held.act(Action::Start(left));
     held.until_hosted();

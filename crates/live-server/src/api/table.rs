@@ -212,7 +212,7 @@ mod tests {
 
     fn written(request: &impl Encodable, version: i16) -> BytesMut {
         let mut body = BytesMut::new();
-        request.encode(&mut body, version).expect("this version can be written");
+        request.encode(&mut body, version).expect("this version can be encoded");
         body
     }
 
@@ -417,7 +417,7 @@ mod tests {
         for api in &APIS {
             for version in api.first()..=api.last {
                 let Some(body) = sample(api.key, version) else { continue };
-                let form = api.form(version).expect("it is known");
+                let form = api.form(version).expect("the version has a layout");
                 assert_eq!(shape::length(form, &body), Some(body.len()), "{:?} {version}", api.key);
                 tried += 1;
             }

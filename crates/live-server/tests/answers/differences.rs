@@ -116,7 +116,7 @@ fn read<'a>(line: &'a str, rest: &mut dyn Iterator<Item = &'a str>) -> Value {
         Some('{') => Value::Struct(inner),
         Some('[') => Value::List(inner.into_iter().map(|(_, value)| value).collect()),
         // Unwrap wrappers such as `Some(…)` and `TopicName(…)`.
-        _ => inner.pop().expect("it wraps something").1,
+        _ => inner.pop().expect("the wrapper has a value").1,
     }
 }
 

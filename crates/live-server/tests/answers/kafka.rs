@@ -64,10 +64,13 @@ impl Kafka {
                 .map(|it| it.parse().expect("an address"))
                 .collect(),
         };
-        assert!(addresses.iter().all(|address| address.ip().is_loopback()), "only this machine is asked");
+        assert!(
+            addresses.iter().all(|address| address.ip().is_loopback()),
+            "the address must be a loopback address"
+        );
         let connect = |address: &SocketAddr| {
-            let stream = TcpStream::connect(address).expect("somebody listens");
-            stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
+            let stream = TcpStream::connect(address).expect("the server is listening");
+            stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
             stream
         };
         let mut kafka = Kafka {
@@ -111,10 +114,10 @@ impl Kafka {
         if self.live.is_none() {
             let exchange = (write(request, version), write(told, version));
             let before = self.recorded.insert(name.clone(), exchange);
-            assert_eq!(before, None, "{name} was asked before");
+            assert_eq!(before, None, "{name} is used twice");
         } else if let Some((_, expected)) = self.recorded.get(&name) {
             let expected =
-                R::Response::decode(&mut expected.clone(), version).expect("it was written before");
+                R::Response::decode(&mut expected.clone(), version).expect("the recorded response decodes");
             self.differences.extend(differences::between(&name, &expected, told));
         } else {
             self.differences.push(format!("{name}: no real Kafka was asked that"));
@@ -124,7 +127,7 @@ impl Kafka {
     /// Sends a request without recording or comparing the response.
     pub(crate) fn look<R: Shown>(&mut self, broker: usize, version: i16, request: &R) -> R::Response {
         let mut answer = self.exchange(broker, version, request);
-        R::Response::decode(&mut answer, version).expect("an answer that can be read")
+        R::Response::decode(&mut answer, version).expect("the response decodes")
     }
 
     /// Repeats a request until the response satisfies the condition.
@@ -141,7 +144,7 @@ impl Kafka {
             if holds(&answer) {
                 return answer;
             }
-            assert!(begun.elapsed() < PATIENCE, "nothing comes: {answer:#?}");
+            assert!(begun.elapsed() < PATIENCE, "timed out; the last response was {answer:#?}");
             std::thread::sleep(Duration::from_millis(50));
         }
     }
@@ -192,14 +195,14 @@ impl Kafka {
         frame.extend_from_slice(&write(request, version));
         let stream = &mut self.brokers[broker - 1];
         let whole = [&(frame.len() as u32).to_be_bytes(), &frame[..]].concat();
-        stream.write_all(&whole).expect("it listens");
+        stream.write_all(&whole).expect("the connection is open");
         let mut length = [0; 4];
         let api = ApiKey::try_from(R::KEY).expect("a known request");
         stream
             .read_exact(&mut length)
             .unwrap_or_else(|error| panic!("{api:?} v{version}: {error}: {request:?}"));
         let mut answer = vec![0; u32::from_be_bytes(length) as usize];
-        stream.read_exact(&mut answer).expect("a whole answer");
+        stream.read_exact(&mut answer).expect("a complete response");
         let mut answer = Bytes::from(answer);
         let header =
             ResponseHeader::decode(&mut answer, R::Response::header_version(version)).expect("a header");
@@ -223,7 +226,7 @@ impl Kafka {
                     writeln!(text, "\n{name}\n> {}\n< {}", to_text(request), to_text(answer))
                         .expect("memory");
                 }
-                std::fs::write(&self.file, text).expect("the folder is there");
+                std::fs::write(&self.file, text).expect("the folder exists");
             }
         }
     }
@@ -231,7 +234,7 @@ impl Kafka {
 
 fn write(message: &impl Encodable, version: i16) -> Bytes {
     let mut bytes = BytesMut::new();
-    message.encode(&mut bytes, version).expect("a message that can be written");
+    message.encode(&mut bytes, version).expect("the message encodes");
     bytes.freeze()
 }
 
@@ -245,7 +248,7 @@ fn of_text(text: &str) -> Bytes {
 }
 
 fn read(file: &PathBuf) -> BTreeMap<String, Exchange> {
-    let text = std::fs::read_to_string(file).expect("it was recorded");
+    let text = std::fs::read_to_string(file).expect("the recording exists");
     let exchange = |block: &str| {
         let mut lines = block.lines();
         let name = lines.next()?.to_owned();

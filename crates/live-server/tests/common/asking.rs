@@ -22,7 +22,7 @@ use std::sync::Arc;
 pub(crate) fn start(text: &str) -> (Live, Vec<SocketAddr>) {
     let quick = "set broker.session.timeout.ms 600\nset broker.heartbeat.interval.ms 100\n\
         set group.initial.rebalance.delay.ms 0\n";
-    let live = Live::start(&format!("{quick}{text}"), None, Arc::new(|_| {})).expect("it starts");
+    let live = Live::start(&format!("{quick}{text}"), None, Arc::new(|_| {})).expect("the cluster starts");
     let addresses = live.addresses().map(|(_, address)| address).collect();
     (live, addresses)
 }
@@ -42,8 +42,8 @@ pub(crate) struct Client {
 
 impl Client {
     pub(crate) fn to(address: SocketAddr, name: &'static str) -> Client {
-        let stream = TcpStream::connect(address).expect("somebody listens");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
+        let stream = TcpStream::connect(address).expect("the server is listening");
+        stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
         Client { stream, name }
     }
 
@@ -57,7 +57,7 @@ impl Client {
         frame.extend_from_slice(self.name.as_bytes());
         // Newer headers end with tagged fields.
         frame.extend_from_slice(if key.request_header_version(version) >= 2 { &[0] } else { &[] });
-        request.encode(&mut frame, version).expect("a request that can be written");
+        request.encode(&mut frame, version).expect("the request encodes");
         self.stream.write_all(&(frame.len() as i32).to_be_bytes()).ok()?;
         self.stream.write_all(&frame).ok()
     }
@@ -79,13 +79,13 @@ impl Client {
         if key.response_header_version(version) >= 1 {
             assert_eq!(answer.get_u8(), 0, "no tagged fields");
         }
-        let told = A::decode(&mut answer, version).expect("an answer that can be read");
-        assert!(answer.is_empty(), "nothing is left of it");
+        let told = A::decode(&mut answer, version).expect("the response decodes");
+        assert!(answer.is_empty(), "the response has no trailing bytes");
         Some(told)
     }
 
     pub(crate) fn ask<A: Decodable>(&mut self, key: ApiKey, version: i16, request: &impl Encodable) -> A {
-        self.try_ask(key, version, request).expect("an answer")
+        self.try_ask(key, version, request).expect("a response")
     }
 }
 

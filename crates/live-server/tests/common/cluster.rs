@@ -18,6 +18,6 @@ pub(crate) const QUICK: &str = "brokers 3\nset broker.session.timeout.ms 600\nse
 pub(crate) fn live(text: &str) -> (Live, Receiver<Notification>) {
     let (teller, news) = channel();
     let teller = Mutex::new(teller);
-    let listener = Arc::new(move |what| drop(teller.lock().expect("nobody panics here").send(what)));
-    (Live::start(text, None, listener).expect("it starts"), news)
+    let listener = Arc::new(move |what| drop(teller.lock().expect("the lock is not poisoned").send(what)));
+    (Live::start(text, None, listener).expect("the cluster starts"), news)
 }

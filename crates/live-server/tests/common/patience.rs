@@ -12,7 +12,7 @@ pub(crate) fn wait_for<T>(mut look: impl FnMut() -> Option<T>) -> T {
         if let Some(found) = look() {
             return found;
         }
-        assert!(begun.elapsed() < PATIENCE, "nothing comes");
+        assert!(begun.elapsed() < PATIENCE, "timed out waiting for the condition");
         std::thread::sleep(Duration::from_millis(20));
     }
 }

@@ -46,7 +46,7 @@ impl Progress {
             told.read.push(number);
             missing.remove(&number);
             if !crashed && told.read.len() > COUNT / 4 {
-                live.act("crash broker-1").expect("it runs");
+                live.act("crash broker-1").expect("the action is enabled");
                 crashed = true;
             }
         }
@@ -78,7 +78,7 @@ fn kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
     // kcat sends nothing until its input ends, so start a new process every few records, as a shell script would.
     let sending = std::thread::spawn(move || {
         for few in (0..COUNT).collect::<Vec<_>>().chunks(5) {
-            let producer = program::kcat().expect("it was here before");
+            let producer = program::kcat().expect("kcat is installed");
             let producer = with(producer, ["-b", &brokers, "-P", "-t", "orders", "-X", "acks=all"]);
             let mut producer = Running::start(producer, "kcat-producer");
             few.iter().for_each(|number| producer.write(&number.to_string()));
@@ -88,7 +88,7 @@ fn kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
         }
     });
     let told = Progress::hear(&live, &consumer);
-    sending.join().expect("it has sent everything");
+    sending.join().expect("the producer has sent every record");
     told.is_whole("kcat");
     drop(consumer);
     assert_replays(&live.stop());
@@ -125,7 +125,7 @@ fn steady<const N: usize>(program: std::process::Command, name: &str, more: [&st
     }
     told.is_whole(name);
     told.acked.sort_unstable();
-    assert_eq!(told.acked, (0..COUNT).collect::<Vec<_>>(), "each is acknowledged once");
+    assert_eq!(told.acked, (0..COUNT).collect::<Vec<_>>(), "each record is acknowledged once");
     assert!(program.end(PATIENCE).success());
     assert_replays(&live.stop());
 }

@@ -59,7 +59,7 @@ fn found(program: Command, asked: &str, name: &str) -> Option<Command> {
 fn skip(program: &str) {
     let reason = format!("{program} is missing; `cargo xtask clients` installs it");
     let ci = std::env::var("CI").unwrap_or_default().to_lowercase();
-    assert!(["", "0", "false"].contains(&ci.as_str()), "CI allows no skipping: {reason}");
+    assert!(["", "0", "false"].contains(&ci.as_str()), "tests cannot be skipped in CI: {reason}");
     // Tests run in parallel, so write the whole line at once, bypassing output capture.
     let line = format!("\nskipped: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));
     std::io::stderr().write_all(line.as_bytes()).expect("standard error is open");
@@ -78,10 +78,10 @@ impl Running {
     /// Starts the program and saves its stderr to a file named after `name`.
     pub(crate) fn start(mut command: Command, name: &str) -> Running {
         let errors = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.err"));
-        let file = File::create(&errors).expect("a file for errors");
+        let file = File::create(&errors).expect("a file for standard error");
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(file);
-        let mut process = command.spawn().expect("it starts");
-        let (input, output) = (process.stdin.take(), process.stdout.take().expect("it is piped"));
+        let mut process = command.spawn().expect("the cluster starts");
+        let (input, output) = (process.stdin.take(), process.stdout.take().expect("the stream is piped"));
         let (teller, lines) = channel();
         std::thread::spawn(move || {
             for line in BufReader::new(output).lines().map_while(Result::ok) {
@@ -95,8 +95,8 @@ impl Running {
 
     /// Writes a line to the program's stdin.
     pub(crate) fn write(&mut self, line: &str) {
-        let input = self.input.as_mut().expect("its input is open");
-        writeln!(input, "{line}").and_then(|()| input.flush()).expect("it reads");
+        let input = self.input.as_mut().expect("standard input is open");
+        writeln!(input, "{line}").and_then(|()| input.flush()).expect("the process reads its input");
     }
 
     /// Closes the program's stdin.
@@ -130,10 +130,10 @@ impl Running {
     pub(crate) fn end(mut self, patience: Duration) -> ExitStatus {
         let until = Instant::now() + patience;
         loop {
-            if let Some(status) = self.process.try_wait().expect("it was started here") {
+            if let Some(status) = self.process.try_wait().expect("the child process can be polled") {
                 return status;
             }
-            assert!(Instant::now() < until, "it does not end; its errors:\n{}", self.errors());
+            assert!(Instant::now() < until, "the process did not exit; stderr:\n{}", self.errors());
             std::thread::sleep(Duration::from_millis(20));
         }
     }

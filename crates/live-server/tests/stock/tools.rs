@@ -61,10 +61,10 @@ fn compared<'a>(command: &str, printed: &'a str) -> impl Iterator<Item = String>
 fn kafkas_tools_print_the_same_output_as_with_real_kafka() {
     let Some(program) = program::java("Tools.java") else { return };
     let real = std::env::var("KRAFTSCOPE_RECORD").ok();
-    assert!(real.iter().all(|real| real.starts_with("127.0.0.1:")), "only this machine is asked");
-    let transcript = std::fs::read_to_string(TRANSCRIPT).expect("it was recorded");
+    assert!(real.iter().all(|real| real.starts_with("127.0.0.1:")), "the address must be a loopback address");
+    let transcript = std::fs::read_to_string(TRANSCRIPT).expect("the recording exists");
     let live = real.is_none().then(|| live(&format!("{QUICK}{LIKE_RECORDED}")).0);
-    let address = live.as_ref().map(bootstrap).or(real).expect("one of them");
+    let address = live.as_ref().map(bootstrap).or(real).expect("a simulated or a real cluster");
     let mut program = with(program, [&address]);
     program.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stock"));
     let mut tools = Running::start(program, "tools");
@@ -89,6 +89,6 @@ fn kafkas_tools_print_the_same_output_as_with_real_kafka() {
             assert!(differences.is_empty(), "{differences}");
             assert_replays(&live.stop());
         }
-        None => std::fs::write(TRANSCRIPT, recorded + "\n").expect("the folder is there"),
+        None => std::fs::write(TRANSCRIPT, recorded + "\n").expect("the folder exists"),
     }
 }

@@ -39,7 +39,7 @@ fn assert_shown(history: &History, scenes: &[&str], text: &str) {
         let picture = still(history, scene, room);
         let seen: Vec<&str> = texts(&picture).into_iter().map(|(text, _)| text).collect();
         assert!(seen.iter().any(|it| it.contains(text)), "{scene} {room:?} lacks '{text}': {seen:?}");
-        assert!(picture.targets.iter().any(|it| it.label.contains(text)), "{scene} does not say '{text}'");
+        assert!(picture.targets.iter().any(|it| it.label.contains(text)), "{scene} does not show '{text}'");
     }
 }
 

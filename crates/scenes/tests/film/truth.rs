@@ -106,7 +106,8 @@ fn every_replica_is_cleaned_in_a_beat_of_its_own_and_each_removed_record_points_
     let last = frame(&mut history, PARTITION, cleanings[0], 1.0);
     let cleaner = cleanings[0].parts[0].node.expect("a broker");
     let is_survivor = |it: &&Target| matches!(it.hit, Hit::Record(_, broker, Offset(2)) if broker == cleaner);
-    let survivor = last.targets.iter().find(is_survivor).expect("the last a").area.grow(1.0);
+    let survivor =
+        last.targets.iter().find(is_survivor).expect("the last record with key a is shown").area.grow(1.0);
     assert_eq!(arrows(&last).iter().map(|way| survivor.contains(way.at(1.0))).collect::<Vec<_>>(), [true; 2]);
 }
 

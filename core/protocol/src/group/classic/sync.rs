@@ -215,7 +215,7 @@ mod tests {
     const ORDERS: TopicPartition = TopicPartition { topic: TopicId(1), partition: 0 };
 
     fn leader() -> Text {
-        Text::new("m1").expect("it is short")
+        Text::new("m1").expect("a short name")
     }
 
     /// A group whose only member has sent the assignment for generation 1.
@@ -248,7 +248,7 @@ mod tests {
         let asker = Requester { node: NodeId::consumer(1), correlation: Correlation(1) };
         assert!(group.on_sync(Time(1), asker, request, out));
         assert_eq!(group.state, State::CompletingRebalance);
-        assert_eq!(out.effects.len(), 0, "nobody is answered yet");
+        assert_eq!(out.effects.len(), 0, "no member has a response yet");
         group
     }
 
@@ -276,6 +276,6 @@ mod tests {
         assert!(group.members[&leader()].assignment.is_empty());
         assert_eq!(out.effects.len(), 1);
         group.on_stored(Time(3), ErrorCode::None, &Settings::default(), &mut out);
-        assert!(group.is_preparing(), "what comes late does nothing");
+        assert!(group.is_preparing(), "a late event has no effect");
     }
 }

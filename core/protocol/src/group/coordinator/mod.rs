@@ -406,19 +406,19 @@ mod tests {
         let mut shard = Shard { deferred, ..Shard::default() };
         let mut out = Out::default();
         shard.expire(Time(5), &mut out);
-        assert_eq!(out.effects.len(), 2, "both are told");
+        assert_eq!(out.effects.len(), 2, "both requests get a response");
         assert_eq!(shard.deferred.back().map(|last| last.required), Some(Offset(4)));
         assert_eq!((shard.deferred.len(), shard.next_deadline()), (1, None));
         shard.expire(Time(6), &mut out);
-        assert_eq!(out.effects.len(), 2, "nobody is told twice");
+        assert_eq!(out.effects.len(), 2, "no request gets a second response");
     }
 
     /// Source: `CoordinatorLoaderImpl` reads to the log end, and the deferred event queue is empty afterwards.
     #[test]
     fn a_read_only_response_may_expose_loaded_but_uncommitted_state() {
         let shard = Shard { loaded: Offset(7), ..Shard::default() };
-        assert_eq!(shard.required(None, false), None, "as Kafka");
-        assert_eq!(shard.required(None, true), Some(Offset(7)), "without the hole");
+        assert_eq!(shard.required(None, false), None, "as in Kafka");
+        assert_eq!(shard.required(None, true), Some(Offset(7)), "with the fix");
         assert_eq!(shard.required(Some(Offset(9)), true), Some(Offset(9)));
     }
 }

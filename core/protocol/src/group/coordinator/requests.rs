@@ -370,7 +370,11 @@ mod tests {
         assert_eq!(group.commit(Time::ZERO, &request, &Image::default()), Ok(()));
         let (first, written) = group.unwritten();
         group.written = written;
-        assert_eq!((first.len(), group.unwritten().0.len()), (1, 0), "nothing is written twice by itself");
+        assert_eq!(
+            (first.len(), group.unwritten().0.len()),
+            (1, 0),
+            "nothing is rewritten without a request"
+        );
         assert_eq!(group.commit(Time::ZERO, &request, &Image::default()), Ok(()));
         assert_eq!(group.unwritten().0, first);
     }

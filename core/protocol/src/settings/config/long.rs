@@ -55,7 +55,7 @@ mod tests {
         while odd < MAX_LONG {
             let packed = pack_long(odd);
             assert!(unpack_long(packed).abs_diff(odd) < odd / 100_000, "{odd}");
-            assert_eq!(pack_long(unpack_long(packed)), packed, "a printed value reads back");
+            assert_eq!(pack_long(unpack_long(packed)), packed, "a printed value can be parsed");
             odd += odd / 7 + 1;
         }
         assert_eq!(long_limit(pack_long(u64::MAX)), u64::MAX);

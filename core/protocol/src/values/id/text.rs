@@ -186,8 +186,10 @@ mod tests {
 
     #[test]
     fn long_texts_compare_by_content_regardless_of_interning_order() {
-        let text =
-            |end: &str| Text::new(&format!("a-name-that-is-longer-than-its-room-{end}")).expect("it fits");
+        let text = |end: &str| {
+            Text::new(&format!("a-name-that-is-longer-than-its-room-{end}"))
+                .expect("the text is within the length limit")
+        };
         let (later, sooner) = (text("b"), text("a"));
         assert_eq!(later, text("b"));
         assert!(sooner < later && digest(sooner) != digest(later) && digest(later) == digest(text("b")));

@@ -364,7 +364,7 @@ mod tests {
 
     #[test]
     fn an_invalid_line_reports_what_was_expected() {
-        let error = |line| parse(line, &names(), NodeId::controller(1)).expect_err("is refused");
+        let error = |line| parse(line, &names(), NodeId::controller(1)).expect_err("the input is invalid");
         assert!(error("explode broker-1").contains("is not an action"));
         assert!(error("crash toaster-1").contains("is not a node name"));
         assert!(error("elect nothing-0").contains("topics are: orders, payments"));
