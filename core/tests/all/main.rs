@@ -8,6 +8,7 @@
 mod check;
 mod client;
 mod cluster;
+mod errors;
 mod explain;
 mod kraft;
 mod metadata;

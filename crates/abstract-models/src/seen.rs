@@ -4,6 +4,7 @@
 //! / 2⁶⁵, or three in a million for ten million states.
 
 use alloc::vec::Vec;
+use core::fmt;
 
 /// Mixes one word into a fingerprint, using the splitmix64 finalizer. Every input bit affects every output bit. With
 /// weaker mixing, small differences in two words can cancel out and silently lose states, which only an exact state
@@ -19,6 +20,14 @@ pub const fn fold(fingerprint: u64, word: u64) -> u64 {
 /// There was not enough memory to grow the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OutOfMemory;
+
+impl fmt::Display for OutOfMemory {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("not enough memory to store more states")
+    }
+}
+
+impl core::error::Error for OutOfMemory {}
 
 /// A set of fingerprints: open addressing, at most three quarters full.
 #[derive(Clone, Debug)]

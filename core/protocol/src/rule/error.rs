@@ -90,3 +90,5 @@ impl fmt::Display for RuleError {
         f.write_str(&self.message(self.kind.template()))
     }
 }
+
+impl core::error::Error for RuleError {}

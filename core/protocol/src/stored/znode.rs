@@ -341,6 +341,14 @@ impl ZooKeeperError {
     }
 }
 
+impl fmt::Display for ZooKeeperError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+impl core::error::Error for ZooKeeperError {}
+
 /// The type of a watch event (`Watcher.Event.EventType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum EventType {

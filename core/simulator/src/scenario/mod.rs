@@ -58,6 +58,8 @@ impl fmt::Display for ScenarioError {
     }
 }
 
+impl core::error::Error for ScenarioError {}
+
 /// One line of a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Line {

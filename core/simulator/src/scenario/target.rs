@@ -86,6 +86,8 @@ impl fmt::Display for Inapplicable {
     }
 }
 
+impl core::error::Error for Inapplicable {}
+
 /// Checks that an action applies in this mode.
 fn meaning(action: &Action, mode: Mode) -> Result<(), Inapplicable> {
     let (with_zookeeper, by_groups) =

@@ -119,6 +119,8 @@ impl fmt::Display for GenesisError {
     }
 }
 
+impl core::error::Error for GenesisError {}
+
 /// The cluster that the page opens with: 3 controllers, 3 brokers, `orders` with three partitions and `payments`
 /// with one, replication factor 3, min.insync.replicas 2, a producer and a consumer.
 impl Default for Genesis {

@@ -87,6 +87,8 @@ impl core::fmt::Display for NotEnabled {
     }
 }
 
+impl core::error::Error for NotEnabled {}
+
 impl Delivered {
     pub(crate) fn of(packet: &InFlight) -> Delivered {
         match &packet.parcel {

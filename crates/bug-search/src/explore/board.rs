@@ -12,6 +12,7 @@
 
 use super::world::{BUDGETS, Channel, MAX_NODES, NodeIndex};
 use std::fmt;
+use std::fmt;
 
 #[allow(deprecated)]
 pub use crate::deprecated::explore::{Board, MOST_MESSAGES};
@@ -49,6 +50,14 @@ impl fmt::Debug for GlobalState {
 /// More messages are in flight than a board can hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooManyMessages;
+
+impl fmt::Display for TooManyMessages {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "more than {MAX_IN_FLIGHT_MESSAGES} messages are in flight")
+    }
+}
+
+impl std::error::Error for TooManyMessages {}
 
 impl GlobalState {
     /// Creates a board with no messages in flight.

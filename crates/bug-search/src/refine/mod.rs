@@ -44,6 +44,7 @@ use kraftscope_models::rules::{Action, Rules, apply, enabled};
 use kraftscope_models::spec::Spec;
 use kraftscope_models::words;
 use shadow::{Shadow, Term};
+use std::fmt;
 use view::{ReplicaView, View};
 
 /// The partition that is checked.
@@ -65,6 +66,14 @@ pub struct Mismatch {
     /// The replica's resulting state.
     pub cluster: String,
 }
+
+impl fmt::Display for Mismatch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "event {}: the model does not allow this step of {}: {}", self.event.0, self.node, self.did)
+    }
+}
+
+impl std::error::Error for Mismatch {}
 
 /// Checks a run against the model.
 #[derive(Clone, Debug, Default)]

@@ -4,6 +4,7 @@ mod actions;
 mod catalogue;
 mod cluster_explore;
 mod converge;
+mod errors;
 mod faults;
 mod heal;
 mod history;

@@ -1,5 +1,6 @@
 //! Kafka's error codes.
 
+use core::fmt;
 use serde::{Deserialize, Serialize};
 
 macro_rules! errors {
@@ -101,6 +102,14 @@ errors! {
     RecordListTooLarge "RECORD_LIST_TOO_LARGE",
     InvalidTimestamp "INVALID_TIMESTAMP",
 }
+
+impl fmt::Display for ErrorCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+impl core::error::Error for ErrorCode {}
 
 impl ErrorCode {
     /// Whether there is no error.
