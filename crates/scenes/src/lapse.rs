@@ -9,6 +9,7 @@ use crate::picture::{Layer, Paint, Shape};
 use crate::timing::time_at;
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::wire::Api;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
 
@@ -102,7 +103,7 @@ fn wire(canvas: &Canvas<'_>, pulse: Pulse, way: Curve, tone: Paint) -> Vec<Shape
 
 /// The icon, colour and label of a routine message.
 fn look(canvas: &Canvas<'_>, pulse: Pulse) -> (&'static str, Paint, String) {
-    let api = if pulse.cargo == Cargo::Heartbeat { "Heartbeat" } else { pulse.api };
+    let api = if pulse.cargo == Cargo::Heartbeat { Api::Heartbeat.name() } else { pulse.api };
     let (icon, tone, key) = parts::payload(api, pulse.from.kind() == NodeKind::Producer);
     match pulse.cargo {
         Cargo::Records => (RECORD, Paint::Producer, canvas.say("records")),

@@ -13,6 +13,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{ClusterView, member_node};
+use kraftscope_core::wire::Api;
 use kraftscope_words::caption::{Ballot, distinct};
 
 /// The part of a beat in which logs scroll to make room.
@@ -56,7 +57,8 @@ fn cast(beat: &Beat) -> Vec<NodeId> {
 fn answers(beat: &Beat, after: &ClusterView) -> [Vec<Answer>; 2] {
     let decisive =
         beat.main().filter(|_| matches!(beat.kind, Kind::Candidate | Kind::Elected)).filter_map(|part| {
-            let via = part.via.filter(|via| !via.request && via.api.ends_with("Vote"))?;
+            let via =
+                part.via.filter(|via| !via.request && (via.is(Api::Vote) || via.is(Api::RequestVote)))?;
             Some(Answer { voter: via.from, candidate: part.node?, is_yes: true })
         });
     let arrives = |it: &Ballot| !links::is_cut(after, it.voter, it.candidate);

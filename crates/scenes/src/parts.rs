@@ -11,6 +11,7 @@ use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::{
     BrokerView, CellView, ClusterView, ConsumerView, Health, ProducerView, TransactionFate,
 };
+use kraftscope_core::wire::Api;
 use kraftscope_words::caption::rounded;
 use kraftscope_words::words::Word;
 
@@ -28,14 +29,14 @@ const ENVELOPE: &str = "M-11-8H11L0 1ZM-11-5 0 4 11-5V8H-11Z";
 
 /// How a message of this API looks: its icon, its colour and the key of its name.
 pub(crate) fn payload(api: &str, request: bool) -> (&'static str, Paint, &'static str) {
-    match api {
-        "Produce" if request => (RECORD, Paint::Producer, "write"),
-        "Produce" => (TICK, Paint::Ok, "response"),
-        "BrokerHeartbeat" | "zk ping" | "Heartbeat" | "ConsumerGroupHeartbeat" => {
+    match Api::from_name(api) {
+        Some(Api::Produce) if request => (RECORD, Paint::Producer, "write"),
+        Some(Api::Produce) => (TICK, Paint::Ok, "response"),
+        Some(Api::BrokerHeartbeat | Api::ZkPing | Api::Heartbeat | Api::ConsumerGroupHeartbeat) => {
             (HEART, Paint::Heart, "heartbeat")
         }
-        "Vote" | "RequestVote" => (BALLOT, Paint::Blue, "ballot"),
-        "Fetch" => (ENVELOPE, Paint::Blue, "fetching"),
+        Some(Api::Vote | Api::RequestVote) => (BALLOT, Paint::Blue, "ballot"),
+        Some(Api::Fetch) => (ENVELOPE, Paint::Blue, "fetching"),
         _ => (ENVELOPE, Paint::Quiet, "message"),
     }
 }

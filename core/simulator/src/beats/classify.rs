@@ -9,7 +9,7 @@ use kraftscope_protocol::id::{NodeId, NodeKind, TopicId, TopicPartition};
 use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::{Note, ResignReason, Value};
-use kraftscope_protocol::wire::ErrorCode;
+use kraftscope_protocol::wire::{Api, ErrorCode};
 use kraftscope_protocol::znode::Path;
 
 /// The role of one note in a beat.
@@ -99,18 +99,18 @@ impl Classifier {
     /// The routine message that this event delivered or blocked, if the subject's scene shows it.
     pub(super) fn pulse(&self, step: &Step) -> Option<Pulse> {
         let (Delivered { from, api, request }, to) = (step.delivered?, step.node?);
-        let cargo = match (step.notes.first(), api, self.subject) {
+        let cargo = match (step.notes.first(), Api::from_name(api)?, self.subject) {
             (Some(Note::MessageBlocked { .. }), ..) => Cargo::Blocked,
             (Some(Note::ConnectionRefused { .. } | Note::MessageDropped { .. }), ..) => return None,
             _ if !request => return None,
-            (_, "BrokerHeartbeat" | "zk ping", _) if from.kind() == NodeKind::Broker => Cargo::Heartbeat,
-            (_, "Heartbeat" | "ConsumerGroupHeartbeat", Subject::Group(_) | Subject::Cluster) => {
+            (_, Api::BrokerHeartbeat | Api::ZkPing, _) if from.kind() == NodeKind::Broker => Cargo::Heartbeat,
+            (_, Api::Heartbeat | Api::ConsumerGroupHeartbeat, Subject::Group(_) | Subject::Cluster) => {
                 Cargo::Heartbeat
             }
-            (None, "AppendEntries", Subject::Partition(_) | Subject::Voters(_) | Subject::Cluster) => {
+            (None, Api::AppendEntries, Subject::Partition(_) | Subject::Voters(_) | Subject::Cluster) => {
                 Cargo::Heartbeat
             }
-            (None, "Fetch", Subject::Quorum | Subject::Cluster) if from.kind() == NodeKind::Controller => {
+            (None, Api::Fetch, Subject::Quorum | Subject::Cluster) if from.kind() == NodeKind::Controller => {
                 Cargo::Fetch
             }
             _ => return None,
@@ -219,7 +219,7 @@ impl Classifier {
             Note::IsrChanged { .. } if !is_raft => Main(Kind::Isr),
             // Before KIP-497 the leader writes the ISR to ZooKeeper itself.
             Note::IsrChangeAccepted { .. }
-                if step.delivered.is_none_or(|message| message.api != "AlterPartition") =>
+                if step.delivered.is_none_or(|message| !message.is(Api::AlterPartition)) =>
             {
                 Main(Kind::Isr)
             }

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::note::{Lane, Note};
 use kraftscope_protocol::time::{Span, Time};
+use kraftscope_protocol::wire::Api;
 
 /// Facts that follow each other within this time, or within two network hops, can share a beat.
 const MERGE_WINDOW: Span = Span::millis(25);
@@ -197,7 +198,7 @@ impl Search {
         }
         let (mut parts, mut kind) = self.facts(history);
         self.wrote_elsewhere |= kind.is_none()
-            && self.step.delivered.is_some_and(|message| message.api == "Produce")
+            && self.step.delivered.is_some_and(|message| message.is(Api::Produce))
             && self.step.notes.iter().any(|note| matches!(note, Note::RecordsAppended { .. }));
         if kind == Some(Kind::Ballot) && self.is_late(&parts) {
             parts.iter_mut().for_each(|part| part.kind = None);

@@ -15,7 +15,7 @@ use kraftscope_protocol::node::{Command, Input, Loss, Timer};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::{Broker, Controller, Disk, Process};
 use kraftscope_protocol::time::Span;
-use kraftscope_protocol::wire::{Message, ZooKeeperMessage};
+use kraftscope_protocol::wire::{Api, Message, ZooKeeperMessage};
 use kraftscope_protocol::zookeeper::ZooKeeperServer;
 
 impl Sim {
@@ -30,7 +30,7 @@ impl Sim {
         }
         let api = |held: &Held| match &held.packet.parcel {
             Parcel::Message(_, message) => (message.api(), message.is_request()),
-            Parcel::Disconnect => ("Disconnect", false),
+            Parcel::Disconnect => (Api::Disconnect.name(), false),
         };
         let same = |other: &Held| {
             (other.packet.from, other.packet.to, api(other)) == (held.packet.from, held.packet.to, api(&held))

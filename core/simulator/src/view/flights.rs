@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, PacketId, TopicPartition};
 use kraftscope_protocol::record::Record;
 use kraftscope_protocol::time::Time;
-use kraftscope_protocol::wire::{EpochEndAnswer, ErrorCode, Family, Fetched, FetchedPartition, Message};
+use kraftscope_protocol::wire::{Api, EpochEndAnswer, ErrorCode, Family, Fetched, FetchedPartition, Message};
 
 /// The maximum number of partitions listed for a message.
 const MAX_LISTED: usize = 4;
@@ -31,7 +31,7 @@ fn one(sim: &Sim, names: &Names, deliver_at: Time, id: PacketId, packet: &InFlig
         sent_at: packet.sent_at,
         deliver_at,
         family: Family::Heartbeat,
-        api: "Disconnect",
+        api: Api::Disconnect.name(),
         request: false,
         summary: String::new(),
         routine: false,

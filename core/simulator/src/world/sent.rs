@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use core::fmt::{self, Write};
 use kraftscope_protocol::id::{NodeId, PacketId};
 use kraftscope_protocol::time::{Span, Time};
+use kraftscope_protocol::wire::Api;
 use serde::Serialize;
 
 #[allow(deprecated)]
@@ -33,7 +34,7 @@ pub struct MessageDescription<'a> {
 fn api(packet: &InFlight) -> (&'static str, bool) {
     match &packet.parcel {
         Parcel::Message(_, message) => (message.api(), message.is_request()),
-        Parcel::Disconnect => ("Disconnect", false),
+        Parcel::Disconnect => (Api::Disconnect.name(), false),
     }
 }
 

@@ -7,6 +7,7 @@ use kraftscope_protocol::id::{CallId, NodeId, StepId};
 use kraftscope_protocol::node::Outcome;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
+use kraftscope_protocol::wire::Api;
 use serde::{Deserialize, Serialize};
 
 /// A summary of a delivered message.
@@ -90,12 +91,19 @@ impl core::fmt::Display for NotEnabled {
 impl core::error::Error for NotEnabled {}
 
 impl Delivered {
+    /// Whether the message belongs to this API.
+    pub fn is(&self, api: Api) -> bool {
+        self.api == api.name()
+    }
+
     pub(crate) fn of(packet: &InFlight) -> Delivered {
         match &packet.parcel {
             Parcel::Message(_, message) => {
                 Delivered { from: packet.from, api: message.api(), request: message.is_request() }
             }
-            Parcel::Disconnect => Delivered { from: packet.from, api: "Disconnect", request: false },
+            Parcel::Disconnect => {
+                Delivered { from: packet.from, api: Api::Disconnect.name(), request: false }
+            }
         }
     }
 }

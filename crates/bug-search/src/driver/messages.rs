@@ -6,22 +6,23 @@ use crate::script::{Act, PacketAct, PacketRef};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Span;
+use kraftscope_core::wire::Api;
 
 const MESSAGE_FAULTS: [Fault; 5] =
     [Fault::Loss, Fault::ResponseLoss, Fault::Duplicate, Fault::Delay, Fault::StaleControl];
 
 /// Whether this API carries leader and ISR information between the controller and the brokers.
-fn is_control(api: &str) -> bool {
+fn is_control(api: Api) -> bool {
     matches!(
         api,
-        "AlterPartition"
-            | "BrokerRegistration"
-            | "BrokerHeartbeat"
-            | "BeginQuorumEpoch"
-            | "EndQuorumEpoch"
-            | "Vote"
-            | "LeaderAndIsr"
-            | "StopReplica"
+        Api::AlterPartition
+            | Api::BrokerRegistration
+            | Api::BrokerHeartbeat
+            | Api::BeginQuorumEpoch
+            | Api::EndQuorumEpoch
+            | Api::Vote
+            | Api::LeaderAndIsr
+            | Api::StopReplica
     )
 }
 
@@ -90,15 +91,17 @@ impl Driver {
 }
 
 fn fits(fault: Fault, packet: &PacketRef) -> bool {
+    let api = Api::from_name(packet.api);
     match fault {
-        Fault::ResponseLoss => !packet.request && packet.api != "Disconnect",
-        Fault::StaleControl => is_control(packet.api),
+        _ if api == Some(Api::Disconnect) => false,
+        Fault::ResponseLoss => !packet.request,
+        Fault::StaleControl => api.is_some_and(is_control),
         // The coordinator sends a new assignment only once, in response to the first request that arrives
         // (`GroupMetadataManager.consumerGroupHeartbeat`). This relies on TCP never duplicating a request, and on the
         // client resending its full state after a missed response. UpdateMetadata relies on TCP too: the controller
         // sends one at a time, and a broker applies whichever arrives last (`ZkMetadataCache.updateMetadata`).
-        Fault::Duplicate => !matches!(packet.api, "Disconnect" | "ConsumerGroupHeartbeat" | "UpdateMetadata"),
-        _ => packet.api != "Disconnect",
+        Fault::Duplicate => !matches!(api, Some(Api::ConsumerGroupHeartbeat | Api::UpdateMetadata)),
+        _ => true,
     }
 }
 
@@ -112,12 +115,13 @@ mod tests {
     #[test]
     fn messages_that_rely_on_tcp_are_never_duplicated() {
         let (from, to) = (NodeId::consumer(1), NodeId::broker(1));
-        let packet = |api| PacketRef { from, to, api, request: true, sent_at: Time::ZERO, nth: 0 };
-        assert!(fits(Fault::Duplicate, &packet("JoinGroup")));
-        assert!(fits(Fault::Loss, &packet("ConsumerGroupHeartbeat")));
-        assert!(!fits(Fault::Duplicate, &packet("ConsumerGroupHeartbeat")));
-        assert!(fits(Fault::Loss, &packet("UpdateMetadata")));
-        assert!(!fits(Fault::Duplicate, &packet("UpdateMetadata")));
-        assert!(fits(Fault::Duplicate, &packet("LeaderAndIsr")));
+        let packet =
+            |api: Api| PacketRef { from, to, api: api.name(), request: true, sent_at: Time::ZERO, nth: 0 };
+        assert!(fits(Fault::Duplicate, &packet(Api::JoinGroup)));
+        assert!(fits(Fault::Loss, &packet(Api::ConsumerGroupHeartbeat)));
+        assert!(!fits(Fault::Duplicate, &packet(Api::ConsumerGroupHeartbeat)));
+        assert!(fits(Fault::Loss, &packet(Api::UpdateMetadata)));
+        assert!(!fits(Fault::Duplicate, &packet(Api::UpdateMetadata)));
+        assert!(fits(Fault::Duplicate, &packet(Api::LeaderAndIsr)));
     }
 }

@@ -8,6 +8,7 @@ use kraftscope_core::beats::{Kind, Part};
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::view::member_node;
+use kraftscope_core::wire::Api;
 use kraftscope_core::znode::Path;
 
 /// A placeholder for whichever ZooKeeper server a scene shows.
@@ -72,7 +73,7 @@ impl Writer<'_> {
                 }
             }
             Note::BrokerUnfenced { broker } => {
-                self.token((broker, node), (HEART, Paint::Heart), "heartbeat", "BrokerHeartbeat");
+                self.token((broker, node), (HEART, Paint::Heart), "heartbeat", Api::BrokerHeartbeat.name());
                 self.mark(broker, &self.say("admitted"), Paint::Ok);
             }
             Note::BrokerStarted { broker, .. } => self.mark(broker, &self.say("registered"), Paint::Ok),
@@ -149,7 +150,7 @@ impl Writer<'_> {
             OUTGOING,
             label.clone(),
             (Paint::Heart, false),
-            "AlterPartition",
+            Api::AlterPartition.name(),
         ) {
             self.mark(leader, &self.end.count("to-controller", label), Paint::Heart);
         }
@@ -173,7 +174,13 @@ impl Writer<'_> {
             self.row(partition).and_then(|row| row.leader).filter(|_| self.beat.kind == Kind::Isr)
         {
             let label = self.end.count("isr-agreed", self.end.stage.words.nodes(&new.sorted()));
-            self.message((self.isr_store(), leader), OUTGOING, label, (Paint::Heart, true), "AlterPartition");
+            self.message(
+                (self.isr_store(), leader),
+                OUTGOING,
+                label,
+                (Paint::Heart, true),
+                Api::AlterPartition.name(),
+            );
         }
         if old.sorted() == new.sorted() {
             let label = self.end.count("isr-is", self.end.stage.words.nodes(&new.sorted()));
@@ -262,7 +269,7 @@ impl Writer<'_> {
                         tone: Paint::Consumer,
                         filled: true,
                         lost: false,
-                        api: "OffsetCommit",
+                        api: Api::OffsetCommit.name(),
                     });
                 } else {
                     self.mark(node, &self.end.count("commit-offset", offset), Paint::Consumer);

@@ -6,6 +6,7 @@ use crate::picture::Paint;
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
+use kraftscope_core::wire::Api;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
 
@@ -18,7 +19,7 @@ pub(crate) fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
 
 impl Writer<'_> {
     pub(super) fn election(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
-        let api = part.via.map_or("Vote", |via| via.api);
+        let api = part.via.map_or(Api::Vote.name(), |via| via.api);
         if let Some(ballot) = Ballot::of(part) {
             if ballots(self.beat).any(|shown| shown == ballot) {
                 self.answer(ballot, api);
@@ -91,7 +92,7 @@ impl Writer<'_> {
         let (mut is_sent, mut text) = (false, label.clone());
         for peer in all.into_iter().filter(|peer| *peer != voter) {
             // The question is the same for all, so one arrow carries it.
-            if self.message((voter, peer), span, text.clone(), (Paint::Blue, is_binding), "Vote") {
+            if self.message((voter, peer), span, text.clone(), (Paint::Blue, is_binding), Api::Vote.name()) {
                 is_sent = true;
                 text.clear();
             }

@@ -9,6 +9,7 @@ use kraftscope_core::beats::Part;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::CellView;
+use kraftscope_core::wire::Api;
 
 impl Writer<'_> {
     pub(super) fn log(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
@@ -72,9 +73,11 @@ impl Writer<'_> {
             return;
         };
         let last = cell(self.before, log.0, log.1, Offset(to.0.saturating_sub(1)));
-        let (question, answer) = match (via.api, last) {
-            ("OffsetForLeaderEpoch", Some(last)) => (self.end.count("ask.epoch", last.epoch), "ends-at"),
-            ("Fetch", Some(last)) => (self.end.count("fetch.epoch", last.epoch), "differs-at"),
+        let (question, answer) = match (Api::from_name(via.api), last) {
+            (Some(Api::OffsetForLeaderEpoch), Some(last)) => {
+                (self.end.count("ask.epoch", last.epoch), "ends-at")
+            }
+            (Some(Api::Fetch), Some(last)) => (self.end.count("fetch.epoch", last.epoch), "differs-at"),
             _ => return,
         };
         self.message((log.1, via.from), REQUEST, question, (Paint::Blue, false), via.api);

@@ -9,7 +9,7 @@ use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{CellView, TransactionFate};
-use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_tutorials::Sign;
 
 /// When a request travels, and when its response does.
@@ -102,13 +102,23 @@ impl Writer<'_> {
                 self.commit(part, (partition, node), (from, to), holders);
             }
             Note::ProduceAcknowledged { .. } => {
-                if !self.message((sender, node), INCOMING, self.say("ack"), (Paint::Ok, true), "Produce") {
+                if !self.message(
+                    (sender, node),
+                    INCOMING,
+                    self.say("ack"),
+                    (Paint::Ok, true),
+                    Api::Produce.name(),
+                ) {
                     self.mark(node, &self.say("ack"), Paint::Ok);
                 }
             }
             Note::RecordsConsumed { partition, from, to } => self.read(node, (partition, sender), (from, to)),
             Note::ProduceRefused { producer, error, .. } => {
-                self.send((producer, node), self.flight("write", Paint::Producer, REQUEST, "Produce"), true);
+                self.send(
+                    (producer, node),
+                    self.flight("write", Paint::Producer, REQUEST, Api::Produce.name()),
+                    true,
+                );
                 let key = match error {
                     ErrorCode::NotEnoughReplicas => "rejected.min-isr",
                     ErrorCode::NotLeaderOrFollower => "rejected.not-leader",
@@ -117,10 +127,14 @@ impl Writer<'_> {
                     ErrorCode::KafkaStorageError => "rejected.storage",
                     _ => "rejected",
                 };
-                self.tell((node, producer), RESPONSE, self.say(key), (Paint::Bad, true), "Produce");
+                self.tell((node, producer), RESPONSE, self.say(key), (Paint::Bad, true), Api::Produce.name());
             }
             Note::DuplicateBatch { partition, base, count, .. } => {
-                self.send((sender, node), self.flight("again", Paint::Producer, INCOMING, "Produce"), true);
+                self.send(
+                    (sender, node),
+                    self.flight("again", Paint::Producer, INCOMING, Api::Produce.name()),
+                    true,
+                );
                 if !self.mark_records(
                     (partition, node),
                     range(base, count),
@@ -180,7 +194,7 @@ impl Writer<'_> {
         let label = match arrow {
             Some(way) => {
                 let key = if self.beat.parts.iter().any(Part::is_resend) { "again" } else { "write" };
-                self.fly(Flight { way, ..self.flight(key, Paint::Producer, INCOMING, "Produce") });
+                self.fly(Flight { way, ..self.flight(key, Paint::Producer, INCOMING, Api::Produce.name()) });
                 String::new()
             }
             None => self.end.count("written-by", self.end.stage.words.node(producer)),
@@ -230,7 +244,7 @@ impl Writer<'_> {
             Some(way) => {
                 self.fly(Flight {
                     way: way.reversed(),
-                    ..self.flight("read", Paint::Consumer, INCOMING, "Fetch")
+                    ..self.flight("read", Paint::Consumer, INCOMING, Api::Fetch.name())
                 });
             }
             None => self.mark(consumer, &self.say("read"), Paint::Consumer),
@@ -257,12 +271,18 @@ impl Writer<'_> {
     ) {
         let (start, is_pushed) = (self.start, part.via.is_some_and(|via| via.request));
         if !is_pushed {
-            self.message((log.1, leader), REQUEST, self.say("fetch"), (Paint::Blue, false), "Fetch");
+            self.message(
+                (log.1, leader),
+                REQUEST,
+                self.say("fetch"),
+                (Paint::Blue, false),
+                Api::Fetch.name(),
+            );
         }
         let flight = if is_pushed {
-            self.flight("pushed", Paint::Blue, INCOMING, "AppendEntries")
+            self.flight("pushed", Paint::Blue, INCOMING, Api::AppendEntries.name())
         } else {
-            self.flight("copy", Paint::Blue, RESPONSE, "Fetch")
+            self.flight("copy", Paint::Blue, RESPONSE, Api::Fetch.name())
         };
         let way = |offset, slot: Rect| {
             let from = start.slot(log.0, leader, offset)?.area.middle();

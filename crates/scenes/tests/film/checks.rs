@@ -4,6 +4,7 @@ use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
+use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, time_at};
 use kraftscope_tutorials::Sign;
@@ -240,7 +241,7 @@ fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> Verdict {
     };
     let mut expected = beat.main().filter_map(|part| {
         let (log, from, to) = match part.note()? {
-            Note::RecordsAppended { partition, base, .. } if part.via?.api == "Produce" => {
+            Note::RecordsAppended { partition, base, .. } if part.via?.is(Api::Produce) => {
                 ((partition, part.node?, base), part.via?.from, part.node?)
             }
             Note::RecordsReplicated { partition, base, leader, .. } => {

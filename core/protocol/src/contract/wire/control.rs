@@ -3,7 +3,7 @@
 //! Source: `LeaderAndIsrRequest.json`, `UpdateMetadataRequest.json`, `StopReplicaRequest.json`,
 //! `ControlledShutdownRequest.json`.
 
-use super::ErrorCode;
+use super::{Api, ErrorCode};
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, PartitionEpoch, Text, TopicId, TopicPartition};
 use crate::znode::{PartitionState, ReplicaAssignment};
 use alloc::sync::Arc;
@@ -105,18 +105,21 @@ pub enum ControlMessage {
 impl ControlMessage {
     /// Kafka's API name.
     pub const fn api(&self) -> &'static str {
-        match self {
+        let api = match self {
             ControlMessage::LeaderAndIsrRequest(_) | ControlMessage::LeaderAndIsrResponse(..) => {
-                "LeaderAndIsr"
+                Api::LeaderAndIsr
             }
             ControlMessage::UpdateMetadataRequest(_) | ControlMessage::UpdateMetadataResponse(_) => {
-                "UpdateMetadata"
+                Api::UpdateMetadata
             }
-            ControlMessage::StopReplicaRequest(_) | ControlMessage::StopReplicaResponse(..) => "StopReplica",
+            ControlMessage::StopReplicaRequest(_) | ControlMessage::StopReplicaResponse(..) => {
+                Api::StopReplica
+            }
             ControlMessage::ControlledShutdownRequest(_) | ControlMessage::ControlledShutdownResponse(..) => {
-                "ControlledShutdown"
+                Api::ControlledShutdown
             }
-        }
+        };
+        api.name()
     }
 
     /// Whether it is a request.

@@ -20,26 +20,26 @@ apis! {
     /// A consumer group message.
     GroupMessage;
     /// Asks any broker for the coordinator of this group.
-    "FindCoordinator": FindCoordinatorRequest(Text), FindCoordinatorResponse(FindCoordinatorResponse);
+    FindCoordinator: FindCoordinatorRequest(Text), FindCoordinatorResponse(FindCoordinatorResponse);
     /// Classic: a member joins or rejoins.
-    "JoinGroup": JoinGroupRequest(JoinGroupRequest), JoinGroupResponse(JoinGroupResponse);
+    JoinGroup: JoinGroupRequest(JoinGroupRequest), JoinGroupResponse(JoinGroupResponse);
     /// Classic: a member requests its assignment. The leader's request carries the whole group's assignment.
-    "SyncGroup": SyncGroupRequest(SyncGroupRequest), SyncGroupResponse(SyncGroupResponse);
+    SyncGroup: SyncGroupRequest(SyncGroupRequest), SyncGroupResponse(SyncGroupResponse);
     /// Classic: a member reports that it is alive.
-    "Heartbeat": HeartbeatRequest(HeartbeatRequest), HeartbeatResponse(ErrorCode);
+    Heartbeat: HeartbeatRequest(HeartbeatRequest), HeartbeatResponse(ErrorCode);
     /// Classic: a member leaves.
-    "LeaveGroup": LeaveGroupRequest(LeaveGroupRequest), LeaveGroupResponse(ErrorCode);
+    LeaveGroup: LeaveGroupRequest(LeaveGroupRequest), LeaveGroupResponse(ErrorCode);
     /// KIP-848: a member reports its state and receives its assignment.
-    "ConsumerGroupHeartbeat": ConsumerGroupHeartbeatRequest(ConsumerGroupHeartbeatRequest),
+    ConsumerGroupHeartbeat: ConsumerGroupHeartbeatRequest(ConsumerGroupHeartbeatRequest),
         ConsumerGroupHeartbeatResponse(ConsumerGroupHeartbeatResponse);
     /// A member commits its offsets.
-    "OffsetCommit": OffsetCommitRequest(OffsetCommitRequest), OffsetCommitResponse(ErrorCode);
+    OffsetCommit: OffsetCommitRequest(OffsetCommitRequest), OffsetCommitResponse(ErrorCode);
     /// A member fetches the group's committed offsets.
-    "OffsetFetch": OffsetFetchRequest(OffsetFetchRequest), OffsetFetchResponse(OffsetFetchResponse);
+    OffsetFetch: OffsetFetchRequest(OffsetFetchRequest), OffsetFetchResponse(OffsetFetchResponse);
     /// A member commits its offsets as part of a transaction (KIP-447).
-    "TxnOffsetCommit": TxnOffsetCommitRequest(TxnOffsetCommitRequest), TxnOffsetCommitResponse(ErrorCode);
+    TxnOffsetCommit: TxnOffsetCommitRequest(TxnOffsetCommitRequest), TxnOffsetCommitResponse(ErrorCode);
     /// An administrator deletes some of a group's committed offsets (KIP-496).
-    "OffsetDelete": OffsetDeleteRequest(OffsetDeleteRequest), OffsetDeleteResponse(OffsetDeleteResponse);
+    OffsetDelete: OffsetDeleteRequest(OffsetDeleteRequest), OffsetDeleteResponse(OffsetDeleteResponse);
 }
 
 /// How the coordinator assigns partitions (`group.consumer.assignors`, `group.remote.assignor`).

@@ -1,7 +1,7 @@
 //! The table of all messages. Each row declares a request and its response, and the component that handles each.
 //!
-//! A new message also needs a size in `measure/size.rs`, which the compiler enforces, and a summary for the stage in
-//! `view/flights.rs`.
+//! A new API needs a row in `apis.rs`. A new message also needs a size in `measure/size.rs`, which the compiler
+//! enforces, and a summary for the stage in `view/flights.rs`.
 
 use super::*;
 use crate::id::NodeKind;
@@ -28,9 +28,9 @@ pub enum Family {
 
 macro_rules! messages {
     (
-        $($(#[$doc:meta])* $api:literal $family:ident:
+        $($(#[$doc:meta])* $api:ident $family:ident:
             $request:ident $(($asked:ty))? to $asks:ident, $response:ident $(($answered:ty))? to $answers:ident;)*
-        boxed:
+        [boxed]
         $($(#[$boxed_doc:meta])* $boxed_family:ident: $boxed:ident($inside:ty) to $hears:ident;)*
     ) => {
         /// A message on the simulated network.
@@ -49,7 +49,7 @@ macro_rules! messages {
             /// Kafka's API name: `Fetch`, `Vote`, `AlterPartition`.
             pub const fn api(&self) -> &'static str {
                 match self {
-                    $(Message::$request { .. } | Message::$response { .. } => $api,)*
+                    $(Message::$request { .. } | Message::$response { .. } => Api::$api.name(),)*
                     $(Message::$boxed(message) => message.api(),)*
                 }
             }
@@ -97,63 +97,63 @@ fn of_data(from: NodeId, to: NodeId) -> Family {
 
 messages! {
     /// Raft: requests a vote or a pre-vote.
-    "Vote" Raft: VoteRequest(VoteRequest) to Quorum, VoteResponse(VoteResponse) to Quorum;
+    Vote Raft: VoteRequest(VoteRequest) to Quorum, VoteResponse(VoteResponse) to Quorum;
     /// Raft: a new leader announces itself.
-    "BeginQuorumEpoch" Raft: BeginQuorumEpochRequest(BeginQuorumEpochRequest) to Quorum,
+    BeginQuorumEpoch Raft: BeginQuorumEpochRequest(BeginQuorumEpochRequest) to Quorum,
         BeginQuorumEpochResponse(QuorumResponse) to Quorum;
     /// Raft: a leader steps down and names successors.
-    "EndQuorumEpoch" Raft: EndQuorumEpochRequest(EndQuorumEpochRequest) to Quorum,
+    EndQuorumEpoch Raft: EndQuorumEpochRequest(EndQuorumEpochRequest) to Quorum,
         EndQuorumEpochResponse(QuorumResponse) to Quorum;
     /// Raft: `Fetch` of the metadata log.
-    "Fetch" Fetch: MetadataFetchRequest(MetadataFetchRequest) to Quorum,
+    Fetch Fetch: MetadataFetchRequest(MetadataFetchRequest) to Quorum,
         MetadataFetchResponse(MetadataFetchResponse) to Quorum;
     /// Raft: fetches a chunk of a metadata snapshot.
-    "FetchSnapshot" Fetch: FetchSnapshotRequest(FetchSnapshotRequest) to Quorum,
+    FetchSnapshot Fetch: FetchSnapshotRequest(FetchSnapshotRequest) to Quorum,
         FetchSnapshotResponse(FetchSnapshotResponse) to Quorum;
     /// Raft: adds a voter to the quorum. Sent by the controller itself or by an administrator.
-    "AddRaftVoter" Raft: AddRaftVoterRequest(AddRaftVoterRequest) to Quorum,
+    AddRaftVoter Raft: AddRaftVoterRequest(AddRaftVoterRequest) to Quorum,
         AddRaftVoterResponse(RaftVoterResponse) to Quorum;
     /// Raft: removes a voter from the quorum.
-    "RemoveRaftVoter" Raft: RemoveRaftVoterRequest(RemoveRaftVoterRequest) to Quorum,
+    RemoveRaftVoter Raft: RemoveRaftVoterRequest(RemoveRaftVoterRequest) to Quorum,
         RemoveRaftVoterResponse(RaftVoterResponse) to Quorum;
     /// Raft: a voter reports its new address.
-    "UpdateRaftVoter" Raft: UpdateRaftVoterRequest(UpdateRaftVoterRequest) to Quorum,
+    UpdateRaftVoter Raft: UpdateRaftVoterRequest(UpdateRaftVoterRequest) to Quorum,
         UpdateRaftVoterResponse(QuorumResponse) to Quorum;
     /// Raft: the leader asks a new voter which versions it supports.
-    "ApiVersions" Raft: ApiVersionsRequest to Quorum, ApiVersionsResponse(ApiVersionsResponse) to Quorum;
+    ApiVersions Raft: ApiVersionsRequest to Quorum, ApiVersionsResponse(ApiVersionsResponse) to Quorum;
     /// A broker registers with the active controller.
-    "BrokerRegistration" Heartbeat: BrokerRegistrationRequest(BrokerRegistrationRequest) to Controller,
+    BrokerRegistration Heartbeat: BrokerRegistrationRequest(BrokerRegistrationRequest) to Controller,
         BrokerRegistrationResponse(BrokerRegistrationResponse) to Broker;
     /// A broker tells the active controller that it is alive.
-    "BrokerHeartbeat" Heartbeat: BrokerHeartbeatRequest(BrokerHeartbeatRequest) to Controller,
+    BrokerHeartbeat Heartbeat: BrokerHeartbeatRequest(BrokerHeartbeatRequest) to Controller,
         BrokerHeartbeatResponse(BrokerHeartbeatResponse) to Broker;
     /// A broker tells the active controller which log directory holds its replicas.
-    "AssignReplicasToDirs" Admin: AssignReplicasToDirsRequest(AssignReplicasToDirsRequest) to Controller,
+    AssignReplicasToDirs Admin: AssignReplicasToDirsRequest(AssignReplicasToDirsRequest) to Controller,
         AssignReplicasToDirsResponse(ErrorCode) to Broker;
     /// A partition leader asks the controller to change the ISR.
-    "AlterPartition" Admin: AlterPartitionRequest(AlterPartitionRequest) to Controller,
+    AlterPartition Admin: AlterPartitionRequest(AlterPartitionRequest) to Controller,
         AlterPartitionResponse(AlterPartitionResponse) to Replication;
     /// `Fetch` of data partitions, by a follower or a consumer.
-    "Fetch" Data: FetchRequest(FetchRequest) to Replication, FetchResponse(FetchResponse) to Replication;
+    Fetch Data: FetchRequest(FetchRequest) to Replication, FetchResponse(FetchResponse) to Replication;
     /// Carries a producer's batches. There is no response with acks=0.
-    "Produce" Produce: ProduceRequest(ProduceRequest) to Replication,
+    Produce Produce: ProduceRequest(ProduceRequest) to Replication,
         ProduceResponse(ProduceResponse) to Client;
     /// A producer asks any broker for a producer id.
-    "InitProducerId" Produce: InitProducerIdRequest to ProducerIds,
+    InitProducerId Produce: InitProducerIdRequest to ProducerIds,
         InitProducerIdResponse(InitProducerIdResponse) to Client;
     /// A broker asks the active controller for a block of producer ids.
-    "AllocateProducerIds" Admin: AllocateProducerIdsRequest(AllocateProducerIdsRequest) to Controller,
+    AllocateProducerIds Admin: AllocateProducerIdsRequest(AllocateProducerIdsRequest) to Controller,
         AllocateProducerIdsResponse(AllocateProducerIdsResponse) to ProducerIds;
     /// A client requests the current brokers and partition leaders.
-    "Metadata" Data: MetadataRequest to Replication, MetadataResponse(MetadataResponse) to Client;
+    Metadata Data: MetadataRequest to Replication, MetadataResponse(MetadataResponse) to Client;
     /// Requests the earliest or latest offset.
-    "ListOffsets" Data: ListOffsetsRequest(ListOffsetsRequest) to Replication,
+    ListOffsets Data: ListOffsetsRequest(ListOffsetsRequest) to Replication,
         ListOffsetsResponse(ListOffsetsResponse) to Replication;
     /// Requests the end offset of an epoch in the leader's log.
-    "OffsetForLeaderEpoch" Data: OffsetForLeaderEpochRequest(OffsetForLeaderEpochRequest) to Replication,
+    OffsetForLeaderEpoch Data: OffsetForLeaderEpochRequest(OffsetForLeaderEpochRequest) to Replication,
         OffsetForLeaderEpochResponse(OffsetForLeaderEpochResponse) to Replication;
 
-    boxed:
+    [boxed]
     /// Between a consumer and its group coordinator.
     Consume: Group(GroupMessage) to Groups;
     /// Between a broker and the controller in ZooKeeper mode.

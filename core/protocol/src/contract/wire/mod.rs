@@ -18,6 +18,7 @@ mod raft;
 mod transaction;
 mod zookeeper;
 
+pub use apis::Api;
 pub use broker::{
     AssignReplicasToDirsRequest, BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest,
     BrokerRegistrationResponse,

@@ -2,6 +2,7 @@
 //!
 //! Source: the Raft paper, figure 2; the thesis, section 9.6 (pre-vote).
 
+use super::Api;
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::record::{Entry, Record};
 use alloc::vec::Vec;
@@ -110,13 +111,14 @@ impl<R> RaftMessage<R> {
 impl PartitionRaftMessage {
     /// A display name for the message.
     pub const fn api(&self) -> &'static str {
-        match &self.body {
+        let api = match &self.body {
             PartitionRaftBody::Raft(RaftMessage::RequestVote { .. } | RaftMessage::Vote { .. }) => {
-                "RequestVote"
+                Api::RequestVote
             }
-            PartitionRaftBody::Raft(_) => "AppendEntries",
-            PartitionRaftBody::AskRecord(_) | PartitionRaftBody::RecordAnswer(..) => "AskRecord",
-        }
+            PartitionRaftBody::Raft(_) => Api::AppendEntries,
+            PartitionRaftBody::AskRecord(_) | PartitionRaftBody::RecordAnswer(..) => Api::AskRecord,
+        };
+        api.name()
     }
 
     /// Whether it is a request.

@@ -15,18 +15,18 @@ apis! {
     /// A transaction message.
     TransactionMessage;
     /// Asks any broker for the coordinator of this transactional id.
-    "FindCoordinator": FindCoordinatorRequest(Text), FindCoordinatorResponse(FindCoordinatorResponse);
+    FindCoordinator: FindCoordinatorRequest(Text), FindCoordinatorResponse(FindCoordinatorResponse);
     /// A transactional producer initializes, or requests a new epoch.
-    "InitProducerId": InitProducerIdRequest(InitTransactionsRequest), InitProducerIdResponse(InitProducerIdResponse);
+    InitProducerId: InitProducerIdRequest(InitTransactionsRequest), InitProducerIdResponse(InitProducerIdResponse);
     /// A producer, or a leader on its behalf, adds partitions to the transaction. A leader can also just verify that
     /// they were added.
-    "AddPartitionsToTxn": AddPartitionsToTxnRequest(AddPartitionsToTxnRequest), AddPartitionsToTxnResponse(ErrorCode);
+    AddPartitionsToTxn: AddPartitionsToTxnRequest(AddPartitionsToTxnRequest), AddPartitionsToTxnResponse(ErrorCode);
     /// A producer adds a group's offsets partition to the transaction.
-    "AddOffsetsToTxn": AddOffsetsToTxnRequest(AddOffsetsToTxnRequest), AddOffsetsToTxnResponse(ErrorCode);
+    AddOffsetsToTxn: AddOffsetsToTxnRequest(AddOffsetsToTxnRequest), AddOffsetsToTxnResponse(ErrorCode);
     /// A producer commits or aborts.
-    "EndTxn": EndTxnRequest(EndTxnRequest), EndTxnResponse(InitProducerIdResponse);
+    EndTxn: EndTxnRequest(EndTxnRequest), EndTxnResponse(InitProducerIdResponse);
     /// A coordinator asks leaders to write commit or abort markers.
-    "WriteTxnMarkers": WriteTxnMarkersRequest(WriteTxnMarkersRequest),
+    WriteTxnMarkers: WriteTxnMarkersRequest(WriteTxnMarkersRequest),
         WriteTxnMarkersResponse(Vec<(TopicPartition, ErrorCode)>);
 }
 

@@ -4,6 +4,7 @@
 //! are sent together share one message.
 //! Source: `zookeeper/src/zookeeper.jute`.
 
+use super::Api;
 use super::raft::RaftMessage;
 use crate::id::NodeId;
 use crate::time::Span;
@@ -144,25 +145,26 @@ pub struct Txn {
 impl ZooKeeperMessage {
     /// A display name for the message.
     pub const fn api(&self) -> &'static str {
-        match self {
+        let api = match self {
             ZooKeeperMessage::ConnectRequest { .. } | ZooKeeperMessage::ConnectResponse { .. } => {
-                "zk connect"
+                Api::ZkConnect
             }
-            ZooKeeperMessage::Ping(_) | ZooKeeperMessage::Pong => "zk ping",
-            ZooKeeperMessage::Requests(..) | ZooKeeperMessage::Responses(..) => "zk request",
+            ZooKeeperMessage::Ping(_) | ZooKeeperMessage::Pong => Api::ZkPing,
+            ZooKeeperMessage::Requests(..) | ZooKeeperMessage::Responses(..) => Api::ZkRequest,
             ZooKeeperMessage::CloseSession(_)
             | ZooKeeperMessage::SessionClosed
-            | ZooKeeperMessage::Closed => "zk close",
-            ZooKeeperMessage::SetWatches(..) => "zk set watches",
-            ZooKeeperMessage::WatchEvent(..) => "zk watch",
+            | ZooKeeperMessage::Closed => Api::ZkClose,
+            ZooKeeperMessage::SetWatches(..) => Api::ZkSetWatches,
+            ZooKeeperMessage::WatchEvent(..) => Api::ZkWatch,
             ZooKeeperMessage::Peer(message) => match message {
-                RaftMessage::RequestVote { .. } | RaftMessage::Vote { .. } => "zab vote",
-                RaftMessage::Append(_) | RaftMessage::Appended(_) => "zab append",
+                RaftMessage::RequestVote { .. } | RaftMessage::Vote { .. } => Api::ZabVote,
+                RaftMessage::Append(_) | RaftMessage::Appended(_) => Api::ZabAppend,
             },
-            ZooKeeperMessage::Forward(_) => "zab forward",
-            ZooKeeperMessage::Touch(_) => "zab touch",
-            ZooKeeperMessage::Revalidate(_) | ZooKeeperMessage::Revalidated(..) => "zab revalidate",
-        }
+            ZooKeeperMessage::Forward(_) => Api::ZabForward,
+            ZooKeeperMessage::Touch(_) => Api::ZabTouch,
+            ZooKeeperMessage::Revalidate(_) | ZooKeeperMessage::Revalidated(..) => Api::ZabRevalidate,
+        };
+        api.name()
     }
 
     /// Whether it is a request.
