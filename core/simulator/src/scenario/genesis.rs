@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
-use kraftscope_protocol::config::{RECORD_BYTES, Settings, Value, unit_factor};
+use kraftscope_protocol::config::{RECORD_BYTES, Settings, Value, parse_ratio, unit_factor};
 use kraftscope_protocol::id::{NodeId, NodeList, Text};
 use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
@@ -375,7 +375,7 @@ fn producer(rest: &[&str]) -> Result<ProducerSpec, String> {
 
 /// Parses a compression ratio such as `0.25` into hundredths.
 fn compression(text: &str) -> Result<u32, String> {
-    let ratio = TopicConfig::MinCleanableDirtyRatio.read(text).ok().filter(|&hundredths| hundredths > 0);
+    let ratio = parse_ratio(text).filter(|&hundredths| hundredths > 0);
     ratio.ok_or_else(|| {
         format!("compression '{text}': expected the compressed size as a fraction from 0.01 to 1")
     })

@@ -39,7 +39,7 @@ pub use rules::Warning;
 pub use setting::{Bound, Group, Kind, Scope, Setting, Type};
 pub use sizes::RECORD_BYTES;
 pub use table::{Settings, UNLIMITED, find, settings};
-pub use value::{Value, unit_factor};
+pub use value::{Value, parse_ratio, unit_factor};
 
 use crate::release::Release;
 use crate::rule::{self, Point};

@@ -142,6 +142,20 @@ impl fmt::Display for Value {
     }
 }
 
+/// Parses a ratio from 0 to 1, such as `0.5`, into hundredths. Further digits are ignored.
+pub fn parse_ratio(text: &str) -> Option<u32> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
+    if fraction.is_empty() || !fraction.bytes().all(|digit| digit.is_ascii_digit()) {
+        return None;
+    }
+    let digits = fraction.bytes().chain(*b"00").take(2);
+    match whole {
+        "0" => Some(digits.fold(0, |sum, digit| 10 * sum + u32::from(digit - b'0'))),
+        "1" if fraction.bytes().all(|digit| digit == b'0') => Some(100),
+        _ => None,
+    }
+}
+
 impl Settings {
     /// The value of the setting with this key; `None` when there is no such key.
     pub fn get(&self, key: &str) -> Option<Value> {
@@ -223,25 +237,12 @@ impl Setting {
             Kind::IsolationLevel => self.choose(IsolationLevel::ALL, text).map(Value::IsolationLevel),
             Kind::ReadMode => self.choose(READ_MODES, text).map(Value::ReadMode),
             Kind::CleanupPolicy => self.choose(POLICIES, text).map(Value::CleanupPolicy),
-            Kind::Ratio => self.parse_ratio(text),
-            Kind::TimestampType => self.choose(TIMESTAMP_TYPES, text).map(Value::TimestampType),
-        }
-    }
-
-    /// Parses a ratio such as `0`, `0.5` or `1`, ignoring digits past the hundredths.
-    fn parse_ratio(&self, text: &str) -> Result<Value, ConfigError> {
-        let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
-        let digits = || part.bytes().chain(*b"00").take(2);
-        let is_number = !part.is_empty() && part.bytes().all(|digit| digit.is_ascii_digit());
-        let hundredths = digits().fold(0, |sum, digit| 10 * sum + u32::from(digit.wrapping_sub(b'0')));
-        match (whole, is_number) {
-            ("0", true) => Ok(Value::Ratio(hundredths)),
-            ("1", true) if part.bytes().all(|digit| digit == b'0') => Ok(Value::Ratio(100)),
-            _ => Err(ConfigError::NotANumber {
+            Kind::Ratio => parse_ratio(text).map(Value::Ratio).ok_or_else(|| ConfigError::NotANumber {
                 key: self.key,
                 text: text.to_string(),
                 kafka_type: "DOUBLE between 0 and 1",
             }),
+            Kind::TimestampType => self.choose(TIMESTAMP_TYPES, text).map(Value::TimestampType),
         }
     }
 
