@@ -15,8 +15,8 @@ fn main() -> Result<()> {
     let work = || {
         while !failed.load(Ordering::Relaxed) {
             let Some(file) = waiting.lock().ok().and_then(|mut files| files.next()) else { return };
-            let text = std::fs::read_to_string(&file).unwrap_or_default();
-            if !check(&text).is_ok_and(|report| report.passed()) {
+            let passes = |text: String| check(&text).is_ok_and(|report| report.passed());
+            if !std::fs::read_to_string(&file).is_ok_and(passes) {
                 println!("{}", file.display());
                 failed.store(true, Ordering::Relaxed);
             }

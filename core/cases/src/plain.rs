@@ -16,17 +16,24 @@ use serde::ser::{self, Impossible};
 
 /// Formats a note with the core's identifiers: its name, then its fields.
 pub fn note(note: &Note, names: &Names) -> String {
-    note.serialize(Plain { names, name: "", bare: false }).unwrap_or_default()
+    note.serialize(Plain { names, name: "", bare: false }).unwrap_or_else(UnsupportedValue::placeholder)
 }
 
 /// Formats a metadata record: its kind, then its fields. Nodes are shown as numbers.
 pub(super) fn record(record: &MetadataRecord, names: &Names) -> String {
-    record.serialize(Plain { names, name: "", bare: true }).unwrap_or_default()
+    record.serialize(Plain { names, name: "", bare: true }).unwrap_or_else(UnsupportedValue::placeholder)
 }
 
 /// The error for a value with no plain-text form. No note or record contains such a value.
 #[derive(Debug)]
 struct UnsupportedValue(String);
+
+impl UnsupportedValue {
+    /// The text to print in place of the note or record, so that the mistake shows in a case's output.
+    fn placeholder(self) -> String {
+        format!("<cannot print {self}>")
+    }
+}
 
 impl fmt::Display for UnsupportedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

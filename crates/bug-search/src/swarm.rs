@@ -190,7 +190,7 @@ impl Swarm {
             };
             let most = if luck.percent(90) { replicas } else { replicas + 1 };
             genesis.topics.push(TopicSpec {
-                name: Text::new(name).unwrap_or_default(),
+                name: Text::new(name).expect("a short text"),
                 partitions: partitions as u16,
                 replicas: replicas as u16,
                 min_insync_replicas: Some(self.min_isr.unwrap_or_else(|| luck.between(1, most))),
@@ -272,8 +272,8 @@ fn draw_racks(settings: &mut Settings, luck: &mut SearchRng) {
             Racks::parse(luck.pick(&["a,b,c", "a,a,b,b", "b,c,-,a", "c"]).unwrap_or("-"))
         };
         settings.replica_selector = ReplicaSelector::RackAware;
-        settings.broker_rack = racks(luck).unwrap_or_default();
-        settings.client_rack = racks(luck).unwrap_or_default();
+        settings.broker_rack = racks(luck).expect("a valid list of racks");
+        settings.client_rack = racks(luck).expect("a valid list of racks");
     }
     if luck.percent(30) {
         settings.auto_offset_reset = OffsetReset::Earliest;
@@ -382,7 +382,7 @@ fn draw_transactions(genesis: &mut Genesis, luck: &mut SearchRng) {
     for number in 0..luck.between(1, 3) {
         let name = if luck.percent(15) { 0 } else { number };
         let records = luck.pick(&[1, 3, 10]).unwrap_or(3);
-        let id = Text::new(&format!("tx-{name}")).unwrap_or_default();
+        let id = Text::new(&format!("tx-{name}")).expect("a short text");
         let transactional = Rare(Some(TransactionalSpec { id, records }));
         genesis.producers.push(ProducerSpec { acks: Some(Acks::All), transactional, ..like.clone() });
     }
@@ -403,7 +403,7 @@ fn draw_transactions(genesis: &mut Genesis, luck: &mut SearchRng) {
             ..ConsumerSpec::default()
         };
         for number in 0..luck.between(1, 2) {
-            let id = Text::new(&format!("maker-{number}")).unwrap_or_default();
+            let id = Text::new(&format!("maker-{number}")).expect("a short text");
             let records = luck.pick(&[1, 3, 10]).unwrap_or(3);
             genesis.producers.push(ProducerSpec {
                 topics: Vec::from([results]),

@@ -59,7 +59,7 @@ fn token(key: &[u8]) -> Text {
     word.and_then(Text::new).unwrap_or_else(|| {
         let mut digest = Digest::default();
         digest.write(key);
-        Text::new(&format!("~{:016x}", digest.finish())).unwrap_or_default()
+        Text::new(&format!("~{:016x}", digest.finish())).expect("a short text")
     })
 }
 

@@ -5,7 +5,7 @@ use crate::gauges::severity;
 use crate::geometry::Rect;
 use crate::lanes::high_watermark;
 use crate::parts::{self, CROSS};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
@@ -58,7 +58,7 @@ pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Optio
         Shape::rect(track, 3.5, Paint::Panel).edged(paint, 1.0),
         Shape::rect(Rect { w: track.w * progress, ..track }, 3.5, paint),
     ];
-    canvas.add(format!("gauge {id}"), Layer::Marker, Some(id), shapes);
+    canvas.add(format!("{GAUGE_KEY} {id}"), Layer::Marker, Some(id), shapes);
 }
 
 /// A producer's card.

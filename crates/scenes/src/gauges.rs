@@ -4,7 +4,7 @@ use crate::canvas::{Canvas, Scene, TEXT};
 use crate::geometry::Rect;
 use crate::machine::{Directory, Machine};
 use crate::parts::{self, CROSS};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
 use crate::text::width_of;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::{Span, Time};
@@ -248,6 +248,6 @@ pub(crate) fn draw(
         };
         let mut shapes = gauge.dial(dial);
         shapes.push(Shape::text(dial.at(1.0, 0.5).by(5.0, 0.0), text, TEXT, ink).fitted(room));
-        canvas.add(format!("gauge {key} {}", gauge.key), Layer::Marker, owner, shapes);
+        canvas.add(format!("{GAUGE_KEY} {key} {}", gauge.key), Layer::Marker, owner, shapes);
     }
 }

@@ -3,7 +3,7 @@
 use crate::canvas::{NARROW_BELOW, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::parts::{PILL, pill_width};
-use crate::picture::{BOLD, Form, Item, Layer, Picture};
+use crate::picture::{BOLD, COUNTDOWN_KEY, Form, GAUGE_KEY, Item, Layer, Picture};
 use crate::text::fit;
 
 /// How many square units of a record a label may cover to stay at the next better place.
@@ -44,7 +44,7 @@ impl Space {
         for shape in item.shapes.iter().filter(|shape| shape.opacity > 0.0) {
             match shape.form {
                 Form::Icon(_, at, scale, _) => self.reserve(Rect::around(at, 22.0 * scale, 18.0 * scale)),
-                Form::Box(area, _) if item.key == "countdown" || item.key.starts_with("gauge") => {
+                Form::Box(area, _) if item.key == COUNTDOWN_KEY || item.key.starts_with(GAUGE_KEY) => {
                     self.reserve(area)
                 }
                 Form::Box(area, _)

@@ -2,7 +2,7 @@
 
 use crate::canvas::{Canvas, Port, Scene, TEXT};
 use crate::geometry::{Point, Rect};
-use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
+use crate::picture::{BOLD, COUNTDOWN_KEY, Hit, Layer, Paint, Shape};
 use crate::text::{fit, fit_number, width_of};
 use kraftscope_core::beats::{Countdown, Subject, Timeout};
 use kraftscope_core::client::transactional::Phase;
@@ -393,7 +393,7 @@ pub(crate) fn countdown(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, n
         Shape::text(bar.at(0.0, 1.0).by(0.0, 13.0), countdown.timeout.setting(), TEXT, Paint::Quiet),
         Shape::text(Point::new(area.right(), bar.middle().y), limit, TEXT, Paint::Ink).bold().aligned(1.0),
     ];
-    canvas.add("countdown", Layer::Marker, None, shapes);
+    canvas.add(COUNTDOWN_KEY, Layer::Marker, None, shapes);
     if let Some(anchor) = canvas.own(countdown.node).filter(|_| countdown.is_trouble()) {
         canvas.add(
             format!("waited for {}", countdown.node),

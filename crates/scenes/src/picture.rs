@@ -4,6 +4,11 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::text::{fit, width_of};
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
 
+/// The key of the countdown's item.
+pub(crate) const COUNTDOWN_KEY: &str = "countdown";
+/// The prefix of the key of every gauge's item.
+pub(crate) const GAUGE_KEY: &str = "gauge";
+
 /// Bold type is this much wider in the widest of the common system fonts.
 pub(crate) const BOLD: f64 = 1.16;
 

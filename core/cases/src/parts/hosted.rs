@@ -89,7 +89,7 @@ fn image_of(registration: PartitionRegistration) -> Image {
             directory: Default::default(),
         });
     }
-    let name = Text::new("t").unwrap_or_default();
+    let name = Text::new("t").expect("a short text");
     image.apply(&MetadataRecord::Topic { topic: TP.topic, name });
     image.apply(&MetadataRecord::Partition { partition: TP, registration });
     image

@@ -142,7 +142,7 @@ fn topic(settings: &Settings, command: &Command<'_>) -> Result<Producer, String>
     });
     let response = MetadataResponse {
         brokers: brokers.into(),
-        topics: alloc::vec![(TOPIC, Text::new("t").unwrap_or_default())],
+        topics: alloc::vec![(TOPIC, Text::new("t").expect("a short text"))],
         partitions: partitions.collect(),
     };
     let mut out = Out::new(command.or("seed", 1, number)?);

@@ -56,7 +56,7 @@ pub fn play(scenario: &Scenario, variant: &Variant, most: u64) -> Result<Outcome
     }
     Ok(Outcome {
         variant: variant.name(&scenario.genesis),
-        summary: Summary::of(&player.sim).unwrap_or_default(),
+        summary: Summary::of(&player.sim).expect("the run is measured"),
         unmet: player.unmet,
         end: player.sim.now(),
         events: player.sim.event().0,

@@ -29,7 +29,7 @@ impl Sim {
         }
         self.world.machines.configs.set_limit(node, limit, value);
         self.install_limits(node);
-        let text = |text: &str| Text::new(text).unwrap_or_default();
+        let text = |text: &str| Text::new(text).expect("a short text");
         step.notes.push(Note::LimitSet { node, limit: text(limit.name()), value: text(&limit.show(value)) });
         Ok(())
     }

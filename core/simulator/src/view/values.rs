@@ -31,6 +31,6 @@ impl Sim {
             _ => {}
         }
         let start = usize::from(producer.number().saturating_sub(1)) * PRODUCER_STRIDE;
-        Text::new(WORDS[(start + serial as usize % WORDS.len()) % WORDS.len()]).unwrap_or_default()
+        Text::new(WORDS[(start + serial as usize % WORDS.len()) % WORDS.len()]).expect("a short text")
     }
 }

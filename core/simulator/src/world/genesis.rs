@@ -125,7 +125,7 @@ impl core::error::Error for GenesisError {}
 /// with one, replication factor 3, min.insync.replicas 2, a producer and a consumer.
 impl Default for Genesis {
     fn default() -> Genesis {
-        let name = |text| Text::new(text).unwrap_or_default();
+        let name = |text| Text::new(text).expect("a short text");
         let topic = |text, partitions, first| TopicSpec {
             name: name(text),
             partitions,

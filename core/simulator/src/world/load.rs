@@ -253,7 +253,11 @@ impl Machines {
         notes: &mut Vec<Note>,
     ) {
         if let Some(wait) = select(self.loads.entry(node).or_default()).accept(now, work) {
-            notes.push(Note::QueueBuiltUp { node, limit: Text::new(limit.name()).unwrap_or_default(), wait });
+            notes.push(Note::QueueBuiltUp {
+                node,
+                limit: Text::new(limit.name()).expect("a short text"),
+                wait,
+            });
         }
     }
 

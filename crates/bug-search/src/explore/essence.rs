@@ -83,9 +83,12 @@ impl Names {
 }
 
 /// The hash of the canonical form of `value`.
+///
+/// # Panics
+/// If `value` fails to serialize. A fallback hash would merge distinct states.
 pub fn essence(value: &impl Serialize, rules: Rules, names: &Names) -> u64 {
     let walker = Walker { rules, names, unordered: false, shape: false, numbers: false, is_node: false };
-    value.serialize(walker).unwrap_or_default()
+    value.serialize(walker).expect("every state can be hashed")
 }
 
 #[derive(Clone, Copy)]

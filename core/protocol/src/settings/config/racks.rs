@@ -107,7 +107,7 @@ mod tests {
 
     #[test]
     fn racks_are_parsed_and_printed_in_process_order() {
-        let racks = Racks::parse("a,-,b").unwrap_or_default();
+        let racks = Racks::parse("a,-,b").unwrap();
         assert_eq!([1, 2, 3, 4].map(|n| racks.get(n)), [Some(Rack(b'a')), None, Some(Rack(b'b')), None]);
         assert_eq!((racks.to_string(), Racks::NONE.to_string()), ("a,-,b".into(), "-".into()));
         assert_eq!(

@@ -244,7 +244,7 @@ pub(super) fn prelude(bounds: &Bounds, members: &[&Member]) -> Option<Prelude<Ac
 
 pub(super) fn create_topic(bounds: &Bounds) -> Command {
     Command::CreateTopic {
-        name: Text::new("orders").unwrap_or_default(),
+        name: Text::new("orders").expect("a short text"),
         partitions: 1,
         replication_factor: u16::from(bounds.brokers),
         first_broker: Some(NodeId::broker(1)),
