@@ -16,7 +16,7 @@ use crate::metadata::decision::Decision;
 use crate::metadata::deferred::{DeferredReplies, Reply};
 use crate::metadata::heartbeat::{HeartbeatTable, Session};
 use crate::metadata::image::Image;
-use crate::metadata::replayed::Replayed;
+use crate::metadata::replayed::{RegistrationEvent, Replayed};
 use crate::metadata::snapshot_generator::{SnapshotGenerator, snapshot_to_load};
 use crate::node::{Out, Timer};
 use crate::note::HaltReason;
@@ -67,31 +67,18 @@ impl Active {
 
     fn replay(&mut self, offset: Offset, record: &MetadataRecord) {
         self.current.replay(offset, record);
-        match *record {
-            MetadataRecord::RegisterBroker { broker, fenced, .. } => {
+        match RegistrationEvent::of(record) {
+            Some(RegistrationEvent::Registered { broker, fenced }) => {
                 self.heartbeats.remove(broker);
                 self.heartbeats.register(broker, fenced);
             }
-            MetadataRecord::BrokerRegistrationChange { broker, .. } => {
+            Some(RegistrationEvent::Changed { broker }) => {
                 if let Some(registration) = self.current.image().brokers.get(&broker) {
                     self.heartbeats.register(broker, registration.fenced);
                 }
             }
-            MetadataRecord::UnregisterBroker { broker, .. } => self.heartbeats.remove(broker),
-            MetadataRecord::LeaderChange { .. }
-            | MetadataRecord::KRaftVersion { .. }
-            | MetadataRecord::Voters { .. }
-            | MetadataRecord::NoOp
-            | MetadataRecord::SnapshotHeader
-            | MetadataRecord::SnapshotFooter
-            | MetadataRecord::OfflineLogDirs { .. }
-            | MetadataRecord::Topic { .. }
-            | MetadataRecord::Partition { .. }
-            | MetadataRecord::PartitionChange { .. }
-            | MetadataRecord::ClearElr { .. }
-            | MetadataRecord::Config { .. }
-            | MetadataRecord::ProducerIds { .. }
-            | MetadataRecord::RemoveTopic { .. } => {}
+            Some(RegistrationEvent::Unregistered { broker }) => self.heartbeats.remove(broker),
+            None => {}
         }
     }
 }

@@ -60,20 +60,49 @@ impl Replayed {
         if record.says_something() {
             Arc::make_mut(&mut self.image).apply(record);
         }
-        match *record {
-            MetadataRecord::RegisterBroker { broker, .. } => {
+        match RegistrationEvent::of(record) {
+            Some(RegistrationEvent::Registered { broker, .. }) => {
                 self.registered_at.insert(broker, offset);
             }
-            MetadataRecord::UnregisterBroker { broker, .. } => {
+            Some(RegistrationEvent::Unregistered { broker }) => {
                 self.registered_at.remove(&broker);
             }
+            Some(RegistrationEvent::Changed { .. }) | None => {}
+        }
+    }
+}
+
+/// The effect of a metadata record on a broker's registration.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum RegistrationEvent {
+    Registered {
+        broker: NodeId,
+        fenced: bool,
+    },
+    /// The broker was fenced or unfenced, or began a controlled shutdown.
+    Changed {
+        broker: NodeId,
+    },
+    Unregistered {
+        broker: NodeId,
+    },
+}
+
+impl RegistrationEvent {
+    /// The record's effect, if it has one. The match lists every record, so that a new one must be classified.
+    pub(super) const fn of(record: &MetadataRecord) -> Option<RegistrationEvent> {
+        match *record {
+            MetadataRecord::RegisterBroker { broker, fenced, .. } => {
+                Some(Self::Registered { broker, fenced })
+            }
+            MetadataRecord::BrokerRegistrationChange { broker, .. } => Some(Self::Changed { broker }),
+            MetadataRecord::UnregisterBroker { broker, .. } => Some(Self::Unregistered { broker }),
             MetadataRecord::LeaderChange { .. }
             | MetadataRecord::KRaftVersion { .. }
             | MetadataRecord::Voters { .. }
             | MetadataRecord::NoOp
             | MetadataRecord::SnapshotHeader
             | MetadataRecord::SnapshotFooter
-            | MetadataRecord::BrokerRegistrationChange { .. }
             | MetadataRecord::OfflineLogDirs { .. }
             | MetadataRecord::Topic { .. }
             | MetadataRecord::Partition { .. }
@@ -81,7 +110,7 @@ impl Replayed {
             | MetadataRecord::ClearElr { .. }
             | MetadataRecord::Config { .. }
             | MetadataRecord::ProducerIds { .. }
-            | MetadataRecord::RemoveTopic { .. } => {}
+            | MetadataRecord::RemoveTopic { .. } => None,
         }
     }
 }

@@ -46,6 +46,44 @@ impl<'a> CommitEntry<'a> {
     }
 }
 
+// OffsetCommit and TxnOffsetCommit have the same topics and partitions, but `kafka-protocol` generates unrelated types
+// for them, so the code that they share is in two macros.
+
+/// The entries of a request, in order.
+macro_rules! commit_entries {
+    ($request:ident) => {{
+        let entries = $request.topics.iter().flat_map(|topic| {
+            topic.partitions.iter().map(|it| {
+                $crate::api::offset_commit::CommitEntry::new(
+                    (&topic.name, it.partition_index),
+                    it.committed_offset,
+                    it.committed_leader_epoch,
+                    it.committed_metadata.as_ref(),
+                )
+            })
+        });
+        entries.collect::<Vec<_>>()
+    }};
+}
+
+/// The topics of the response to a request, given its entries and the coordinator's error code.
+macro_rules! commit_results {
+    ($request:ident, $entries:ident, $error:ident, $topic:ty, $partition:ty) => {{
+        let mut errors = $entries.iter().map(|entry| entry.error($error));
+        let topics = $request.topics.iter().map(|topic| {
+            let partitions = topic.partitions.iter().map(|it| {
+                <$partition>::default()
+                    .with_partition_index(it.partition_index)
+                    .with_error_code(errors.next().unwrap_or($error))
+            });
+            <$topic>::default().with_name(topic.name.clone()).with_partitions(partitions.collect())
+        });
+        topics.collect::<Vec<_>>()
+    }};
+}
+
+pub(super) use {commit_entries, commit_results};
+
 /// Builds the simulation's request from the valid entries, and marks the others.
 pub(super) fn convert(
     caller: &Caller<'_>,
@@ -89,16 +127,7 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     let request: OffsetCommitRequest = read(&call)?;
     let instance = request.group_instance_id.as_ref();
     let ids = MemberIds(request.group_id.as_str(), request.member_id.as_str(), instance);
-    let mut entries: Vec<CommitEntry<'_>> = request
-        .topics
-        .iter()
-        .flat_map(|topic| {
-            topic.partitions.iter().map(|it| {
-                let (epoch, metadata) = (it.committed_leader_epoch, it.committed_metadata.as_ref());
-                CommitEntry::new((&topic.name, it.partition_index), it.committed_offset, epoch, metadata)
-            })
-        })
-        .collect();
+    let mut entries = commit_entries!(request);
     let answer = caller.ask_group(&call, ids, |state, sender| {
         let sender = (sender, request.generation_id_or_member_epoch);
         GroupMessage::OffsetCommitRequest(convert(caller, state, sender, &mut entries))
@@ -107,17 +136,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         Some(GroupMessage::OffsetCommitResponse(error)) => (code(error), error.name()),
         _ => (INVALID_GROUP_ID, "INVALID_GROUP_ID"),
     };
-    let mut errors = entries.iter().map(|entry| entry.error(error));
-    let topics = request.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().map(|asked| {
-            OffsetCommitResponsePartition::default()
-                .with_partition_index(asked.partition_index)
-                .with_error_code(errors.next().unwrap_or(error))
-        });
-        OffsetCommitResponseTopic::default()
-            .with_name(topic.name.clone())
-            .with_partitions(partitions.collect())
-    });
+    let topics =
+        commit_results!(request, entries, error, OffsetCommitResponseTopic, OffsetCommitResponsePartition);
     let about = format!("{}: {word} {}", ids.0, show(&entries));
-    write(&OffsetCommitResponse::default().with_topics(topics.collect()), call.version, about)
+    write(&OffsetCommitResponse::default().with_topics(topics), call.version, about)
 }

@@ -11,7 +11,7 @@
 
 use super::classic_groups::{INVALID_GROUP_ID, MemberIds};
 use super::find_coordinator::no_transactions;
-use super::offset_commit::{self, CommitEntry};
+use super::offset_commit::{self, commit_entries, commit_results};
 use super::{Answer, Call, Caller, code, partition, read, write};
 use crate::frame::Disconnect;
 use kafka_protocol::messages::add_partitions_to_txn_response::{
@@ -204,16 +204,7 @@ pub(super) fn commit_offsets(caller: &Caller<'_>, call: Call) -> Answer {
     let producer = producer(request.producer_id.0, request.producer_epoch);
     let instance = request.group_instance_id.as_ref();
     let ids = MemberIds(request.group_id.as_str(), request.member_id.as_str(), instance);
-    let mut entries: Vec<CommitEntry<'_>> = request
-        .topics
-        .iter()
-        .flat_map(|topic| {
-            topic.partitions.iter().map(|it| {
-                let (epoch, metadata) = (it.committed_leader_epoch, it.committed_metadata.as_ref());
-                CommitEntry::new((&topic.name, it.partition_index), it.committed_offset, epoch, metadata)
-            })
-        })
-        .collect();
+    let mut entries = commit_entries!(request);
     let answer = match caller.cluster.with(|state| state.name(id)) {
         None => None,
         Some(id) => caller.ask_group(&call, ids, |state, sender| {
@@ -231,18 +222,14 @@ pub(super) fn commit_offsets(caller: &Caller<'_>, call: Call) -> Answer {
         Some(GroupMessage::TxnOffsetCommitResponse(error)) => code(error),
         _ => INVALID_REQUEST,
     };
-    let mut errors = entries.iter().map(|entry| entry.error(error));
-    let topics = request.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().map(|asked| {
-            TxnOffsetCommitResponsePartition::default()
-                .with_partition_index(asked.partition_index)
-                .with_error_code(errors.next().unwrap_or(error))
-        });
-        TxnOffsetCommitResponseTopic::default()
-            .with_name(topic.name.clone())
-            .with_partitions(partitions.collect())
-    });
-    let answer = TxnOffsetCommitResponse::default().with_topics(topics.collect());
+    let topics = commit_results!(
+        request,
+        entries,
+        error,
+        TxnOffsetCommitResponseTopic,
+        TxnOffsetCommitResponsePartition
+    );
+    let answer = TxnOffsetCommitResponse::default().with_topics(topics);
     let word = if error == 0 { "accepted".into() } else { format!("error {error}") };
     write(&answer, call.version, format!("{id}: {word} {}: {}", ids.0, offset_commit::show(&entries)))
 }
