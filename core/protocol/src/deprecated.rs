@@ -1,4 +1,4 @@
-//! Former names of public items, grouped by the top-level module that defines them.
+//! Former names of public items, and items that are no longer used, grouped by their top-level module.
 //!
 //! Each is re-exported from the module where it used to be, so existing programs still compile.
 
@@ -29,6 +29,14 @@ pub(crate) mod client {
 }
 
 pub(crate) mod values {
+    use crate::id::Offset;
+
+    /// The smallest of these log end offsets; `None` if any is unknown, which blocks the high watermark.
+    #[deprecated(note = "the protocol does not use it; use Iterator::min")]
+    pub fn minimum_offset(ends: impl IntoIterator<Item = Option<Offset>>) -> Option<Offset> {
+        ends.into_iter().min().flatten()
+    }
+
     /// The former name of [`Rng`](crate::values::dice::Rng).
     #[deprecated(note = "renamed to Rng")]
     pub type Dice = crate::values::dice::Rng;

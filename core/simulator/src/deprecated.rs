@@ -1,4 +1,4 @@
-//! Former names of public items, grouped by the top-level module that defines them.
+//! Former names of public items, and items that are no longer used, grouped by their top-level module.
 //!
 //! Each is re-exported from the module where it used to be, so existing programs still compile.
 
@@ -99,6 +99,30 @@ pub(crate) mod sim {
     /// The former name of [`AckedRecords`](crate::sim::promises::AckedRecords).
     #[deprecated(note = "renamed to AckedRecords")]
     pub type Promises = crate::sim::promises::AckedRecords;
+}
+
+#[allow(deprecated)]
+pub(crate) mod view {
+    use alloc::vec::Vec;
+    use kraftscope_protocol::id::{CallId, NodeId, Text, TopicId};
+    use kraftscope_protocol::node::Outcome;
+    use serde::Serialize;
+
+    /// The outcome of a user's command.
+    #[deprecated(note = "no view contains it; use Step::replies")]
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+    pub struct CallView {
+        /// The call id.
+        pub call: CallId,
+        /// The node that replied.
+        pub node: NodeId,
+        /// The reply.
+        pub outcome: Outcome,
+    }
+
+    /// Topic names by id.
+    #[deprecated(note = "no view contains it; use World::names")]
+    pub type TopicNames = Vec<(TopicId, Text)>;
 }
 
 pub(crate) mod compare {

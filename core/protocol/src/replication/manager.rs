@@ -149,7 +149,8 @@ impl ReplicaManager {
         self.rafts.as_deref()
     }
 
-    /// Mutable access to the Raft groups. Externally, only for tests that construct an invalid state.
+    /// Mutable access to the Raft groups.
+    #[deprecated(note = "unused; read the groups with `rafts`")]
     pub fn rafts_mut(&mut self) -> Option<&mut RaftReplicas> {
         self.rafts.as_deref_mut()
     }
@@ -170,6 +171,7 @@ impl ReplicaManager {
     }
 
     /// Deletions that wait for followers, with the keys of their timers.
+    #[deprecated(note = "nothing outside the replica manager needs it")]
     pub const fn delayed_deletes(&self) -> &Purgatory<DelayedDelete> {
         &self.deletes
     }

@@ -1,10 +1,12 @@
-//! Quorum arithmetic: majorities, the majority offset and the minimum over the ISR.
+//! Quorum arithmetic: majorities, the majority offset and vote counts.
 //!
 //! The protocol modules contain the control flow. The formulas are kept here so that they are easy to review.
 
 use crate::id::Offset;
 use crate::sort;
-use alloc::vec::Vec;
+
+#[allow(deprecated)]
+pub use crate::deprecated::values::minimum_offset;
 
 /// The smallest number of voters that is a majority of `voters`.
 pub const fn majority(voters: u32) -> u32 {
@@ -23,11 +25,6 @@ pub fn majority_offset(ends: &mut [Option<Offset>]) -> Option<Offset> {
 pub fn offset_of_majority(ends: &mut [Option<Offset>], voters: u32) -> Option<Offset> {
     sort::by(ends, |a, b| b.cmp(a));
     ends.get(voters as usize / 2).copied().flatten()
-}
-
-/// The smallest of these log end offsets; `None` if any is unknown, which blocks the high watermark.
-pub fn minimum_offset(ends: impl IntoIterator<Item = Option<Offset>>) -> Option<Offset> {
-    ends.into_iter().collect::<Option<Vec<Offset>>>()?.into_iter().min()
 }
 
 /// The state of an election.
@@ -55,6 +52,7 @@ pub const fn tally(voters: u32, granted: u32, unanswered: u32) -> Tally {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use alloc::vec::Vec;
 
     /// Source: KafkaRaftClient high-watermark rule, `LeaderState`.
     #[test]

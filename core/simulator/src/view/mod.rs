@@ -31,15 +31,18 @@ use alloc::vec::Vec;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::epochs::EpochEntry;
 use kraftscope_protocol::id::{
-    BrokerEpoch, CallId, LeaderEpoch, NodeId, NodeList, Offset, PacketId, PartitionEpoch, StepId, Text,
-    TopicId, TopicPartition,
+    BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset, PacketId, PartitionEpoch, StepId, Text,
+    TopicPartition,
 };
 use kraftscope_protocol::mode::Mode;
-use kraftscope_protocol::node::{Outcome, Timer};
+use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::release::Release;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{ErrorCode, Family};
 use serde::Serialize;
+
+#[allow(deprecated)]
+pub use crate::deprecated::view::{CallView, TopicNames};
 
 /// The whole cluster at one event.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -463,17 +466,3 @@ pub struct LinkView {
     /// The loss rate, in parts per million.
     pub loss: u32,
 }
-
-/// The outcome of a user's command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct CallView {
-    /// The call id.
-    pub call: CallId,
-    /// The node that replied.
-    pub node: NodeId,
-    /// The reply.
-    pub outcome: Outcome,
-}
-
-/// Topic names by id, for use in messages.
-pub type TopicNames = Vec<(TopicId, Text)>;

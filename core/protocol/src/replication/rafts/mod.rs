@@ -97,7 +97,8 @@ impl RaftReplicas {
         self.groups.get(&partition)
     }
 
-    /// Mutable access to a partition's group. Externally, only for tests that construct an invalid state.
+    /// Mutable access to a partition's group.
+    #[deprecated(note = "unused; read the group with `group`")]
     pub fn group_mut(&mut self, partition: TopicPartition) -> Option<&mut RaftGroup> {
         self.groups.get_mut(&partition)
     }
