@@ -3,7 +3,7 @@
 //! The F numbers refer to a combined list of published fault models (TigerBeetle, Jepsen, and Kafka's own simulation
 //! and system tests).
 //!
-//! Left out: a separate fault for ZooKeeper mode (F19); `fence` expires a session there.
+//! Left out: a separate fault that expires a ZooKeeper session; `fence` does that in ZooKeeper mode.
 
 use serde::{Deserialize, Serialize};
 

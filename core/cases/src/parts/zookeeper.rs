@@ -47,7 +47,7 @@ pub(super) const COMPONENT: Component = Component {
         Verb { usage: "resume NODE", about: "Resumes the node." },
         Verb { usage: "cut NODE NODE", about: "Cuts the link in both directions; messages wait." },
         Verb { usage: "heal NODE NODE", about: "Restores the link in both directions." },
-        Verb { usage: "expire BROKER [at=MEMBER]", about: "Expires the sessions of a running broker (F19)." },
+        Verb { usage: "expire BROKER [at=MEMBER]", about: "Expires the sessions of a running broker." },
         Verb { usage: "tree [at=MEMBER]", about: "Prints every znode except the initial ones." },
         Verb { usage: "sessions [at=MEMBER]", about: "Prints the live sessions." },
         Verb { usage: "watches", about: "Prints the watches on each member." },

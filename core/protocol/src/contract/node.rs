@@ -81,7 +81,7 @@ pub enum Command {
     },
     /// Active controller: fence this broker as if its session had expired.
     FenceBroker(NodeId),
-    /// ZooKeeper: expire this client's session even though the client is alive (F19).
+    /// ZooKeeper: expire this client's session even though the client is alive.
     ExpireSession(NodeId),
     /// Active controller: fail an event with an unexpected exception.
     FailController,

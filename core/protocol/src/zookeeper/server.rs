@@ -190,7 +190,7 @@ impl ZooKeeperServer {
         out.reply(call, outcome);
     }
 
-    /// F19: expires this client's sessions even though the client is alive.
+    /// Expires this client's sessions even though the client is alive.
     fn expire_client(&mut self, client: NodeId) -> Outcome {
         let of_client =
             |(session, is): (&SessionId, &super::Session)| (is.client == client).then_some(*session);

@@ -43,7 +43,7 @@ impl Driver {
         }
     }
 
-    /// Declares a live broker dead: the controller fences it, or ZooKeeper expires its session (F19).
+    /// Declares a live broker dead: the controller fences it, or ZooKeeper expires its session (F20).
     fn fence(&mut self, broker: NodeId, sim: &Sim) -> Act {
         match sim.world().genesis.mode.metadata() {
             MetadataPlane::KRaft => Act::Controller(Command::FenceBroker(broker)),
