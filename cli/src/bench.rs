@@ -4,12 +4,12 @@
 
 use cpu_time::ProcessTime;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, StepId, Text};
 use kraftscope_core::net::Latency;
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
 use kraftscope_core::sim::{Sim, Step};

@@ -35,14 +35,17 @@
 #![no_std]
 
 pub use kraftscope_protocol::{
-    alarms, client, config, dice, digest, directories, epochs, gaps, group, id, kraft, log, log_config,
-    metadata, mode, node, note, process, quorum, raft, rare, record, release, replication, rule, segments,
+    alarms, client, config, digest, directories, epochs, gaps, group, id, kraft, log, log_config, metadata,
+    mode, node, note, process, quorum, raft, rare, record, release, replication, rng, rule, segments,
     sequence, short, sizes, sort, switches, time, transaction, voters, wire, zk_controller, znode, zookeeper,
 };
 pub use kraftscope_simulator::world::net;
 pub use kraftscope_simulator::{
     beats, check, compare, explain, history, journey, measure, metrics, sim, view, world,
 };
+
+#[allow(deprecated)]
+pub use kraftscope_protocol::dice;
 
 /// The scenario text format, and the functions that run and check scenarios.
 pub mod scenario {

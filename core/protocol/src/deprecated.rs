@@ -37,9 +37,9 @@ pub(crate) mod values {
         ends.into_iter().min().flatten()
     }
 
-    /// The former name of [`Rng`](crate::values::dice::Rng).
+    /// The former name of [`Rng`](crate::values::rng::Rng).
     #[deprecated(note = "renamed to Rng")]
-    pub type Dice = crate::values::dice::Rng;
+    pub type Dice = crate::values::rng::Rng;
 
     /// The former name of [`NodeVec`](crate::values::id::NodeVec).
     #[deprecated(note = "renamed to NodeVec")]
@@ -48,6 +48,12 @@ pub(crate) mod values {
     /// The former name of [`BatchHeader`](crate::values::sequence::BatchHeader).
     #[deprecated(note = "renamed to BatchHeader")]
     pub type Stamp = crate::values::sequence::BatchHeader;
+
+    /// The former name of [`rng`](crate::rng).
+    #[deprecated(note = "renamed to rng")]
+    pub mod dice {
+        pub use crate::rng::*;
+    }
 }
 
 pub(crate) mod contract {
@@ -81,13 +87,19 @@ pub(crate) mod group {
     #[deprecated(note = "renamed to GroupAssignment")]
     pub type Shares = crate::group::assign::GroupAssignment;
 
-    /// The former name of [`OffsetTimestamps`](crate::group::ages::OffsetTimestamps).
+    /// The former name of [`OffsetTimestamps`](crate::group::offset_expiration::OffsetTimestamps).
     #[deprecated(note = "renamed to OffsetTimestamps")]
-    pub type Ages = crate::group::ages::OffsetTimestamps;
+    pub type Ages = crate::group::offset_expiration::OffsetTimestamps;
 
     /// The former name of [`GroupRecord`](crate::group::record::GroupRecord).
     #[deprecated(note = "renamed to GroupRecord")]
     pub type Fact = crate::group::record::GroupRecord;
+
+    /// The former name of [`offset_expiration`](crate::group::offset_expiration).
+    #[deprecated(note = "renamed to offset_expiration")]
+    pub mod ages {
+        pub use crate::group::offset_expiration::*;
+    }
 }
 
 pub(crate) mod transaction {

@@ -78,4 +78,7 @@ mod deprecated;
 pub use contract::{alarms, node, note, wire};
 pub use settings::{config, release, switches};
 pub use stored::{directories, epochs, gaps, log, log_config, record, segments, sizes, voters, znode};
-pub use values::{dice, digest, id, mode, quorum, rare, sequence, short, sort, time};
+pub use values::{digest, id, mode, quorum, rare, rng, sequence, short, sort, time};
+
+#[allow(deprecated)]
+pub use crate::deprecated::values::dice;

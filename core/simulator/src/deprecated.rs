@@ -38,9 +38,15 @@ pub(crate) mod world {
     #[deprecated(note = "renamed to MAX_CLOCK_PERCENT")]
     pub const FASTEST: u32 = crate::world::clock::MAX_CLOCK_PERCENT;
 
-    /// The former name of [`MessageDescription`](crate::world::sent::MessageDescription).
+    /// The former name of [`MessageDescription`](crate::world::message_description::MessageDescription).
     #[deprecated(note = "renamed to MessageDescription")]
-    pub type Sent<'a> = crate::world::sent::MessageDescription<'a>;
+    pub type Sent<'a> = crate::world::message_description::MessageDescription<'a>;
+
+    /// The former name of [`message_description`](crate::world::message_description).
+    #[deprecated(note = "renamed to message_description")]
+    pub mod sent {
+        pub use crate::world::message_description::*;
+    }
 }
 
 pub(crate) mod history {
@@ -72,13 +78,25 @@ pub(crate) mod scenario {
 }
 
 pub(crate) mod measure {
-    /// The former name of [`ControllerDowntime`](crate::measure::office::ControllerDowntime).
+    /// The former name of [`ControllerDowntime`](crate::measure::controller_downtime::ControllerDowntime).
     #[deprecated(note = "renamed to ControllerDowntime")]
-    pub type Office = crate::measure::office::ControllerDowntime;
+    pub type Office = crate::measure::controller_downtime::ControllerDowntime;
 
-    /// The former name of [`ProducerStats`](crate::measure::answers::ProducerStats).
+    /// The former name of [`ProducerStats`](crate::measure::producer_stats::ProducerStats).
     #[deprecated(note = "renamed to ProducerStats")]
-    pub type Answers = crate::measure::answers::ProducerStats;
+    pub type Answers = crate::measure::producer_stats::ProducerStats;
+
+    /// The former name of [`producer_stats`](crate::measure::producer_stats).
+    #[deprecated(note = "renamed to producer_stats")]
+    pub mod answers {
+        pub use crate::measure::producer_stats::*;
+    }
+
+    /// The former name of [`controller_downtime`](crate::measure::controller_downtime).
+    #[deprecated(note = "renamed to controller_downtime")]
+    pub mod office {
+        pub use crate::measure::controller_downtime::*;
+    }
 }
 
 pub(crate) mod check {
@@ -96,9 +114,15 @@ pub(crate) mod check {
 }
 
 pub(crate) mod sim {
-    /// The former name of [`AckedRecords`](crate::sim::promises::AckedRecords).
+    /// The former name of [`AckedRecords`](crate::sim::acked_records::AckedRecords).
     #[deprecated(note = "renamed to AckedRecords")]
-    pub type Promises = crate::sim::promises::AckedRecords;
+    pub type Promises = crate::sim::acked_records::AckedRecords;
+
+    /// The former name of [`acked_records`](crate::sim::acked_records).
+    #[deprecated(note = "renamed to acked_records")]
+    pub mod promises {
+        pub use crate::sim::acked_records::*;
+    }
 }
 
 #[allow(deprecated)]

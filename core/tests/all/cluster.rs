@@ -1,13 +1,13 @@
 //! Whole clusters for tests, either driven by scenario lines or monitored event by event.
 
 use kraftscope_core::check::INVARIANTS;
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::{Line, Scenario, play_line};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;

@@ -23,7 +23,7 @@
 //! explore exhaustively, so their exact state counts serve as a test oracle: a mistake in a rule or in the explorer
 //! changes the count. They are also the reference against which the simulator's protocol code is checked, step by step.
 //!
-//! Reading order: [`spec`] (models and sizes), [`replicas`] (the state interface), [`rules`] (transitions), [`promise`]
+//! Reading order: [`spec`] (models and sizes), [`replicas`] (the state interface), [`rules`] (transitions), [`invariants`]
 //! (invariants), [`packed`] (the state in 40 bytes), [`partition`] and [`async_isr`] (the models), [`explore`]
 //! (breadth-first search, using [`seen`]), [`words`] (formatting), [`run`].
 //!
@@ -37,9 +37,9 @@ extern crate alloc;
 
 pub mod async_isr;
 pub mod explore;
+pub mod invariants;
 pub mod packed;
 pub mod partition;
-pub mod promise;
 pub mod replicas;
 pub mod rules;
 
@@ -47,3 +47,8 @@ pub mod run;
 pub mod seen;
 pub mod spec;
 pub mod words;
+
+mod deprecated;
+
+#[allow(deprecated)]
+pub use crate::deprecated::promise;

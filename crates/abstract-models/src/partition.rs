@@ -1,8 +1,8 @@
 //! The five partition models, as implementations of the explorer's `Model` trait.
 
 use crate::explore::Model;
+use crate::invariants::{STRONG, WEAK, strong_isr, weak_isr};
 use crate::packed::Packed;
-use crate::promise::{STRONG, WEAK, strong_isr, weak_isr};
 use crate::rules::{Action, Rules, apply, enabled, every_action};
 use crate::spec::Size;
 

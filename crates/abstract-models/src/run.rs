@@ -4,8 +4,8 @@
 
 use crate::async_isr::{AsyncIsr, VALID_HIGH_WATERMARK};
 use crate::explore::{Cut, Explorer, Limits, Model};
+use crate::invariants::{STRONG, WEAK};
 use crate::partition::{LargePartition, MiddlePartition, SmallPartition};
-use crate::promise::{STRONG, WEAK};
 use crate::replicas::Replicas;
 use crate::rules::{Action, Rules};
 use crate::spec::Size;

@@ -4,8 +4,8 @@
 //! implementation. "Regression" marks unpublished numbers that only pin the output of these models.
 use kraftscope_models::async_isr::AsyncIsr;
 use kraftscope_models::explore::{Cut, Explorer, Limits, Model};
+use kraftscope_models::invariants::{STRONG, WEAK};
 use kraftscope_models::partition::{LargePartition, MiddlePartition, SmallPartition};
-use kraftscope_models::promise::{STRONG, WEAK};
 use kraftscope_models::rules::Rules;
 use kraftscope_models::spec::{Rule, Size, Spec};
 

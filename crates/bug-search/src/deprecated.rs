@@ -3,9 +3,9 @@
 //! Each is re-exported from the module where it used to be, so existing programs still compile.
 
 pub(crate) mod explore {
-    /// The former name of [`MAX_IN_FLIGHT_MESSAGES`](crate::explore::board::MAX_IN_FLIGHT_MESSAGES).
+    /// The former name of [`MAX_IN_FLIGHT_MESSAGES`](crate::explore::global_state::MAX_IN_FLIGHT_MESSAGES).
     #[deprecated(note = "renamed to MAX_IN_FLIGHT_MESSAGES")]
-    pub const MOST_MESSAGES: usize = crate::explore::board::MAX_IN_FLIGHT_MESSAGES;
+    pub const MOST_MESSAGES: usize = crate::explore::global_state::MAX_IN_FLIGHT_MESSAGES;
 
     /// The former name of [`MAX_NODES`](crate::explore::world::MAX_NODES).
     #[deprecated(note = "renamed to MAX_NODES")]
@@ -23,13 +23,25 @@ pub(crate) mod explore {
     #[deprecated(note = "renamed to NodeIndex")]
     pub type Place = crate::explore::world::NodeIndex;
 
-    /// The former name of [`GlobalState`](crate::explore::board::GlobalState).
+    /// The former name of [`GlobalState`](crate::explore::global_state::GlobalState).
     #[deprecated(note = "renamed to GlobalState")]
-    pub type Board = crate::explore::board::GlobalState;
+    pub type Board = crate::explore::global_state::GlobalState;
 
-    /// The former name of [`FieldRule`](crate::explore::essence::FieldRule).
+    /// The former name of [`FieldRule`](crate::explore::canonical::FieldRule).
     #[deprecated(note = "renamed to FieldRule")]
-    pub type Treat = crate::explore::essence::FieldRule;
+    pub type Treat = crate::explore::canonical::FieldRule;
+
+    /// The former name of [`global_state`](crate::explore::global_state).
+    #[deprecated(note = "renamed to global_state")]
+    pub mod board {
+        pub use crate::explore::global_state::*;
+    }
+
+    /// The former name of [`canonical`](crate::explore::canonical).
+    #[deprecated(note = "renamed to canonical")]
+    pub mod essence {
+        pub use crate::explore::canonical::*;
+    }
 }
 
 pub(crate) mod script {
@@ -38,16 +50,16 @@ pub(crate) mod script {
     pub type Deed = crate::script::ScriptedAction;
 }
 
-pub(crate) mod patience {
-    /// The former name of [`LivenessDeadlines`](crate::patience::LivenessDeadlines).
+pub(crate) mod deadlines {
+    /// The former name of [`LivenessDeadlines`](crate::deadlines::LivenessDeadlines).
     #[deprecated(note = "renamed to LivenessDeadlines")]
-    pub type Patience = crate::patience::LivenessDeadlines;
+    pub type Patience = crate::deadlines::LivenessDeadlines;
 }
 
-pub(crate) mod luck {
-    /// The former name of [`SearchRng`](crate::luck::SearchRng).
+pub(crate) mod rng {
+    /// The former name of [`SearchRng`](crate::rng::SearchRng).
     #[deprecated(note = "renamed to SearchRng")]
-    pub type Luck = crate::luck::SearchRng;
+    pub type Luck = crate::rng::SearchRng;
 }
 
 pub(crate) mod zoo {
@@ -80,4 +92,18 @@ pub(crate) mod history {
     /// The former name of [`WrittenRecord`](crate::history::WrittenRecord).
     #[deprecated(note = "renamed to WrittenRecord")]
     pub type Written = crate::history::WrittenRecord;
+}
+
+pub(crate) mod root {
+    /// The former name of [`rng`](crate::rng).
+    #[deprecated(note = "renamed to rng")]
+    pub mod luck {
+        pub use crate::rng::*;
+    }
+
+    /// The former name of [`deadlines`](crate::deadlines).
+    #[deprecated(note = "renamed to deadlines")]
+    pub mod patience {
+        pub use crate::deadlines::*;
+    }
 }

@@ -7,8 +7,8 @@
 //! has changed. Clocks are corrected too: timers that were postponed repeatedly fire when they should have.
 
 use crate::driver::{MAX_TIMER_LAG, metadata_node_kind, slowed};
-use crate::luck::SearchRng;
 use crate::manual_recovery;
+use crate::rng::SearchRng;
 use crate::script::Act;
 use kraftscope_core::id::{DirectoryId, LeaderEpoch, NodeId, NodeKind};
 use kraftscope_core::kraft::Role;

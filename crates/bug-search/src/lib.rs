@@ -23,7 +23,7 @@
 //! Reading order:
 //!
 //! - generating a run from a seed: [`fault`], [`preset`], [`swarm`], [`plan`];
-//! - executing it: [`script`], [`driver`], [`heal`], `manual_recovery`, [`converge`], [`patience`], [`history`],
+//! - executing it: [`script`], [`driver`], [`heal`], `manual_recovery`, [`converge`], [`deadlines`], [`history`],
 //!   [`violation`], [`run`];
 //! - checking it against the abstract model: [`refine`];
 //! - finding and minimizing failures: [`hunt`], [`shrink`], and [`zoo`] for historical Kafka bugs.
@@ -35,6 +35,7 @@
 mod rows;
 
 pub mod converge;
+pub mod deadlines;
 pub mod driver;
 pub mod explore;
 pub mod fault;
@@ -42,14 +43,13 @@ pub mod heal;
 pub mod history;
 pub mod hunt;
 mod limits;
-pub mod luck;
 mod manual_recovery;
 mod members;
-pub mod patience;
 pub mod plan;
 pub mod preset;
 pub mod refine;
 mod retention;
+pub mod rng;
 pub mod run;
 pub mod script;
 pub mod shrink;
@@ -60,7 +60,10 @@ pub mod violation;
 pub mod zoo;
 
 #[cfg(test)]
-#[path = "../tests/all/lab.rs"]
-mod lab;
+#[path = "../tests/all/support.rs"]
+mod support;
 
 mod deprecated;
+
+#[allow(deprecated)]
+pub use crate::deprecated::root::{luck, patience};

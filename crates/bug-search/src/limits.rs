@@ -1,6 +1,6 @@
 //! Random limits, so that faults are also tested against queues, slow consumers, quotas and several log directories.
 
-use crate::luck::SearchRng;
+use crate::rng::SearchRng;
 use crate::script::Act;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::Sim;

@@ -1,6 +1,6 @@
 //! Random settings for individual group members: static membership, and assignors that differ within a group.
 
-use crate::luck::SearchRng;
+use crate::rng::SearchRng;
 use kraftscope_core::config::{GroupProtocol, Strategy};
 use kraftscope_core::id::Text;
 use kraftscope_core::release::Release;

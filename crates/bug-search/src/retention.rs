@@ -1,7 +1,7 @@
 //! Random retention settings of a few seconds, so that every fault is tested against logs that are being trimmed or
 //! compacted.
 
-use crate::luck::SearchRng;
+use crate::rng::SearchRng;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::genesis::Genesis;
 

@@ -6,13 +6,13 @@
 //! action is recorded so that the run can be replayed without the driver.
 
 use crate::converge;
+use crate::deadlines::LivenessDeadlines;
 use crate::driver::Driver;
 use crate::heal::Core;
 use crate::history::{self, History};
-use crate::luck::SearchRng;
-use crate::patience::LivenessDeadlines;
 use crate::plan::FaultPlan;
 use crate::refine::{self, Mismatch, Refinement};
+use crate::rng::SearchRng;
 use crate::script::{Act, ScriptedAction};
 use crate::tally::Tally;
 use crate::violation::{Excuse, Violation};
@@ -27,7 +27,7 @@ use kraftscope_core::sim::genesis::{Genesis, GenesisError};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
-use kraftscope_core::world::sent::MessageDescription;
+use kraftscope_core::world::message_description::MessageDescription;
 
 /// The interval between checks of a healed cluster.
 const CHECK_INTERVAL: Span = Span::millis(250);

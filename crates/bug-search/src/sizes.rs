@@ -1,6 +1,6 @@
 //! Random record sizes and bursts, so that faults are also tested against logs that hold series of records.
 
-use crate::luck::SearchRng;
+use crate::rng::SearchRng;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::sizes::BATCH_HEADER_BYTES;

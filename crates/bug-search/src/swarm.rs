@@ -6,9 +6,9 @@
 //! Invariant: the same seed and swarm generate the same run on every platform.
 
 use crate::fault::Fault;
-use crate::luck::SearchRng;
 use crate::plan::FaultPlan;
 use crate::preset::{Preset, SafetyRequirement, Size};
+use crate::rng::SearchRng;
 use crate::{members, retention};
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
 use kraftscope_core::config::{

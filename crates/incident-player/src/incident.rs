@@ -2,8 +2,8 @@
 
 use crate::damage::Harm;
 use crate::metrics::Metric;
-use kraftscope_core::dice::Rng;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::words;
 use kraftscope_core::time::Span;
 use kraftscope_tutorials::LessonError;

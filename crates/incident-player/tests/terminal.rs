@@ -1,7 +1,7 @@
 //! The terminal, the clock and the debrief.
 
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
+use kraftscope_core::rng::Rng;
 use kraftscope_oncall::{Incident, Outcome, Shift, builtin};
 use kraftscope_tutorials::Language;
 

@@ -1,10 +1,10 @@
 //! The script for a real cluster, run by real shells against stand-in tools that record their arguments.
 #![cfg(unix)]
 
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
 use kraftscope_core::id::Text;
 use kraftscope_core::node::Command;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_tools::commands::{Caveat, commands, deeds, steps};

@@ -1,7 +1,7 @@
 //! The rule language, as the editor sees it.
 
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
+use kraftscope_core::rng::Rng;
 use kraftscope_labs::{NAMES, brief, complete, preview};
 
 /// The value, or the marked text and the message.

@@ -255,7 +255,7 @@ fn build(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kraftscope_core::dice::Rng;
+    use kraftscope_core::rng::Rng;
 
     fn records(batch: &[u8]) -> Result<Vec<Record>, i16> {
         let mut budget = 1 << 20;

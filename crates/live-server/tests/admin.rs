@@ -1,12 +1,12 @@
 //! Admin requests whose answers depend on the scenario or on faults, which `answers` cannot record.
 
-#[path = "common/asking.rs"]
+#[path = "common/client.rs"]
 #[allow(dead_code, reason = "this test uses only part of the client")]
-mod asking;
+mod client;
 #[path = "common/records.rs"]
 mod records;
 
-use asking::{Client, assert_replays, named, start, topic, wait_for, word};
+use client::{Client, assert_replays, named, start, topic, wait_for, word};
 use kafka_protocol::messages::alter_configs_request::{AlterConfigsResource, AlterableConfig};
 use kafka_protocol::messages::create_topics_request::{CreatableTopic, CreatableTopicConfig};
 use kafka_protocol::messages::delete_records_request::{DeleteRecordsPartition, DeleteRecordsTopic};

@@ -2,10 +2,10 @@
 
 #[path = "common/cluster.rs"]
 mod cluster;
-#[path = "common/patience.rs"]
-mod patience;
 #[path = "common/records.rs"]
 mod records;
+#[path = "common/timeouts.rs"]
+mod timeouts;
 
 use bytes::{Buf, Bytes, BytesMut};
 use cluster::{QUICK, assert_replays, live};
@@ -22,11 +22,11 @@ use kafka_protocol::messages::*;
 use kafka_protocol::protocol::{Decodable, Encodable, StrBytes};
 use kafka_protocol::records::RecordBatchDecoder;
 use kraftscope_live::Notification;
-use patience::{PATIENCE, wait_for};
 use records::{NO_PRODUCER, batch};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
+use timeouts::{PATIENCE, wait_for};
 
 struct Client(TcpStream);
 

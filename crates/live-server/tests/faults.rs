@@ -1,12 +1,12 @@
 //! Faults that name a real client by its `client.id`.
 
 #[allow(dead_code, reason = "the other tests use the rest")]
-#[path = "common/asking.rs"]
-mod asking;
+#[path = "common/client.rs"]
+mod client;
 #[path = "common/records.rs"]
 mod records;
 
-use asking::{Client, assert_replays, named, start};
+use client::{Client, assert_replays, named, start};
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::{ApiKey, ProduceRequest, ProduceResponse};
 use kraftscope_core::history::History;

@@ -2,13 +2,13 @@
 //!
 //! Source: ConsumerGroupHeartbeatRequestTest, ConsumerGroupDescribeRequestTest, OffsetCommitRequestTest, KIP-345.
 
-#[path = "common/asking.rs"]
-mod asking;
+#[path = "common/client.rs"]
+mod client;
 #[path = "common/coordinator.rs"]
 mod coordinator;
 
-use asking::{Client, assert_replays, named, start, topic, wait_for, word};
 use bytes::Bytes;
+use client::{Client, assert_replays, named, start, topic, wait_for, word};
 use coordinator::coordinator;
 use kafka_protocol::messages::consumer_group_heartbeat_request::TopicPartitions;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;

@@ -1,12 +1,12 @@
 //! Committed offsets with real clients: metadata, leader epochs and OffsetDelete.
 
-#[path = "common/asking.rs"]
-mod asking;
+#[path = "common/client.rs"]
+mod client;
 #[path = "common/coordinator.rs"]
 mod coordinator;
 
-use asking::{Client, assert_replays, named, start, topic, wait_for, word};
 use bytes::{BufMut, BytesMut};
+use client::{Client, assert_replays, named, start, topic, wait_for, word};
 use coordinator::coordinator;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::offset_commit_request::{

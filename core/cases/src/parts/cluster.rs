@@ -5,7 +5,7 @@
 
 use super::Part;
 use super::partition_change::show_registration;
-use super::segments_shown;
+use super::show_segments;
 use crate::command::{Command, Verb};
 use crate::plain;
 use alloc::format;
@@ -131,7 +131,7 @@ impl Printer<'_> {
         match what.verb {
             "time" => Ok(format!("{} event {}", self.history.now(), self.history.event())),
             "partitions" => self.partitions(&wanted(what, &names)?, &names),
-            "disks" => Ok(super::disks_shown::disks(self.history.sim(), &names)),
+            "disks" => Ok(super::show_disks::disks(self.history.sim(), &names)),
             "replicas" => Ok(replicas(&view(), &wanted(what, &names)?, &names)),
             "log" => {
                 let (partition, broker) =
@@ -139,9 +139,8 @@ impl Printer<'_> {
                 log(&view(), partition, broker)
             }
             "segments" | "sizes" => {
-                let line =
-                    if what.verb == "sizes" { segments_shown::sizes } else { segments_shown::segments };
-                Ok(segments_shown::replicas(&view(), &wanted(what, &names)?, &names, line))
+                let line = if what.verb == "sizes" { show_segments::sizes } else { show_segments::segments };
+                Ok(show_segments::replicas(&view(), &wanted(what, &names)?, &names, line))
             }
             "quorum" => Ok(lines(view().controllers.iter().map(quorum))),
             "brokers" => Ok(self.brokers(&view())),
@@ -150,8 +149,8 @@ impl Printer<'_> {
                 let producers = view.producers.iter().map(producer);
                 Ok(lines(producers.chain(view.consumers.iter().map(|one| consumer(one, &names)))))
             }
-            "groups" => Ok(super::groups_shown::groups(&view(), &names)),
-            "transactions" => Ok(super::transactions_shown::transactions(&view(), &names)),
+            "groups" => Ok(super::show_groups::groups(&view(), &names)),
+            "transactions" => Ok(super::show_transactions::transactions(&view(), &names)),
             "consumed" => Ok(self.consumed(&names)),
             "notes" => self.notes(what, &names),
             "lost" => Ok(self.lost(&names)),

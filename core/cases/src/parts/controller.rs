@@ -2,7 +2,7 @@
 //!
 //! Broker 3 has broker epoch 1003 until it registers again. The first command that is not a seed starts the controller.
 
-use super::active::ControllerHarness;
+use super::controller_harness::ControllerHarness;
 use super::partition_change::{RECOVERY, registration, show_registration};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, broker, list, number, one_of, or_none, small, span, truth};

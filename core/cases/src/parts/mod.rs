@@ -3,34 +3,34 @@
 //! Each component has its own file and one entry in [`COMPONENTS`]. They are reachable only from
 //! [`check`](super::check), so a binary that never checks case files does not link them.
 
-mod active;
 mod assignor;
 mod clock;
 pub(super) mod cluster;
 mod controller;
+mod controller_harness;
 mod data_messages;
-mod disks_shown;
 mod ensemble;
 mod epoch_cache;
 mod group;
 mod group_text;
-mod groups_shown;
-mod hosted;
 mod leader_state;
 mod murmur2;
 mod partition;
 mod partition_change;
+mod partition_harness;
 mod partitioner;
 mod producer_state;
 mod quorum_node;
 mod raft;
-mod segments_shown;
 mod setup;
-mod transactions_shown;
+mod show_disks;
+mod show_groups;
+mod show_segments;
+mod show_transactions;
 mod zk_controller;
 mod zk_messages;
 mod zookeeper;
-mod zookeeper_lab;
+mod zookeeper_network;
 mod zookeeper_text;
 
 pub use cluster::{SHOWS, show};

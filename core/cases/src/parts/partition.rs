@@ -2,8 +2,8 @@
 //!
 //! Each command prints the messages the broker sent and, if it changed, the partition's new state.
 
-use super::hosted::{CONSUMER, CONTROLLER, PRODUCER, PartitionHarness, TP, epoch_of};
 use super::partition_change::registration;
+use super::partition_harness::{CONSUMER, CONTROLLER, PRODUCER, PartitionHarness, TP, epoch_of};
 use super::quorum_node::error_code;
 use super::raft::{MAX_APPEND_RECORDS, runs};
 use super::{Component, Part, data_messages, epoch_cache, setup};

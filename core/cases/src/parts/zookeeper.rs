@@ -1,6 +1,6 @@
 //! `component: zookeeper`: an ensemble and its clients, without a cluster.
 
-use super::zookeeper_lab::TestNetwork;
+use super::zookeeper_network::TestNetwork;
 use super::zookeeper_text::{request, show_data, show_stat};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, span};

@@ -13,12 +13,12 @@
 pub use super::request::RequestHandle;
 pub use super::timer::{Subsystem, Timer};
 
-use crate::dice::Rng;
 use crate::id::{
     CallId, Correlation, LeaderEpoch, NodeId, NodeList, Offset, ReplicaKey, Text, TopicId, TopicPartition,
 };
 use crate::note::Note;
 use crate::record::TopicConfig;
+use crate::rng::Rng;
 use crate::time::Span;
 use crate::wire::{Envelope, ErrorCode, Message, OffsetSpec};
 use alloc::vec::Vec;

@@ -1,7 +1,7 @@
 //! Consumer groups on the coordinator: membership, assignments and committed offsets.
 //!
 //! Reading order: [`classic`] (JoinGroup, SyncGroup, Heartbeat), [`consumer`] and [`reconcile`] (KIP-848),
-//! [`assignors`] and [`assign`] (partition assignment), [`offsets`] (commit validation), [`ages`] (offset expiration),
+//! [`assignors`] and [`assign`] (partition assignment), [`offsets`] (commit validation), [`offset_expiration`] (offset expiration),
 //! [`coordinator`] (groups as part of a broker), [`record`] (the log format).
 //!
 //! A group knows nothing about logs or brokers. It responds to its members through [`Out`] and reports its next
@@ -12,12 +12,12 @@
 //!
 //! Left out: share and streams groups, regular expressions, converting a group between protocols.
 
-pub mod ages;
 pub mod assign;
 pub mod assignors;
 pub mod classic;
 pub mod consumer;
 pub mod coordinator;
+pub mod offset_expiration;
 pub mod offsets;
 pub mod reconcile;
 pub mod record;
@@ -32,6 +32,9 @@ use serde::{Deserialize, Serialize};
 
 #[allow(deprecated)]
 pub use crate::deprecated::group::Asker;
+
+#[allow(deprecated)]
+pub use crate::deprecated::group::ages;
 
 /// The sender of a request that is waiting for a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 //!
 //! Source: `ClassicGroup.validateOffsetCommit`, `ConsumerGroup.validateOffsetCommit`, `validateOffsetFetch`; KIP-848.
 //!
-//! See [`super::ages`] for expiration and [`super::coordinator`] for transactional offsets.
+//! See [`super::offset_expiration`] for expiration and [`super::coordinator`] for transactional offsets.
 
 use super::classic::{ClassicGroup, State};
 use super::consumer::ConsumerGroup;

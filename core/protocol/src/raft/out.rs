@@ -1,8 +1,8 @@
 //! The messages and events that a Raft group returns to its owner.
 
-use crate::dice::Rng;
 use crate::id::{LeaderEpoch, NodeId, NodeList, Offset};
 use crate::note::VoteRefusal;
+use crate::rng::Rng;
 use crate::time::Span;
 use crate::wire::RaftMessage;
 use alloc::vec::Vec;

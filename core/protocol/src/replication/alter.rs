@@ -10,7 +10,7 @@ use super::isr::IsrState;
 use super::leader::LeaderState;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{Partition, Role};
-use super::seams;
+use super::rule_hooks;
 use crate::id::{BrokerEpoch, Correlation, NodeId, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -115,7 +115,7 @@ impl ReplicaManager {
             return;
         };
         let by_rule =
-            |follower: &_| seams::is_in_sync(&self.settings, (leader, follower), (*hw, leo), now, out);
+            |follower: &_| rule_hooks::is_in_sync(&self.settings, (leader, follower), (*hw, leo), now, out);
         let (lagging, silent) = leader.out_of_sync(self.me, leo, now, limit, by_rule);
         if lagging.is_empty() || self.alter.items.contains_key(&id) {
             return;

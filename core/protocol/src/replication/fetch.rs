@@ -14,7 +14,7 @@ use super::purgatory::DelayedFetch;
 use super::rafts::ReadRequest;
 use super::read::{FetchingReplica, Readable, check_fetch, check_leader};
 use super::read_replica::preferred;
-use super::seams;
+use super::rule_hooks;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -312,7 +312,7 @@ impl ReplicaManager {
             let epochs = (replica.broker_epoch, asked.current_leader_epoch.unwrap_or(epoch));
             let moved = follower.on_fetch(asked.fetch_offset, epochs, leo, now);
             follower.log_start = Some(asked.log_start_offset);
-            let by_rule = |it: &_| seams::is_in_sync(&self.settings, (leader, it), (hw, leo), now, out);
+            let by_rule = |it: &_| rule_hooks::is_in_sync(&self.settings, (leader, it), (hw, leo), now, out);
             if let Some(standing) = replica.standing
                 && leader.should_expand(replica.id, (epoch, hw), standing, features, by_rule)
             {

@@ -10,7 +10,7 @@ use super::disk::ReplicaLog;
 use super::fetcher::Busy;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{FetchState, Partition, Role};
-use super::{seams, truncation};
+use super::{rule_hooks, truncation};
 use crate::id::{Correlation, LeaderEpoch, NodeId, Offset, TopicPartition};
 use crate::log_config::LogConfig;
 use crate::metadata::image::Image;
@@ -126,7 +126,7 @@ impl ReplicaManager {
                 if !features.diverging_answer_hw_ignored {
                     partition.hw = answer.high_watermark.clamp(replica.log.start(), replica.leo());
                 }
-                let by_rule = seams::truncation(&self.settings, (replica, partition.hw), end, out);
+                let by_rule = rule_hooks::truncation(&self.settings, (replica, partition.hw), end, out);
                 let to = by_rule.unwrap_or_else(|| truncation::target(replica, end));
                 partition.cut(id, replica, to, features, out);
                 *committed_more = partition.hw > hw;

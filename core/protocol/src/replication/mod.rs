@@ -41,7 +41,7 @@ pub mod rafts;
 mod read;
 mod read_replica;
 mod retention;
-mod seams;
+mod rule_hooks;
 pub mod transactions;
 mod truncation;
 mod validation;

@@ -13,7 +13,7 @@ use super::follower::Next;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{FetchState, Role};
 use super::read::check_leader;
-use super::{seams, truncation};
+use super::{rule_hooks, truncation};
 use crate::epochs::EpochEnd;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
@@ -119,7 +119,7 @@ impl ReplicaManager {
         let (to, done) = truncation::target_of(replica, partition.hw, answer);
         let reply = answer.leader_epoch.zip(answer.end_offset).map(|(epoch, end)| EpochEnd { epoch, end });
         let by_rule =
-            reply.and_then(|it| seams::truncation(&self.settings, (replica, partition.hw), it, out));
+            reply.and_then(|it| rule_hooks::truncation(&self.settings, (replica, partition.hw), it, out));
         let to = by_rule.unwrap_or(to);
         if done {
             following.fetch = FetchState::Fetching;

@@ -16,7 +16,7 @@ use super::manager::ReplicaManager;
 use super::partition::{Partition, Role};
 use super::producer_state::Verdict;
 use super::purgatory::{DelayedBatch, DelayedProduce};
-use super::{seams, validation};
+use super::{rule_hooks, validation};
 use crate::config::{Acks, CleanupPolicy};
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::{Image, TopicImage};
@@ -192,7 +192,7 @@ impl ReplicaManager {
         let stamp = first.map_or(BatchHeader::NONE, |record| record.stamp);
         let judged = validate_batch(replica, &self.settings.features, first, count)?;
         let open = replica.producers.transactions().open().get(&stamp.producer_id).copied();
-        match (judged, seams::is_duplicate(&self.settings, replica, (stamp, count), out)) {
+        match (judged, rule_hooks::is_duplicate(&self.settings, replica, (stamp, count), out)) {
             (Verdict::Duplicate(appended), None | Some(true)) => {
                 out.note(duplicate_note(id, stamp, appended.first_offset(), count));
                 return Ok((appended.first_offset(), appended.last_offset.next()));
@@ -318,7 +318,7 @@ impl ReplicaManager {
         };
         let offsets = (batch.base_offset.unwrap_or_default(), required);
         let min_isr = image.effective_min_isr(id, &self.settings);
-        if seams::acknowledges(rule, (partition, log.leo()), offsets, min_isr, out) {
+        if rule_hooks::acknowledges(rule, (partition, log.leo()), offsets, min_isr, out) {
             return Some(ErrorCode::None);
         }
         verdict.filter(|error| !error.is_none())

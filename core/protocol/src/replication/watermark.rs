@@ -9,7 +9,7 @@
 use super::isr::IsrEligibility;
 use super::leader::LeaderState;
 use super::partition::{Partition, Role};
-use super::seams;
+use super::rule_hooks;
 use crate::config::Settings;
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::metadata::image::Image;
@@ -60,7 +60,7 @@ impl Partition {
         let Role::Leader(leader) = &self.role else { return false };
         let found = match settings.rule_for(Point::HighWatermark) {
             None => lowest_log_end(leader, (self.leader_epoch, leo), now, image, settings),
-            Some(rule) => seams::high_watermark(rule, self, leo, out),
+            Some(rule) => rule_hooks::high_watermark(rule, self, leo, out),
         };
         let (Some(hw), Role::Leader(leader)) = (found, &mut self.role) else { return false };
         if hw <= self.hw {

@@ -109,8 +109,8 @@ impl Log<Record> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Rng;
     use crate::id::{LeaderEpoch, NodeId, Text};
+    use crate::rng::Rng;
     use alloc::vec::Vec;
 
     fn entry(value: u32, count: u32) -> Entry<Record> {

@@ -1,11 +1,11 @@
 //! Basic types used throughout the crate: ids, time, collections and reproducible randomness.
 
-pub mod dice;
 pub mod digest;
 pub mod id;
 pub mod mode;
 pub mod quorum;
 pub mod rare;
+pub mod rng;
 pub mod sequence;
 pub mod short;
 pub mod sort;

@@ -379,8 +379,8 @@ impl<T: fmt::Debug> fmt::Debug for ShortSet<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Rng;
     use crate::id::NodeId;
+    use crate::rng::Rng;
     use alloc::collections::{BTreeMap, BTreeSet};
     use core::hash::{Hash, Hasher};
 

@@ -61,7 +61,7 @@ fn places(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usiz
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Rng;
+    use crate::rng::Rng;
 
     #[test]
     fn sorting_is_stable_for_lists_of_every_length() {

@@ -12,8 +12,8 @@
 
 use super::findings::{Findings, Subject};
 use super::s_loss;
-use super::seen::copy::replica_log;
 use super::seen::partition::{Acknowledged, PartitionGhost, Partitions, holds};
+use super::seen::replica::replica_log;
 use super::seen::truth::Truth;
 use super::table::InvariantId;
 use crate::world::step::Step;

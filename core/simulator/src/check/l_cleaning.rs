@@ -10,8 +10,8 @@
 //! created.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::ReplicaStep;
 use super::seen::partition::PartitionGhost;
+use super::seen::replica::ReplicaStep;
 use super::table::InvariantId;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;

@@ -11,7 +11,7 @@
 //! L2 and L3 are checked only for releases that enforce them.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::{ObservedRole, ReplicaStep};
+use super::seen::replica::{ObservedRole, ReplicaStep};
 use super::table::InvariantId;
 
 pub(super) fn check(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {

@@ -5,7 +5,7 @@
 //! offline. Source: KIP-858, `ReplicationControlManager.LeaderAcceptor`.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::ReplicaStep;
+use super::seen::replica::ReplicaStep;
 use super::seen::truth::{PartitionDelta, Truth};
 use super::table::InvariantId;
 

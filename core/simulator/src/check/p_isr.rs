@@ -12,7 +12,7 @@
 //! only for releases that implement it. Source: KAFKA-7128, KIP-320, KIP-841, KIP-903.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::{ObservedRole, ReplicaStep};
+use super::seen::replica::{ObservedRole, ReplicaStep};
 use super::seen::truth::Truth;
 use super::table::InvariantId;
 use crate::world::World;

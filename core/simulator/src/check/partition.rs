@@ -8,8 +8,8 @@
 use super::findings::{Findings, Subject, VoidReason};
 use super::logs::LogGhost;
 use super::s_loss;
-use super::seen::copy::{ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::partition::{PartitionGhost, ReplicaGhost};
+use super::seen::replica::{ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::truth::{Incarnations, PartitionDelta};
 use super::table::InvariantId;
 use crate::world::{Slot, World};

@@ -8,8 +8,8 @@
 //! Source: the Raft paper, figures 2 and 3, section 8.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::{ObservedRole, ReplicaStep, replica_log};
 use super::seen::partition::{PartitionGhost, Partitions};
+use super::seen::replica::{ObservedRole, ReplicaStep, replica_log};
 use super::table::InvariantId;
 use crate::world::World;
 use alloc::sync::Arc;

@@ -5,9 +5,9 @@
 
 use super::findings::{Findings, Subject, VoidReason};
 use super::logs::{LogDelta, check_append_only, check_order, check_same};
-use super::seen::copy::{ObservedRole, ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::hosted::{HostedReplica, compaction};
 use super::seen::partition::{PartitionGhost, Partitions, ReplicaGhost};
+use super::seen::replica::{ObservedRole, ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::truth::Truth;
 use super::table::InvariantId;
 use super::{l_cleaning, l_copies, m_disks, p_isr, r_groups, s_commit, s_leader, t_transactions};

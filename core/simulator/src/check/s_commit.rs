@@ -12,8 +12,8 @@
 //! S15 AckDurability: a committed record is on at least min.insync.replicas replicas.
 
 use super::findings::{Findings, Subject, VoidReason};
-use super::seen::copy::{ReplicaStep, replica_log};
 use super::seen::partition::PartitionGhost;
+use super::seen::replica::{ReplicaStep, replica_log};
 use super::seen::truth::PartitionDelta;
 use super::table::InvariantId;
 use super::{c_producers, r_groups};

@@ -8,8 +8,8 @@
 
 use super::findings::{Findings, Subject};
 use super::s_loss;
-use super::seen::copy::ReplicaStep;
 use super::seen::partition::{PartitionGhost, ReplicaGhost, holds};
+use super::seen::replica::ReplicaStep;
 use super::table::InvariantId;
 use kraftscope_protocol::id::Offset;
 use kraftscope_protocol::log::Log;

@@ -7,8 +7,8 @@
 //! as long as fewer replicas have lost records at the same time than held the record when it was committed.
 
 use super::findings::{Findings, Subject, VoidReason};
-use super::seen::copy::replica_log;
 use super::seen::partition::{Acknowledged, PartitionGhost, holds};
+use super::seen::replica::replica_log;
 use super::seen::truth::Incarnations;
 use super::table::InvariantId;
 use crate::world::World;

@@ -13,8 +13,8 @@
 //! that log or of the partition are void.
 
 use super::findings::{Findings, Subject};
-use super::seen::copy::ReplicaStep;
 use super::seen::partition::{PartitionGhost, Partitions};
+use super::seen::replica::ReplicaStep;
 use super::seen::truth::Truth;
 use super::table::InvariantId;
 use kraftscope_protocol::id::{NodeId, Offset, Text, TopicPartition};

@@ -7,7 +7,7 @@
 
 use crate::measure::Meter;
 use crate::sim::Sim;
-use crate::sim::promises::AckedRecords;
+use crate::sim::acked_records::AckedRecords;
 use crate::world::Slot;
 use kraftscope_protocol::id::TopicPartition;
 use kraftscope_protocol::log::Log;

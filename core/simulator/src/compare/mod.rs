@@ -8,12 +8,15 @@ pub mod play;
 mod summary;
 pub mod variant;
 
-pub use crate::measure::{Meter, answers, leaders, office, size, traffic};
+pub use crate::measure::{Meter, controller_downtime, leaders, producer_stats, size, traffic};
 pub use crate::scenario::target::{self, Inapplicable};
 pub use lost::lost;
 pub use play::{Outcome, Unmet, play};
 pub use summary::{Figure, Summary, Unit};
 pub use variant::{Dimension, Variant};
+
+#[allow(deprecated)]
+pub use crate::deprecated::measure::{answers, office};
 
 #[allow(deprecated)]
 pub use crate::deprecated::compare::Differ;

@@ -4,7 +4,7 @@ use super::event_log::EventLog;
 use super::snapshots::Snapshots;
 use crate::sim::Sim;
 use crate::world::action::Action;
-use crate::world::sent::MessageDescription;
+use crate::world::message_description::MessageDescription;
 use crate::world::step::{Delivered, Step};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, StepId};

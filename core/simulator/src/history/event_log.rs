@@ -7,7 +7,7 @@
 //! Clones share their common leaves.
 
 use super::branch::{NoteLog, StepLog};
-use super::leaf::{LEAF_EVENTS, Leaf};
+use super::chunk::{LEAF_EVENTS, Leaf};
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;

@@ -7,9 +7,9 @@
 //! Invariant: event n of a branch is the same on every replay.
 
 mod branch;
+mod chunk;
 mod effective;
 mod event_log;
-mod leaf;
 mod play;
 mod recording;
 mod replay;
@@ -24,7 +24,7 @@ use crate::scenario::{Condition, ScenarioError};
 use crate::sim::Sim;
 use crate::world::action::Action;
 use crate::world::genesis::{Genesis, GenesisError};
-use crate::world::sent::MessageDescription;
+use crate::world::message_description::MessageDescription;
 use crate::world::step::{NotEnabled, Step};
 use crate::world::words::Names;
 use alloc::collections::BTreeMap;

@@ -25,7 +25,7 @@ use crate::scenario::words::Names;
 use crate::scenario::{FORMAT, actions, print_genesis};
 use crate::world::action::Action;
 use crate::world::genesis::Genesis;
-use crate::world::sent::MessageDescription;
+use crate::world::message_description::MessageDescription;
 use alloc::format;
 use alloc::string::String;
 use core::hash::Hasher;

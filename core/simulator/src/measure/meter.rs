@@ -4,9 +4,9 @@
 //! to compare. A *fault* is a manual or random action against a node or link. Recovery is measured from the last fault,
 //! and simultaneous faults count as one.
 
-use super::answers::ProducerStats;
+use super::controller_downtime::ControllerDowntime;
 use super::leaders::Leaders;
-use super::office::ControllerDowntime;
+use super::producer_stats::ProducerStats;
 use super::traffic::Traffic;
 use crate::world::Health;
 use crate::world::World;

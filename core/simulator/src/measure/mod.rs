@@ -2,16 +2,19 @@
 //!
 //! Like the checker, [`Meter`] is ghost state. It observes every step without changing anything, and is cloned with the
 //! simulator, so rewinding also rewinds the counts. Start with [`size`] (message sizes), then the counters in
-//! [`traffic`], [`leaders`], [`office`] and [`answers`], then [`Meter`].
+//! [`traffic`], [`leaders`], [`controller_downtime`] and [`producer_stats`], then [`Meter`].
 //!
 //! Invariant: the cost of measuring a step is proportional to what it touches. Only a node going down or coming back
 //! requires a scan of all partitions.
 
-pub mod answers;
+pub mod controller_downtime;
 pub mod leaders;
 mod meter;
-pub mod office;
+pub mod producer_stats;
 pub mod size;
 pub mod traffic;
 
 pub use meter::Meter;
+
+#[allow(deprecated)]
+pub use crate::deprecated::measure::{answers, office};

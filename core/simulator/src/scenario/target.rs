@@ -20,7 +20,7 @@ use crate::sim::{Sim, talks};
 use crate::world::Health;
 use crate::world::action::Action;
 use crate::world::adapt::adapt;
-use crate::world::sent;
+use crate::world::message_description;
 use crate::world::words::Names;
 use crate::world::{Slot, World};
 use alloc::format;
@@ -243,7 +243,7 @@ pub fn placeholder(line: &str, names: &Names) -> Result<String, String> {
         return Ok(format!("{line} 0"));
     }
     let line = &with_clients(line, |_| Ok(NodeId::producer(1)))?;
-    let line = &sent::with_number(line, |_| Some(PacketId(0)))?;
+    let line = &message_description::with_number(line, |_| Some(PacketId(0)))?;
     let Some((word, place)) = symbolic(line) else { return Ok(line.to_string()) };
     match place {
         Target::Leader(topic) if names.topic(topic).is_ok() => {}
@@ -273,7 +273,8 @@ pub fn resolve(line: &str, sim: &Sim, names: &Names) -> Result<Vec<String>, Inap
         Err(format!("'{CLIENT_PREFIX}{id}' names a real client; run this scenario with 'kraftscope live'"))
     };
     let line = &with_clients(line, only_live).map_err(Inapplicable::NotNow)?;
-    let line = &sent::with_number(line, |sent| sent.find(sim.queue())).map_err(Inapplicable::NotNow)?;
+    let line = &message_description::with_number(line, |sent| sent.find(sim.queue()))
+        .map_err(Inapplicable::NotNow)?;
     let Some((word, place)) = symbolic(line) else { return Ok(vec![line.to_string()]) };
     let nodes = nodes_of(place, sim, names)?;
     if nodes.is_empty() {

@@ -4,16 +4,16 @@
 //! [`Sim::apply`] performs an action and reports its effects. Randomness comes from four independent streams (latency,
 //! timers, faults, choices), so that changing one parameter does not affect the others.
 
+pub mod acked_records;
 mod administrator;
 mod clocks;
 mod effects;
 mod faults;
 mod inputs;
 mod machines;
-pub mod promises;
-mod rolls;
+mod memory;
+mod random_faults;
 mod setup;
-mod weight;
 
 pub use crate::world::step::{Delivered, NotEnabled, Step};
 pub use crate::world::{self, action, adapt, clock, ensemble, genesis, queue};
@@ -30,11 +30,14 @@ use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use kraftscope_protocol::dice::Rng;
 use kraftscope_protocol::id::{CallId, NodeId, PacketId, StepId};
 use kraftscope_protocol::node::Out;
+use kraftscope_protocol::rng::Rng;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
+
+#[allow(deprecated)]
+pub use crate::deprecated::sim::promises;
 
 /// A message held at a cut link. TCP retransmits it when the link heals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -82,7 +85,7 @@ pub struct Sim {
     event: StepId,
     handled: u64,
     messages: u64,
-    promises: promises::AckedRecords,
+    promises: acked_records::AckedRecords,
     checker: Option<Checker>,
     meter: Option<Box<Meter>>,
     out: Out,
@@ -121,7 +124,7 @@ impl Sim {
             event: StepId(0),
             handled: 0,
             messages: 0,
-            promises: promises::AckedRecords::default(),
+            promises: acked_records::AckedRecords::default(),
             checker: genesis.checks.then(|| Checker::new(&genesis)),
             meter: None,
             out: Out::default(),
@@ -171,7 +174,7 @@ impl Sim {
     }
 
     /// The records that have been acknowledged to producers.
-    pub const fn promises(&self) -> &promises::AckedRecords {
+    pub const fn promises(&self) -> &acked_records::AckedRecords {
         &self.promises
     }
 

@@ -9,11 +9,11 @@ pub mod genesis;
 pub mod lag;
 pub mod limits;
 pub mod load;
+pub mod message_description;
 pub mod net;
 pub mod production;
 pub mod queue;
 mod quota;
-pub mod sent;
 pub mod step;
 mod validation;
 pub mod words;
@@ -36,6 +36,9 @@ use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::voters::VoterSet;
 use serde::Serialize;
+
+#[allow(deprecated)]
+pub use crate::deprecated::world::sent;
 
 /// Whether a process is up, paused or down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -1,6 +1,6 @@
 //! L8, L9, C15: records that the log cleaner must not remove.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::client::subscription::Consumed;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::note::Note;

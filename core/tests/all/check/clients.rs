@@ -1,6 +1,6 @@
 //! P10, P11, C1 to C7: the responses that clients receive and the records that they read.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::client::subscription::Consumed;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, Offset};

@@ -1,6 +1,6 @@
 //! M1, M2: log directories.
 
-use super::lab::{Lab, broker};
+use super::harness::{Lab, broker};
 use kraftscope_core::directories::LogDirSet;
 use kraftscope_core::record::{MetadataRecord, PartitionChange};
 

@@ -1,6 +1,6 @@
 //! S4, S6, S9, S11, S15 and S17 with eligible leader replicas, lost disks and reassignments.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::id::{BrokerEpoch, Incarnation, NodeList, Offset, TopicPartition};
 use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionChange};

@@ -1,6 +1,6 @@
 //! Z5 and Z6.
 
-use super::lab::Lab;
+use super::harness::Lab;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::process::Process;

@@ -1,6 +1,6 @@
 //! G1 to G4: the assignments of group members and the offsets at which they resume.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::client::{Consumer, ConsumerSpec};
 use kraftscope_core::group::coordinator::groups::Members;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};

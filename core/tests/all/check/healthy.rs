@@ -2,11 +2,11 @@
 
 use crate::cluster::Watched;
 use kraftscope_core::config::{Acks, Settings};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::id::{NodeId, TopicId, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::release::Release;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::{Action, Change, Rate};
 use kraftscope_core::sim::genesis::Genesis;

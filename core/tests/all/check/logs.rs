@@ -1,6 +1,6 @@
 //! L1 to L7.
 
-use super::lab::{Lab, broker};
+use super::harness::{Lab, broker};
 use kraftscope_core::id::{LeaderEpoch, Offset};
 use kraftscope_core::record::{Entry, MetadataRecord};
 use kraftscope_core::time::Time;

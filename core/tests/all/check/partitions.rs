@@ -1,6 +1,6 @@
 //! P1 to P9, S1 to S16. P1 is tested next to its implementation, because no metadata record can violate it.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::id::{BrokerEpoch, Incarnation, LeaderEpoch, NodeList, Offset};
 use kraftscope_core::note::Note;

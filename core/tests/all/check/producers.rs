@@ -1,6 +1,6 @@
 //! C4 and C6: the guarantees of an idempotent producer.
 
-use super::lab::{Lab, broker};
+use super::harness::{Lab, broker};
 use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::id::Offset;
 use kraftscope_core::record::Record;

@@ -1,6 +1,6 @@
 //! K1 to K17.
 
-use super::lab::{Lab, broker};
+use super::harness::{Lab, broker};
 use kraftscope_core::id::{DirectoryId, LeaderEpoch, NodeId, Offset, ReplicaKey};
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::node::{Out, Timer};

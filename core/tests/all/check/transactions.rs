@@ -1,6 +1,6 @@
 //! T1 to T4: transactional guarantees.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use kraftscope_core::client::TransactionalSpec;
 use kraftscope_core::client::subscription::Consumed;
 use kraftscope_core::config::IsolationLevel;

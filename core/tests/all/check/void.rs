@@ -1,6 +1,6 @@
 //! Cases in which an invariant does not apply, and what the checker reports instead of a violation.
 
-use super::lab::{Lab, ORDERS, broker};
+use super::harness::{Lab, ORDERS, broker};
 use crate::cluster::{play, settled};
 use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::history::History;

@@ -1,6 +1,6 @@
 //! Consuming, following leader changes and resetting positions.
 
-use super::desk::{Desk, broker, cluster, entry, hint, orders, steady, text};
+use super::harness::{Desk, broker, cluster, entry, hint, orders, steady, text};
 use expect_test::expect;
 use kraftscope_core::client::{Consumer, ConsumerSpec};
 use kraftscope_core::config::{OffsetReset, Settings};

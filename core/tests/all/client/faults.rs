@@ -1,7 +1,7 @@
 //! Crashed brokers, refused connections and unresponsive links.
 
-use super::desk::{broker, cluster, orders, plain, steady};
-use super::producer::{desk, send};
+use super::harness::{broker, cluster, orders, plain, steady};
+use super::producer::{harness, send};
 use expect_test::expect;
 use kraftscope_core::client::connection::ConnectionState;
 use kraftscope_core::config::{Acks, Settings};

@@ -2,7 +2,7 @@
 //!
 //! A logged request lists its records and, after `#`, the producer id, epoch and base sequence.
 
-use super::desk::{Desk, Waiting, cluster, hint, orders, producer_id, steady};
+use super::harness::{Desk, Waiting, cluster, hint, orders, producer_id, steady};
 use super::producer::{desk as desk_with, producer, send};
 use expect_test::expect;
 use kraftscope_core::client::transaction::InitProducerId;

@@ -1,7 +1,7 @@
 //! When a client requests metadata, which broker it asks, and which updates it accepts.
 
-use super::desk::{Desk, broker, cluster, hint, orders, plain, steady, text};
-use super::producer::{desk, producer, send};
+use super::harness::{Desk, broker, cluster, hint, orders, plain, steady, text};
+use super::producer::{harness, producer, send};
 use expect_test::expect;
 use kraftscope_core::client::ProducerSpec;
 use kraftscope_core::client::metadata::Metadata;

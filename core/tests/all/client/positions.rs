@@ -2,7 +2,7 @@
 //! resumes when its position is out of range.
 
 use super::consumer::{reading_of, reading_with};
-use super::desk::{Desk, broker, cluster, entry, hint, orders, steady};
+use super::harness::{Desk, broker, cluster, entry, hint, orders, steady};
 use expect_test::expect;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::config::OffsetReset;

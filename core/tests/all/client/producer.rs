@@ -1,6 +1,6 @@
 //! Batching, acknowledgements, retries, timeouts, commands and the workload.
 
-use super::desk::{Desk, ORDERS, broker, cluster, hint, orders, plain, steady, text};
+use super::harness::{Desk, ORDERS, broker, cluster, hint, orders, plain, steady, text};
 use expect_test::expect;
 use kraftscope_core::client::sender::Fate;
 use kraftscope_core::client::{Producer, ProducerSpec};

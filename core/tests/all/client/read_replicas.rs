@@ -1,7 +1,7 @@
 //! Fetching from the preferred read replica (KIP-392).
 
 use super::consumer::reading_of;
-use super::desk::{Desk, broker, cluster, entry, hint, orders, steady};
+use super::harness::{Desk, broker, cluster, entry, hint, orders, steady};
 use expect_test::expect;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::config::{Racks, Settings};

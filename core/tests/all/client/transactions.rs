@@ -1,6 +1,6 @@
 //! The transactional producer: which requests it sends to its coordinator, and when.
 
-use super::desk::{Desk, broker, cluster, orders, producer_id, steady, text};
+use super::harness::{Desk, broker, cluster, orders, producer_id, steady, text};
 use super::producer::producer;
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::client::{Producer, ProducerSpec, TransactionalSpec};

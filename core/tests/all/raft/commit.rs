@@ -1,6 +1,6 @@
 //! When an entry is committed.
 
-use super::lab::{Lab, n};
+use super::harness::{Lab, n};
 use kraftscope_core::raft::RaftEvent;
 
 /// Figure 8 (b), just before server 1 is re-elected. It led epoch 2 and replicated to server 2; server 5 led epoch 3

@@ -1,6 +1,6 @@
 //! Leader election.
 
-use super::lab::{Lab, epoch, n};
+use super::harness::{Lab, epoch, n};
 use kraftscope_core::node::Loss;
 use kraftscope_core::note::VoteRefusal;
 use kraftscope_core::raft::{RaftEvent, RaftOptions, RaftRole};

@@ -2,6 +2,6 @@
 
 mod commit;
 mod election;
-mod lab;
+mod harness;
 mod reads;
 mod replication;

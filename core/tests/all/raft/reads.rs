@@ -1,6 +1,6 @@
 //! What a leader must know before it answers a read.
 
-use super::lab::Lab;
+use super::harness::Lab;
 use kraftscope_core::raft::RaftOptions;
 use kraftscope_core::time::Span;
 

@@ -1,6 +1,6 @@
 //! Log replication.
 
-use super::lab::{Lab, Word, at, epoch, n};
+use super::harness::{Lab, Word, at, epoch, n};
 use kraftscope_core::node::Loss;
 use kraftscope_core::raft::{RaftEvent, RaftOptions};
 use kraftscope_core::wire::{AppendEntriesRequest, AppendOutcome, RaftMessage};

@@ -5,12 +5,12 @@
 //! Kafka itself, which are closed here (`features.repeated_metadata_ends_proposal`,
 //! `features.leader_across_epochs_keeps_log_ends`); `metadata.rs` has a test for each.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use kraftscope_core::node::Loss;
 use kraftscope_core::record::PartitionChange;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::{
     AlterPartitionRequest, AlterPartitionResponse, Envelope, ErrorCode, IsrAnswer, IsrProposal, Message,

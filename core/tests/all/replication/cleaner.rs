@@ -1,6 +1,6 @@
 //! Compaction: which records the cleaner removes and keeps, and how consumers and followers handle the gaps.
 
-use super::lab::*;
+use super::harness::*;
 use super::retention::{bases, settings};
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, Offset, Text};

@@ -1,6 +1,6 @@
 //! How a broker in ZooKeeper mode handles LeaderAndIsr and StopReplica, and how its leaders write ISR changes.
 
-use super::lab::{B1, B2, B3, TP};
+use super::harness::{B1, B2, B3, TP};
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{Incarnation, LeaderEpoch, NodeId, NodeList, PartitionEpoch};
 use kraftscope_core::metadata::image::{BrokerRegistration, Image};

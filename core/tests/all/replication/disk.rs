@@ -1,6 +1,6 @@
 //! What survives on disk after a clean shutdown, a power loss or a failed append.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{CallId, Offset};
 use kraftscope_core::node::{Loss, Outcome, Timer};

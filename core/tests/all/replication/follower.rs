@@ -1,6 +1,6 @@
 //! The follower's fetch loop: one request per leader, how it handles each response, and when it backs off.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{BrokerEpoch, Correlation, LeaderEpoch, NodeList, Offset, TopicPartition};
 use kraftscope_core::node::{Loss, Timer};

@@ -1,6 +1,6 @@
 //! ISR expansion and shrinking, and how the leader handles the controller's response.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{BrokerEpoch, NodeId, NodeList, Offset, PartitionEpoch};
 use kraftscope_core::node::Timer;

@@ -1,6 +1,6 @@
 //! How a leader initializes its epoch, tracks its followers and validates fetches.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, NodeList, Offset};
 use kraftscope_core::note::Note;

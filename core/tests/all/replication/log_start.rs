@@ -1,6 +1,6 @@
 //! The log start offset: DeleteRecords, retention, and how followers keep up with it.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, Offset};
 use kraftscope_core::node::{Loss, Outcome, Timer};

@@ -1,6 +1,6 @@
 //! How metadata changes create leaders and followers, and the metadata that clients receive.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, NodeList, Offset, PartitionEpoch, Text};
 use kraftscope_core::node::{Effect, Out, Timer};

@@ -1,6 +1,6 @@
 //! Produce: acks, errors, and the purgatory for requests that wait for the ISR.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, NodeList, Offset, TopicId, TopicPartition};
 use kraftscope_core::node::Timer;

@@ -1,6 +1,6 @@
 //! The events that do and do not complete a parked fetch.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeList, TopicId, TopicPartition};
 use kraftscope_core::node::Timer;

@@ -1,6 +1,6 @@
 //! One replica in two Raft groups (kafkaraft). The test acts as the other members and the consumer.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, ReadMode, Settings};
 use kraftscope_core::id::{CallId, LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::mode::ReplicationPlane;

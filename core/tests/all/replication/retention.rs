@@ -1,6 +1,6 @@
 //! Segment rolling and retention.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{Offset, TopicId};
 use kraftscope_core::node::{Loss, Timer};

@@ -1,7 +1,7 @@
 //! How followers truncate their logs, and what releases before 2.7 got wrong. The bugs themselves are case files in
 //! `core/tests/scenarios/bugs/`.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, NodeList, Offset};
 use kraftscope_core::node::Timer;

@@ -1,6 +1,6 @@
 //! The high watermark: what holds it back, when it advances, and when it must not.
 
-use super::lab::*;
+use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{BrokerEpoch, NodeList, Offset};
 use kraftscope_core::node::Timer;

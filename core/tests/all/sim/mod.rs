@@ -1,13 +1,13 @@
 //! Whole clusters driven by the simulator: the behaviour that a user sees and measures in the UI.
 
 mod acks;
+mod default_cluster;
 mod external;
 mod faults;
 mod limits;
-mod mistakes;
-mod opening;
+mod random_faults;
+mod recordings;
+mod scenario_errors;
 mod snapshots;
-mod storm;
-mod texts;
 mod timing;
 mod voters;

@@ -2,12 +2,12 @@
 //! the old rules are covered by the case files `bugs/b34` to `bugs/b38`.
 
 use crate::cluster::{Calm, Watched, genesis, play, quorum};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, ReplicaKey};
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::{HaltReason, Note};
+use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::{Count, truth};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::Action;

@@ -8,9 +8,9 @@
 //! - a consumer that requests its starting offset from a leader whose high watermark cannot reach the current epoch.
 
 use super::{Goal, UnmetGoal, broker, leader_for_clients, takes_writes};
+use crate::deadlines::LivenessDeadlines;
 use crate::heal::Core;
 use crate::history::is_internal;
-use crate::patience::LivenessDeadlines;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::client::membership::{Membership, Phase};
 use kraftscope_core::client::producer::Producer;
@@ -185,7 +185,7 @@ pub(super) fn is_hw_stalled(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::act;
+    use crate::support::act;
     use kraftscope_core::config::Settings;
     use kraftscope_core::id::{NodeList, Text};
     use kraftscope_core::node::{Command, Loss};

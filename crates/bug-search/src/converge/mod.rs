@@ -12,8 +12,8 @@
 mod clients;
 mod rafts;
 
+use crate::deadlines::LivenessDeadlines;
 use crate::heal::Core;
-use crate::patience::LivenessDeadlines;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::metadata::image::Image;
 use kraftscope_core::metadata::lifecycle::BrokerState;
@@ -54,7 +54,7 @@ promises! {
 }
 
 impl Goal {
-    /// How long this goal may stay unreached without any progress ([`crate::patience`]).
+    /// How long this goal may stay unreached without any progress ([`crate::deadlines`]).
     pub fn limit(self, sim: &Sim) -> Span {
         let settings = &sim.world().genesis.settings;
         let quorum = Span::secs(60);

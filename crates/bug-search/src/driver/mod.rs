@@ -16,8 +16,8 @@ mod tolerance;
 mod voters;
 
 use crate::fault::Fault;
-use crate::luck::SearchRng;
 use crate::plan::FaultPlan;
+use crate::rng::SearchRng;
 use crate::script::Act;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::MetadataPlane;

@@ -75,7 +75,7 @@ impl Tolerance {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::aged;
+    use crate::support::aged;
     use kraftscope_core::mode::Mode;
     use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;

@@ -75,9 +75,9 @@ fn other_voters_are_intact(sim: &Sim, id: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::aged;
     use crate::plan::FaultPlan;
     use crate::preset::Preset;
+    use crate::support::aged;
     use crate::swarm::draw;
     use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;

@@ -3,8 +3,8 @@
 //! The fuzzer samples runs; this module explores all of them within given bounds: every message order, every timer that
 //! can fire and every crash. A [`world`] is a few nodes and the actions that can be performed on them. [`quorum`] is
 //! the world of the metadata quorum, [`cluster`] is one partition on complete processes, and [`depths`] lists the
-//! historical bugs they find. States are compared in canonical form ([`essence`]), symmetric nodes are interchangeable,
-//! and each node transition is computed only once ([`board`], [`walk`], [`network`]). The search algorithm comes from
+//! historical bugs they find. States are compared in canonical form ([`canonical`]), symmetric nodes are interchangeable,
+//! and each node transition is computed only once ([`global_state`], [`walk`], [`network`]). The search algorithm comes from
 //! `kraftscope_models`. Every counterexample is replayed in the simulator ([`report`]), whose checker has the final
 //! say.
 //!
@@ -12,10 +12,10 @@
 //! each world declares which of its [`report::Playable::WITNESSES`] must be reached, because a search that never elects
 //! a leader proves nothing.
 
-pub mod board;
+pub mod canonical;
 pub mod cluster;
 pub mod depths;
-pub mod essence;
+pub mod global_state;
 mod network;
 pub mod quorum;
 mod replay;
@@ -25,3 +25,6 @@ pub mod walk;
 pub mod world;
 
 pub use replay::Played;
+
+#[allow(deprecated)]
+pub use crate::deprecated::explore::{board, essence};

@@ -1,6 +1,6 @@
 //! Applies a node's step to a board: sends its messages and cleans up the requests it has abandoned.
 
-use super::board::{GlobalState, TooManyMessages};
+use super::global_state::{GlobalState, TooManyMessages};
 use super::tables::{InFlight, Key, Outcome, Outgoing, Tables};
 use super::walk::Walk;
 use super::world::{CHANNELS, Channel, NodeIndex, World};

@@ -4,8 +4,8 @@
 //! message arrives on its own, and timers that would fire are postponed. Only the nodes' random choices are
 //! uncontrolled, so seeds are tried until the simulator's nodes end up in the same states as the world's.
 
-use super::board::GlobalState;
-use super::essence::{Names, essence};
+use super::canonical::{Names, essence};
+use super::global_state::GlobalState;
 use super::walk::{Move, Walk};
 use super::world::{NodeIndex, World};
 use kraftscope_core::check::InvariantId;

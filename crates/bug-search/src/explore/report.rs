@@ -1,6 +1,6 @@
 //! The results of a search: statistics, violations with their counterexamples, and witness coverage.
 
-use super::board::GlobalState;
+use super::global_state::GlobalState;
 use super::replay::Played;
 use super::walk::{Move, Walk};
 use super::world::World;

@@ -1,14 +1,14 @@
 //! Interning tables for node states, messages and ghost states, and a cache of node transitions.
 //!
-//! States with the same canonical hash get the same ID ([`super::essence`]), and the first one found represents them
+//! States with the same canonical hash get the same ID ([`super::canonical`]), and the first one found represents them
 //! all.
 
-use super::essence::{Names, essence};
+use super::canonical::{Names, essence};
 use super::world::{CHANNELS, Channel, Facts, Input, MAX_NODES, NodeIndex, World};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::id::{Correlation, NodeId};
 use kraftscope_core::node::{Effect, Out, Timer};
 use kraftscope_core::note::Note;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::wire::Message;
 use kraftscope_models::seen::fold;
 use std::collections::HashMap;
@@ -72,7 +72,7 @@ pub(super) struct NodeState<N> {
 pub(super) struct InFlight {
     pub(super) from: NodeIndex,
     pub(super) to: NodeIndex,
-    /// The request number; see [`super::board`].
+    /// The request number; see [`super::global_state`].
     pub(super) number: u8,
     pub(super) channel: Channel,
     pub(super) eager: bool,

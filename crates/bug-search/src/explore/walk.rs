@@ -1,6 +1,6 @@
 //! Adapts a world to the explorer's [`Model`] trait: enumerates the moves on a board and the boards they lead to.
 
-use super::board::GlobalState;
+use super::global_state::GlobalState;
 use super::tables::{Key, Tables};
 use super::world::{
     CHANNELS, Channel, Choice, EARLY_TIMERS, LOSSES, MAX_NODES, MayFire, NodeIndex, Prelude, World,

@@ -1,11 +1,11 @@
 //! A world: a few nodes running the real protocol code, and the actions that can be performed on them besides messages
 //! and timers.
 //!
-//! The explorer ([`super::board`]) owns the network, the timers and the budgets. A world defines its nodes, how they
+//! The explorer ([`super::global_state`]) owns the network, the timers and the budgets. A world defines its nodes, how they
 //! handle inputs, and the invariants. Time is not modelled: the world chooses the time of each input, so states never
 //! differ by time alone.
 
-use super::essence::{Names, Rules};
+use super::canonical::{Names, Rules};
 use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{Correlation, NodeId, Offset};
 use kraftscope_core::log::Log;

@@ -13,9 +13,9 @@
 //! restarted leader has forgotten (its snapshot keeps one batch per producer). Batches acknowledged earlier, or first
 //! sent in the new epoch, appear exactly once.
 
-use super::ends::{FinalLog, PartitionEnd, Reader};
+use super::final_state::{FinalLog, PartitionEnd, Reader};
+use super::invariants::is_before_append;
 use super::position::{ANY_OFFSET, Position};
-use super::promise::is_before_append;
 use super::{BatchKey, ClientInvariant, Entry, History, HistoryEvent, WrittenRecord};
 use kraftscope_core::config::Acks;
 use kraftscope_core::gaps::Gaps;

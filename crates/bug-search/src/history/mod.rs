@@ -8,16 +8,16 @@
 //! Source: `jepsen.tests.kafka`; Kafka's `replication_test.py` (acked is a subset of consumed).
 //! Left out: transactions, groups; records sent with acks=0, which have no guarantees.
 
-mod ends;
+mod final_state;
+mod invariants;
 mod judge;
 mod position;
-mod promise;
 mod recorder;
 
-pub(crate) use ends::is_internal;
-pub use ends::{FinalLog, PartitionEnd, Reader, ends, readers};
+pub(crate) use final_state::is_internal;
+pub use final_state::{FinalLog, PartitionEnd, Reader, ends, readers};
+pub use invariants::ClientInvariant;
 pub use judge::{Broken, judge};
-pub use promise::ClientInvariant;
 
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicPartition};

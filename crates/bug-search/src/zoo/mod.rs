@@ -9,10 +9,10 @@
 //! generated from presets.
 
 mod bugs;
-mod ground;
+mod profile;
 
 pub use bugs::BUGS;
-pub use ground::SearchProfile;
+pub use profile::SearchProfile;
 
 use crate::hunt::Found;
 use crate::plan::FaultPlan;

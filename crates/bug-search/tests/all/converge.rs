@@ -1,7 +1,7 @@
 //! Checks that each liveness goal is reported until it is reached. An idle cluster has reached them all, and each test
 //! breaks one.
 
-use crate::lab::{act, aged, pass};
+use crate::support::{act, aged, pass};
 use kraftscope_core::id::{NodeId, PacketId, Text, TopicId, TopicPartition};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
@@ -14,8 +14,8 @@ use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Message;
 use kraftscope_search::converge::{Goal, missing};
+use kraftscope_search::deadlines::LivenessDeadlines;
 use kraftscope_search::heal::Core;
-use kraftscope_search::patience::LivenessDeadlines;
 use kraftscope_search::script::Act;
 
 const LEADER: NodeId = NodeId::broker(1);

@@ -2,7 +2,7 @@
 
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_models::seen::OutOfMemory;
-use kraftscope_search::explore::board::TooManyMessages;
+use kraftscope_search::explore::global_state::TooManyMessages;
 use kraftscope_search::refine::Mismatch;
 use std::error::Error;
 

@@ -1,6 +1,6 @@
 //! Checks which nodes are healed, and the cases in which a healed cluster needs manual intervention.
 
-use crate::lab::{act, aged, pass};
+use crate::support::{act, aged, pass};
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicId};
@@ -15,7 +15,7 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
 use kraftscope_search::heal::Core;
-use kraftscope_search::luck::SearchRng;
+use kraftscope_search::rng::SearchRng;
 use kraftscope_search::script::Act;
 
 const FIRST: NodeId = NodeId::controller(1);

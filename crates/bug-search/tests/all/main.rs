@@ -8,7 +8,7 @@ mod errors;
 mod faults;
 mod heal;
 mod history;
-mod lab;
 mod quorum_explore;
 mod refine;
+mod support;
 mod zoo;

@@ -3,7 +3,7 @@ use kraftscope_core::check::InvariantId;
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::History;
 use kraftscope_models::explore::{Explorer, Limits, Model};
-use kraftscope_search::explore::board::GlobalState;
+use kraftscope_search::explore::global_state::GlobalState;
 use kraftscope_search::explore::quorum::{Bounds, QuorumWorld};
 use kraftscope_search::explore::report::Report;
 use kraftscope_search::explore::walk::{Move, Walk};

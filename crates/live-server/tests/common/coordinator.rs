@@ -1,6 +1,6 @@
 //! Finds the coordinator of a group or a transactional id.
 
-use crate::asking::{Client, wait_for, word};
+use crate::client::{Client, wait_for, word};
 use kafka_protocol::messages::{ApiKey, FindCoordinatorRequest, FindCoordinatorResponse};
 use std::net::{SocketAddr, TcpStream};
 

@@ -1,12 +1,12 @@
 //! Tests of the film: beats, their captions and their frames, for lessons and for runs with random faults.
 
+mod accuracy;
 mod checks;
 mod limits;
 mod runs;
 mod search;
 mod stories;
 mod text;
-mod truth;
 
 use checks::Findings;
 use kraftscope_core::beats::{Position, Subject};

@@ -1,9 +1,9 @@
 //! The runs that the tests look at.
 
 use kraftscope_core::beats::{self, Beat, Position, Subject};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
+use kraftscope_core::rng::Rng;
 use kraftscope_tutorials::Lesson;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption};

@@ -6,10 +6,10 @@
 //! Source: `GroupMetadataManager.replay`, `onLoaded`; `OffsetMetadataManager.replay`.
 
 use crate::config::Settings;
-use crate::group::ages::{OffsetTimestamps, Readers};
 use crate::group::assign::Catalogue;
 use crate::group::classic::{self, ClassicGroup, State};
 use crate::group::consumer::ConsumerGroup;
+use crate::group::offset_expiration::{OffsetTimestamps, Readers};
 use crate::group::offsets::Offsets;
 use crate::group::reconcile::{self, MemberState};
 use crate::group::record::{GroupRecord, Kind, joined, parted};

@@ -3,7 +3,7 @@
 //! The list repeats what the partitions' ghost states know, but is contiguous in memory. It is compared with the broker
 //! after each of its steps.
 
-use super::copy::{ObservedRole, ReplicaSummary};
+use super::replica::{ObservedRole, ReplicaSummary};
 use crate::world::Slot;
 use kraftscope_protocol::id::{Offset, TopicPartition};
 use kraftscope_protocol::replication::{Partition, ReplicaLog};

@@ -2,8 +2,8 @@
 
 use super::super::findings::VoidReason;
 use super::super::logs::LogGhost;
-use super::copy::{ReplicaSummary, replica_log};
 use super::hosted::HostedReplica;
+use super::replica::{ReplicaSummary, replica_log};
 use super::truth::Incarnations;
 use crate::world::World;
 use alloc::sync::Arc;

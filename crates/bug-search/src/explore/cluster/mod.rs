@@ -16,7 +16,7 @@
 //! Left out: more than one partition, consumers, idempotence, controlled shutdown, unclean elections, reassignment,
 //! voter changes.
 
-mod essence;
+mod canonical;
 mod member;
 mod policy;
 mod replay;
@@ -24,8 +24,8 @@ mod rules;
 
 pub use member::{Act, Member};
 
-use super::board::GlobalState;
-use super::essence::{Names, Rules};
+use super::canonical::{Names, Rules};
+use super::global_state::GlobalState;
 use super::replay::Played;
 use super::report::Playable;
 use super::walk::{Move, Walk};
@@ -225,15 +225,15 @@ impl World for ClusterWorld {
         let bounds = &self.bounds;
         let history = bounds.controllers > 1
             || (bounds.lossy_crashes > 0 && !self.settings().features.flush_before_ack);
-        essence::of(member, names, history)
+        canonical::of(member, names, history)
     }
 
     fn ghost_essence(&self, ghost: &Ghost, names: &Names) -> u64 {
-        super::essence::essence(ghost, essence::rules, names)
+        super::canonical::essence(ghost, canonical::rules, names)
     }
 
     fn message_rules(&self) -> Rules {
-        essence::rules
+        canonical::rules
     }
 
     fn channel(&self, message: &Message) -> Channel {

@@ -5,8 +5,8 @@
 //! must write to.
 
 use super::member::{Act, Member, PACE};
-use super::{ClusterWorld, essence};
-use crate::explore::board::GlobalState;
+use super::{ClusterWorld, canonical};
+use crate::explore::global_state::GlobalState;
 use crate::explore::replay::{Path, Played, Replay, ReplayDiverged, controllers, parking_timers};
 use crate::explore::walk::Walk;
 use crate::explore::world::{NodeIndex, World};
@@ -150,9 +150,9 @@ fn agrees(walk: &Walk<ClusterWorld>, board: &GlobalState, replay: &Replay) -> Re
     let world = replay.history.sim().world();
     let alike =
         |(place, &id): (usize, &NodeId)| match (walk.node(board, place as NodeIndex), world.process(id)) {
-            (mine, Some(theirs)) => {
-                mine.process().is_some_and(|mine| essence::of_process(mine) == essence::of_process(theirs))
-            }
+            (mine, Some(theirs)) => mine
+                .process()
+                .is_some_and(|mine| canonical::of_process(mine) == canonical::of_process(theirs)),
             (mine, None) => mine.process().is_none(),
         };
     walk.world().ids().iter().enumerate().all(alike).then_some(()).ok_or(ReplayDiverged)

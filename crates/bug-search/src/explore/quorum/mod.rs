@@ -9,15 +9,15 @@
 //!
 //! Left out: the active controller, observers, voter changes, snapshots, resignation on demand.
 
-pub(super) mod essence;
+pub(super) mod canonical;
 mod replay;
 mod rules;
 mod voter;
 
 pub use voter::{Act, Voter};
 
-use super::board::GlobalState;
-use super::essence::{Names, Rules};
+use super::canonical::{Names, Rules};
+use super::global_state::GlobalState;
 use super::replay::Played;
 use super::report::Playable;
 use super::walk::{Move, Walk};
@@ -167,15 +167,15 @@ impl World for QuorumWorld {
     }
 
     fn essence(&self, voter: &Voter, names: &Names) -> u64 {
-        essence::of(voter, &self.ids, names)
+        canonical::of(voter, &self.ids, names)
     }
 
     fn ghost_essence(&self, ghost: &Ghost, names: &Names) -> u64 {
-        super::essence::essence(ghost, essence::rules, names)
+        super::canonical::essence(ghost, canonical::rules, names)
     }
 
     fn message_rules(&self) -> Rules {
-        essence::rules
+        canonical::rules
     }
 
     fn facts(&self, voter: &Voter) -> Facts {

@@ -1,8 +1,8 @@
 //! Replays a path from the quorum world in the simulator, using controllers and no brokers.
 
-use super::{Act, QuorumWorld, essence};
-use crate::explore::board::GlobalState;
-use crate::explore::essence::Names;
+use super::{Act, QuorumWorld, canonical};
+use crate::explore::canonical::Names;
+use crate::explore::global_state::GlobalState;
 use crate::explore::replay::{Path, Played, Replay, ReplayDiverged, controllers, parking_timers};
 use crate::explore::walk::Walk;
 use crate::explore::world::{NodeIndex, World};
@@ -57,7 +57,7 @@ fn agrees(walk: &Walk<QuorumWorld>, board: &GlobalState, replay: &Replay) -> boo
     ids.iter().enumerate().all(|(place, &id)| {
         let mine = walk.node(board, place as NodeIndex);
         let theirs = world.process(id).and_then(|process| process.quorum());
-        let essence = |quorum| essence::of_quorum(quorum, ids, &names);
+        let essence = |quorum| canonical::of_quorum(quorum, ids, &names);
         mine.quorum().map(essence) == theirs.map(essence)
     })
 }

@@ -2,11 +2,11 @@
 //!
 //! Invariant: a seed gives the same results natively and in WebAssembly, because only integers are used.
 
-use kraftscope_core::dice::Rng;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
 
 #[allow(deprecated)]
-pub use crate::deprecated::luck::Luck;
+pub use crate::deprecated::rng::Luck;
 
 /// A stream of random choices.
 #[derive(Clone, Copy, Debug)]

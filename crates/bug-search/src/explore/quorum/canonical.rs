@@ -1,7 +1,7 @@
 //! The canonical state of a voter.
 
 use super::voter::Voter;
-use crate::explore::essence::{FieldRule, Names, essence};
+use crate::explore::canonical::{FieldRule, Names, essence};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::kraft::connection::ConnectionState;

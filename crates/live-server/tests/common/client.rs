@@ -1,22 +1,22 @@
 //! A minimal test client that supports every version the protocol library can encode.
 
-#[path = "patience.rs"]
-mod patience;
 #[path = "replay.rs"]
 mod replay;
+#[path = "timeouts.rs"]
+mod timeouts;
 
-pub(crate) use patience::wait_for;
 pub(crate) use replay::assert_replays;
+pub(crate) use timeouts::wait_for;
 
 use bytes::{Buf, Bytes, BytesMut};
 use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
 use kafka_protocol::messages::{ApiKey, MetadataRequest, MetadataResponse, TopicName};
 use kafka_protocol::protocol::{Decodable, Encodable, StrBytes};
 use kraftscope_live::Live;
-use patience::PATIENCE;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
+use timeouts::PATIENCE;
 
 /// Starts this cluster on free ports.
 pub(crate) fn start(text: &str) -> (Live, Vec<SocketAddr>) {

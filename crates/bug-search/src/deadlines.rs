@@ -21,7 +21,7 @@ use kraftscope_core::time::{Span, Time};
 use std::collections::{BTreeMap, VecDeque};
 
 #[allow(deprecated)]
-pub use crate::deprecated::patience::Patience;
+pub use crate::deprecated::deadlines::Patience;
 
 /// The number of stages in which goals are reached: quorum, brokers, partitions, clients.
 const STAGES: usize = 4;
@@ -236,7 +236,7 @@ fn partition_backlog(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{act, aged, pass};
+    use crate::support::{act, aged, pass};
     use kraftscope_core::node::Loss;
     use kraftscope_core::replication::FollowerState;
     use kraftscope_core::sim::action::Action;

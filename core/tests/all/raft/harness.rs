@@ -1,10 +1,10 @@
 //! A manually driven Raft group: messages wait in a list until the test delivers or drops them.
 
-use kraftscope_core::dice::Rng;
 use kraftscope_core::id::{LeaderEpoch, NodeId, NodeList, Offset};
 use kraftscope_core::node::Loss;
 use kraftscope_core::raft::{RaftDisk, RaftEvent, RaftGroup, RaftOptions, RaftOut, RaftRecord, RaftStorage};
 use kraftscope_core::record::Entry;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::RaftMessage;
 use std::collections::BTreeMap;

@@ -144,7 +144,7 @@ fn final_log(sim: &Sim, id: TopicPartition, leader: NodeId) -> Option<FinalLog> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{act, aged, pass};
+    use crate::support::{act, aged, pass};
     use kraftscope_core::mode::Mode;
     use kraftscope_core::node::Loss;
     use kraftscope_core::sim::action::Action;

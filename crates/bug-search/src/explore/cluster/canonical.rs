@@ -1,8 +1,8 @@
 //! The canonical state of a cluster member.
 
 use super::member::Member;
-use crate::explore::essence::{FieldRule, Names, essence};
-use crate::explore::quorum::essence as quorum_essence;
+use crate::explore::canonical::{FieldRule, Names, essence};
+use crate::explore::quorum::canonical as quorum_state;
 use kraftscope_core::id::Offset;
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::log::Log;
@@ -85,5 +85,5 @@ fn metadata_log(member: &Member) -> (&Log<MetadataRecord>, Offset) {
 }
 
 fn connections(quorum: &Quorum) -> u64 {
-    quorum_essence::connections(quorum, quorum.voters().ids().as_slice(), &Names::identity())
+    quorum_state::connections(quorum, quorum.voters().ids().as_slice(), &Names::identity())
 }

@@ -1,4 +1,4 @@
-//! The opening cluster runs, is deterministic, and can be paused.
+//! The default cluster runs, is deterministic, and can be paused.
 
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};

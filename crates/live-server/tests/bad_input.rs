@@ -6,8 +6,8 @@
 
 #[path = "common/cluster.rs"]
 mod cluster;
-#[path = "common/patience.rs"]
-mod patience;
+#[path = "common/timeouts.rs"]
+mod timeouts;
 
 use bytes::Bytes;
 use cluster::{QUICK, assert_replays, live};
@@ -16,13 +16,13 @@ use kafka_protocol::messages::{ApiKey, ApiVersionsResponse};
 use kafka_protocol::protocol::Decodable;
 use kraftscope_core::scenario::MAX_TEXT_BYTES;
 use kraftscope_live::Notification;
-use patience::wait_for;
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
+use timeouts::wait_for;
 
 /// The number of clients per cluster. Each sends up to 12 requests.
 const CLIENTS_PER_CLUSTER: usize = 600;

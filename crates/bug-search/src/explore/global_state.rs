@@ -12,7 +12,6 @@
 
 use super::world::{BUDGETS, Channel, MAX_NODES, NodeIndex};
 use std::fmt;
-use std::fmt;
 
 #[allow(deprecated)]
 pub use crate::deprecated::explore::{Board, MOST_MESSAGES};

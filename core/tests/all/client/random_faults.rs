@@ -1,12 +1,12 @@
 //! Clients under random faults never loop at one instant and never lose track of a record.
 
 use super::consumer::consumer;
-use super::desk::{Desk, broker, cluster, entry, hint, orders, text};
+use super::harness::{Desk, broker, cluster, entry, hint, orders, text};
 use super::producer::{producer, send};
 use kraftscope_core::client::{Consumer, Producer, ProducerSpec};
 use kraftscope_core::config::{Acks, Settings};
-use kraftscope_core::dice::Rng;
 use kraftscope_core::node::Input;
+use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::{ErrorCode, Message};
 
@@ -47,7 +47,7 @@ fn harsh(dice: &mut Rng) -> Settings {
 }
 
 /// Makes a random change to the cluster.
-fn shake<C: super::desk::Client>(desk: &mut Desk<C>, epoch: &mut u32, dice: &mut Rng) {
+fn shake<C: super::harness::Client>(desk: &mut Desk<C>, epoch: &mut u32, dice: &mut Rng) {
     let number = 1 + dice.below(3) as u16;
     match dice.below(6) {
         0 => {
