@@ -104,13 +104,13 @@ impl Watched {
         &mut self,
         span: Span,
         pauses: RangeInclusive<Span>,
-        dice: &mut Rng,
+        rng: &mut Rng,
         deed: impl Fn(&Sim, &mut Rng) -> Option<Action>,
     ) {
         let end = self.sim.now() + span;
         while self.sim.now() < end {
-            self.run(dice.within(&pauses));
-            if let Some(action) = deed(&self.sim, dice) {
+            self.run(rng.within(&pauses));
+            if let Some(action) = deed(&self.sim, rng) {
                 self.maybe_act(action);
             }
         }

@@ -23,9 +23,9 @@
 //! explore exhaustively, so their exact state counts serve as a test oracle: a mistake in a rule or in the explorer
 //! changes the count. They are also the reference against which the simulator's protocol code is checked, step by step.
 //!
-//! Reading order: [`spec`] (models and sizes), [`replicas`] (the state interface), [`rules`] (transitions), [`invariants`]
-//! (invariants), [`packed`] (the state in 40 bytes), [`partition`] and [`async_isr`] (the models), [`explore`]
-//! (breadth-first search, using [`seen`]), [`words`] (formatting), [`run`].
+//! Reading order: [`spec`] (models and sizes), [`replicas`] (the state interface), [`rules`] (transitions),
+//! [`invariants`] (invariants), [`packed`] (the state in 40 bytes), [`partition`] and [`async_isr`] (the models),
+//! [`explore`] (breadth-first search, using [`seen`]), [`words`] (formatting), [`run`].
 //!
 //! The models deliberately ignore time, messages and disks, and do not depend on `kraftscope-core`.
 //!

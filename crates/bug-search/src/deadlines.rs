@@ -52,7 +52,7 @@ pub struct LivenessDeadlines {
     /// The committed metadata end offset at each recent check.
     ends: VecDeque<(Time, Offset)>,
     /// When each topic's `min.insync.replicas` was last set.
-    minimums: BTreeMap<TopicId, Time>,
+    min_isr_set_at: BTreeMap<TopicId, Time>,
 }
 
 /// A backlog of records to replicate or read.
@@ -102,7 +102,7 @@ impl LivenessDeadlines {
                     self.isrs.values_mut().for_each(|seen| seen.expelled.retain(|(id, _)| *id != broker));
                 }
                 Note::TopicConfigured { topic, key: TopicConfig::MinInsyncReplicas, .. } => {
-                    self.minimums.insert(topic, now);
+                    self.min_isr_set_at.insert(topic, now);
                 }
                 _ => {}
             }
@@ -168,7 +168,7 @@ impl LivenessDeadlines {
     /// - The ISR was too small (KIP-966), and `min.insync.replicas` was then lowered.
     pub fn stands_still(&self, id: TopicPartition, leader: &LeaderState, end: Offset, max_lag: Span) -> bool {
         let Some(seen) = self.isrs.get(&id) else { return false };
-        let eased = self.minimums.get(&id.topic).is_some_and(|&when| when >= seen.since);
+        let eased = self.min_isr_set_at.get(&id.topic).is_some_and(|&when| when >= seen.since);
         let waits = leader.followers.iter().any(|follower| {
             let in_time = |then: Time| then + max_lag >= seen.since && then >= seen.expelled_at(follower.id);
             !leader.isr.maximal_contains(follower.id)
@@ -245,11 +245,11 @@ mod tests {
     /// A stable, ten-second-old default cluster whose first partition had brokers 1 to 3 in its ISR.
     fn settled() -> (Sim, TopicPartition, LivenessDeadlines) {
         let sim = aged(Genesis::default(), Span::secs(10));
-        let mut patience = LivenessDeadlines::default();
-        patience.begin(sim.now());
-        patience.look(&sim, &Core::default());
+        let mut deadlines = LivenessDeadlines::default();
+        deadlines.begin(sim.now());
+        deadlines.look(&sim, &Core::default());
         let id = *truth(&sim).expect("a controller is active").partitions.keys().next().expect("a partition");
-        (sim, id, patience)
+        (sim, id, deadlines)
     }
 
     fn everybody(sim: &Sim) -> Core {
@@ -258,95 +258,95 @@ mod tests {
 
     #[test]
     fn a_goal_is_late_when_its_deadline_passes_without_progress() {
-        let (sim, id, mut patience) = settled();
-        assert!(!patience.is_late(Goal::V8, &sim));
-        patience.since[PARTITIONS] = Time::ZERO;
-        assert!(!patience.is_late(Goal::V8, &sim), "ten seconds is within the deadline");
+        let (sim, id, mut deadlines) = settled();
+        assert!(!deadlines.is_late(Goal::V8, &sim));
+        deadlines.since[PARTITIONS] = Time::ZERO;
+        assert!(!deadlines.is_late(Goal::V8, &sim), "ten seconds is within the deadline");
         let mut later = sim.clone();
         pass(&mut later, Span::secs(390));
-        assert!(patience.clone().is_late(Goal::V8, &later));
-        assert!(patience.clone().is_late(Goal::V1, &later));
-        patience.work.entry(id).or_default().copy = Backlog { all: u64::MAX, left: u64::MAX };
-        patience.look(&later, &everybody(&later));
-        assert!(!patience.is_late(Goal::V8, &later), "the backlog has shrunk");
+        assert!(deadlines.clone().is_late(Goal::V8, &later));
+        assert!(deadlines.clone().is_late(Goal::V1, &later));
+        deadlines.work.entry(id).or_default().copy = Backlog { all: u64::MAX, left: u64::MAX };
+        deadlines.look(&later, &everybody(&later));
+        assert!(!deadlines.is_late(Goal::V8, &later), "the backlog has shrunk");
     }
 
     /// With a very slow follower, the backlog seen while there is no leader says nothing about the backlog once the
     /// leader returns.
     #[test]
     fn a_leaderless_partition_does_not_count_as_replicated() {
-        let (sim, id, mut patience) = settled();
+        let (sim, id, mut deadlines) = settled();
         let core = everybody(&sim);
         let leader =
             truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let slow = Backlog { all: u64::MAX, left: 5 };
-        patience.work.entry(id).or_default().copy = slow;
+        deadlines.work.entry(id).or_default().copy = slow;
         let mut away = sim.clone();
         act(&mut away, Action::Crash(leader, Loss::Nothing));
-        patience.look(&away, &core);
-        assert_eq!(patience.work[&id].copy, slow, "the partition's leader is down");
-        patience.look(&sim, &core);
-        assert_eq!(patience.work[&id].copy, Backlog { left: 0, ..slow }, "the followers are caught up");
+        deadlines.look(&away, &core);
+        assert_eq!(deadlines.work[&id].copy, slow, "the partition's leader is down");
+        deadlines.look(&sim, &core);
+        assert_eq!(deadlines.work[&id].copy, Backlog { left: 0, ..slow }, "the followers are caught up");
     }
 
     #[test]
     fn a_broker_must_know_what_was_committed_two_seconds_ago() {
-        let (sim, _, mut patience) = settled();
-        let end = patience.ends[0].1;
-        assert_eq!(patience.known_by_now(sim.now()), None, "the record was only just committed");
+        let (sim, _, mut deadlines) = settled();
+        let end = deadlines.ends[0].1;
+        assert_eq!(deadlines.known_by_now(sim.now()), None, "the record was only just committed");
         let mut later = sim.clone();
         pass(&mut later, MAX_METADATA_DELAY);
-        patience.look(&later, &Core::default());
-        assert_eq!(patience.known_by_now(later.now()), Some(end));
-        patience.begin(later.now());
-        assert_eq!(patience.known_by_now(later.now()), None);
+        deadlines.look(&later, &Core::default());
+        assert_eq!(deadlines.known_by_now(later.now()), Some(end));
+        deadlines.begin(later.now());
+        assert_eq!(deadlines.known_by_now(later.now()), None);
     }
 
     #[test]
     fn reaching_a_goal_restarts_its_deadline() {
-        let (sim, _, mut patience) = settled();
-        patience.since = [Time::ZERO; STAGES];
-        let _ = patience.is_late(Goal::C14, &sim);
-        assert_eq!(patience.since, [sim.now(), sim.now(), sim.now(), Time::ZERO]);
+        let (sim, _, mut deadlines) = settled();
+        deadlines.since = [Time::ZERO; STAGES];
+        let _ = deadlines.is_late(Goal::C14, &sim);
+        assert_eq!(deadlines.since, [sim.now(), sim.now(), sim.now(), Time::ZERO]);
     }
 
     /// Source: `Partition.maybeIncrementLeaderHW`, KAFKA-13091.
     #[test]
     fn a_high_watermark_may_wait_for_a_dead_replica_only_outside_the_isr() {
-        let (sim, id, mut patience) = settled();
+        let (sim, id, mut deadlines) = settled();
         let leader =
             truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
         let mut state =
             found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
         let (end, lag) = (Offset(u64::MAX), Span::secs(30));
-        assert!(!patience.stands_still(id, &state, end, lag), "all replicas are in the ISR");
+        assert!(!deadlines.stands_still(id, &state, end, lag), "all replicas are in the ISR");
         let alone: NodeList = [leader].into_iter().collect();
         state.isr = kraftscope_core::replication::IsrState::Committed { isr: alone };
         assert!(
-            patience.stands_still(id, &state, end, lag),
+            deadlines.stands_still(id, &state, end, lag),
             "the replica left the ISR before the first observation"
         );
         let before = state.followers.iter().map(|follower| follower.id).chain([leader]).collect();
-        let seen = patience.isrs.get_mut(&id).expect("the ISR was observed");
+        let seen = deadlines.isrs.get_mut(&id).expect("the ISR was observed");
         let mut fenced = seen.clone();
         seen.change(before, alone, ChangeReason::AlterPartition, Time(11_000_000));
         fenced.change(before, alone, ChangeReason::Fenced, Time(11_000_000));
         assert!(
-            patience.stands_still(id, &state, end, lag),
+            deadlines.stands_still(id, &state, end, lag),
             "the replica was within the lag limit when it was removed"
         );
         assert!(
-            !patience.stands_still(id, &state, end, Span::millis(100)),
+            !deadlines.stands_still(id, &state, end, Span::millis(100)),
             "the replica exceeded the lag limit"
         );
-        patience.isrs.insert(id, fenced);
-        assert!(!patience.stands_still(id, &state, end, lag), "a leader does not wait for a fenced replica");
+        deadlines.isrs.insert(id, fenced);
+        assert!(!deadlines.stands_still(id, &state, end, lag), "a leader does not wait for a fenced replica");
         let unfenced = |follower: &FollowerState| Note::BrokerUnfenced { broker: follower.id };
         let back: Vec<Note> = state.followers.iter().map(unfenced).collect();
-        patience.hear(&back, Time(12_000_000));
+        deadlines.hear(&back, Time(12_000_000));
         assert!(
-            patience.stands_still(id, &state, end, lag),
+            deadlines.stands_still(id, &state, end, lag),
             "the replica is back and was recently caught up"
         );
     }
@@ -354,7 +354,7 @@ mod tests {
     /// Source: `Partition.maybeIncrementLeaderHW` (KIP-966) is not called when a topic is reconfigured.
     #[test]
     fn a_high_watermark_may_stay_frozen_only_when_the_minimum_was_lowered() {
-        let (sim, id, mut patience) = settled();
+        let (sim, id, mut deadlines) = settled();
         let leader =
             truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
         let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
@@ -362,14 +362,14 @@ mod tests {
             found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
         state.frozen = true;
         let (end, lag) = (Offset(u64::MAX), Span::secs(30));
-        let isr = patience.isrs[&id].isr;
-        let seen = patience.isrs.get_mut(&id).expect("the ISR was observed");
+        let isr = deadlines.isrs[&id].isr;
+        let seen = deadlines.isrs.get_mut(&id).expect("the ISR was observed");
         seen.change(isr, isr, ChangeReason::AlterPartition, Time(11_000_000));
-        assert!(!patience.stands_still(id, &state, end, lag), "the ISR has changed since");
+        assert!(!deadlines.stands_still(id, &state, end, lag), "the ISR has changed since");
         let key = TopicConfig::MinInsyncReplicas;
-        patience.hear(&[Note::TopicConfigured { topic: id.topic, key, value: 1 }], Time(12_000_000));
-        assert!(patience.stands_still(id, &state, end, lag));
+        deadlines.hear(&[Note::TopicConfigured { topic: id.topic, key, value: 1 }], Time(12_000_000));
+        assert!(deadlines.stands_still(id, &state, end, lag));
         state.frozen = false;
-        assert!(!patience.stands_still(id, &state, end, lag), "nothing blocks the high watermark");
+        assert!(!deadlines.stands_still(id, &state, end, lag), "nothing blocks the high watermark");
     }
 }

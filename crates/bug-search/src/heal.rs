@@ -40,17 +40,17 @@ pub struct Core {
 
 impl Core {
     /// Picks a random core for this run.
-    pub fn draw(sim: &Sim, luck: &mut SearchRng) -> Core {
+    pub fn draw(sim: &Sim, rng: &mut SearchRng) -> Core {
         let ids = |kind| sim.world().of_kind(kind).map(|slot| slot.id).collect::<Vec<NodeId>>();
         let (keepers, brokers) = (ids(metadata_node_kind(sim)), ids(NodeKind::Broker));
         let whole = !sim.is_set_up_for_good();
         let majority = majority(keepers.len() as u32) as usize;
-        let whole_quorum = whole || luck.percent(50) || voters_change(sim);
-        let mut members = subset(keepers, majority, whole_quorum, luck);
-        members.extend(subset(brokers, 1, whole || luck.percent(50), luck));
+        let whole_quorum = whole || rng.percent(50) || voters_change(sim);
+        let mut members = subset(keepers, majority, whole_quorum, rng);
+        members.extend(subset(brokers, 1, whole || rng.percent(50), rng));
         members.sort_unstable();
         let servers = sim.world().slots.iter().map(|slot| slot.id).filter(|id| !is_client(*id));
-        let dead = servers.filter(|id| !members.contains(id) && luck.percent(50)).collect();
+        let dead = servers.filter(|id| !members.contains(id) && rng.percent(50)).collect();
         Core { members, dead }
     }
 
@@ -202,13 +202,13 @@ pub(crate) const fn is_client(id: NodeId) -> bool {
 }
 
 /// All of the nodes if `whole` is set, otherwise a random subset of at least `least`.
-fn subset(mut all: Vec<NodeId>, least: usize, whole: bool, luck: &mut SearchRng) -> Vec<NodeId> {
+fn subset(mut all: Vec<NodeId>, least: usize, whole: bool, rng: &mut SearchRng) -> Vec<NodeId> {
     if whole {
         return all;
     }
-    let keep = luck.between(least as u32, all.len() as u32) as usize;
+    let keep = rng.between(least as u32, all.len() as u32) as usize;
     while all.len() > keep {
-        all.swap_remove(luck.below(all.len() as u32) as usize);
+        all.swap_remove(rng.below(all.len() as u32) as usize);
     }
     all
 }

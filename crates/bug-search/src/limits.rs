@@ -23,19 +23,19 @@ const RANGES: [(Limit, u32, u32); 8] = [
 const RECORD_BYTES: u64 = 200;
 
 /// Gives the nodes of one run in eight some limits.
-pub(crate) fn draw(genesis: &mut Genesis, luck: &mut SearchRng) {
-    if luck.between(1, 8) != 1 {
+pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
+    if rng.between(1, 8) != 1 {
         return;
     }
     let bytes = if genesis.settings.has_record_sizes() { RECORD_BYTES } else { 1 };
     for node in limited_nodes(genesis) {
         if Limit::LogDirs.applies_to(node.kind()) {
-            genesis.nodes.set_limit(node, Limit::LogDirs, u64::from(luck.between(2, 3)));
+            genesis.nodes.set_limit(node, Limit::LogDirs, u64::from(rng.between(2, 3)));
         }
         for (limit, least, most) in RANGES.into_iter().filter(|(limit, ..)| limit.applies_to(node.kind())) {
             let unit = if matches!(limit, Limit::RequestTime | Limit::RecordTime) { 1 } else { bytes };
-            if luck.percent(50) {
-                genesis.nodes.set_limit(node, limit, unit * u64::from(luck.between(least, most)));
+            if rng.percent(50) {
+                genesis.nodes.set_limit(node, limit, unit * u64::from(rng.between(least, most)));
             }
         }
     }

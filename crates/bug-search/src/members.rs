@@ -9,23 +9,23 @@ use kraftscope_core::wire::ServerAssignor;
 
 /// Configures the consumers that have a group. Instance ids are unique, and members differ only in the order of their
 /// strategies: after a failover the coordinator rejects a member that lacks the one in use.
-pub(crate) fn draw(genesis: &mut Genesis, luck: &mut SearchRng) {
+pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
     let settings = &genesis.settings;
-    let has_static = luck.percent(35) && !settings.release.is_before(Release::V2_3);
-    let has_assignors = luck.percent(25);
+    let has_static = rng.percent(35) && !settings.release.is_before(Release::V2_3);
+    let has_assignors = rng.percent(25);
     let common = settings.partition_assignment_strategy;
-    let other = luck.pick(&Strategy::ALL).unwrap_or_default();
+    let other = rng.pick(&Strategy::ALL).unwrap_or_default();
     for (index, consumer) in genesis.consumers.iter_mut().filter(|it| it.group.is_some()).enumerate() {
-        if has_static && luck.percent(75) {
+        if has_static && rng.percent(75) {
             consumer.instance = Text::new(&format!("host-{index}"));
         }
         match settings.group_protocol {
             GroupProtocol::Classic if has_assignors && other != common => {
-                let order = if luck.percent(50) { [common, other] } else { [other, common] };
+                let order = if rng.percent(50) { [common, other] } else { [other, common] };
                 consumer.strategies = order.into();
             }
             GroupProtocol::Consumer if has_assignors => {
-                consumer.remote_assignor = luck.pick(&ServerAssignor::ALL)
+                consumer.remote_assignor = rng.pick(&ServerAssignor::ALL)
             }
             GroupProtocol::Classic | GroupProtocol::Consumer => {}
         }

@@ -6,33 +6,33 @@ use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::genesis::Genesis;
 
 /// Configures short segments that are either deleted after a few seconds or compacted.
-pub(crate) fn draw(genesis: &mut Genesis, luck: &mut SearchRng) {
+pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
     let settings = &mut genesis.settings;
-    settings.log_segment_records.0 = luck.pick(&[1, 2, 5, 20]).unwrap_or(5);
-    settings.log_retention_check_interval.0 = luck.pick(&[200, 1000, 3000]).unwrap_or(1000);
-    settings.log_cleaner_backoff.0 = luck.pick(&[100, 1000, 3000]).unwrap_or(1000);
-    if luck.percent(30) {
-        settings.log_roll.0 = luck.between(200, 3000);
+    settings.log_segment_records.0 = rng.pick(&[1, 2, 5, 20]).unwrap_or(5);
+    settings.log_retention_check_interval.0 = rng.pick(&[200, 1000, 3000]).unwrap_or(1000);
+    settings.log_cleaner_backoff.0 = rng.pick(&[100, 1000, 3000]).unwrap_or(1000);
+    if rng.percent(30) {
+        settings.log_roll.0 = rng.between(200, 3000);
     }
     for topic in &mut genesis.topics {
         let mut set = |key, value| topic.logs.set(key, Some(value));
-        let policy = luck.pick(&[0, 1, 1, 2]).unwrap_or(1);
+        let policy = rng.pick(&[0, 1, 1, 2]).unwrap_or(1);
         set(TopicConfig::CleanupPolicy, policy);
-        set(TopicConfig::MinCleanableDirtyRatio, luck.pick(&[0, 10, 50]).unwrap_or(50));
-        set(TopicConfig::DeleteRetentionMs, luck.pick(&[0, 1000, 10_000]).unwrap_or(1000));
-        if luck.percent(30) {
-            let lag = luck.between(100, 5000);
+        set(TopicConfig::MinCleanableDirtyRatio, rng.pick(&[0, 10, 50]).unwrap_or(50));
+        set(TopicConfig::DeleteRetentionMs, rng.pick(&[0, 1000, 10_000]).unwrap_or(1000));
+        if rng.percent(30) {
+            let lag = rng.between(100, 5000);
             set(TopicConfig::MinCompactionLagMs, lag);
             set(TopicConfig::MaxCompactionLagMs, 2 * lag);
         }
-        if policy != 1 && luck.percent(70) {
-            set(TopicConfig::RetentionMs, luck.between(500, 20_000));
+        if policy != 1 && rng.percent(70) {
+            set(TopicConfig::RetentionMs, rng.between(500, 20_000));
         }
-        if policy != 1 && luck.percent(50) {
-            set(TopicConfig::RetentionBytes, luck.between(0, 99));
+        if policy != 1 && rng.percent(50) {
+            set(TopicConfig::RetentionBytes, rng.between(0, 99));
         }
     }
     for producer in &mut genesis.producers {
-        producer.keys = luck.pick(&[1, 3, 10]).unwrap_or(3);
+        producer.keys = rng.pick(&[1, 3, 10]).unwrap_or(3);
     }
 }

@@ -83,9 +83,9 @@ mod tests {
 
     #[test]
     fn a_weight_of_zero_is_never_drawn() {
-        let mut luck = SearchRng::stream(1, 1);
-        assert!((0..200).all(|_| luck.weighted(&[('a', 0), ('b', 3), ('c', 0)]) == Some('b')));
-        assert_eq!(luck.weighted::<char>(&[('a', 0)]), None);
-        assert_eq!(luck.pick::<char>(&[]), None);
+        let mut rng = SearchRng::stream(1, 1);
+        assert!((0..200).all(|_| rng.weighted(&[('a', 0), ('b', 3), ('c', 0)]) == Some('b')));
+        assert_eq!(rng.weighted::<char>(&[('a', 0)]), None);
+        assert_eq!(rng.pick::<char>(&[]), None);
     }
 }

@@ -47,7 +47,7 @@ pub struct Ending {
 #[derive(Clone, Debug)]
 enum Source {
     Chance(Driver),
-    Script { deeds: Vec<ScriptedAction>, next: usize, ending: Ending },
+    Script { actions: Vec<ScriptedAction>, next: usize, ending: Ending },
 }
 
 /// The phase of a run.
@@ -65,8 +65,8 @@ pub struct Run {
     source: Source,
     phase: Phase,
     core: Core,
-    patience: LivenessDeadlines,
-    luck: SearchRng,
+    deadlines: LivenessDeadlines,
+    rng: SearchRng,
     /// The actions performed during the storm.
     script: Vec<ScriptedAction>,
     /// Every action performed, with its event.
@@ -98,16 +98,20 @@ impl Run {
     /// # Errors
     /// If the genesis does not describe a valid cluster.
     pub fn new(genesis: Genesis, plan: FaultPlan) -> Result<Run, GenesisError> {
-        let (luck, refines) = (SearchRng::stream(plan.seed, 103), plan.refines);
-        Run::from(genesis, luck, Source::Chance(Driver::new(plan))).map(|run| run.refining(refines))
+        let (rng, refines) = (SearchRng::stream(plan.seed, 103), plan.refines);
+        Run::from(genesis, rng, Source::Chance(Driver::new(plan))).map(|run| run.refining(refines))
     }
 
     /// Creates a run of this cluster that follows a script.
     ///
     /// # Errors
     /// If the genesis does not describe a valid cluster.
-    pub fn replay(genesis: Genesis, deeds: Vec<ScriptedAction>, ending: Ending) -> Result<Run, GenesisError> {
-        Run::from(genesis, SearchRng::stream(0, 103), Source::Script { deeds, next: 0, ending })
+    pub fn replay(
+        genesis: Genesis,
+        actions: Vec<ScriptedAction>,
+        ending: Ending,
+    ) -> Result<Run, GenesisError> {
+        Run::from(genesis, SearchRng::stream(0, 103), Source::Script { actions, next: 0, ending })
     }
 
     /// Runs a generated cluster and fault plan to completion.
@@ -118,7 +122,7 @@ impl Run {
         Run::new(genesis, plan).map(Run::finished)
     }
 
-    fn from(genesis: Genesis, luck: SearchRng, source: Source) -> Result<Run, GenesisError> {
+    fn from(genesis: Genesis, rng: SearchRng, source: Source) -> Result<Run, GenesisError> {
         let groups = genesis.mode.replication() == ReplicationPlane::Raft;
         let validates = genesis.settings.features.consumer_detects_truncation;
         Ok(Run {
@@ -126,8 +130,8 @@ impl Run {
             source,
             phase: Phase::Storm,
             core: Core::default(),
-            patience: LivenessDeadlines::default(),
-            luck,
+            deadlines: LivenessDeadlines::default(),
+            rng,
             script: Vec::new(),
             done: Vec::new(),
             ending: None,
@@ -290,7 +294,7 @@ impl Run {
             return;
         }
         self.tally.note(&self.step.notes);
-        self.patience.hear(&self.step.notes, now);
+        self.deadlines.hear(&self.step.notes, now);
         self.history.see(&self.sim, &self.step);
         let Some(checker) = self.sim.checker() else { return };
         if checker.broken_count() > self.broken {
@@ -329,14 +333,14 @@ impl Run {
             return;
         }
         loop {
-            let Source::Script { deeds, next, ending } = &mut self.source else { return };
-            let deed = deeds.get(*next).copied();
-            let moment = deed.map_or((ending.time, ending.nth), |deed| (deed.time, deed.nth));
+            let Source::Script { actions, next, ending } = &mut self.source else { return };
+            let scripted = actions.get(*next).copied();
+            let moment = scripted.map_or((ending.time, ending.nth), |scripted| (scripted.time, scripted.nth));
             let here = moment <= self.instant;
             if !here && self.sim.next_due().is_some_and(|due| due <= moment.0) {
                 return;
             }
-            match deed {
+            match scripted {
                 Some(ScriptedAction { act, .. }) => {
                     *next += 1;
                     self.do_at(moment.0, act);
@@ -358,7 +362,7 @@ impl Run {
         let over = self.sim.event().0 >= driver.plan().events;
         self.perform();
         if over && self.phase == Phase::Storm {
-            let core = Core::draw(&self.sim, &mut self.luck);
+            let core = Core::draw(&self.sim, &mut self.rng);
             self.end_storm(Some(core));
         }
     }
@@ -374,7 +378,7 @@ impl Run {
         core.heal(&self.sim, &mut self.acts);
         self.core = core;
         let now = self.sim.now();
-        self.patience.begin(now);
+        self.deadlines.begin(now);
         self.phase = Phase::Calm { looked: now, probed: false };
         self.perform();
     }
@@ -387,18 +391,18 @@ impl Run {
         self.phase = Phase::Calm { looked: now, probed };
         // A broker exits on its own if it cannot register in time.
         self.core.raise(&self.sim, &mut self.acts);
-        self.patience.look(&self.sim, &self.core);
-        match converge::missing(&self.sim, &self.core, &self.patience) {
+        self.deadlines.look(&self.sim, &self.core);
+        match converge::missing(&self.sim, &self.core, &self.deadlines) {
             None if probed => {
                 self.settled = true;
                 self.phase = Phase::Over;
             }
             None => {
                 self.probe();
-                self.patience.begin(now);
+                self.deadlines.begin(now);
                 self.phase = Phase::Calm { looked: now, probed: true };
             }
-            Some(missing) if self.patience.is_late(missing.goal, &self.sim) => {
+            Some(missing) if self.deadlines.is_late(missing.goal, &self.sim) => {
                 self.violation = self.violation.or(Some(Violation::of_goal(&self.sim, &missing)));
                 self.phase = Phase::Over;
             }

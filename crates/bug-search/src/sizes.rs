@@ -9,12 +9,12 @@ use kraftscope_core::sizes::BATCH_HEADER_BYTES;
 const ROOM_PER_RECORD: u32 = 150;
 
 /// Gives the records of one run in eight a real size, and scales the size limits that were drawn as record counts.
-pub(crate) fn draw(genesis: &mut Genesis, luck: &mut SearchRng) {
-    if luck.between(1, 8) != 1 {
+pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
+    if rng.between(1, 8) != 1 {
         return;
     }
     let settings = &mut genesis.settings;
-    settings.record_bytes = luck.pick(&[1, 40, 100]).unwrap_or(100);
+    settings.record_bytes = rng.pick(&[1, 40, 100]).unwrap_or(100);
     let bytes = |records: u32| BATCH_HEADER_BYTES + records * ROOM_PER_RECORD;
     for limit in [
         &mut settings.batch_records,
@@ -36,6 +36,6 @@ pub(crate) fn draw(genesis: &mut Genesis, luck: &mut SearchRng) {
     // A fetch carries at least one batch, so a burst that fits into one cannot outpace the followers.
     let most = (settings.batch_records / ROOM_PER_RECORD).min(5);
     for producer in genesis.producers.iter_mut().filter(|producer| producer.reads.is_none()) {
-        producer.burst = Some(luck.between(1, most));
+        producer.burst = Some(rng.between(1, most));
     }
 }

@@ -47,7 +47,7 @@ struct Kind {
 struct Measured {
     median: Duration,
     slow: Duration,
-    a_second: f64,
+    per_second: f64,
 }
 
 fn topic() -> TopicName {
@@ -154,7 +154,7 @@ fn measure(address: SocketAddr, kind: &Kind) -> Measured {
     Measured {
         median: times[times.len() / 2],
         slow: times[times.len() * 99 / 100],
-        a_second: several as f64 / begun.elapsed().as_secs_f64(),
+        per_second: several as f64 / begun.elapsed().as_secs_f64(),
     }
 }
 
@@ -172,7 +172,7 @@ fn main() {
     [Some(simulated), real].into_iter().flatten().for_each(prepare);
     let ms = |time: Duration| time.as_secs_f64() * 1e3;
     let show =
-        |it: &Measured| format!("{:.2} ms | {:.2} ms | {:.0}", ms(it.median), ms(it.slow), it.a_second);
+        |it: &Measured| format!("{:.2} ms | {:.2} ms | {:.0}", ms(it.median), ms(it.slow), it.per_second);
     match real {
         None => println!("| request | median | p99 | requests/s |\n|---|---|---|---|"),
         Some(_) => println!(

@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 #[derive(Debug, Default)]
 pub(crate) struct Script {
     pub(crate) lines: VecDeque<(u32, Line)>,
-    pub(crate) began: Option<Time>,
+    pub(crate) started_at: Option<Time>,
 }
 
 impl Script {
@@ -28,12 +28,12 @@ impl State {
         let mut wrong = Vec::new();
         while let Some((number, line)) = self.script.lines.front().cloned() {
             let now = self.time();
-            let began = *self.script.began.get_or_insert(now);
+            let started_at = *self.script.started_at.get_or_insert(now);
             let as_of_now = |state: &State, condition: Condition, text: &str| {
                 Condition::parse(text, &state.history.names()).unwrap_or(condition)
             };
             let done = match line {
-                Line::Run(span) if now < began + span => return wrong,
+                Line::Run(span) if now < started_at + span => return wrong,
                 Line::Until(condition, text) => {
                     if !self.history.holds(&as_of_now(self, condition, &text)) {
                         return wrong;
@@ -51,7 +51,7 @@ impl State {
             };
             wrong.extend(done.err().map(|error| format!("line {number}: {error}")));
             self.script.lines.pop_front();
-            self.script.began = None;
+            self.script.started_at = None;
         }
         wrong
     }

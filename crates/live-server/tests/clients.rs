@@ -26,14 +26,14 @@ use records::{NO_PRODUCER, batch};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
-use timeouts::{PATIENCE, wait_for};
+use timeouts::{TIMEOUT, wait_for};
 
 struct Client(TcpStream);
 
 impl Client {
     fn to(address: SocketAddr) -> Client {
         let stream = TcpStream::connect(address).expect("the server is listening");
-        stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
         Client(stream)
     }
 
@@ -81,9 +81,9 @@ fn leader(client: &mut Client) -> Option<i32> {
     let topic = MetadataRequestTopic::default().with_name(Some(orders()));
     let request =
         MetadataRequest::default().with_topics(Some(vec![topic])).with_allow_auto_topic_creation(true);
-    let told: MetadataResponse = client.ask(ApiKey::Metadata, 8, &request)?;
-    assert_eq!(told.cluster_id.as_ref().map(|id| id.len()), Some(22));
-    told.topics[0].partitions.first().map(|partition| partition.leader_id.0).filter(|leader| *leader > 0)
+    let response: MetadataResponse = client.ask(ApiKey::Metadata, 8, &request)?;
+    assert_eq!(response.cluster_id.as_ref().map(|id| id.len()), Some(22));
+    response.topics[0].partitions.first().map(|partition| partition.leader_id.0).filter(|leader| *leader > 0)
 }
 
 /// Produces with acks=all. Returns the error code and the base offset.
@@ -233,20 +233,21 @@ fn a_malformed_frame_closes_only_its_own_connection() {
         let mut client = Client::to(address);
         client.0.write_all(frame).expect("the connection is open");
         assert_eq!(client.hear(), None, "{frame:?}");
-        let told = wait_for(|| news.try_recv().ok().filter(|news| matches!(news, Notification::Trouble(_))));
+        let response =
+            wait_for(|| news.try_recv().ok().filter(|news| matches!(news, Notification::Trouble(_))));
         assert!(
-            matches!(&told, Notification::Trouble(what) if what.contains("closed a connection")),
-            "{told:?}"
+            matches!(&response, Notification::Trouble(what) if what.contains("closed a connection")),
+            "{response:?}"
         );
     }
     // Send random bodies for every API. Each must get a response or close the connection.
-    let mut luck = 7_u64;
+    let mut random = 7_u64;
     for round in 0..300 {
         let body: Vec<u8> = (0..round % 40)
             .map(|_| {
-                luck = luck.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+                random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
                 // Small numbers are plausible lengths.
-                if luck >> 63 == 0 { 0 } else { (luck >> 40) as u8 % 8 }
+                if random >> 63 == 0 { 0 } else { (random >> 40) as u8 % 8 }
             })
             .collect();
         let Ok(key) = ApiKey::try_from(round % 23) else { continue };
@@ -269,9 +270,9 @@ fn an_unsupported_api_versions_request_gets_the_supported_range_in_version_0() {
     let mut client = Client::to(live.addresses().next().expect("a broker").1);
     client.0.write_all(&Client::frame(ApiKey::ApiVersions, 99, 3, &[])).expect("the connection is open");
     let (correlation, mut answer) = client.hear().expect("a response");
-    let told = ApiVersionsResponse::decode(&mut answer, 0).expect("version 0");
-    assert_eq!((correlation, told.error_code, told.api_keys.len()), (3, 35, 1));
-    assert_eq!((told.api_keys[0].api_key, told.api_keys[0].max_version), (18, 4));
+    let response = ApiVersionsResponse::decode(&mut answer, 0).expect("version 0");
+    assert_eq!((correlation, response.error_code, response.api_keys.len()), (3, 35, 1));
+    assert_eq!((response.api_keys[0].api_key, response.api_keys[0].max_version), (18, 4));
     // Pipelined requests are answered in order.
     let two = [5, 6].map(|number| Client::frame(ApiKey::ApiVersions, 0, number, &[])).concat();
     client.0.write_all(&two).expect("the connection is open");

@@ -45,15 +45,15 @@ fn lives(member: &str, epoch: i32) -> ConsumerGroupHeartbeatRequest {
 
 fn beat(client: &mut Client, request: &ConsumerGroupHeartbeatRequest) -> ConsumerGroupHeartbeatResponse {
     wait_for(|| {
-        let told: ConsumerGroupHeartbeatResponse = client.ask(ApiKey::ConsumerGroupHeartbeat, 1, request);
+        let response: ConsumerGroupHeartbeatResponse = client.ask(ApiKey::ConsumerGroupHeartbeat, 1, request);
         // A new coordinator has to load its log first.
-        (told.error_code != LOADS).then_some(told)
+        (response.error_code != LOADS).then_some(response)
     })
 }
 
 /// The partitions assigned in a response, or `None` if the assignment is unchanged.
-fn given(told: &ConsumerGroupHeartbeatResponse) -> Option<Vec<i32>> {
-    let topics = &told.assignment.as_ref()?.topic_partitions;
+fn given(response: &ConsumerGroupHeartbeatResponse) -> Option<Vec<i32>> {
+    let topics = &response.assignment.as_ref()?.topic_partitions;
     Some(topics.iter().flat_map(|topic| topic.partitions.clone()).collect())
 }
 
@@ -66,8 +66,8 @@ fn commit(client: &mut Client, (member, epoch): (&str, i32), offset: i64) -> i16
         .with_generation_id_or_member_epoch(epoch)
         .with_member_id(word(member))
         .with_topics(vec![topic]);
-    let told: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 9, &request);
-    told.topics[0].partitions[0].error_code
+    let response: OffsetCommitResponse = client.ask(ApiKey::OffsetCommit, 9, &request);
+    response.topics[0].partitions[0].error_code
 }
 
 #[test]
@@ -76,21 +76,21 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
     let orders = topic(&addresses, "orders");
     let mut client = coordinator(&addresses, 0, "billing", "first");
     let (one, two) = ("3XkaQ-_8TvKq0example7A", "9aabQ-_8TvKq0example7B");
-    let told = beat(&mut client, &joins(one, &["orders"]));
-    assert_eq!((told.error_code, told.member_epoch, given(&told)), (0, 1, Some(vec![0, 1])));
-    let assigned = told.assignment.expect("the response has an assignment").topic_partitions;
+    let response = beat(&mut client, &joins(one, &["orders"]));
+    assert_eq!((response.error_code, response.member_epoch, given(&response)), (0, 1, Some(vec![0, 1])));
+    let assigned = response.assignment.expect("the response has an assignment").topic_partitions;
     assert_eq!(assigned[0].topic_id, orders.topic_id, "the same as in Metadata");
     assert_eq!(given(&beat(&mut client, &lives(one, 1))), None, "nothing has changed");
 
     // The second member waits for the first to revoke a partition.
-    let told = beat(&mut client, &joins(two, &["orders"]));
-    assert_eq!((told.member_epoch, given(&told)), (2, Some(Vec::new())));
-    let told = beat(&mut client, &lives(one, 1));
-    let kept = given(&told).expect("a reduced assignment");
-    assert_eq!((told.member_epoch, kept.len()), (1, 1));
+    let response = beat(&mut client, &joins(two, &["orders"]));
+    assert_eq!((response.member_epoch, given(&response)), (2, Some(Vec::new())));
+    let response = beat(&mut client, &lives(one, 1));
+    let kept = given(&response).expect("a reduced assignment");
+    assert_eq!((response.member_epoch, kept.len()), (1, 1));
     let owned = TopicPartitions::default().with_topic_id(orders.topic_id).with_partitions(kept.clone());
-    let told = beat(&mut client, &lives(one, 1).with_topic_partitions(Some(vec![owned])));
-    assert_eq!(told.member_epoch, 2);
+    let response = beat(&mut client, &lives(one, 1).with_topic_partitions(Some(vec![owned])));
+    assert_eq!(response.member_epoch, 2);
     let other =
         given(&beat(&mut client, &lives(two, 2))).expect("the partitions that the first member gave up");
     assert!(other.len() == 1 && other != kept);
@@ -108,13 +108,17 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
         )?;
         Some(client)
     });
-    let told = beat(&mut client, &lives(one, 2));
-    assert_eq!((told.error_code, told.member_epoch), (0, 2), "the member id was restored from the log");
+    let response = beat(&mut client, &lives(one, 2));
+    assert_eq!(
+        (response.error_code, response.member_epoch),
+        (0, 2),
+        "the member id was restored from the log"
+    );
 
     let describe = ConsumerGroupDescribeRequest::default().with_group_ids(vec![GroupId(word("billing"))]);
-    let told: ConsumerGroupDescribeResponse = client.ask(ApiKey::ConsumerGroupDescribe, 1, &describe);
-    let ids: Vec<&str> = told.groups[0].members.iter().map(|member| member.member_id.as_str()).collect();
-    assert_eq!((told.groups[0].group_state.as_str(), ids), ("Stable", vec![one, two]));
+    let response: ConsumerGroupDescribeResponse = client.ask(ApiKey::ConsumerGroupDescribe, 1, &describe);
+    let ids: Vec<&str> = response.groups[0].members.iter().map(|member| member.member_id.as_str()).collect();
+    assert_eq!((response.groups[0].group_state.as_str(), ids), ("Stable", vec![one, two]));
 
     let asked =
         OffsetFetchRequestTopics::default().with_name(named("orders")).with_partition_indexes(vec![0, 1]);
@@ -124,8 +128,8 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
         .with_member_epoch(2)
         .with_topics(Some(vec![asked]));
     let fetch = OffsetFetchRequest::default().with_groups(vec![group]);
-    let told: OffsetFetchResponse = client.ask(ApiKey::OffsetFetch, 9, &fetch);
-    let offsets = told.groups[0].topics[0].partitions.iter().map(|it| it.committed_offset);
+    let response: OffsetFetchResponse = client.ask(ApiKey::OffsetFetch, 9, &fetch);
+    let offsets = response.groups[0].topics[0].partitions.iter().map(|it| it.committed_offset);
     assert_eq!(offsets.collect::<Vec<_>>(), [5, -1]);
     assert_eq!(beat(&mut client, &lives(one, -1)).member_epoch, -1);
     assert_replays(&live.stop());
@@ -135,15 +139,15 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
 fn a_new_topic_is_assigned_to_existing_subscribers() {
     let (live, addresses) = start("brokers 1\n");
     let mut client = coordinator(&addresses, 0, "billing", "waits");
-    let told = beat(&mut client, &joins("3XkaQ", &["later"]));
-    assert_eq!(given(&told), Some(Vec::new()));
+    let response = beat(&mut client, &joins("3XkaQ", &["later"]));
+    assert_eq!(given(&response), Some(Vec::new()));
     live.act("create-topic later 1 1").expect("the topic does not exist yet");
     topic(&addresses, "later");
-    let mut epoch = told.member_epoch;
+    let mut epoch = response.member_epoch;
     let partitions = wait_for(|| {
-        let told = beat(&mut client, &lives("3XkaQ", epoch));
-        epoch = told.member_epoch;
-        given(&told).filter(|given| !given.is_empty())
+        let response = beat(&mut client, &lives("3XkaQ", epoch));
+        epoch = response.member_epoch;
+        given(&response).filter(|given| !given.is_empty())
     });
     assert_eq!(partitions, [0]);
     assert_replays(&live.stop());
@@ -171,10 +175,10 @@ fn members_with_unusual_ids_survive_a_coordinator_failover_or_are_rejected() {
     let long = "m".repeat(249);
     let ids = ["a:m1", "consumer-1-2", "x=y", "100%3A", "+", "::", long.as_str()];
     for id in ids {
-        let told =
+        let response =
             beat(&mut client, &joins(id, &["orders"]).with_instance_id(Some(word(&format!("{id}=1")))));
         let is_long = id.len() > 200;
-        assert_eq!(told.error_code, if is_long { 24 } else { 0 }, "{id}");
+        assert_eq!(response.error_code, if is_long { 24 } else { 0 }, "{id}");
     }
     for id in ["", "two words", "#"] {
         assert_ne!(beat(&mut client, &joins(id, &["orders"])).error_code, 0);
@@ -184,9 +188,9 @@ fn members_with_unusual_ids_survive_a_coordinator_failover_or_are_rejected() {
     let describe = ConsumerGroupDescribeRequest::default().with_group_ids(vec![GroupId(word("billing"))]);
     let members = wait_for(|| {
         let mut client = coordinator(&addresses, 0, "billing", "strange");
-        let told: ConsumerGroupDescribeResponse =
+        let response: ConsumerGroupDescribeResponse =
             client.try_ask(ApiKey::ConsumerGroupDescribe, 1, &describe)?;
-        Some(told.groups[0].members.clone()).filter(|members| !members.is_empty())
+        Some(response.groups[0].members.clone()).filter(|members| !members.is_empty())
     });
     for id in &ids[..6] {
         let found = members.iter().find(|member| member.member_id.as_str() == *id);
@@ -207,8 +211,8 @@ fn join(client: &mut Client, instance: &str) -> JoinGroupResponse {
         .with_protocol_type(word("consumer"))
         .with_protocols(vec![protocol]);
     wait_for(|| {
-        let told: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 9, &request);
-        (told.error_code != LOADS).then_some(told)
+        let response: JoinGroupResponse = client.ask(ApiKey::JoinGroup, 9, &request);
+        (response.error_code != LOADS).then_some(response)
     })
 }
 
@@ -222,9 +226,9 @@ fn sync(client: &mut Client, joined: &JoinGroupResponse, assignment: &'static st
         .with_member_id(joined.member_id.clone())
         .with_group_instance_id(Some(word("shop-1")))
         .with_assignments(vec![given]);
-    let told: SyncGroupResponse = client.ask(ApiKey::SyncGroup, 5, &request);
-    assert_eq!(told.error_code, 0);
-    told.assignment
+    let response: SyncGroupResponse = client.ask(ApiKey::SyncGroup, 5, &request);
+    assert_eq!(response.error_code, 0);
+    response.assignment
 }
 
 /// Source: KIP-345, GroupMetadataManagerTest.testStaticMemberRejoinWithUnknownMemberIdAndNoProtocolChange.
@@ -247,15 +251,15 @@ fn a_rejoining_static_member_keeps_its_assignment_and_fences_its_old_id() {
         .with_generation_id(1)
         .with_member_id(first.member_id)
         .with_group_instance_id(Some(word("shop-1")));
-    let told: HeartbeatResponse = client.ask(ApiKey::Heartbeat, 4, &beat);
-    assert_eq!(told.error_code, FENCED_INSTANCE_ID);
+    let response: HeartbeatResponse = client.ask(ApiKey::Heartbeat, 4, &beat);
+    assert_eq!(response.error_code, FENCED_INSTANCE_ID);
 
     // An administrator identifies the member only by its instance id.
     let member = leave_group_request::MemberIdentity::default().with_group_instance_id(Some(word("shop-1")));
     let leave =
         LeaveGroupRequest::default().with_group_id(GroupId(word("billing"))).with_members(vec![member]);
-    let told: LeaveGroupResponse = client.ask(ApiKey::LeaveGroup, 5, &leave);
-    assert_eq!((told.error_code, told.members[0].error_code), (0, 0));
+    let response: LeaveGroupResponse = client.ask(ApiKey::LeaveGroup, 5, &leave);
+    assert_eq!((response.error_code, response.members[0].error_code), (0, 0));
     assert_replays(&live.stop());
 }
 
@@ -264,13 +268,14 @@ fn a_rejoining_static_member_keeps_its_assignment_and_fences_its_old_id() {
 fn an_old_broker_offers_only_the_apis_of_its_release() {
     let (live, addresses) = start("release 2.8\nbrokers 1\n");
     let mut client = Client::to(addresses[0], "old");
-    let told: ApiVersionsResponse = client.ask(
+    let response: ApiVersionsResponse = client.ask(
         ApiKey::ApiVersions,
         3,
         &ApiVersionsRequest::default().with_client_software_name(word("x")),
     );
-    let newest =
-        |key: ApiKey| told.api_keys.iter().find(|api| api.api_key == key as i16).map(|api| api.max_version);
+    let newest = |key: ApiKey| {
+        response.api_keys.iter().find(|api| api.api_key == key as i16).map(|api| api.max_version)
+    };
     assert_eq!((newest(ApiKey::Produce), newest(ApiKey::Fetch)), (Some(9), Some(12)));
     assert_eq!(newest(ApiKey::ConsumerGroupHeartbeat), None);
     let refused: Option<ConsumerGroupHeartbeatResponse> =

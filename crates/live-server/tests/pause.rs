@@ -14,8 +14,8 @@ use std::time::Duration;
 /// A Metadata v4 request for no topics from the client `shop`.
 const ASKS: [u8; 23] = *b"\0\0\0\x13\0\x03\0\x04\0\0\0\x07\0\x04shop\0\0\0\0\0";
 
-fn hears(client: &mut TcpStream, patience: u64) -> bool {
-    client.set_read_timeout(Some(Duration::from_millis(patience))).expect("the timeout can be set");
+fn hears(client: &mut TcpStream, timeout: u64) -> bool {
+    client.set_read_timeout(Some(Duration::from_millis(timeout))).expect("the timeout can be set");
     client.read(&mut [0; 4096]).is_ok_and(|read| read > 0)
 }
 

@@ -51,8 +51,8 @@ fn produce_with(client: &mut Client, orders: &MetadataResponseTopic, bytes: usiz
     let topic = TopicProduceData::default().with_topic_id(orders.topic_id).with_partition_data(vec![data]);
     let request =
         ProduceRequest::default().with_acks(acks).with_timeout_ms(5000).with_topic_data(vec![topic]);
-    let told: ProduceResponse = client.ask(ApiKey::Produce, 13, &request);
-    told.responses[0].partition_responses[0].error_code
+    let response: ProduceResponse = client.ask(ApiKey::Produce, 13, &request);
+    response.responses[0].partition_responses[0].error_code
 }
 
 /// Fetches orders-0 from the beginning. Returns the error code and the number of bytes received.
@@ -64,8 +64,8 @@ fn fetch(client: &mut Client, orders: &MetadataResponseTopic, least: i32, wait: 
         .with_min_bytes(least)
         .with_max_bytes(1 << 20)
         .with_topics(vec![topic]);
-    let told: FetchResponse = client.ask(ApiKey::Fetch, 17, &request);
-    let partition = &told.responses[0].partitions[0];
+    let response: FetchResponse = client.ask(ApiKey::Fetch, 17, &request);
+    let partition = &response.responses[0].partitions[0];
     (partition.error_code, partition.records.as_ref().map_or(0, Bytes::len))
 }
 
@@ -119,8 +119,8 @@ fn a_new_leader_reports_the_end_offset_of_the_previous_epoch() {
     let topic = OffsetForLeaderTopic::default().with_topic(named("orders")).with_partitions(vec![asked]);
     let request =
         OffsetForLeaderEpochRequest::default().with_replica_id(BrokerId(-1)).with_topics(vec![topic]);
-    let told: OffsetForLeaderEpochResponse = reader.ask(ApiKey::OffsetForLeaderEpoch, 4, &request);
-    let end = &told.topics[0].partitions[0];
+    let response: OffsetForLeaderEpochResponse = reader.ask(ApiKey::OffsetForLeaderEpoch, 4, &request);
+    let end = &response.topics[0].partitions[0];
     assert_eq!((end.error_code, end.leader_epoch, end.end_offset), (0, orders.partitions[0].leader_epoch, 2));
     assert_replays(&live.stop());
 }

@@ -81,7 +81,7 @@ const MAX_INSPECTED_ENTRIES: u32 = 100_000;
 #[derive(Debug)]
 pub(crate) struct Cluster {
     history: History,
-    noted: u64,
+    notes_printed: u64,
 }
 
 impl Cluster {
@@ -89,7 +89,7 @@ impl Cluster {
     pub(crate) fn new(lines: &[(u32, &str)]) -> Result<Cluster, ScenarioError> {
         let history = History::new(genesis::parse(lines)?)
             .map_err(|error| ScenarioError { line: 0, message: error.0 })?;
-        Ok(Cluster { history, noted: 0 })
+        Ok(Cluster { history, notes_printed: 0 })
     }
 }
 
@@ -99,29 +99,30 @@ impl Part for Cluster {
             let line = Line::parse(command.text, &self.history.names())?;
             return play_line(&mut self.history, &line).map(|()| String::new());
         }
-        show(&self.history, command.text.strip_prefix("show").unwrap_or_default(), &mut self.noted)
+        show(&self.history, command.text.strip_prefix("show").unwrap_or_default(), &mut self.notes_printed)
     }
 }
 
-/// The output of `show WHAT` at the history's cursor. `noted` is the number of the first note that `show notes` has not
-/// printed yet, which starts at 0.
+/// The output of `show WHAT` at the history's cursor.
+///
+/// `notes_printed` is the number of the first note that `show notes` has not printed yet, which starts at 0.
 ///
 /// # Errors
 /// Fails if `what` does not match a usage line in [`SHOWS`], or names something that does not exist.
-pub fn show(history: &History, what: &str, noted: &mut u64) -> Result<String, String> {
+pub fn show(history: &History, what: &str, notes_printed: &mut u64) -> Result<String, String> {
     if what.trim().is_empty() {
         let known: Vec<&str> = SHOWS.iter().map(Verb::name).collect();
         return Err(format!("'show' needs an argument: expected one of {}", known.join(", ")));
     }
     let what = Command::parse(0, what.trim())?;
     what.fits(SHOWS)?;
-    Printer { history, noted }.show(&what)
+    Printer { history, notes_printed }.show(&what)
 }
 
 /// Formats the output of `show`.
 struct Printer<'a> {
     history: &'a History,
-    noted: &'a mut u64,
+    notes_printed: &'a mut u64,
 }
 
 impl Printer<'_> {
@@ -217,14 +218,14 @@ impl Printer<'_> {
             ));
         }
         let end = self.history.first_note(self.history.event().next());
-        let logs = self.history.notes((*self.noted).min(end)..end);
+        let logs = self.history.notes((*self.notes_printed).min(end)..end);
         let kinds = what.positional();
         let shown = logs.filter(|log| kinds.is_empty() || kinds.contains(&explain::key(&log.note)));
         let text = lines(shown.map(|log| {
             let node = log.node.map_or_else(String::new, |node| format!("{node} "));
             format!("{node}{}", plain::note(&log.note, names))
         }));
-        *self.noted = end;
+        *self.notes_printed = end;
         Ok(text)
     }
 

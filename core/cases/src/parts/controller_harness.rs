@@ -30,7 +30,7 @@ pub(super) struct ControllerHarness {
     out: Out,
     correlation: u32,
     /// Records below this offset have already been printed.
-    told: Offset,
+    printed_up_to: Offset,
     replies: Vec<String>,
 }
 
@@ -47,14 +47,14 @@ impl ControllerHarness {
             controller: QuorumController::new(settings),
             out: Out::new(1),
             correlation: 0,
-            told: Offset(0),
+            printed_up_to: Offset(0),
             replies: Vec::new(),
         };
         let now = active.clock.now;
         active.quorum.boot(now, &mut active.out);
         active.quorum.append(now, found, &mut active.out);
         active.settle(&Names::default());
-        active.told = active.quorum.log().end();
+        active.printed_up_to = active.quorum.log().end();
         active
     }
 
@@ -131,13 +131,13 @@ impl ControllerHarness {
     /// Returns the records written since the last call, except NoOps, followed by the replies.
     pub(super) fn take_output(&mut self, names: &Names) -> String {
         let (end, log) = (self.quorum.log().end(), self.quorum.log());
-        let written = log.iter(self.told, end).map(|(_, entry)| entry.body);
+        let written = log.iter(self.printed_up_to, end).map(|(_, entry)| entry.body);
         let mut lines: Vec<String> = written
             .filter(|record| !matches!(record, MetadataRecord::NoOp))
             .map(|record| show_record(&record, names))
             .collect();
         lines.append(&mut self.replies);
-        self.told = end;
+        self.printed_up_to = end;
         lines.join("\n")
     }
 }

@@ -34,14 +34,14 @@ pub(super) struct Ensemble {
     watches: WatchManager,
     client: NodeId,
     session: SessionId,
-    asked: VecDeque<(u32, Vec<ZkRequest>)>,
+    requests_in_flight: VecDeque<(u32, Vec<ZkRequest>)>,
     /// Events not yet delivered to the client.
     events: VecDeque<ClientEvent>,
 }
 
 impl ZooKeeper for Ensemble {
     fn ask(&mut self, _: Time, tag: u32, requests: Vec<ZkRequest>, _: &mut Out) {
-        self.asked.push_back((tag, requests));
+        self.requests_in_flight.push_back((tag, requests));
     }
 }
 
@@ -52,7 +52,7 @@ impl Ensemble {
             watches: WatchManager::default(),
             client,
             session: SessionId(0),
-            asked: VecDeque::new(),
+            requests_in_flight: VecDeque::new(),
             events: VecDeque::new(),
         }
     }
@@ -103,7 +103,7 @@ impl Ensemble {
 
     /// Executes the controller's oldest pending batch of requests, if there is one.
     fn answer_next(&mut self) -> bool {
-        let Some((tag, requests)) = self.asked.pop_front() else { return false };
+        let Some((tag, requests)) = self.requests_in_flight.pop_front() else { return false };
         let answers = requests.into_iter().map(|request| self.answer(request)).collect();
         self.events.push_back(ClientEvent::Answer(Caller::Controller, tag, answers));
         true
@@ -178,7 +178,7 @@ pub(super) struct Harness {
     /// Broker responses not yet delivered.
     responses: VecDeque<Envelope>,
     calls: u64,
-    told: Vec<String>,
+    printed: Vec<String>,
 }
 
 impl Harness {
@@ -193,13 +193,13 @@ impl Harness {
             out: Out::new(1),
             responses: VecDeque::new(),
             calls: 0,
-            told: Vec::new(),
+            printed: Vec::new(),
         }
     }
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        core::mem::take(&mut self.told).join("\n")
+        core::mem::take(&mut self.printed).join("\n")
     }
 
     /// Opens a session for the controller's broker and notifies the controller that the broker has registered.
@@ -299,9 +299,9 @@ impl Harness {
         for effect in core::mem::take(&mut self.out.effects) {
             match effect {
                 Effect::Send { to, correlation, message } => self.sent(to, correlation, &message, names),
-                Effect::Reply(_, Outcome::Done) => self.told.push(String::from("NONE")),
-                Effect::Reply(_, Outcome::Refused(error)) => self.told.push(String::from(error.name())),
-                Effect::Note(note) => self.told.push(plain::note(&note, names)),
+                Effect::Reply(_, Outcome::Done) => self.printed.push(String::from("NONE")),
+                Effect::Reply(_, Outcome::Refused(error)) => self.printed.push(String::from(error.name())),
+                Effect::Note(note) => self.printed.push(plain::note(&note, names)),
                 Effect::Arm(timer, range) => self.clock.arm(timer, *range.start()),
                 Effect::Disarm(timer) => self.clock.disarm(timer),
                 Effect::Exit { .. } => {}
@@ -310,7 +310,7 @@ impl Harness {
     }
 
     fn sent(&mut self, to: NodeId, correlation: Correlation, message: &Message, names: &Names) {
-        self.told.extend(super::zk_messages::show(to, message, names));
+        self.printed.extend(super::zk_messages::show(to, message, names));
         let Message::Control(request) = message else { return };
         let response = match **request {
             ControlMessage::LeaderAndIsrRequest(_) => {

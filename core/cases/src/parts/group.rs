@@ -104,16 +104,16 @@ struct GroupPart {
     group: Group,
     planned: Option<GroupAssignment>,
     offsets: Offsets,
-    ages: OffsetTimestamps,
+    timestamps: OffsetTimestamps,
     now: Time,
-    began: Time,
-    askers: Vec<Text>,
+    started_at: Time,
+    requesters: Vec<Text>,
     lines: Vec<String>,
 }
 
 impl Part for GroupPart {
     fn run(&mut self, command: &Command<'_>) -> Result<String, String> {
-        self.began = self.now;
+        self.started_at = self.now;
         if setup::run(&mut self.settings, command)? {
             return Ok(String::new());
         }
@@ -138,7 +138,7 @@ impl Part for GroupPart {
             "commit" => self.commit(command)?,
             _ => self.classic(command)?,
         }
-        self.ages.follow(self.now, self.group.readers());
+        self.timestamps.follow(self.now, self.group.readers());
         Ok(core::mem::take(&mut self.lines).join("\n"))
     }
 }
@@ -156,10 +156,10 @@ impl GroupPart {
             group: Group::Classic(ClassicGroup::new(name("group"))),
             planned: None,
             offsets: Offsets::new(),
-            ages: OffsetTimestamps::default(),
+            timestamps: OffsetTimestamps::default(),
             now: Time(1_000_000),
-            began: Time(1_000_000),
-            askers: Vec::new(),
+            started_at: Time(1_000_000),
+            requesters: Vec::new(),
             lines: Vec::new(),
         }
     }
@@ -200,8 +200,8 @@ impl GroupPart {
 
     /// Registers a request from this member, so that the response is printed under the member's name.
     fn ask(&mut self, member: Text) -> Requester {
-        self.askers.push(member);
-        Requester { node: NodeId(0), correlation: Correlation(self.askers.len() as u32 - 1) }
+        self.requesters.push(member);
+        Requester { node: NodeId(0), correlation: Correlation(self.requesters.len() as u32 - 1) }
     }
 
     /// Prints the responses. If one was `awaited` and none was sent, prints that instead.
@@ -209,7 +209,7 @@ impl GroupPart {
         let mut told = 0;
         for effect in out.effects {
             if let Effect::Send { correlation, message: Message::Group(message), .. } = effect {
-                let member = self.askers.get(correlation.0 as usize).copied().unwrap_or_default();
+                let member = self.requesters.get(correlation.0 as usize).copied().unwrap_or_default();
                 self.line(&format!("{member} <- {}", group_text::answer(&self.names, &message)));
                 told += 1;
             }
@@ -220,7 +220,7 @@ impl GroupPart {
     }
 
     fn line(&mut self, text: &str) {
-        let after = self.now.since(self.began);
+        let after = self.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{text}"));
     }
@@ -232,11 +232,11 @@ impl GroupPart {
                 Group::Classic(group) => group.next_deadline(),
                 Group::Consumer(group) => group.next_deadline(),
             };
-            let look = self.ages.next_look(self.group.readers(), &self.settings);
+            let look = self.timestamps.next_look(self.group.readers(), &self.settings);
             let next = next.into_iter().chain(look).min();
             let Some(next) = next.filter(|next| *next <= until) else { break };
             self.now = self.now.max(next);
-            for at in self.ages.take_expired(self.now, self.group.readers(), &self.settings) {
+            for at in self.timestamps.take_expired(self.now, self.group.readers(), &self.settings) {
                 self.offsets.remove(&at);
             }
             let mut out = Out::new(1);
@@ -247,7 +247,7 @@ impl GroupPart {
                 }
                 Group::Consumer(group) => group.on_time(self.now),
             };
-            self.ages.follow(self.now, self.group.readers());
+            self.timestamps.follow(self.now, self.group.readers());
             self.emit(out, false);
             for member in fenced {
                 self.line(&format!("{member} is fenced"));
@@ -414,7 +414,7 @@ impl GroupPart {
             Group::Consumer(group) => group.check_commit(&request),
         };
         if checked.is_ok() {
-            offsets.keys().for_each(|&at| self.ages.commit(self.now, at));
+            offsets.keys().for_each(|&at| self.timestamps.commit(self.now, at));
             self.offsets.extend(offsets);
         }
         let error = checked.err().unwrap_or(ErrorCode::None);

@@ -51,7 +51,7 @@ pub(super) struct PartitionHarness {
     asked: Vec<SentRequest>,
     next: u32,
     value: u32,
-    began: Time,
+    started_at: Time,
     lines: Vec<String>,
     state: String,
 }
@@ -120,7 +120,7 @@ impl PartitionHarness {
             asked: Vec::new(),
             next: 1000,
             value,
-            began: START,
+            started_at: START,
             lines: Vec::new(),
             state: String::new(),
         };
@@ -183,12 +183,12 @@ impl PartitionHarness {
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        self.began = self.clock.now;
+        self.started_at = self.clock.now;
         core::mem::take(&mut self.lines).join("\n")
     }
 
     fn emit(&mut self, line: &str) {
-        let after = self.clock.now.since(self.began);
+        let after = self.clock.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{line}"));
     }

@@ -53,7 +53,7 @@ pub(super) struct Harness {
     out: Out,
     asked: Vec<SentRequest>,
     next: u32,
-    began: Time,
+    started_at: Time,
     lines: Vec<String>,
     state: String,
     stopped: bool,
@@ -142,7 +142,7 @@ impl Harness {
             out: Out::new(1),
             asked: Vec::new(),
             next: 1000,
-            began: now,
+            started_at: now,
             lines: Vec::new(),
             state: String::new(),
             stopped: false,
@@ -153,13 +153,13 @@ impl Harness {
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        self.began = self.clock.now;
+        self.started_at = self.clock.now;
         core::mem::take(&mut self.lines).join("\n")
     }
 
     /// Adds an output line, prefixed with the time since the command started.
     pub(super) fn emit(&mut self, line: &str) {
-        let after = self.clock.now.since(self.began);
+        let after = self.clock.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{line}"));
     }

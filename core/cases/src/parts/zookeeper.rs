@@ -59,7 +59,7 @@ pub(super) const COMPONENT: Component = Component {
 #[derive(Debug)]
 struct ZooKeeper {
     settings: Settings,
-    lab: Option<TestNetwork>,
+    network: Option<TestNetwork>,
 }
 
 impl Default for ZooKeeper {
@@ -67,7 +67,7 @@ impl Default for ZooKeeper {
         // Processing costs are not among the rules under test, so they are zero unless a case sets them.
         let free =
             Settings { zookeeper_read: Span::ZERO, zookeeper_write: Span::ZERO, ..Settings::default() };
-        ZooKeeper { settings: free, lab: None }
+        ZooKeeper { settings: free, network: None }
     }
 }
 
@@ -83,44 +83,44 @@ impl Part for ZooKeeper {
             let members = command.or("members", 1, at_most(9))?.max(1) as u16;
             let latency = command.or("latency", Span::millis(1), span)?.max(Span(1));
             let seed = command.or("seed", 1, at_most(1_000_000))?;
-            let mut lab = TestNetwork::new(self.settings, members, latency, seed);
-            lab.advance(Span::secs(1));
-            return Ok(self.lab.insert(lab).take_output());
+            let mut network = TestNetwork::new(self.settings, members, latency, seed);
+            network.advance(Span::secs(1));
+            return Ok(self.network.insert(network).take_output());
         }
-        let lab = self.lab.as_mut().ok_or("there is no ensemble yet: run 'ensemble' first")?;
-        lab.settings = self.settings;
+        let network = self.network.as_mut().ok_or("there is no ensemble yet: run 'ensemble' first")?;
+        network.settings = self.settings;
         match command.verb {
             "connect" => {
                 for name in command.positional() {
-                    lab.start(client(name)?);
+                    network.start(client(name)?);
                 }
-                lab.advance(Span::millis(10));
+                network.advance(Span::millis(10));
             }
-            "ask" => ask(lab, command)?,
+            "ask" => ask(network, command)?,
             "close" => {
-                lab.close(command.read(0, client)?)?;
-                lab.advance(Span::millis(10));
+                network.close(command.read(0, client)?)?;
+                network.advance(Span::millis(10));
             }
-            "advance" => lab.advance(command.read(0, span)?.min(MAX_ADVANCE)),
-            "crash" => lab.crash(command.read(0, NodeId::parse)?),
-            "start" => lab.start(command.read(0, NodeId::parse)?),
-            "pause" => lab.pause(command.read(0, NodeId::parse)?, true),
-            "resume" => lab.pause(command.read(0, NodeId::parse)?, false),
+            "advance" => network.advance(command.read(0, span)?.min(MAX_ADVANCE)),
+            "crash" => network.crash(command.read(0, NodeId::parse)?),
+            "start" => network.start(command.read(0, NodeId::parse)?),
+            "pause" => network.pause(command.read(0, NodeId::parse)?, true),
+            "resume" => network.pause(command.read(0, NodeId::parse)?, false),
             "cut" | "heal" => {
                 let (a, b) = (command.read(0, NodeId::parse)?, command.read(1, NodeId::parse)?);
-                lab.cut(a, b, command.verb == "cut");
+                network.cut(a, b, command.verb == "cut");
             }
             "expire" => {
                 let at = command.or("at", NodeId::zookeeper(1), NodeId::parse)?;
-                lab.expire(at, command.read(0, client)?);
-                lab.advance(Span::millis(10));
+                network.expire(at, command.read(0, client)?);
+                network.advance(Span::millis(10));
             }
-            "tree" => return member(lab, command).map(tree),
-            "sessions" => return member(lab, command).map(sessions),
-            "watches" => return Ok(watches(lab)),
-            _ => return Ok(members(lab)),
+            "tree" => return member(network, command).map(tree),
+            "sessions" => return member(network, command).map(sessions),
+            "watches" => return Ok(watches(network)),
+            _ => return Ok(members(network)),
         }
-        Ok(lab.take_output())
+        Ok(network.take_output())
     }
 }
 
@@ -129,22 +129,23 @@ fn client(text: &str) -> Result<NodeId, String> {
     if id.0 < 100 { Ok(id) } else { Err(format!("'{text}' is not a broker")) }
 }
 
-fn ask(lab: &mut TestNetwork, command: &Command<'_>) -> Result<(), String> {
+fn ask(network: &mut TestNetwork, command: &Command<'_>) -> Result<(), String> {
     let id = command.read(0, client)?;
     let texts = command.positional().iter().skip(1).filter(|word| **word != "nowait");
     let requests = texts.map(|text| request(text)).collect::<Result<Vec<_>, String>>()?;
-    if lab.client(id).is_none() {
+    if network.client(id).is_none() {
         return Err(format!("client {id} is not running: run 'connect {}' first", id.number()));
     }
-    lab.ask(id, requests, !command.has("nowait"))
+    network.ask(id, requests, !command.has("nowait"))
 }
 
 /// The named member or, by default, the member that has applied the most transactions.
-fn member<'a>(lab: &'a TestNetwork, command: &Command<'_>) -> Result<&'a ZooKeeperServer, String> {
+fn member<'a>(network: &'a TestNetwork, command: &Command<'_>) -> Result<&'a ZooKeeperServer, String> {
     let at = command.maybe("at", NodeId::parse)?;
     let named =
         |(id, member): (NodeId, Option<&'a ZooKeeperServer>)| member.filter(|_| at.is_none_or(|at| at == id));
-    lab.members()
+    network
+        .members()
         .filter_map(named)
         .max_by_key(|member| member.zxid())
         .ok_or("no such member is running".to_string())
@@ -172,7 +173,7 @@ fn sessions(member: &ZooKeeperServer) -> String {
     member.database().sessions().iter().map(line).collect::<Vec<String>>().join("\n")
 }
 
-fn watches(lab: &TestNetwork) -> String {
+fn watches(network: &TestNetwork) -> String {
     let of = |(id, member): (NodeId, Option<&ZooKeeperServer>)| -> Vec<String> {
         let watches = member.into_iter().flat_map(|member| member.watches().iter());
         watches
@@ -181,10 +182,10 @@ fn watches(lab: &TestNetwork) -> String {
             })
             .collect()
     };
-    lab.members().flat_map(of).collect::<Vec<String>>().join("\n")
+    network.members().flat_map(of).collect::<Vec<String>>().join("\n")
 }
 
-fn members(lab: &TestNetwork) -> String {
+fn members(network: &TestNetwork) -> String {
     let line = |(id, member): (NodeId, Option<&ZooKeeperServer>)| {
         let Some(member) = member else { return format!("{id} down") };
         let role = match (member.is_leader(), member.is_serving()) {
@@ -200,5 +201,5 @@ fn members(lab: &TestNetwork) -> String {
             clients.join(",")
         )
     };
-    lab.members().map(line).collect::<Vec<String>>().join("\n")
+    network.members().map(line).collect::<Vec<String>>().join("\n")
 }

@@ -58,7 +58,7 @@ pub(super) struct TestNetwork {
     nodes: BTreeMap<NodeId, Node>,
     latency: Span,
     now: Time,
-    began: Time,
+    started_at: Time,
     queue: BTreeMap<(Time, u64), NetworkEvent>,
     sent: u64,
     cuts: BTreeSet<(NodeId, NodeId)>,
@@ -77,7 +77,7 @@ impl TestNetwork {
             nodes: BTreeMap::new(),
             latency,
             now: Time(1_000_000),
-            began: Time(1_000_000),
+            started_at: Time(1_000_000),
             queue: BTreeMap::new(),
             sent: 0,
             cuts: BTreeSet::new(),
@@ -94,12 +94,12 @@ impl TestNetwork {
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        self.began = self.now;
+        self.started_at = self.now;
         core::mem::take(&mut self.lines).join("\n")
     }
 
     pub(super) fn emit(&mut self, line: &str) {
-        let after = self.now.since(self.began);
+        let after = self.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{line}"));
     }

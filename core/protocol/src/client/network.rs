@@ -48,7 +48,8 @@ pub struct NetworkClient {
     /// When the current attempt to fetch metadata began.
     update_since: Option<Time>,
     /// Whether the client has rebootstrapped and knows only the bootstrap servers.
-    anew: bool,
+    #[serde(rename = "anew")]
+    has_rebootstrapped: bool,
 }
 
 /// `metadata.recovery.rebootstrap.trigger.ms`: how long the client tries the known brokers for metadata before it falls
@@ -84,7 +85,7 @@ impl NetworkClient {
             bootstrap,
             next_correlation: Correlation(1),
             update_since: None,
-            anew: false,
+            has_rebootstrapped: false,
         }
     }
 
@@ -213,7 +214,7 @@ impl NetworkClient {
         }
         self.metadata.update(response, settings, now, out);
         self.update_since = None;
-        self.anew = false;
+        self.has_rebootstrapped = false;
         Answer::Metadata
     }
 
@@ -271,7 +272,7 @@ impl NetworkClient {
             return Vec::new();
         }
         self.update_since = Some(now);
-        self.anew = true;
+        self.has_rebootstrapped = true;
         self.metadata.begin_anew(self.bootstrap);
         let closed = core::mem::take(&mut self.connections);
         for &node in closed.keys() {
@@ -321,7 +322,7 @@ impl NetworkClient {
                 return Some((0, connection.in_flight.len() as u64));
             }
             match connection.state {
-                ConnectionState::Connecting if self.anew && !connection.awaits_update() => None,
+                ConnectionState::Connecting if self.has_rebootstrapped && !connection.awaits_update() => None,
                 ConnectionState::Connecting => Some((1, 0)),
                 ConnectionState::Disconnected { until } if until <= now => {
                     Some((2, connection.last_attempt.0))

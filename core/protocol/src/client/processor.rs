@@ -51,7 +51,8 @@ pub struct Processor {
     range: ShortMap<TopicPartition, (Offset, Offset)>,
     /// The member id and generation under which the input was consumed.
     member: (Text, u32),
-    pub(super) told: OffsetsProgress,
+    #[serde(rename = "told")]
+    pub(super) offsets_progress: OffsetsProgress,
 }
 
 impl Processor {
@@ -65,7 +66,7 @@ impl Processor {
             waiting: VecDeque::new(),
             range: ShortMap::new(),
             member: (Text::EMPTY, 0),
-            told: OffsetsProgress::Nobody,
+            offsets_progress: OffsetsProgress::Nobody,
         }
     }
 
@@ -201,7 +202,7 @@ impl Producer {
     /// Finishes a transaction. A commit advances the group's offsets, and an abort rewinds the consumer.
     pub(super) fn finish_reading(&mut self, commit: bool, now: Time, out: &mut Out) {
         let Some(processor) = self.processor.as_mut() else { return };
-        processor.told = OffsetsProgress::Nobody;
+        processor.offsets_progress = OffsetsProgress::Nobody;
         if commit {
             for (at, (_, to)) in mem::take(&mut processor.range) {
                 if let Some(membership) = &mut processor.consumer.membership {

@@ -1,8 +1,8 @@
 //! Consumer groups on the coordinator: membership, assignments and committed offsets.
 //!
 //! Reading order: [`classic`] (JoinGroup, SyncGroup, Heartbeat), [`consumer`] and [`reconcile`] (KIP-848),
-//! [`assignors`] and [`assign`] (partition assignment), [`offsets`] (commit validation), [`offset_expiration`] (offset expiration),
-//! [`coordinator`] (groups as part of a broker), [`record`] (the log format).
+//! [`assignors`] and [`assign`] (partition assignment), [`offsets`] (commit validation), [`offset_expiration`] (offset
+//! expiration), [`coordinator`] (groups as part of a broker), [`record`] (the log format).
 //!
 //! A group knows nothing about logs or brokers. It responds to its members through [`Out`] and reports its next
 //! deadline. It owns no timers; each member and each phase carries its own deadline.

@@ -36,7 +36,8 @@ pub struct ControllerChannel {
 struct Request {
     created: Time,
     message: Message,
-    place: RequestState,
+    #[serde(rename = "place")]
+    state: RequestState,
 }
 
 /// The state of the request.
@@ -82,7 +83,7 @@ impl ControllerChannel {
     /// If the channel is busy.
     pub fn send(&mut self, now: Time, known: Option<NodeId>, message: Message, out: &mut Out) {
         assert!(!self.is_busy(), "the previous request is still pending: {:?}", self.request);
-        self.request = Some(Request { created: now, message, place: RequestState::Queued { failed: None } });
+        self.request = Some(Request { created: now, message, state: RequestState::Queued { failed: None } });
         self.maybe_send(now, known, out);
     }
 
@@ -96,14 +97,14 @@ impl ControllerChannel {
         let Some(request) = &mut self.request else {
             return false;
         };
-        if matches!(request.place, RequestState::InFlight { .. }) {
+        if matches!(request.state, RequestState::InFlight { .. }) {
             self.controller = None;
         }
         if now.since(request.created) >= self.retry_timeout {
             self.request = None;
             return true;
         }
-        request.place = RequestState::Queued { failed: None };
+        request.state = RequestState::Queued { failed: None };
         self.maybe_send(now, known, out);
         false
     }
@@ -117,7 +118,7 @@ impl ControllerChannel {
         out: &mut Out,
     ) -> bool {
         let answered = RequestState::InFlight { to: envelope.from, correlation: envelope.correlation };
-        if self.request.as_ref().is_none_or(|request| request.place != answered) {
+        if self.request.as_ref().is_none_or(|request| request.state != answered) {
             return false;
         }
         if not_controller {
@@ -131,7 +132,7 @@ impl ControllerChannel {
 
     /// Handles a broken connection to `node`.
     pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
-        let in_flight = self.request.as_ref().map(|request| request.place);
+        let in_flight = self.request.as_ref().map(|request| request.state);
         if matches!(in_flight, Some(RequestState::InFlight { to, .. }) if to == node) {
             self.requeue(now, node, out);
         }
@@ -147,7 +148,7 @@ impl ControllerChannel {
     fn requeue(&mut self, now: Time, failed: NodeId, out: &mut Out) {
         self.controller = None;
         if let Some(request) = &mut self.request {
-            request.place = RequestState::Queued { failed: Some(failed) };
+            request.state = RequestState::Queued { failed: Some(failed) };
             let left = self.retry_timeout - now.since(request.created);
             out.arm(self.timer, left.min(RECONNECT_BACKOFF));
         }
@@ -157,7 +158,7 @@ impl ControllerChannel {
         let Some(request) = &mut self.request else {
             return;
         };
-        let RequestState::Queued { failed } = request.place else {
+        let RequestState::Queued { failed } = request.state else {
             return;
         };
         let Some(to) = self.controller.or(known) else {
@@ -172,7 +173,7 @@ impl ControllerChannel {
         let correlation = self.next_correlation;
         self.next_correlation = Correlation(correlation.0.wrapping_add(1));
         self.controller = Some(to);
-        request.place = RequestState::InFlight { to, correlation };
+        request.state = RequestState::InFlight { to, correlation };
         out.send(to, correlation, request.message.clone());
         out.arm(self.timer, self.retry_timeout.min(CONTROLLER_SOCKET_TIMEOUT));
     }

@@ -36,7 +36,8 @@ pub struct QuorumController {
     snapshots: SnapshotGenerator,
     pub(super) active: Option<Active>,
     /// The epoch in which this controller failed. It does not become active again in that epoch.
-    given_up: Option<LeaderEpoch>,
+    #[serde(rename = "given_up")]
+    failed_epoch: Option<LeaderEpoch>,
 }
 
 /// The state of an active controller.
@@ -87,7 +88,7 @@ impl QuorumController {
     /// A controller that has replayed nothing.
     pub fn new(settings: Arc<Settings>) -> QuorumController {
         let (stable, snapshots) = (Replayed::default(), SnapshotGenerator::new(&settings));
-        QuorumController { settings, stable, snapshots, active: None, given_up: None }
+        QuorumController { settings, stable, snapshots, active: None, failed_epoch: None }
     }
 
     /// Whether it is the active controller.
@@ -214,7 +215,7 @@ impl QuorumController {
     /// false if it is not active.
     pub fn fail(&mut self, quorum: &mut Quorum, out: &mut Out) -> bool {
         let Some(active) = self.active.take() else { return false };
-        self.given_up = Some(active.epoch);
+        self.failed_epoch = Some(active.epoch);
         out.note(Note::ControllerFailed { epoch: active.epoch });
         if self.settings.features.renounce_resigns {
             quorum.resign_because(ResignReason::ControllerFailed, out);
@@ -236,8 +237,8 @@ impl QuorumController {
         let Some(leader) = quorum.role().as_leader() else {
             return;
         };
-        let given_up = self.given_up == Some(quorum.epoch());
-        if self.active.is_some() || given_up || self.stable.next() <= leader.epoch_start {
+        let failed_epoch = self.failed_epoch == Some(quorum.epoch());
+        if self.active.is_some() || failed_epoch || self.stable.next() <= leader.epoch_start {
             return;
         }
         self.active = Some(Active::new(now, quorum.epoch(), self.stable.clone()));

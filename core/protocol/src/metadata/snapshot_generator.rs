@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 /// Tracks the records and time since the last snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SnapshotGenerator {
-    most: u32,
+    #[serde(rename = "most")]
+    max_records: u32,
     interval: Span,
     records: u64,
     since: Time,
@@ -24,7 +25,7 @@ impl SnapshotGenerator {
     /// Creates the generator of a process that has not started.
     pub const fn new(settings: &Settings) -> SnapshotGenerator {
         SnapshotGenerator {
-            most: settings.metadata_records(settings.metadata_log_max_records_between_snapshots),
+            max_records: settings.metadata_records(settings.metadata_log_max_records_between_snapshots),
             interval: settings.metadata_log_max_snapshot_interval,
             records: 0,
             since: Time::ZERO,
@@ -39,7 +40,7 @@ impl SnapshotGenerator {
     /// Counts `count` more replayed records. Returns whether a snapshot is due, and resets the counters if so.
     pub fn on_replayed(&mut self, now: Time, count: u64) -> bool {
         self.records += count;
-        let enough = self.records >= u64::from(self.most);
+        let enough = self.records >= u64::from(self.max_records);
         let late = self.interval > Span::ZERO && now.since(self.since) >= self.interval;
         let is_due = count > 0 && (enough || late);
         if is_due {

@@ -35,12 +35,15 @@ pub struct KRaftPlane {
     pub lifecycle: Lifecycle,
     assignments: AssignmentsManager,
     /// Which replicas currently apply metadata changes.
-    acting: ActiveReplicas,
+    #[serde(rename = "acting")]
+    active_replicas: ActiveReplicas,
     settings: Arc<Settings>,
     /// The offset up to which the simulated processing time has elapsed.
-    worked: Offset,
+    #[serde(rename = "worked")]
+    processed_up_to: Offset,
     /// The end offset of the records being processed, if any.
-    working: Option<Offset>,
+    #[serde(rename = "working")]
+    processing_up_to: Option<Offset>,
     snapshots: SnapshotGenerator,
     known_controller: Option<NodeId>,
     known_epoch: Option<BrokerEpoch>,
@@ -103,10 +106,10 @@ impl KRaftPlane {
             lifecycle: Lifecycle::new(id, incarnation, clean_shutdown_epoch, settings.clone())
                 .with_directory(directory),
             assignments: AssignmentsManager::new(id, directory),
-            acting: ActiveReplicas::None,
+            active_replicas: ActiveReplicas::None,
             settings: settings.clone(),
-            worked: Offset(0),
-            working: None,
+            processed_up_to: Offset(0),
+            processing_up_to: None,
             snapshots: SnapshotGenerator::new(settings),
             known_controller: None,
             known_epoch: None,
@@ -146,7 +149,7 @@ impl KRaftPlane {
 
     pub(super) fn on_timer(&mut self, now: Time, image: &Image, timer: Timer, out: &mut Out) {
         if timer == Timer::MetadataWork {
-            self.worked = self.working.take().unwrap_or(self.worked);
+            self.processed_up_to = self.processing_up_to.take().unwrap_or(self.processed_up_to);
             return;
         }
         if Quorum::handles(timer) {
@@ -179,9 +182,9 @@ impl KRaftPlane {
     /// Source: `MetadataLoader`, which handles one event at a time: `MetadataDelta.replay`, then
     /// `ReplicaManager.applyDelta`.
     fn replay_limit(&mut self, committed: Offset, out: &mut Out) -> Offset {
-        let from = self.applied.max(self.worked);
+        let from = self.applied.max(self.processed_up_to);
         let most = committed.saturating_sub(from);
-        if self.working.is_none() && self.settings.broker_work(most) > Span::ZERO {
+        if self.processing_up_to.is_none() && self.settings.broker_work(most) > Span::ZERO {
             let is_partition = |record: &MetadataRecord| {
                 matches!(record, MetadataRecord::Partition { .. } | MetadataRecord::PartitionChange { .. })
             };
@@ -189,11 +192,11 @@ impl KRaftPlane {
             let partitions = records.filter(|(_, entry)| is_partition(&entry.body)).count() as u64;
             let work = self.settings.broker_work(partitions);
             if work > Span::ZERO {
-                self.working = Some(committed);
+                self.processing_up_to = Some(committed);
                 out.arm(Timer::MetadataWork, work);
             }
         }
-        if self.working.is_some() { from.min(committed) } else { committed }
+        if self.processing_up_to.is_some() { from.min(committed) } else { committed }
     }
 
     /// Replays newly committed records into `image`.
@@ -279,17 +282,17 @@ impl Broker {
         let Plane::KRaft(plane) = &mut self.plane else { return };
         let committed = plane.quorum.high_watermark().unwrap_or(Offset(0));
         let committed = plane.replay_limit(committed, out);
-        let acting = plane.may_act();
-        if committed <= plane.applied && acting <= plane.acting {
+        let active_replicas = plane.may_act();
+        if committed <= plane.applied && active_replicas <= plane.active_replicas {
             return;
         }
         let mut changes = plane.replay_log(now, &mut self.image, committed, out);
-        if acting == ActiveReplicas::None {
+        if active_replicas == ActiveReplicas::None {
             return;
         }
         let (me, partitions) = (self.id, &self.image.partitions);
         let leads = |id: &TopicPartition| partitions.get(id).is_some_and(|found| found.leader == Some(me));
-        match (mem::replace(&mut plane.acting, acting), acting) {
+        match (mem::replace(&mut plane.active_replicas, active_replicas), active_replicas) {
             (ActiveReplicas::None, _) => {
                 changes.partitions = partitions.keys().copied().collect();
                 changes.partitions.extend(self.replicas.find_strays(&self.image, out));
@@ -300,7 +303,7 @@ impl Broker {
             }
             _ => {}
         }
-        if acting == ActiveReplicas::Followers {
+        if active_replicas == ActiveReplicas::Followers {
             changes.partitions.retain(|id| !leads(id));
         }
         if !changes.partitions.is_empty() || changes.brokers {

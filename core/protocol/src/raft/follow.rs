@@ -48,7 +48,7 @@ impl RaftGroup {
         if newer || self.leader != Some(leader) || !matches!(self.role, RaftRole::Follower) {
             self.become_follower(now, request.epoch, Some(leader), out);
         }
-        self.heard = Some(now);
+        self.last_leader_contact = Some(now);
         self.wait_for_leader(now, out);
     }
 

@@ -81,7 +81,8 @@ pub struct RaftGroup {
     /// The leader of this epoch, if it is known.
     pub(super) leader: Option<NodeId>,
     /// When the leader was last heard from.
-    pub(super) heard: Option<Time>,
+    #[serde(rename = "heard")]
+    pub(super) last_leader_contact: Option<Time>,
     pub(super) hw: Offset,
     /// The end of the election timeout, or a leader's next heartbeat.
     pub(super) deadline: Time,
@@ -96,7 +97,7 @@ impl RaftGroup {
             options,
             role: RaftRole::Follower,
             leader: None,
-            heard: None,
+            last_leader_contact: None,
             hw: Offset(0),
             deadline: Time(u64::MAX),
         }
@@ -231,7 +232,7 @@ impl RaftGroup {
         let waits_already = matches!(self.role, RaftRole::Follower);
         self.role = RaftRole::Follower;
         self.leader = leader;
-        self.heard = None;
+        self.last_leader_contact = None;
         if !waits_already {
             self.wait_for_election(now, out);
         }
@@ -255,18 +256,21 @@ impl RaftGroup {
     pub fn lose_leader<R>(&mut self, now: Time, out: &mut RaftOut<R>) {
         if matches!(self.role, RaftRole::Follower) {
             self.leader = None;
-            self.heard = None;
+            self.last_leader_contact = None;
             self.wait_for_election(now, out);
         }
     }
 
     /// Whether this member has heard from a current leader, or as leader from a majority, within the allowed silence.
     pub(super) fn has_live_leader(&self, now: Time) -> bool {
-        let heard = match &self.role {
+        let last_leader_contact = match &self.role {
             RaftRole::Leader(_) => self.confirmed(now),
-            RaftRole::Follower | RaftRole::Prospective(_) | RaftRole::Candidate(_) => self.heard,
+            RaftRole::Follower | RaftRole::Prospective(_) | RaftRole::Candidate(_) => {
+                self.last_leader_contact
+            }
         };
-        heard.is_some_and(|heard| now < heard + self.options.silence())
+        last_leader_contact
+            .is_some_and(|last_leader_contact| now < last_leader_contact + self.options.silence())
     }
 
     pub(super) fn send<R>(&self, to: NodeId, message: RaftMessage<R>, out: &mut RaftOut<R>) {

@@ -68,7 +68,7 @@ impl RaftGroup {
         let progress = self.others().iter().map(progress).collect();
         self.role = RaftRole::Leader(RaftLeader { progress, epoch_start, since: now });
         self.leader = Some(self.me);
-        self.heard = None;
+        self.last_leader_contact = None;
         self.deadline = now + self.options.heartbeat;
         out.tell(RaftEvent::BecameLeader { epoch: disk.epoch(), votes, epoch_start });
         self.append(disk, now, [R::NO_OP], out);

@@ -23,7 +23,7 @@ impl RaftGroup {
         out: &mut RaftOut<R>,
     ) {
         self.leader = None;
-        self.heard = None;
+        self.last_leader_contact = None;
         self.wait_for_election(now, out);
         if self.options.pre_vote {
             self.role = RaftRole::Prospective(NodeList::of(&[self.me]));

@@ -313,8 +313,8 @@ impl ReplicaManager {
             let moved = follower.on_fetch(asked.fetch_offset, epochs, leo, now);
             follower.log_start = Some(asked.log_start_offset);
             let by_rule = |it: &_| rule_hooks::is_in_sync(&self.settings, (leader, it), (hw, leo), now, out);
-            if let Some(standing) = replica.standing
-                && leader.should_expand(replica.id, (epoch, hw), standing, features, by_rule)
+            if let Some(eligibility) = replica.eligibility
+                && leader.should_expand(replica.id, (epoch, hw), eligibility, features, by_rule)
             {
                 proposed |= self.propose_expand(id, replica.id, ctx, out);
             }
@@ -410,8 +410,8 @@ fn fetching_replica(request: &FetchRequest, image: Option<&Image>) -> Option<Fet
     match request.fetcher {
         Fetcher::Consumer | Fetcher::ReadCommitted => None,
         Fetcher::Replica(id, broker_epoch) => {
-            let standing = image.map(|image| IsrEligibility::of(image, id));
-            Some(FetchingReplica { id, broker_epoch, standing })
+            let eligibility = image.map(|image| IsrEligibility::of(image, id));
+            Some(FetchingReplica { id, broker_epoch, eligibility })
         }
     }
 }

@@ -28,7 +28,7 @@ pub(super) struct FetchingReplica {
     pub(super) id: NodeId,
     pub(super) broker_epoch: Option<BrokerEpoch>,
     /// `None` when a parked request is read again: its broker epoch was checked on arrival.
-    pub(super) standing: Option<IsrEligibility>,
+    pub(super) eligibility: Option<IsrEligibility>,
 }
 
 /// Checks that this broker leads `partition` in exactly the sender's epoch. An epoch of `None` (-1) is not checked.
@@ -80,8 +80,8 @@ pub(super) fn check_fetch(
         return Err(ErrorCode::OffsetOutOfRange);
     }
     let Some(replica) = replica else { return Ok(Readable::Until(partition.hw)) };
-    let outdated = |standing: IsrEligibility| standing.outdates(replica.broker_epoch);
-    if features.broker_epoch_read_once && replica.standing.is_some_and(outdated) {
+    let outdated = |eligibility: IsrEligibility| eligibility.outdates(replica.broker_epoch);
+    if features.broker_epoch_read_once && replica.eligibility.is_some_and(outdated) {
         return Err(ErrorCode::NotLeaderOrFollower);
     }
     Ok(Readable::Until(log.leo()))

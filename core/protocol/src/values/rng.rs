@@ -23,9 +23,9 @@ impl Rng {
 
     /// Derives an independent stream for `purpose` from `seed`.
     pub fn stream(seed: u64, purpose: u64) -> Rng {
-        let mut dice = Rng(seed ^ purpose.wrapping_mul(0xd6e8_feb8_6659_fd93));
-        dice.next();
-        dice
+        let mut rng = Rng(seed ^ purpose.wrapping_mul(0xd6e8_feb8_6659_fd93));
+        rng.next();
+        rng
     }
 
     /// The next 64 bits.
@@ -73,8 +73,8 @@ mod tests {
     #[test]
     fn the_same_seed_gives_the_same_numbers() {
         let draw = |seed| {
-            let mut dice = Rng::new(seed);
-            [dice.next(), dice.next(), dice.next()]
+            let mut rng = Rng::new(seed);
+            [rng.next(), rng.next(), rng.next()]
         };
         assert_eq!(draw(7), draw(7));
         assert_ne!(draw(7), draw(8));
@@ -83,16 +83,16 @@ mod tests {
 
     #[test]
     fn a_span_stays_within_its_range() {
-        let mut dice = Rng::new(1);
+        let mut rng = Rng::new(1);
         let range = Span::millis(1000)..=Span::millis(1999);
-        assert!((0..1000).all(|_| range.contains(&dice.within(&range))));
-        assert_eq!(dice.within(&(Span(5)..=Span(5))), Span(5));
+        assert!((0..1000).all(|_| range.contains(&rng.within(&range))));
+        assert_eq!(rng.within(&(Span(5)..=Span(5))), Span(5));
     }
 
     #[test]
     fn waning_spans_are_distributed_by_their_half_life() {
-        let mut dice = Rng::new(1);
-        let drawn: [Span; 4000] = core::array::from_fn(|_| dice.waning(Span::millis(10)));
+        let mut rng = Rng::new(1);
+        let drawn: [Span; 4000] = core::array::from_fn(|_| rng.waning(Span::millis(10)));
         let longer = |than| drawn.iter().filter(|span| **span >= Span::millis(than)).count();
         for (than, share) in [(0, 4000), (10, 2000), (20, 1000), (30, 500)] {
             assert!(longer(than).abs_diff(share) <= 60, "{} of 4000 from {than} ms on", longer(than));

@@ -392,10 +392,10 @@ mod tests {
 
     #[test]
     fn a_short_map_matches_a_btree_map_in_behaviour_and_digest() {
-        let (mut dice, mut short, mut tree) = (Rng::stream(7, 1), ShortMap::new(), BTreeMap::new());
+        let (mut rng, mut short, mut tree) = (Rng::stream(7, 1), ShortMap::new(), BTreeMap::new());
         for turn in 0..2000 {
-            let key = dice.below(12);
-            match dice.below(5) {
+            let key = rng.below(12);
+            match rng.below(5) {
                 0 => assert_eq!(short.remove(&key), tree.remove(&key)),
                 1 => assert_eq!(short.pop_first(), tree.pop_first()),
                 2 => {
@@ -413,10 +413,10 @@ mod tests {
 
     #[test]
     fn a_short_set_matches_a_btree_set_in_behaviour_and_digest() {
-        let (mut dice, mut short, mut tree) = (Rng::stream(8, 1), ShortSet::new(), BTreeSet::new());
+        let (mut rng, mut short, mut tree) = (Rng::stream(8, 1), ShortSet::new(), BTreeSet::new());
         for _ in 0..2000 {
-            let item = NodeId::broker(dice.below(12) as u16);
-            if dice.below(2) == 0 {
+            let item = NodeId::broker(rng.below(12) as u16);
+            if rng.below(2) == 0 {
                 assert_eq!(short.remove(&item), tree.remove(&item));
             } else {
                 assert_eq!(short.insert(item), tree.insert(item));

@@ -65,9 +65,9 @@ mod tests {
 
     #[test]
     fn sorting_is_stable_for_lists_of_every_length() {
-        let mut dice = Rng::stream(1, 1);
+        let mut rng = Rng::stream(1, 1);
         for length in 0..100 {
-            let mut list: Vec<(u32, usize)> = (0..length).map(|place| (dice.below(10), place)).collect();
+            let mut list: Vec<(u32, usize)> = (0..length).map(|place| (rng.below(10), place)).collect();
             let mut expected = list.clone();
             expected.sort_by_key(|&(number, _)| number);
             by_key(&mut list, |&(number, _)| number);

@@ -12,7 +12,7 @@ use super::KafkaController;
 use super::context::PartitionStatus;
 use super::election::{Elected, Strategy, elect};
 use super::thread::{Answers, Continuation, Io, PartitionTarget, Read, Step, Written};
-use super::znodes::{Outcome, outcome, read_states, state_of};
+use super::znodes::{WriteStatus, read_states, state_of, write_status};
 use crate::id::{LeaderEpoch, TopicId, TopicPartition};
 use crate::metadata::internal::TRANSACTIONS_TOPIC;
 use crate::node::Out;
@@ -93,14 +93,14 @@ impl KafkaController {
         out: &mut Out,
     ) {
         for (&(id, state), answer) in states.iter().zip(answers) {
-            match outcome(answer) {
-                Outcome::Done(stat) => {
+            match write_status(answer) {
+                WriteStatus::Done(stat) => {
                     self.context.put_leadership(id, state, stat.version);
                     self.set_online(id);
                     self.batch.add_leader_and_isr(&self.context, state.isr.iter(), id, true);
                 }
-                Outcome::Refused(_) => {}
-                Outcome::Moved => return self.controller_moved(out),
+                WriteStatus::Refused(_) => {}
+                WriteStatus::Moved => return self.controller_moved(out),
             }
         }
     }
@@ -220,14 +220,14 @@ impl KafkaController {
     ) {
         let mut again = Vec::new();
         for (Written { read, elected }, answer) in written.into_iter().zip(answers) {
-            match outcome(answer) {
-                Outcome::Done(stat) => self.on_elected(&read, &elected, stat.version, out),
-                Outcome::Refused(error) => {
+            match write_status(answer) {
+                WriteStatus::Done(stat) => self.on_elected(&read, &elected, stat.version, out),
+                WriteStatus::Refused(error) => {
                     if self.is_conflict(&read, error, out) {
                         again.push(read.partition);
                     }
                 }
-                Outcome::Moved => return self.controller_moved(out),
+                WriteStatus::Moved => return self.controller_moved(out),
             }
         }
         if !again.is_empty() {

@@ -12,7 +12,7 @@ use super::KafkaController;
 use super::context::Leadership;
 use super::election::Strategy;
 use super::thread::{Answers, Continuation, Io, PartitionTarget, Read, ReplicaTarget, Step, refuse};
-use super::znodes::{Outcome, outcome, read_states, state_of};
+use super::znodes::{WriteStatus, read_states, state_of, write_status};
 use crate::id::{NODE_LIST_CAPACITY, NodeId, NodeList, TopicPartition};
 use crate::node::Out;
 use crate::note::{ChangeReason, Note};
@@ -131,10 +131,10 @@ impl KafkaController {
         answers: &Answers,
         out: &mut Out,
     ) {
-        match answers.first().map(outcome) {
-            Some(Outcome::Done(_)) => {}
-            Some(Outcome::Moved) => return self.controller_moved(out),
-            Some(Outcome::Refused(_)) | None => return,
+        match answers.first().map(write_status) {
+            Some(WriteStatus::Done(_)) => {}
+            Some(WriteStatus::Moved) => return self.controller_moved(out),
+            Some(WriteStatus::Refused(_)) | None => return,
         }
         let Some(partition) = self.context.partitions.get_mut(&id) else { return };
         let before = partition.assignment.replicas;
@@ -240,8 +240,8 @@ impl KafkaController {
         out: &mut Out,
     ) {
         let id = read.partition;
-        match answers.first().map(outcome) {
-            Some(Outcome::Done(stat)) => {
+        match answers.first().map(write_status) {
+            Some(WriteStatus::Done(stat)) => {
                 self.context.put_leadership(id, state, stat.version);
                 let Some(assignment) = self.context.partitions.get(&id).map(|known| known.assignment) else {
                     return;
@@ -250,11 +250,11 @@ impl KafkaController {
                 self.batch.add_leader_and_isr(&self.context, assignment.adding.iter(), id, true);
                 self.send_batch(out);
             }
-            Some(Outcome::Moved) => self.controller_moved(out),
-            Some(Outcome::Refused(error)) if self.is_conflict(read, error, out) => {
+            Some(WriteStatus::Moved) => self.controller_moved(out),
+            Some(WriteStatus::Refused(error)) if self.is_conflict(read, error, out) => {
                 self.thread.push([Step::UpdateLeaderEpoch(id)]);
             }
-            Some(Outcome::Refused(_)) | None => {}
+            Some(WriteStatus::Refused(_)) | None => {}
         }
     }
 }

@@ -8,7 +8,7 @@
 
 use super::KafkaController;
 use super::thread::{Answers, Continuation, Io, Read, ReplicaTarget, Step};
-use super::znodes::{Outcome, outcome, read_states};
+use super::znodes::{WriteStatus, read_states, write_status};
 use crate::id::{NodeId, PartitionEpoch, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
@@ -142,18 +142,18 @@ impl KafkaController {
     ) {
         let mut again = Vec::new();
         for ((read, state), answer) in written.into_iter().zip(answers) {
-            match outcome(answer) {
-                Outcome::Done(stat) => {
+            match write_status(answer) {
+                WriteStatus::Done(stat) => {
                     self.context.put_leadership(read.partition, state, stat.version);
                     self.notify_remaining_replicas(broker, read.partition);
                     self.note_isr_shrunk(&read, &state, stat.version, out);
                 }
-                Outcome::Refused(error) => {
+                WriteStatus::Refused(error) => {
                     if self.is_conflict(&read, error, out) {
                         again.push(read.partition);
                     }
                 }
-                Outcome::Moved => return self.controller_moved(out),
+                WriteStatus::Moved => return self.controller_moved(out),
             }
         }
         if !again.is_empty() {

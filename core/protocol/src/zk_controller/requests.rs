@@ -9,7 +9,7 @@ use super::KafkaController;
 use super::context::Leadership;
 use super::election::Strategy;
 use super::thread::{Answers, Asker, Continuation, Io, PartitionTarget, Read, ReplicaTarget, Step, refuse};
-use super::znodes::{Outcome, outcome};
+use super::znodes::{WriteStatus, write_status};
 use crate::id::{BrokerEpoch, NodeId, NodeList, Offset, TopicPartition};
 use crate::metadata::alter_partition::refusal;
 use crate::metadata::producer_ids::PRODUCER_ID_BLOCK_SIZE;
@@ -28,7 +28,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 /// The result of validating one partition of an `AlterPartition` request.
-enum Verdict {
+enum PartitionDecision {
     /// The partition already has the requested state.
     Already(Leadership),
     /// The new state must be written.
@@ -55,9 +55,9 @@ impl KafkaController {
             let partition = proposal.partition;
             asked.push(partition);
             match self.validate_isr_change(request.broker, proposal) {
-                Verdict::Already(known) => answers.push(accepted(partition, &known)),
-                Verdict::Write(read, state) => written.push((read, state)),
-                Verdict::Refuse(error) => {
+                PartitionDecision::Already(known) => answers.push(accepted(partition, &known)),
+                PartitionDecision::Write(read, state) => written.push((read, state)),
+                PartitionDecision::Refuse(error) => {
                     let broker = request.broker;
                     io.out.note(Note::AlterPartitionRefused { partition, broker, error });
                     answers.push(refusal(proposal, error));
@@ -72,36 +72,36 @@ impl KafkaController {
         self.context.live_brokers.get(&broker).is_some_and(|known| known.epoch == epoch)
     }
 
-    fn validate_isr_change(&self, broker: NodeId, proposal: &IsrProposal) -> Verdict {
+    fn validate_isr_change(&self, broker: NodeId, proposal: &IsrProposal) -> PartitionDecision {
         let known = self.context.partitions.get(&proposal.partition);
         let Some(known) = known.and_then(|partition| partition.leadership) else {
-            return Verdict::Refuse(ErrorCode::UnknownTopicOrPartition);
+            return PartitionDecision::Refuse(ErrorCode::UnknownTopicOrPartition);
         };
         let Leadership { state, version } = known;
         let isr: NodeList = proposal.new_isr.iter().map(|&(id, _)| id).collect();
         let (epoch, recovery) = (proposal.leader_epoch, proposal.leader_recovery_state);
         let ahead = proposal.partition_epoch > version || epoch > state.leader_epoch;
         if ahead && self.settings.features.not_controller_when_behind {
-            return Verdict::Refuse(ErrorCode::NotController);
+            return PartitionDecision::Refuse(ErrorCode::NotController);
         }
         let wanted = PartitionState { leader: Some(broker), isr, recovery, ..state };
         let recovers_with_others = recovery == LeaderRecoveryState::Recovering
             && (isr.len() > 1 || state.recovery == LeaderRecoveryState::Recovered);
         if epoch != state.leader_epoch {
-            Verdict::Refuse(ErrorCode::FencedLeaderEpoch)
+            PartitionDecision::Refuse(ErrorCode::FencedLeaderEpoch)
         } else if wanted == state && proposal.partition_epoch <= version {
-            Verdict::Already(known)
+            PartitionDecision::Already(known)
         } else if proposal.partition_epoch != version {
-            Verdict::Refuse(ErrorCode::InvalidUpdateVersion)
+            PartitionDecision::Refuse(ErrorCode::InvalidUpdateVersion)
         } else if recovers_with_others {
-            Verdict::Refuse(ErrorCode::InvalidRequest)
+            PartitionDecision::Refuse(ErrorCode::InvalidRequest)
         } else if self.settings.features.ineligible_replicas_refused
             && !isr.iter().all(|id| self.context.is_live(id))
         {
-            Verdict::Refuse(ErrorCode::IneligibleReplica)
+            PartitionDecision::Refuse(ErrorCode::IneligibleReplica)
         } else {
             let state = PartitionState { controller_epoch: self.context.epoch, ..wanted };
-            Verdict::Write(Read { partition: proposal.partition, known }, state)
+            PartitionDecision::Write(Read { partition: proposal.partition, known }, state)
         }
     }
 
@@ -116,8 +116,8 @@ impl KafkaController {
         let mut done = Vec::new();
         for ((read, state), answer) in written.iter().zip(answers) {
             let partition = read.partition;
-            match outcome(answer) {
-                Outcome::Done(stat) => {
+            match write_status(answer) {
+                WriteStatus::Done(stat) => {
                     self.context.put_leadership(partition, *state, stat.version);
                     done.push(partition);
                     let version = crate::id::PartitionEpoch(stat.version);
@@ -130,7 +130,7 @@ impl KafkaController {
                         reason: self.thread.reason,
                     });
                 }
-                Outcome::Refused(error) => {
+                WriteStatus::Refused(error) => {
                     let error = match self.is_conflict(read, error, out) {
                         true => ErrorCode::InvalidUpdateVersion,
                         false => ErrorCode::UnknownServerError,
@@ -138,7 +138,7 @@ impl KafkaController {
                     let refused = accepted(partition, &Leadership { ..read.known });
                     given.push(IsrAnswer { error, ..refused });
                 }
-                Outcome::Moved => return self.controller_moved(out),
+                WriteStatus::Moved => return self.controller_moved(out),
             }
         }
         sort::by_key(&mut given, |answer| answer.partition);
@@ -298,8 +298,8 @@ impl KafkaController {
         answers: &Answers,
         out: &mut Out,
     ) {
-        match answers.first().map(outcome) {
-            Some(Outcome::Done(_)) => {
+        match answers.first().map(write_status) {
+            Some(WriteStatus::Done(_)) => {
                 let (start, len) = (ProducerId(start), PRODUCER_ID_BLOCK_SIZE);
                 out.note(Note::ProducerIdsAllocated { broker, start, len });
                 if let Some(Asker::ProducerIds(node, correlation)) = self.thread.asker.take() {
@@ -308,10 +308,10 @@ impl KafkaController {
                 }
             }
             // Another writer took this block, so try the next one.
-            Some(Outcome::Refused(ZooKeeperError::BadVersion | ZooKeeperError::NodeExists)) => {
+            Some(WriteStatus::Refused(ZooKeeperError::BadVersion | ZooKeeperError::NodeExists)) => {
                 self.thread.push([Step::AllocateProducerIds(broker)]);
             }
-            Some(Outcome::Refused(_) | Outcome::Moved) | None => {
+            Some(WriteStatus::Refused(_) | WriteStatus::Moved) | None => {
                 self.fail_request(ErrorCode::UnknownServerError, out);
             }
         }

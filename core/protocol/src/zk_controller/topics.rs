@@ -6,7 +6,7 @@ use super::KafkaController;
 use super::context::{ControlledPartition, PartitionStatus};
 use super::election::Strategy;
 use super::thread::{Answers, Continuation, Io, PartitionTarget, ReplicaTarget, Step};
-use super::znodes::{Outcome, outcome};
+use super::znodes::{WriteStatus, write_status};
 use crate::id::{NodeId, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::note::{ChangeReason, Note};
@@ -154,7 +154,7 @@ impl KafkaController {
     }
 
     pub(super) fn on_deleted(&mut self, answers: &Answers, out: &mut Out) {
-        if answers.iter().any(|answer| outcome(answer) == Outcome::Moved) {
+        if answers.iter().any(|answer| write_status(answer) == WriteStatus::Moved) {
             self.controller_moved(out);
         }
     }

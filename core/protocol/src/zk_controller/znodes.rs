@@ -14,7 +14,7 @@ use crate::znode::{Data, Op, PartitionState, Path, Stat, ZooKeeperError};
 
 /// The result of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum WriteStatus {
     /// The write succeeded.
     Done(Stat),
     /// ZooKeeper rejected the write.
@@ -24,16 +24,16 @@ pub(super) enum Outcome {
 }
 
 /// Interprets the response to one of the controller's writes.
-pub(super) fn outcome(answer: &Result<ZkReply, ZooKeeperError>) -> Outcome {
+pub(super) fn write_status(answer: &Result<ZkReply, ZooKeeperError>) -> WriteStatus {
     match answer {
-        Ok(ZkReply::Done(_, stat)) => Outcome::Done(*stat),
+        Ok(ZkReply::Done(_, stat)) => WriteStatus::Done(*stat),
         Ok(ZkReply::Multi(results)) => {
-            Outcome::Done(results.last().map(|(_, stat)| *stat).unwrap_or_default())
+            WriteStatus::Done(results.last().map(|(_, stat)| *stat).unwrap_or_default())
         }
-        Ok(ZkReply::MultiRefused(0, ZooKeeperError::BadVersion)) => Outcome::Moved,
-        Ok(ZkReply::MultiRefused(_, error)) => Outcome::Refused(*error),
-        Ok(ZkReply::Data(..) | ZkReply::Children(..)) => Outcome::Refused(ZooKeeperError::NoNode),
-        Err(error) => Outcome::Refused(*error),
+        Ok(ZkReply::MultiRefused(0, ZooKeeperError::BadVersion)) => WriteStatus::Moved,
+        Ok(ZkReply::MultiRefused(_, error)) => WriteStatus::Refused(*error),
+        Ok(ZkReply::Data(..) | ZkReply::Children(..)) => WriteStatus::Refused(ZooKeeperError::NoNode),
+        Err(error) => WriteStatus::Refused(*error),
     }
 }
 

@@ -48,7 +48,7 @@ impl ZooKeeperServer {
 
     /// The leader tracks each session from its creation until it ends.
     fn track(&mut self, now: Time, outcome: &Outcome, owner: Option<NodeId>) {
-        let ServerState::Leading { tracker, .. } = &mut self.office else { return };
+        let ServerState::Leading { tracker, .. } = &mut self.state else { return };
         match outcome {
             Outcome::Opened(session) => {
                 if let Some(is) = self.database.sessions().get(session) {

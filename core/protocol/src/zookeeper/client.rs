@@ -97,7 +97,8 @@ pub struct ZooKeeperClient {
     /// The negotiated session timeout.
     timeout: Span,
     last_zxid: Zxid,
-    asks: PendingRequests,
+    #[serde(rename = "asks")]
+    pending: PendingRequests,
     watches: WatchSet,
     alarms: Alarms,
 }
@@ -117,7 +118,7 @@ impl ZooKeeperClient {
             closing: false,
             session: None,
             last_zxid: Zxid(0),
-            asks: PendingRequests::default(),
+            pending: PendingRequests::default(),
             watches: WatchSet::default(),
             alarms: Alarms::default(),
         }
@@ -181,13 +182,13 @@ impl ZooKeeperClient {
 
     /// The number of unanswered requests.
     pub fn waiting(&self) -> u32 {
-        self.asks.waiting()
+        self.pending.waiting()
     }
 
     /// Sends requests. Once all are answered, the responses are returned in one [`ClientEvent::Answer`] with this
     /// `tag`. Each caller's responses arrive in request order. An empty list completes at the next event.
     pub fn ask(&mut self, now: Time, asker: Caller, tag: u32, requests: Vec<ZkRequest>, out: &mut Out) {
-        self.asks.push(asker, tag, requests);
+        self.pending.push(asker, tag, requests);
         self.send_pending(now, out);
         self.set_alarms(now, out);
     }
@@ -225,7 +226,7 @@ impl ZooKeeperClient {
             self.on_ordered(now, envelope.from, message, out, &mut events);
         }
         self.send_pending(now, out);
-        self.asks.drain_empty(&mut events);
+        self.pending.drain_empty(&mut events);
         self.set_alarms(now, out);
         events
     }
@@ -285,7 +286,7 @@ impl ZooKeeperClient {
             }
             ZooKeeperMessage::Responses(answers, zxid) => {
                 self.last_zxid = self.last_zxid.max(zxid);
-                self.asks.answered(answers, &mut self.watches, events);
+                self.pending.answered(answers, &mut self.watches, events);
             }
             ZooKeeperMessage::WatchEvent(path, event) => {
                 self.watches.fired(path, event);
@@ -341,7 +342,7 @@ impl ZooKeeperClient {
         self.watches = WatchSet::default();
         self.last_zxid = Zxid(0);
         events.push(ClientEvent::Expired);
-        self.asks.fail_all(ZooKeeperError::SessionExpired, events);
+        self.pending.fail_all(ZooKeeperError::SessionExpired, events);
         self.close_connection(out);
         if self.closing {
             self.end(events);
@@ -356,7 +357,7 @@ impl ZooKeeperClient {
         self.session = None;
         self.closing = true;
         self.watches = WatchSet::default();
-        self.asks.fail_all(ZooKeeperError::SessionExpired, events);
+        self.pending.fail_all(ZooKeeperError::SessionExpired, events);
         events.push(ClientEvent::Closed);
     }
 
@@ -402,7 +403,7 @@ impl ZooKeeperClient {
         if self.is_connected() {
             events.push(ClientEvent::Disconnected);
         }
-        self.asks.connection_lost();
+        self.pending.connection_lost();
         if self.closing {
             return self.end(events);
         }
@@ -441,7 +442,7 @@ impl ZooKeeperClient {
         if self.closing {
             return;
         }
-        if let Some(requests) = self.asks.next_batch(most) {
+        if let Some(requests) = self.pending.next_batch(most) {
             *said = now;
             stream.send(*to, ZooKeeperMessage::Requests(session, requests), out);
         }

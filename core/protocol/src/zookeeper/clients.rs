@@ -69,7 +69,7 @@ impl ZooKeeperServer {
             let timeout = negotiated(timeout);
             return self.propose(Some(client), Proposal::CreateSession { client, timeout });
         }
-        match &mut self.office {
+        match &mut self.state {
             ServerState::Leading { tracker, .. } => {
                 let lives = tracker.move_to(now, session, self.me);
                 self.on_validated(session, lives, out);
@@ -129,7 +129,7 @@ impl ZooKeeperServer {
 
     /// Records activity on this session.
     fn touch(&mut self, now: Time, session: SessionId) {
-        match &mut self.office {
+        match &mut self.state {
             ServerState::Leading { tracker, .. } => {
                 tracker.touch(now, session);
             }

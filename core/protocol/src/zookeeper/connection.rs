@@ -35,7 +35,8 @@ pub(super) struct Batch {
     /// The number of writes in progress.
     pub(super) writing: u32,
     /// The number of responses already sent.
-    pub(super) told: u32,
+    #[serde(rename = "told")]
+    pub(super) responses_sent: u32,
     /// The responses that are ready but not yet sent.
     pub(super) answers: Vec<Answer>,
 }
@@ -43,11 +44,11 @@ pub(super) struct Batch {
 impl Batch {
     pub(super) fn new(requests: Vec<ZkRequest>) -> Batch {
         let answers = Vec::with_capacity(requests.len());
-        Batch { requests, next: 0, writing: 0, told: 0, answers }
+        Batch { requests, next: 0, writing: 0, responses_sent: 0, answers }
     }
 
     fn answered(&self) -> usize {
-        self.told as usize + self.answers.len()
+        self.responses_sent as usize + self.answers.len()
     }
 
     pub(super) fn is_answered(&self) -> bool {
@@ -61,7 +62,7 @@ impl Batch {
 
     /// Takes the unsent responses so that they can be sent.
     pub(super) fn take_responses(&mut self) -> Option<Vec<Answer>> {
-        self.told += self.answers.len() as u32;
+        self.responses_sent += self.answers.len() as u32;
         Some(core::mem::take(&mut self.answers)).filter(|answers| !answers.is_empty())
     }
 }

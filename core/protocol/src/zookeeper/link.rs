@@ -18,7 +18,7 @@ const MAX_STALLED_MESSAGES: u32 = 2;
 impl ZooKeeperServer {
     /// Sends the learner's response to the leader's ping: the sessions it has heard from.
     pub(super) fn touch_leader(&mut self, out: &mut Out) {
-        if let ServerState::Following { leader, link, touched, .. } = &mut self.office {
+        if let ServerState::Following { leader, link, touched, .. } = &mut self.state {
             let sessions = core::mem::take(touched).into_iter().collect();
             link.send(*leader, ZooKeeperMessage::Touch(sessions), out);
         }
@@ -32,7 +32,7 @@ impl ZooKeeperServer {
         message: ZooKeeperMessage,
         out: &mut Out,
     ) {
-        match &mut self.office {
+        match &mut self.state {
             ServerState::Leading { links, .. } => {
                 let known = links.get(&from).is_some_and(|link| link.is_of(correlation));
                 if !known {
@@ -56,8 +56,7 @@ impl ZooKeeperServer {
                         let (epoch, leader) = (self.disk.epoch, *leader);
                         let link = Stream::new(link.number() + 1);
                         self.drop_clients(out);
-                        self.office =
-                            ServerState::Following { epoch, leader, link, touched: ShortSet::new() };
+                        self.state = ServerState::Following { epoch, leader, link, touched: ShortSet::new() };
                     }
                     ZooKeeperMessage::Revalidated(session, lives) => {
                         self.on_validated(session, lives, out);
@@ -75,7 +74,7 @@ impl ZooKeeperServer {
 
     /// Processes the messages forwarded by a follower.
     fn on_learner(&mut self, now: Time, from: NodeId, out: &mut Out) {
-        let next = |member: &mut ZooKeeperServer| match &mut member.office {
+        let next = |member: &mut ZooKeeperServer| match &mut member.state {
             ServerState::Leading { links, .. } => links.get_mut(&from).and_then(Stream::take),
             ServerState::Following { .. } | ServerState::Looking => None,
         };
@@ -83,14 +82,14 @@ impl ZooKeeperServer {
             match message {
                 ZooKeeperMessage::Forward(writes) => self.order(from, writes),
                 ZooKeeperMessage::Touch(sessions) => {
-                    if let ServerState::Leading { tracker, .. } = &mut self.office {
+                    if let ServerState::Leading { tracker, .. } = &mut self.state {
                         for session in sessions {
                             tracker.touch(now, session);
                         }
                     }
                 }
                 ZooKeeperMessage::Revalidate(session) => {
-                    if let ServerState::Leading { tracker, links, .. } = &mut self.office {
+                    if let ServerState::Leading { tracker, links, .. } = &mut self.state {
                         let lives = tracker.move_to(now, session, from);
                         if let Some(link) = links.get_mut(&from) {
                             link.send(from, ZooKeeperMessage::Revalidated(session, lives), out);

@@ -71,7 +71,8 @@ pub struct ZooKeeperServer {
     pub(super) database: Database,
     /// The next entry to apply.
     pub(super) applied: Offset,
-    pub(super) office: ServerState,
+    #[serde(rename = "office")]
+    pub(super) state: ServerState,
     pub(super) watches: WatchManager,
     pub(super) clients: ShortMap<NodeId, Connection>,
     /// The client waiting for each of this member's proposals (a write or a session), by proposal number.
@@ -110,7 +111,7 @@ impl ZooKeeperServer {
             raft: RaftGroup::new(me, members, options),
             database: Database::default(),
             applied: Offset(0),
-            office: ServerState::Looking,
+            state: ServerState::Looking,
             watches: WatchManager::default(),
             clients: ShortMap::new(),
             awaiting: ShortMap::new(),
@@ -160,7 +161,7 @@ impl ZooKeeperServer {
             self.with_raft(now, out, |raft, _, out| raft.lose_leader(now, out));
         }
         self.raft.lose_follower(node);
-        if let ServerState::Leading { links, .. } = &mut self.office {
+        if let ServerState::Leading { links, .. } = &mut self.state {
             links.remove(&node);
         }
     }
@@ -205,7 +206,7 @@ impl ZooKeeperServer {
     }
 
     fn expire_sessions(&mut self, now: Time) {
-        let ServerState::Leading { tracker, .. } = &mut self.office else { return };
+        let ServerState::Leading { tracker, .. } = &mut self.state else { return };
         for session in tracker.take_expired(now) {
             self.propose(None, Proposal::CloseSession { session, expired: true });
         }
@@ -263,7 +264,7 @@ impl ZooKeeperServer {
 
     fn update_state(&mut self, now: Time, out: &mut Out) {
         let (epoch, leader) = (self.disk.epoch, self.current_leader());
-        let unchanged = match &self.office {
+        let unchanged = match &self.state {
             ServerState::Looking => leader.is_none(),
             ServerState::Following { epoch: of, leader: under, .. } => leader == Some(*under) && *of == epoch,
             ServerState::Leading { epoch: of, .. } => leader == Some(self.me) && *of == epoch,
@@ -271,11 +272,11 @@ impl ZooKeeperServer {
         if unchanged {
             return;
         }
-        if let ServerState::Following { epoch, .. } | ServerState::Leading { epoch, .. } = self.office {
+        if let ServerState::Following { epoch, .. } | ServerState::Leading { epoch, .. } = self.state {
             out.note(Note::EnsembleLeaderLost { epoch });
             self.drop_clients(out);
         }
-        self.office = match leader {
+        self.state = match leader {
             None => ServerState::Looking,
             Some(leader) if leader == self.me => {
                 let mut tracker = SessionTracker::default();
@@ -296,12 +297,12 @@ impl ZooKeeperServer {
     fn set_alarms(&mut self, now: Time, out: &mut Out) {
         let deadline = self.raft.deadline();
         self.alarms.set(Timer::ZooKeeperElection, Some(deadline), now, out);
-        let tick = match &self.office {
+        let tick = match &self.state {
             ServerState::Leading { tracker, .. } => tracker.next(),
             ServerState::Looking | ServerState::Following { .. } => None,
         };
         self.alarms.set(Timer::ZooKeeperTick, tick, now, out);
-        let ping = match self.office {
+        let ping = match self.state {
             ServerState::Following { .. } => {
                 self.alarms.due(Timer::ZooKeeperLearnerPing).or(Some(now + PING))
             }
@@ -313,12 +314,12 @@ impl ZooKeeperServer {
 
     /// Whether this member accepts clients.
     pub const fn is_serving(&self) -> bool {
-        !matches!(self.office, ServerState::Looking)
+        !matches!(self.state, ServerState::Looking)
     }
 
     /// Whether this member leads the ensemble.
     pub const fn is_leader(&self) -> bool {
-        matches!(self.office, ServerState::Leading { .. })
+        matches!(self.state, ServerState::Leading { .. })
     }
 
     /// This member's Raft state.
@@ -353,7 +354,7 @@ impl ZooKeeperServer {
 
     /// The session tracker, if this member is the leader.
     pub const fn tracker(&self) -> Option<&SessionTracker> {
-        match &self.office {
+        match &self.state {
             ServerState::Leading { tracker, .. } => Some(tracker),
             ServerState::Looking | ServerState::Following { .. } => None,
         }

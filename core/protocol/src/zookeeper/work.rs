@@ -104,7 +104,7 @@ impl ZooKeeperServer {
             return;
         }
         let writes = core::mem::take(&mut self.outbox);
-        match &mut self.office {
+        match &mut self.state {
             ServerState::Leading { .. } => self.order(self.me, writes),
             ServerState::Following { leader, link, .. } => {
                 link.send(*leader, ZooKeeperMessage::Forward(writes), out);
@@ -114,7 +114,7 @@ impl ZooKeeperServer {
     }
 
     fn append(&mut self, now: Time, member: NodeId, writes: Vec<(u64, Proposal)>, out: &mut Out) {
-        let ServerState::Leading { tracker, .. } = &mut self.office else { return };
+        let ServerState::Leading { tracker, .. } = &mut self.state else { return };
         let mut txn = |(number, proposal)| {
             let proposal = match proposal {
                 Proposal::Write { session, .. } if !tracker.is_owned(session, member) => {

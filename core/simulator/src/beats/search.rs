@@ -75,10 +75,10 @@ pub struct Search {
     wrote_elsewhere: bool,
     /// The latest batch that a producer retried before the beat's first fact.
     resent: Option<Part>,
-    /// The time at which `running` and `folds` become stale.
+    /// The time at which `running` and `workload_is_routine` become stale.
     refresh_at: Time,
     /// Whether the workload's records count as routine traffic.
-    folds: bool,
+    workload_is_routine: bool,
     /// Pulses on one route are kept at least this far apart.
     pulse_gap: Span,
 }
@@ -91,7 +91,7 @@ impl Search {
         let (parts, pulses) = (Vec::new(), Vec::new());
         let beat = Beat { subject, kind: Kind::Idle, from, to: from, parts, countdown: None, pulses };
         let running = countdowns(&sim, &view, subject);
-        let folds = folds(&view, &running, stretch);
+        let workload_is_routine = folds(&view, &running, stretch);
         Search {
             classifier: Classifier { subject, view },
             stretch,
@@ -104,7 +104,7 @@ impl Search {
             resent: None,
             running,
             refresh_at: from.time + REFRESH,
-            folds,
+            workload_is_routine,
             pulse_gap: Span::millis(20),
         }
     }
@@ -152,8 +152,8 @@ impl Search {
     fn open(&mut self, history: &History, previous: StepId) -> Option<Progress> {
         let (parts, kind) = self.facts(history);
         let just_before = Position { event: previous, time: self.step.time };
-        let Some(kind) = kind.filter(|kind| !(self.folds && kind.is_traffic())) else {
-            if let Some(limit) = self.patience().filter(|limit| self.step.time > *limit) {
+        let Some(kind) = kind.filter(|kind| !(self.workload_is_routine && kind.is_traffic())) else {
+            if let Some(limit) = self.idle_deadline().filter(|limit| self.step.time > *limit) {
                 let countdown = self.still_running(limit);
                 return Some(self.lapse(Position { event: previous, time: limit }, countdown));
             }
@@ -208,7 +208,7 @@ impl Search {
             None if parts.is_empty() => {}
             None => self.absorb(self.beat.kind, parts),
             Some((_, Some(merged))) => self.absorb(merged, parts),
-            Some((kind, None)) if self.folds && kind.is_traffic() => {}
+            Some((kind, None)) if self.workload_is_routine && kind.is_traffic() => {}
             Some((_, None)) => return Some(self.finish(history, self.beat.to)),
         }
         None
@@ -322,7 +322,7 @@ impl Search {
     }
 
     /// The time at which a search in an endless run gives up waiting for a fact.
-    fn patience(&self) -> Option<Time> {
+    fn idle_deadline(&self) -> Option<Time> {
         if self.stretch.until.is_some() {
             return None;
         }
@@ -346,7 +346,7 @@ impl Search {
         self.seen
             .retain(|old| self.running.iter().all(|new| (new.timeout, new.node) != (old.timeout, old.node)));
         self.seen.splice(0..0, self.running.iter().copied());
-        self.folds = folds(&view, &self.running, self.stretch);
+        self.workload_is_routine = folds(&view, &self.running, self.stretch);
     }
 
     fn note_pulse(&mut self, parts: &[Part]) {

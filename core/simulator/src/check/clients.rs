@@ -40,7 +40,7 @@ type BatchKey = (NodeId, u32);
 struct PendingBatch {
     acks: Acks,
     /// The leadership term of the broker that the producer last sent the batch to, believing it to be the leader.
-    reign: Option<LeaderTerm>,
+    term: Option<LeaderTerm>,
     /// An earlier attempt may have been appended.
     tried: bool,
 }
@@ -49,7 +49,7 @@ struct PendingBatch {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct LeaderTerm {
     leader: NodeId,
-    life: Incarnation,
+    incarnation: Incarnation,
     epoch: LeaderEpoch,
 }
 
@@ -59,7 +59,7 @@ impl LeaderTerm {
         let slot = world.slot(leader)?;
         let broker = slot.process.as_ref()?.broker()?;
         let partition = broker.replicas.partition(partition).filter(|partition| partition.is_leader())?;
-        Some(LeaderTerm { leader, life: slot.incarnation, epoch: partition.leader_epoch })
+        Some(LeaderTerm { leader, incarnation: slot.incarnation, epoch: partition.leader_epoch })
     }
 }
 
@@ -71,7 +71,7 @@ const UNKNOWN_OFFSET: Offset = Offset(u64::MAX);
 struct ConsumerPosition {
     consumer: NodeId,
     partition: TopicPartition,
-    life: Incarnation,
+    incarnation: Incarnation,
     next: Offset,
 }
 
@@ -85,7 +85,7 @@ pub(super) struct ClientGhost {
     /// Batches that were rejected on their only attempt, before anything was appended. If the network duplicates
     /// messages, a duplicate may still be appended later.
     unwritten: ShortSet<BatchKey>,
-    places: Vec<ConsumerPosition>,
+    positions: Vec<ConsumerPosition>,
     pub(super) any_acks_all: bool,
 }
 
@@ -103,8 +103,8 @@ impl ClientGhost {
         for note in &step.notes {
             match *note {
                 Note::BatchSent { partition, first, acks, attempt, leader, .. } if acks != Acks::Zero => {
-                    let reign = LeaderTerm::of(world, leader, partition);
-                    self.sent.insert((producer, first), PendingBatch { acks, reign, tried: attempt > 1 });
+                    let term = LeaderTerm::of(world, leader, partition);
+                    self.sent.insert((producer, first), PendingBatch { acks, term, tried: attempt > 1 });
                 }
                 Note::ProduceAcknowledged { partition, base, first, count } => {
                     let from = step.delivered.map(|delivered| delivered.from);
@@ -142,10 +142,9 @@ impl ClientGhost {
         self.any_acks_all |= by_all;
         let entries = batch.entries(world, ghost, by_all);
         // An acks=1 acknowledgement may arrive after the leader's term has ended and it has truncated its log.
-        let reign = sent.and_then(|sent| sent.reign);
-        let still_leads =
-            reign.is_some_and(|reign| LeaderTerm::of(world, reign.leader, ghost.id) == Some(reign));
-        let answered = reign.map(|reign| reign.leader) == batch.from;
+        let term = sent.and_then(|sent| sent.term);
+        let still_leads = term.is_some_and(|term| LeaderTerm::of(world, term.leader, ghost.id) == Some(term));
+        let answered = term.map(|term| term.leader) == batch.from;
         if (by_all && ghost.void.is_none()) || (still_leads && answered) {
             // A retried batch is still recognised by its sequence number after its records have been deleted.
             let deleted = batch.base < ghost.log_start();
@@ -256,17 +255,17 @@ impl ClientGhost {
 
     /// The consumer's position. Each incarnation starts at the beginning of the log.
     fn place(&mut self, slot: &Slot, partition: TopicPartition) -> &mut ConsumerPosition {
-        let (consumer, life) = (slot.id, slot.incarnation);
-        let fresh = ConsumerPosition { consumer, partition, life, next: Offset(0) };
-        let found = self.places.iter().position(|p| p.consumer == consumer && p.partition == partition);
+        let (consumer, incarnation) = (slot.id, slot.incarnation);
+        let new_notes = ConsumerPosition { consumer, partition, incarnation, next: Offset(0) };
+        let found = self.positions.iter().position(|p| p.consumer == consumer && p.partition == partition);
         let at = found.unwrap_or_else(|| {
-            self.places.push(fresh);
-            self.places.len() - 1
+            self.positions.push(new_notes);
+            self.positions.len() - 1
         });
-        if self.places[at].life != life {
-            self.places[at] = fresh;
+        if self.positions[at].incarnation != incarnation {
+            self.positions[at] = new_notes;
         }
-        &mut self.places[at]
+        &mut self.positions[at]
     }
 }
 

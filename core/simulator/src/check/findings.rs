@@ -220,7 +220,7 @@ struct Tally {
 pub struct Findings {
     tallies: Vec<Tally>,
     /// The violations reported so far. Sorted, and usually empty.
-    told: Vec<(InvariantId, Option<TopicPartition>, Option<NodeId>)>,
+    reported: Vec<(InvariantId, Option<TopicPartition>, Option<NodeId>)>,
     event: StepId,
     /// The first event at which a connection did not preserve message order.
     disordered: Option<StepId>,
@@ -228,19 +228,19 @@ pub struct Findings {
     groups: bool,
     /// Whether a leader confirms its leadership, or holds a lease, before it serves a consumer.
     confirmed_reads: bool,
-    fresh: Vec<Note>,
+    new_notes: Vec<Note>,
 }
 
 impl Default for Findings {
     fn default() -> Findings {
         Findings {
             tallies: vec![Tally::default(); INVARIANTS.len()],
-            told: Vec::new(),
+            reported: Vec::new(),
             event: StepId(0),
             disordered: None,
             groups: false,
             confirmed_reads: false,
-            fresh: Vec::new(),
+            new_notes: Vec::new(),
         }
     }
 }
@@ -263,7 +263,7 @@ impl Findings {
 
     /// Reports a note that is not a violation.
     pub fn tell(&mut self, note: Note) {
-        self.fresh.push(note);
+        self.new_notes.push(note);
     }
 
     /// Attributes subsequent findings to this event.
@@ -307,23 +307,23 @@ impl Findings {
     #[cold]
     fn broken(&mut self, rule: InvariantId, subject: Subject) {
         let key = (rule, subject.partition, subject.node);
-        let Err(place) = self.told.binary_search(&key) else { return };
-        self.told.insert(place, key);
+        let Err(place) = self.reported.binary_search(&key) else { return };
+        self.reported.insert(place, key);
         self.tallies[rule as usize].broken.get_or_insert((self.event, subject));
         let Subject { partition, node, offset } = subject;
-        self.fresh.push(Note::InvariantBroken { invariant: rule as u8, partition, node, offset });
+        self.new_notes.push(Note::InvariantBroken { invariant: rule as u8, partition, node, offset });
     }
 
     /// Moves the notes about the current event to `into`.
     pub fn take(&mut self, into: &mut Vec<Note>) {
-        if !self.fresh.is_empty() {
-            into.append(&mut self.fresh);
+        if !self.new_notes.is_empty() {
+            into.append(&mut self.new_notes);
         }
     }
 
     /// The number of violations, counting each invariant once per partition and node.
     pub const fn broken_count(&self) -> u64 {
-        self.told.len() as u64
+        self.reported.len() as u64
     }
 
     /// The status of an invariant.

@@ -46,7 +46,7 @@ enum Owner {
 /// Ghost state for consumer groups.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupGhost {
-    shares: ShortMap<(Text, TopicPartition), GroupPartition>,
+    group_partitions: ShortMap<(Text, TopicPartition), GroupPartition>,
     /// Members that do not know their start offset yet.
     waiting: Vec<(NodeId, TopicPartition)>,
 }
@@ -57,11 +57,11 @@ impl GroupGhost {
         for note in notes {
             match *note {
                 Note::OffsetsExpired { group, .. } | Note::GroupDeleted { group, .. } => {
-                    let of_group = self.shares.iter_mut().filter(|((of, _), _)| *of == group);
+                    let of_group = self.group_partitions.iter_mut().filter(|((of, _), _)| *of == group);
                     of_group.for_each(|(_, share)| share.committed = None);
                 }
                 Note::OffsetsReset { group, partition, offset } => {
-                    let share = self.shares.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry((group, partition)).or_default();
                     (share.committed, share.read) = (None, share.read.max(offset));
                 }
                 _ => {}
@@ -84,7 +84,7 @@ impl GroupGhost {
         for note in notes {
             match *note {
                 Note::PartitionAssigned { group, partition, epoch } => {
-                    let share = self.shares.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry((group, partition)).or_default();
                     let known = share.owner.filter(|&(of, _)| of >= epoch);
                     let same = known.is_none_or(|(of, owner)| of > epoch || owner == me);
                     findings.check(
@@ -99,15 +99,15 @@ impl GroupGhost {
                     self.waiting.retain(|waits| *waits != (id, partition));
                 }
                 Note::OffsetCommitted { group, partition, offset } => {
-                    let share = self.shares.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry((group, partition)).or_default();
                     share.committed = Some((membership.epoch, offset));
                 }
                 Note::ManualCommitRequested { group, partition, offset } => {
-                    let share = self.shares.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry((group, partition)).or_default();
                     (share.manual, share.read) = (true, share.read.max(offset));
                 }
                 Note::PositionReset { partition, to, .. } | Note::RecordsConsumed { partition, to, .. } => {
-                    let share = self.shares.entry((membership.group, partition)).or_default();
+                    let share = self.group_partitions.entry((membership.group, partition)).or_default();
                     share.read = share.read.max(to);
                 }
                 Note::Started { .. } => self.waiting.retain(|(waits, _)| *waits != id),
@@ -117,21 +117,21 @@ impl GroupGhost {
         for (_, partition) in self.waiting.extract_if(.., |(waits, at)| {
             *waits == id && consumer.positions.get(at).is_some_and(|position| position.offset.is_some())
         }) {
-            let share = self.shares.entry((membership.group, partition)).or_default();
+            let share = self.group_partitions.entry((membership.group, partition)).or_default();
             let begin = consumer.positions.get(&partition).and_then(|at| at.offset).unwrap_or_default();
-            let told = membership.committed.contains_key(&partition);
+            let reported = membership.committed.contains_key(&partition);
             // A delayed commit overwrites a later one, because commits carry no ordering information.
             let kept = !findings.is_orderly()
                 || share.manual
                 || share.committed.is_none_or(|(generation, offset)| {
-                    generation > membership.epoch || (told && begin >= offset)
+                    generation > membership.epoch || (reported && begin >= offset)
                 });
             let sound = is_sound(partitions, keeper, partition);
             // Transaction markers and aborted records are skipped silently.
             let read = partitions.ghost(partition).next_record(share.read).min(begin).max(share.read);
             let subject = Subject::copy(partition, id).at(begin);
             findings.check(InvariantId::G3, kept || !sound, subject);
-            findings.check(InvariantId::G4, !told || begin <= read || !sound, subject);
+            findings.check(InvariantId::G4, !reported || begin <= read || !sound, subject);
             share.read = share.read.max(begin);
         }
     }

@@ -21,7 +21,7 @@ use kraftscope_protocol::note::Note;
 struct EpochLeader {
     epoch: LeaderEpoch,
     leader: ReplicaKey,
-    life: Incarnation,
+    incarnation: Incarnation,
 }
 
 /// The last vote of a replica.
@@ -35,7 +35,7 @@ struct Vote {
 /// The outcomes of all elections, ordered by epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
-    reigns: Vec<EpochLeader>,
+    epoch_leaders: Vec<EpochLeader>,
     named: Vec<(LeaderEpoch, NodeId)>,
     votes: Vec<Vote>,
 }
@@ -43,7 +43,7 @@ pub(super) struct Elections {
 impl Elections {
     /// Whether no later epoch has had a leader.
     pub(super) fn is_newest(&self, epoch: LeaderEpoch) -> bool {
-        self.reigns.last().is_none_or(|reign| reign.epoch <= epoch)
+        self.epoch_leaders.last().is_none_or(|term| term.epoch <= epoch)
     }
 
     pub(super) fn check(&mut self, look: &QuorumStep<'_>, findings: &mut Findings) {
@@ -71,16 +71,17 @@ impl Elections {
     }
 
     fn record_leader(&mut self, look: &QuorumStep<'_>, findings: &mut Findings) {
-        let reign = EpochLeader { epoch: look.now.epoch(), leader: look.key, life: look.now.incarnation };
-        match self.reigns.binary_search_by_key(&reign.epoch, |reign| reign.epoch) {
+        let term =
+            EpochLeader { epoch: look.now.epoch(), leader: look.key, incarnation: look.now.incarnation };
+        match self.epoch_leaders.binary_search_by_key(&term.epoch, |term| term.epoch) {
             Ok(place) => {
-                let known = self.reigns[place];
-                findings.check(InvariantId::K1, known.leader == reign.leader, look.subject());
-                let new_life = known.leader == reign.leader && known.life != reign.life;
+                let known = self.epoch_leaders[place];
+                findings.check(InvariantId::K1, known.leader == term.leader, look.subject());
+                let new_life = known.leader == term.leader && known.incarnation != term.incarnation;
                 findings.check(InvariantId::K17, !new_life, look.subject());
             }
             Err(place) => {
-                self.reigns.insert(place, reign);
+                self.epoch_leaders.insert(place, term);
                 findings.check(InvariantId::K1, true, look.subject());
                 findings.check(InvariantId::K17, true, look.subject());
             }
@@ -119,7 +120,7 @@ impl Elections {
             let owned = if leads && !look.became_leader() {
                 entry.epoch == look.now.epoch()
             } else {
-                self.reigns.binary_search_by_key(&entry.epoch, |reign| reign.epoch).is_ok()
+                self.epoch_leaders.binary_search_by_key(&entry.epoch, |term| term.epoch).is_ok()
             };
             findings.check(InvariantId::L5, owned, look.subject().at(offset));
         }

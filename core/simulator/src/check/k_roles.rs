@@ -36,10 +36,10 @@ pub(super) fn check(look: &QuorumStep<'_>, findings: &mut Findings) {
         }
         (role, epoch) = (next, next_epoch);
     }
-    let told = look.now.role == RoleKind::Down || role == look.now.role;
+    let reported = look.now.role == RoleKind::Down || role == look.now.role;
     // A removed leader continues to lead, without a vote, until its removal is committed.
     let stands = stands(look.now.role) && (look.now.role != RoleKind::Leader || look.became_leader());
-    findings.check(InvariantId::K13, told && (look.votes || !stands), look.subject());
+    findings.check(InvariantId::K13, reported && (look.votes || !stands), look.subject());
     check_pre_votes(look, findings);
 }
 

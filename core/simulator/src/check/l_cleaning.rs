@@ -27,7 +27,7 @@ pub(super) fn check(
 ) {
     let Some(segments) = look.replica.segments.as_deref() else { return };
     let (before, now) = (&look.before, &look.now);
-    if before.life == now.life && now.clean > before.clean {
+    if before.incarnation == now.incarnation && now.clean > before.clean {
         let bound = now.hw.min(segments.active_base()).max(look.replica.log.start());
         findings.check(InvariantId::L9, now.clean <= bound, subject.at(now.clean));
     }

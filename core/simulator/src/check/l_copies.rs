@@ -16,7 +16,7 @@ use super::table::InvariantId;
 
 pub(super) fn check(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {
     let (before, now) = (&look.before, &look.now);
-    if before.life == now.life && before.role != ObservedRole::Idle {
+    if before.incarnation == now.incarnation && before.role != ObservedRole::Idle {
         let forward =
             now.leader_epoch >= before.leader_epoch && now.partition_epoch >= before.partition_epoch;
         findings.check(InvariantId::L6, forward, subject);
@@ -34,10 +34,10 @@ pub(super) fn check(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Fin
         let latest = look.replica.epochs.latest();
         let start = leader.epoch_start.max(look.replica.log.start());
         // With ZooKeeper, a restarted leader may keep leading in the same epoch if no controller noticed the restart.
-        let leads_again = look.world.ensemble().is_some();
+        let may_lead_again = look.world.ensemble().is_some();
         let exact = latest.is_some_and(|latest| {
             latest.epoch == now.leader_epoch
-                && (latest.start == start || (leads_again && latest.start < start))
+                && (latest.start == start || (may_lead_again && latest.start < start))
         });
         findings.check(InvariantId::L3, exact, subject);
     }

@@ -18,7 +18,7 @@ pub(super) struct LogGhost {
     pub(super) end: Offset,
     pub(super) truncations: u32,
     /// The log is known to match the committed records below this offset.
-    pub(super) agrees: Offset,
+    pub(super) matches_up_to: Offset,
     /// First offset of each epoch, derived from the entries.
     pub(super) runs: Vec<EpochEntry>,
 }
@@ -60,7 +60,7 @@ impl LogGhost {
         let cut = self.truncations != log.truncations() || !kept;
         if cut {
             self.runs.clear();
-            self.agrees = start;
+            self.matches_up_to = start;
         } else if start != self.start {
             self.drop_before(start);
         }
@@ -88,7 +88,7 @@ impl LogGhost {
         if start == self.end {
             self.runs.clear();
         }
-        self.agrees = self.agrees.max(start);
+        self.matches_up_to = self.matches_up_to.max(start);
     }
 
     /// Checks L3: the cache matches the log entries, with at most one extra entry at the log end for a leader that has

@@ -90,7 +90,7 @@ pub struct Checker {
     applied: Vec<kraftscope_protocol::id::Offset>,
     /// Whether each process was running when last observed, by slot index.
     running: Vec<bool>,
-    lives: Incarnations,
+    incarnations: Incarnations,
     controllers: zookeeper::Controllers,
     ensemble: z_ensemble::EnsembleGhost,
     /// Whether eligible leader replicas are enabled.
@@ -241,10 +241,16 @@ impl Checker {
                         self.partitions.on_topic_deleted(topic, self.findings.event());
                     }
                     MetadataEvent::Registered(broker, incarnation) => {
-                        self.lives.set(broker, incarnation);
+                        self.incarnations.set(broker, incarnation);
                         if self.elr {
-                            let Checker { findings, partitions, lives, .. } = self;
-                            s_loss::check_registered(&partitions.ghosts, world, lives, broker, findings);
+                            let Checker { findings, partitions, incarnations, .. } = self;
+                            s_loss::check_registered(
+                                &partitions.ghosts,
+                                world,
+                                incarnations,
+                                broker,
+                                findings,
+                            );
                         }
                     }
                 }
@@ -285,7 +291,7 @@ impl Checker {
             match *event {
                 Event::Registered(broker, _) => {
                     if let Some(slot) = world.slot(broker) {
-                        self.lives.set(broker, slot.incarnation);
+                        self.incarnations.set(broker, slot.incarnation);
                     }
                     self.truth.image.brokers.clone_from(&ensemble.image().brokers);
                 }
@@ -305,12 +311,12 @@ impl Checker {
         if self.findings.has_groups() {
             return;
         }
-        let Checker { findings, truth, partitions, lives, .. } = self;
+        let Checker { findings, truth, partitions, incarnations, .. } = self;
         m_disks::check_elected(truth, change, findings);
         let ghost = partitions.ghost(change.partition);
-        ghost.on_change(world, lives, change, findings);
+        ghost.on_change(world, incarnations, change, findings);
         if self.elr {
-            s_loss::check_members(ghost, world, lives, &change.after, findings);
+            s_loss::check_members(ghost, world, incarnations, &change.after, findings);
         }
         if change.before.is_some_and(|b| b.isr == change.after.isr && b.elr == change.after.elr) {
             return;

@@ -70,7 +70,7 @@ impl PartitionGhost {
     pub(super) fn on_change(
         &mut self,
         world: &World,
-        lives: &Incarnations,
+        incarnations: &Incarnations,
         change: &PartitionDelta,
         findings: &mut Findings,
     ) {
@@ -84,7 +84,7 @@ impl PartitionGhost {
         self.note_dropped(world, change, event);
         if let Some(leader) = after.leader
             && let Some(copy) = self.copies.get(world.place(leader))
-            && copy.glance.leader_epoch == after.leader_epoch
+            && copy.summary.leader_epoch == after.leader_epoch
             && is_of(copy.forgotten, &after.isr)
         {
             self.void.get_or_insert(VoidReason::ForgottenProposal { event, leader });
@@ -105,7 +105,7 @@ impl PartitionGhost {
         } else if self.lost_records(world, leader) && !self.note_caught_up(world, leader) {
             if !world.genesis.settings.features.elr {
                 self.void.get_or_insert(VoidReason::LeaderLostRecords { event, leader });
-            } else if self.came_back(world, lives, leader) && self.void.is_none() {
+            } else if self.came_back(world, incarnations, leader) && self.void.is_none() {
                 findings.check(InvariantId::S9, false, Subject::copy(self.id, leader));
             }
         }
@@ -200,7 +200,7 @@ impl PartitionGhost {
         let Some(copy) = self.copies.get_mut(place) else { return };
         let replica = slot.logs().replicas.get(&self.id);
         let vote = replica.map(|replica| replica.vote).unwrap_or_default();
-        copy.glance = ReplicaSummary { life: slot.incarnation, vote, ..ReplicaSummary::default() };
+        copy.summary = ReplicaSummary { incarnation: slot.incarnation, vote, ..ReplicaSummary::default() };
         let before = copy.log.end;
         // A missing log means that the disk was replaced.
         let after = match slot.logs().replicas.get(&self.id) {

@@ -27,7 +27,7 @@ use kraftscope_protocol::voters::VoterSet;
 pub(super) struct MetadataReplicaGhost {
     /// The id of its log directory.
     directory: DirectoryId,
-    pub(super) glance: QuorumSummary,
+    pub(super) summary: QuorumSummary,
     pub(super) log: LogGhost,
     voters: VotersGhost,
     /// The highest high watermark in this incarnation.
@@ -80,20 +80,23 @@ impl QuorumGhost {
         if seen.directory != slot.directory {
             // A new directory is a new replica, which is not bound by the previous disk's state.
             let gone = ReplicaKey { id: slot.id, directory: seen.directory };
-            self.lost.push((gone, seen.glance.flushed));
+            self.lost.push((gone, seen.summary.flushed));
             *seen = MetadataReplicaGhost { directory: slot.directory, ..MetadataReplicaGhost::default() };
         } else if slot.process.is_none() && notes.iter().any(|n| matches!(n, Note::DiskReplaced { .. })) {
             // Same replica key: the log is new, but earlier votes still count. A broker never votes.
             let voted = slot.id.kind() == NodeKind::Controller;
-            let glance = if voted { seen.glance } else { QuorumSummary::default() };
-            *seen =
-                MetadataReplicaGhost { directory: slot.directory, glance, ..MetadataReplicaGhost::default() };
+            let summary = if voted { seen.summary } else { QuorumSummary::default() };
+            *seen = MetadataReplicaGhost {
+                directory: slot.directory,
+                summary,
+                ..MetadataReplicaGhost::default()
+            };
         }
         let concerns = |note: &Note| k_roles::concerns(note) || k_snapshot::concerns(note);
-        if seen.glance == now && !notes.iter().any(concerns) {
+        if seen.summary == now && !notes.iter().any(concerns) {
             return false;
         }
-        let before = core::mem::replace(&mut seen.glance, now);
+        let before = core::mem::replace(&mut seen.summary, now);
         let key = ReplicaKey { id: slot.id, directory: slot.directory };
         let flushes = slot.id.kind() == NodeKind::Controller;
         let votes = quorum.is_some_and(|quorum| !quorum.is_observer());
@@ -184,9 +187,16 @@ impl QuorumGhost {
                 self.committed.append(*entry);
             }
         }
-        if seen.log.agrees < hw.min(disk.log.end()) || hw > self.committed.end() {
-            k_commit::check_committed(&disk.log, &self.committed, seen.log.agrees, hw, subject, findings);
-            seen.log.agrees = hw;
+        if seen.log.matches_up_to < hw.min(disk.log.end()) || hw > self.committed.end() {
+            k_commit::check_committed(
+                &disk.log,
+                &self.committed,
+                seen.log.matches_up_to,
+                hw,
+                subject,
+                findings,
+            );
+            seen.log.matches_up_to = hw;
         }
         self.committed.end() > from
     }

@@ -59,10 +59,10 @@ impl Partitions {
                     break 'same;
                 }
                 if !seen.is_current(slot, partition, replica) {
-                    let (before, now) = (seen.summary, glance(slot, partition, replica));
+                    let (before, now) = (seen.summary, summarize(slot, partition, replica));
                     *seen = HostedReplica::new(id, now, replica);
                     let ghost = self.ghost(id);
-                    ghost.copies.at(place).glance = now;
+                    ghost.copies.at(place).summary = now;
                     let look = ReplicaStep {
                         world,
                         truth,
@@ -84,7 +84,7 @@ impl Partitions {
         if hosts_all && partitions.keys().eq(logs.keys()) {
             let mut hosted = Vec::with_capacity(logs.len());
             for ((&id, partition), (_, replica)) in partitions.iter().zip(logs) {
-                hosted.push(HostedReplica::new(id, glance(slot, partition, replica), replica));
+                hosted.push(HostedReplica::new(id, summarize(slot, partition, replica), replica));
             }
             self.hosted[place] = Some(hosted);
         }
@@ -114,14 +114,14 @@ impl Partitions {
             }
             let ghost = &mut self.ghosts[at];
             at += 1;
-            let now = glance(slot, partition, replica);
-            let is_same = |copy: &ReplicaGhost| copy.glance == now && copy.log.is(&replica.log);
+            let now = summarize(slot, partition, replica);
+            let is_same = |copy: &ReplicaGhost| copy.summary == now && copy.log.is(&replica.log);
             if ghost.copies.get(place).is_some_and(is_same) {
                 continue;
             }
             let ghost = Arc::make_mut(ghost);
             let copy = ghost.copies.at(place);
-            let before = core::mem::replace(&mut copy.glance, now);
+            let before = core::mem::replace(&mut copy.summary, now);
             let look =
                 ReplicaStep { world, truth, id: slot.id, broker, partition, replica, notes, before, now };
             ghost.look_at(place, &look, findings);
@@ -132,11 +132,11 @@ impl Partitions {
     }
 }
 
-fn glance(slot: &Slot, partition: &Partition, replica: &ReplicaLog) -> ReplicaSummary {
+fn summarize(slot: &Slot, partition: &Partition, replica: &ReplicaLog) -> ReplicaSummary {
     let leader = partition.as_leader();
     let (clean, removed) = compaction(replica);
     ReplicaSummary {
-        life: slot.incarnation,
+        incarnation: slot.incarnation,
         role: if leader.is_some() { ObservedRole::Leader } else { ObservedRole::Follower },
         hw: partition.hw,
         leader_epoch: partition.leader_epoch,
@@ -160,13 +160,13 @@ fn maybe_deleted(
     let Some(copy) = ghost.copies.get(place) else { return };
     // A log in an offline directory keeps its records, like the log of a broker that is down.
     if slot.logs().is_offline(ghost.id) {
-        if copy.glance.role != ObservedRole::Idle {
+        if copy.summary.role != ObservedRole::Idle {
             Arc::make_mut(ghost).on_down(world, place, slot, findings);
         }
         return;
     }
     let is_gone = || copy.log.end > Offset(0) && replica_log(slot, ghost.id).is_none();
-    if copy.glance.role != ObservedRole::Idle || is_gone() {
+    if copy.summary.role != ObservedRole::Idle || is_gone() {
         Arc::make_mut(ghost).on_deleted(world, place, slot.id, findings);
     }
 }
@@ -199,7 +199,7 @@ impl PartitionGhost {
         }
         if look.now.role == ObservedRole::Leader {
             s_commit::check_leader(self, place, look, findings);
-        } else if look.before.hw < look.now.hw || self.copies.at(place).log.agrees < look.now.hw {
+        } else if look.before.hw < look.now.hw || self.copies.at(place).log.matches_up_to < look.now.hw {
             s_commit::check_own_prefix(self, place, look, findings);
         }
         // The committed records are up to date at this point.
@@ -214,7 +214,7 @@ impl PartitionGhost {
         let led = self.copies.at(place).led.replace(look.now.leader_epoch);
         let again = look.world.ensemble().is_some() && led == Some(look.now.leader_epoch);
         if again && self.lost_records(look.world, look.id) {
-            self.leads_again = true;
+            self.led_after_loss = true;
             let event = findings.event();
             self.void.get_or_insert(VoidReason::LeaderLostRecords { event, leader: look.id });
         }
@@ -241,7 +241,7 @@ impl PartitionGhost {
         }
         let growth = self.copies.at(place).log.follow(log, subject, findings);
         self.check_owners(look, growth, subject, findings);
-        for other in look.world.slots.iter().filter(|other| other.id != look.id && !self.leads_again) {
+        for other in look.world.slots.iter().filter(|other| other.id != look.id && !self.led_after_loss) {
             if let Some(theirs) = replica_log(other, self.id) {
                 let prefixes = findings.has_groups().then_some(InvariantId::R3);
                 check_same(

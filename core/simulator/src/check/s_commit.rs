@@ -111,11 +111,11 @@ pub(super) fn check_own_prefix(
     if ghost.void.is_some() {
         return;
     }
-    let (from, to) = (ghost.copies.at(place).log.agrees, look.now.hw.min(look.replica.leo()));
+    let (from, to) = (ghost.copies.at(place).log.matches_up_to, look.now.hw.min(look.replica.leo()));
     let parts = ghost.committed.diverges_at(&look.replica.log, from, to);
     let unheard_of = (to > ghost.committed.end()).then_some(ghost.committed.end());
     findings.compare(InvariantId::S3, parts.or(unheard_of), Subject::copy(ghost.id, look.id));
-    ghost.copies.at(place).log.agrees = from.max(to);
+    ghost.copies.at(place).log.matches_up_to = from.max(to);
 }
 
 /// The members that the leader waits for. With ZooKeeper, the leader learns its new replicas before the replicas

@@ -69,11 +69,11 @@ pub(super) fn check_cut(
         return;
     }
     let Some(ReplicaGhost { log: seen, .. }) = ghost.copies.get(place) else { return };
-    let told = look.notes.iter().filter_map(|note| match *note {
+    let reported = look.notes.iter().filter_map(|note| match *note {
         Note::LogTruncated { partition, to, .. } if partition == ghost.id => Some(to),
         _ => None,
     });
-    let to = told.min().unwrap_or(look.replica.leo()).min(look.replica.leo());
+    let to = reported.min().unwrap_or(look.replica.leo()).min(look.replica.leo());
     let relied_on = ghost.isr.contains(look.id) || ghost.elr.contains(look.id);
     let counts = |offset| relied_on || ghost.committing_epoch(offset) <= Some(look.now.leader_epoch);
     let mut cut = ghost.committed.iter(to, seen.end);

@@ -20,7 +20,7 @@ use kraftscope_protocol::record::PartitionRegistration;
 pub(super) fn check_members(
     ghost: &PartitionGhost,
     world: &World,
-    lives: &Incarnations,
+    incarnations: &Incarnations,
     after: &PartitionRegistration,
     findings: &mut Findings,
 ) {
@@ -28,7 +28,11 @@ pub(super) fn check_members(
         return;
     }
     for id in after.isr.iter().chain(after.elr.iter()) {
-        findings.check(InvariantId::S9, !ghost.came_back(world, lives, id), Subject::copy(ghost.id, id));
+        findings.check(
+            InvariantId::S9,
+            !ghost.came_back(world, incarnations, id),
+            Subject::copy(ghost.id, id),
+        );
     }
 }
 
@@ -36,13 +40,13 @@ pub(super) fn check_members(
 pub(super) fn check_registered(
     ghosts: &[Arc<PartitionGhost>],
     world: &World,
-    lives: &Incarnations,
+    incarnations: &Incarnations,
     broker: NodeId,
     findings: &mut Findings,
 ) {
     for ghost in ghosts.iter().filter(|ghost| ghost.void.is_none()) {
         let relied_on = ghost.isr.contains(broker) || ghost.elr.contains(broker);
-        let holds = !relied_on || !ghost.came_back(world, lives, broker);
+        let holds = !relied_on || !ghost.came_back(world, incarnations, broker);
         findings.check(InvariantId::S9, holds, Subject::copy(ghost.id, broker));
     }
 }

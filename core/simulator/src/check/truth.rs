@@ -36,7 +36,7 @@ impl Truth {
         let mut changed = Vec::new();
         for (offset, entry) in committed.iter(self.next, committed.end()) {
             if batches.begin_at(entry.epoch, offset) {
-                self.minimums.clear();
+                self.min_isrs.clear();
             }
             match entry.body {
                 MetadataRecord::RegisterBroker { broker, broker_epoch, incarnation, .. } => {
@@ -102,10 +102,10 @@ impl Truth {
         let PartitionDelta { partition, .. } = *change;
         let unclean = settings.unclean_leader_election_enable;
         let unclean_elections = self.image.unclean_election_enabled(partition.topic, unclean);
-        let had_gone_back = self.gone_back.remove(&partition);
+        let had_gone_back = self.reverted_partitions.remove(&partition);
         let goes_back = change.goes_back(had_gone_back, unclean_elections);
         if goes_back {
-            self.gone_back.insert(partition);
+            self.reverted_partitions.insert(partition);
         }
         let known = ChangeContext { min_isr, goes_back };
         registration::check(change, &self.image, settings, known, findings);
@@ -113,11 +113,11 @@ impl Truth {
 
     /// The minimum ISR size that the controller used for the decision being replayed.
     fn min_isr(&mut self, topic: TopicId, settings: &Settings) -> u32 {
-        if let Some(&(_, min_isr)) = self.minimums.iter().find(|(of, _)| *of == topic) {
+        if let Some(&(_, min_isr)) = self.min_isrs.iter().find(|(of, _)| *of == topic) {
             return min_isr;
         }
         let min_isr = self.image.topic_min_isr(topic, settings);
-        self.minimums.push((topic, min_isr));
+        self.min_isrs.push((topic, min_isr));
         min_isr
     }
 
@@ -145,8 +145,8 @@ impl Truth {
                 );
             }
         };
-        let fresh = epoch > highest && epoch.0 <= offset.0;
-        findings.check(InvariantId::P9, amends || fresh, Subject::node(broker).at(offset));
+        let is_new = epoch > highest && epoch.0 <= offset.0;
+        findings.check(InvariantId::P9, amends || is_new, Subject::node(broker).at(offset));
     }
 
     /// Checks K16 on the broker side: the broker has applied a prefix of the committed log, and its image is correct.

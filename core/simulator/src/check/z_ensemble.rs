@@ -55,9 +55,9 @@ impl EnsembleGhost {
             }
         }
         let end = Offset(server.zxid().0);
-        let (life, from) = self.seen.get(&slot.id).copied().unwrap_or_default();
-        let from = if life == slot.incarnation { from } else { Offset(0) };
-        if from == end && life == slot.incarnation {
+        let (incarnation, from) = self.seen.get(&slot.id).copied().unwrap_or_default();
+        let from = if incarnation == slot.incarnation { from } else { Offset(0) };
+        if from == end && incarnation == slot.incarnation {
             return;
         }
         self.seen.insert(slot.id, (slot.incarnation, end));

@@ -28,7 +28,7 @@ pub(super) struct Controllers {
     /// The controller of each epoch, ordered by epoch.
     elected: Vec<(u32, NodeId)>,
     /// Each broker's incarnation and the highest controller epoch that it has accepted, by slot index.
-    obeyed: Vec<(Incarnation, u32)>,
+    accepted_epochs: Vec<(Incarnation, u32)>,
     /// The highest epoch with which each broker has registered.
     registered: Vec<(NodeId, BrokerEpoch)>,
 }
@@ -53,12 +53,13 @@ impl Controllers {
     ) {
         let Some(slot) = world.slot(id) else { return };
         let (place, subject) = (world.place(id), Subject::node(id));
-        if self.obeyed.len() <= place {
-            self.obeyed.resize(place + 1, (Incarnation(0), 0));
+        if self.accepted_epochs.len() <= place {
+            self.accepted_epochs.resize(place + 1, (Incarnation(0), 0));
         }
         let epoch = broker.replicas.controller_epoch();
-        let (life, known) = core::mem::replace(&mut self.obeyed[place], (slot.incarnation, epoch));
-        if life == slot.incarnation {
+        let (incarnation, known) =
+            core::mem::replace(&mut self.accepted_epochs[place], (slot.incarnation, epoch));
+        if incarnation == slot.incarnation {
             findings.check(InvariantId::Z3, epoch >= known, subject);
         }
         let Some(plane) = broker.zookeeper().filter(|plane| plane.controller.is_active()) else { return };

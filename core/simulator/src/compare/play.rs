@@ -42,15 +42,15 @@ pub struct Outcome {
     pub events: u64,
 }
 
-/// Runs the script in a variant, for at most `most` events.
+/// Runs the script in a variant, for at most `max_events` events.
 ///
 /// # Errors
 /// Fails if the variant is invalid for this cluster or the script needs more events.
-pub fn play(scenario: &Scenario, variant: &Variant, most: u64) -> Result<Outcome, String> {
+pub fn play(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<Outcome, String> {
     let genesis = variant.of(&scenario.genesis)?;
     let mut sim = Sim::new(genesis).map_err(|error| error.0)?;
     sim.measure();
-    let mut player = Player { sim, step: Step::default(), unmet: Vec::new(), most };
+    let mut player = Player { sim, step: Step::default(), unmet: Vec::new(), max_events };
     for (number, line) in &scenario.lines {
         player.line(*number, line)?;
     }
@@ -67,7 +67,7 @@ struct Player {
     sim: Sim,
     step: Step,
     unmet: Vec<Unmet>,
-    most: u64,
+    max_events: u64,
 }
 
 impl Player {
@@ -105,8 +105,8 @@ impl Player {
     }
 
     fn forward(&mut self) -> Result<bool, String> {
-        if self.sim.event().0 >= self.most {
-            return Err(format!("this needs more than {} events; use a shorter time", self.most));
+        if self.sim.event().0 >= self.max_events {
+            return Err(format!("this needs more than {} events; use a shorter time", self.max_events));
         }
         Ok(self.sim.step_into(&mut self.step))
     }
@@ -127,7 +127,7 @@ impl Player {
         const MAX_WAIT: u64 = 3_600_000_000;
         let end = Time(self.sim.now().0 + MAX_WAIT);
         while !condition.holds(&self.sim, self.notes()) {
-            let over = self.sim.now() >= end || self.sim.event().0 >= self.most;
+            let over = self.sim.now() >= end || self.sim.event().0 >= self.max_events;
             if over || !self.sim.step_into(&mut self.step) {
                 self.leave(line, text, Inapplicable::NotNow(format!("'{text}' never became true")));
                 break;

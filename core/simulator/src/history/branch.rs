@@ -40,7 +40,7 @@ pub struct StepLog {
     pub cause: Option<StepId>,
     /// The message that arrived.
     pub delivered: Option<Delivered>,
-    /// The index of the event's first note within its leaf.
+    /// The index of the event's first note within its chunk.
     pub(super) first_note: u32,
 }
 
@@ -61,12 +61,12 @@ pub struct NoteLog {
 #[derive(Clone, Debug)]
 pub(super) struct Branch {
     pub(super) script: Vec<Intervention>,
-    pub(super) book: EventLog,
+    pub(super) event_log: EventLog,
     pub(super) snapshots: Snapshots,
     pub(super) forked_at: StepId,
 }
 
-/// The number of complete leaves and snapshots that an inactive branch keeps.
+/// The number of complete chunks and snapshots that an inactive branch keeps.
 const MAX_INACTIVE_ITEMS: usize = 12;
 
 /// A summary of a branch.
@@ -96,19 +96,19 @@ impl Branch {
     pub(super) fn of(sim: &Sim) -> Branch {
         Branch {
             script: Vec::new(),
-            book: EventLog::default(),
+            event_log: EventLog::default(),
             snapshots: Snapshots::of(sim),
             forked_at: StepId(0),
         }
     }
 
     pub(super) const fn end(&self) -> StepId {
-        StepId(self.book.events)
+        StepId(self.event_log.events)
     }
 
     pub(super) fn record(&mut self, step: &Step) {
         if let Some((step, notes)) = log(step) {
-            self.book.push(step, notes);
+            self.event_log.push(step, notes);
         }
     }
 
@@ -132,39 +132,39 @@ impl Branch {
         }
     }
 
-    /// Replays the last few leaves before this event if they were reduced to outlines.
-    pub(super) fn recall(&mut self, event: StepId, leaves: usize) {
-        let forgotten = self.book.forgotten(event, leaves);
+    /// Replays the last few chunks before this event if they were reduced to outlines.
+    pub(super) fn recall(&mut self, event: StepId, chunks: usize) {
+        let forgotten = self.event_log.forgotten(event, chunks);
         if forgotten.is_empty() {
             return;
         }
-        let (first, _) = self.book.events_on(forgotten.start);
+        let (first, _) = self.event_log.events_on(forgotten.start);
         let mut sim = self.snapshots.nearest(StepId(first)).clone();
         let mut step = Step::default();
         while sim.event().0 < first && self.advance(&mut sim, &mut step) {}
         for at in forgotten {
-            let Some(mut leaf) = self.book.blank(at) else { return };
-            for _ in 0..self.book.events_on(at).1 {
+            let Some(mut chunk) = self.event_log.blank(at) else { return };
+            for _ in 0..self.event_log.events_on(at).1 {
                 if !self.advance(&mut sim, &mut step) {
                     return;
                 }
                 if let Some((step, notes)) = log(&step) {
-                    leaf.push(step, notes);
+                    chunk.push(step, notes);
                 }
             }
-            self.book.restore(at, leaf);
+            self.event_log.restore(at, chunk);
         }
     }
 
     pub(super) fn truncate(&mut self, event: StepId) {
-        self.book.truncate(event);
+        self.event_log.truncate(event);
         self.script.retain(|intervention| intervention.event <= event);
         self.snapshots.truncate(event);
     }
 
     /// Releases memory when another branch becomes current.
     pub(super) fn deactivate(&mut self) {
-        self.book.shrink(MAX_INACTIVE_ITEMS);
+        self.event_log.shrink(MAX_INACTIVE_ITEMS);
         self.snapshots.thin(self.forked_at, MAX_INACTIVE_ITEMS);
     }
 
@@ -172,7 +172,7 @@ impl Branch {
         BranchInfo {
             forked_at: self.forked_at,
             end: self.end(),
-            end_time: self.book.time_of(self.end()).unwrap_or_default(),
+            end_time: self.event_log.time_of(self.end()).unwrap_or_default(),
             interventions: self.script.len() as u32,
             current,
         }

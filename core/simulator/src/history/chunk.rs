@@ -7,17 +7,17 @@ use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::note::{Lane, Note};
 use kraftscope_protocol::time::Time;
 
-/// The number of events per leaf.
-pub(super) const LEAF_EVENTS: u64 = 512;
+/// The number of events per chunk.
+pub(super) const CHUNK_EVENTS: u64 = 512;
 
 /// A sequence of consecutive events and their notes.
 #[derive(Clone, Debug)]
-pub(super) struct Leaf {
-    /// The number of events before this leaf.
+pub(super) struct Chunk {
+    /// The number of events before this chunk.
     before: u64,
     /// The time of the first event.
     pub(super) time: Time,
-    /// The number of notes before this leaf, which is also the number of its first note.
+    /// The number of notes before this chunk, which is also the number of its first note.
     pub(super) first_note: u64,
     steps: Vec<StepLog>,
     notes: Vec<NoteLog>,
@@ -37,32 +37,32 @@ fn is_in_outline(note: &Note) -> bool {
     row.notable && matches!(row.lane, Some(Lane::Elections | Lane::Isr | Lane::Faults))
 }
 
-impl Leaf {
-    pub(super) const fn new(before: u64, first_note: u64, time: Time) -> Leaf {
-        Leaf { before, time, first_note, steps: Vec::new(), notes: Vec::new(), kept: None }
+impl Chunk {
+    pub(super) const fn new(before: u64, first_note: u64, time: Time) -> Chunk {
+        Chunk { before, time, first_note, steps: Vec::new(), notes: Vec::new(), kept: None }
     }
 
     pub(super) const fn is_outline(&self) -> bool {
         self.kept.is_some()
     }
 
-    /// An empty leaf at the same position.
-    pub(super) const fn blank(&self) -> Leaf {
-        Leaf::new(self.before, self.first_note, self.time)
+    /// An empty chunk at the same position.
+    pub(super) const fn blank(&self) -> Chunk {
+        Chunk::new(self.before, self.first_note, self.time)
     }
 
     /// Appends an event.
     pub(super) fn push(&mut self, mut step: StepLog, notes: impl Iterator<Item = NoteLog>) {
-        // A run that has filled one leaf will probably fill the next.
+        // A run that has filled one chunk will probably fill the next.
         if self.steps.is_empty() && self.before > 0 {
-            self.steps.reserve_exact(LEAF_EVENTS as usize);
+            self.steps.reserve_exact(CHUNK_EVENTS as usize);
         }
         step.first_note = self.notes.len() as u32;
         self.steps.push(step);
         self.notes.extend(notes);
     }
 
-    pub(super) fn outline(&self) -> Leaf {
+    pub(super) fn outline(&self) -> Chunk {
         let mut kept = OutlineIndex { steps: Vec::new(), notes: Vec::new() };
         let mut outline = self.blank();
         let ends = self.steps.iter().skip(1).map(|next| next.first_note as usize).chain([self.notes.len()]);
@@ -80,12 +80,12 @@ impl Leaf {
                 kept.steps.push(place as u16);
             }
         }
-        Leaf { kept: Some(kept), ..outline }
+        Chunk { kept: Some(kept), ..outline }
     }
 
     /// The number of retained events before `event`.
     fn place(&self, event: StepId) -> usize {
-        let place = event.0.saturating_sub(self.before + 1).min(LEAF_EVENTS);
+        let place = event.0.saturating_sub(self.before + 1).min(CHUNK_EVENTS);
         match &self.kept {
             None => (place as usize).min(self.steps.len()),
             Some(kept) => kept.steps.partition_point(|&known| u64::from(known) < place),
@@ -126,7 +126,7 @@ impl Leaf {
         (self.place(start)..self.place(end)).map(|at| (self.event(at), &self.steps[at]))
     }
 
-    /// The number of the first note at or after this event, or `None` if this leaf retains no such note.
+    /// The number of the first note at or after this event, or `None` if this chunk retains no such note.
     pub(super) fn first_note_from(&self, event: StepId) -> Option<u64> {
         let at = self.steps.get(self.place(event))?.first_note as usize;
         (at < self.notes.len() || self.kept.is_none()).then(|| self.number(at))

@@ -44,8 +44,8 @@ pub use crate::deprecated::history::{Acted, MOST_EVENTS, Reading};
 
 /// Seeking forward by more than this many events starts from a snapshot.
 const NEAR_EVENTS: u64 = 1000;
-/// The number of leaves to restore before a cursor in the past, so that the current state can be explained.
-const CONTEXT_LEAVES: usize = 6;
+/// The number of chunks to restore before a cursor in the past, so that the current state can be explained.
+const CONTEXT_CHUNKS: usize = 6;
 /// The result of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ActionResult {
@@ -72,7 +72,7 @@ pub struct History {
     live: Sim,
     branch: Branch,
     others: Vec<Branch>,
-    place: u32,
+    branch_index: u32,
     /// The last intervention that was moved, if nothing else has been done since.
     moved: Option<StepId>,
     /// Scenario lines that could not be replayed, and why.
@@ -98,14 +98,14 @@ impl History {
     fn of(live: Sim) -> History {
         let (branch, others, unplayed) = (Branch::of(&live), Vec::new(), Vec::new());
         let (scratch, requests) = (Step::default(), BTreeMap::new());
-        History { live, branch, others, place: 0, moved: None, unplayed, scratch, requests }
+        History { live, branch, others, branch_index: 0, moved: None, unplayed, scratch, requests }
     }
 
     /// Bounds memory use from now on. Only an outline of old events is kept, and the details are replayed when the
     /// cursor returns to them.
     pub fn stay_small(&mut self) {
-        self.branch.book.stay_small();
-        self.others.iter_mut().for_each(|branch| branch.book.stay_small());
+        self.branch.event_log.stay_small();
+        self.others.iter_mut().for_each(|branch| branch.event_log.stay_small());
     }
 
     /// The initial configuration of the cluster.
@@ -138,7 +138,7 @@ impl History {
         let time = self.now();
         Moment {
             time,
-            nth: self.event().0 - self.branch.book.events_before(time, false).0.min(self.event().0),
+            nth: self.event().0 - self.branch.event_log.events_before(time, false).0.min(self.event().0),
         }
     }
 
@@ -151,7 +151,7 @@ impl History {
     /// The time of the next event.
     pub fn next_due(&self) -> Option<Time> {
         let next = self.event().next();
-        let known = self.branch.book.step(next).map(|step| step.time);
+        let known = self.branch.event_log.step(next).map(|step| step.time);
         known.or_else(|| Some(self.branch.scripted(next)?.time)).or_else(|| self.live.next_due())
     }
 
@@ -201,17 +201,17 @@ impl History {
             }
         }
         while self.event() < event && self.advance() {}
-        self.branch.recall(self.event(), CONTEXT_LEAVES);
+        self.branch.recall(self.event(), CONTEXT_CHUNKS);
     }
 
     /// The number of events in this branch before `time` (inclusive if `at_it`).
     fn events_before(&mut self, time: Time, at_it: bool) -> u64 {
-        let (events, exact) = self.branch.book.events_before(time, at_it);
+        let (events, exact) = self.branch.event_log.events_before(time, at_it);
         if exact {
             return events;
         }
         self.branch.recall(StepId(events), 0);
-        self.branch.book.events_before(time, at_it).0
+        self.branch.event_log.events_before(time, at_it).0
     }
 
     /// Moves the cursor past the last event at or before `time`, simulating at most `limit` new events. Returns whether
@@ -297,9 +297,9 @@ impl History {
         old.deactivate();
         self.branch.truncate(self.event());
         self.branch.forked_at = self.event();
-        self.others.insert(self.place as usize, old);
-        let kept = self.place;
-        self.place = self.others.len() as u32;
+        self.others.insert(self.branch_index as usize, old);
+        let kept = self.branch_index;
+        self.branch_index = self.others.len() as u32;
         Some(kept)
     }
 
@@ -341,15 +341,15 @@ impl History {
         let others =
             self.branch.script.iter().filter(|other| other.event >= from && other.event != moved.event);
         let mut later: Vec<(Time, Action)> = others.map(|other| (other.time, other.action)).collect();
-        let place = later.partition_point(|(other, _)| *other <= time);
-        later.insert(place, (time, moved.action));
+        let index = later.partition_point(|(other, _)| *other <= time);
+        later.insert(index, (time, moved.action));
         let again = self.moved == Some(moved.event);
         let replay = self.replay_from(from, later);
         if let Some(old) = replay.kept.filter(|_| again) {
             self.others.remove(old as usize);
-            self.place -= 1;
+            self.branch_index -= 1;
         }
-        self.moved = replay.done.get(place).copied().flatten();
+        self.moved = replay.done.get(index).copied().flatten();
         replay.impossible
     }
 
@@ -373,21 +373,21 @@ impl History {
     /// All branches, in order of creation.
     pub fn branches(&self) -> Vec<BranchInfo> {
         let mut infos: Vec<BranchInfo> = self.others.iter().map(|branch| branch.info(false)).collect();
-        infos.insert((self.place as usize).min(infos.len()), self.branch.info(true));
+        infos.insert((self.branch_index as usize).min(infos.len()), self.branch.info(true));
         infos
     }
 
     /// Switches to the end of another branch. Returns whether that branch exists.
     pub fn switch(&mut self, number: u32) -> bool {
         let infos = self.others.len() as u32 + 1;
-        if number >= infos || number == self.place {
+        if number >= infos || number == self.branch_index {
             return false;
         }
         self.branch.deactivate();
         let mut all: Vec<Branch> = core::mem::take(&mut self.others);
-        all.insert((self.place as usize).min(all.len()), self.branch.clone());
+        all.insert((self.branch_index as usize).min(all.len()), self.branch.clone());
         self.branch = all.remove(number as usize);
-        (self.others, self.place, self.moved) = (all, number, None);
+        (self.others, self.branch_index, self.moved) = (all, number, None);
         self.live = self.branch.snapshots.nearest(self.end()).clone();
         self.seek(self.end());
         true
@@ -395,22 +395,22 @@ impl History {
 
     /// The log entry for this event, if retained.
     pub fn step_log(&self, event: StepId) -> Option<&StepLog> {
-        self.branch.book.step(event)
+        self.branch.event_log.step(event)
     }
 
     /// The time of this event. Approximate where only an outline is kept.
     pub fn time_of(&self, event: StepId) -> Option<Time> {
-        self.branch.book.time_of(event)
+        self.branch.event_log.time_of(event)
     }
 
     /// The retained events in this range, with their log entries.
     pub fn steps(&self, range: Range<StepId>) -> impl DoubleEndedIterator<Item = (StepId, &StepLog)> + '_ {
-        self.branch.book.steps(range)
+        self.branch.event_log.steps(range)
     }
 
     /// The number of notes in this branch.
     pub const fn note_count(&self) -> u64 {
-        self.branch.book.notes
+        self.branch.event_log.notes
     }
 
     /// The notes in this range of note numbers.
@@ -420,18 +420,18 @@ impl History {
 
     /// Like [`History::notes`], with each note's number. Some are missing where only an outline is kept.
     pub fn numbered_notes(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = (u64, &NoteLog)> + '_ {
-        self.branch.book.notes(range)
+        self.branch.event_log.notes(range)
     }
 
     /// The number of the first note at or after this event.
     pub fn first_note(&self, event: StepId) -> u64 {
-        self.branch.book.first_note(event)
+        self.branch.event_log.first_note(event)
     }
 
     /// The notes of one event.
     pub fn notes_of(&self, event: StepId) -> impl Iterator<Item = &Note> + Clone + '_ {
         let numbers = if event.0 == 0 { 0..0 } else { self.first_note(event)..self.first_note(event.next()) };
-        self.branch.book.notes(numbers).map(|(_, log)| &log.note)
+        self.branch.event_log.notes(numbers).map(|(_, log)| &log.note)
     }
 
     /// The digest of the state at the cursor.

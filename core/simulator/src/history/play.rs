@@ -56,7 +56,7 @@ pub struct ScriptRunner {
     next: usize,
     /// The start of the next line, if it has been partly executed.
     began: Option<LineStart>,
-    parted: EventDrift,
+    drift: EventDrift,
     /// The last time that the scenario refers to.
     end: Time,
 }
@@ -80,7 +80,7 @@ impl ScriptRunner {
         };
         let end = scenario.lines.iter().filter_map(|(_, line)| moment(line)).max().unwrap_or_default();
         let reading =
-            ScriptRunner { lines: scenario.lines, next: 0, began: None, parted: EventDrift::default(), end };
+            ScriptRunner { lines: scenario.lines, next: 0, began: None, drift: EventDrift::default(), end };
         Ok((history, reading))
     }
 
@@ -90,7 +90,7 @@ impl ScriptRunner {
             lines: alloc::vec![(0, line)],
             next: 0,
             began: None,
-            parted: EventDrift::default(),
+            drift: EventDrift::default(),
             end: Time::ZERO,
         }
     }
@@ -109,13 +109,13 @@ impl ScriptRunner {
             let began = *self.began.get_or_insert(here);
             let done = match line {
                 Line::At(place, text) => {
-                    let there = self.parted.reach_action(history, *place, &mut budget).map_err(error)?;
-                    if there && let Err(message) = self.parted.act(history, *place, text) {
+                    let there = self.drift.reach_action(history, *place, &mut budget).map_err(error)?;
+                    if there && let Err(message) = self.drift.act(history, *place, text) {
                         history.unplayed.push(error(message));
                     }
                     there
                 }
-                Line::Seek(place) => self.parted.seek(history, *place, &mut budget).map_err(error)?,
+                Line::Seek(place) => self.drift.seek(history, *place, &mut budget).map_err(error)?,
                 _ => part_of(history, line, began, &mut budget).map_err(error)?,
             };
             if !done {
@@ -239,9 +239,9 @@ pub fn play_line(history: &mut History, line: &Line) -> Result<(), String> {
     match line {
         Line::Seek(place) => EventDrift::default().seek(history, *place, &mut budget).map(drop),
         Line::At(place, text) => {
-            let mut parted = EventDrift::default();
-            parted.reach_action(history, *place, &mut budget)?;
-            parted.act(history, *place, text)
+            let mut drift = EventDrift::default();
+            drift.reach_action(history, *place, &mut budget)?;
+            drift.act(history, *place, text)
         }
         _ => {
             let began = LineStart { event: history.event(), time: history.now() };

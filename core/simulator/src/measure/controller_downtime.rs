@@ -73,33 +73,33 @@ mod tests {
     #[test]
     fn a_failover_lasts_from_the_loss_of_a_controller_until_the_next_is_active() {
         let (one, two) = (NodeId::controller(1), NodeId::controller(2));
-        let mut office = ControllerDowntime::default();
-        office.taken(one, Time(5));
-        office.left(two, Time(6));
-        assert_eq!(office.lost_since(), None, "a different controller crashed");
-        office.left(one, Time(10));
-        office.left(one, Time(11));
-        office.taken(two, Time(30));
-        assert_eq!((office.failovers(), office.holder()), (&[Span(20)][..], Some(two)));
+        let mut downtime = ControllerDowntime::default();
+        downtime.taken(one, Time(5));
+        downtime.left(two, Time(6));
+        assert_eq!(downtime.lost_since(), None, "a different controller crashed");
+        downtime.left(one, Time(10));
+        downtime.left(one, Time(11));
+        downtime.taken(two, Time(30));
+        assert_eq!((downtime.failovers(), downtime.holder()), (&[Span(20)][..], Some(two)));
     }
 
     #[test]
     fn a_controller_that_recovers_in_time_causes_no_failover() {
-        let mut office = ControllerDowntime::default();
-        office.taken(NodeId::controller(1), Time(5));
-        office.left(NodeId::controller(1), Time(10));
-        office.back(NodeId::controller(1));
-        assert_eq!((office.failovers().len(), office.lost_since()), (0, None));
+        let mut downtime = ControllerDowntime::default();
+        downtime.taken(NodeId::controller(1), Time(5));
+        downtime.left(NodeId::controller(1), Time(10));
+        downtime.back(NodeId::controller(1));
+        assert_eq!((downtime.failovers().len(), downtime.lost_since()), (0, None));
     }
 
     #[test]
     fn a_crashed_controller_counts_as_missing_until_it_is_active_again() {
-        let mut office = ControllerDowntime::default();
-        office.taken(NodeId::controller(1), Time(5));
-        office.died(NodeId::controller(1), Time(10));
-        office.back(NodeId::controller(1));
-        assert_eq!(office.lost_since(), Some(Time(10)));
-        office.taken(NodeId::controller(1), Time(40));
-        assert_eq!((office.failovers(), office.lost_since()), (&[Span(30)][..], None));
+        let mut downtime = ControllerDowntime::default();
+        downtime.taken(NodeId::controller(1), Time(5));
+        downtime.died(NodeId::controller(1), Time(10));
+        downtime.back(NodeId::controller(1));
+        assert_eq!(downtime.lost_since(), Some(Time(10)));
+        downtime.taken(NodeId::controller(1), Time(40));
+        assert_eq!((downtime.failovers(), downtime.lost_since()), (&[Span(30)][..], None));
     }
 }

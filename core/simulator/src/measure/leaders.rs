@@ -24,7 +24,7 @@ struct Leadership {
     /// The time since which there has been no leader.
     missing: Option<Time>,
     /// The total length of earlier leaderless periods.
-    without: Span,
+    past_downtime: Span,
     /// The last fault after which it had no leader.
     fault: u32,
 }
@@ -39,12 +39,12 @@ pub struct Leaders {
     total: Span,
     at: Time,
     longest: Span,
-    hit: u32,
+    affected: u32,
     faults: u32,
     /// Partitions that lost their leader since the last fault.
-    hit_now: u32,
+    affected_since_fault: u32,
     /// The number of leaderless partitions over time.
-    course: Vec<(Time, u32)>,
+    timeline: Vec<(Time, u32)>,
 }
 
 impl Leaders {
@@ -57,7 +57,7 @@ impl Leaders {
     /// Records a new fault and resets the count of affected partitions.
     pub(super) fn fault(&mut self) {
         self.faults += 1;
-        self.hit_now = 0;
+        self.affected_since_fault = 0;
     }
 
     /// Records that a replica became leader. `group` lists the replicas of a Raft group, and is empty with ISR
@@ -74,7 +74,7 @@ impl Leaders {
             leader: None,
             group,
             missing: None,
-            without: Span::ZERO,
+            past_downtime: Span::ZERO,
             fault: 0,
         });
         if epoch >= lead.epoch {
@@ -137,15 +137,15 @@ impl Leaders {
             None if !led => {
                 lead.missing = Some(self.at);
                 self.missing += 1;
-                self.hit += u32::from(lead.without == Span::ZERO);
+                self.affected += u32::from(lead.past_downtime == Span::ZERO);
                 if lead.fault != self.faults {
                     lead.fault = self.faults;
-                    self.hit_now += 1;
+                    self.affected_since_fault += 1;
                 }
             }
             Some(since) if led => {
                 let span = self.at.since(since);
-                lead.without = lead.without + span;
+                lead.past_downtime = lead.past_downtime + span;
                 self.longest = self.longest.max(span);
                 lead.missing = None;
                 self.missing -= 1;
@@ -153,16 +153,16 @@ impl Leaders {
             _ => {}
         }
         if self.missing != before {
-            match self.course.last_mut() {
+            match self.timeline.last_mut() {
                 Some((at, missing)) if *at == self.at => *missing = self.missing,
-                _ => self.course.push((self.at, self.missing)),
+                _ => self.timeline.push((self.at, self.missing)),
             }
         }
     }
 
     /// The number of leaderless partitions over time. It is zero before the first entry.
     pub fn course(&self) -> &[(Time, u32)] {
-        &self.course
+        &self.timeline
     }
 
     /// The number of partitions that have had a leader.
@@ -177,7 +177,7 @@ impl Leaders {
 
     /// The number of partitions that have been leaderless at some point.
     pub const fn hit(&self) -> u32 {
-        self.hit
+        self.affected
     }
 
     /// Whether this partition lost its leader since the last fault.
@@ -187,7 +187,7 @@ impl Leaders {
 
     /// Whether any partition lost its leader since the last fault.
     pub(super) const fn any_hit(&self) -> bool {
-        self.hit_now > 0
+        self.affected_since_fault > 0
     }
 
     /// The total leaderless time of all partitions up to `now`.
@@ -211,7 +211,7 @@ impl Leaders {
     pub fn each(&self, now: Time) -> impl Iterator<Item = (TopicPartition, Span)> + '_ {
         self.partitions.iter().map(move |(&partition, lead)| {
             let open = lead.missing.map_or(Span::ZERO, |since| now.since(since));
-            (partition, lead.without + open)
+            (partition, lead.past_downtime + open)
         })
     }
 }

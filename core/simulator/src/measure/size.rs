@@ -47,8 +47,8 @@ const ZK_REPLY: u64 = 4 + 16;
 /// Fetch session state: the last position that each fetcher sent and the last response that it received.
 #[derive(Clone, Debug, Default)]
 pub struct Sessions {
-    asked: BTreeMap<(NodeId, NodeId, TopicPartition), (Offset, Option<LeaderEpoch>)>,
-    told: BTreeMap<(NodeId, NodeId, TopicPartition), (Offset, Offset)>,
+    last_requests: BTreeMap<(NodeId, NodeId, TopicPartition), (Offset, Option<LeaderEpoch>)>,
+    last_responses: BTreeMap<(NodeId, NodeId, TopicPartition), (Offset, Offset)>,
 }
 
 /// The size of this message in bytes.
@@ -174,9 +174,9 @@ fn records(all: &[Record]) -> u64 {
 
 fn fetch(from: NodeId, to: NodeId, request: &FetchRequest, sessions: &mut Sessions) -> u64 {
     let mut changed = 0;
-    for asked in &request.partitions {
-        let now = (asked.fetch_offset, asked.current_leader_epoch);
-        if sessions.asked.insert((from, to, asked.partition), now) != Some(now) {
+    for requested in &request.partitions {
+        let now = (requested.fetch_offset, requested.current_leader_epoch);
+        if sessions.last_requests.insert((from, to, requested.partition), now) != Some(now) {
             changed += 1;
         }
     }
@@ -189,7 +189,7 @@ fn fetched(from: NodeId, to: NodeId, response: &FetchResponse, sessions: &mut Se
     let (mut listed, mut carried) = (0, 0);
     for found in &response.partitions {
         let now = (found.high_watermark, found.log_start_offset);
-        let news = sessions.told.insert((from, to, found.partition), now) != Some(now);
+        let news = sessions.last_responses.insert((from, to, found.partition), now) != Some(now);
         let size = match &found.data {
             Fetched::Records(entries) if entries.is_empty() => 0,
             Fetched::Records(entries) => BATCH + entries.iter().map(|entry| record(&entry.body)).sum::<u64>(),

@@ -36,7 +36,7 @@ pub struct Traffic {
     records: Tally,
     sessions: Sessions,
     /// The pending responses to messages that carried records, by node pair and Raft group.
-    owed: BTreeSet<(NodeId, NodeId, Option<TopicPartition>)>,
+    pending_responses: BTreeSet<(NodeId, NodeId, Option<TopicPartition>)>,
 }
 
 impl Traffic {
@@ -58,14 +58,14 @@ impl Traffic {
     fn is_for_records(&mut self, from: NodeId, to: NodeId, message: &Message) -> bool {
         match message {
             Message::ProduceRequest(_) | Message::ProduceResponse(_) => true,
-            Message::FetchRequest(_) => self.owed.remove(&(from, to, None)),
+            Message::FetchRequest(_) => self.pending_responses.remove(&(from, to, None)),
             Message::FetchResponse(response) => {
                 let carries = response
                     .partitions
                     .iter()
                     .any(|found| matches!(&found.data, Fetched::Records(records) if !records.is_empty()));
                 if carries {
-                    self.owed.insert((to, from, None));
+                    self.pending_responses.insert((to, from, None));
                 }
                 carries
             }
@@ -73,13 +73,13 @@ impl Traffic {
                 PartitionRaftBody::Raft(RaftMessage::Append(append)) => {
                     let carries = append.entries.iter().any(|entry| !entry.body.is_no_op());
                     if carries {
-                        self.owed.insert((to, from, Some(inner.partition)));
+                        self.pending_responses.insert((to, from, Some(inner.partition)));
                     }
                     carries
                 }
                 PartitionRaftBody::Raft(RaftMessage::Appended(answer)) => {
                     matches!(answer.outcome, AppendOutcome::Matched(_))
-                        && self.owed.remove(&(from, to, Some(inner.partition)))
+                        && self.pending_responses.remove(&(from, to, Some(inner.partition)))
                 }
                 _ => false,
             },

@@ -49,7 +49,7 @@ pub struct Change {
 /// The node state transitions read so far.
 #[derive(Clone, Debug, Default)]
 pub struct NodeStates {
-    turns: Vec<(StepId, Time, NodeId, Transition)>,
+    transitions: Vec<(StepId, Time, NodeId, Transition)>,
     seen: u64,
 }
 
@@ -60,21 +60,21 @@ impl NodeStates {
     /// Processes more notes and returns whether any node changed.
     pub fn extend(&mut self, history: &History) -> bool {
         let count = history.note_count();
-        let (from, before) = (self.seen.min(count), self.turns.len());
+        let (from, before) = (self.seen.min(count), self.transitions.len());
         self.seen = count.min(from + NOTES_PER_CALL);
         for log in history.notes(from..self.seen) {
             if let Some((node, turn)) = turn(log) {
-                self.turns.push((log.event, log.time, node, turn));
+                self.transitions.push((log.event, log.time, node, turn));
             }
         }
-        self.turns.len() > before
+        self.transitions.len() > before
     }
 
     /// All state changes in chronological order, including the leadership of this partition.
     pub fn course(&self, partition: Option<TopicPartition>) -> Vec<Change> {
         let mut known: Vec<(NodeId, NodeState)> = Vec::new();
         let mut course = Vec::new();
-        for &(_, time, node, turn) in &self.turns {
+        for &(_, time, node, turn) in &self.transitions {
             let at = known.iter().position(|(id, _)| *id == node).unwrap_or_else(|| {
                 known.push((node, NodeState::default()));
                 known.len() - 1
@@ -164,8 +164,9 @@ mod tests {
             history.seek(StepId(place));
             let view = history.sim().view(1);
             let at = |node| {
-                let turns = states.turns.iter().filter(|turn| turn.0 <= view.event && turn.2 == node);
-                turns.fold(NodeState::default(), |was, turn| after(was, turn.3, Some(partition)))
+                let transitions =
+                    states.transitions.iter().filter(|turn| turn.0 <= view.event && turn.2 == node);
+                transitions.fold(NodeState::default(), |was, turn| after(was, turn.3, Some(partition)))
             };
             for controller in &view.controllers {
                 let now = at(controller.id);

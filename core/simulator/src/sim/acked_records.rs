@@ -75,13 +75,14 @@ mod tests {
 
     #[test]
     fn adjacent_ranges_are_merged() {
-        let mut promises = AckedRecords::default();
+        let mut acked_records = AckedRecords::default();
         for (first, end) in [(0, 2), (5, 6), (2, 5), (9, 10), (3, 4)] {
-            promises.add(NodeId::producer(1), first, end);
+            acked_records.add(NodeId::producer(1), first, end);
         }
-        assert_eq!(promises.0[0].1, [(0, 6), (9, 10)]);
-        let held: Vec<u32> = (0..12).filter(|&value| promises.holds(NodeId::producer(1), value)).collect();
+        assert_eq!(acked_records.0[0].1, [(0, 6), (9, 10)]);
+        let held: Vec<u32> =
+            (0..12).filter(|&value| acked_records.holds(NodeId::producer(1), value)).collect();
         assert_eq!(held, [0, 1, 2, 3, 4, 5, 9]);
-        assert!(!promises.holds(NodeId::producer(2), 0));
+        assert!(!acked_records.holds(NodeId::producer(2), 0));
     }
 }

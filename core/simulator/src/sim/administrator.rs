@@ -31,14 +31,16 @@ impl Sim {
     /// Starts an admin request, or times out a pending request.
     pub(super) fn ask(&mut self, command: Command, step: &mut Step) -> Result<(), NotEnabled> {
         let now = self.world.now;
-        let given_up =
-            self.asked.iter().position(|request| request.command == command && request.deadline <= now);
+        let given_up = self
+            .admin_requests
+            .iter()
+            .position(|request| request.command == command && request.deadline <= now);
         if let Some(at) = given_up {
-            self.asked.remove(at);
+            self.admin_requests.remove(at);
             step.notes.push(Note::AdminTimedOut { timeout: API_TIMEOUT });
             return Ok(());
         }
-        self.asked.push(Request { deadline: now + API_TIMEOUT, command, call: None });
+        self.admin_requests.push(Request { deadline: now + API_TIMEOUT, command, call: None });
         if self.responsible(&command).is_none() {
             step.notes.push(Note::AdminWaits { timeout: API_TIMEOUT });
         }
@@ -48,19 +50,23 @@ impl Sim {
     /// Registers a call that a node is about to handle. The tool waits for DeleteRecords, which followers can delay.
     pub(super) fn await_reply(&mut self, call: CallId, command: Command) {
         if matches!(command, Command::DeleteRecords { .. }) {
-            self.asked.push(Request { deadline: self.world.now + API_TIMEOUT, command, call: Some(call) });
+            self.admin_requests.push(Request {
+                deadline: self.world.now + API_TIMEOUT,
+                command,
+                call: Some(call),
+            });
         }
     }
 
     /// Handles a node's reply to a call. Returns whether the caller sees it: after a broker-side timeout, the tool
     /// keeps waiting and reports its own timeout.
     pub(super) fn accept_reply(&mut self, call: CallId, outcome: Outcome) -> bool {
-        let Some(index) = self.asked.iter().position(|request| request.call == Some(call)) else {
+        let Some(index) = self.admin_requests.iter().position(|request| request.call == Some(call)) else {
             return true;
         };
         let is_final = outcome != Outcome::Refused(ErrorCode::RequestTimedOut);
         if is_final {
-            self.asked.remove(index);
+            self.admin_requests.remove(index);
         }
         is_final
     }
@@ -86,13 +92,13 @@ impl Sim {
 
     /// Forwards waiting requests to the nodes that have become responsible for them.
     pub(super) fn pass_on_requests(&mut self) {
-        if self.asked.is_empty() {
+        if self.admin_requests.is_empty() {
             return;
         }
-        for request in core::mem::take(&mut self.asked) {
+        for request in core::mem::take(&mut self.admin_requests) {
             match self.responsible(&request.command).filter(|_| request.call.is_none()) {
                 Some(node) => self.pending.push_back(Action::Call(node, request.command)),
-                None => self.asked.push(request),
+                None => self.admin_requests.push(request),
             }
         }
     }

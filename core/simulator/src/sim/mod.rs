@@ -75,7 +75,7 @@ pub struct Sim {
     /// Processes that are starting: the end time, the node and the event that started it.
     starts: Vec<(Time, NodeId, StepId)>,
     /// The requests that administrators are waiting on, oldest first.
-    asked: Vec<administrator::Request>,
+    admin_requests: Vec<administrator::Request>,
     /// The arrival time of the last message in each direction, by the slot indexes of both ends. This preserves message
     /// order. Rows stay short because clients come last and do not talk to each other.
     last_arrival: Vec<Vec<Time>>,
@@ -85,7 +85,7 @@ pub struct Sim {
     event: StepId,
     handled: u64,
     messages: u64,
-    promises: acked_records::AckedRecords,
+    acked_records: acked_records::AckedRecords,
     checker: Option<Checker>,
     meter: Option<Box<Meter>>,
     out: Out,
@@ -117,14 +117,14 @@ impl Sim {
             next_roll: None,
             pauses: Vec::new(),
             starts: Vec::new(),
-            asked: Vec::new(),
+            admin_requests: Vec::new(),
             last_arrival: Vec::new(),
             held: Vec::new(),
             next_call: CallId(1),
             event: StepId(0),
             handled: 0,
             messages: 0,
-            promises: acked_records::AckedRecords::default(),
+            acked_records: acked_records::AckedRecords::default(),
             checker: genesis.checks.then(|| Checker::new(&genesis)),
             meter: None,
             out: Out::default(),
@@ -175,7 +175,7 @@ impl Sim {
 
     /// The records that have been acknowledged to producers.
     pub const fn promises(&self) -> &acked_records::AckedRecords {
-        &self.promises
+        &self.acked_records
     }
 
     /// Virtual time.
@@ -237,8 +237,9 @@ impl Sim {
     fn promised(&self) -> Option<(Time, Action)> {
         let pause = self.pauses.first().map(|&(time, node, _)| (time, Action::Resume(node)));
         let start = self.starts.first().map(|&(time, node, _)| (time, Action::Start(node)));
-        let asked = self.asked.first().map(|request| (request.deadline, Action::Ask(request.command)));
-        [pause, start, asked].into_iter().flatten().min_by_key(|(time, _)| *time)
+        let admin =
+            self.admin_requests.first().map(|request| (request.deadline, Action::Ask(request.command)));
+        [pause, start, admin].into_iter().flatten().min_by_key(|(time, _)| *time)
     }
 
     /// The action that happens next without intervention.
@@ -351,7 +352,7 @@ impl Sim {
         self.pauses.retain(|&(_, node, _)| world.health(node) == Health::Paused);
         self.pass_on_requests();
         self.setup_progress(step);
-        self.promises.observe(&self.world, step);
+        self.acked_records.observe(&self.world, step);
         if let Some(checker) = &mut self.checker {
             checker.observe(&self.world, step);
         }
@@ -407,8 +408,8 @@ impl Sim {
         if !self.pauses.is_empty() {
             self.pauses.hash(&mut hasher);
         }
-        if !self.starts.is_empty() || !self.asked.is_empty() {
-            (&self.starts, &self.asked).hash(&mut hasher);
+        if !self.starts.is_empty() || !self.admin_requests.is_empty() {
+            (&self.starts, &self.admin_requests).hash(&mut hasher);
         }
         (self.event, self.handled, self.messages).hash(&mut hasher);
         hasher.finish()

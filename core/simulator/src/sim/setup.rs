@@ -85,7 +85,7 @@ impl Sim {
                     self.ask_for_topics(controller, now);
                 }
             }
-            Setup::CreatingTopics(asked, epoch, before) | Setup::Refused(asked, epoch, before) => {
+            Setup::CreatingTopics(target, epoch, before) | Setup::Refused(target, epoch, before) => {
                 let missing = self.count_missing(image, before);
                 if missing == 0 && self.caches_are_filled() {
                     let configs = self.topic_settings(image);
@@ -94,20 +94,20 @@ impl Sim {
                     let clients = genesis.producer_ids().chain(genesis.consumer_ids());
                     self.pending.extend(clients.map(Action::Start));
                     self.setup = Setup::Settling(controller, now);
-                } else if (asked, epoch) != (controller, now)
+                } else if (target, epoch) != (controller, now)
                     || unfences(step)
                     || self.asks_for_next(missing, before)
                     || (matches!(self.setup, Setup::Refused(..)) && sees_broker(step))
                 {
                     self.setup = Setup::WaitingForBrokers;
                 } else if self.world.ensemble().is_some() && refuses(step) {
-                    self.setup = Setup::Refused(asked, epoch, before);
+                    self.setup = Setup::Refused(target, epoch, before);
                 }
             }
-            Setup::Settling(asked, epoch) => {
+            Setup::Settling(target, epoch) => {
                 if self.is_settled() {
                     self.setup = Setup::Done;
-                } else if (asked, epoch) != (controller, now) {
+                } else if (target, epoch) != (controller, now) {
                     self.setup = Setup::WaitingForBrokers;
                 }
             }

@@ -20,7 +20,7 @@ use kraftscope_core::wire::{Envelope, Message, MetadataFetchRequest};
 /// The partition that tests corrupt: replicas 1, 2, 3, led by broker 1.
 pub(crate) const ORDERS: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };
 
-pub(crate) struct Lab {
+pub(crate) struct Harness {
     pub(crate) world: World,
     pub(crate) checker: Checker,
     event: StepId,
@@ -30,29 +30,29 @@ pub(crate) fn broker(number: u16) -> NodeId {
     NodeId::broker(number)
 }
 
-impl Lab {
+impl Harness {
     /// The default cluster after ten seconds: all replicas are in sync and every partition has records.
-    pub(crate) fn new() -> Lab {
-        Lab::of(Genesis::default())
+    pub(crate) fn new() -> Harness {
+        Harness::of(Genesis::default())
     }
 
     /// The default cluster without eligible leader replicas.
-    pub(crate) fn without_elr() -> Lab {
-        Lab::with(|features| features.elr = false)
+    pub(crate) fn without_elr() -> Harness {
+        Harness::with(|features| features.elr = false)
     }
 
     /// The default cluster with different feature flags.
-    pub(crate) fn with(change: impl FnOnce(&mut Features)) -> Lab {
+    pub(crate) fn with(change: impl FnOnce(&mut Features)) -> Harness {
         let mut genesis = Genesis::default();
         change(&mut genesis.settings.features);
-        Lab::of(genesis)
+        Harness::of(genesis)
     }
 
     /// The default cluster with a non-idempotent producer.
-    pub(crate) fn with_acks_one() -> Lab {
+    pub(crate) fn with_acks_one() -> Harness {
         let mut genesis = Genesis::default();
         genesis.producers[0].acks = Some(Acks::One);
-        Lab::of(genesis)
+        Harness::of(genesis)
     }
 
     /// The end of the metadata log.
@@ -61,14 +61,14 @@ impl Lab {
         self.quorum(active).log().end().0
     }
 
-    pub(crate) fn of(genesis: Genesis) -> Lab {
+    pub(crate) fn of(genesis: Genesis) -> Harness {
         let mut sim = Sim::new(genesis).expect("the genesis is valid");
         let mut step = Step::default();
         // Stop between two produce requests, when every write is committed and all nodes know it.
         while sim.now() < Time(10_300_000) && sim.step_into(&mut step) {}
         let checker = sim.checker().expect("checks are on").clone();
         assert_eq!(checker.broken_count(), 0);
-        Lab { world: sim.world().clone(), checker, event: sim.event() }
+        Harness { world: sim.world().clone(), checker, event: sim.event() }
     }
 
     pub(crate) fn process(&mut self, node: NodeId) -> &mut Process {
@@ -139,7 +139,7 @@ impl Lab {
     /// Appends a record to a broker's replica in its current leader epoch.
     pub(crate) fn append(&mut self, number: u16, value: u32) -> Offset {
         let epoch = self.copy(number).leader_epoch;
-        self.log(number).append(Entry { epoch, body: Lab::record(value) }, Time::ZERO)
+        self.log(number).append(Entry { epoch, body: Harness::record(value) }, Time::ZERO)
     }
 
     /// Runs the checker on a node and returns the ids of the violated invariants.

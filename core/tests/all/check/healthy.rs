@@ -84,53 +84,53 @@ fn all_faults_at_once_violate_no_invariant() {
 
 /// A cluster of one to five brokers and one to five controllers, in any release.
 fn any_cluster(seed: u64) -> Genesis {
-    let mut dice = Rng::stream(seed, 77);
+    let mut rng = Rng::stream(seed, 77);
     let mut genesis = Genesis { seed, ..Genesis::default() };
-    genesis.settings = Settings::of(Release::KRAFT[dice.below(4) as usize]);
-    genesis.brokers = 1 + dice.below(5) as u8;
-    genesis.controllers = [1, 3, 3, 5][dice.below(4) as usize];
+    genesis.settings = Settings::of(Release::KRAFT[rng.below(4) as usize]);
+    genesis.brokers = 1 + rng.below(5) as u8;
+    genesis.controllers = [1, 3, 3, 5][rng.below(4) as usize];
     for topic in &mut genesis.topics {
-        topic.replicas = 1 + dice.below(u32::from(genesis.brokers).min(4)) as u16;
-        topic.min_insync_replicas = Some(1 + dice.below(u32::from(topic.replicas)));
-        topic.unclean_leader_election_enable = (dice.below(6) == 0).then_some(true);
+        topic.replicas = 1 + rng.below(u32::from(genesis.brokers).min(4)) as u16;
+        topic.min_insync_replicas = Some(1 + rng.below(u32::from(topic.replicas)));
+        topic.unclean_leader_election_enable = (rng.below(6) == 0).then_some(true);
         topic.first_broker = None;
     }
     let producer = &mut genesis.producers[0];
-    producer.acks = [None, Some(Acks::All), Some(Acks::One), Some(Acks::Zero)][dice.below(4) as usize];
-    producer.interval = Span::millis([20, 100, 400][dice.below(3) as usize]);
-    if dice.below(2) == 0 {
+    producer.acks = [None, Some(Acks::All), Some(Acks::One), Some(Acks::Zero)][rng.below(4) as usize];
+    producer.interval = Span::millis([20, 100, 400][rng.below(3) as usize]);
+    if rng.below(2) == 0 {
         genesis.settings.replica_lag_time_max = Span::secs(3);
     }
-    if dice.below(2) == 0 {
-        genesis.settings.metadata_log_max_records_between_snapshots = 10 + dice.below(50);
-        genesis.settings.metadata_max_retention_records = dice.below(150);
-        genesis.settings.controller_quorum_fetch_snapshot_max_records = 1 + dice.below(10);
+    if rng.below(2) == 0 {
+        genesis.settings.metadata_log_max_records_between_snapshots = 10 + rng.below(50);
+        genesis.settings.metadata_max_retention_records = rng.below(150);
+        genesis.settings.controller_quorum_fetch_snapshot_max_records = 1 + rng.below(10);
     }
-    for rate in Rate::ALL.into_iter().filter(|_| dice.below(3) == 0).collect::<Vec<_>>() {
+    for rate in Rate::ALL.into_iter().filter(|_| rng.below(3) == 0).collect::<Vec<_>>() {
         let most = if rate == Rate::Cut { 10_000 } else { 20_000 };
-        genesis.rates.insert(rate, dice.below(most));
+        genesis.rates.insert(rate, rng.below(most));
     }
-    genesis.rates.insert(Rate::Recover, 100_000 + dice.below(400_000));
+    genesis.rates.insert(Rate::Recover, 100_000 + rng.below(400_000));
     genesis
 }
 
 /// A random operator action.
-fn whim(sim: &Sim, dice: &mut Rng) -> Action {
-    let broker = NodeId::broker(1 + dice.below(u32::from(sim.world().genesis.brokers)) as u16);
+fn whim(sim: &Sim, rng: &mut Rng) -> Action {
+    let broker = NodeId::broker(1 + rng.below(u32::from(sim.world().genesis.brokers)) as u16);
     let controller = sim.world().active_controller().unwrap_or(NodeId::controller(1));
-    let partition = TopicPartition { topic: TopicId(dice.below(2) as u16), partition: dice.below(3) as u16 };
+    let partition = TopicPartition { topic: TopicId(rng.below(2) as u16), partition: rng.below(3) as u16 };
     let min_isr = Command::ConfigureTopic {
         topic: partition.topic,
         key: TopicConfig::MinInsyncReplicas,
-        value: 1 + dice.below(3),
+        value: 1 + rng.below(3),
     };
-    let server = if dice.below(2) == 0 { broker } else { controller };
-    match dice.below(9) {
-        8 => Action::Call(server, Command::Snapshot { clean: dice.below(2) == 0 }),
+    let server = if rng.below(2) == 0 { broker } else { controller };
+    match rng.below(9) {
+        8 => Action::Call(server, Command::Snapshot { clean: rng.below(2) == 0 }),
         0 => Action::Call(broker, Command::ShutDown),
         1 => Action::Call(controller, Command::Resign),
         2 => Action::Call(controller, Command::ElectLeader { partition, unclean: false }),
-        3 => Action::Call(controller, Command::ElectLeader { partition, unclean: dice.below(8) == 0 }),
+        3 => Action::Call(controller, Command::ElectLeader { partition, unclean: rng.below(8) == 0 }),
         4 => Action::Start(broker),
         5 => Action::Crash(NodeId::consumer(1), Loss::Nothing),
         6 => Action::Start(NodeId::consumer(1)),
@@ -141,12 +141,12 @@ fn whim(sim: &Sim, dice: &mut Rng) -> Action {
 #[test]
 fn random_clusters_under_random_faults_violate_no_invariant() {
     for seed in 0..60 {
-        let mut dice = Rng::stream(seed, 99);
+        let mut rng = Rng::stream(seed, 99);
         let mut cluster = Watched::new(any_cluster(seed));
-        cluster.act(Action::Configure(Change::Reorder(dice.below(2) == 0)));
+        cluster.act(Action::Configure(Change::Reorder(rng.below(2) == 0)));
         cluster.run(Span::secs(8));
         let pauses = Span::millis(200)..=Span::millis(8_200);
-        cluster.run_with(Span::secs(52), pauses, &mut dice, |sim, dice| Some(whim(sim, dice)));
+        cluster.run_with(Span::secs(52), pauses, &mut rng, |sim, rng| Some(whim(sim, rng)));
         assert!(cluster.broken.is_empty(), "seed {seed}: {:#?}", cluster.broken);
     }
 }

@@ -1,6 +1,6 @@
 //! T1 to T4: transactional guarantees.
 
-use super::harness::{Lab, ORDERS, broker};
+use super::harness::{Harness, ORDERS, broker};
 use kraftscope_core::client::TransactionalSpec;
 use kraftscope_core::client::subscription::Consumed;
 use kraftscope_core::config::IsolationLevel;
@@ -15,69 +15,69 @@ use kraftscope_core::sim::genesis::Genesis;
 const CONSUMER: NodeId = NodeId::consumer(1);
 
 /// A cluster with a producer that commits every `records` records and a `read_committed` consumer.
-fn lab(records: u32) -> Lab {
+fn harness(records: u32) -> Harness {
     let mut genesis = Genesis::default();
     let id = Text::new("billing").expect("short");
     genesis.producers[0].transactional = Rare(Some(TransactionalSpec { id, records }));
     genesis.consumers[0].isolation = Rare(Some(IsolationLevel::ReadCommitted));
-    Lab::of(genesis)
+    Harness::of(genesis)
 }
 
 /// Delivers the record at `offset` to the consumer, which had already reached it.
-fn reads(lab: &mut Lab, from: Offset, offset: Offset) -> Vec<&'static str> {
-    let entry = *lab.log(1).log.get(offset).expect("the offset is in the log");
+fn reads(harness: &mut Harness, from: Offset, offset: Offset) -> Vec<&'static str> {
+    let entry = *harness.log(1).log.get(offset).expect("the offset is in the log");
     let (epoch, record) = (entry.epoch, entry.body);
-    let Process::Consumer(consumer) = lab.process(CONSUMER) else { panic!("not a consumer") };
+    let Process::Consumer(consumer) = harness.process(CONSUMER) else { panic!("not a consumer") };
     consumer.last_step = vec![Consumed { partition: ORDERS, offset, epoch, record }];
     let reset = Note::PositionReset { partition: ORDERS, from, to: from };
-    lab.look(CONSUMER, vec![reset, Note::RecordsConsumed { partition: ORDERS, from, to: offset.next() }])
+    harness.look(CONSUMER, vec![reset, Note::RecordsConsumed { partition: ORDERS, from, to: offset.next() }])
 }
 
 /// Source: KIP-98: "in read_committed mode, the consumer will return only … transactional messages which have been committed".
 #[test]
 fn t1_detects_a_read_from_an_open_transaction() {
-    assert!(reads(&mut lab(4), Offset(0), Offset(0)).is_empty());
-    assert_eq!(reads(&mut lab(1000), Offset(0), Offset(0)), ["T1"]);
+    assert!(reads(&mut harness(4), Offset(0), Offset(0)).is_empty());
+    assert_eq!(reads(&mut harness(1000), Offset(0), Offset(0)), ["T1"]);
 }
 
 /// Source: as above: a consumer sees all the records of a committed transaction, not just some.
 #[test]
 fn t1_detects_a_skipped_record_of_a_committed_transaction() {
-    let broken = reads(&mut lab(4), Offset(0), Offset(1));
+    let broken = reads(&mut harness(4), Offset(0), Offset(1));
     assert!(broken.contains(&"T1"), "{broken:?}");
 }
 
 /// Source: `TransactionCoordinator.endTransaction`: the decision is logged before any leader is notified.
 #[test]
 fn t2_detects_a_marker_for_an_undecided_transaction() {
-    let mut lab = lab(1000);
+    let mut harness = harness(1000);
     let (producer_id, epoch) = (ProducerId(0), ProducerEpoch(0));
     let (first, offset) = (Offset(0), Offset(1));
     let end =
         Note::TransactionMarkerWritten { partition: ORDERS, producer_id, epoch, commit: true, first, offset };
-    assert_eq!(lab.look(broker(1), vec![end]), ["T2"]);
+    assert_eq!(harness.look(broker(1), vec![end]), ["T2"]);
 }
 
 /// Source: `UnifiedLog.lastStableOffset`, `ProducerStateManager.firstUnstableOffset`.
 #[test]
 fn t3_detects_a_replica_that_has_forgotten_an_open_transaction() {
-    let mut lab = lab(1000);
-    assert!(lab.look(broker(1), vec![]).is_empty());
-    lab.log(1).producers = ProducerStateManager::default();
+    let mut harness = harness(1000);
+    assert!(harness.look(broker(1), vec![]).is_empty());
+    harness.log(1).producers = ProducerStateManager::default();
     // The checker inspects only replicas that have changed.
-    lab.copy(1).partition_epoch = lab.copy(1).partition_epoch.next();
-    let broken = lab.look(broker(1), vec![]);
+    harness.copy(1).partition_epoch = harness.copy(1).partition_epoch.next();
+    let broken = harness.look(broker(1), vec![]);
     assert!(broken.contains(&"T3"), "{broken:?}");
 }
 
 /// Source: KIP-890, "hanging transactions".
 #[test]
 fn t4_detects_a_transaction_unknown_to_any_coordinator() {
-    let mut lab = lab(1000);
+    let mut harness = harness(1000);
     let opened = |producer_id| {
         let (epoch, offset) = (ProducerEpoch(0), Offset(0));
         Note::TransactionOpened { partition: ORDERS, producer_id, epoch, offset }
     };
-    assert!(lab.look(broker(1), vec![opened(ProducerId(0))]).is_empty());
-    assert_eq!(lab.look(broker(1), vec![opened(ProducerId(77))]), ["T4"]);
+    assert!(harness.look(broker(1), vec![opened(ProducerId(0))]).is_empty());
+    assert_eq!(harness.look(broker(1), vec![opened(ProducerId(77))]), ["T4"]);
 }

@@ -1,6 +1,6 @@
 //! Cases in which an invariant does not apply, and what the checker reports instead of a violation.
 
-use super::harness::{Lab, ORDERS, broker};
+use super::harness::{Harness, ORDERS, broker};
 use crate::cluster::{play, settled};
 use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::history::History;
@@ -99,37 +99,37 @@ fn with_acks_1_a_lost_record_is_counted_but_violates_no_invariant() {
 
 /// All replicas have an uncommitted record. Broker 3 loses it, and the controller, unaware of the loss, elects
 /// broker 3. The old leader has not heard of the election and commits the record.
-fn commits_with_who_lost_it(lab: &mut Lab) -> (Vec<&'static str>, Vec<VoidReason>) {
+fn commits_with_who_lost_it(harness: &mut Harness) -> (Vec<&'static str>, Vec<VoidReason>) {
     let mut end = Offset(0);
     for number in [1, 2, 3] {
-        end = lab.append(number, 0).next();
+        end = harness.append(number, 0).next();
     }
-    for follower in &mut lab.leader().followers {
+    for follower in &mut harness.leader().followers {
         follower.leo = Some(end);
     }
     let mut broken: Vec<_> =
-        [1, 2, 3].into_iter().flat_map(|number| lab.look(broker(number), vec![])).collect();
-    broken.extend(lab.power_loss(3, 1));
-    let elr = lab.world.genesis.settings.features.elr.then(|| NodeList::brokers(&[1]));
+        [1, 2, 3].into_iter().flat_map(|number| harness.look(broker(number), vec![])).collect();
+    broken.extend(harness.power_loss(3, 1));
+    let elr = harness.world.genesis.settings.features.elr.then(|| NodeList::brokers(&[1]));
     let isr = Some(NodeList::brokers(&[3]));
     let leader = Some(Some(broker(3)));
-    broken.extend(lab.change(PartitionChange { leader, isr, elr, ..PartitionChange::default() }));
-    assert_eq!(lab.checker.void().count(), 0, "no committed record is missing");
-    lab.copy(1).hw = end;
-    broken.extend(lab.look(broker(1), vec![]));
-    (broken, lab.checker.void().map(|(_, why)| why).collect())
+    broken.extend(harness.change(PartitionChange { leader, isr, elr, ..PartitionChange::default() }));
+    assert_eq!(harness.checker.void().count(), 0, "no committed record is missing");
+    harness.copy(1).hw = end;
+    broken.extend(harness.look(broker(1), vec![]));
+    (broken, harness.checker.void().map(|(_, why)| why).collect())
 }
 
 /// Source: KIP-966: a broker that returns from an unclean shutdown is removed from the ISR, and the ELR has the record.
 #[test]
 fn with_elr_the_old_leader_may_count_a_replica_whose_loss_is_not_yet_known() {
-    assert_eq!(commits_with_who_lost_it(&mut Lab::new()), (vec![], vec![]));
+    assert_eq!(commits_with_who_lost_it(&mut Harness::new()), (vec![], vec![]));
 }
 
 /// Source: KIP-966, motivation: before this KIP, nothing checked whether a replica had lost its disk.
 #[test]
 fn without_elr_electing_a_replica_that_lost_records_voids_the_old_leaders_commits() {
-    let (broken, void) = commits_with_who_lost_it(&mut Lab::without_elr());
+    let (broken, void) = commits_with_who_lost_it(&mut Harness::without_elr());
     assert_eq!(broken, Vec::<&str>::new());
     assert!(
         matches!(void[..], [VoidReason::LeaderLostRecords { leader, .. }] if leader == broker(3)),
@@ -149,41 +149,41 @@ fn a_power_loss_on_one_leader_does_not_void_the_guarantee() {
 
 /// The leader proposes adding broker 3 to the ISR and is rejected; it may propose the change again and wait. The
 /// controller then adds broker 3. Returns the reasons why the invariant is void.
-fn accepted_after_refusals(lab: &mut Lab, waits: bool) -> Vec<VoidReason> {
+fn accepted_after_refusals(harness: &mut Harness, waits: bool) -> Vec<VoidReason> {
     let change =
         |brokers: &[u16]| PartitionChange { isr: Some(NodeList::brokers(brokers)), ..Default::default() };
-    assert!(lab.change(change(&[1, 2])).is_empty());
+    assert!(harness.change(change(&[1, 2])).is_empty());
     let isr = NodeList::brokers(&[1, 2]);
-    lab.copy(1).partition_epoch = lab.copy(1).partition_epoch.next();
-    lab.leader().isr = IsrState::Committed { isr };
-    assert!(lab.look(broker(1), vec![]).is_empty());
+    harness.copy(1).partition_epoch = harness.copy(1).partition_epoch.next();
+    harness.leader().isr = IsrState::Committed { isr };
+    assert!(harness.look(broker(1), vec![]).is_empty());
     let proposed = IsrState::PendingExpand { isr, joining: broker(3) };
-    lab.leader().isr = proposed;
-    assert!(lab.look(broker(1), vec![]).is_empty());
+    harness.leader().isr = proposed;
+    assert!(harness.look(broker(1), vec![]).is_empty());
     let refused = Note::IsrChangeRejected { partition: ORDERS, error: ErrorCode::IneligibleReplica };
-    lab.leader().isr = IsrState::Committed { isr };
-    assert!(lab.look(broker(1), vec![refused]).is_empty());
+    harness.leader().isr = IsrState::Committed { isr };
+    assert!(harness.look(broker(1), vec![refused]).is_empty());
     if waits {
-        lab.leader().isr = proposed;
-        assert!(lab.look(broker(1), vec![]).is_empty());
+        harness.leader().isr = proposed;
+        assert!(harness.look(broker(1), vec![]).is_empty());
     }
-    assert!(lab.change(change(&[1, 2, 3])).is_empty());
-    lab.checker.void().map(|(_, why)| why).collect()
+    assert!(harness.change(change(&[1, 2, 3])).is_empty());
+    harness.checker.void().map(|(_, why)| why).collect()
 }
 
 /// Source: Partition.handleAlterPartitionError: INELIGIBLE_REPLICA means that the request was not applied, and no other
 /// controller may apply it. If the network duplicates messages, the same controller can.
 #[test]
 fn accepting_a_rejected_proposal_voids_the_guarantee_only_if_messages_are_duplicated() {
-    assert_eq!(accepted_after_refusals(&mut Lab::new(), false), []);
-    let mut lab = Lab::new();
-    lab.double_a_message();
-    let void = accepted_after_refusals(&mut lab, false);
+    assert_eq!(accepted_after_refusals(&mut Harness::new(), false), []);
+    let mut harness = Harness::new();
+    harness.double_a_message();
+    let void = accepted_after_refusals(&mut harness, false);
     assert!(matches!(void[..], [VoidReason::ForgottenProposal { .. }]), "{void:?}");
-    let mut lab = Lab::new();
-    lab.double_a_message();
+    let mut harness = Harness::new();
+    harness.double_a_message();
     assert_eq!(
-        accepted_after_refusals(&mut lab, true),
+        accepted_after_refusals(&mut harness, true),
         [],
         "the proposal was repeated, so the leader waits for it"
     );
@@ -195,19 +195,19 @@ fn accepting_a_rejected_proposal_voids_the_guarantee_only_if_messages_are_duplic
 fn accepting_a_proposal_that_its_leader_forgot_voids_the_guarantee() {
     let change =
         |brokers: &[u16]| PartitionChange { isr: Some(NodeList::brokers(brokers)), ..Default::default() };
-    let mut lab = Lab::new();
-    assert!(lab.change(change(&[1, 2])).is_empty());
+    let mut harness = Harness::new();
+    assert!(harness.change(change(&[1, 2])).is_empty());
     let isr = NodeList::brokers(&[1, 2]);
-    lab.copy(1).partition_epoch = lab.copy(1).partition_epoch.next();
-    lab.leader().isr = IsrState::Committed { isr };
-    assert!(lab.look(broker(1), vec![]).is_empty());
-    lab.leader().isr = IsrState::PendingExpand { isr, joining: broker(3) };
-    assert!(lab.look(broker(1), vec![]).is_empty());
-    lab.leader().isr = IsrState::Committed { isr };
-    assert!(lab.look(broker(1), vec![]).is_empty());
-    assert_eq!(lab.checker.void().count(), 0);
-    assert!(lab.change(change(&[1, 2, 3])).is_empty());
-    let voided: Vec<_> = lab.checker.void().collect();
+    harness.copy(1).partition_epoch = harness.copy(1).partition_epoch.next();
+    harness.leader().isr = IsrState::Committed { isr };
+    assert!(harness.look(broker(1), vec![]).is_empty());
+    harness.leader().isr = IsrState::PendingExpand { isr, joining: broker(3) };
+    assert!(harness.look(broker(1), vec![]).is_empty());
+    harness.leader().isr = IsrState::Committed { isr };
+    assert!(harness.look(broker(1), vec![]).is_empty());
+    assert_eq!(harness.checker.void().count(), 0);
+    assert!(harness.change(change(&[1, 2, 3])).is_empty());
+    let voided: Vec<_> = harness.checker.void().collect();
     assert!(matches!(voided[..], [(ORDERS, VoidReason::ForgottenProposal { .. })]), "{voided:?}");
 }
 
@@ -215,32 +215,32 @@ fn accepting_a_proposal_that_its_leader_forgot_voids_the_guarantee() {
 /// The leader, which still uses a minimum of 2, commits without broker 3. Returns the violated invariants and the
 /// reasons why others are void.
 fn commits_below(minimum: u32, then: &[PartitionChange]) -> (Vec<&'static str>, Vec<VoidReason>) {
-    let mut lab = Lab::new();
+    let mut harness = Harness::new();
     let (topic, key) = (Some(ORDERS.topic), TopicConfig::MinInsyncReplicas);
-    assert!(lab.commit(MetadataRecord::Config { topic, key, value: minimum }).is_empty());
+    assert!(harness.commit(MetadataRecord::Config { topic, key, value: minimum }).is_empty());
     let isr = NodeList::brokers(&[1, 2]);
     let elr = NodeList::brokers(if minimum > 2 { &[3] } else { &[] });
     let change = PartitionChange { isr: Some(isr), elr: Some(elr), ..Default::default() };
-    assert!(lab.change(change).is_empty());
-    lab.copy(1).partition_epoch = lab.copy(1).partition_epoch.next();
-    let leader = lab.leader();
+    assert!(harness.change(change).is_empty());
+    harness.copy(1).partition_epoch = harness.copy(1).partition_epoch.next();
+    let leader = harness.leader();
     leader.isr = IsrState::Committed { isr };
     for follower in leader.followers.iter_mut().filter(|follower| follower.id == broker(3)) {
         follower.last_caught_up = None;
     }
-    assert!(lab.look(broker(1), vec![]).is_empty());
+    assert!(harness.look(broker(1), vec![]).is_empty());
     for change in then {
-        assert!(lab.change(*change).is_empty());
+        assert!(harness.change(*change).is_empty());
     }
-    assert_eq!(lab.checker.void().count(), 0);
-    let offset = lab.append(1, 0);
-    let _ = lab.append(2, 0);
-    for follower in lab.leader().followers.iter_mut().filter(|follower| follower.id == broker(2)) {
+    assert_eq!(harness.checker.void().count(), 0);
+    let offset = harness.append(1, 0);
+    let _ = harness.append(2, 0);
+    for follower in harness.leader().followers.iter_mut().filter(|follower| follower.id == broker(2)) {
         follower.leo = Some(offset.next());
     }
-    lab.copy(1).hw = offset.next();
-    let broken = lab.look(broker(1), vec![]);
-    (broken, lab.checker.void().map(|(_, why)| why).collect())
+    harness.copy(1).hw = offset.next();
+    let broken = harness.look(broker(1), vec![]);
+    (broken, harness.checker.void().map(|(_, why)| why).collect())
 }
 
 /// The partition loses its leader, and then `leader` is elected from the ELR.

@@ -48,7 +48,7 @@ pub(crate) struct Waiting {
     pub(crate) message: Message,
 }
 
-pub(crate) struct Desk<C> {
+pub(crate) struct Harness<C> {
     pub(crate) client: C,
     pub(crate) now: Time,
     pub(crate) cluster: MetadataResponse,
@@ -127,9 +127,9 @@ pub(crate) fn entry(epoch: u32, value: u32) -> Entry<Record> {
     Entry { epoch: LeaderEpoch(epoch), body: record }
 }
 
-impl<C: Client> Desk<C> {
-    pub(crate) fn new(client: C, cluster: MetadataResponse) -> Desk<C> {
-        Desk {
+impl<C: Client> Harness<C> {
+    pub(crate) fn new(client: C, cluster: MetadataResponse) -> Harness<C> {
+        Harness {
             client,
             now: Time::ZERO,
             cluster,

@@ -1,6 +1,6 @@
 //! When a client requests metadata, which broker it asks, and which updates it accepts.
 
-use super::harness::{Desk, broker, cluster, hint, orders, plain, steady, text};
+use super::harness::{Harness, broker, cluster, hint, orders, plain, steady, text};
 use super::producer::{harness, producer, send};
 use expect_test::expect;
 use kraftscope_core::client::ProducerSpec;
@@ -20,9 +20,9 @@ fn knows(leaders: &[(u16, u32)], settings: &Settings) -> Metadata {
 /// Source: `Metadata.bootstrap`: a client starts by requesting metadata.
 #[test]
 fn a_client_asks_a_bootstrap_server_first() {
-    let mut desk = Desk::new(producer(steady(), ProducerSpec::default()), cluster(&[(1, 0)]));
-    desk.boot();
-    desk.check(expect![[r#"
+    let mut harness = Harness::new(producer(steady(), ProducerSpec::default()), cluster(&[(1, 0)]));
+    harness.boot();
+    harness.check(expect![[r#"
         0.000 s Metadata to broker-2
     "#]]);
 }
@@ -30,9 +30,9 @@ fn a_client_asks_a_bootstrap_server_first() {
 /// Source: `metadata.max.age.ms`.
 #[test]
 fn metadata_is_refreshed_when_it_is_too_old() {
-    let mut desk = desk(steady());
-    desk.wait(Span::secs(298)).quiet().wait(Span::secs(300));
-    desk.check(expect![[r#"
+    let mut harness = harness(steady());
+    harness.wait(Span::secs(298)).quiet().wait(Span::secs(300));
+    harness.check(expect![[r#"
         300.000 s Metadata to broker-2
     "#]]);
 }
@@ -40,11 +40,11 @@ fn metadata_is_refreshed_when_it_is_too_old() {
 /// Source: `Metadata.timeToAllowUpdate`, KIP-580: each response with no new information doubles the backoff.
 #[test]
 fn metadata_requests_back_off_while_a_leader_is_missing() {
-    let mut desk = desk(plain());
-    desk.call(send(0, 1)).wait_ms(5);
-    desk.cluster = cluster(&[(0, 1), (2, 0)]);
-    desk.crash(1).quiet().wait_ms(4000);
-    desk.check(expect![[r#"
+    let mut harness = harness(plain());
+    harness.call(send(0, 1)).wait_ms(5);
+    harness.cluster = cluster(&[(0, 1), (2, 0)]);
+    harness.crash(1).quiet().wait_ms(4000);
+    harness.check(expect![[r#"
         1.098 s Metadata to broker-2
         1.194 s Metadata to broker-2
         1.424 s Metadata to broker-2
@@ -59,26 +59,26 @@ fn metadata_requests_back_off_while_a_leader_is_missing() {
 /// empty broker list.
 #[test]
 fn a_response_without_brokers_counts_as_a_failure() {
-    let mut desk = Desk::new(producer(steady(), ProducerSpec::default()), cluster(&[(1, 0)]));
-    desk.cluster.brokers = NodeList::EMPTY.into();
-    desk.boot().wait_ms(250);
-    desk.check(expect![[r#"
+    let mut harness = Harness::new(producer(steady(), ProducerSpec::default()), cluster(&[(1, 0)]));
+    harness.cluster.brokers = NodeList::EMPTY.into();
+    harness.boot().wait_ms(250);
+    harness.check(expect![[r#"
         0.000 s Metadata to broker-2
         0.100 s Metadata to broker-2
         0.200 s Metadata to broker-2
     "#]]);
-    assert_eq!(desk.client.network.metadata.brokers, NodeList::brokers(&[1, 2, 3]).into());
+    assert_eq!(harness.client.network.metadata.brokers, NodeList::brokers(&[1, 2, 3]).into());
 }
 
 /// Source: KIP-899: if no known broker is available, the client falls back to its bootstrap servers.
 #[test]
 fn a_client_falls_back_to_its_bootstrap_servers() {
-    let mut desk = desk(steady());
-    desk.cluster.brokers = NodeList::brokers(&[1]).into();
-    desk.call(send(0, 1)).wait_ms(5).acknowledge(0).wait(Span::secs(300)).quiet();
-    desk.dead.insert(broker(2));
-    desk.crash(1).wait_ms(100);
-    desk.check(expect![[r#"
+    let mut harness = harness(steady());
+    harness.cluster.brokers = NodeList::brokers(&[1]).into();
+    harness.call(send(0, 1)).wait_ms(5).acknowledge(0).wait(Span::secs(300)).quiet();
+    harness.dead.insert(broker(2));
+    harness.crash(1).wait_ms(100);
+    harness.check(expect![[r#"
         301.005 s Metadata to broker-2
         301.105 s Metadata to broker-1
     "#]]);
@@ -182,7 +182,7 @@ fn failures_double_the_backoff_and_a_success_resets_it() {
 /// Source: `NetworkClient.leastLoadedNode`: the client prefers an established connection to opening a new one.
 #[test]
 fn an_established_connection_is_preferred() {
-    let mut desk = desk(steady());
-    desk.wait(Span::secs(300)).wait(Span::secs(300)).wait(Span::secs(300));
-    assert_eq!(desk.client.network.connections.len(), 1);
+    let mut harness = harness(steady());
+    harness.wait(Span::secs(300)).wait(Span::secs(300)).wait(Span::secs(300));
+    assert_eq!(harness.client.network.connections.len(), 1);
 }

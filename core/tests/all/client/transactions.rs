@@ -1,6 +1,6 @@
 //! The transactional producer: which requests it sends to its coordinator, and when.
 
-use super::harness::{Desk, broker, cluster, orders, producer_id, steady, text};
+use super::harness::{Harness, broker, cluster, orders, producer_id, steady, text};
 use super::producer::producer;
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::client::{Producer, ProducerSpec, TransactionalSpec};
@@ -17,7 +17,7 @@ use kraftscope_core::wire::{
 
 /// A producer of this release with manually controlled transactions. It already has a producer id, and broker 3 is its
 /// coordinator.
-fn desk(release: Release) -> Desk<Producer> {
+fn harness(release: Release) -> Harness<Producer> {
     let settings = Settings {
         features: release.features(),
         enable_idempotence: EnableIdempotence::Explicit(true),
@@ -26,15 +26,15 @@ fn desk(release: Release) -> Desk<Producer> {
     };
     let transactional = Rare(Some(TransactionalSpec { id: text("billing"), records: 0 }));
     let spec = ProducerSpec { transactional, ..ProducerSpec::default() };
-    let mut desk = Desk::new(producer(settings, spec), cluster(&[(1, 0), (2, 0)]));
-    desk.boot();
-    assert_eq!(asks(&desk), ["FindCoordinator"]);
+    let mut harness = Harness::new(producer(settings, spec), cluster(&[(1, 0), (2, 0)]));
+    harness.boot();
+    assert_eq!(asks(&harness), ["FindCoordinator"]);
     let found = FindCoordinatorResponse { error: ErrorCode::None, coordinator: Some(broker(3)) };
-    say(&mut desk, TransactionMessage::FindCoordinatorResponse(found));
-    assert_eq!(asks(&desk), ["InitProducerId"]);
-    say(&mut desk, TransactionMessage::InitProducerIdResponse(epoch(0)));
-    assert_eq!(phase(&desk), Phase::Ready);
-    desk
+    say(&mut harness, TransactionMessage::FindCoordinatorResponse(found));
+    assert_eq!(asks(&harness), ["InitProducerId"]);
+    say(&mut harness, TransactionMessage::InitProducerIdResponse(epoch(0)));
+    assert_eq!(phase(&harness), Phase::Ready);
+    harness
 }
 
 fn epoch(number: u16) -> InitProducerIdResponse {
@@ -46,56 +46,56 @@ fn refused(error: ErrorCode) -> InitProducerIdResponse {
     InitProducerIdResponse { error, producer: ProducerIdAndEpoch::NONE }
 }
 
-fn say(desk: &mut Desk<Producer>, message: TransactionMessage) {
-    desk.answer(Message::Transaction(message.into()));
+fn say(harness: &mut Harness<Producer>, message: TransactionMessage) {
+    harness.answer(Message::Transaction(message.into()));
 }
 
 /// The API names of the pending requests.
-fn asks(desk: &Desk<Producer>) -> Vec<&'static str> {
-    desk.outbox.iter().map(|waiting| waiting.message.api()).collect()
+fn asks(harness: &Harness<Producer>) -> Vec<&'static str> {
+    harness.outbox.iter().map(|waiting| waiting.message.api()).collect()
 }
 
-fn phase(desk: &Desk<Producer>) -> Phase {
-    desk.client.transaction.as_ref().expect("the producer has a transactional id").phase
+fn phase(harness: &Harness<Producer>) -> Phase {
+    harness.client.transaction.as_ref().expect("the producer has a transactional id").phase
 }
 
-fn call(desk: &mut Desk<Producer>, command: TransactionCommand) {
-    desk.call(Command::Transaction(command));
+fn call(harness: &mut Harness<Producer>, command: TransactionCommand) {
+    harness.call(Command::Transaction(command));
 }
 
-fn send(desk: &mut Desk<Producer>) {
-    desk.call(Command::Send { topic: TopicId(0), partition: Some(0), key: text(""), count: 1 });
+fn send(harness: &mut Harness<Producer>) {
+    harness.call(Command::Send { topic: TopicId(0), partition: Some(0), key: text(""), count: 1 });
 }
 
 /// Source: TransactionManagerTest.testBasicTransaction: before version 2, the partition is added first, and EndTxn is
 /// sent once every record has a response.
 #[test]
 fn a_record_is_sent_when_its_partition_is_in_the_transaction() {
-    let mut desk = desk(Release::V3_5);
-    call(&mut desk, TransactionCommand::Begin);
-    send(&mut desk);
-    assert_eq!(asks(&desk), ["AddPartitionsToTxn"]);
-    say(&mut desk, TransactionMessage::AddPartitionsToTxnResponse(ErrorCode::None));
-    call(&mut desk, TransactionCommand::Commit);
-    assert_eq!(asks(&desk), ["Produce"]);
-    desk.acknowledge(0);
-    assert_eq!(asks(&desk), ["EndTxn"]);
-    say(&mut desk, TransactionMessage::EndTxnResponse(epoch(0)));
-    assert_eq!((phase(&desk), asks(&desk).len()), (Phase::Ready, 0));
+    let mut harness = harness(Release::V3_5);
+    call(&mut harness, TransactionCommand::Begin);
+    send(&mut harness);
+    assert_eq!(asks(&harness), ["AddPartitionsToTxn"]);
+    say(&mut harness, TransactionMessage::AddPartitionsToTxnResponse(ErrorCode::None));
+    call(&mut harness, TransactionCommand::Commit);
+    assert_eq!(asks(&harness), ["Produce"]);
+    harness.acknowledge(0);
+    assert_eq!(asks(&harness), ["EndTxn"]);
+    say(&mut harness, TransactionMessage::EndTxnResponse(epoch(0)));
+    assert_eq!((phase(&harness), asks(&harness).len()), (Phase::Ready, 0));
 }
 
 /// Source: KIP-890, TransactionManagerTest.testTransactionManagerEnablesV2: leaders add the partitions, and the EndTxn
 /// response carries the next epoch.
 #[test]
 fn in_version_2_a_producer_sends_immediately_and_bumps_its_epoch_per_transaction() {
-    let mut desk = desk(Release::V4_2);
-    call(&mut desk, TransactionCommand::Begin);
-    send(&mut desk);
-    assert_eq!(asks(&desk), ["Produce"]);
-    desk.acknowledge(0);
-    call(&mut desk, TransactionCommand::Commit);
-    say(&mut desk, TransactionMessage::EndTxnResponse(epoch(1)));
-    let numbers = desk.client.transactions.as_ref().expect("the producer is idempotent");
+    let mut harness = harness(Release::V4_2);
+    call(&mut harness, TransactionCommand::Begin);
+    send(&mut harness);
+    assert_eq!(asks(&harness), ["Produce"]);
+    harness.acknowledge(0);
+    call(&mut harness, TransactionCommand::Commit);
+    say(&mut harness, TransactionMessage::EndTxnResponse(epoch(1)));
+    let numbers = harness.client.transactions.as_ref().expect("the producer is idempotent");
     assert_eq!(numbers.producer, epoch(1).producer);
     assert!(numbers.partitions().get(&orders(0)).is_none(), "sequence numbers restart");
 }
@@ -103,65 +103,65 @@ fn in_version_2_a_producer_sends_immediately_and_bumps_its_epoch_per_transaction
 /// Source: TransactionManagerTest.testRaiseErrorWhenNoPartitionsPendingOnDrain, KafkaProducer.send: "Cannot call send in state READY".
 #[test]
 fn nothing_is_sent_outside_of_a_transaction() {
-    let mut desk = desk(Release::V4_2);
-    send(&mut desk);
-    assert!(asks(&desk).is_empty());
-    call(&mut desk, TransactionCommand::Commit);
-    assert!(asks(&desk).is_empty());
+    let mut harness = harness(Release::V4_2);
+    send(&mut harness);
+    assert!(asks(&harness).is_empty());
+    call(&mut harness, TransactionCommand::Commit);
+    assert!(asks(&harness).is_empty());
 }
 
 /// Source: TransactionManagerTest.testCommitTransactionWithNoProducerIdOrEpoch…, "Not sending EndTxn for completed transaction since no
 /// partitions or offsets were successfully added".
 #[test]
 fn an_empty_transaction_ends_without_a_request() {
-    let mut desk = desk(Release::V4_2);
-    call(&mut desk, TransactionCommand::Begin);
-    call(&mut desk, TransactionCommand::Commit);
-    assert_eq!((phase(&desk), asks(&desk).len()), (Phase::Ready, 0));
+    let mut harness = harness(Release::V4_2);
+    call(&mut harness, TransactionCommand::Begin);
+    call(&mut harness, TransactionCommand::Commit);
+    assert_eq!((phase(&harness), asks(&harness).len()), (Phase::Ready, 0));
 }
 
 /// Source: TransactionManagerTest.testAbortableErrorWhileAbortInProgress, testBumpTransactionalEpochOnAbortableError (KIP-360).
 #[test]
 fn a_failed_record_forces_an_abort_and_an_epoch_bump() {
-    let mut desk = desk(Release::V3_5);
-    call(&mut desk, TransactionCommand::Begin);
-    send(&mut desk);
-    say(&mut desk, TransactionMessage::AddPartitionsToTxnResponse(ErrorCode::None));
-    desk.refuse(ErrorCode::InvalidRecord, None);
-    assert_eq!(phase(&desk), Phase::AbortableError);
-    call(&mut desk, TransactionCommand::Commit);
-    assert!(asks(&desk).is_empty(), "a commit is refused");
-    call(&mut desk, TransactionCommand::Abort);
-    say(&mut desk, TransactionMessage::EndTxnResponse(epoch(0)));
-    assert_eq!(asks(&desk), ["InitProducerId"]);
-    say(&mut desk, TransactionMessage::InitProducerIdResponse(epoch(1)));
-    assert_eq!(phase(&desk), Phase::Ready);
+    let mut harness = harness(Release::V3_5);
+    call(&mut harness, TransactionCommand::Begin);
+    send(&mut harness);
+    say(&mut harness, TransactionMessage::AddPartitionsToTxnResponse(ErrorCode::None));
+    harness.refuse(ErrorCode::InvalidRecord, None);
+    assert_eq!(phase(&harness), Phase::AbortableError);
+    call(&mut harness, TransactionCommand::Commit);
+    assert!(asks(&harness).is_empty(), "a commit is refused");
+    call(&mut harness, TransactionCommand::Abort);
+    say(&mut harness, TransactionMessage::EndTxnResponse(epoch(0)));
+    assert_eq!(asks(&harness), ["InitProducerId"]);
+    say(&mut harness, TransactionMessage::InitProducerIdResponse(epoch(1)));
+    assert_eq!(phase(&harness), Phase::Ready);
 }
 
 /// Source: TransactionManagerTest.testProducerFencedExceptionInInitProducerId, testProducerFencedInEndTxn.
 #[test]
 fn a_fenced_producer_fails_permanently() {
-    let mut desk = desk(Release::V4_2);
-    call(&mut desk, TransactionCommand::Begin);
-    send(&mut desk);
-    desk.acknowledge(0);
-    call(&mut desk, TransactionCommand::Commit);
-    say(&mut desk, TransactionMessage::EndTxnResponse(refused(ErrorCode::ProducerFenced)));
-    assert_eq!(phase(&desk), Phase::FatalError);
-    call(&mut desk, TransactionCommand::Begin);
-    assert_eq!(phase(&desk), Phase::FatalError);
+    let mut harness = harness(Release::V4_2);
+    call(&mut harness, TransactionCommand::Begin);
+    send(&mut harness);
+    harness.acknowledge(0);
+    call(&mut harness, TransactionCommand::Commit);
+    say(&mut harness, TransactionMessage::EndTxnResponse(refused(ErrorCode::ProducerFenced)));
+    assert_eq!(phase(&harness), Phase::FatalError);
+    call(&mut harness, TransactionCommand::Begin);
+    assert_eq!(phase(&harness), Phase::FatalError);
 }
 
 /// Source: TransactionManagerTest.testLookupCoordinatorOnNotCoordinatorError, testRetryInitTransactions.
 #[test]
 fn a_coordinator_that_has_moved_is_looked_up_again() {
-    let mut desk = desk(Release::V4_2);
-    call(&mut desk, TransactionCommand::Begin);
-    send(&mut desk);
-    desk.acknowledge(0);
-    call(&mut desk, TransactionCommand::Commit);
-    say(&mut desk, TransactionMessage::EndTxnResponse(refused(ErrorCode::NotCoordinator)));
-    assert!(asks(&desk).is_empty(), "not before retry.backoff.ms has elapsed");
-    desk.wait_ms(100);
-    assert_eq!(asks(&desk), ["FindCoordinator"]);
+    let mut harness = harness(Release::V4_2);
+    call(&mut harness, TransactionCommand::Begin);
+    send(&mut harness);
+    harness.acknowledge(0);
+    call(&mut harness, TransactionCommand::Commit);
+    say(&mut harness, TransactionMessage::EndTxnResponse(refused(ErrorCode::NotCoordinator)));
+    assert!(asks(&harness).is_empty(), "not before retry.backoff.ms has elapsed");
+    harness.wait_ms(100);
+    assert_eq!(asks(&harness), ["FindCoordinator"]);
 }

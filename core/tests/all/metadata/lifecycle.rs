@@ -19,7 +19,7 @@ const C2: NodeId = NodeId::controller(2);
 /// The lifecycle of broker 1, with the inputs that its process would supply.
 struct Broker {
     now: Time,
-    life: Lifecycle,
+    lifecycle: Lifecycle,
     out: Out,
     controller: Option<NodeId>,
     applied: Option<Offset>,
@@ -28,15 +28,15 @@ struct Broker {
 
 impl Broker {
     fn with(settings: Settings) -> Broker {
-        let life = Lifecycle::new(b(1), Incarnation(5), Some(BrokerEpoch(3)), Arc::new(settings));
+        let lifecycle = Lifecycle::new(b(1), Incarnation(5), Some(BrokerEpoch(3)), Arc::new(settings));
         let (now, out) = (Time::ZERO, Out::new(1));
-        Broker { now, life, out, controller: None, applied: None, last: Correlation(0) }
+        Broker { now, lifecycle, out, controller: None, applied: None, last: Correlation(0) }
     }
 
     /// Started and aware of controller 1.
     fn starting() -> Broker {
         let mut broker = Broker::with(Settings::default());
-        broker.life.boot(broker.now, &mut broker.out);
+        broker.lifecycle.boot(broker.now, &mut broker.out);
         broker.learn(Some(C1));
         broker
     }
@@ -52,7 +52,7 @@ impl Broker {
     /// Caught up, with its metadata image published.
     fn recovering() -> Broker {
         let mut broker = Broker::registered();
-        broker.life.on_metadata(&mut broker.out);
+        broker.lifecycle.on_metadata(&mut broker.out);
         broker.answer_heartbeat(true, true, false);
         broker.fire(Timer::Heartbeat);
         broker
@@ -68,7 +68,7 @@ impl Broker {
     /// Shutting down, with the heartbeat that requests the shutdown in flight.
     fn stopping() -> Broker {
         let mut broker = Broker::running();
-        broker.life.begin_shutdown(&mut broker.out);
+        broker.lifecycle.begin_shutdown(&mut broker.out);
         broker.fire(Timer::Heartbeat);
         broker
     }
@@ -76,13 +76,13 @@ impl Broker {
     fn learn(&mut self, controller: Option<NodeId>) {
         self.controller = controller;
         self.out.effects.clear();
-        self.life.on_controller(self.now, controller, &mut self.out);
+        self.lifecycle.on_controller(self.now, controller, &mut self.out);
         self.remember();
     }
 
     fn fire(&mut self, timer: Timer) {
         self.out.effects.clear();
-        self.life.on_timer(self.now, self.controller, self.applied, timer, &mut self.out);
+        self.lifecycle.on_timer(self.now, self.controller, self.applied, timer, &mut self.out);
         self.remember();
     }
 
@@ -94,13 +94,13 @@ impl Broker {
 
     fn disconnect(&mut self, node: NodeId) {
         self.out.effects.clear();
-        self.life.on_disconnected(self.now, node, &mut self.out);
+        self.lifecycle.on_disconnected(self.now, node, &mut self.out);
     }
 
     fn answer(&mut self, from: NodeId, message: Message) {
         self.out.effects.clear();
         let envelope = Envelope { from, to: b(1), correlation: self.last, message };
-        self.life.on_message(self.now, &envelope, &mut self.out);
+        self.lifecycle.on_message(self.now, &envelope, &mut self.out);
     }
 
     fn answer_registration(&mut self, error: ErrorCode) {
@@ -164,8 +164,8 @@ impl Broker {
 #[test]
 fn a_broker_registers_as_soon_as_it_knows_a_controller() {
     let mut broker = Broker::with(Settings::default());
-    broker.life.boot(broker.now, &mut broker.out);
-    assert_eq!(broker.life.state(), BrokerState::Starting);
+    broker.lifecycle.boot(broker.now, &mut broker.out);
+    assert_eq!(broker.lifecycle.state(), BrokerState::Starting);
     assert_eq!(broker.sent(), None);
     assert!(armed(&broker.out).contains(&(Timer::RegistrationTimeout, ms(60_000))));
     broker.learn(Some(C1));
@@ -184,7 +184,7 @@ fn a_broker_registers_as_soon_as_it_knows_a_controller() {
 fn the_first_heartbeat_follows_the_registration_at_once() {
     let mut broker = Broker::starting();
     broker.answer_registration(ErrorCode::None);
-    assert_eq!(broker.life.broker_epoch(), Some(BrokerEpoch(7)));
+    assert_eq!(broker.lifecycle.broker_epoch(), Some(BrokerEpoch(7)));
     assert_eq!(broker.next_in(), Some(Span::ZERO));
     broker.applied = Some(Offset(12));
     broker.fire(Timer::Heartbeat);
@@ -206,7 +206,7 @@ fn the_first_heartbeat_follows_the_registration_at_once() {
 fn a_rejected_registration_is_retried_after_the_heartbeat_interval() {
     let mut broker = Broker::starting();
     broker.answer_registration(ErrorCode::DuplicateBrokerRegistration);
-    assert_eq!((broker.life.broker_epoch(), broker.next_in()), (None, Some(ms(2000))));
+    assert_eq!((broker.lifecycle.broker_epoch(), broker.next_in()), (None, Some(ms(2000))));
     broker.fire(Timer::Heartbeat);
     assert!(matches!(broker.sent(), Some((C1, Correlation(1), Message::BrokerRegistrationRequest(_)))));
 }
@@ -216,7 +216,7 @@ fn a_rejected_registration_is_retried_after_the_heartbeat_interval() {
 fn a_broker_that_cannot_register_gives_up() {
     let mut broker = Broker::starting();
     broker.fire(Timer::RegistrationTimeout);
-    assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(false)));
+    assert_eq!((broker.lifecycle.state(), broker.exit()), (BrokerState::ShuttingDown, Some(false)));
     assert_eq!(broker.notes(), [Note::RegistrationTimedOut { timeout: ms(60_000) }]);
 }
 
@@ -225,7 +225,7 @@ fn a_broker_that_cannot_register_gives_up() {
 fn the_registration_timeout_is_ignored_after_registering() {
     let mut broker = Broker::registered();
     broker.fire(Timer::RegistrationTimeout);
-    assert_eq!((broker.life.state(), broker.out.effects.len()), (BrokerState::Starting, 0));
+    assert_eq!((broker.lifecycle.state(), broker.out.effects.len()), (BrokerState::Starting, 0));
 }
 
 /// BrokerLifecycleManager.BrokerHeartbeatResponseEvent, STARTING: every 10 ms until caught up.
@@ -233,7 +233,7 @@ fn the_registration_timeout_is_ignored_after_registering() {
 fn a_broker_that_is_not_caught_up_heartbeats_again_after_10_ms() {
     let mut broker = Broker::registered();
     broker.answer_heartbeat(false, true, false);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Starting, Some(ms(10))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Starting, Some(ms(10))));
 }
 
 /// BrokerLifecycleManager.BrokerHeartbeatResponseEvent, STARTING to RECOVERY; nothing is published yet.
@@ -241,7 +241,7 @@ fn a_broker_that_is_not_caught_up_heartbeats_again_after_10_ms() {
 fn a_broker_that_is_caught_up_but_has_published_nothing_stays_fenced() {
     let mut broker = Broker::registered();
     broker.answer_heartbeat(true, true, false);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Recovery, Some(ms(10))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Recovery, Some(ms(10))));
     broker.fire(Timer::Heartbeat);
     assert!(broker.heartbeat().want_fence);
 }
@@ -249,10 +249,10 @@ fn a_broker_that_is_caught_up_but_has_published_nothing_stays_fenced() {
 /// BrokerServer.startup: acceptors are opened after `initialCatchUpFuture`.
 #[test]
 fn a_broker_refuses_connections_until_it_has_caught_up() {
-    assert!(!Broker::starting().life.accepts_connections());
-    assert!(!Broker::registered().life.accepts_connections());
-    assert!(Broker::recovering().life.accepts_connections());
-    assert!(Broker::stopping().life.accepts_connections());
+    assert!(!Broker::starting().lifecycle.accepts_connections());
+    assert!(!Broker::registered().lifecycle.accepts_connections());
+    assert!(Broker::recovering().lifecycle.accepts_connections());
+    assert!(Broker::stopping().lifecycle.accepts_connections());
 }
 
 /// BrokerLifecycleManager.SetReadyToUnfenceEvent.
@@ -261,7 +261,7 @@ fn a_broker_that_is_ready_asks_to_be_unfenced_at_once() {
     let mut broker = Broker::registered();
     broker.answer_heartbeat(true, true, false);
     broker.out.effects.clear();
-    broker.life.on_metadata(&mut broker.out);
+    broker.lifecycle.on_metadata(&mut broker.out);
     assert_eq!(broker.next_in(), Some(Span::ZERO));
     broker.fire(Timer::Heartbeat);
     assert!(!broker.heartbeat().want_fence);
@@ -273,7 +273,7 @@ fn readiness_during_a_request_makes_the_next_one_immediate() {
     let mut broker = Broker::registered();
     broker.answer_heartbeat(true, true, false);
     broker.fire(Timer::Heartbeat);
-    broker.life.on_metadata(&mut broker.out);
+    broker.lifecycle.on_metadata(&mut broker.out);
     broker.fire(Timer::Heartbeat);
     assert_eq!(broker.sent(), None, "one request at a time");
     broker.answer_heartbeat(true, true, false);
@@ -286,7 +286,7 @@ fn a_broker_is_running_once_a_response_reports_it_unfenced() {
     let mut broker = Broker::recovering();
     assert!(!broker.heartbeat().want_fence);
     broker.answer_heartbeat(true, false, false);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
     assert_eq!(broker.notes(), [Note::BrokerRunning { broker_epoch: BrokerEpoch(7) }]);
 }
 
@@ -295,7 +295,7 @@ fn a_broker_is_running_once_a_response_reports_it_unfenced() {
 fn a_broker_that_is_still_fenced_waits_for_its_next_heartbeat() {
     let mut broker = Broker::recovering();
     broker.answer_heartbeat(true, true, false);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Recovery, Some(ms(2000))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Recovery, Some(ms(2000))));
 }
 
 /// BrokerLifecycleManager, RUNNING: IsFenced in the response is ignored.
@@ -304,7 +304,7 @@ fn a_running_broker_that_is_fenced_keeps_running_and_does_not_request_fencing() 
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.answer_heartbeat(true, true, false);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
     broker.fire(Timer::Heartbeat);
     assert_eq!((broker.heartbeat().want_fence, broker.heartbeat().broker_epoch), (false, BrokerEpoch(7)));
 }
@@ -315,7 +315,7 @@ fn a_rejected_heartbeat_is_retried_after_the_interval() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.refuse_heartbeat(ErrorCode::StaleBrokerEpoch);
-    assert_eq!((broker.life.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
+    assert_eq!((broker.lifecycle.state(), broker.next_in()), (BrokerState::Running, Some(ms(2000))));
 }
 
 /// BrokerLifecycleManager.BeginControlledShutdownEvent; KAFKA-13167: the heartbeat is sent immediately.
@@ -323,8 +323,8 @@ fn a_rejected_heartbeat_is_retried_after_the_interval() {
 fn a_controlled_shutdown_is_requested_immediately() {
     let mut broker = Broker::running();
     broker.out.effects.clear();
-    broker.life.begin_shutdown(&mut broker.out);
-    assert_eq!(broker.life.state(), BrokerState::PendingControlledShutdown);
+    broker.lifecycle.begin_shutdown(&mut broker.out);
+    assert_eq!(broker.lifecycle.state(), BrokerState::PendingControlledShutdown);
     assert_eq!(broker.next_in(), Some(Span::ZERO));
     broker.fire(Timer::Heartbeat);
     assert_eq!((broker.heartbeat().want_shut_down, broker.heartbeat().want_fence), (true, false));
@@ -346,7 +346,7 @@ fn the_second_shutdown_request_follows_after_50_ms_and_later_ones_after_the_inte
 fn a_broker_stops_when_the_controller_allows_it() {
     let mut broker = Broker::stopping();
     broker.answer_heartbeat(true, true, true);
-    assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
+    assert_eq!((broker.lifecycle.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
     assert_eq!(broker.notes(), [Note::BrokerStopped]);
     broker.fire(Timer::Heartbeat);
     assert_eq!(broker.out.effects, []);
@@ -357,10 +357,10 @@ fn a_broker_stops_when_the_controller_allows_it() {
 fn a_broker_stops_after_five_minutes_without_the_controllers_permission() {
     let mut broker = Broker::running();
     broker.out.effects.clear();
-    broker.life.begin_shutdown(&mut broker.out);
+    broker.lifecycle.begin_shutdown(&mut broker.out);
     assert!(armed(&broker.out).contains(&(Timer::ControlledShutdown, Span::secs(300))));
     broker.fire(Timer::ControlledShutdown);
-    assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
+    assert_eq!((broker.lifecycle.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
     assert_eq!(broker.notes(), [Note::ControlledShutdownTimedOut { timeout: Span::secs(300) }]);
 }
 
@@ -368,8 +368,8 @@ fn a_broker_stops_after_five_minutes_without_the_controllers_permission() {
 #[test]
 fn a_broker_that_is_not_yet_running_stops_immediately() {
     let mut broker = Broker::registered();
-    broker.life.begin_shutdown(&mut broker.out);
-    assert_eq!((broker.life.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
+    broker.lifecycle.begin_shutdown(&mut broker.out);
+    assert_eq!((broker.lifecycle.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
 }
 
 /// `controlled.shutdown.enable` = false.
@@ -377,16 +377,16 @@ fn a_broker_that_is_not_yet_running_stops_immediately() {
 fn without_controlled_shutdown_a_running_broker_stops_at_once() {
     let settings = Settings { controlled_shutdown_enable: false, ..Settings::default() };
     let mut broker = Broker::with(settings);
-    broker.life.boot(broker.now, &mut broker.out);
+    broker.lifecycle.boot(broker.now, &mut broker.out);
     broker.learn(Some(C1));
     broker.answer_registration(ErrorCode::None);
-    broker.life.on_metadata(&mut broker.out);
+    broker.lifecycle.on_metadata(&mut broker.out);
     broker.fire(Timer::Heartbeat);
     broker.answer_heartbeat(true, true, false);
     broker.fire(Timer::Heartbeat);
     broker.answer_heartbeat(true, false, false);
-    assert_eq!(broker.life.state(), BrokerState::Running);
-    broker.life.begin_shutdown(&mut broker.out);
+    assert_eq!(broker.lifecycle.state(), BrokerState::Running);
+    broker.lifecycle.begin_shutdown(&mut broker.out);
     assert_eq!(broker.exit(), Some(true));
 }
 
@@ -395,7 +395,7 @@ fn without_controlled_shutdown_a_running_broker_stops_at_once() {
 fn asking_twice_to_shut_down_changes_nothing() {
     let mut broker = Broker::stopping();
     broker.out.effects.clear();
-    broker.life.begin_shutdown(&mut broker.out);
+    broker.lifecycle.begin_shutdown(&mut broker.out);
     assert_eq!(broker.out.effects, []);
 }
 
@@ -407,7 +407,7 @@ fn after_not_controller_a_request_goes_to_the_next_controller() {
     broker.fire(Timer::Heartbeat);
     let request = broker.heartbeat();
     broker.refuse_heartbeat(ErrorCode::NotController);
-    assert_eq!((broker.sent(), broker.life.controller()), (None, None));
+    assert_eq!((broker.sent(), broker.lifecycle.controller()), (None, None));
     assert_eq!(armed(&broker.out), [(Timer::HeartbeatRequest, ms(50))]);
     broker.learn(Some(C2));
     assert_eq!((broker.sent_to(), broker.heartbeat()), (Some(C2), request));
@@ -482,10 +482,10 @@ fn an_unexpected_response_is_ignored() {
 #[test]
 fn a_response_to_an_earlier_incarnation_is_ignored() {
     let mut broker = Broker::with(Settings::default());
-    broker.life.boot(Time(107_000_000), &mut broker.out);
+    broker.lifecycle.boot(Time(107_000_000), &mut broker.out);
     broker.learn(Some(C1));
     broker.last = Correlation(0);
     broker.answer_registration(ErrorCode::None);
-    assert_eq!(broker.life.broker_epoch(), None);
+    assert_eq!(broker.lifecycle.broker_epoch(), None);
     assert_eq!(broker.out.effects, []);
 }

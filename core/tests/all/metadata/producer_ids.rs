@@ -61,15 +61,15 @@ fn no_block_is_allocated_when_the_ids_are_exhausted() {
 const KNOWN: Controller = Controller { known: Some(ME), broker_epoch: Some(epoch(1)) };
 const PRODUCER: NodeId = NodeId::producer(1);
 
-struct Stock {
+struct ManagerHarness {
     now: Time,
     ids: ProducerIdManager,
     out: Out,
 }
 
-impl Stock {
-    fn new() -> Stock {
-        Stock { now: Time::ZERO, ids: ProducerIdManager::new(b(1)), out: Out::new(1) }
+impl ManagerHarness {
+    fn new() -> ManagerHarness {
+        ManagerHarness { now: Time::ZERO, ids: ProducerIdManager::new(b(1)), out: Out::new(1) }
     }
 
     /// Requests a producer id and returns the id or the error.
@@ -114,57 +114,57 @@ const COME_AGAIN: Result<u32, ErrorCode> = Err(ErrorCode::CoordinatorLoadInProgr
 /// Source: ProducerIdManagerTest: the first id has to wait for the first block (RPCProducerIdManager).
 #[test]
 fn the_first_producer_retries_until_the_first_block_arrives() {
-    let mut stock = Stock::new();
-    assert_eq!(stock.ask(), COME_AGAIN);
-    assert_eq!(stock.ask(), COME_AGAIN);
-    stock.answer(block(5000));
-    assert_eq!(stock.ask(), Ok(5000));
-    assert_eq!(stock.ask(), Ok(5001));
+    let mut manager = ManagerHarness::new();
+    assert_eq!(manager.ask(), COME_AGAIN);
+    assert_eq!(manager.ask(), COME_AGAIN);
+    manager.answer(block(5000));
+    assert_eq!(manager.ask(), Ok(5000));
+    assert_eq!(manager.ask(), Ok(5001));
 }
 
 /// Source: RPCProducerIdManager.generateProducerId, PID_PREFETCH_THRESHOLD.
 #[test]
 fn the_next_block_is_prefetched_when_nine_tenths_are_used() {
-    let mut stock = Stock::new();
-    assert_eq!(stock.ask(), COME_AGAIN);
-    stock.answer(AllocateProducerIdsResponse { len: 10, ..block(0) });
+    let mut manager = ManagerHarness::new();
+    assert_eq!(manager.ask(), COME_AGAIN);
+    manager.answer(AllocateProducerIdsResponse { len: 10, ..block(0) });
     for id in 0..9 {
-        assert_eq!(stock.ask(), Ok(id));
+        assert_eq!(manager.ask(), Ok(id));
     }
-    assert!(stock.sent(ME).is_empty());
-    assert_eq!(stock.ask(), Ok(9));
-    stock.answer(block(1000));
-    assert_eq!(stock.ask(), Ok(1000));
+    assert!(manager.sent(ME).is_empty());
+    assert_eq!(manager.ask(), Ok(9));
+    manager.answer(block(1000));
+    assert_eq!(manager.ask(), Ok(1000));
 }
 
 /// Source: ProducerIdManagerTest.testRetryBackoff.
 #[test]
 fn a_failed_request_is_retried_after_50_ms() {
-    let mut stock = Stock::new();
-    assert_eq!(stock.ask(), COME_AGAIN);
-    stock.answer(AllocateProducerIdsResponse { error: ErrorCode::UnknownServerError, ..block(0) });
+    let mut manager = ManagerHarness::new();
+    assert_eq!(manager.ask(), COME_AGAIN);
+    manager.answer(AllocateProducerIdsResponse { error: ErrorCode::UnknownServerError, ..block(0) });
     let refused = Note::ProducerIdsRefused { error: ErrorCode::UnknownServerError };
-    assert!(stock.out.effects.contains(&Effect::Note(refused)));
-    stock.wait(Span::millis(49));
-    assert_eq!(stock.ask(), COME_AGAIN);
-    assert!(stock.sent(ME).is_empty());
-    stock.wait(Span::millis(1));
-    assert_eq!(stock.ask(), COME_AGAIN);
-    stock.answer(block(0));
-    assert_eq!(stock.ask(), Ok(0));
+    assert!(manager.out.effects.contains(&Effect::Note(refused)));
+    manager.wait(Span::millis(49));
+    assert_eq!(manager.ask(), COME_AGAIN);
+    assert!(manager.sent(ME).is_empty());
+    manager.wait(Span::millis(1));
+    assert_eq!(manager.ask(), COME_AGAIN);
+    manager.answer(block(0));
+    assert_eq!(manager.ask(), Ok(0));
 }
 
 /// Source: NodeToControllerRequestThread: NOT_CONTROLLER is hidden from the caller.
 #[test]
 fn a_request_goes_to_the_current_controller() {
-    let mut stock = Stock::new();
-    assert_eq!(stock.ask(), COME_AGAIN);
-    stock.answer(AllocateProducerIdsResponse { error: ErrorCode::NotController, ..block(0) });
-    stock.wait(Span::millis(50));
-    stock.ids.on_timer(stock.now, KNOWN, &mut stock.out);
+    let mut manager = ManagerHarness::new();
+    assert_eq!(manager.ask(), COME_AGAIN);
+    manager.answer(AllocateProducerIdsResponse { error: ErrorCode::NotController, ..block(0) });
+    manager.wait(Span::millis(50));
+    manager.ids.on_timer(manager.now, KNOWN, &mut manager.out);
     assert!(
-        stock.out.effects.iter().any(|effect| matches!(effect, Effect::Arm(Timer::ProducerIdsRequest, _)))
+        manager.out.effects.iter().any(|effect| matches!(effect, Effect::Arm(Timer::ProducerIdsRequest, _)))
     );
-    stock.answer(block(0));
-    assert_eq!(stock.ask(), Ok(0));
+    manager.answer(block(0));
+    assert_eq!(manager.ask(), Ok(0));
 }

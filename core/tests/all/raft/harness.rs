@@ -11,31 +11,31 @@ use std::collections::BTreeMap;
 
 /// A record that is just a number; 0 is the no-op.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Word(pub(crate) u32);
+pub(crate) struct Payload(pub(crate) u32);
 
-impl RaftRecord for Word {
-    const NO_OP: Word = Word(0);
+impl RaftRecord for Payload {
+    const NO_OP: Payload = Payload(0);
 }
 
 pub(crate) struct Member {
     pub(crate) group: RaftGroup,
-    pub(crate) disk: RaftDisk<Word>,
+    pub(crate) disk: RaftDisk<Payload>,
 }
 
 pub(crate) struct Packet {
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
-    pub(crate) message: RaftMessage<Word>,
+    pub(crate) message: RaftMessage<Payload>,
 }
 
-pub(crate) struct Lab {
+pub(crate) struct Harness {
     pub(crate) now: Time,
     pub(crate) members: BTreeMap<NodeId, Member>,
-    pub(crate) flying: Vec<Packet>,
-    pub(crate) happened: Vec<(u16, RaftEvent)>,
+    pub(crate) in_flight: Vec<Packet>,
+    pub(crate) events: Vec<(u16, RaftEvent)>,
     pub(crate) sent: u32,
     options: RaftOptions,
-    dice: Rng,
+    rng: Rng,
     down: Vec<NodeId>,
 }
 
@@ -51,28 +51,28 @@ pub(crate) fn epoch(number: u32) -> LeaderEpoch {
     LeaderEpoch(number)
 }
 
-impl Lab {
-    pub(crate) fn new(size: u16) -> Lab {
-        Lab::with(size, RaftOptions::default())
+impl Harness {
+    pub(crate) fn new(size: u16) -> Harness {
+        Harness::with(size, RaftOptions::default())
     }
 
-    pub(crate) fn with(size: u16, options: RaftOptions) -> Lab {
+    pub(crate) fn with(size: u16, options: RaftOptions) -> Harness {
         let list: NodeList = (1..=size).map(n).collect();
         let member = |id| Member { group: RaftGroup::new(id, list, options), disk: RaftDisk::default() };
-        let mut lab = Lab {
+        let mut harness = Harness {
             now: Time(1),
             members: list.iter().map(|id| (id, member(id))).collect(),
-            flying: Vec::new(),
-            happened: Vec::new(),
+            in_flight: Vec::new(),
+            events: Vec::new(),
             sent: 0,
             options,
-            dice: Rng::new(7),
+            rng: Rng::new(7),
             down: Vec::new(),
         };
         for number in 1..=size {
-            lab.input(number, |member, now, out| member.group.boot(&member.disk, now, out));
+            harness.input(number, |member, now, out| member.group.boot(&member.disk, now, out));
         }
-        lab
+        harness
     }
 
     /// Gives a member that has not been elected a log with one entry for each of these epochs. Each entry's body is its
@@ -80,7 +80,7 @@ impl Lab {
     pub(crate) fn log(&mut self, number: u16, epochs: &[u32]) {
         let disk = &mut self.member(number).disk;
         for (offset, &epoch) in epochs.iter().enumerate() {
-            disk.append(Entry { epoch: LeaderEpoch(epoch), body: Word(offset as u32) });
+            disk.append(Entry { epoch: LeaderEpoch(epoch), body: Payload(offset as u32) });
         }
         disk.flush();
         let latest = LeaderEpoch(*epochs.last().unwrap_or(&0)).max(disk.epoch);
@@ -91,15 +91,15 @@ impl Lab {
         self.members.get_mut(&n(number)).expect("a member of the group")
     }
 
-    pub(crate) fn input(&mut self, number: u16, what: impl FnOnce(&mut Member, Time, &mut RaftOut<Word>)) {
-        let mut out = RaftOut::new(self.dice);
+    pub(crate) fn input(&mut self, number: u16, what: impl FnOnce(&mut Member, Time, &mut RaftOut<Payload>)) {
+        let mut out = RaftOut::new(self.rng);
         let now = self.now;
         what(self.member(number), now, &mut out);
-        self.dice = out.dice;
+        self.rng = out.dice;
         self.sent += out.send.len() as u32;
-        self.happened.extend(out.happened.into_iter().map(|event| (number, event)));
+        self.events.extend(out.happened.into_iter().map(|event| (number, event)));
         let from = n(number);
-        self.flying.extend(out.send.into_iter().map(|(to, message)| Packet { from, to, message }));
+        self.in_flight.extend(out.send.into_iter().map(|(to, message)| Packet { from, to, message }));
     }
 
     /// Fires the member's timer.
@@ -110,7 +110,7 @@ impl Lab {
     pub(crate) fn append(&mut self, number: u16, words: &[u32]) -> Option<Offset> {
         let mut base = None;
         self.input(number, |member, now, out| {
-            let words = words.iter().map(|&word| Word(word));
+            let words = words.iter().map(|&word| Payload(word));
             base = member.group.append(&mut member.disk, now, words, out);
         });
         base
@@ -118,7 +118,7 @@ impl Lab {
 
     /// Delivers the oldest pending message.
     pub(crate) fn deliver(&mut self) {
-        let Packet { from, to, message } = self.flying.remove(0);
+        let Packet { from, to, message } = self.in_flight.remove(0);
         if !self.down.contains(&to) && !self.down.contains(&from) {
             self.input(to.number(), |member, now, out| {
                 member.group.on_message(&mut member.disk, now, from, message, out);
@@ -129,7 +129,7 @@ impl Lab {
     /// Advances the clock by a millisecond and delivers messages until none are left.
     pub(crate) fn settle(&mut self) {
         self.now += Span::millis(1);
-        while !self.flying.is_empty() {
+        while !self.in_flight.is_empty() {
             self.deliver();
         }
     }
@@ -173,6 +173,6 @@ impl Lab {
     }
 
     pub(crate) fn told(&self, number: u16, event: RaftEvent) -> bool {
-        self.happened.contains(&(number, event))
+        self.events.contains(&(number, event))
     }
 }

@@ -26,8 +26,8 @@ enum Chaos {
 }
 
 struct Run {
-    lab: Lab,
-    dice: Rng,
+    harness: Harness,
+    rng: Rng,
     chaos: Chaos,
     /// Whether the network drops one in ten controller responses.
     lossy: bool,
@@ -36,36 +36,36 @@ struct Run {
 
 impl Run {
     fn new(seed: u64, chaos: Chaos) -> Run {
-        let mut dice = Rng::new(seed);
-        let mut settings = Settings { min_insync_replicas: 1 + dice.below(2), ..Settings::default() };
+        let mut rng = Rng::new(seed);
+        let mut settings = Settings { min_insync_replicas: 1 + rng.below(2), ..Settings::default() };
         settings.features.repeated_metadata_ends_proposal = false;
         settings.features.leader_across_epochs_keeps_log_ends = false;
-        let lab = Lab::with(settings, &[1, 2, 3], &[1, 2, 3], &[1, 2, 3]);
-        Run { lab, dice, chaos, lossy: true, committed: Vec::new() }
+        let harness = Harness::with(settings, &[1, 2, 3], &[1, 2, 3], &[1, 2, 3]);
+        Run { harness, rng, chaos, lossy: true, committed: Vec::new() }
     }
 
     fn any_broker(&mut self) -> NodeId {
-        NodeId::broker(1 + self.dice.below(3) as u16)
+        NodeId::broker(1 + self.rng.below(3) as u16)
     }
 
     fn step(&mut self) {
-        match self.dice.below(100) {
+        match self.rng.below(100) {
             0..50 => self.deliver_one(),
             50..52 => {
-                let index = self.dice.below(self.lab.under_way() as u32) as usize;
-                self.lab.pick_up(index);
+                let index = self.rng.below(self.harness.under_way() as u32) as usize;
+                self.harness.pick_up(index);
             }
             52..70 => self.produce(),
             70..76 => self.answer_proposals(),
             76..84 => {
                 let broker = self.any_broker();
-                if self.lab.brokers.contains_key(&broker) {
-                    self.lab.publish_to(broker);
+                if self.harness.brokers.contains_key(&broker) {
+                    self.harness.publish_to(broker);
                 }
             }
             84..93 => {
-                let span = Span::millis(1 << self.dice.below(15));
-                self.lab.wait(span);
+                let span = Span::millis(1 << self.rng.below(15));
+                self.harness.wait(span);
             }
             93..96 => self.crash(),
             96..99 => self.restart(),
@@ -75,45 +75,45 @@ impl Run {
     }
 
     fn deliver_one(&mut self) {
-        let index = self.dice.below(self.lab.under_way() as u32) as usize;
-        let Some(envelope) = self.lab.pick_up(index) else { return };
-        let again = self.dice.below(20) == 0;
+        let index = self.rng.below(self.harness.under_way() as u32) as usize;
+        let Some(envelope) = self.harness.pick_up(index) else { return };
+        let again = self.rng.below(20) == 0;
         let copy = envelope.clone();
-        self.lab.deliver(envelope);
+        self.harness.deliver(envelope);
         if again {
-            self.lab.deliver(copy);
+            self.harness.deliver(copy);
         }
     }
 
     fn produce(&mut self) {
         let broker = self.any_broker();
-        if self.lab.brokers.contains_key(&broker) {
-            let acks = [Acks::Zero, Acks::One, Acks::All][self.dice.below(3) as usize];
-            let count = 1 + self.dice.below(3);
-            self.lab.produce(broker, acks, count);
+        if self.harness.brokers.contains_key(&broker) {
+            let acks = [Acks::Zero, Acks::One, Acks::All][self.rng.below(3) as usize];
+            let count = 1 + self.rng.below(3);
+            self.harness.produce(broker, acks, count);
         }
-        self.lab.acks();
+        self.harness.acks();
     }
 
     /// The controller's side of section 2.7.
     fn answer_proposals(&mut self) {
-        for envelope in std::mem::take(&mut self.lab.outside) {
+        for envelope in std::mem::take(&mut self.harness.outside) {
             let Message::AlterPartitionRequest(request) = envelope.message else { continue };
             let partitions = vec![self.decide(&request, &request.partitions[0])];
-            if self.dice.below(10) > 0 || !self.lossy {
+            if self.rng.below(10) > 0 || !self.lossy {
                 let response = AlterPartitionResponse { error: ErrorCode::None, partitions };
                 let message = Message::AlterPartitionResponse(response);
                 let (to, correlation) = (envelope.from, envelope.correlation);
-                self.lab.deliver(Envelope { from: CONTROLLER, to, correlation, message });
+                self.harness.deliver(Envelope { from: CONTROLLER, to, correlation, message });
             }
         }
     }
 
     fn decide(&mut self, request: &AlterPartitionRequest, proposal: &IsrProposal) -> IsrAnswer {
-        let now = self.lab.image.partitions[&TP];
-        let epoch_of = |id: NodeId| self.lab.image.brokers[&id].broker_epoch;
+        let now = self.harness.image.partitions[&TP];
+        let epoch_of = |id: NodeId| self.harness.image.brokers[&id].broker_epoch;
         let is_eligible = |&(id, epoch): &(NodeId, Option<BrokerEpoch>)| {
-            let broker = self.lab.image.brokers[&id];
+            let broker = self.harness.image.brokers[&id];
             !broker.fenced && epoch.is_none_or(|epoch| epoch == broker.broker_epoch)
         };
         let error = if request.broker_epoch != epoch_of(request.broker) {
@@ -126,58 +126,58 @@ impl Run {
             ErrorCode::IneligibleReplica
         } else {
             let isr: NodeList = proposal.new_isr.iter().map(|&(id, _)| id).collect();
-            self.lab.decide(PartitionChange { isr: Some(isr), ..PartitionChange::default() });
+            self.harness.decide(PartitionChange { isr: Some(isr), ..PartitionChange::default() });
             ErrorCode::None
         };
-        let isr: Vec<u16> = self.lab.image.partitions[&TP].isr.iter().map(|id| id.0).collect();
-        self.lab.isr_answer(error, &isr, self.lab.image.partitions[&TP].partition_epoch.0)
+        let isr: Vec<u16> = self.harness.image.partitions[&TP].isr.iter().map(|id| id.0).collect();
+        self.harness.isr_answer(error, &isr, self.harness.image.partitions[&TP].partition_epoch.0)
     }
 
     /// A broker crashes and is fenced: it loses leadership, and leaves the ISR unless it is the last member.
     fn crash(&mut self) {
         let broker = self.any_broker();
-        if !self.lab.brokers.contains_key(&broker) {
+        if !self.harness.brokers.contains_key(&broker) {
             return;
         }
         let loss = match self.chaos {
             Chaos::Clean => Loss::Nothing,
-            Chaos::Unclean => Loss::AtMost(self.dice.below(4)),
+            Chaos::Unclean => Loss::AtMost(self.rng.below(4)),
         };
-        self.lab.crash(broker, loss);
-        self.lab.image.brokers.get_mut(&broker).unwrap().fenced = true;
-        let now = self.lab.image.partitions[&TP];
+        self.harness.crash(broker, loss);
+        self.harness.image.brokers.get_mut(&broker).unwrap().fenced = true;
+        let now = self.harness.image.partitions[&TP];
         let rest = now.isr.without(broker);
         let isr = (!rest.is_empty() && rest != now.isr).then_some(rest);
         let leader = (now.leader == Some(broker)).then_some(rest.first());
-        self.lab.decide(PartitionChange { isr, leader, ..PartitionChange::default() });
+        self.harness.decide(PartitionChange { isr, leader, ..PartitionChange::default() });
     }
 
     fn restart(&mut self) {
-        let down = self.lab.down();
+        let down = self.harness.down();
         if down.is_empty() {
             return;
         }
-        let broker = down[self.dice.below(down.len() as u32) as usize];
-        self.lab.image.brokers.get_mut(&broker).unwrap().fenced = false;
-        let now = self.lab.image.partitions[&TP];
+        let broker = down[self.rng.below(down.len() as u32) as usize];
+        self.harness.image.brokers.get_mut(&broker).unwrap().fenced = false;
+        let now = self.harness.image.partitions[&TP];
         if now.leader.is_none() && now.isr.contains(broker) {
             let leader = Some(Some(broker));
-            self.lab.decide(PartitionChange { leader, ..PartitionChange::default() });
+            self.harness.decide(PartitionChange { leader, ..PartitionChange::default() });
         }
-        self.lab.restart(broker);
+        self.harness.restart(broker);
     }
 
     /// Runs a preferred election or, in unclean runs, elects any broker.
     fn elect_anybody(&mut self) {
         let broker = self.any_broker();
-        let now = self.lab.image.partitions[&TP];
-        let alive = !self.lab.image.brokers[&broker].fenced;
+        let now = self.harness.image.partitions[&TP];
+        let alive = !self.harness.image.brokers[&broker].fenced;
         if alive && now.isr.contains(broker) {
             let leader = Some(Some(broker));
-            self.lab.decide(PartitionChange { leader, ..PartitionChange::default() });
+            self.harness.decide(PartitionChange { leader, ..PartitionChange::default() });
         } else if alive && self.chaos == Chaos::Unclean {
             let (leader, isr) = (Some(Some(broker)), Some(NodeList::of(&[broker])));
-            self.lab.decide(PartitionChange { leader, isr, ..PartitionChange::default() });
+            self.harness.decide(PartitionChange { leader, isr, ..PartitionChange::default() });
         }
     }
 
@@ -186,7 +186,7 @@ impl Run {
             self.check_log(broker);
         }
         if self.chaos == Chaos::Clean {
-            for broker in self.lab.brokers.keys().copied().collect::<Vec<_>>() {
+            for broker in self.harness.brokers.keys().copied().collect::<Vec<_>>() {
                 self.check_committed(broker);
             }
         }
@@ -194,7 +194,7 @@ impl Run {
 
     /// L1 to L3.
     fn check_log(&self, broker: NodeId) {
-        let (epochs, lines) = (self.lab.log(broker), self.lab.cache(broker));
+        let (epochs, lines) = (self.harness.log(broker), self.harness.cache(broker));
         assert!(epochs.windows(2).all(|pair| pair[0].0 <= pair[1].0), "{broker}: {epochs:?}");
         let mut expected: Vec<(u32, u64)> = Vec::new();
         for (offset, (epoch, _)) in (0..).zip(&epochs) {
@@ -205,18 +205,18 @@ impl Run {
         let written: Vec<_> = lines.iter().copied().filter(|line| line.1 < epochs.len() as u64).collect();
         assert_eq!(written, expected, "{broker}");
         assert!(lines.len() <= expected.len() + 1, "{broker}: {lines:?}");
-        if let Some(manager) = self.lab.brokers.get(&broker) {
-            assert!(manager.partitions()[&TP].hw <= self.lab.disk(broker).leo());
+        if let Some(manager) = self.harness.brokers.get(&broker) {
+            assert!(manager.partitions()[&TP].hw <= self.harness.disk(broker).leo());
         }
     }
 
     /// Checks that each leader's committed records extend those committed earlier, and that a new leader has all of
     /// them.
     fn check_committed(&mut self, broker: NodeId) {
-        let state = self.lab.partition(broker);
+        let state = self.harness.partition(broker);
         let (hw, leads) = (state.hw.0 as usize, state.is_leader());
-        let newest = state.leader_epoch == self.lab.image.partitions[&TP].leader_epoch;
-        let log = self.lab.log(broker);
+        let newest = state.leader_epoch == self.harness.image.partitions[&TP].leader_epoch;
+        let log = self.harness.log(broker);
         if !leads {
             return;
         }
@@ -234,24 +234,24 @@ impl Run {
     /// Ends all faults: every broker restarts, the ISR is complete again and the logs match.
     fn heal(&mut self) {
         self.lossy = false;
-        while !self.lab.down().is_empty() {
+        while !self.harness.down().is_empty() {
             self.restart();
         }
         for _ in 0..40 {
-            self.lab.publish();
-            self.lab.advance(Span::millis(3_000));
+            self.harness.publish();
+            self.harness.advance(Span::millis(3_000));
             self.answer_proposals();
             self.check();
         }
-        self.lab.advance(Span::millis(3_000));
-        let leader = self.lab.image.partitions[&TP].leader.expect("all replicas are back");
-        assert_eq!(self.lab.image.partitions[&TP].isr.len(), 3);
+        self.harness.advance(Span::millis(3_000));
+        let leader = self.harness.image.partitions[&TP].leader.expect("all replicas are back");
+        assert_eq!(self.harness.image.partitions[&TP].isr.len(), 3);
         for broker in [B1, B2, B3] {
-            assert_eq!(self.lab.log(broker), self.lab.log(leader));
-            assert_eq!(Offset(self.lab.hw(broker)), self.lab.disk(leader).leo());
+            assert_eq!(self.harness.log(broker), self.harness.log(leader));
+            assert_eq!(Offset(self.harness.hw(broker)), self.harness.disk(leader).leo());
         }
-        assert!(self.lab.leader(leader).epoch_start <= self.lab.disk(leader).leo());
-        assert!(self.lab.partition(leader).leader_epoch >= LeaderEpoch(0));
+        assert!(self.harness.leader(leader).epoch_start <= self.harness.disk(leader).leo());
+        assert!(self.harness.partition(leader).leader_epoch >= LeaderEpoch(0));
     }
 }
 

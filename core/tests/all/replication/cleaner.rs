@@ -11,7 +11,7 @@ use kraftscope_core::time::Span;
 use kraftscope_core::wire::{ErrorCode, Fetched, Fetcher, Message, ProduceRequest};
 
 /// Two replicas of a compacted topic with two records per segment. Their cleaners run every second.
-fn lab(pairs: &[(&str, &str)]) -> Lab {
+fn harness(pairs: &[(&str, &str)]) -> Harness {
     let usual = [
         ("log.cleanup.policy", "compact"),
         ("log.segment.bytes", "2"),
@@ -19,13 +19,13 @@ fn lab(pairs: &[(&str, &str)]) -> Lab {
         ("log.cleaner.delete.retention.ms", "5000"),
     ];
     let pairs: Vec<(&str, &str)> = usual.iter().chain(pairs).copied().collect();
-    Lab::with(settings(&pairs), &[1, 2], &[1, 2], &[1, 2])
+    Harness::with(settings(&pairs), &[1, 2], &[1, 2], &[1, 2])
 }
 
 /// Produces a record for each of these keys; `-a` deletes the key `a`.
-fn write(lab: &mut Lab, keys: &str) {
+fn write(harness: &mut Harness, keys: &str) {
     for key in keys.split(' ') {
-        let mut batch = lab.batch(TP, 1);
+        let mut batch = harness.batch(TP, 1);
         let record = &mut batch.records[0];
         record.key = Text::new(key.trim_start_matches('-')).unwrap();
         if key.starts_with('-') {
@@ -38,109 +38,109 @@ fn write(lab: &mut Lab, keys: &str) {
             transactional_id: Default::default(),
             from_many: Default::default(),
         };
-        lab.send(PRODUCER, B1, Message::ProduceRequest(request));
-        lab.settle();
+        harness.send(PRODUCER, B1, Message::ProduceRequest(request));
+        harness.settle();
     }
 }
 
 /// The records that remain on a replica, as offset and key: `0a 3b`.
-fn left(lab: &Lab, broker: NodeId) -> String {
-    let replica = lab.disk(broker);
+fn left(harness: &Harness, broker: NodeId) -> String {
+    let replica = harness.disk(broker);
     let records = replica.records(replica.log.start(), replica.leo());
     records.map(|(offset, record)| format!("{offset}{}", record.key)).collect::<Vec<_>>().join(" ")
 }
 
-fn clean(lab: &Lab, broker: NodeId) -> u64 {
-    lab.disk(broker).segments.as_deref().map_or(0, |segments| segments.clean().0)
+fn clean(harness: &Harness, broker: NodeId) -> u64 {
+    harness.disk(broker).segments.as_deref().map_or(0, |segments| segments.clean().0)
 }
 
 /// Source: LogCleanerTest.testCleanSegments, testCleaningWithUncleanableSection; "the offset for a message never changes".
 #[test]
 fn the_last_record_of_each_key_stays_at_its_offset() {
-    let mut lab = lab(&[]);
-    write(&mut lab, "a b a c a");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "1b 2a 3c 4a", "the active segment is not even read");
-    assert_eq!(left(&lab, B2), left(&lab, B1));
+    let mut harness = harness(&[]);
+    write(&mut harness, "a b a c a");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "1b 2a 3c 4a", "the active segment is not even read");
+    assert_eq!(left(&harness, B2), left(&harness, B1));
     let (from, to) = (Offset(0), Offset(4));
-    lab.assert_note(B1, Note::LogCleaned { partition: TP, from, to, removed: 1, tombstones: 0 });
-    assert_eq!((lab.leo(B1), clean(&lab, B1)), (5, 4));
+    harness.assert_note(B1, Note::LogCleaned { partition: TP, from, to, removed: 1, tombstones: 0 });
+    assert_eq!((harness.leo(B1), clean(&harness, B1)), (5, 4));
 }
 
 /// Source: LogCleanerManagerTest.testGrabFilthiestCompactedLog..., LogToClean.cleanableRatio > min.cleanable.dirty.ratio.
 #[test]
 fn a_log_is_cleaned_when_enough_of_it_is_dirty() {
-    let mut lab = lab(&[]);
-    write(&mut lab, "a b c d e");
-    lab.advance(Span::secs(3));
-    assert_eq!(clean(&lab, B1), 4);
-    write(&mut lab, "a a");
-    lab.advance(Span::secs(3));
-    assert_eq!(clean(&lab, B1), 4, "two of six are dirty");
-    write(&mut lab, "a a a a a");
-    lab.advance(Span::secs(3));
-    assert_eq!((clean(&lab, B1), left(&lab, B1).as_str()), (10, "1b 2c 3d 4e 9a 10a 11a"));
+    let mut harness = harness(&[]);
+    write(&mut harness, "a b c d e");
+    harness.advance(Span::secs(3));
+    assert_eq!(clean(&harness, B1), 4);
+    write(&mut harness, "a a");
+    harness.advance(Span::secs(3));
+    assert_eq!(clean(&harness, B1), 4, "two of six are dirty");
+    write(&mut harness, "a a a a a");
+    harness.advance(Span::secs(3));
+    assert_eq!((clean(&harness, B1), left(&harness, B1).as_str()), (10, "1b 2c 3d 4e 9a 10a 11a"));
 }
 
 /// Source: LogCleanerManagerTest.testCleanableOffsetsForTime, LogCleanerLagIntegrationTest.
 #[test]
 fn records_younger_than_the_compaction_lag_are_kept() {
-    let mut lab = lab(&[("log.cleaner.min.compaction.lag.ms", "6000")]);
-    write(&mut lab, "a a a");
-    lab.advance(Span::secs(4));
-    assert_eq!(left(&lab, B1), "0a 1a 2a");
-    lab.advance(Span::secs(4));
-    assert_eq!(left(&lab, B1), "1a 2a");
+    let mut harness = harness(&[("log.cleaner.min.compaction.lag.ms", "6000")]);
+    write(&mut harness, "a a a");
+    harness.advance(Span::secs(4));
+    assert_eq!(left(&harness, B1), "0a 1a 2a");
+    harness.advance(Span::secs(4));
+    assert_eq!(left(&harness, B1), "1a 2a");
 }
 
 /// Source: LogCleanerManager.cleanableOffsets: cleaning stops at the last stable offset, which is the high watermark
 /// here.
 #[test]
 fn nothing_beyond_the_high_watermark_is_cleaned() {
-    let mut lab = lab(&[]);
-    write(&mut lab, "a");
-    lab.advance(Span::secs(1));
-    lab.crash(B2, Loss::Nothing);
-    write(&mut lab, "a a a a");
-    lab.advance(Span::secs(4));
-    assert_eq!((lab.hw(B1), left(&lab, B1).as_str()), (1, "0a 1a 2a 3a 4a"));
+    let mut harness = harness(&[]);
+    write(&mut harness, "a");
+    harness.advance(Span::secs(1));
+    harness.crash(B2, Loss::Nothing);
+    write(&mut harness, "a a a a");
+    harness.advance(Span::secs(4));
+    assert_eq!((harness.hw(B1), left(&harness, B1).as_str()), (1, "0a 1a 2a 3a 4a"));
 }
 
 /// Source: LogCleanerTest.testDeletedBatchesWithNoMessagesRead, testTombstone...; KIP-534: the first pass over a
 /// tombstone sets its delete horizon, and a later pass removes it.
 #[test]
 fn a_tombstone_is_kept_for_delete_retention_after_its_first_cleaning() {
-    let mut lab = lab(&[("log.cleaner.min.cleanable.ratio", "0")]);
-    write(&mut lab, "a -a b c");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "1a 2b 3c");
-    lab.advance(Span::secs(9));
-    assert_eq!(left(&lab, B1), "1a 2b 3c", "the cleaner does not run without new dirty records");
-    write(&mut lab, "d");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "2b 3c 4d");
+    let mut harness = harness(&[("log.cleaner.min.cleanable.ratio", "0")]);
+    write(&mut harness, "a -a b c");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "1a 2b 3c");
+    harness.advance(Span::secs(9));
+    assert_eq!(left(&harness, B1), "1a 2b 3c", "the cleaner does not run without new dirty records");
+    write(&mut harness, "d");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "2b 3c 4d");
 }
 
 /// Source: LogValidator.validateKey: "Compacted topic cannot accept message without key".
 #[test]
 fn a_compacted_topic_rejects_records_without_a_key() {
-    let mut lab = lab(&[]);
-    lab.produce(B1, Acks::All, 1);
-    assert_eq!(lab.acks(), [(ErrorCode::InvalidRecord, None)]);
-    assert_eq!(lab.leo(B1), 0);
+    let mut harness = harness(&[]);
+    harness.produce(B1, Acks::All, 1);
+    assert_eq!(harness.acks(), [(ErrorCode::InvalidRecord, None)]);
+    assert_eq!(harness.leo(B1), 0);
 }
 
 /// Source: FileRecords.searchForOffsetWithSize: a fetch at a removed offset starts at the next remaining record.
 #[test]
 fn a_reader_skips_the_gaps() {
-    let mut lab = lab(&[]);
-    write(&mut lab, "a a a b a b b");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "4a 5b 6b");
-    let mut asked = lab.ask(TP, 1, None);
+    let mut harness = harness(&[]);
+    write(&mut harness, "a a a b a b b");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "4a 5b 6b");
+    let mut asked = harness.ask(TP, 1, None);
     asked.max_records = 2;
-    lab.fetch_from(Fetcher::Consumer, CONSUMER, B1, vec![asked]);
-    let answer = lab.fetched().remove(0);
+    harness.fetch_from(Fetcher::Consumer, CONSUMER, B1, vec![asked]);
+    let answer = harness.fetched().remove(0);
     let Fetched::Records(entries) = answer.data else { panic!("no records") };
     let there: Vec<u64> =
         (1..).zip(&entries).filter(|(_, entry)| !entry.body.is_no_op()).map(|(offset, _)| offset).collect();
@@ -150,30 +150,30 @@ fn a_reader_skips_the_gaps() {
 /// Source: Cleaner preserves batch offsets, and a follower appends the batches unchanged.
 #[test]
 fn a_follower_copies_the_gaps_and_keeps_them_as_leader() {
-    let mut lab = lab(&[]);
-    lab.crash(B2, Loss::Nothing);
-    lab.elect(Some(B1), &[1]);
-    write(&mut lab, "a b a b c");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "2a 3b 4c");
-    lab.restart(B2);
-    lab.advance(Span::secs(3));
-    assert_eq!((left(&lab, B2), lab.leo(B2)), (left(&lab, B1), 5));
-    assert_eq!(lab.cache(B2), lab.cache(B1));
-    lab.elect(Some(B2), &[1, 2]);
-    lab.advance(Span::secs(1));
-    assert_eq!((lab.leo(B1), left(&lab, B1).as_str()), (5, "2a 3b 4c"));
+    let mut harness = harness(&[]);
+    harness.crash(B2, Loss::Nothing);
+    harness.elect(Some(B1), &[1]);
+    write(&mut harness, "a b a b c");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "2a 3b 4c");
+    harness.restart(B2);
+    harness.advance(Span::secs(3));
+    assert_eq!((left(&harness, B2), harness.leo(B2)), (left(&harness, B1), 5));
+    assert_eq!(harness.cache(B2), harness.cache(B1));
+    harness.elect(Some(B2), &[1, 2]);
+    harness.advance(Span::secs(1));
+    assert_eq!((harness.leo(B1), left(&harness, B1).as_str()), (5, "2a 3b 4c"));
 }
 
 /// Source: UnifiedLog.truncateTo, LogCleanerManager.maybeTruncateCheckpoint: after a truncation, a new record is
 /// visible even if its offset had been compacted away.
 #[test]
 fn truncation_drops_later_gaps() {
-    let mut lab = lab(&[]);
-    write(&mut lab, "a a a a a");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B2), "3a 4a");
-    let replica = lab.brokers.get_mut(&B2).unwrap().disk.replicas.get_mut(&TP).unwrap();
+    let mut harness = harness(&[]);
+    write(&mut harness, "a a a a a");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B2), "3a 4a");
+    let replica = harness.brokers.get_mut(&B2).unwrap().disk.replicas.get_mut(&TP).unwrap();
     replica.truncate_to(Offset(1));
     let segments = replica.segments.as_deref().unwrap();
     assert_eq!((segments.clean(), segments.gaps().count(Offset(0), Offset(9))), (Offset(1), 1));
@@ -183,28 +183,28 @@ fn truncation_drops_later_gaps() {
 /// tombstone.
 #[test]
 fn a_deleted_key_reappears_from_a_replica_that_was_down_too_long() {
-    let mut lab = lab(&[("log.cleaner.min.cleanable.ratio", "0")]);
-    write(&mut lab, "a b");
-    lab.advance(Span::secs(1));
-    lab.crash(B2, Loss::Nothing);
-    lab.elect(Some(B1), &[1]);
-    write(&mut lab, "-a c d");
-    lab.advance(Span::secs(9));
-    write(&mut lab, "e f");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "1b 3c 4d 5e 6f");
-    lab.restart(B2);
-    lab.advance(Span::secs(9));
-    assert_eq!(left(&lab, B2), "0a 1b 3c 4d 5e 6f");
+    let mut harness = harness(&[("log.cleaner.min.cleanable.ratio", "0")]);
+    write(&mut harness, "a b");
+    harness.advance(Span::secs(1));
+    harness.crash(B2, Loss::Nothing);
+    harness.elect(Some(B1), &[1]);
+    write(&mut harness, "-a c d");
+    harness.advance(Span::secs(9));
+    write(&mut harness, "e f");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "1b 3c 4d 5e 6f");
+    harness.restart(B2);
+    harness.advance(Span::secs(9));
+    assert_eq!(left(&harness, B2), "0a 1b 3c 4d 5e 6f");
 }
 
 /// Source: LogCleaner.cleanFilthiestLog, LogCleanerManager.deletableLogs: the cleaner also deletes segments.
 #[test]
 fn the_compact_and_delete_policy_does_both() {
-    let mut lab = lab(&[("log.cleanup.policy", "compact,delete"), ("log.retention.ms", "6000")]);
-    write(&mut lab, "a a b");
-    lab.advance(Span::secs(3));
-    assert_eq!(left(&lab, B1), "1a 2b");
-    lab.advance(Span::secs(6));
-    assert_eq!((lab.start_of(B1), lab.leo(B1), bases(&lab, B1)), (3, 3, vec![3]));
+    let mut harness = harness(&[("log.cleanup.policy", "compact,delete"), ("log.retention.ms", "6000")]);
+    write(&mut harness, "a a b");
+    harness.advance(Span::secs(3));
+    assert_eq!(left(&harness, B1), "1a 2b");
+    harness.advance(Span::secs(6));
+    assert_eq!((harness.start_of(B1), harness.leo(B1), bases(&harness, B1)), (3, 3, vec![3]));
 }

@@ -17,14 +17,14 @@ use kraftscope_core::znode::{PartitionState, ReplicaAssignment};
 use std::sync::Arc;
 
 /// Broker 1 in ZooKeeper mode, which knows that brokers 1 and 2 are alive.
-struct Desk {
+struct Harness {
     replicas: ReplicaManager,
     image: Image,
     out: Out,
 }
 
-impl Desk {
-    fn new(release: Release) -> Desk {
+impl Harness {
+    fn new(release: Release) -> Harness {
         let settings = Arc::new(Settings::of(release));
         let replicas = ReplicaManager::new(B1, settings, ReplicaDisk::default());
         let mut image = Image::default();
@@ -38,7 +38,7 @@ impl Desk {
             };
             image.brokers.insert(id, registration);
         }
-        Desk { replicas: replicas.on_plane(MetadataPlane::ZooKeeper), image, out: Out::default() }
+        Harness { replicas: replicas.on_plane(MetadataPlane::ZooKeeper), image, out: Out::default() }
     }
 
     fn leader_and_isr(&mut self, controller_epoch: u32, leader: NodeId, epoch: u32) -> ControlMessage {
@@ -93,54 +93,54 @@ fn stopped(error: ErrorCode) -> ControlMessage {
 /// Source: `ReplicaManager.becomeLeaderOrFollower`, KAFKA-1188.
 #[test]
 fn requests_from_an_older_controller_epoch_are_rejected() {
-    let mut desk = Desk::new(Release::V3_9);
-    assert_eq!(desk.leader_and_isr(2, B1, 0), told(ErrorCode::None));
+    let mut harness = Harness::new(Release::V3_9);
+    assert_eq!(harness.leader_and_isr(2, B1, 0), told(ErrorCode::None));
     let refused = ControlMessage::LeaderAndIsrResponse(ErrorCode::StaleControllerEpoch, Vec::new());
-    assert_eq!(desk.leader_and_isr(1, B2, 1), refused);
-    assert!(desk.replicas.partition(TP).unwrap().is_leader());
-    assert_eq!(desk.replicas.controller_epoch(), 2);
+    assert_eq!(harness.leader_and_isr(1, B2, 1), refused);
+    assert!(harness.replicas.partition(TP).unwrap().is_leader());
+    assert_eq!(harness.replicas.controller_epoch(), 2);
 }
 
 /// Source: `ReplicaManager.becomeLeaderOrFollower`.
 #[test]
 fn a_partition_accepts_only_a_newer_leader_epoch() {
-    let mut desk = Desk::new(Release::V3_9);
-    assert_eq!(desk.leader_and_isr(1, B1, 5), told(ErrorCode::None));
-    assert_eq!(desk.leader_and_isr(1, B2, 5), told(ErrorCode::StaleControllerEpoch));
-    assert_eq!(desk.leader_and_isr(1, B2, 4), told(ErrorCode::StaleControllerEpoch));
-    assert!(desk.replicas.partition(TP).unwrap().is_leader());
-    assert_eq!(desk.leader_and_isr(1, B2, 6), told(ErrorCode::None));
-    assert!(!desk.replicas.partition(TP).unwrap().is_leader());
+    let mut harness = Harness::new(Release::V3_9);
+    assert_eq!(harness.leader_and_isr(1, B1, 5), told(ErrorCode::None));
+    assert_eq!(harness.leader_and_isr(1, B2, 5), told(ErrorCode::StaleControllerEpoch));
+    assert_eq!(harness.leader_and_isr(1, B2, 4), told(ErrorCode::StaleControllerEpoch));
+    assert!(harness.replicas.partition(TP).unwrap().is_leader());
+    assert_eq!(harness.leader_and_isr(1, B2, 6), told(ErrorCode::None));
+    assert!(!harness.replicas.partition(TP).unwrap().is_leader());
 }
 
 /// Source: `ReplicaManager.makeFollowers`: only the log is created, to preserve its high watermark (KAFKA-1647).
 #[test]
 fn a_replica_does_not_follow_a_leader_that_is_not_known_to_be_alive() {
-    let mut desk = Desk::new(Release::V3_9);
-    assert_eq!(desk.leader_and_isr(1, B3, 0), told(ErrorCode::None));
-    assert!(desk.replicas.partition(TP).is_none());
-    assert!(desk.replicas.disk.replicas.contains_key(&TP));
+    let mut harness = Harness::new(Release::V3_9);
+    assert_eq!(harness.leader_and_isr(1, B3, 0), told(ErrorCode::None));
+    assert!(harness.replicas.partition(TP).is_none());
+    assert!(harness.replicas.disk.replicas.contains_key(&TP));
 }
 
 /// Source: `ReplicaManager.stopReplicas`, KIP-570.
 #[test]
 fn stop_replica_with_a_stale_epoch_is_ignored() {
-    let mut desk = Desk::new(Release::V3_9);
-    desk.leader_and_isr(1, B2, 5);
-    assert_eq!(desk.stop_replica(Some(4), true), stopped(ErrorCode::FencedLeaderEpoch));
-    assert!(desk.replicas.disk.replicas.contains_key(&TP));
-    assert_eq!(desk.stop_replica(None, false), stopped(ErrorCode::None));
-    assert!(desk.replicas.fetchers().is_empty() && desk.replicas.partition(TP).is_some());
-    assert_eq!(desk.stop_replica(Some(5), true), stopped(ErrorCode::None));
-    assert!(!desk.replicas.disk.replicas.contains_key(&TP));
+    let mut harness = Harness::new(Release::V3_9);
+    harness.leader_and_isr(1, B2, 5);
+    assert_eq!(harness.stop_replica(Some(4), true), stopped(ErrorCode::FencedLeaderEpoch));
+    assert!(harness.replicas.disk.replicas.contains_key(&TP));
+    assert_eq!(harness.stop_replica(None, false), stopped(ErrorCode::None));
+    assert!(harness.replicas.fetchers().is_empty() && harness.replicas.partition(TP).is_some());
+    assert_eq!(harness.stop_replica(Some(5), true), stopped(ErrorCode::None));
+    assert!(!harness.replicas.disk.replicas.contains_key(&TP));
 }
 
 /// Source: `Partition.shrinkIsr`, `maybeUpdateIsrAndVersion` (2.3): "Cached zkVersion not equal, skip".
 #[test]
 fn a_leader_keeps_its_isr_and_retries_after_a_znode_version_conflict() {
-    let mut desk = Desk::new(Release::V2_3);
-    desk.leader_and_isr(7, B1, 3);
-    let writes = desk.writes_at(11);
+    let mut harness = Harness::new(Release::V2_3);
+    harness.leader_and_isr(7, B1, 3);
+    let writes = harness.writes_at(11);
     let state = PartitionState {
         leader: Some(B1),
         leader_epoch: LeaderEpoch(3),
@@ -149,24 +149,24 @@ fn a_leader_keeps_its_isr_and_retries_after_a_znode_version_conflict() {
         recovery: LeaderRecoveryState::Recovered,
     };
     assert_eq!(writes, [IsrWrite { partition: TP, state, version: PartitionEpoch(3) }]);
-    assert!(desk.writes_at(12).is_empty());
+    assert!(harness.writes_at(12).is_empty());
     let now = Time(12_000_000);
     let refused = Err(ErrorCode::InvalidUpdateVersion);
-    assert!(!desk.replicas.on_isr_written(now, &desk.image, &writes[0], refused, &mut desk.out));
-    assert_eq!(desk.isr(), NodeList::brokers(&[1, 2]));
-    let again = desk.writes_at(16);
+    assert!(!harness.replicas.on_isr_written(now, &harness.image, &writes[0], refused, &mut harness.out));
+    assert_eq!(harness.isr(), NodeList::brokers(&[1, 2]));
+    let again = harness.writes_at(16);
     assert_eq!(again, writes);
     let version = Ok(PartitionEpoch(4));
-    assert!(desk.replicas.on_isr_written(now, &desk.image, &again[0], version, &mut desk.out));
-    assert_eq!(desk.isr(), NodeList::brokers(&[1]));
-    assert_eq!(desk.replicas.partition(TP).unwrap().partition_epoch, PartitionEpoch(4));
+    assert!(harness.replicas.on_isr_written(now, &harness.image, &again[0], version, &mut harness.out));
+    assert_eq!(harness.isr(), NodeList::brokers(&[1]));
+    assert_eq!(harness.replicas.partition(TP).unwrap().partition_epoch, PartitionEpoch(4));
 }
 
 /// Source: `DefaultAlterPartitionManager`, KIP-497: since 2.7, ISR changes go through the controller.
 #[test]
 fn a_leader_that_uses_alter_partition_does_not_write_to_zookeeper() {
-    let mut desk = Desk::new(Release::V2_8);
-    desk.leader_and_isr(7, B1, 3);
-    assert!(desk.writes_at(31).is_empty());
-    assert!(desk.replicas.partition(TP).unwrap().as_leader().unwrap().isr.is_in_flight());
+    let mut harness = Harness::new(Release::V2_8);
+    harness.leader_and_isr(7, B1, 3);
+    assert!(harness.writes_at(31).is_empty());
+    assert!(harness.replicas.partition(TP).unwrap().as_leader().unwrap().isr.is_in_flight());
 }

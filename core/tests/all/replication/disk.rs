@@ -9,90 +9,90 @@ use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
 
 /// One broker with two records, followed by a failed append and one more append.
-fn failing(fences: bool) -> Lab {
+fn failing(fences: bool) -> Harness {
     let mut settings = Settings::default();
     settings.features.io_error_fences_log = fences;
-    let mut lab = Lab::with(settings, &[1], &[1], &[1]);
-    lab.produce(B1, Acks::All, 2);
-    lab.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
-    assert_eq!(std::mem::take(&mut lab.replies), [Outcome::Done]);
-    lab.acks();
-    lab.produce(B1, Acks::All, 1);
-    lab.produce(B1, Acks::All, 1);
-    lab
+    let mut harness = Harness::with(settings, &[1], &[1], &[1]);
+    harness.produce(B1, Acks::All, 2);
+    harness.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
+    assert_eq!(std::mem::take(&mut harness.replies), [Outcome::Done]);
+    harness.acks();
+    harness.produce(B1, Acks::All, 1);
+    harness.produce(B1, Acks::All, 1);
+    harness
 }
 
 /// Source: KAFKA-10778: the log is fenced at the first error.
 #[test]
 fn after_a_failed_append_nothing_is_appended() {
-    let mut lab = failing(true);
+    let mut harness = failing(true);
     let failed = (ErrorCode::KafkaStorageError, None);
-    assert_eq!(lab.acks(), [failed, failed]);
-    lab.assert_note(B1, Note::AppendFailed { partition: TP, offset: Offset(2) });
-    assert_eq!(lab.timer(B1, Timer::LogDirFailure), Some(Span::millis(500)));
-    lab.advance(Span::millis(500));
-    assert_eq!(lab.exited, [B1]);
-    lab.restart(B1);
-    assert_eq!(lab.leo(B1), 2);
+    assert_eq!(harness.acks(), [failed, failed]);
+    harness.assert_note(B1, Note::AppendFailed { partition: TP, offset: Offset(2) });
+    assert_eq!(harness.timer(B1, Timer::LogDirFailure), Some(Span::millis(500)));
+    harness.advance(Span::millis(500));
+    assert_eq!(harness.exited, [B1]);
+    harness.restart(B1);
+    assert_eq!(harness.leo(B1), 2);
 }
 
 /// Source: ReplicaFetcherThread.processPartitionData, KafkaStorageException: the partition is marked failed.
 #[test]
 fn a_follower_whose_disk_fails_stops_fetching() {
-    let mut lab = Lab::new(&[1, 2], &[1, 2]);
-    lab.settle();
-    lab.drive(B2, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
-    lab.produce(B1, Acks::One, 1);
-    lab.settle();
-    assert_eq!(lab.leo(B2), 0);
+    let mut harness = Harness::new(&[1, 2], &[1, 2]);
+    harness.settle();
+    harness.drive(B2, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
+    harness.produce(B1, Acks::One, 1);
+    harness.settle();
+    assert_eq!(harness.leo(B2), 0);
     let error = ErrorCode::KafkaStorageError;
-    lab.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
-    lab.advance(Span::millis(500));
-    assert_eq!(lab.exited, [B2]);
+    harness.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
+    harness.advance(Span::millis(500));
+    assert_eq!(harness.exited, [B2]);
 }
 
 /// Source: LogLoader: the cache ends where the log ends.
 #[test]
 fn an_epoch_entry_without_records_does_not_survive_a_restart() {
-    let mut lab = Lab::new(&[1], &[1]);
-    lab.produce(B1, Acks::One, 2);
-    lab.elect(Some(B1), &[1]);
-    assert_eq!(lab.cache(B1), [(0, 0), (1, 2)]);
-    lab.crash(B1, Loss::Nothing);
-    lab.elect(None, &[1]);
-    lab.restart(B1);
-    assert_eq!(lab.cache(B1), [(0, 0)]);
+    let mut harness = Harness::new(&[1], &[1]);
+    harness.produce(B1, Acks::One, 2);
+    harness.elect(Some(B1), &[1]);
+    assert_eq!(harness.cache(B1), [(0, 0), (1, 2)]);
+    harness.crash(B1, Loss::Nothing);
+    harness.elect(None, &[1]);
+    harness.restart(B1);
+    assert_eq!(harness.cache(B1), [(0, 0)]);
 }
 
 /// Source: Kafka does not flush on append, so acknowledged records are lost if the whole ISR loses power at once.
 #[test]
 fn an_isr_that_loses_power_together_loses_acknowledged_records() {
-    let mut lab = Lab::new(&[1, 2], &[1, 2]);
-    lab.produce(B1, Acks::All, 2);
-    lab.produce(B1, Acks::All, 2);
-    lab.settle();
-    assert_eq!(lab.acks().len(), 2);
+    let mut harness = Harness::new(&[1, 2], &[1, 2]);
+    harness.produce(B1, Acks::All, 2);
+    harness.produce(B1, Acks::All, 2);
+    harness.settle();
+    assert_eq!(harness.acks().len(), 2);
     // A log always ends with a complete batch.
-    assert_eq!(lab.crash(B1, Loss::Unflushed) + lab.crash(B2, Loss::AtMost(1)), 6);
-    assert_eq!((lab.leo(B1), lab.leo(B2)), (0, 2));
+    assert_eq!(harness.crash(B1, Loss::Unflushed) + harness.crash(B2, Loss::AtMost(1)), 6);
+    assert_eq!((harness.leo(B1), harness.leo(B2)), (0, 2));
 }
 
 /// Source: KafkaServer shutdown: logs are closed and the checkpoint is written.
 #[test]
 fn a_clean_stop_keeps_every_record_and_the_high_watermark() {
-    let mut lab = Lab::new(&[1], &[1]);
-    lab.produce(B1, Acks::All, 4);
-    lab.stop(B1);
-    assert_eq!((lab.leo(B1), lab.disk(B1).checkpointed_hw), (4, Offset(4)));
+    let mut harness = Harness::new(&[1], &[1]);
+    harness.produce(B1, Acks::All, 4);
+    harness.stop(B1);
+    assert_eq!((harness.leo(B1), harness.disk(B1).checkpointed_hw), (4, Offset(4)));
 }
 
 /// Source: LogManager: the checkpoint also models the operating system's write-back.
 #[test]
 fn records_before_the_last_checkpoint_survive_a_power_loss() {
-    let mut lab = Lab::new(&[1], &[1]);
-    lab.produce(B1, Acks::All, 4);
-    lab.advance(Span::secs(5));
-    lab.produce(B1, Acks::All, 4);
-    assert_eq!(lab.crash(B1, Loss::Unflushed), 4);
-    assert_eq!(lab.leo(B1), 4);
+    let mut harness = Harness::new(&[1], &[1]);
+    harness.produce(B1, Acks::All, 4);
+    harness.advance(Span::secs(5));
+    harness.produce(B1, Acks::All, 4);
+    assert_eq!(harness.crash(B1, Loss::Unflushed), 4);
+    assert_eq!(harness.leo(B1), 4);
 }

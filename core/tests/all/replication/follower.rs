@@ -16,17 +16,17 @@ use kraftscope_core::wire::{
 const BACKOFF: Span = Span::millis(1000);
 
 /// Follower 2 with this log. The test acts as the leader, broker 1.
-fn follower_over(epochs: &[(u32, u32)], hw: u64, leader_epoch: u32) -> Lab {
-    let mut lab = Lab::new(&[1, 2], &[]);
-    lab.image.partitions.get_mut(&TP).unwrap().leader_epoch = LeaderEpoch(leader_epoch);
-    lab.start(B2, disk_with(epochs, hw));
-    lab.publish();
-    lab
+fn follower_over(epochs: &[(u32, u32)], hw: u64, leader_epoch: u32) -> Harness {
+    let mut harness = Harness::new(&[1, 2], &[]);
+    harness.image.partitions.get_mut(&TP).unwrap().leader_epoch = LeaderEpoch(leader_epoch);
+    harness.start(B2, disk_with(epochs, hw));
+    harness.publish();
+    harness
 }
 
 /// The fetches that broker 2 has sent to the mock leader since the last call.
-fn requests(lab: &mut Lab) -> Vec<(Correlation, FetchRequest)> {
-    let sent = std::mem::take(&mut lab.outside);
+fn requests(harness: &mut Harness) -> Vec<(Correlation, FetchRequest)> {
+    let sent = std::mem::take(&mut harness.outside);
     sent.into_iter()
         .filter_map(|envelope| match envelope.message {
             Message::FetchRequest(request) => Some((envelope.correlation, request)),
@@ -36,14 +36,14 @@ fn requests(lab: &mut Lab) -> Vec<(Correlation, FetchRequest)> {
 }
 
 /// The correlation id, offset and last fetched epoch of the only fetch sent for partition 0.
-fn asked(lab: &mut Lab) -> Option<(Correlation, u64, Option<u32>)> {
-    let (correlation, request) = requests(lab).pop()?;
+fn asked(harness: &mut Harness) -> Option<(Correlation, u64, Option<u32>)> {
+    let (correlation, request) = requests(harness).pop()?;
     let partition = request.partitions[0];
     Some((correlation, partition.fetch_offset.0, partition.last_fetched_epoch.map(|epoch| epoch.0)))
 }
 
-fn offsets_asked(lab: &mut Lab) -> Vec<(Correlation, ListOffsetsRequest)> {
-    let sent = std::mem::take(&mut lab.outside);
+fn offsets_asked(harness: &mut Harness) -> Vec<(Correlation, ListOffsetsRequest)> {
+    let sent = std::mem::take(&mut harness.outside);
     sent.into_iter()
         .filter_map(|envelope| match envelope.message {
             Message::ListOffsetsRequest(request) => Some((envelope.correlation, request)),
@@ -73,18 +73,24 @@ fn entries(epochs: &[u32]) -> Fetched<Record> {
     Fetched::Records(epochs.iter().map(entry).collect())
 }
 
-fn answer(lab: &mut Lab, correlation: Correlation, partition: FetchedPartition) {
+fn answer(harness: &mut Harness, correlation: Correlation, partition: FetchedPartition) {
     let message = Message::FetchResponse(FetchResponse { partitions: vec![partition] });
-    lab.deliver(Envelope { from: B1, to: B2, correlation, message });
+    harness.deliver(Envelope { from: B1, to: B2, correlation, message });
 }
 
 /// The mock leader answers the in-flight fetch with an error.
-fn refuse(lab: &mut Lab, error: ErrorCode) {
-    let (correlation, ..) = asked(lab).unwrap();
-    answer(lab, correlation, fetched(error, 0, entries(&[])));
+fn refuse(harness: &mut Harness, error: ErrorCode) {
+    let (correlation, ..) = asked(harness).unwrap();
+    answer(harness, correlation, fetched(error, 0, entries(&[])));
 }
 
-fn answer_offset(lab: &mut Lab, correlation: Correlation, error: ErrorCode, offset: u64, which: OffsetSpec) {
+fn answer_offset(
+    harness: &mut Harness,
+    correlation: Correlation,
+    error: ErrorCode,
+    offset: u64,
+    which: OffsetSpec,
+) {
     let response = ListOffsetsResponse {
         partition: TP,
         error,
@@ -93,18 +99,18 @@ fn answer_offset(lab: &mut Lab, correlation: Correlation, error: ErrorCode, offs
         timestamp: Default::default(),
     };
     let message = Message::ListOffsetsResponse(response);
-    lab.deliver(Envelope { from: B1, to: B2, correlation, message });
+    harness.deliver(Envelope { from: B1, to: B2, correlation, message });
 }
 
-fn state(lab: &Lab) -> FetchState {
-    lab.partition(B2).as_follower().unwrap().fetch
+fn state(harness: &Harness) -> FetchState {
+    harness.partition(B2).as_follower().unwrap().fetch
 }
 
 /// Source: ReplicaManager.initialFetchOffset, ReplicaFetcherThread.buildFetch (3.8).
 #[test]
 fn a_follower_fetches_from_its_log_end_with_its_latest_epoch() {
-    let mut lab = follower_over(&[(0, 2), (3, 3)], 4, 7);
-    let (_, request) = requests(&mut lab).pop().unwrap();
+    let mut harness = follower_over(&[(0, 2), (3, 3)], 4, 7);
+    let (_, request) = requests(&mut harness).pop().unwrap();
     assert_eq!(request.fetcher, Fetcher::Replica(B2, Some(BrokerEpoch(12))));
     assert_eq!((request.max_wait, request.min_records), (Span::millis(500), 1));
     let partition = request.partitions[0];
@@ -112,122 +118,122 @@ fn a_follower_fetches_from_its_log_end_with_its_latest_epoch() {
     assert_eq!(partition.fetch_offset, Offset(5));
     assert_eq!(partition.last_fetched_epoch, Some(LeaderEpoch(3)));
     let (epoch, leader) = (LeaderEpoch(7), Some(B1));
-    lab.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader, leo: Offset(5) });
+    harness.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader, leo: Offset(5) });
 }
 
 /// Source: AbstractFetcherThread.processFetchRequest (3.8).
 #[test]
 fn records_are_appended_and_the_next_fetch_continues_after_them() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (correlation, ..) = asked(&mut lab).unwrap();
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[0, 1, 1])));
-    assert_eq!((lab.leo(B2), lab.hw(B2)), (5, 3));
-    assert_eq!(lab.cache(B2), [(0, 0), (1, 3)]);
-    let (_, offset, epoch) = asked(&mut lab).unwrap();
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (correlation, ..) = asked(&mut harness).unwrap();
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 3, entries(&[0, 1, 1])));
+    assert_eq!((harness.leo(B2), harness.hw(B2)), (5, 3));
+    assert_eq!(harness.cache(B2), [(0, 0), (1, 3)]);
+    let (_, offset, epoch) = asked(&mut harness).unwrap();
     assert_eq!((offset, epoch), (5, Some(1)));
-    lab.assert_note(B2, Note::RecordsReplicated { partition: TP, base: Offset(2), count: 3, leader: B1 });
+    harness.assert_note(B2, Note::RecordsReplicated { partition: TP, base: Offset(2), count: 3, leader: B1 });
 }
 
 /// Source: KAFKA-18723.
 #[test]
 fn records_from_an_epoch_newer_than_the_known_one_are_skipped() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (correlation, ..) = asked(&mut lab).unwrap();
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 9, entries(&[1, 2, 2])));
-    assert_eq!((lab.leo(B2), lab.hw(B2)), (3, 3));
-    assert_eq!(lab.cache(B2), [(0, 0), (1, 2)]);
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (correlation, ..) = asked(&mut harness).unwrap();
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 9, entries(&[1, 2, 2])));
+    assert_eq!((harness.leo(B2), harness.hw(B2)), (3, 3));
+    assert_eq!(harness.cache(B2), [(0, 0), (1, 2)]);
 }
 
 /// Source: ReplicaFetcherManager: num.replica.fetchers 1; partitions of one leader share the request.
 #[test]
 fn all_partitions_of_a_leader_share_one_request_in_flight() {
-    let mut lab = Lab::new(&[1, 2], &[]);
+    let mut harness = Harness::new(&[1, 2], &[]);
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
-    lab.image.partitions.insert(TP1, second);
+    harness.image.partitions.insert(TP1, second);
     let elsewhere = PartitionRegistration::new(NodeList::brokers(&[3, 2]), NodeList::brokers(&[3]));
     let third = TopicPartition { partition: 2, ..TP };
-    lab.image.partitions.insert(third, elsewhere);
-    lab.start(B2, Default::default());
-    lab.publish();
-    let sent: Vec<Vec<u16>> = requests(&mut lab)
+    harness.image.partitions.insert(third, elsewhere);
+    harness.start(B2, Default::default());
+    harness.publish();
+    let sent: Vec<Vec<u16>> = requests(&mut harness)
         .iter()
         .map(|(_, request)| request.partitions.iter().map(|p| p.partition.partition).collect())
         .collect();
     assert_eq!(sent, [vec![0, 1], vec![2]]);
-    lab.publish();
-    assert!(requests(&mut lab).is_empty());
+    harness.publish();
+    assert!(requests(&mut harness).is_empty());
 }
 
 /// Source: AbstractFetcherThread: the thread blocks on one request, so a new partition waits for its response.
 #[test]
 fn an_added_partition_is_included_in_the_next_request() {
-    let mut lab = follower_over(&[(0, 2)], 2, 0);
-    let (correlation, ..) = asked(&mut lab).unwrap();
+    let mut harness = follower_over(&[(0, 2)], 2, 0);
+    let (correlation, ..) = asked(&mut harness).unwrap();
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
-    lab.image.partitions.insert(TP1, second);
-    lab.publish();
-    assert!(requests(&mut lab).is_empty());
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 2, entries(&[])));
-    let (_, request) = requests(&mut lab).pop().unwrap();
+    harness.image.partitions.insert(TP1, second);
+    harness.publish();
+    assert!(requests(&mut harness).is_empty());
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 2, entries(&[])));
+    let (_, request) = requests(&mut harness).pop().unwrap();
     assert_eq!(request.partitions.len(), 2);
 }
 
 /// Source: AbstractFetcherThread.processFetchRequest: the offset and epoch must match the request.
 #[test]
 fn a_response_to_a_request_from_an_earlier_epoch_is_not_applied() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (correlation, ..) = asked(&mut lab).unwrap();
-    lab.elect(Some(B1), &[1, 2]);
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 2);
-    let (_, request) = requests(&mut lab).pop().unwrap();
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (correlation, ..) = asked(&mut harness).unwrap();
+    harness.elect(Some(B1), &[1, 2]);
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 2);
+    let (_, request) = requests(&mut harness).pop().unwrap();
     assert_eq!(request.partitions[0].current_leader_epoch, Some(LeaderEpoch(2)));
 }
 
 /// Source: each fetcher has one connection, and unexpected responses are dropped.
 #[test]
 fn late_duplicate_and_unrelated_responses_are_dropped() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (correlation, ..) = asked(&mut lab).unwrap();
-    answer(&mut lab, Correlation(999), fetched(ErrorCode::None, 3, entries(&[1])));
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (correlation, ..) = asked(&mut harness).unwrap();
+    answer(&mut harness, Correlation(999), fetched(ErrorCode::None, 3, entries(&[1])));
     let message = Message::FetchResponse(FetchResponse {
         partitions: vec![fetched(ErrorCode::None, 3, entries(&[1]))],
     });
-    lab.deliver(Envelope { from: B3, to: B2, correlation, message });
-    assert_eq!(lab.leo(B2), 2);
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 3);
+    harness.deliver(Envelope { from: B3, to: B2, correlation, message });
+    assert_eq!(harness.leo(B2), 2);
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 3);
 }
 
 /// Source: TCP: a response cannot outlive its connection. In the simulator, it can be delayed indefinitely.
 #[test]
 fn a_response_to_an_earlier_incarnation_is_dropped() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (old, ..) = asked(&mut lab).unwrap();
-    lab.crash(B2, Loss::Nothing);
-    lab.restart(B2);
-    let (new, offset, _) = asked(&mut lab).unwrap();
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (old, ..) = asked(&mut harness).unwrap();
+    harness.crash(B2, Loss::Nothing);
+    harness.restart(B2);
+    let (new, offset, _) = asked(&mut harness).unwrap();
     assert_eq!(offset, 2);
-    answer(&mut lab, old, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 2);
-    answer(&mut lab, new, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 3);
+    answer(&mut harness, old, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 2);
+    answer(&mut harness, new, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 3);
 }
 
 /// The fetch state after this error, and whether the fetch is retried after the backoff.
 fn after(error: ErrorCode) -> (FetchState, bool) {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    refuse(&mut lab, error);
-    let state = state(&lab);
-    lab.advance(BACKOFF);
-    (state, asked(&mut lab).is_some())
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    refuse(&mut harness, error);
+    let state = state(&harness);
+    harness.advance(BACKOFF);
+    (state, asked(&mut harness).is_some())
 }
 
 /// Source: AbstractFetcherThread.processFetchRequest, onPartitionFenced (3.8).
 #[test]
 fn errors_back_off_for_a_second_but_a_fenced_epoch_stops_the_partition() {
-    let start = Lab::new(&[1], &[]).now;
+    let start = Harness::new(&[1], &[]).now;
     let waits = (FetchState::Delayed(start + BACKOFF), true);
     assert_eq!(after(ErrorCode::UnknownLeaderEpoch), waits);
     assert_eq!(after(ErrorCode::NotLeaderOrFollower), waits);
@@ -240,19 +246,19 @@ fn errors_back_off_for_a_second_but_a_fenced_epoch_stops_the_partition() {
 /// Source: AbstractFetcherThread.delayPartitions, `replica.fetch.backoff.ms`.
 #[test]
 fn a_delayed_partition_is_fetched_again_after_exactly_the_backoff() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    refuse(&mut lab, ErrorCode::UnknownLeaderEpoch);
-    lab.advance(Span::millis(999));
-    assert!(asked(&mut lab).is_none());
-    lab.advance(Span::millis(1));
-    assert!(asked(&mut lab).is_some());
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    refuse(&mut harness, ErrorCode::UnknownLeaderEpoch);
+    harness.advance(Span::millis(999));
+    assert!(asked(&mut harness).is_none());
+    harness.advance(Span::millis(1));
+    assert!(asked(&mut harness).is_some());
     let error = ErrorCode::UnknownLeaderEpoch;
-    lab.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
+    harness.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
 }
 
 /// The mock leader answers the in-flight fetch with an error for this partition and no new records for the others.
-fn refuse_one(lab: &mut Lab, partition: u16) {
-    let (correlation, request) = requests(lab).pop().unwrap();
+fn refuse_one(harness: &mut Harness, partition: u16) {
+    let (correlation, request) = requests(harness).pop().unwrap();
     let nothing = |asked: &FetchPartition| FetchedPartition {
         partition: asked.partition,
         error: if asked.partition.partition == partition {
@@ -264,140 +270,142 @@ fn refuse_one(lab: &mut Lab, partition: u16) {
     };
     let partitions = request.partitions.iter().map(nothing).collect();
     let message = Message::FetchResponse(FetchResponse { partitions });
-    lab.deliver(Envelope { from: B1, to: B2, correlation, message });
+    harness.deliver(Envelope { from: B1, to: B2, correlation, message });
 }
 
 /// Source: PartitionFetchState.dueMs: each partition has its own delay.
 #[test]
 fn partitions_delayed_at_different_times_resume_one_by_one() {
-    let mut lab = Lab::new(&[1, 2], &[]);
+    let mut harness = Harness::new(&[1, 2], &[]);
     let same = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
-    lab.image.partitions.insert(TP1, same);
-    lab.image.partitions.insert(TopicPartition { partition: 2, ..TP }, same);
-    lab.start(B2, Default::default());
-    lab.publish();
-    refuse_one(&mut lab, 0);
-    lab.advance(Span::millis(300));
-    refuse_one(&mut lab, 1);
-    lab.advance(Span::millis(300));
-    refuse_one(&mut lab, 2);
-    assert!(requests(&mut lab).is_empty());
-    lab.advance(Span::millis(400));
-    assert_eq!(lab.timer(B2, Timer::ReplicaFetchBackoff(B1)), Some(Span::millis(300)));
-    let (_, request) = requests(&mut lab).pop().unwrap();
+    harness.image.partitions.insert(TP1, same);
+    harness.image.partitions.insert(TopicPartition { partition: 2, ..TP }, same);
+    harness.start(B2, Default::default());
+    harness.publish();
+    refuse_one(&mut harness, 0);
+    harness.advance(Span::millis(300));
+    refuse_one(&mut harness, 1);
+    harness.advance(Span::millis(300));
+    refuse_one(&mut harness, 2);
+    assert!(requests(&mut harness).is_empty());
+    harness.advance(Span::millis(400));
+    assert_eq!(harness.timer(B2, Timer::ReplicaFetchBackoff(B1)), Some(Span::millis(300)));
+    let (_, request) = requests(&mut harness).pop().unwrap();
     assert_eq!(request.partitions.iter().map(|p| p.partition.partition).collect::<Vec<_>>(), [0]);
-    lab.advance(Span::millis(600));
-    assert_eq!(lab.timer(B2, Timer::ReplicaFetchBackoff(B1)), None);
+    harness.advance(Span::millis(600));
+    assert_eq!(harness.timer(B2, Timer::ReplicaFetchBackoff(B1)), None);
 }
 
 /// Source: AbstractFetcherThread.onPartitionFenced, failedPartitions: until the next leader epoch.
 #[test]
 fn a_stopped_partition_resumes_with_the_next_leader_epoch() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    refuse(&mut lab, ErrorCode::FencedLeaderEpoch);
-    assert!(lab.brokers[&B2].fetchers().is_empty());
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    refuse(&mut harness, ErrorCode::FencedLeaderEpoch);
+    assert!(harness.brokers[&B2].fetchers().is_empty());
     let error = ErrorCode::FencedLeaderEpoch;
-    lab.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
-    lab.change(Default::default());
-    assert!(asked(&mut lab).is_none());
-    lab.elect(Some(B1), &[1, 2]);
-    assert!(asked(&mut lab).is_some());
+    harness.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
+    harness.change(Default::default());
+    assert!(asked(&mut harness).is_none());
+    harness.elect(Some(B1), &[1, 2]);
+    assert!(asked(&mut harness).is_some());
 }
 
 /// Source: AbstractFetcherThread.processFetchRequest: an exception delays every partition of the thread.
 #[test]
 fn a_fetcher_backs_off_and_retries_after_a_disconnect() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    requests(&mut lab);
-    lab.disconnect(B2, B1);
-    assert_eq!(lab.timer(B2, Timer::ReplicaFetchRequest(B1)), None);
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    requests(&mut harness);
+    harness.disconnect(B2, B1);
+    assert_eq!(harness.timer(B2, Timer::ReplicaFetchRequest(B1)), None);
     let error = ErrorCode::NetworkException;
-    lab.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
-    lab.advance(Span::millis(999));
-    assert!(asked(&mut lab).is_none());
-    lab.advance(Span::millis(1));
-    assert!(asked(&mut lab).is_some());
+    harness.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
+    harness.advance(Span::millis(999));
+    assert!(asked(&mut harness).is_none());
+    harness.advance(Span::millis(1));
+    assert!(asked(&mut harness).is_some());
 }
 
 /// Source: ReplicaFetcherBlockingSend, `replica.socket.timeout.ms`: a cut link produces no error.
 #[test]
 fn without_a_response_the_fetcher_waits_for_the_socket_timeout() {
-    let mut lab = follower_over(&[(0, 2)], 2, 1);
-    let (late, ..) = asked(&mut lab).unwrap();
-    lab.advance(Span::secs(30));
+    let mut harness = follower_over(&[(0, 2)], 2, 1);
+    let (late, ..) = asked(&mut harness).unwrap();
+    harness.advance(Span::secs(30));
     let error = ErrorCode::RequestTimedOut;
-    lab.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
-    assert!(asked(&mut lab).is_none());
-    lab.advance(BACKOFF);
-    let (correlation, ..) = asked(&mut lab).unwrap();
-    answer(&mut lab, late, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 2);
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
-    assert_eq!(lab.leo(B2), 3);
+    harness.assert_note(B2, Note::FetcherBackedOff { leader: B1, error, backoff: BACKOFF });
+    assert!(asked(&mut harness).is_none());
+    harness.advance(BACKOFF);
+    let (correlation, ..) = asked(&mut harness).unwrap();
+    answer(&mut harness, late, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 2);
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 3, entries(&[1])));
+    assert_eq!(harness.leo(B2), 3);
 }
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader's log is shorter (3.11).
 #[test]
 fn a_follower_beyond_the_leaders_log_end_truncates_to_it() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    refuse(&mut lab, ErrorCode::OffsetOutOfRange);
-    let (correlation, request) = offsets_asked(&mut lab).pop().unwrap();
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    refuse(&mut harness, ErrorCode::OffsetOutOfRange);
+    let (correlation, request) = offsets_asked(&mut harness).pop().unwrap();
     assert_eq!(request.offset, OffsetSpec::Latest);
     assert_eq!(request.fetcher, Fetcher::Replica(B2, Some(BrokerEpoch(12))));
     assert_eq!(request.current_leader_epoch, Some(LeaderEpoch(1)));
-    answer_offset(&mut lab, correlation, ErrorCode::None, 5, OffsetSpec::Latest);
-    assert_eq!((lab.leo(B2), lab.hw(B2)), (5, 5));
-    assert_eq!(asked(&mut lab).map(|(_, offset, epoch)| (offset, epoch)), Some((5, Some(0))));
+    answer_offset(&mut harness, correlation, ErrorCode::None, 5, OffsetSpec::Latest);
+    assert_eq!((harness.leo(B2), harness.hw(B2)), (5, 5));
+    assert_eq!(asked(&mut harness).map(|(_, offset, epoch)| (offset, epoch)), Some((5, Some(0))));
     let (start, end) = (Offset(0), Offset(5));
-    lab.assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
+    harness
+        .assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
 }
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader has deleted the records that this follower needs
 /// (3.11).
 #[test]
 fn a_follower_below_the_leaders_log_start_resets_its_log_to_it() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    refuse(&mut lab, ErrorCode::OffsetOutOfRange);
-    let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
-    answer_offset(&mut lab, correlation, ErrorCode::None, 90, OffsetSpec::Latest);
-    let (correlation, request) = offsets_asked(&mut lab).pop().unwrap();
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    refuse(&mut harness, ErrorCode::OffsetOutOfRange);
+    let (correlation, _) = offsets_asked(&mut harness).pop().unwrap();
+    answer_offset(&mut harness, correlation, ErrorCode::None, 90, OffsetSpec::Latest);
+    let (correlation, request) = offsets_asked(&mut harness).pop().unwrap();
     assert_eq!(request.offset, OffsetSpec::Earliest);
-    answer_offset(&mut lab, correlation, ErrorCode::None, 70, OffsetSpec::Earliest);
-    assert_eq!((lab.disk(B2).log.start(), lab.leo(B2), lab.hw(B2)), (Offset(70), 70, 70));
-    let (correlation, offset, epoch) = asked(&mut lab).unwrap();
+    answer_offset(&mut harness, correlation, ErrorCode::None, 70, OffsetSpec::Earliest);
+    assert_eq!((harness.disk(B2).log.start(), harness.leo(B2), harness.hw(B2)), (Offset(70), 70, 70));
+    let (correlation, offset, epoch) = asked(&mut harness).unwrap();
     assert_eq!((offset, epoch), (70, None));
-    answer(&mut lab, correlation, fetched(ErrorCode::None, 71, entries(&[1, 1])));
-    assert_eq!((lab.leo(B2), lab.hw(B2)), (72, 71));
+    answer(&mut harness, correlation, fetched(ErrorCode::None, 71, entries(&[1, 1])));
+    assert_eq!((harness.leo(B2), harness.hw(B2)), (72, 71));
     let (start, end) = (Offset(70), Offset(90));
-    lab.assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
+    harness
+        .assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
 }
 
 /// Source: AbstractFetcherThread.fetchOffsetAndTruncate: the leader's log has grown in the meantime (3.11).
 #[test]
 fn a_follower_within_the_leaders_log_keeps_fetching() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    refuse(&mut lab, ErrorCode::OffsetOutOfRange);
-    let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
-    answer_offset(&mut lab, correlation, ErrorCode::None, 8, OffsetSpec::Latest);
-    let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
-    answer_offset(&mut lab, correlation, ErrorCode::None, 0, OffsetSpec::Earliest);
-    assert_eq!((lab.leo(B2), lab.hw(B2)), (8, 6));
-    assert_eq!(asked(&mut lab).map(|(_, offset, _)| offset), Some(8));
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    refuse(&mut harness, ErrorCode::OffsetOutOfRange);
+    let (correlation, _) = offsets_asked(&mut harness).pop().unwrap();
+    answer_offset(&mut harness, correlation, ErrorCode::None, 8, OffsetSpec::Latest);
+    let (correlation, _) = offsets_asked(&mut harness).pop().unwrap();
+    answer_offset(&mut harness, correlation, ErrorCode::None, 0, OffsetSpec::Earliest);
+    assert_eq!((harness.leo(B2), harness.hw(B2)), (8, 6));
+    assert_eq!(asked(&mut harness).map(|(_, offset, _)| offset), Some(8));
 }
 
 /// The fetch state after ListOffsets fails with this error.
 fn after_offset(error: ErrorCode) -> FetchState {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    refuse(&mut lab, ErrorCode::OffsetOutOfRange);
-    let (correlation, _) = offsets_asked(&mut lab).pop().unwrap();
-    answer_offset(&mut lab, correlation, error, 0, OffsetSpec::Latest);
-    state(&lab)
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    refuse(&mut harness, ErrorCode::OffsetOutOfRange);
+    let (correlation, _) = offsets_asked(&mut harness).pop().unwrap();
+    answer_offset(&mut harness, correlation, error, 0, OffsetSpec::Latest);
+    state(&harness)
 }
 
 /// Source: AbstractFetcherThread.handleOutOfRangeError.
 #[test]
 fn a_failed_list_offsets_request_backs_off_or_stops_like_a_fetch() {
-    let delayed = FetchState::Delayed(Lab::new(&[1], &[]).now + BACKOFF);
+    let delayed = FetchState::Delayed(Harness::new(&[1], &[]).now + BACKOFF);
     assert_eq!(after_offset(ErrorCode::NotLeaderOrFollower), delayed);
     assert_eq!(after_offset(ErrorCode::UnknownLeaderEpoch), delayed);
     assert_eq!(after_offset(ErrorCode::FencedLeaderEpoch), FetchState::Failed);
@@ -406,55 +414,55 @@ fn a_failed_list_offsets_request_backs_off_or_stops_like_a_fetch() {
 /// Source: AbstractFetcherThread: the same thread sends both offset requests and fetches.
 #[test]
 fn a_disconnect_during_list_offsets_delays_only_that_partition() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
     let second = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
-    lab.image.partitions.insert(TP1, second);
-    lab.publish();
-    refuse(&mut lab, ErrorCode::OffsetOutOfRange);
-    assert_eq!(offsets_asked(&mut lab).len(), 1);
-    lab.disconnect(B2, B1);
-    let (_, request) = requests(&mut lab).pop().unwrap();
+    harness.image.partitions.insert(TP1, second);
+    harness.publish();
+    refuse(&mut harness, ErrorCode::OffsetOutOfRange);
+    assert_eq!(offsets_asked(&mut harness).len(), 1);
+    harness.disconnect(B2, B1);
+    let (_, request) = requests(&mut harness).pop().unwrap();
     assert_eq!(request.partitions.iter().map(|p| p.partition).collect::<Vec<_>>(), [TP1]);
-    lab.advance(BACKOFF);
-    assert_eq!(lab.timer(B2, Timer::ReplicaFetchBackoff(B1)), None);
+    harness.advance(BACKOFF);
+    assert_eq!(harness.timer(B2, Timer::ReplicaFetchBackoff(B1)), None);
 }
 
 /// Source: AbstractFetcherManager.removeFetcherForPartitions, shutdownIdleFetcherThreads.
 #[test]
 fn a_fetcher_without_partitions_is_removed_with_its_timers() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    let (late, ..) = asked(&mut lab).unwrap();
-    lab.elect(Some(B2), &[2]);
-    assert!(lab.brokers[&B2].fetchers().is_empty());
-    assert_eq!(lab.timer(B2, Timer::ReplicaFetchRequest(B1)), None);
-    answer(&mut lab, late, fetched(ErrorCode::None, 9, entries(&[1])));
-    assert_eq!(lab.leo(B2), 8);
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    let (late, ..) = asked(&mut harness).unwrap();
+    harness.elect(Some(B2), &[2]);
+    assert!(harness.brokers[&B2].fetchers().is_empty());
+    assert_eq!(harness.timer(B2, Timer::ReplicaFetchRequest(B1)), None);
+    answer(&mut harness, late, fetched(ErrorCode::None, 9, entries(&[1])));
+    assert_eq!(harness.leo(B2), 8);
 }
 
 /// Source: a follower whose leader was restarted; this runs the whole loop with no mock brokers.
 #[test]
 fn a_follower_finds_its_leader_again_after_a_crash() {
-    let mut lab = Lab::with(Settings::default(), &[1, 2], &[1, 2], &[1, 2]);
-    lab.produce(B1, Acks::One, 3);
-    lab.advance(Span::secs(1));
-    lab.crash(B1, Loss::Nothing);
-    lab.advance(Span::secs(3));
-    assert_eq!(lab.count_notes(B2, |note| matches!(note, Note::FetcherBackedOff { .. })), 4);
-    lab.elect(Some(B1), &[1, 2]);
-    lab.restart(B1);
-    lab.produce(B1, Acks::All, 2);
-    lab.advance(Span::secs(2));
-    assert_eq!(lab.log(B1), lab.log(B2));
-    assert_eq!(lab.leo(B2), 5);
+    let mut harness = Harness::with(Settings::default(), &[1, 2], &[1, 2], &[1, 2]);
+    harness.produce(B1, Acks::One, 3);
+    harness.advance(Span::secs(1));
+    harness.crash(B1, Loss::Nothing);
+    harness.advance(Span::secs(3));
+    assert_eq!(harness.count_notes(B2, |note| matches!(note, Note::FetcherBackedOff { .. })), 4);
+    harness.elect(Some(B1), &[1, 2]);
+    harness.restart(B1);
+    harness.produce(B1, Acks::All, 2);
+    harness.advance(Span::secs(2));
+    assert_eq!(harness.log(B1), harness.log(B2));
+    assert_eq!(harness.leo(B2), 5);
 }
 
 /// Source: ReplicaManager.makeFollowers: without a leader, there is nothing to fetch from.
 #[test]
 fn without_a_leader_nothing_is_fetched() {
-    let mut lab = follower_over(&[(0, 8)], 6, 1);
-    lab.elect(None, &[1]);
-    assert_eq!(state(&lab), FetchState::Idle);
-    assert!(lab.brokers[&B2].fetchers().is_empty());
+    let mut harness = follower_over(&[(0, 8)], 6, 1);
+    harness.elect(None, &[1]);
+    assert_eq!(state(&harness), FetchState::Idle);
+    assert!(harness.brokers[&B2].fetchers().is_empty());
     let (epoch, leo) = (LeaderEpoch(2), Offset(8));
-    lab.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader: None, leo });
+    harness.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader: None, leo });
 }

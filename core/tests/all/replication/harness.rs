@@ -32,7 +32,7 @@ pub(super) const CONTROLLER: NodeId = NodeId::controller(1);
 pub(super) const PRODUCER: NodeId = NodeId::producer(1);
 pub(super) const CONSUMER: NodeId = NodeId::consumer(1);
 
-pub(super) struct Lab {
+pub(super) struct Harness {
     pub(super) now: Time,
     pub(super) settings: Settings,
     /// The controller's metadata image.
@@ -48,7 +48,7 @@ pub(super) struct Lab {
     /// The outcomes of calls.
     pub(super) replies: Vec<Outcome>,
     dead: BTreeMap<NodeId, ReplicaDisk>,
-    mail: VecDeque<Envelope>,
+    in_flight: VecDeque<Envelope>,
     timers: BTreeMap<(NodeId, Timer), Time>,
     correlation: u32,
     value: u32,
@@ -72,27 +72,27 @@ fn image_of(numbers: &[u16]) -> Image {
     image
 }
 
-impl Lab {
+impl Harness {
     /// Partition 0 on these brokers, all in sync and led by the first. Only the `running` brokers are started.
-    pub(super) fn new(replicas: &[u16], running: &[u16]) -> Lab {
-        Lab::with(Settings::default(), replicas, replicas, running)
+    pub(super) fn new(replicas: &[u16], running: &[u16]) -> Harness {
+        Harness::with(Settings::default(), replicas, replicas, running)
     }
 
     /// Like `new`, with these settings and this ISR.
-    pub(super) fn with(settings: Settings, replicas: &[u16], isr: &[u16], running: &[u16]) -> Lab {
-        let mut lab = Lab::empty(settings, &[1, 2, 3, 4]);
+    pub(super) fn with(settings: Settings, replicas: &[u16], isr: &[u16], running: &[u16]) -> Harness {
+        let mut harness = Harness::empty(settings, &[1, 2, 3, 4]);
         let registration = PartitionRegistration::new(NodeList::brokers(replicas), NodeList::brokers(isr));
-        lab.image.partitions.insert(TP, registration);
+        harness.image.partitions.insert(TP, registration);
         for &n in running {
-            lab.start(NodeId::broker(n), ReplicaDisk::default());
+            harness.start(NodeId::broker(n), ReplicaDisk::default());
         }
-        lab.publish();
-        lab
+        harness.publish();
+        harness
     }
 
     /// Registered brokers and one topic, with no partitions and no running brokers.
-    pub(super) fn empty(settings: Settings, registered: &[u16]) -> Lab {
-        Lab {
+    pub(super) fn empty(settings: Settings, registered: &[u16]) -> Harness {
+        Harness {
             now: Time(1_000_000_000),
             settings,
             image: image_of(registered),
@@ -104,7 +104,7 @@ impl Lab {
             exited: Vec::new(),
             replies: Vec::new(),
             dead: BTreeMap::new(),
-            mail: VecDeque::new(),
+            in_flight: VecDeque::new(),
             timers: BTreeMap::new(),
             correlation: 1000,
             value: 0,
@@ -205,16 +205,16 @@ impl Lab {
     /// Delivers all messages between brokers, including any that they trigger, without advancing the clock.
     pub(super) fn settle(&mut self) {
         for _ in 0..1000 {
-            let Some(envelope) = self.mail.pop_front() else { return };
+            let Some(envelope) = self.in_flight.pop_front() else { return };
             self.deliver(envelope);
         }
-        panic!("the messages never stop: {:#?}", self.mail);
+        panic!("the messages never stop: {:#?}", self.in_flight);
     }
 
     /// Advances the clock, firing timers in deadline order and delivering messages immediately.
     pub(super) fn advance(&mut self, span: Span) {
         self.settle();
-        self.pass(span, Lab::settle);
+        self.pass(span, Harness::settle);
     }
 
     /// Advances the clock without delivering any messages.
@@ -222,7 +222,7 @@ impl Lab {
         self.pass(span, |_| ());
     }
 
-    fn pass(&mut self, span: Span, after_a_timer: fn(&mut Lab)) {
+    fn pass(&mut self, span: Span, after_a_timer: fn(&mut Harness)) {
         let end = self.now + span;
         while let Some((&(node, timer), &at)) = self.timers.iter().min_by_key(|(_, at)| **at)
             && at <= end
@@ -242,12 +242,12 @@ impl Lab {
 
     /// The number of messages in flight between brokers.
     pub(super) fn under_way(&self) -> usize {
-        self.mail.len()
+        self.in_flight.len()
     }
 
     /// Removes the in-flight message at `index` from the network.
     pub(super) fn pick_up(&mut self, index: usize) -> Option<Envelope> {
-        self.mail.remove(index)
+        self.in_flight.remove(index)
     }
 
     /// The time until this timer expires.
@@ -308,7 +308,7 @@ impl Lab {
     fn post(&mut self, envelope: Envelope) {
         let (from, to) = (envelope.from, envelope.to);
         if self.brokers.contains_key(&to) {
-            self.mail.push_back(envelope);
+            self.in_flight.push_back(envelope);
         } else if self.dead.contains_key(&to) {
             self.disconnect(from, to);
         } else {
@@ -462,7 +462,7 @@ impl Lab {
         requests
     }
 
-    /// The recipients of the AlterPartition requests since the last call to [`Lab::proposals`].
+    /// The recipients of the AlterPartition requests since the last call to [`Harness::proposals`].
     pub(super) fn asked_controllers(&self) -> Vec<NodeId> {
         let asks = |envelope: &&Envelope| matches!(envelope.message, Message::AlterPartitionRequest(_));
         self.outside.iter().filter(asks).map(|envelope| envelope.to).collect()

@@ -18,22 +18,22 @@ pub(super) fn settings(pairs: &[(&str, &str)]) -> Settings {
 }
 
 /// Two in-sync replicas with these settings that check for expired segments every second.
-fn lab(pairs: &[(&str, &str)]) -> Lab {
+fn harness(pairs: &[(&str, &str)]) -> Harness {
     let mut settings = settings(pairs);
     settings.log_retention_check_interval.0 = 1000;
-    Lab::with(settings, &[1, 2], &[1, 2], &[1, 2])
+    Harness::with(settings, &[1, 2], &[1, 2], &[1, 2])
 }
 
 /// The base offsets of a replica's segments.
-pub(super) fn bases(lab: &Lab, broker: kraftscope_core::id::NodeId) -> Vec<u64> {
-    let segments = lab.disk(broker).segments.as_deref();
+pub(super) fn bases(harness: &Harness, broker: kraftscope_core::id::NodeId) -> Vec<u64> {
+    let segments = harness.disk(broker).segments.as_deref();
     segments.map(|segments| segments.list().iter().map(|one| one.base.0).collect()).unwrap_or_default()
 }
 
-fn produce(lab: &mut Lab, batches: &[u32]) {
+fn produce(harness: &mut Harness, batches: &[u32]) {
     for &count in batches {
-        lab.produce(B1, Acks::One, count);
-        lab.settle();
+        harness.produce(B1, Acks::One, count);
+        harness.settle();
     }
 }
 
@@ -41,148 +41,148 @@ fn produce(lab: &mut Lab, batches: &[u32]) {
 /// a fetch.
 #[test]
 fn each_replica_rolls_segments_independently() {
-    let mut lab = lab(&[("log.segment.bytes", "6")]);
-    produce(&mut lab, &[3]);
-    lab.advance(Span::secs(1));
-    lab.crash(B2, Loss::Nothing);
-    produce(&mut lab, &[2, 3]);
-    lab.restart(B2);
-    lab.advance(Span::secs(3));
-    assert_eq!((lab.leo(B1), lab.leo(B2)), (8, 8));
-    assert_eq!((bases(&lab, B1), bases(&lab, B2)), (vec![0, 5], vec![0, 3]));
-    lab.assert_note(B1, Note::SegmentRolled { partition: TP, base: Offset(5), records: 5, full: true });
+    let mut harness = harness(&[("log.segment.bytes", "6")]);
+    produce(&mut harness, &[3]);
+    harness.advance(Span::secs(1));
+    harness.crash(B2, Loss::Nothing);
+    produce(&mut harness, &[2, 3]);
+    harness.restart(B2);
+    harness.advance(Span::secs(3));
+    assert_eq!((harness.leo(B1), harness.leo(B2)), (8, 8));
+    assert_eq!((bases(&harness, B1), bases(&harness, B2)), (vec![0, 5], vec![0, 3]));
+    harness.assert_note(B1, Note::SegmentRolled { partition: TP, base: Offset(5), records: 5, full: true });
 }
 
 /// Source: LogSegment.shouldRoll: a segment's age is measured from its first record and checked only on append.
 #[test]
 fn a_segment_that_is_old_enough_is_rolled_with_the_next_record() {
-    let mut lab = lab(&[("log.roll.ms", "5000")]);
-    produce(&mut lab, &[1]);
-    lab.advance(Span::secs(9));
-    assert_eq!(bases(&lab, B1), [0]);
-    produce(&mut lab, &[1]);
-    assert_eq!(bases(&lab, B1), [0, 1]);
+    let mut harness = harness(&[("log.roll.ms", "5000")]);
+    produce(&mut harness, &[1]);
+    harness.advance(Span::secs(9));
+    assert_eq!(bases(&harness, B1), [0]);
+    produce(&mut harness, &[1]);
+    assert_eq!(bases(&harness, B1), [0, 1]);
 }
 
 /// Source: UnifiedLog.roll, which flushes everything before the new segment.
 #[test]
 fn a_power_loss_affects_only_the_active_segment() {
-    let mut lab = lab(&[("log.segment.bytes", "2")]);
-    produce(&mut lab, &[2, 2, 1]);
-    assert_eq!(lab.crash(B1, Loss::Unflushed), 1);
-    assert_eq!((lab.leo(B1), bases(&lab, B1)), (4, vec![0, 2, 4]));
+    let mut harness = harness(&[("log.segment.bytes", "2")]);
+    produce(&mut harness, &[2, 2, 1]);
+    assert_eq!(harness.crash(B1, Loss::Unflushed), 1);
+    assert_eq!((harness.leo(B1), bases(&harness, B1)), (4, vec![0, 2, 4]));
 }
 
 /// Source: UnifiedLogTest.shouldDeleteTimeBasedSegmentsReadyToBeDeleted; deleteRetentionMsBreachedSegments.
 #[test]
 fn a_segment_is_deleted_when_its_latest_record_expires() {
-    let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.ms", "10000")]);
-    produce(&mut lab, &[1]);
-    lab.advance(Span::secs(5));
-    produce(&mut lab, &[1, 1]);
-    lab.advance(Span::secs(9));
-    assert_eq!(lab.start_of(B1), 0, "record 0 is 14 s old, but the other record in its segment is newer");
-    lab.advance(Span::secs(3));
+    let mut harness = harness(&[("log.segment.bytes", "2"), ("log.retention.ms", "10000")]);
+    produce(&mut harness, &[1]);
+    harness.advance(Span::secs(5));
+    produce(&mut harness, &[1, 1]);
+    harness.advance(Span::secs(9));
+    assert_eq!(harness.start_of(B1), 0, "record 0 is 14 s old, but the other record in its segment is newer");
+    harness.advance(Span::secs(3));
     let retention = Span::secs(10);
     let (from, to) = (Offset(0), Offset(3));
-    lab.assert_note(B1, Note::SegmentsExpired { partition: TP, from, to, segments: 2, retention });
-    assert_eq!((lab.start_of(B1), lab.start_of(B2)), (3, 3));
+    harness.assert_note(B1, Note::SegmentsExpired { partition: TP, from, to, segments: 2, retention });
+    assert_eq!((harness.start_of(B1), harness.start_of(B2)), (3, 3));
 }
 
 /// Source: UnifiedLog.deleteSegments: if every segment would be deleted, a new one is created first.
 #[test]
 fn the_active_segment_is_deleted_when_all_its_records_have_expired() {
-    let mut lab = lab(&[("log.retention.ms", "5000")]);
-    produce(&mut lab, &[2, 2]);
-    lab.advance(Span::secs(8));
-    assert_eq!((lab.start_of(B1), lab.leo(B1), bases(&lab, B1)), (4, 4, vec![4]));
-    produce(&mut lab, &[1]);
-    lab.advance(Span::secs(1));
-    assert_eq!((lab.start_of(B1), lab.leo(B1), lab.hw(B1)), (4, 5, 5));
+    let mut harness = harness(&[("log.retention.ms", "5000")]);
+    produce(&mut harness, &[2, 2]);
+    harness.advance(Span::secs(8));
+    assert_eq!((harness.start_of(B1), harness.leo(B1), bases(&harness, B1)), (4, 4, vec![4]));
+    produce(&mut harness, &[1]);
+    harness.advance(Span::secs(1));
+    assert_eq!((harness.start_of(B1), harness.leo(B1), harness.hw(B1)), (4, 5, 5));
 }
 
 /// Source: UnifiedLogTest.shouldDeleteSizeBasedSegments, shouldNotDeleteSizeBasedSegmentsWhenUnderRetentionSize.
 #[test]
 fn the_oldest_segments_are_deleted_while_the_rest_reach_the_size_limit() {
-    let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.bytes", "3")]);
-    produce(&mut lab, &[2, 2]);
-    lab.advance(Span::secs(6));
-    assert_eq!(lab.start_of(B1), 0, "deleting the first segment would leave only 2 records");
-    produce(&mut lab, &[1]);
-    lab.advance(Span::secs(2));
+    let mut harness = harness(&[("log.segment.bytes", "2"), ("log.retention.bytes", "3")]);
+    produce(&mut harness, &[2, 2]);
+    harness.advance(Span::secs(6));
+    assert_eq!(harness.start_of(B1), 0, "deleting the first segment would leave only 2 records");
+    produce(&mut harness, &[1]);
+    harness.advance(Span::secs(2));
     let (from, to) = (Offset(0), Offset(2));
-    lab.assert_note(B1, Note::SegmentsOverSize { partition: TP, from, to, segments: 1, retention: 3 });
-    assert_eq!((lab.start_of(B1), lab.start_of(B2)), (2, 2));
+    harness.assert_note(B1, Note::SegmentsOverSize { partition: TP, from, to, segments: 1, retention: 3 });
+    assert_eq!((harness.start_of(B1), harness.start_of(B2)), (2, 2));
 }
 
 /// Source: UnifiedLog.deletableSegments: a segment that extends beyond the high watermark is kept.
 #[test]
 fn nothing_beyond_the_high_watermark_is_deleted() {
-    let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.ms", "3000")]);
-    produce(&mut lab, &[2, 1]);
-    lab.advance(Span::secs(1));
-    lab.crash(B2, Loss::Nothing);
-    produce(&mut lab, &[1, 2]);
-    lab.advance(Span::secs(9));
-    assert_eq!((lab.hw(B1), lab.start_of(B1), lab.leo(B1)), (3, 2, 6));
+    let mut harness = harness(&[("log.segment.bytes", "2"), ("log.retention.ms", "3000")]);
+    produce(&mut harness, &[2, 1]);
+    harness.advance(Span::secs(1));
+    harness.crash(B2, Loss::Nothing);
+    produce(&mut harness, &[1, 2]);
+    harness.advance(Span::secs(9));
+    assert_eq!((harness.hw(B1), harness.start_of(B1), harness.leo(B1)), (3, 2, 6));
 }
 
 /// Source: UnifiedLog.maybeIncrementLogStartOffset with LeaderOffsetIncremented; ReplicaFetcherThread.processPartitionData.
 #[test]
 fn a_follower_learns_the_leaders_log_start_offset() {
-    let mut lab = lab(&[("log.segment.bytes", "2"), ("log.retention.ms", "6000")]);
-    produce(&mut lab, &[2, 2, 1]);
-    lab.advance(Span::secs(4));
+    let mut harness = harness(&[("log.segment.bytes", "2"), ("log.retention.ms", "6000")]);
+    produce(&mut harness, &[2, 2, 1]);
+    harness.advance(Span::secs(4));
     // The follower's segments are newer, so its own retention would keep them longer.
-    lab.crash(B2, Loss::Nothing);
-    lab.restart(B2);
-    let replica = lab.brokers.get_mut(&B2).unwrap().disk.replicas.get_mut(&TP).unwrap();
-    let now = lab.now;
+    harness.crash(B2, Loss::Nothing);
+    harness.restart(B2);
+    let replica = harness.brokers.get_mut(&B2).unwrap().disk.replicas.get_mut(&TP).unwrap();
+    let now = harness.now;
     replica.segments = kraftscope_core::rare::Rare(None);
     replica.truncate_to(Offset(0));
-    lab.advance(Span::secs(4));
-    assert_eq!(lab.start_of(B1), 5);
-    assert_eq!(lab.start_of(B2), 5);
-    assert!(lab.now.since(now) < Span::secs(6));
+    harness.advance(Span::secs(4));
+    assert_eq!(harness.start_of(B1), 5);
+    assert_eq!(harness.start_of(B2), 5);
+    assert!(harness.now.since(now) < Span::secs(6));
 }
 
 /// Source: LogConfig, UnifiedLog.updateConfig: a topic override applies as soon as the broker learns of it.
 #[test]
 fn a_topic_keeps_its_records_for_its_own_retention_time() {
-    let mut lab = lab(&[("log.retention.ms", "3000")]);
-    let topic = lab.image.topics.get_mut(&TopicId(0)).unwrap();
+    let mut harness = harness(&[("log.retention.ms", "3000")]);
+    let topic = harness.image.topics.get_mut(&TopicId(0)).unwrap();
     topic.configure(TopicConfig::RetentionMs, 3_600_000);
-    lab.publish();
-    produce(&mut lab, &[3]);
-    lab.advance(Span::secs(20));
-    assert_eq!(lab.start_of(B1), 0);
-    lab.image.topics.get_mut(&TopicId(0)).unwrap().configure(TopicConfig::RetentionMs, 3000);
-    lab.publish();
-    lab.advance(Span::secs(2));
-    assert_eq!(lab.start_of(B1), 3);
+    harness.publish();
+    produce(&mut harness, &[3]);
+    harness.advance(Span::secs(20));
+    assert_eq!(harness.start_of(B1), 0);
+    harness.image.topics.get_mut(&TopicId(0)).unwrap().configure(TopicConfig::RetentionMs, 3000);
+    harness.publish();
+    harness.advance(Span::secs(2));
+    assert_eq!(harness.start_of(B1), 3);
 }
 
 /// Source: LogManager.startup: retention is not checked while nothing can expire; a topic override is enough to start
 /// the checks.
 #[test]
 fn retention_checks_start_only_when_a_setting_requires_them() {
-    let mut lab = lab(&[]);
-    produce(&mut lab, &[3]);
-    lab.advance(Span::secs(20));
-    assert_eq!((lab.timer(B1, Timer::LogRetention), bases(&lab, B1)), (None, vec![]));
-    lab.image.topics.get_mut(&TopicId(0)).unwrap().configure(TopicConfig::RetentionMs, 3000);
-    lab.publish();
-    lab.advance(Span::secs(11));
-    assert_eq!((lab.start_of(B1), lab.start_of(B2)), (3, 3));
+    let mut harness = harness(&[]);
+    produce(&mut harness, &[3]);
+    harness.advance(Span::secs(20));
+    assert_eq!((harness.timer(B1, Timer::LogRetention), bases(&harness, B1)), (None, vec![]));
+    harness.image.topics.get_mut(&TopicId(0)).unwrap().configure(TopicConfig::RetentionMs, 3000);
+    harness.publish();
+    harness.advance(Span::secs(11));
+    assert_eq!((harness.start_of(B1), harness.start_of(B2)), (3, 3));
 }
 
 /// Source: Partition.readRecords: OFFSET_OUT_OF_RANGE; the consumer's reaction depends on auto.offset.reset.
 #[test]
 fn a_fetch_of_deleted_records_gets_an_error() {
-    let mut lab = lab(&[("log.retention.ms", "3000")]);
-    produce(&mut lab, &[3]);
-    lab.advance(Span::secs(9));
-    let asked = lab.ask(TP, 1, None);
-    lab.fetch_from(Fetcher::Consumer, CONSUMER, B1, vec![asked]);
-    assert_eq!(lab.answers(), [Answer::Error(ErrorCode::OffsetOutOfRange)]);
+    let mut harness = harness(&[("log.retention.ms", "3000")]);
+    produce(&mut harness, &[3]);
+    harness.advance(Span::secs(9));
+    let asked = harness.ask(TP, 1, None);
+    harness.fetch_from(Fetcher::Consumer, CONSUMER, B1, vec![asked]);
+    assert_eq!(harness.answers(), [Answer::Error(ErrorCode::OffsetOutOfRange)]);
 }

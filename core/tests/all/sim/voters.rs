@@ -140,13 +140,13 @@ fn others_are_whole(sim: &Sim, id: NodeId) -> bool {
 
 /// A random administrator action or fault. A voter's disk is replaced only while every other voter still has its own,
 /// so that a majority survives.
-fn deed(sim: &Sim, dice: &mut Rng, leaders_leave: bool) -> Option<Action> {
+fn deed(sim: &Sim, rng: &mut Rng, leaders_leave: bool) -> Option<Action> {
     let all = controllers(sim);
-    let id = all[dice.below(all.len() as u32) as usize];
+    let id = all[rng.below(all.len() as u32) as usize];
     let leader = sim.world().active_controller();
     let health = sim.world().health(id);
     let call = |command| leader.map(|leader| Action::Call(leader, command));
-    match dice.below(8) {
+    match rng.below(8) {
         0 | 1 => call(Command::AddVoter(ReplicaKey { id, ..ReplicaKey::default() })),
         2 if leaders_leave || (Some(id) != leader && others_are_whole(sim, id)) => {
             call(Command::RemoveVoter(id))
@@ -178,9 +178,9 @@ fn apart(sim: &Sim) -> Option<String> {
 
 /// Runs a minute of random actions.
 fn storm(seed: u64, leaders_leave: bool) -> Watched {
-    let (mut cluster, mut dice) = (cluster(seed), Rng::new(seed));
+    let (mut cluster, mut rng) = (cluster(seed), Rng::new(seed));
     let pauses = Span::millis(100)..=Span::millis(1600);
-    cluster.run_with(Span::secs(60), pauses, &mut dice, |sim, dice| deed(sim, dice, leaders_leave));
+    cluster.run_with(Span::secs(60), pauses, &mut rng, |sim, rng| deed(sim, rng, leaders_leave));
     cluster
 }
 

@@ -20,7 +20,7 @@ const LIST: ZkRequest = ZkRequest::GetChildren(Path::BrokerIds, true);
 const EXISTS: ZkRequest = ZkRequest::Exists(Path::ControllerEpoch, true);
 
 /// A client and mock ensemble members controlled by the test.
-struct Desk {
+struct Harness {
     client: ZooKeeperClient,
     now: Time,
     out: Out,
@@ -31,15 +31,15 @@ struct Desk {
     notes: Vec<Note>,
 }
 
-impl Desk {
+impl Harness {
     /// A client that has just requested a session from one of three members.
-    fn new() -> Desk {
-        Desk::with(Settings::default())
+    fn new() -> Harness {
+        Harness::with(Settings::default())
     }
 
-    fn with(settings: Settings) -> Desk {
+    fn with(settings: Settings) -> Harness {
         let members: NodeList = (1..=3).map(NodeId::zookeeper).collect();
-        let mut desk = Desk {
+        let mut harness = Harness {
             client: ZooKeeperClient::new(members, Arc::new(settings)),
             now: Time::ZERO,
             out: Out::new(1),
@@ -48,17 +48,17 @@ impl Desk {
             timers: BTreeMap::new(),
             notes: Vec::new(),
         };
-        desk.client.boot(desk.now, &mut desk.out);
-        desk
+        harness.client.boot(harness.now, &mut harness.out);
+        harness
     }
 
     /// Like `new`, with the session established.
-    fn connected() -> Desk {
-        let mut desk = Desk::new();
-        desk.sent();
-        desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
-        desk.events.clear();
-        desk
+    fn connected() -> Harness {
+        let mut harness = Harness::new();
+        harness.sent();
+        harness.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
+        harness.events.clear();
+        harness
     }
 
     /// The messages that the client has sent since the last call.
@@ -162,211 +162,211 @@ fn children() -> Result<ZkReply, ZooKeeperError> {
 /// Source: `ClientCnxn.SendThread.primeConnection`, `onConnected`.
 #[test]
 fn a_client_without_a_session_requests_one_before_sending_anything_else() {
-    let mut desk = Desk::new();
-    desk.ask(Caller::Broker, 1, &[GET]);
-    assert_eq!(desk.sent(), [connect(SessionId(0), 0)]);
-    desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
-    assert_eq!(desk.events(), [ClientEvent::Connected { session: SESSION, is_new: true }]);
-    assert_eq!(desk.sent(), [requests(&[GET])]);
+    let mut harness = Harness::new();
+    harness.ask(Caller::Broker, 1, &[GET]);
+    assert_eq!(harness.sent(), [connect(SessionId(0), 0)]);
+    harness.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
+    assert_eq!(harness.events(), [ClientEvent::Connected { session: SESSION, is_new: true }]);
+    assert_eq!(harness.sent(), [requests(&[GET])]);
 }
 
 /// Source: `ClientCnxn.SendThread.run`: readTimeout is two thirds of the timeout, a ping is due after half of that.
 #[test]
 fn an_idle_client_pings_after_a_third_of_the_timeout() {
-    let mut desk = Desk::connected();
-    assert!(desk.wait(Span::millis(5_999)).is_empty());
-    assert_eq!(desk.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
-    desk.say(ZooKeeperMessage::Pong);
-    assert_eq!(desk.wait(Span::secs(6)), [ZooKeeperMessage::Ping(SESSION)]);
+    let mut harness = Harness::connected();
+    assert!(harness.wait(Span::millis(5_999)).is_empty());
+    assert_eq!(harness.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
+    harness.say(ZooKeeperMessage::Pong);
+    assert_eq!(harness.wait(Span::secs(6)), [ZooKeeperMessage::Ping(SESSION)]);
 }
 
 /// Source: `ClientCnxn.SendThread.run`: `getIdleSend` is measured from the last message of any kind.
 #[test]
 fn a_request_counts_as_a_ping() {
-    let mut desk = Desk::connected();
-    desk.wait(Span::secs(4));
-    desk.ask(Caller::Broker, 1, &[GET]);
-    assert_eq!(desk.sent(), [requests(&[GET])]);
-    desk.answer(vec![data()], 1);
-    assert!(desk.wait(Span::millis(5_999)).is_empty());
-    assert_eq!(desk.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
+    let mut harness = Harness::connected();
+    harness.wait(Span::secs(4));
+    harness.ask(Caller::Broker, 1, &[GET]);
+    assert_eq!(harness.sent(), [requests(&[GET])]);
+    harness.answer(vec![data()], 1);
+    assert!(harness.wait(Span::millis(5_999)).is_empty());
+    assert_eq!(harness.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
 }
 
 /// Source: `ClientCnxn.SendThread.run`, `readTimeout`; `StaticHostProvider.next`.
 #[test]
 fn a_client_switches_servers_after_two_thirds_of_the_timeout_without_a_response() {
-    let mut desk = Desk::connected();
-    let silent = desk.member.0;
-    assert_eq!(desk.wait(Span::millis(11_999)), [ZooKeeperMessage::Ping(SESSION)]);
-    assert!(desk.events().is_empty());
-    let sent = desk.wait(Span::secs(2));
+    let mut harness = Harness::connected();
+    let silent = harness.member.0;
+    assert_eq!(harness.wait(Span::millis(11_999)), [ZooKeeperMessage::Ping(SESSION)]);
+    assert!(harness.events().is_empty());
+    let sent = harness.wait(Span::secs(2));
     assert_eq!(sent, [ZooKeeperMessage::Closed, connect(SESSION, 0)]);
-    assert_eq!(desk.events(), [ClientEvent::Disconnected]);
-    assert_eq!(desk.notes, [Note::MemberSilent { member: silent }]);
-    assert_ne!(desk.member.0, silent);
+    assert_eq!(harness.events(), [ClientEvent::Disconnected]);
+    assert_eq!(harness.notes, [Note::MemberSilent { member: silent }]);
+    assert_ne!(harness.member.0, silent);
 }
 
 /// Source: `ClientCnxn`, `connectTimeout`: the session's timeout divided by the number of members.
 #[test]
 fn each_server_gets_an_equal_share_of_the_timeout_to_accept_the_session() {
-    let mut desk = Desk::new();
-    desk.sent();
-    let first = desk.member.0;
-    assert!(desk.wait(Span::millis(5_999)).is_empty());
-    desk.wait(Span::millis(1));
-    assert_ne!(desk.member.0, first);
+    let mut harness = Harness::new();
+    harness.sent();
+    let first = harness.member.0;
+    assert!(harness.wait(Span::millis(5_999)).is_empty());
+    harness.wait(Span::millis(1));
+    assert_ne!(harness.member.0, first);
 }
 
 /// Source: `ClientCnxn.SendThread.startConnect`, `StaticHostProvider.next(1000)`: the client waits up to a second, plus
 /// another second once it has tried every member.
 #[test]
 fn a_client_tries_all_servers_before_backing_off() {
-    let mut desk = Desk::new();
-    desk.sent();
-    let mut tried = vec![desk.member.0];
-    desk.wait(Span::secs(6));
-    tried.push(desk.member.0);
-    desk.wait(Span::secs(6));
-    tried.push(desk.member.0);
+    let mut harness = Harness::new();
+    harness.sent();
+    let mut tried = vec![harness.member.0];
+    harness.wait(Span::secs(6));
+    tried.push(harness.member.0);
+    harness.wait(Span::secs(6));
+    tried.push(harness.member.0);
     tried.sort_unstable();
     assert_eq!(tried, [1, 2, 3].map(NodeId::zookeeper));
-    assert_eq!(desk.wait(Span::millis(6_999)), [ZooKeeperMessage::Closed]);
-    assert_eq!(desk.wait(Span::millis(1)), [connect(SessionId(0), 0)]);
+    assert_eq!(harness.wait(Span::millis(6_999)), [ZooKeeperMessage::Closed]);
+    assert_eq!(harness.wait(Span::millis(1)), [connect(SessionId(0), 0)]);
 }
 
 /// Source: `ZKWatchManager`, `SetWatches`: sent before any request, with the last transaction seen in a response.
 #[test]
 fn a_client_that_reconnects_sets_its_watches_again_first() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Broker, 1, &[GET, LIST, EXISTS]);
-    desk.answer(vec![data(), children(), none()], 17);
-    desk.sent();
-    desk.ask(Caller::Broker, 2, &[GET]);
-    desk.sent();
-    assert_eq!(desk.reconnect(), [connect(SESSION, 17)]);
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Broker, 1, &[GET, LIST, EXISTS]);
+    harness.answer(vec![data(), children(), none()], 17);
+    harness.sent();
+    harness.ask(Caller::Broker, 2, &[GET]);
+    harness.sent();
+    assert_eq!(harness.reconnect(), [connect(SESSION, 17)]);
     let watches = vec![
         (Path::Controller, WatchKind::Data),
         (Path::ControllerEpoch, WatchKind::Exists),
         (Path::BrokerIds, WatchKind::Children),
     ];
-    assert_eq!(desk.sent(), [ZooKeeperMessage::SetWatches(watches, Zxid(17)), requests(&[GET])]);
+    assert_eq!(harness.sent(), [ZooKeeperMessage::SetWatches(watches, Zxid(17)), requests(&[GET])]);
 }
 
 /// Source: `DataWatchRegistration.shouldAddWatch`, `ZKWatchManager.materialize`.
 #[test]
 fn a_watch_that_has_fired_or_was_never_set_is_not_set_again() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Broker, 1, &[GET, LIST]);
-    desk.answer(vec![none(), children()], 17);
-    desk.say(ZooKeeperMessage::WatchEvent(Path::BrokerIds, EventType::NodeChildrenChanged));
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Broker, 1, &[GET, LIST]);
+    harness.answer(vec![none(), children()], 17);
+    harness.say(ZooKeeperMessage::WatchEvent(Path::BrokerIds, EventType::NodeChildrenChanged));
     let fired = ClientEvent::Watch(Path::BrokerIds, EventType::NodeChildrenChanged);
-    assert_eq!(desk.events().last(), Some(&fired));
-    desk.sent();
-    desk.reconnect();
-    assert!(desk.sent().is_empty());
+    assert_eq!(harness.events().last(), Some(&fired));
+    harness.sent();
+    harness.reconnect();
+    assert!(harness.sent().is_empty());
 }
 
 /// Source: `KafkaZkClient.retryRequestsUntilConnected`: requests that fail with CONNECTIONLOSS are retried.
 #[test]
 fn unanswered_requests_are_resent_after_a_disconnect() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Broker, 1, &[GET, LIST]);
-    desk.ask(Caller::Controller, 2, &[EXISTS]);
-    assert_eq!(desk.sent(), [requests(&[GET, LIST]), requests(&[EXISTS])]);
-    desk.answer(vec![data()], 3);
-    desk.reconnect();
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Broker, 1, &[GET, LIST]);
+    harness.ask(Caller::Controller, 2, &[EXISTS]);
+    assert_eq!(harness.sent(), [requests(&[GET, LIST]), requests(&[EXISTS])]);
+    harness.answer(vec![data()], 3);
+    harness.reconnect();
     assert_eq!(
-        desk.events(),
+        harness.events(),
         [ClientEvent::Disconnected, ClientEvent::Connected { session: SESSION, is_new: false }]
     );
     let watch = vec![(Path::Controller, WatchKind::Data)];
-    let again = desk.sent();
+    let again = harness.sent();
     assert_eq!(again[0], ZooKeeperMessage::SetWatches(watch, Zxid(3)));
     let ZooKeeperMessage::Requests(_, asked) = &again[1] else { panic!("{again:?}") };
     assert_eq!(asked.len(), 2);
-    assert_eq!(desk.client.waiting(), 2);
+    assert_eq!(harness.client.waiting(), 2);
 }
 
 /// Source: `ZooKeeperClient.handleRequests`: the responses to a batch are returned together.
 #[test]
 fn the_responses_to_a_batch_arrive_together_and_in_order_per_caller() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Broker, 1, &[GET, LIST]);
-    desk.ask(Caller::Broker, 2, &[EXISTS]);
-    desk.answer(vec![data()], 3);
-    assert!(desk.events().is_empty());
-    desk.answer(vec![children(), none()], 3);
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Broker, 1, &[GET, LIST]);
+    harness.ask(Caller::Broker, 2, &[EXISTS]);
+    harness.answer(vec![data()], 3);
+    assert!(harness.events().is_empty());
+    harness.answer(vec![children(), none()], 3);
     let first = ClientEvent::Answer(Caller::Broker, 1, vec![data(), children()]);
-    assert_eq!(desk.events(), [first, ClientEvent::Answer(Caller::Broker, 2, vec![none()])]);
+    assert_eq!(harness.events(), [first, ClientEvent::Answer(Caller::Broker, 2, vec![none()])]);
 }
 
 /// Source: `ZooKeeperClient`, `maxInFlightRequests`; KAFKA-5642: 1 before 1.1.
 #[test]
 fn in_flight_requests_are_limited_by_the_setting() {
-    let mut desk = Desk::with(Settings { zookeeper_max_in_flight_requests: 2, ..Settings::default() });
-    desk.sent();
-    desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
-    desk.ask(Caller::Broker, 1, &[GET, LIST, EXISTS]);
-    assert_eq!(desk.sent(), [requests(&[GET, LIST])]);
-    desk.answer(vec![data()], 3);
-    assert_eq!(desk.sent(), [requests(&[EXISTS])]);
+    let mut harness = Harness::with(Settings { zookeeper_max_in_flight_requests: 2, ..Settings::default() });
+    harness.sent();
+    harness.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: TIMEOUT });
+    harness.ask(Caller::Broker, 1, &[GET, LIST, EXISTS]);
+    assert_eq!(harness.sent(), [requests(&[GET, LIST])]);
+    harness.answer(vec![data()], 3);
+    assert_eq!(harness.sent(), [requests(&[EXISTS])]);
 }
 
 /// Source: `ZooKeeperClient.ZooKeeperClientWatcher`, `reinitialize`: Expired is delivered first, then pending requests
 /// fail with SESSIONEXPIRED, and then a new session is requested immediately.
 #[test]
 fn an_expired_session_is_replaced_and_its_requests_are_not_resent() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Controller, 1, &[GET]);
-    desk.answer(vec![data()], 3);
-    desk.ask(Caller::Controller, 2, &[LIST]);
-    desk.events();
-    desk.disconnect();
-    desk.wait(Span::secs(1));
-    desk.say(ZooKeeperMessage::ConnectResponse { session: SessionId(0), timeout: Span::ZERO });
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Controller, 1, &[GET]);
+    harness.answer(vec![data()], 3);
+    harness.ask(Caller::Controller, 2, &[LIST]);
+    harness.events();
+    harness.disconnect();
+    harness.wait(Span::secs(1));
+    harness.say(ZooKeeperMessage::ConnectResponse { session: SessionId(0), timeout: Span::ZERO });
     let failed = ClientEvent::Answer(Caller::Controller, 2, vec![Err(ZooKeeperError::SessionExpired)]);
-    assert_eq!(desk.events(), [ClientEvent::Disconnected, ClientEvent::Expired, failed]);
-    assert_eq!(desk.client.session(), None);
-    assert_eq!(desk.sent(), [ZooKeeperMessage::Closed, connect(SessionId(0), 0)]);
-    desk.say(ZooKeeperMessage::ConnectResponse { session: SessionId(43), timeout: TIMEOUT });
-    assert_eq!(desk.events(), [ClientEvent::Connected { session: SessionId(43), is_new: true }]);
-    assert!(desk.sent().is_empty());
-    assert_eq!(desk.notes, [Note::SessionExpiryLearned { session: SESSION }]);
+    assert_eq!(harness.events(), [ClientEvent::Disconnected, ClientEvent::Expired, failed]);
+    assert_eq!(harness.client.session(), None);
+    assert_eq!(harness.sent(), [ZooKeeperMessage::Closed, connect(SessionId(0), 0)]);
+    harness.say(ZooKeeperMessage::ConnectResponse { session: SessionId(43), timeout: TIMEOUT });
+    assert_eq!(harness.events(), [ClientEvent::Connected { session: SessionId(43), is_new: true }]);
+    assert!(harness.sent().is_empty());
+    assert_eq!(harness.notes, [Note::SessionExpiryLearned { session: SESSION }]);
 }
 
 /// Source: `ClientCnxn.onConnected`: the negotiated timeout applies, not the requested one.
 #[test]
 fn a_client_pings_according_to_the_negotiated_timeout() {
-    let mut desk = Desk::new();
-    desk.sent();
-    desk.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: Span::secs(6) });
-    assert!(desk.wait(Span::millis(1_999)).is_empty());
-    assert_eq!(desk.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
+    let mut harness = Harness::new();
+    harness.sent();
+    harness.say(ZooKeeperMessage::ConnectResponse { session: SESSION, timeout: Span::secs(6) });
+    assert!(harness.wait(Span::millis(1_999)).is_empty());
+    assert_eq!(harness.wait(Span::millis(1)), [ZooKeeperMessage::Ping(SESSION)]);
 }
 
 /// Source: `ZooKeeper.close`: the session ends immediately, and pending requests get no response.
 #[test]
 fn a_client_that_closes_its_session_does_not_open_another() {
-    let mut desk = Desk::connected();
-    assert!(desk.client.close(desk.now, &mut desk.out).is_empty());
-    assert_eq!(desk.sent(), [ZooKeeperMessage::CloseSession(SESSION)]);
-    desk.say(ZooKeeperMessage::SessionClosed);
-    assert_eq!(desk.events(), [ClientEvent::Closed]);
-    assert!(desk.wait(Span::secs(60)).is_empty());
+    let mut harness = Harness::connected();
+    assert!(harness.client.close(harness.now, &mut harness.out).is_empty());
+    assert_eq!(harness.sent(), [ZooKeeperMessage::CloseSession(SESSION)]);
+    harness.say(ZooKeeperMessage::SessionClosed);
+    assert_eq!(harness.events(), [ClientEvent::Closed]);
+    assert!(harness.wait(Span::secs(60)).is_empty());
 }
 
 /// Source: TCP: messages from an earlier connection never arrive on the next one.
 #[test]
 fn a_response_from_an_earlier_connection_is_ignored() {
-    let mut desk = Desk::connected();
-    desk.ask(Caller::Broker, 1, &[GET]);
-    let earlier = desk.member.clone();
-    desk.reconnect();
-    desk.events();
-    let now = std::mem::replace(&mut desk.member, earlier);
-    desk.answer(vec![data()], 3);
-    assert!(desk.events().is_empty());
-    desk.member = now;
-    desk.answer(vec![none()], 3);
-    assert_eq!(desk.events(), [ClientEvent::Answer(Caller::Broker, 1, vec![none()])]);
+    let mut harness = Harness::connected();
+    harness.ask(Caller::Broker, 1, &[GET]);
+    let earlier = harness.member.clone();
+    harness.reconnect();
+    harness.events();
+    let now = std::mem::replace(&mut harness.member, earlier);
+    harness.answer(vec![data()], 3);
+    assert!(harness.events().is_empty());
+    harness.member = now;
+    harness.answer(vec![none()], 3);
+    assert_eq!(harness.events(), [ClientEvent::Answer(Caller::Broker, 1, vec![none()])]);
 }

@@ -44,20 +44,20 @@ fn delete(path: Path, version: Option<u32>) -> Op {
 
 /// A tree and the changes made by its transactions.
 #[derive(Default)]
-struct Desk {
+struct Harness {
     tree: Tree,
     changes: Vec<Change>,
 }
 
-impl Desk {
+impl Harness {
     /// A tree to which session 1 has applied these operations as transactions 1, 2, and so on.
-    fn with(ops: &[Op]) -> Desk {
-        let mut desk = Desk::default();
+    fn with(ops: &[Op]) -> Harness {
+        let mut harness = Harness::default();
         for (zxid, op) in (1..).zip(ops) {
-            desk.write(zxid, S1, std::slice::from_ref(op)).unwrap();
+            harness.write(zxid, S1, std::slice::from_ref(op)).unwrap();
         }
-        desk.changes.clear();
-        desk
+        harness.changes.clear();
+        harness
     }
 
     fn write(&mut self, zxid: u64, session: SessionId, ops: &[Op]) -> WriteResult {
@@ -89,101 +89,101 @@ impl Desk {
 /// Source: `DataTree.createNode`, `StatPersisted`.
 #[test]
 fn a_new_znode_has_version_0_and_the_transaction_that_created_it() {
-    let mut desk = Desk::default();
-    desk.write(7, S1, &[ephemeral(broker(1))]).unwrap();
+    let mut harness = Harness::default();
+    harness.write(7, S1, &[ephemeral(broker(1))]).unwrap();
     let expected =
         Stat { czxid: Zxid(7), mzxid: Zxid(7), pzxid: Zxid(7), ephemeral_owner: S1, ..Stat::default() };
-    assert_eq!(desk.stat(broker(1)), expected);
+    assert_eq!(harness.stat(broker(1)), expected);
 }
 
 /// Source: `PrepRequestProcessor.pRequest2TxnCreate`: NODEEXISTS, and NONODE without a parent.
 #[test]
 fn a_znode_is_created_once_and_only_below_its_parent() {
-    let mut desk = Desk::with(&[create(Path::ControllerEpoch)]);
-    assert_eq!(desk.refusal(create(Path::ControllerEpoch)), ZooKeeperError::NodeExists);
-    assert_eq!(desk.refusal(create(STATE)), ZooKeeperError::NoNode);
-    desk.write(10, S1, &[topic(), create(STATE)]).unwrap();
-    assert_eq!(desk.children(TOPIC), [STATE]);
+    let mut harness = Harness::with(&[create(Path::ControllerEpoch)]);
+    assert_eq!(harness.refusal(create(Path::ControllerEpoch)), ZooKeeperError::NodeExists);
+    assert_eq!(harness.refusal(create(STATE)), ZooKeeperError::NoNode);
+    harness.write(10, S1, &[topic(), create(STATE)]).unwrap();
+    assert_eq!(harness.children(TOPIC), [STATE]);
 }
 
 /// Source: `DataTree.setData`, `StatPersisted`: version and mzxid change, but czxid does not.
 #[test]
 fn setting_data_bumps_the_version_and_keeps_the_creating_transaction() {
-    let mut desk = Desk::with(&[create(Path::ControllerEpoch)]);
-    desk.write(5, S2, &[set(Path::ControllerEpoch, 2, Some(0))]).unwrap();
-    desk.write(6, S2, &[set(Path::ControllerEpoch, 3, None)]).unwrap();
-    let Stat { czxid, mzxid, version, .. } = desk.stat(Path::ControllerEpoch);
+    let mut harness = Harness::with(&[create(Path::ControllerEpoch)]);
+    harness.write(5, S2, &[set(Path::ControllerEpoch, 2, Some(0))]).unwrap();
+    harness.write(6, S2, &[set(Path::ControllerEpoch, 3, None)]).unwrap();
+    let Stat { czxid, mzxid, version, .. } = harness.stat(Path::ControllerEpoch);
     assert_eq!((czxid, mzxid, version), (Zxid(1), Zxid(6), 2));
-    assert_eq!(desk.tree.get(Path::ControllerEpoch).unwrap().data, Data::Epoch(3));
+    assert_eq!(harness.tree.get(Path::ControllerEpoch).unwrap().data, Data::Epoch(3));
 }
 
 /// Source: `PrepRequestProcessor.checkAndIncVersion`: BADVERSION; -1 matches every version.
 #[test]
 fn a_write_with_the_wrong_version_is_rejected() {
-    let mut desk = Desk::with(&[create(Path::ControllerEpoch), set(Path::ControllerEpoch, 2, None)]);
-    assert_eq!(desk.refusal(set(Path::ControllerEpoch, 3, Some(0))), ZooKeeperError::BadVersion);
-    assert_eq!(desk.refusal(set(Path::ControllerEpoch, 3, Some(2))), ZooKeeperError::BadVersion);
-    assert_eq!(desk.refusal(delete(Path::ControllerEpoch, Some(0))), ZooKeeperError::BadVersion);
-    assert_eq!(desk.refusal(Op::Check(Path::ControllerEpoch, 0)), ZooKeeperError::BadVersion);
-    assert!(desk.write(9, S1, &[Op::Check(Path::ControllerEpoch, 1)]).is_ok());
-    assert!(desk.write(9, S1, &[delete(Path::ControllerEpoch, None)]).is_ok());
+    let mut harness = Harness::with(&[create(Path::ControllerEpoch), set(Path::ControllerEpoch, 2, None)]);
+    assert_eq!(harness.refusal(set(Path::ControllerEpoch, 3, Some(0))), ZooKeeperError::BadVersion);
+    assert_eq!(harness.refusal(set(Path::ControllerEpoch, 3, Some(2))), ZooKeeperError::BadVersion);
+    assert_eq!(harness.refusal(delete(Path::ControllerEpoch, Some(0))), ZooKeeperError::BadVersion);
+    assert_eq!(harness.refusal(Op::Check(Path::ControllerEpoch, 0)), ZooKeeperError::BadVersion);
+    assert!(harness.write(9, S1, &[Op::Check(Path::ControllerEpoch, 1)]).is_ok());
+    assert!(harness.write(9, S1, &[delete(Path::ControllerEpoch, None)]).is_ok());
 }
 
 /// Source: `PrepRequestProcessor.getRecordForPath`.
 #[test]
 fn a_missing_znode_cannot_be_changed_deleted_or_checked() {
-    let mut desk = Desk::default();
-    assert_eq!(desk.refusal(set(Path::Controller, 1, None)), ZooKeeperError::NoNode);
-    assert_eq!(desk.refusal(delete(Path::Controller, None)), ZooKeeperError::NoNode);
-    assert_eq!(desk.refusal(Op::Check(Path::Controller, 0)), ZooKeeperError::NoNode);
+    let mut harness = Harness::default();
+    assert_eq!(harness.refusal(set(Path::Controller, 1, None)), ZooKeeperError::NoNode);
+    assert_eq!(harness.refusal(delete(Path::Controller, None)), ZooKeeperError::NoNode);
+    assert_eq!(harness.refusal(Op::Check(Path::Controller, 0)), ZooKeeperError::NoNode);
 }
 
 /// Source: `PrepRequestProcessor.pRequest2Txn`, delete: the version is checked before the children.
 #[test]
 fn a_znode_with_children_cannot_be_deleted() {
-    let mut desk = Desk::with(&[topic(), create(STATE)]);
-    assert_eq!(desk.refusal(delete(TOPIC, None)), ZooKeeperError::NotEmpty);
-    assert_eq!(desk.refusal(delete(TOPIC, Some(4))), ZooKeeperError::BadVersion);
-    desk.write(9, S1, &[delete(STATE, None), delete(TOPIC, None)]).unwrap();
-    assert_eq!(desk.tree.get(TOPIC), None);
+    let mut harness = Harness::with(&[topic(), create(STATE)]);
+    assert_eq!(harness.refusal(delete(TOPIC, None)), ZooKeeperError::NotEmpty);
+    assert_eq!(harness.refusal(delete(TOPIC, Some(4))), ZooKeeperError::BadVersion);
+    harness.write(9, S1, &[delete(STATE, None), delete(TOPIC, None)]).unwrap();
+    assert_eq!(harness.tree.get(TOPIC), None);
 }
 
 /// Source: `KeeperException.NoChildrenForEphemeralsException`: Kafka's ephemeral znodes are leaves.
 #[test]
 fn an_ephemeral_znode_cannot_have_children() {
-    let mut desk = Desk::with(&[ephemeral(Path::Controller), ephemeral(broker(1))]);
-    assert!(desk.children(Path::Controller).is_empty());
-    assert!(desk.children(broker(1)).is_empty());
-    desk.tree.end_session(Zxid(9), S1, &mut desk.changes);
-    assert_eq!((desk.tree.get(Path::Controller), desk.tree.get(broker(1))), (None, None));
+    let mut harness = Harness::with(&[ephemeral(Path::Controller), ephemeral(broker(1))]);
+    assert!(harness.children(Path::Controller).is_empty());
+    assert!(harness.children(broker(1)).is_empty());
+    harness.tree.end_session(Zxid(9), S1, &mut harness.changes);
+    assert_eq!((harness.tree.get(Path::Controller), harness.tree.get(broker(1))), (None, None));
 }
 
 /// Source: `PrepRequestProcessor.rollbackPendingChanges`.
 #[test]
 fn a_failed_transaction_does_not_consume_a_sequence_number() {
-    let mut desk = Desk::default();
+    let mut harness = Harness::default();
     let failing = [sequential(), Op::Check(Path::Controller, 0)];
-    assert_eq!(desk.write(1, S1, &failing), Err((1, ZooKeeperError::NoNode)));
-    assert_eq!(desk.created(2, sequential()), Path::IsrChange(0));
+    assert_eq!(harness.write(1, S1, &failing), Err((1, ZooKeeperError::NoNode)));
+    assert_eq!(harness.created(2, sequential()), Path::IsrChange(0));
 }
 
 /// Source: `DataNode.copyStat`: the cversion that a client sees counts both creates and deletes; `DataTree.deleteNode`
 /// sets pzxid.
 #[test]
 fn a_parent_counts_the_changes_of_its_children() {
-    let mut desk = Desk::with(&[ephemeral(broker(1)), ephemeral(broker(2)), delete(broker(1), None)]);
-    let Stat { cversion, pzxid, version, mzxid, .. } = desk.stat(Path::BrokerIds);
+    let mut harness = Harness::with(&[ephemeral(broker(1)), ephemeral(broker(2)), delete(broker(1), None)]);
+    let Stat { cversion, pzxid, version, mzxid, .. } = harness.stat(Path::BrokerIds);
     assert_eq!((cversion, pzxid), (3, Zxid(3)));
     assert_eq!((version, mzxid), (0, Zxid(0)));
-    desk.write(9, S1, &[set(broker(2), 1, None)]).unwrap();
-    assert_eq!(desk.stat(Path::BrokerIds).pzxid, Zxid(3));
+    harness.write(9, S1, &[set(broker(2), 1, None)]).unwrap();
+    assert_eq!(harness.stat(Path::BrokerIds).pzxid, Zxid(3));
 }
 
 /// Source: `PrepRequestProcessor.pRequest`, multi; `OpResult.ErrorResult`: KAFKA-6082 relies on it.
 #[test]
 fn a_multi_with_a_failing_operation_changes_nothing() {
-    let mut desk = Desk::with(&[create(Path::ControllerEpoch), ephemeral(broker(2)), topic()]);
-    let before = desk.tree.clone();
+    let mut harness = Harness::with(&[create(Path::ControllerEpoch), ephemeral(broker(2)), topic()]);
+    let before = harness.tree.clone();
     let ops = [
         ephemeral(Path::Controller),
         set(Path::ControllerEpoch, 2, Some(0)),
@@ -193,15 +193,15 @@ fn a_multi_with_a_failing_operation_changes_nothing() {
         set(Path::ControllerEpoch, 3, Some(0)),
         ephemeral(broker(3)),
     ];
-    assert_eq!(desk.write(9, S2, &ops), Err((5, ZooKeeperError::BadVersion)));
-    assert_eq!(desk.tree, before);
-    assert!(desk.changes.is_empty());
+    assert_eq!(harness.write(9, S2, &ops), Err((5, ZooKeeperError::BadVersion)));
+    assert_eq!(harness.tree, before);
+    assert!(harness.changes.is_empty());
 }
 
 /// Source: `PrepRequestProcessor`: an operation sees the change records of earlier operations (`outstandingChanges`).
 #[test]
 fn an_operation_in_a_multi_sees_the_earlier_operations() {
-    let mut desk = Desk::with(&[ephemeral(broker(1))]);
+    let mut harness = Harness::with(&[ephemeral(broker(1))]);
     let ops = [
         create(Path::ControllerEpoch),
         set(Path::ControllerEpoch, 2, Some(0)),
@@ -209,35 +209,35 @@ fn an_operation_in_a_multi_sees_the_earlier_operations() {
         delete(broker(1), Some(0)),
         ephemeral(broker(1)),
     ];
-    let done = desk.write(9, S2, &ops).unwrap();
+    let done = harness.write(9, S2, &ops).unwrap();
     assert_eq!((done[1].1.version, done[4].1.czxid), (1, Zxid(9)));
-    assert_eq!(desk.stat(broker(1)).ephemeral_owner, S2);
+    assert_eq!(harness.stat(broker(1)).ephemeral_owner, S2);
     use EventType::{NodeCreated, NodeDataChanged, NodeDeleted};
     let (epoch, one) = (Path::ControllerEpoch, broker(1));
     let expected = [(epoch, NodeCreated), (epoch, NodeDataChanged), (one, NodeDeleted), (one, NodeCreated)];
-    assert_eq!(desk.events(), expected);
+    assert_eq!(harness.events(), expected);
 }
 
 /// Source: `DataTree.killSession`.
 #[test]
 fn closing_a_session_deletes_only_its_own_ephemeral_znodes() {
-    let mut desk =
-        Desk::with(&[ephemeral(broker(1)), create(Path::ControllerEpoch), ephemeral(Path::Controller)]);
-    desk.write(4, S2, &[ephemeral(broker(2))]).unwrap();
-    desk.changes.clear();
-    desk.tree.end_session(Zxid(5), S1, &mut desk.changes);
+    let mut harness =
+        Harness::with(&[ephemeral(broker(1)), create(Path::ControllerEpoch), ephemeral(Path::Controller)]);
+    harness.write(4, S2, &[ephemeral(broker(2))]).unwrap();
+    harness.changes.clear();
+    harness.tree.end_session(Zxid(5), S1, &mut harness.changes);
     let gone = [(Path::Controller, EventType::NodeDeleted), (broker(1), EventType::NodeDeleted)];
-    assert_eq!(desk.events(), gone);
-    assert_eq!(desk.children(Path::BrokerIds), [broker(2)]);
-    assert_eq!(desk.tree.ephemerals().collect::<Vec<_>>(), [(S2, broker(2))]);
-    assert_eq!(desk.stat(Path::BrokerIds).pzxid, Zxid(5));
+    assert_eq!(harness.events(), gone);
+    assert_eq!(harness.children(Path::BrokerIds), [broker(2)]);
+    assert_eq!(harness.tree.ephemerals().collect::<Vec<_>>(), [(S2, broker(2))]);
+    assert_eq!(harness.stat(Path::BrokerIds).pzxid, Zxid(5));
 }
 
 /// Source: `DataTree.deleteNode` removes the path from `ephemerals`; KIP-380: a broker epoch is a czxid.
 #[test]
 fn a_recreated_ephemeral_znode_belongs_to_its_new_session() {
-    let mut desk = Desk::with(&[ephemeral(broker(1)), delete(broker(1), None)]);
-    desk.write(3, S2, &[ephemeral(broker(1))]).unwrap();
-    desk.tree.end_session(Zxid(4), S1, &mut desk.changes);
-    assert_eq!((desk.stat(broker(1)).czxid, desk.stat(broker(1)).ephemeral_owner), (Zxid(3), S2));
+    let mut harness = Harness::with(&[ephemeral(broker(1)), delete(broker(1), None)]);
+    harness.write(3, S2, &[ephemeral(broker(1))]).unwrap();
+    harness.tree.end_session(Zxid(4), S1, &mut harness.changes);
+    assert_eq!((harness.stat(broker(1)).czxid, harness.stat(broker(1)).ephemeral_owner), (Zxid(3), S2));
 }

@@ -30,7 +30,7 @@ use kraftscope_core::view::Health;
 pub(super) fn missing(
     world: &World,
     core: &Core,
-    patience: &LivenessDeadlines,
+    deadlines: &LivenessDeadlines,
     image: &Image,
 ) -> Option<UnmetGoal> {
     for slot in &world.slots {
@@ -44,7 +44,7 @@ pub(super) fn missing(
                 let answered = consumer
                     .membership
                     .as_ref()
-                    .is_none_or(|group| coordinator_responds(world, core, patience, image, group));
+                    .is_none_or(|group| coordinator_responds(world, core, deadlines, image, group));
                 shares(world, image, consumer, answered)
                     .or_else(|| reads(world, core, image, consumer, answered))
             }
@@ -153,7 +153,7 @@ fn withholds_latest_offset(
 fn coordinator_responds(
     world: &World,
     core: &Core,
-    patience: &LivenessDeadlines,
+    deadlines: &LivenessDeadlines,
     image: &Image,
     membership: &Membership,
 ) -> bool {
@@ -161,14 +161,14 @@ fn coordinator_responds(
     image.partitions.get(&id).is_some_and(|found| {
         let min_isr = image.effective_min_isr(id, &world.genesis.settings);
         let writes = found.leader.is_some_and(|leader| core.has(leader)) && found.isr.len() >= min_isr;
-        writes && !found.leader.is_some_and(|leader| is_hw_stalled(world, patience, id, leader))
+        writes && !found.leader.is_some_and(|leader| is_hw_stalled(world, deadlines, id, leader))
     })
 }
 
 /// Whether this leader's high watermark may stay below its log end offset indefinitely.
 pub(super) fn is_hw_stalled(
     world: &World,
-    patience: &LivenessDeadlines,
+    deadlines: &LivenessDeadlines,
     id: TopicPartition,
     leader: NodeId,
 ) -> bool {
@@ -177,7 +177,7 @@ pub(super) fn is_hw_stalled(
     let max_lag = world.genesis.settings.replica_lag_time_max;
     let stands = |partition: &Partition| {
         partition.hw < end
-            && partition.as_leader().is_some_and(|state| patience.stands_still(id, state, end, max_lag))
+            && partition.as_leader().is_some_and(|state| deadlines.stands_still(id, state, end, max_lag))
     };
     replicas.partition(id).is_some_and(stands)
 }
@@ -210,23 +210,23 @@ mod tests {
         (sim, id)
     }
 
-    fn run(sim: &mut Sim, patience: &mut LivenessDeadlines, span: Span) {
+    fn run(sim: &mut Sim, deadlines: &mut LivenessDeadlines, span: Span) {
         let until = sim.now() + span;
         let mut step = Step::default();
         while sim.now() < until && sim.step_into(&mut step) {
-            patience.hear(&step.notes, sim.now());
-            patience.look(sim, &Core::default());
+            deadlines.hear(&step.notes, sim.now());
+            deadlines.look(sim, &Core::default());
         }
     }
 
     /// Whether the coordinator responds to the only consumer's group, evaluated with and without earlier observations.
-    fn answers(sim: &Sim, patience: &LivenessDeadlines) -> [bool; 2] {
+    fn answers(sim: &Sim, deadlines: &LivenessDeadlines) -> [bool; 2] {
         let (world, everybody) = (sim.world(), Core::whole(sim));
         let Some(Process::Consumer(consumer)) = world.process(NodeId::consumer(1)) else { return [false; 2] };
         let group = consumer.membership.as_ref().expect("the consumer is in a group");
         let image = truth(sim).expect("a controller is active");
-        [patience, &LivenessDeadlines::default()]
-            .map(|patience| coordinator_responds(world, &everybody, patience, image, group))
+        [deadlines, &LivenessDeadlines::default()]
+            .map(|deadlines| coordinator_responds(world, &everybody, deadlines, image, group))
     }
 
     /// Source: `Partition.maybeIncrementLeaderHW` (KIP-966) is not called when a topic is reconfigured, and
@@ -234,24 +234,24 @@ mod tests {
     #[test]
     fn a_group_whose_coordinator_cannot_commit_gets_no_response() {
         let (mut sim, id) = with_group();
-        let mut patience = LivenessDeadlines::default();
+        let mut deadlines = LivenessDeadlines::default();
         let controller = sim.world().active_controller().expect("a controller is active");
         let leader =
             truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
-        assert_eq!(answers(&sim, &patience), [true; 2]);
+        assert_eq!(answers(&sim, &deadlines), [true; 2]);
         let others: NodeList = sim.world().genesis.broker_ids().filter(|broker| *broker != leader).collect();
         for broker in others.iter() {
             act(&mut sim, Action::Crash(broker, Loss::Nothing));
         }
-        run(&mut sim, &mut patience, Span::secs(15));
-        assert_eq!(answers(&sim, &patience), [false; 2], "the ISR is too small");
+        run(&mut sim, &mut deadlines, Span::secs(15));
+        assert_eq!(answers(&sim, &deadlines), [false; 2], "the ISR is too small");
         let (topic, key) = (id.topic, TopicConfig::MinInsyncReplicas);
         let lower = Command::ConfigureTopic { topic, key, value: 1 };
         let asked = sim.apply(Action::Call(controller, lower)).expect("the command is accepted");
-        patience.hear(&asked.notes, sim.now());
-        run(&mut sim, &mut patience, Span::millis(50));
+        deadlines.hear(&asked.notes, sim.now());
+        run(&mut sim, &mut deadlines, Span::millis(50));
         assert_eq!(
-            answers(&sim, &patience),
+            answers(&sim, &deadlines),
             [false, true],
             "the written record is not committed until the next write"
         );

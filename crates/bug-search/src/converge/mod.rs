@@ -95,7 +95,7 @@ impl UnmetGoal {
 }
 
 /// Returns the first goal that has not been reached.
-pub fn missing(sim: &Sim, core: &Core, patience: &LivenessDeadlines) -> Option<UnmetGoal> {
+pub fn missing(sim: &Sim, core: &Core, deadlines: &LivenessDeadlines) -> Option<UnmetGoal> {
     let world = sim.world();
     let (image, ahead) = match world.genesis.mode.metadata() {
         // In this mode the controller is one of the brokers.
@@ -126,14 +126,14 @@ pub fn missing(sim: &Sim, core: &Core, patience: &LivenessDeadlines) -> Option<U
             if by_raft {
                 rafts::partition(world, core, *id, found)
             } else {
-                partition(world, core, patience, image, *id, found)
+                partition(world, core, deadlines, image, *id, found)
             }
         })
     };
-    let known = patience.known_by_now(sim.now());
+    let known = deadlines.known_by_now(sim.now());
     brokers(world, core, image, known)
         .or_else(partitions)
-        .or_else(|| clients::missing(world, core, patience, image))
+        .or_else(|| clients::missing(world, core, deadlines, image))
 }
 
 /// The active controller, once the quorum is stable.
@@ -277,7 +277,7 @@ fn takes_writes(
 fn partition(
     world: &World,
     core: &Core,
-    patience: &LivenessDeadlines,
+    deadlines: &LivenessDeadlines,
     image: &Image,
     id: TopicPartition,
     found: &PartitionRegistration,
@@ -310,7 +310,7 @@ fn partition(
     let (hw, end) = copy(leader)?;
     if hw != end
         && takes_writes(world, core, image, id, found)
-        && !clients::is_hw_stalled(world, patience, id, leader)
+        && !clients::is_hw_stalled(world, deadlines, id, leader)
     {
         return lacks(Goal::V9, Some(leader));
     }

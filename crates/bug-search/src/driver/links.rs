@@ -23,8 +23,8 @@ impl Driver {
 
     fn slow(&mut self, near: Option<NodeId>, sim: &Sim, acts: &mut Vec<Act>) {
         let Some(node) = self.choose_server(near, sim) else { return };
-        let by = self.luck.span(Span::millis(5), Span::secs(2));
-        if self.luck.percent(50) {
+        let by = self.rng.span(Span::millis(5), Span::secs(2));
+        if self.rng.percent(50) {
             acts.push(Act::Do(Action::Configure(Change::Slow(node, by))));
             self.recover(sim, Act::Do(Action::Configure(Change::Slow(node, Span::ZERO))));
         } else if let Some(to) = self.other(node, sim) {
@@ -36,17 +36,17 @@ impl Driver {
 
     fn other(&mut self, node: NodeId, sim: &Sim) -> Option<NodeId> {
         let others: Vec<NodeId> = servers(sim, None).into_iter().filter(|&id| id != node).collect();
-        self.luck.pick(&others)
+        self.rng.pick(&others)
     }
 
     fn cut_shape(&mut self, near: Option<NodeId>, sim: &Sim, acts: &mut Vec<Act>) {
         let Some(node) = self.choose_server(near, sim) else { return };
-        match self.luck.below(8) {
+        match self.rng.below(8) {
             0..=2 => {
                 let Some(to) = self.other(node, sim) else { return };
                 let link = Link { from: node, to };
                 let back = Link { from: to, to: node };
-                let both = self.luck.percent(60);
+                let both = self.rng.percent(60);
                 self.cut_links(&[link, back][..1 + usize::from(both)], sim, acts);
             }
             3 | 4 => {
@@ -63,11 +63,11 @@ impl Driver {
         for &link in links {
             acts.push(Act::Do(Action::Cut(link)));
         }
-        let before = self.luck;
+        let before = self.rng;
         for &link in links {
             // Usually, all the links heal at the same time.
-            if self.luck.percent(70) {
-                self.luck = before;
+            if self.rng.percent(70) {
+                self.rng = before;
             }
             self.recover(sim, Act::Do(Action::Heal(link)));
         }
@@ -75,7 +75,7 @@ impl Driver {
 
     /// Cuts a node off from all nodes of one kind, in one or both directions.
     fn cut_all(&mut self, node: NodeId, kind: NodeKind, sim: &Sim, acts: &mut Vec<Act>) {
-        let shape = self.luck.below(3);
+        let shape = self.rng.below(3);
         let others = servers(sim, Some(kind)).into_iter().filter(|&id| id != node);
         let links: Vec<Link> = others
             .flat_map(|other| [Link { from: node, to: other }, Link { from: other, to: node }])
@@ -90,7 +90,7 @@ impl Driver {
     fn split(&mut self, sim: &Sim, acts: &mut Vec<Act>) {
         let (mut left, mut right) = (Vec::new(), Vec::new());
         for node in servers(sim, None) {
-            if self.luck.percent(50) { left.push(node) } else { right.push(node) }
+            if self.rng.percent(50) { left.push(node) } else { right.push(node) }
         }
         let pairs = left.iter().flat_map(|&a| right.iter().map(move |&b| (a, b)));
         let links: Vec<Link> =

@@ -30,9 +30,9 @@ impl Driver {
     /// Chooses how many messages pass before the next message fault.
     pub(super) fn plan_message(&mut self, sim: &Sim) {
         let any = self.present.iter().any(|(fault, _)| MESSAGE_FAULTS.contains(fault));
-        self.next_message = if self.stormy && any {
+        self.next_message = if self.faults_active && any {
             let gap = 2 * 1_000_000 / self.plan.messages.max(1);
-            sim.messages() + 1 + u64::from(self.luck.below(gap))
+            sim.messages() + 1 + u64::from(self.rng.below(gap))
         } else {
             u64::MAX
         };
@@ -43,7 +43,7 @@ impl Driver {
         self.plan_message(sim);
         let kinds: Vec<(Fault, u32)> =
             self.present.iter().copied().filter(|(fault, _)| MESSAGE_FAULTS.contains(fault)).collect();
-        let Some(fault) = self.luck.weighted(&kinds) else { return };
+        let Some(fault) = self.rng.weighted(&kinds) else { return };
         let sent = sim.queue().packets().filter(|(_, _, packet)| packet.cause == step.event);
         let sent: Vec<PacketRef> =
             sent.map(|(_, _, packet)| PacketRef::of(packet)).filter(|packet| fits(fault, packet)).collect();
@@ -73,18 +73,18 @@ impl Driver {
     }
 
     fn disturb(&mut self, fault: Fault, among: &[PacketRef], acts: &mut Vec<Act>) {
-        let Some(packet) = self.luck.pick(among) else { return };
-        let late = PacketAct::Delay(self.luck.outage());
+        let Some(packet) = self.rng.pick(among) else { return };
+        let late = PacketAct::Delay(self.rng.outage());
         let what = match fault {
             Fault::Loss | Fault::ResponseLoss => PacketAct::Drop,
             Fault::Duplicate => PacketAct::Duplicate,
-            Fault::StaleControl if self.luck.percent(50) => PacketAct::Duplicate,
+            Fault::StaleControl if self.rng.percent(50) => PacketAct::Duplicate,
             _ => late,
         };
         acts.push(Act::Packet(packet, what));
         // Delay one of the two copies so that it arrives after the state has changed.
-        if what == PacketAct::Duplicate && self.luck.percent(70) {
-            let by = self.luck.span(Span::millis(5), Span::secs(5));
+        if what == PacketAct::Duplicate && self.rng.percent(70) {
+            let by = self.rng.span(Span::millis(5), Span::secs(5));
             acts.push(Act::Packet(packet, PacketAct::Delay(by)));
         }
     }

@@ -45,9 +45,9 @@ pub(crate) fn metadata_node_kind(sim: &Sim) -> NodeKind {
 #[derive(Clone, Debug)]
 pub struct Driver {
     plan: FaultPlan,
-    luck: SearchRng,
+    rng: SearchRng,
     started: bool,
-    stormy: bool,
+    faults_active: bool,
     period_end: Time,
     next_fault: Time,
     /// The faults enabled in the current period, with their weights.
@@ -65,9 +65,9 @@ impl Driver {
     /// Creates a driver that follows `plan`.
     pub fn new(plan: FaultPlan) -> Driver {
         Driver {
-            luck: SearchRng::stream(plan.seed, 102),
+            rng: SearchRng::stream(plan.seed, 102),
             started: false,
-            stormy: false,
+            faults_active: false,
             period_end: Time::ZERO,
             next_fault: Time::ZERO,
             present: Vec::new(),
@@ -98,7 +98,7 @@ impl Driver {
         if sim.messages() >= self.next_message {
             self.disturb_message(sim, step, acts);
         }
-        if self.stormy && self.plan.moments > 0 && !step.notes.is_empty() {
+        if self.faults_active && self.plan.moments > 0 && !step.notes.is_empty() {
             self.on_moment(sim, step, acts);
         }
     }
@@ -110,10 +110,10 @@ impl Driver {
         if now >= self.period_end {
             self.begin_period(sim);
         }
-        if self.stormy && now >= self.next_fault {
+        if self.faults_active && now >= self.next_fault {
             let (low, high) = self.plan.pace;
-            self.next_fault = now + self.luck.span(low, high);
-            if let Some(fault) = self.luck.weighted(&self.present) {
+            self.next_fault = now + self.rng.span(low, high);
+            if let Some(fault) = self.rng.weighted(&self.present) {
                 self.fault(fault, None, sim, acts);
             }
         }
@@ -122,25 +122,25 @@ impl Driver {
 
     fn begin_period(&mut self, sim: &Sim) {
         let (low, high) = self.plan.period;
-        self.period_end = sim.now() + self.luck.span(low, high);
+        self.period_end = sim.now() + self.rng.span(low, high);
         self.next_fault = sim.now();
-        self.stormy = !self.luck.percent(self.plan.quiet);
-        let luck = &mut self.luck;
-        self.present = self.plan.faults.iter().copied().filter(|_| luck.percent(60)).collect();
+        self.faults_active = !self.rng.percent(self.plan.quiet);
+        let rng = &mut self.rng;
+        self.present = self.plan.faults.iter().copied().filter(|_| rng.percent(60)).collect();
         self.revive(sim);
         self.plan_message(sim);
     }
 
     /// Schedules `act` to undo a fault after a random outage.
     fn recover(&mut self, sim: &Sim, act: Act) {
-        let at = sim.now() + self.luck.outage();
+        let at = sim.now() + self.rng.outage();
         let place = self.recoveries.partition_point(|(time, _)| *time <= at);
         self.recoveries.insert(place, (at, act));
     }
 
     fn schedule(&mut self) {
         let recovery = self.recoveries.first().map_or(self.period_end, |(time, _)| *time);
-        let fault = if self.stormy { self.next_fault } else { self.period_end };
+        let fault = if self.faults_active { self.next_fault } else { self.period_end };
         self.next = recovery.min(fault).min(self.period_end);
     }
 

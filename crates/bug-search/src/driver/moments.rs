@@ -41,11 +41,11 @@ impl Driver {
     pub(super) fn on_moment(&mut self, sim: &Sim, step: &Step, acts: &mut Vec<Act>) {
         let worth = step.notes.iter().filter_map(interest).max_by_key(|(weight, _)| *weight);
         let Some((weight, whom)) = worth else { return };
-        if !self.luck.in_a_million(self.plan.moments * weight * 100) {
+        if !self.rng.in_a_million(self.plan.moments * weight * 100) {
             return;
         }
-        let near = if self.luck.percent(50) { whom.or(step.node) } else { step.node };
-        if let Some(fault) = self.luck.weighted(&self.present) {
+        let near = if self.rng.percent(50) { whom.or(step.node) } else { step.node };
+        if let Some(fault) = self.rng.weighted(&self.present) {
             self.fault(fault, near, sim, acts);
             self.schedule();
         }

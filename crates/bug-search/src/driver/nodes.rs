@@ -37,24 +37,24 @@ impl Driver {
     pub(super) fn choose_server(&mut self, near: Option<NodeId>, sim: &Sim) -> Option<NodeId> {
         let up = |id: &NodeId| sim.world().health(*id) == Health::Up;
         if let Some(node) = near.filter(|id| !is_client(*id)).filter(up)
-            && self.luck.percent(60)
+            && self.rng.percent(60)
         {
             return Some(node);
         }
-        let chosen = match self.luck.below(4) {
+        let chosen = match self.rng.below(4) {
             0 => self.choose_leader(sim),
             1 => self.choose_in_sync(sim),
             2 => sim.world().active_controller(),
             _ => None,
         };
-        chosen.filter(up).or_else(|| self.luck.pick(&servers(sim, None)))
+        chosen.filter(up).or_else(|| self.rng.pick(&servers(sim, None)))
     }
 
     /// The leader of a random partition.
     pub(super) fn choose_leader(&mut self, sim: &Sim) -> Option<NodeId> {
         let ids = truth(sim)?.partitions.keys();
         let leaders: Vec<NodeId> = ids.filter_map(|&id| leader_of(sim, id)?.0).collect();
-        self.luck.pick(&leaders)
+        self.rng.pick(&leaders)
     }
 
     /// Picks a member of an ISR, or of a Raft group, which has no ISR.
@@ -62,8 +62,8 @@ impl Driver {
         let groups = sim.world().genesis.mode.replication() == ReplicationPlane::Raft;
         let partitions = truth(sim)?.partitions.values();
         let members: Vec<_> = partitions.map(|p| if groups { p.replicas } else { p.isr }).collect();
-        let members = self.luck.pick(&members)?;
-        self.luck.pick(members.as_slice())
+        let members = self.rng.pick(&members)?;
+        self.rng.pick(members.as_slice())
     }
 
     /// Schedules a start for every process that is down and has none scheduled.
@@ -78,7 +78,7 @@ impl Driver {
     }
 
     fn loss(&mut self) -> Loss {
-        if self.luck.percent(60) { Loss::Unflushed } else { Loss::AtMost(self.luck.between(1, 4)) }
+        if self.rng.percent(60) { Loss::Unflushed } else { Loss::AtMost(self.rng.between(1, 4)) }
     }
 
     pub(super) fn node_fault(&mut self, fault: Fault, near: Option<NodeId>, sim: &Sim, acts: &mut Vec<Act>) {
@@ -92,7 +92,7 @@ impl Driver {
                 self.crash(node, loss, sim, acts);
             }
             Fault::Blackout => {
-                let others = servers(sim, None).into_iter().filter(|_| self.luck.percent(50));
+                let others = servers(sim, None).into_iter().filter(|_| self.rng.percent(50));
                 let all: Vec<NodeId> = others.collect();
                 if self.tolerance.allows_loss(sim, &all) {
                     for node in all {
@@ -102,7 +102,7 @@ impl Driver {
             }
             Fault::ReplaceDisk if node.kind() == NodeKind::Broker => {
                 if self.tolerance.allows_loss(sim, &[node]) {
-                    let only_one = has_several_dirs(node, sim) && self.luck.percent(50);
+                    let only_one = has_several_dirs(node, sim) && self.rng.percent(50);
                     acts.push(Act::Do(if only_one {
                         Action::ReplaceDir(node, 1)
                     } else {
@@ -129,17 +129,17 @@ impl Driver {
     fn disk_error(&mut self, node: NodeId, sim: &Sim, acts: &mut Vec<Act>) {
         if has_several_dirs(node, sim) {
             self.recover(sim, Act::Do(Action::Call(node, Command::ShutDown)));
-            if self.luck.percent(50) {
+            if self.rng.percent(50) {
                 let size = |bytes| Act::Do(Action::Configure(Change::Limit(node, Limit::DiskSize, bytes)));
                 let used = sim.world().slot(node).map_or(0, |slot| slot.logs().used(0));
-                acts.push(size(used + u64::from(self.luck.between(1, 20))));
+                acts.push(size(used + u64::from(self.rng.between(1, 20))));
                 return self.recover(sim, size(0));
             }
         }
         let broker = sim.world().process(node).and_then(Process::broker);
         let hosted: Vec<TopicPartition> =
             broker.map(|broker| broker.replicas.partitions().keys().copied().collect()).unwrap_or_default();
-        let failing = self.luck.pick(&hosted).map(|id| Action::Call(node, Command::FailAppend(id)));
+        let failing = self.rng.pick(&hosted).map(|id| Action::Call(node, Command::FailAppend(id)));
         acts.extend(failing.map(Act::Do));
     }
 

@@ -33,7 +33,7 @@ impl Driver {
             Fault::Resign => acts.push(Act::Controller(Command::Resign)),
             Fault::Fence if self.tolerance.allows_outage(sim) => {
                 let near = near.filter(|id| id.kind() == NodeKind::Broker);
-                let broker = near.or_else(|| self.luck.pick(&servers(sim, Some(NodeKind::Broker))));
+                let broker = near.or_else(|| self.rng.pick(&servers(sim, Some(NodeKind::Broker))));
                 acts.extend(broker.map(|broker| self.fence(broker, sim)));
             }
             Fault::Operator => self.command(false, sim, acts),
@@ -48,7 +48,7 @@ impl Driver {
         match sim.world().genesis.mode.metadata() {
             MetadataPlane::KRaft => Act::Controller(Command::FenceBroker(broker)),
             MetadataPlane::ZooKeeper => {
-                let member = self.luck.pick(&servers(sim, Some(NodeKind::ZooKeeper)));
+                let member = self.rng.pick(&servers(sim, Some(NodeKind::ZooKeeper)));
                 let member = member.unwrap_or(NodeId::zookeeper(1));
                 Act::Do(Action::Call(member, Command::ExpireSession(broker)))
             }
@@ -59,12 +59,12 @@ impl Driver {
     fn skew(&mut self, near: Option<NodeId>, sim: &Sim, acts: &mut Vec<Act>) {
         let Some(node) = self.choose_server(near, sim) else { return };
         let armed: Vec<_> = sim.queue().armed(node).iter().map(|armed| (armed.timer, armed.due)).collect();
-        let Some((timer, due)) = self.luck.pick(&armed) else { return };
+        let Some((timer, due)) = self.rng.pick(&armed) else { return };
         let left = due.since(sim.now());
-        let to = if self.luck.percent(50) {
-            Span(u64::from(self.luck.below(2)) * left.0 / 2)
+        let to = if self.rng.percent(50) {
+            Span(u64::from(self.rng.below(2)) * left.0 / 2)
         } else {
-            slowed(left) + self.luck.span(Span::ZERO, MAX_TIMER_LAG)
+            slowed(left) + self.rng.span(Span::ZERO, MAX_TIMER_LAG)
         };
         acts.push(Act::Do(Action::SetTimer(node, timer, to)));
     }
@@ -72,15 +72,15 @@ impl Driver {
     fn command(&mut self, unclean: bool, sim: &Sim, acts: &mut Vec<Act>) {
         let Some(image) = truth(sim) else { return };
         let partitions: Vec<TopicPartition> = image.partitions.keys().copied().collect();
-        let Some(partition) = self.luck.pick(&partitions) else { return };
-        let command = if unclean || self.luck.percent(60) {
+        let Some(partition) = self.rng.pick(&partitions) else { return };
+        let command = if unclean || self.rng.percent(60) {
             Command::ElectLeader { partition, unclean }
         } else {
             let replicas = image.partitions.get(&partition).map_or(1, |found| found.replicas.len());
             Command::ConfigureTopic {
                 topic: partition.topic,
                 key: TopicConfig::MinInsyncReplicas,
-                value: self.luck.between(1, replicas),
+                value: self.rng.between(1, replicas),
             }
         };
         acts.push(Act::Controller(command));
@@ -90,24 +90,24 @@ impl Driver {
     fn reassign(&mut self, sim: &Sim, acts: &mut Vec<Act>) {
         let Some(image) = truth(sim) else { return };
         let all: Vec<_> = image.partitions.iter().map(|(&id, found)| (id, found.replicas.len())).collect();
-        let Some((partition, len)) = self.luck.pick(&all) else { return };
+        let Some((partition, len)) = self.rng.pick(&all) else { return };
         let mut brokers: Vec<NodeId> = sim.world().genesis.broker_ids().collect();
-        let len = if self.luck.percent(80) { len } else { self.luck.between(1, brokers.len() as u32) };
+        let len = if self.rng.percent(80) { len } else { self.rng.between(1, brokers.len() as u32) };
         let mut target = NodeList::EMPTY;
         while target.len() < len && !brokers.is_empty() {
-            let next = brokers.swap_remove(self.luck.below(brokers.len() as u32) as usize);
+            let next = brokers.swap_remove(self.rng.below(brokers.len() as u32) as usize);
             target = target.with(next);
         }
-        let target = if self.luck.percent(15) { None } else { Some(target) };
+        let target = if self.rng.percent(15) { None } else { Some(target) };
         acts.push(Act::Controller(Command::Reassign { partition, target }));
     }
 
     pub(super) fn client_fault(&mut self, sim: &Sim, acts: &mut Vec<Act>) {
-        let kind = if self.luck.percent(60) { NodeKind::Producer } else { NodeKind::Consumer };
+        let kind = if self.rng.percent(60) { NodeKind::Producer } else { NodeKind::Consumer };
         let clients: Vec<NodeId> =
             sim.world().of_kind(kind).filter(|slot| slot.health == Health::Up).map(|slot| slot.id).collect();
-        let Some(client) = self.luck.pick(&clients) else { return };
-        match self.luck.below(4) {
+        let Some(client) = self.rng.pick(&clients) else { return };
+        match self.rng.below(4) {
             0 => {
                 acts.push(Act::Do(Action::Crash(client, Loss::Nothing)));
                 self.recover(sim, Act::Do(Action::Start(client)));
@@ -117,12 +117,12 @@ impl Driver {
                 self.recover(sim, Act::Do(Action::Resume(client)));
             }
             2 if kind == NodeKind::Producer => {
-                let interval = Span::millis(self.luck.pick(&[2, 10, 50, 500]).unwrap_or(50));
+                let interval = Span::millis(self.rng.pick(&[2, 10, 50, 500]).unwrap_or(50));
                 acts.push(Act::Do(Action::Call(client, Command::SetRate { interval })));
             }
             _ => {
                 let Some(leader) = self.choose_leader(sim) else { return };
-                let link = if self.luck.percent(50) {
+                let link = if self.rng.percent(50) {
                     Link { from: client, to: leader }
                 } else {
                     Link { from: leader, to: client }

@@ -18,7 +18,7 @@ use kraftscope_core::view::Health;
 /// Tracks the brokers that have lost records and have not registered again.
 #[derive(Clone, Debug)]
 pub(super) struct Tolerance {
-    demand: SafetyRequirement,
+    requirement: SafetyRequirement,
     lossy: Vec<(NodeId, BrokerEpoch)>,
 }
 
@@ -27,13 +27,13 @@ fn epoch(image: &Image, broker: NodeId) -> BrokerEpoch {
 }
 
 impl Tolerance {
-    pub(super) const fn new(demand: SafetyRequirement) -> Tolerance {
-        Tolerance { demand, lossy: Vec::new() }
+    pub(super) const fn new(requirement: SafetyRequirement) -> Tolerance {
+        Tolerance { requirement, lossy: Vec::new() }
     }
 
     /// Whether a fault may take a server down now.
     pub(super) fn allows_outage(&mut self, sim: &Sim) -> bool {
-        if self.demand == SafetyRequirement::ShowMe || self.lossy.is_empty() {
+        if self.requirement == SafetyRequirement::ShowMe || self.lossy.is_empty() {
             return true;
         }
         let Some(image) = truth(sim) else { return false };
@@ -43,7 +43,7 @@ impl Tolerance {
 
     /// Whether these machines may lose power. If so, records the loss.
     pub(super) fn allows_loss(&mut self, sim: &Sim, machines: &[NodeId]) -> bool {
-        if self.demand == SafetyRequirement::ShowMe
+        if self.requirement == SafetyRequirement::ShowMe
             || machines.iter().all(|node| node.kind() != NodeKind::Broker)
         {
             return true;

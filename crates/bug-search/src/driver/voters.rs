@@ -24,8 +24,8 @@ impl Driver {
             return;
         }
         let all: Vec<NodeId> = sim.world().of_kind(NodeKind::Controller).map(|slot| slot.id).collect();
-        let Some(id) = self.luck.pick(&all) else { return };
-        match self.luck.below(6) {
+        let Some(id) = self.rng.pick(&all) else { return };
+        match self.rng.below(6) {
             // Directory 0 means the node's current disk.
             0..=2 => {
                 acts.push(Act::Controller(Command::AddVoter(ReplicaKey { id, ..ReplicaKey::default() })))

@@ -25,8 +25,8 @@ pub struct GlobalState {
     /// The ID of each node's state, by node index.
     pub(super) locals: [u32; MAX_NODES],
     /// The IDs of the in-flight messages, in ascending order.
-    bag: [u32; MAX_IN_FLIGHT_MESSAGES],
-    bag_length: u8,
+    in_flight: [u32; MAX_IN_FLIGHT_MESSAGES],
+    in_flight_count: u8,
     /// The number of each outstanding request, by sender and receiver, with four bits per channel; 0 means none.
     waits: [[u16; MAX_NODES]; MAX_NODES],
     /// The amount spent from each budget.
@@ -63,8 +63,8 @@ impl GlobalState {
     pub(super) fn new(locals: [u32; MAX_NODES], ghost: u32) -> GlobalState {
         GlobalState {
             locals,
-            bag: [u32::MAX; MAX_IN_FLIGHT_MESSAGES],
-            bag_length: 0,
+            in_flight: [u32::MAX; MAX_IN_FLIGHT_MESSAGES],
+            in_flight_count: 0,
             waits: [[0; MAX_NODES]; MAX_NODES],
             spent: [0; BUDGETS],
             ghost,
@@ -74,7 +74,7 @@ impl GlobalState {
 
     /// The IDs of the in-flight messages.
     pub fn bag(&self) -> &[u32] {
-        &self.bag[..usize::from(self.bag_length)]
+        &self.in_flight[..usize::from(self.in_flight_count)]
     }
 
     /// The number of the outstanding request from `from` to `to`, or 0 if there is none.
@@ -95,23 +95,23 @@ impl GlobalState {
     /// Adds an in-flight message. Adding the same message again has no effect.
     pub(super) fn put(&mut self, message: u32) -> Result<(), TooManyMessages> {
         let Err(place) = self.bag().binary_search(&message) else { return Ok(()) };
-        let length = usize::from(self.bag_length);
+        let length = usize::from(self.in_flight_count);
         if length == MAX_IN_FLIGHT_MESSAGES {
             return Err(TooManyMessages);
         }
-        self.bag.copy_within(place..length, place + 1);
-        self.bag[place] = message;
-        self.bag_length += 1;
+        self.in_flight.copy_within(place..length, place + 1);
+        self.in_flight[place] = message;
+        self.in_flight_count += 1;
         Ok(())
     }
 
     /// Removes an in-flight message.
     pub(super) fn take(&mut self, message: u32) {
         if let Ok(place) = self.bag().binary_search(&message) {
-            let length = usize::from(self.bag_length);
-            self.bag.copy_within(place + 1..length, place);
-            self.bag[length - 1] = u32::MAX;
-            self.bag_length -= 1;
+            let length = usize::from(self.in_flight_count);
+            self.in_flight.copy_within(place + 1..length, place);
+            self.in_flight[length - 1] = u32::MAX;
+            self.in_flight_count -= 1;
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Applies a node's step to a board: sends its messages and cleans up the requests it has abandoned.
 
 use super::global_state::{GlobalState, TooManyMessages};
-use super::tables::{InFlight, Key, Outcome, Outgoing, Tables};
+use super::tables::{InFlight, Key, Outgoing, Tables, Transition};
 use super::walk::Walk;
 use super::world::{CHANNELS, Channel, NodeIndex, World};
 
@@ -28,10 +28,10 @@ impl<W: World> Walk<W> {
         place: NodeIndex,
         key: Key,
     ) -> Vec<GlobalState> {
-        let outcomes = tables.outcomes(&self.world, board.locals[usize::from(place)], key);
-        let mut boards = Vec::with_capacity(outcomes.len());
-        for outcome in outcomes.iter() {
-            match self.after(tables, board, place, outcome) {
+        let transitions = tables.transitions(&self.world, board.locals[usize::from(place)], key);
+        let mut boards = Vec::with_capacity(transitions.len());
+        for transition in transitions.iter() {
+            match self.after(tables, board, place, transition) {
                 Ok(board) => boards.push(board),
                 Err(TooManyMessages) => self.overflowed.set(true),
             }
@@ -56,19 +56,19 @@ impl<W: World> Walk<W> {
         tables: &mut Tables<W>,
         board: &GlobalState,
         place: NodeIndex,
-        outcome: &Outcome,
+        transition: &Transition,
     ) -> Result<GlobalState, TooManyMessages> {
         let mut board = *board;
         let before = board.locals[usize::from(place)];
-        board.locals[usize::from(place)] = outcome.local;
-        board.broken |= outcome.broken & self.promises;
-        self.shown.set(self.shown.get() | outcome.shown);
-        if before != outcome.local {
-            let (ghost, broken) = tables.learn(&self.world, board.ghost, before, outcome.local);
+        board.locals[usize::from(place)] = transition.local;
+        board.broken |= transition.broken & self.invariants;
+        self.shown.set(self.shown.get() | transition.shown);
+        if before != transition.local {
+            let (ghost, broken) = tables.learn(&self.world, board.ghost, before, transition.local);
             board.ghost = ghost;
-            board.broken |= broken & self.promises;
+            board.broken |= broken & self.invariants;
         }
-        let facts = tables.locals[outcome.local as usize].facts;
+        let facts = tables.locals[transition.local as usize].facts;
         if !facts.up {
             // Messages in flight to the node are lost with its connections.
             for at in (0..board.bag().len()).rev() {
@@ -78,8 +78,8 @@ impl<W: World> Walk<W> {
                 }
             }
         }
-        self.drop_abandoned_requests(tables, &mut board, place, outcome);
-        self.send(tables, &mut board, place, outcome)?;
+        self.drop_abandoned_requests(tables, &mut board, place, transition);
+        self.send(tables, &mut board, place, transition)?;
         self.drop_dead_requests(tables, &mut board);
         self.expire(tables, board)
     }
@@ -90,16 +90,16 @@ impl<W: World> Walk<W> {
         tables: &mut Tables<W>,
         board: &mut GlobalState,
         place: NodeIndex,
-        outcome: &Outcome,
+        transition: &Transition,
     ) {
-        let facts = tables.locals[outcome.local as usize].facts;
+        let facts = tables.locals[transition.local as usize].facts;
         for peer in 0..self.nodes() {
             for channel in 0..CHANNELS as Channel {
                 let asks = |sending: &Outgoing| {
                     (sending.to, sending.channel) == (peer, channel) && sending.answers.is_none()
                 };
                 let waits = facts.awaits[usize::from(channel)] & (1 << peer) != 0;
-                if !waits || outcome.sends.iter().any(asks) {
+                if !waits || transition.sends.iter().any(asks) {
                     self.give_up(tables, board, (place, peer), channel);
                 }
             }
@@ -112,9 +112,9 @@ impl<W: World> Walk<W> {
         tables: &mut Tables<W>,
         board: &mut GlobalState,
         place: NodeIndex,
-        outcome: &Outcome,
+        transition: &Transition,
     ) -> Result<(), TooManyMessages> {
-        for sending in &outcome.sends {
+        for sending in &transition.sends {
             let (to, channel) = (sending.to, sending.channel);
             let number = match sending.answers {
                 Some(0) => continue,
@@ -148,9 +148,9 @@ impl<W: World> Walk<W> {
                     let node = &tables.locals[local as usize].node;
                     let Some(timer) = self.world.parking_timer(node, from, channel) else { continue };
                     let key = Key::Fire(tables.timer(timer));
-                    let outcomes = tables.outcomes(&self.world, local, key);
-                    let Some(outcome) = outcomes.first() else { continue };
-                    return self.after(tables, &board, place, outcome);
+                    let transitions = tables.transitions(&self.world, local, key);
+                    let Some(transition) = transitions.first() else { continue };
+                    return self.after(tables, &board, place, transition);
                 }
             }
         }

@@ -99,7 +99,7 @@ pub(super) struct Outgoing {
 
 /// The result of giving a node an input.
 #[derive(Clone, Debug)]
-pub(super) struct Outcome {
+pub(super) struct Transition {
     pub(super) local: u32,
     pub(super) sends: Vec<Outgoing>,
     pub(super) broken: u64,
@@ -146,7 +146,7 @@ pub(super) struct Tables<W: World> {
     pub(super) timers: Vec<Timer>,
     /// Whether any step exceeded the world's bounds.
     pub(super) bounded: bool,
-    outcomes: Map<u64, Rc<[Outcome]>>,
+    transitions: Map<u64, Rc<[Transition]>>,
     learned: Map<(u32, u32, u32), (u32, u64)>,
     pairs: Map<u64, u64>,
     dead: Map<u64, bool>,
@@ -169,7 +169,7 @@ impl<W: World> Tables<W> {
             act_of: Map::default(),
             timers: Vec::new(),
             bounded: false,
-            outcomes: Map::default(),
+            transitions: Map::default(),
             waiting: Vec::new(),
             learned: Map::default(),
             pairs: Map::default(),
@@ -313,29 +313,30 @@ impl<W: World> Tables<W> {
     }
 
     /// All possible results of giving a node an input, across its random choices.
-    pub(super) fn outcomes(&mut self, world: &W, local: u32, key: Key) -> Rc<[Outcome]> {
-        if let Some(known) = self.outcomes.get(&key.with(local)) {
+    pub(super) fn transitions(&mut self, world: &W, local: u32, key: Key) -> Rc<[Transition]> {
+        if let Some(known) = self.transitions.get(&key.with(local)) {
             return known.clone();
         }
-        let mut outcomes: Vec<Outcome> = Vec::new();
+        let mut transitions: Vec<Transition> = Vec::new();
         for seed in CHOICE_SEEDS {
-            let (outcome, lucky) = self.run_once(world, local, key, seed);
-            let Some(outcome) = outcome else { if lucky { continue } else { break } };
-            let same = |known: &Outcome| {
-                let hashes =
-                    |outcome: &Outcome| outcome.sends.iter().map(|s| (s.to, s.hashes[0])).collect::<Vec<_>>();
-                known.local == outcome.local && hashes(known) == hashes(&outcome)
+            let (transition, is_random) = self.run_once(world, local, key, seed);
+            let Some(transition) = transition else { if is_random { continue } else { break } };
+            let same = |known: &Transition| {
+                let hashes = |transition: &Transition| {
+                    transition.sends.iter().map(|s| (s.to, s.hashes[0])).collect::<Vec<_>>()
+                };
+                known.local == transition.local && hashes(known) == hashes(&transition)
             };
-            if !outcomes.iter().any(same) {
-                outcomes.push(outcome);
+            if !transitions.iter().any(same) {
+                transitions.push(transition);
             }
-            if !lucky {
+            if !is_random {
                 break;
             }
         }
-        let outcomes: Rc<[Outcome]> = outcomes.into();
-        self.outcomes.insert(key.with(local), outcomes.clone());
-        outcomes
+        let transitions: Rc<[Transition]> = transitions.into();
+        self.transitions.insert(key.with(local), transitions.clone());
+        transitions
     }
 
     fn input(&self, world: &W, local: u32, key: Key) -> Input<W::Act> {
@@ -359,8 +360,8 @@ impl<W: World> Tables<W> {
         }
     }
 
-    /// Runs the node once. Returns the outcome (`None` if out of bounds) and whether it depended on a random choice.
-    fn run_once(&mut self, world: &W, local: u32, key: Key, seed: u64) -> (Option<Outcome>, bool) {
+    /// Runs the node once. Returns the transition (`None` if out of bounds) and whether it was random.
+    fn run_once(&mut self, world: &W, local: u32, key: Key, seed: u64) -> (Option<Transition>, bool) {
         let input = self.input(world, local, key);
         let before = &self.locals[local as usize];
         let (mut node, mut armed) = (before.node.clone(), before.armed.clone());
@@ -369,10 +370,10 @@ impl<W: World> Tables<W> {
         }
         let mut out = Out::new(seed);
         let inside = world.step(&mut node, input, &mut out);
-        let lucky = out.dice != Rng::new(seed);
+        let is_random = out.dice != Rng::new(seed);
         if !inside {
             self.bounded = true;
-            return (None, lucky);
+            return (None, is_random);
         }
         let (mut sends, mut last_sent) = (Vec::new(), before.last_sent);
         let mut notes: Vec<Note> = Vec::new();
@@ -401,7 +402,7 @@ impl<W: World> Tables<W> {
         }
         let (broken, shown) = world.judge_step(&self.locals[local as usize].node, &node, &notes);
         let local = self.local(world, node, armed, last_sent);
-        (Some(Outcome { local, sends, broken, shown }), lucky)
+        (Some(Transition { local, sends, broken, shown }), is_random)
     }
 
     /// Converts a message to its network form. Returns `None` if the receiver is not part of the world.

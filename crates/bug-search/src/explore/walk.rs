@@ -45,7 +45,7 @@ pub struct Walk<W: World> {
     pub(super) world: W,
     tables: RefCell<Tables<W>>,
     /// A bit set of the invariants to check.
-    pub(super) promises: u64,
+    pub(super) invariants: u64,
     /// A bit set of the witnesses reached so far.
     pub(super) shown: Cell<u64>,
     /// Whether a successor did not fit in a board, which makes the search incomplete.
@@ -62,7 +62,7 @@ impl<W: World> Walk<W> {
         Walk {
             world,
             tables,
-            promises: u64::MAX,
+            invariants: u64::MAX,
             shown: Cell::new(0),
             overflowed: Cell::new(false),
             scratch: RefCell::default(),
@@ -72,8 +72,8 @@ impl<W: World> Walk<W> {
 
     /// Restricts the check to this bit set of invariants.
     #[must_use]
-    pub fn only(self, promises: u64) -> Walk<W> {
-        Walk { promises, ..self }
+    pub fn only(self, invariants: u64) -> Walk<W> {
+        Walk { invariants, ..self }
     }
 
     /// The world.
@@ -437,7 +437,7 @@ impl<W: World> Walk<W> {
             }
         }
         (broken | self.world.judge_all(&tables.ghosts[board.ghost as usize].0, &self.on(tables, board)))
-            & self.promises
+            & self.invariants
     }
 }
 

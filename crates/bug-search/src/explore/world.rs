@@ -1,9 +1,9 @@
 //! A world: a few nodes running the real protocol code, and the actions that can be performed on them besides messages
 //! and timers.
 //!
-//! The explorer ([`super::global_state`]) owns the network, the timers and the budgets. A world defines its nodes, how they
-//! handle inputs, and the invariants. Time is not modelled: the world chooses the time of each input, so states never
-//! differ by time alone.
+//! The explorer ([`super::global_state`]) owns the network, the timers and the budgets. A world defines its nodes, how
+//! they handle inputs, and the invariants. Time is not modelled: the world chooses the time of each input, so states
+//! never differ by time alone.
 
 use super::canonical::{Names, Rules};
 use kraftscope_core::check::InvariantId;

@@ -55,7 +55,7 @@ struct Operation {
     values: Range<u32>,
     sends: u32,
     /// Whether it may have been delivered twice.
-    doubled: bool,
+    maybe_duplicated: bool,
     /// Whether its producer renumbered it after it may have been written.
     renumbered: bool,
     acked: Option<Offset>,
@@ -107,12 +107,12 @@ struct Judge<'a> {
     operations: Vec<Operation>,
     senders: Vec<Sender>,
     tables: Vec<PartitionHistory>,
-    places: Vec<Position>,
+    positions: Vec<Position>,
     shut_down: bool,
     crashed: bool,
 }
 
-type Verdict = Result<(), Broken>;
+type CheckResult = Result<(), Broken>;
 
 fn slot<T: Copy>(row: &mut Vec<Option<T>>, offset: Offset) -> &mut Option<T> {
     let place = offset.0 as usize;
@@ -127,7 +127,7 @@ impl PartitionHistory {
         Broken { promise, partition: Some(self.id), client: Some(client), offset: Some(offset) }
     }
 
-    fn holds(&self, holds: bool, promise: ClientInvariant, client: NodeId, offset: Offset) -> Verdict {
+    fn holds(&self, holds: bool, promise: ClientInvariant, client: NodeId, offset: Offset) -> CheckResult {
         if holds { Ok(()) } else { Err(self.breaks(promise, client, offset)) }
     }
 
@@ -151,7 +151,7 @@ impl<'a> Judge<'a> {
             operations: Vec::new(),
             senders: Vec::new(),
             tables: Vec::new(),
-            places: Vec::new(),
+            positions: Vec::new(),
             shut_down: false,
             crashed: false,
         }
@@ -179,12 +179,12 @@ impl<'a> Judge<'a> {
         sender.owners.get(value as usize).filter(|&&owner| owner != NONE).map(|&owner| owner as usize)
     }
 
-    fn entries(&mut self) -> Verdict {
+    fn entries(&mut self) -> CheckResult {
         let history = self.history;
         history.entries().iter().try_for_each(|entry| self.entry(entry))
     }
 
-    fn entry(&mut self, Entry { event, what }: &Entry) -> Verdict {
+    fn entry(&mut self, Entry { event, what }: &Entry) -> CheckResult {
         match what {
             HistoryEvent::Invoked { batch, partition, acks, idempotent, values } => {
                 self.on_invoked(*batch, *partition, (*acks, *idempotent), values);
@@ -197,7 +197,7 @@ impl<'a> Judge<'a> {
             HistoryEvent::Doubled(producer) => {
                 // An abandoned batch may still be in flight.
                 let theirs = self.operations.iter_mut().filter(|op| op.batch.producer == *producer);
-                theirs.filter(|op| op.acked.is_none()).for_each(|op| op.doubled = true);
+                theirs.filter(|op| op.acked.is_none()).for_each(|op| op.maybe_duplicated = true);
             }
             HistoryEvent::Renumbered(producer, partition) => {
                 let theirs = self.operations.iter_mut().filter(|op| op.batch.producer == *producer);
@@ -226,7 +226,7 @@ impl<'a> Judge<'a> {
                 return table.holds(void || (stood && to >= from), ClientInvariant::C5, *consumer, *to);
             }
             HistoryEvent::Began(client) => {
-                let mine = self.places.iter_mut().filter(|place| place.consumer == *client);
+                let mine = self.positions.iter_mut().filter(|place| place.consumer == *client);
                 mine.for_each(|place| (place.next, place.last) = (Offset(0), None));
             }
             HistoryEvent::Committed(partition, to) => {
@@ -256,11 +256,11 @@ impl<'a> Judge<'a> {
 
     fn place(&mut self, consumer: NodeId, partition: TopicPartition) -> &mut Position {
         let mine = |place: &Position| place.consumer == consumer && place.partition == partition;
-        let found = self.places.iter().position(mine).unwrap_or_else(|| {
-            self.places.push(Position { consumer, partition, next: Offset(0), last: None });
-            self.places.len() - 1
+        let found = self.positions.iter().position(mine).unwrap_or_else(|| {
+            self.positions.push(Position { consumer, partition, next: Offset(0), last: None });
+            self.positions.len() - 1
         });
-        &mut self.places[found]
+        &mut self.positions[found]
     }
 
     fn on_invoked(
@@ -289,7 +289,7 @@ impl<'a> Judge<'a> {
             idempotent,
             values: values.clone(),
             sends: 1,
-            doubled: false,
+            maybe_duplicated: false,
             renumbered: false,
             acked: None,
             refused: false,
@@ -300,7 +300,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks C6, C8 and C10.
-    fn on_acknowledged(&mut self, event: StepId, batch: BatchKey, base: Offset) -> Verdict {
+    fn on_acknowledged(&mut self, event: StepId, batch: BatchKey, base: Offset) -> CheckResult {
         let Some(owner) = self.owner(batch.producer, batch.first) else { return Ok(()) };
         let operation = &mut self.operations[owner];
         let (partition, values) = (operation.partition, operation.values.clone());
@@ -337,10 +337,10 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks C2, in case the batch was already read.
-    fn on_failed(&mut self, event: StepId, batch: BatchKey, error: Option<ErrorCode>) -> Verdict {
+    fn on_failed(&mut self, event: StepId, batch: BatchKey, error: Option<ErrorCode>) -> CheckResult {
         let Some(owner) = self.owner(batch.producer, batch.first) else { return Ok(()) };
         let operation = &mut self.operations[owner];
-        let once = operation.sends == 1 && !operation.doubled;
+        let once = operation.sends == 1 && !operation.maybe_duplicated;
         operation.refused = once && error.is_some_and(is_before_append);
         let (partition, aborted) = (operation.partition, operation.refused && operation.read);
         let void = self.is_void(partition, event);
@@ -359,7 +359,7 @@ impl<'a> Judge<'a> {
         partition: TopicPartition,
         offset: Offset,
         record: WrittenRecord,
-    ) -> Verdict {
+    ) -> CheckResult {
         let place = self.place(consumer, partition);
         let (expected, last) = (place.next, place.last);
         (place.next, place.last) = (offset.next(), Some(record.epoch));
@@ -412,7 +412,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks the final log of a partition.
-    fn end(&mut self, end: &PartitionEnd, readers: &[Reader]) -> Verdict {
+    fn end(&mut self, end: &PartitionEnd, readers: &[Reader]) -> CheckResult {
         let (Some(log), None) = (&end.log, end.void) else { return Ok(()) };
         let counts = self.count(end.id, log)?;
         self.end_of_reads(end.id, log)?;
@@ -455,7 +455,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks C7: every record that was read is still in the log.
-    fn end_of_reads(&mut self, id: TopicPartition, log: &FinalLog) -> Verdict {
+    fn end_of_reads(&mut self, id: TopicPartition, log: &FinalLog) -> CheckResult {
         let table = self.table(id);
         for (offset, read) in (0..).map(Offset).zip(&table.read).skip(log.start.0 as usize) {
             if let Some(read) = read {
@@ -485,7 +485,7 @@ impl<'a> Judge<'a> {
             let offset = operation.acked.map(|base| base.plus(index));
             let at = offset.unwrap_or_default();
             table.holds(!operation.refused || count == 0, ClientInvariant::C2, producer, at)?;
-            let once = operation.sends == 1 && !operation.doubled;
+            let once = operation.sends == 1 && !operation.maybe_duplicated;
             table.holds(!once || count < 2, ClientInvariant::C13, producer, at)?;
             table.holds(!numbered || count < 2, ClientInvariant::C4, producer, at)?;
             let Some(offset) = offset.filter(|offset| *offset >= log.start) else { continue };

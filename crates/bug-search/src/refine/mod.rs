@@ -97,7 +97,7 @@ struct LiveReplica<'a> {
     slot: &'a Slot,
 }
 
-type Verdict = Result<(), &'static str>;
+type CheckResult = Result<(), &'static str>;
 
 fn replica_of(id: NodeId) -> Replica {
     (id.number() - 1) as Replica
@@ -175,14 +175,14 @@ impl Refinement {
     fn mismatch(&self, event: StepId, now: LiveReplica<'_>, did: &'static str) -> Mismatch {
         let model = words::state(&self.view(now.me, None));
         let log: Vec<Entry> = now.entries(0).collect();
-        let belief = LeaderAndIsr {
+        let leader_and_isr = LeaderAndIsr {
             epoch: Some(now.epoch()),
             leader: now.leader(),
             isr: set(&now.partition.maximal_isr()),
         };
         let mut view = self.view(now.me, None);
         view.replicas[usize::from(now.me)] =
-            ReplicaView::new(&log, now.end(), now.partition.hw.0 as u32, belief);
+            ReplicaView::new(&log, now.end(), now.partition.hw.0 as u32, leader_and_isr);
         let cluster = words::state(&view);
         Mismatch { event, node: now.slot.id, did, model, cluster }
     }
@@ -198,7 +198,7 @@ impl Refinement {
     /// The log of this epoch's leader, up to the end of its leadership.
     fn term_log(&self, epoch: u32) -> Option<&[Entry]> {
         self.term(epoch).map(|term| {
-            if term.lasts { &self.shadows[usize::from(term.leader)].log[..] } else { &term.log[..] }
+            if term.is_current { &self.shadows[usize::from(term.leader)].log[..] } else { &term.log[..] }
         })
     }
 
@@ -221,9 +221,9 @@ impl Refinement {
         let shadow = &self.shadows[usize::from(replica)];
         let leads =
             |epoch| self.requests.iter().rev().find(|(of, _)| *of == epoch).map(|&(_, leader)| leader);
-        let epoch = shadow.taken_up;
-        let belief = LeaderAndIsr { epoch, leader: epoch.and_then(leads), isr: shadow.isr };
-        ReplicaView::new(&shadow.log, shadow.end(), shadow.hw, belief)
+        let epoch = shadow.entered_epoch;
+        let leader_and_isr = LeaderAndIsr { epoch, leader: epoch.and_then(leads), isr: shadow.isr };
+        ReplicaView::new(&shadow.log, shadow.end(), shadow.hw, leader_and_isr)
     }
 
     /// A replica's state during an epoch. It appears empty if it was never in that epoch or its log had diverged.
@@ -231,12 +231,12 @@ impl Refinement {
         let nothing = ReplicaView::new(&[], 0, 0, LeaderAndIsr::default());
         let (Some(term), Some(log)) = (self.term(epoch), self.term_log(epoch)) else { return nothing };
         let shadow = &self.shadows[usize::from(replica)];
-        let belief = LeaderAndIsr { epoch: Some(epoch), leader: Some(term.leader), isr: shadow.isr };
+        let leader_and_isr = LeaderAndIsr { epoch: Some(epoch), leader: Some(term.leader), isr: shadow.isr };
         if term.leader == replica {
-            return ReplicaView::new(log, log.len() as u32, term.hw, belief);
+            return ReplicaView::new(log, log.len() as u32, term.hw, leader_and_isr);
         }
         match shadow.tip_in(epoch).filter(|tip| tip.is_in(log)) {
-            Some(tip) => ReplicaView::new(log, tip.end, 0, belief),
+            Some(tip) => ReplicaView::new(log, tip.end, 0, leader_and_isr),
             None => nothing,
         }
     }
@@ -253,23 +253,23 @@ impl Refinement {
         let Some(epoch) = shadow.epoch.take() else { return };
         let tip = shadow.tip();
         shadow.left.push((epoch, tip));
-        (shadow.leader, shadow.taken_up, shadow.isr) = (None, None, 0);
-        let term = self.terms.iter_mut().find(|term| term.lasts && term.leader == me);
+        (shadow.leader, shadow.entered_epoch, shadow.isr) = (None, None, 0);
+        let term = self.terms.iter_mut().find(|term| term.is_current && term.leader == me);
         if let Some(term) = term {
-            (term.lasts, term.log) = (false, shadow.log.clone());
+            (term.is_current, term.log) = (false, shadow.log.clone());
         }
     }
 
-    fn follow(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn follow(&mut self, now: LiveReplica<'_>) -> CheckResult {
         if now.replica.log.start() > Offset(0) {
             self.outside = true;
             return Ok(());
         }
-        if self.shadow(now.me).life != now.slot.incarnation {
+        if self.shadow(now.me).incarnation != now.slot.incarnation {
             self.leave(now.me);
             let hw = now.partition.hw.0 as u32;
             let shadow = self.shadow(now.me);
-            shadow.life = now.slot.incarnation;
+            shadow.incarnation = now.slot.incarnation;
             shadow.hw = shadow.furthest_hw.min(hw);
         }
         let shadow = &self.shadows[usize::from(now.me)];
@@ -288,11 +288,11 @@ impl Refinement {
     }
 
     /// Handles a replica learning of a new epoch. A leader enters the epoch immediately.
-    fn become_role(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn become_role(&mut self, now: LiveReplica<'_>) -> CheckResult {
         let (epoch, me) = (now.epoch(), now.me);
-        let before = self.shadow(me).taken_up;
+        let before = self.shadow(me).entered_epoch;
         self.leave(me);
-        (self.shadow(me).epoch, self.shadow(me).leader, self.shadow(me).taken_up) =
+        (self.shadow(me).epoch, self.shadow(me).leader, self.shadow(me).entered_epoch) =
             (Some(epoch), now.leader(), before);
         let Some(leader) = now.leader() else { return Ok(()) };
         match self.requests.iter().find(|(of, _)| *of == epoch) {
@@ -310,10 +310,11 @@ impl Refinement {
         }
         self.steps += 1;
         let hw = self.shadow(me).hw;
-        (self.shadow(me).taken_up, self.shadow(me).isr) = (Some(epoch), set(&now.partition.maximal_isr()));
+        (self.shadow(me).entered_epoch, self.shadow(me).isr) =
+            (Some(epoch), set(&now.partition.maximal_isr()));
         match self.terms.iter_mut().find(|term| term.epoch == epoch) {
-            Some(term) => term.lasts = true,
-            None => self.terms.push(Term { epoch, leader: me, lasts: true, log: Vec::new(), hw }),
+            Some(term) => term.is_current = true,
+            None => self.terms.push(Term { epoch, leader: me, is_current: true, log: Vec::new(), hw }),
         }
         Ok(())
     }
@@ -328,7 +329,7 @@ impl Refinement {
         })
     }
 
-    fn truncate(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn truncate(&mut self, now: LiveReplica<'_>) -> CheckResult {
         let (me, epoch) = (now.me, now.epoch());
         let shadow = self.shadow(me);
         shadow.truncations = now.replica.log.truncations();
@@ -351,24 +352,24 @@ impl Refinement {
         shadow.log.truncate(same as usize);
         shadow.hw = shadow.hw.min(same);
         if same == point {
-            shadow.taken_up = Some(epoch);
+            shadow.entered_epoch = Some(epoch);
         }
         Ok(())
     }
 
-    fn append(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn append(&mut self, now: LiveReplica<'_>) -> CheckResult {
         let (me, epoch) = (now.me, now.epoch());
         let action = match now.leader() {
             Some(leader) if leader == me => Action::LeaderWrite { leader },
             Some(leader) => Action::FollowerFetch { follower: me, leader },
             None => return Err("appends a record without knowing a leader"),
         };
-        if self.shadow(me).taken_up != Some(epoch) {
+        if self.shadow(me).entered_epoch != Some(epoch) {
             if self.truncation_point(me, epoch) != Some(self.shadow(me).end()) {
                 return Err("appends a record to a log that has diverged from its leader's");
             }
             self.steps += 1;
-            self.shadow(me).taken_up = Some(epoch);
+            self.shadow(me).entered_epoch = Some(epoch);
         }
         let from = self.shadow(me).end();
         let fresh: Vec<Entry> = now.entries(from).collect();
@@ -389,7 +390,7 @@ impl Refinement {
     }
 
     /// Handles an ISR change. A replica counts as soon as the leader proposes adding it.
-    fn change_isr(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn change_isr(&mut self, now: LiveReplica<'_>) -> CheckResult {
         let Some(leader) = now.partition.as_leader() else { return Ok(()) };
         let isr = set(&leader.isr.maximal());
         let before = std::mem::replace(&mut self.shadow(now.me).isr, isr);
@@ -409,7 +410,7 @@ impl Refinement {
         Ok(())
     }
 
-    fn move_hw(&mut self, now: LiveReplica<'_>) -> Verdict {
+    fn move_hw(&mut self, now: LiveReplica<'_>) -> CheckResult {
         let (me, hw, known) = (now.me, now.partition.hw.0 as u32, self.shadow(now.me).hw);
         if hw == known {
             return Ok(());
@@ -426,7 +427,7 @@ impl Refinement {
                 apply(RULES, &mut view, Action::LeaderIncHighWatermark { leader: me });
             }
             self.steps += u64::from(hw - known);
-            let term = self.terms.iter_mut().find(|term| term.lasts && term.leader == me);
+            let term = self.terms.iter_mut().find(|term| term.is_current && term.leader == me);
             if let Some(term) = term {
                 term.hw = term.hw.max(hw);
             }

@@ -11,13 +11,13 @@ pub(super) struct Shadow {
     /// The highest value its high watermark ever had. A follower can adopt a lower one from its leader, and a restart
     /// then restores the earlier checkpoint.
     pub(super) furthest_hw: u32,
-    pub(super) life: Incarnation,
+    pub(super) incarnation: Incarnation,
     /// The latest epoch that it knows of; `leader` is that epoch's leader.
     pub(super) epoch: Option<u32>,
     pub(super) leader: Option<Replica>,
     /// The epoch that it has entered in the model. A leader enters immediately, and a follower once its log is
     /// reconciled with the leader's.
-    pub(super) taken_up: Option<u32>,
+    pub(super) entered_epoch: Option<u32>,
     /// The maximal ISR, if it is the leader.
     pub(super) isr: ReplicaSet,
     pub(super) truncations: u32,
@@ -56,7 +56,7 @@ pub(super) struct Term {
     pub(super) epoch: u32,
     pub(super) leader: Replica,
     /// Whether the term is still in progress, in which case the log is the replica's current log.
-    pub(super) lasts: bool,
+    pub(super) is_current: bool,
     /// The log at the end of the term.
     pub(super) log: Vec<Entry>,
     /// The highest high watermark reached.

@@ -11,13 +11,18 @@ pub(super) struct ReplicaView<'a> {
     /// The records appended by the actions.
     more: Vec<Entry>,
     hw: u32,
-    belief: LeaderAndIsr,
+    leader_and_isr: LeaderAndIsr,
 }
 
 impl<'a> ReplicaView<'a> {
     /// A replica that has the first `end` records of `log`.
-    pub(super) const fn new(log: &'a [Entry], end: u32, hw: u32, belief: LeaderAndIsr) -> ReplicaView<'a> {
-        ReplicaView { log, end, more: Vec::new(), hw, belief }
+    pub(super) const fn new(
+        log: &'a [Entry],
+        end: u32,
+        hw: u32,
+        leader_and_isr: LeaderAndIsr,
+    ) -> ReplicaView<'a> {
+        ReplicaView { log, end, more: Vec::new(), hw, leader_and_isr }
     }
 }
 
@@ -66,7 +71,7 @@ impl Replicas for View<'_> {
     }
 
     fn believed(&self, replica: Replica) -> LeaderAndIsr {
-        self.held(replica).belief
+        self.held(replica).leader_and_isr
     }
 
     fn quorum(&self) -> LeaderAndIsr {
@@ -96,12 +101,12 @@ impl Replicas for View<'_> {
         self.held_mut(replica).hw = hw;
     }
 
-    fn believe(&mut self, replica: Replica, belief: LeaderAndIsr) {
-        self.held_mut(replica).belief = belief;
+    fn believe(&mut self, replica: Replica, leader_and_isr: LeaderAndIsr) {
+        self.held_mut(replica).leader_and_isr = leader_and_isr;
     }
 
     fn believe_isr(&mut self, replica: Replica, isr: ReplicaSet) {
-        self.held_mut(replica).belief.isr = isr;
+        self.held_mut(replica).leader_and_isr.isr = isr;
     }
 
     fn set_quorum_isr(&mut self, isr: ReplicaSet) {

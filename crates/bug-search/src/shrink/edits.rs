@@ -54,14 +54,14 @@ impl Edits {
         while candidate.is_none() {
             let taken = core::mem::take(&mut self.taken);
             match self.round {
-                None => self.enter(Round::Deeds(best.deeds.len().div_ceil(2).max(1))),
+                None => self.enter(Round::Deeds(best.actions.len().div_ceil(2).max(1))),
                 Some(Round::Deeds(size)) => {
                     // After a removal, the following actions have shifted into its position.
                     self.at += if taken { 0 } else { size };
-                    if self.at < best.deeds.len() + size {
+                    if self.at < best.actions.len() + size {
                         candidate = without(best, self.at - size.min(self.at), size);
                     } else if size > 1 {
-                        self.enter(Round::Deeds(size.div_ceil(2).min(best.deeds.len().max(1))));
+                        self.enter(Round::Deeds(size.div_ceil(2).min(best.actions.len().max(1))));
                     } else {
                         self.enter(Round::Genesis);
                     }
@@ -77,7 +77,7 @@ impl Edits {
                 Some(Round::Simpler) => {
                     self.at += 1;
                     match simpler(best).into_iter().nth(self.at - 1) {
-                        Some(deeds) => candidate = Some(Candidate { deeds, ..best.clone() }),
+                        Some(actions) => candidate = Some(Candidate { actions, ..best.clone() }),
                         None => self.enter(Round::Gaps),
                     }
                 }
@@ -107,13 +107,13 @@ impl Edits {
 }
 
 fn without(best: &Candidate, from: usize, size: usize) -> Option<Candidate> {
-    let to = (from + size).min(best.deeds.len());
+    let to = (from + size).min(best.actions.len());
     if from >= to {
         return None;
     }
-    let mut deeds = best.deeds.clone();
-    deeds.drain(from..to);
-    Some(Candidate { deeds, ..best.clone() })
+    let mut actions = best.actions.clone();
+    actions.drain(from..to);
+    Some(Candidate { actions, ..best.clone() })
 }
 
 /// Every smaller or simpler cluster that differs by one change.
@@ -181,22 +181,22 @@ fn remove_topic(genesis: &mut Genesis, at: usize) {
 /// Scripts with one action simplified: a partial loss becomes a total one, or a time is rounded.
 fn simpler(best: &Candidate) -> Vec<Vec<ScriptedAction>> {
     let mut scripts = Vec::new();
-    for (i, deed) in best.deeds.iter().enumerate() {
+    for (i, scripted) in best.actions.iter().enumerate() {
         let mut add = |changed: ScriptedAction| {
-            if changed != *deed {
-                let mut deeds = best.deeds.clone();
-                deeds[i] = changed;
-                scripts.push(deeds);
+            if changed != *scripted {
+                let mut actions = best.actions.clone();
+                actions[i] = changed;
+                scripts.push(actions);
             }
         };
-        if let Act::Do(Action::Crash(node, Loss::AtMost(_))) = deed.act {
-            add(ScriptedAction { act: Act::Do(Action::Crash(node, Loss::Unflushed)), ..*deed });
+        if let Act::Do(Action::Crash(node, Loss::AtMost(_))) = scripted.act {
+            add(ScriptedAction { act: Act::Do(Action::Crash(node, Loss::Unflushed)), ..*scripted });
         }
-        let before = i.checked_sub(1).map_or(Time::ZERO, |before| best.deeds[before].time);
+        let before = i.checked_sub(1).map_or(Time::ZERO, |before| best.actions[before].time);
         for unit in [1_000_000, 100_000, 1000] {
-            let round = Time(deed.time.0 / unit * unit);
+            let round = Time(scripted.time.0 / unit * unit);
             if round > before {
-                add(ScriptedAction { time: round, nth: 0, ..*deed });
+                add(ScriptedAction { time: round, nth: 0, ..*scripted });
             }
         }
     }
@@ -206,9 +206,9 @@ fn simpler(best: &Candidate) -> Vec<Vec<ScriptedAction>> {
 /// Scripts in which one action and everything after it happen earlier.
 fn gaps(best: &Candidate) -> Vec<Candidate> {
     let mut shorter = Vec::new();
-    for i in 0..=best.deeds.len() {
-        let before = i.checked_sub(1).map_or(Time::ZERO, |before| best.deeds[before].time);
-        let here = best.deeds.get(i).map_or(best.ending.time, |deed| deed.time);
+    for i in 0..=best.actions.len() {
+        let before = i.checked_sub(1).map_or(Time::ZERO, |before| best.actions[before].time);
+        let here = best.actions.get(i).map_or(best.ending.time, |scripted| scripted.time);
         let gap = here.since(before);
         for part in [gap.0 * 9 / 10, gap.0 / 2, gap.0 / 4] {
             if part < Span::millis(100).0 {
@@ -216,8 +216,8 @@ fn gaps(best: &Candidate) -> Vec<Candidate> {
             }
             let mut candidate = best.clone();
             let earlier = |time: Time| Time(time.0.saturating_sub(part));
-            for deed in &mut candidate.deeds[i..] {
-                deed.time = earlier(deed.time);
+            for scripted in &mut candidate.actions[i..] {
+                scripted.time = earlier(scripted.time);
             }
             candidate.ending.time = earlier(candidate.ending.time);
             shorter.push(candidate);

@@ -27,7 +27,7 @@ const SLACK: Span = Span::secs(2);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Candidate {
     pub(crate) genesis: Genesis,
-    pub(crate) deeds: Vec<ScriptedAction>,
+    pub(crate) actions: Vec<ScriptedAction>,
     pub(crate) ending: Ending,
 }
 
@@ -65,7 +65,7 @@ struct Trial {
     candidate: Candidate,
     run: Run,
     /// The number of seeds left to try.
-    luck: u32,
+    seeds_left: u32,
     limit: u64,
 }
 
@@ -74,7 +74,7 @@ impl Shrink {
     pub fn new(found: &Found) -> Shrink {
         let best = Candidate {
             genesis: found.genesis.clone(),
-            deeds: found.script.clone(),
+            actions: found.script.clone(),
             ending: found.ending.clone(),
         };
         let finding =
@@ -121,19 +121,19 @@ impl Shrink {
         self.over
     }
 
-    fn begin(&self, candidate: Candidate, luck: u32, limit: u64) -> Option<Trial> {
+    fn begin(&self, candidate: Candidate, seeds_left: u32, limit: u64) -> Option<Trial> {
         let ending = candidate.ending.clone();
-        let run = Run::replay(candidate.genesis.clone(), candidate.deeds.clone(), ending).ok()?;
+        let run = Run::replay(candidate.genesis.clone(), candidate.actions.clone(), ending).ok()?;
         let run = run.counting_losses(self.counts_losses).refining(self.refines).seeking(self.sought);
-        Some(Trial { candidate, run, luck, limit })
+        Some(Trial { candidate, run, seeds_left, limit })
     }
 
     fn next_trial(&mut self) -> Option<Trial> {
         loop {
             let candidate = self.edits.next(&self.best)?;
-            let luck = if candidate.deeds.len() < 40 { 4 } else { 1 };
+            let seeds_left = if candidate.actions.len() < 40 { 4 } else { 1 };
             let limit = self.finding.violation.event.0 * 2 + 2000;
-            if let Some(trial) = self.begin(candidate, luck, limit) {
+            if let Some(trial) = self.begin(candidate, seeds_left, limit) {
                 return Some(trial);
             }
         }
@@ -145,10 +145,10 @@ impl Shrink {
         if same {
             return self.accept(&trial);
         }
-        if trial.luck > 1 {
+        if trial.seeds_left > 1 {
             let mut candidate = trial.candidate;
             candidate.genesis.seed = candidate.genesis.seed.wrapping_add(1);
-            self.trial = self.begin(candidate, trial.luck - 1, trial.limit);
+            self.trial = self.begin(candidate, trial.seeds_left - 1, trial.limit);
         }
     }
 
@@ -163,7 +163,7 @@ impl Shrink {
         self.best = Candidate {
             genesis: trial.candidate.genesis.clone(),
             // This omits actions that were impossible or came too late.
-            deeds: run.script().to_vec(),
+            actions: run.script().to_vec(),
             ending,
         };
         self.finding = Finding {

@@ -21,28 +21,28 @@ pub(super) struct Api {
     pub(super) last: i16,
     /// Each request shape ([`crate::shape`]) with the first version that uses it. The first entry is the oldest
     /// supported version.
-    pub(super) forms: &'static [(i16, &'static str)],
+    pub(super) shapes: &'static [(i16, &'static str)],
     pub(super) answer: fn(&Caller<'_>, Call) -> Answer,
 }
 
 const fn api(
     key: ApiKey,
     last: i16,
-    forms: &'static [(i16, &'static str)],
+    shapes: &'static [(i16, &'static str)],
     answer: fn(&Caller<'_>, Call) -> Answer,
 ) -> Api {
-    Api { key, last, forms, answer }
+    Api { key, last, shapes, answer }
 }
 
 impl Api {
     /// The oldest supported version.
     pub(super) fn first(&self) -> i16 {
-        self.forms.first().map_or(0, |(first, _)| *first)
+        self.shapes.first().map_or(0, |(first, _)| *first)
     }
 
     /// The request shape of this version, if the version is supported.
     pub(super) fn form(&self, version: i16) -> Option<&'static str> {
-        let known = self.forms.iter().rev().find(|(from, _)| *from <= version);
+        let known = self.shapes.iter().rev().find(|(from, _)| *from <= version);
         known.filter(|_| version <= self.last).map(|(_, form)| *form)
     }
 }

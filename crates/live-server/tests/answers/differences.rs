@@ -59,11 +59,11 @@ const KEYS: [&str; 12] = [
 ];
 
 /// The differences, one line per field.
-pub(crate) fn between(name: &str, expected: &impl Debug, told: &impl Debug) -> Vec<String> {
-    let (expected, told) = (fields(expected), fields(told));
+pub(crate) fn between(name: &str, expected: &impl Debug, response: &impl Debug) -> Vec<String> {
+    let (expected, response) = (fields(expected), fields(response));
     let mut found = Vec::new();
-    for path in expected.keys().chain(told.keys().filter(|path| !expected.contains_key(*path))) {
-        let (there, here) = (expected.get(path), told.get(path));
+    for path in expected.keys().chain(response.keys().filter(|path| !expected.contains_key(*path))) {
+        let (there, here) = (expected.get(path), response.get(path));
         let place = format!(".{}", without_keys(path));
         // A field also covers all of its nested fields.
         let may = |(about, field, _): &Row| {

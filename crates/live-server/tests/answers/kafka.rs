@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 /// A simulated cluster configured like the recorded cluster.
 const CLUSTER: &str = "controllers 3 combined\nset group.initial.rebalance.delay.ms 0\n";
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) fn word(text: &str) -> StrBytes {
     StrBytes::from_string(text.into())
@@ -70,7 +70,7 @@ impl Kafka {
         );
         let connect = |address: &SocketAddr| {
             let stream = TcpStream::connect(address).expect("the server is listening");
-            stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
+            stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
             stream
         };
         let mut kafka = Kafka {
@@ -102,23 +102,23 @@ impl Kafka {
         version: i16,
         request: &R,
     ) -> R::Response {
-        let told = self.look(broker, version, request);
-        self.note(what, version, request, &told);
-        told
+        let response = self.look(broker, version, request);
+        self.note(what, version, request, &response);
+        response
     }
 
     /// Records a response or compares it with the recording.
-    pub(crate) fn note<R: Shown>(&mut self, what: &str, version: i16, request: &R, told: &R::Response) {
+    pub(crate) fn note<R: Shown>(&mut self, what: &str, version: i16, request: &R, response: &R::Response) {
         let api = ApiKey::try_from(R::KEY).expect("a known request");
         let name = format!("{api:?} v{version}: {what}");
         if self.live.is_none() {
-            let exchange = (write(request, version), write(told, version));
+            let exchange = (write(request, version), write(response, version));
             let before = self.recorded.insert(name.clone(), exchange);
             assert_eq!(before, None, "{name} is used twice");
         } else if let Some((_, expected)) = self.recorded.get(&name) {
             let expected =
                 R::Response::decode(&mut expected.clone(), version).expect("the recorded response decodes");
-            self.differences.extend(differences::between(&name, &expected, told));
+            self.differences.extend(differences::between(&name, &expected, response));
         } else {
             self.differences.push(format!("{name}: no real Kafka was asked that"));
         }
@@ -144,7 +144,7 @@ impl Kafka {
             if holds(&answer) {
                 return answer;
             }
-            assert!(begun.elapsed() < PATIENCE, "timed out; the last response was {answer:#?}");
+            assert!(begun.elapsed() < TIMEOUT, "timed out; the last response was {answer:#?}");
             std::thread::sleep(Duration::from_millis(50));
         }
     }
@@ -157,8 +157,8 @@ impl Kafka {
         });
         let request = MetadataRequest::default().with_topics(Some(asked.collect()));
         for broker in 1..=3 {
-            self.until(broker, 8, &request, |told| {
-                told.topics.iter().all(|topic| {
+            self.until(broker, 8, &request, |response| {
+                response.topics.iter().all(|topic| {
                     let led =
                         |it: &kafka_protocol::messages::metadata_response::MetadataResponsePartition| {
                             it.error_code == 0 && it.isr_nodes.len() == it.replica_nodes.len()
@@ -168,8 +168,8 @@ impl Kafka {
             });
         }
         // The leader itself may be the last to find out.
-        let told = self.look(1, 8, &request);
-        for found in told.topics {
+        let response = self.look(1, 8, &request);
+        for found in response.topics {
             for partition in found.partitions {
                 let asked = ListOffsetsPartition::default().with_partition_index(partition.partition_index);
                 let name = found.name.clone().expect("a name");
@@ -179,7 +179,7 @@ impl Kafka {
                 let request =
                     ListOffsetsRequest::default().with_replica_id(BrokerId(-1)).with_topics(vec![asked]);
                 let leader = partition.leader_id.0 as usize;
-                self.until(leader, 1, &request, |told| told.topics[0].partitions[0].error_code == 0);
+                self.until(leader, 1, &request, |response| response.topics[0].partitions[0].error_code == 0);
             }
         }
     }

@@ -16,7 +16,7 @@ use kraftscope_live::Live;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
-use timeouts::PATIENCE;
+use timeouts::TIMEOUT;
 
 /// Starts this cluster on free ports.
 pub(crate) fn start(text: &str) -> (Live, Vec<SocketAddr>) {
@@ -43,7 +43,7 @@ pub(crate) struct Client {
 impl Client {
     pub(crate) fn to(address: SocketAddr, name: &'static str) -> Client {
         let stream = TcpStream::connect(address).expect("the server is listening");
-        stream.set_read_timeout(Some(PATIENCE)).expect("the timeout can be set");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
         Client { stream, name }
     }
 
@@ -79,9 +79,9 @@ impl Client {
         if key.response_header_version(version) >= 1 {
             assert_eq!(answer.get_u8(), 0, "no tagged fields");
         }
-        let told = A::decode(&mut answer, version).expect("the response decodes");
+        let response = A::decode(&mut answer, version).expect("the response decodes");
         assert!(answer.is_empty(), "the response has no trailing bytes");
-        Some(told)
+        Some(response)
     }
 
     pub(crate) fn ask<A: Decodable>(&mut self, key: ApiKey, version: i16, request: &impl Encodable) -> A {
@@ -98,8 +98,8 @@ pub(crate) fn topic(
     let request = MetadataRequest::default().with_topics(Some(vec![asked]));
     wait_for(|| {
         let mut client = Client::to(*addresses.last()?, "looks");
-        let told: MetadataResponse = client.ask(ApiKey::Metadata, 12, &request);
-        let topic = told.topics.into_iter().next()?;
+        let response: MetadataResponse = client.ask(ApiKey::Metadata, 12, &request);
+        let topic = response.topics.into_iter().next()?;
         let led = topic.partitions.iter().all(|partition| partition.leader_id.0 > 0);
         (led && !topic.partitions.is_empty()).then_some(topic)
     })

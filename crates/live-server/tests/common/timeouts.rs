@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 /// The maximum time to wait for anything.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Polls until `look` returns a value.
 pub(crate) fn wait_for<T>(mut look: impl FnMut() -> Option<T>) -> T {
@@ -12,7 +12,7 @@ pub(crate) fn wait_for<T>(mut look: impl FnMut() -> Option<T>) -> T {
         if let Some(found) = look() {
             return found;
         }
-        assert!(begun.elapsed() < PATIENCE, "timed out waiting for the condition");
+        assert!(begun.elapsed() < TIMEOUT, "timed out waiting for the condition");
         std::thread::sleep(Duration::from_millis(20));
     }
 }

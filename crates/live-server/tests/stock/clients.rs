@@ -4,7 +4,7 @@
 
 use crate::cluster::{QUICK, assert_replays, live};
 use crate::program::{self, Running, with};
-use crate::{PATIENCE, bootstrap};
+use crate::{TIMEOUT, bootstrap};
 use kraftscope_live::Live;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ impl Progress {
     /// Collects the program's output until all records have been consumed, crashing the leader partway through.
     fn hear(live: &Live, program: &Running) -> Progress {
         let mut told = Progress::default();
-        let (until, mut last, mut crashed) = (Instant::now() + PATIENCE, Instant::now(), false);
+        let (until, mut last, mut crashed) = (Instant::now() + TIMEOUT, Instant::now(), false);
         let mut missing: BTreeSet<usize> = (0..COUNT).collect();
         while !missing.is_empty() {
             let Some(line) = program.line_with_context(until, || told.progress()) else {
@@ -83,7 +83,7 @@ fn kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
             let mut producer = Running::start(producer, "kcat-producer");
             few.iter().for_each(|number| producer.write(&number.to_string()));
             producer.close();
-            assert!(producer.end(PATIENCE).success(), "every record was delivered");
+            assert!(producer.end(TIMEOUT).success(), "every record was delivered");
             std::thread::sleep(Duration::from_millis(100));
         }
     });
@@ -119,13 +119,13 @@ fn steady<const N: usize>(program: std::process::Command, name: &str, more: [&st
     let program = Running::start(with(program, more), name);
     let mut told = Progress::hear(&live, &program);
     // The last acknowledgements may arrive after the records have been consumed.
-    while let Some(line) = program.line_with_context(Instant::now() + PATIENCE, || told.progress()) {
+    while let Some(line) = program.line_with_context(Instant::now() + TIMEOUT, || told.progress()) {
         let number = line.strip_prefix("acked ").and_then(|number| number.parse().ok());
         told.acked.push(number.unwrap_or_else(|| panic!("{line}")));
     }
     told.is_whole(name);
     told.acked.sort_unstable();
     assert_eq!(told.acked, (0..COUNT).collect::<Vec<_>>(), "each record is acknowledged once");
-    assert!(program.end(PATIENCE).success());
+    assert!(program.end(TIMEOUT).success());
     assert_replays(&live.stop());
 }

@@ -13,7 +13,7 @@ use kraftscope_live::Live;
 use std::time::Duration;
 
 /// Starting a JVM can be slow on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// `bootstrap.servers`.
 fn bootstrap(live: &Live) -> String {

@@ -127,8 +127,8 @@ impl Running {
     }
 
     /// Waits for the program to exit.
-    pub(crate) fn end(mut self, patience: Duration) -> ExitStatus {
-        let until = Instant::now() + patience;
+    pub(crate) fn end(mut self, timeout: Duration) -> ExitStatus {
+        let until = Instant::now() + timeout;
         loop {
             if let Some(status) = self.process.try_wait().expect("the child process can be polled") {
                 return status;

@@ -6,7 +6,7 @@
 
 use crate::cluster::{QUICK, assert_replays, live};
 use crate::program::{self, Running, with};
-use crate::{PATIENCE, bootstrap};
+use crate::{TIMEOUT, bootstrap};
 use std::fmt::Write;
 use std::time::Instant;
 
@@ -31,7 +31,7 @@ const MAY_DIFFER: [(&str, &str, &str); 9] = [
 /// Runs a command and returns its output, up to and including the exit status line.
 fn run(tools: &mut Running, command: &str) -> String {
     tools.write(command);
-    let (until, mut printed) = (Instant::now() + PATIENCE, String::new());
+    let (until, mut printed) = (Instant::now() + TIMEOUT, String::new());
     while !printed.lines().last().is_some_and(|line| line.starts_with("-- exit ")) {
         let line = tools.line(until).unwrap_or_else(|| panic!("{command}: {}", tools.errors()));
         printed += &(line + "\n");

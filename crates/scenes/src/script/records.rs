@@ -12,6 +12,9 @@ use kraftscope_core::view::{CellView, TransactionFate};
 use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_tutorials::Sign;
 
+const PRODUCE: &str = Api::Produce.name();
+const FETCH: &str = Api::Fetch.name();
+
 /// When a request travels, and when its response does.
 pub(super) const REQUEST: (f64, f64) = (0.02, 0.3);
 pub(super) const RESPONSE: (f64, f64) = (0.26, 0.76);
@@ -102,23 +105,13 @@ impl Writer<'_> {
                 self.commit(part, (partition, node), (from, to), holders);
             }
             Note::ProduceAcknowledged { .. } => {
-                if !self.message(
-                    (sender, node),
-                    INCOMING,
-                    self.say("ack"),
-                    (Paint::Ok, true),
-                    Api::Produce.name(),
-                ) {
+                if !self.message((sender, node), INCOMING, self.say("ack"), (Paint::Ok, true), PRODUCE) {
                     self.mark(node, &self.say("ack"), Paint::Ok);
                 }
             }
             Note::RecordsConsumed { partition, from, to } => self.read(node, (partition, sender), (from, to)),
             Note::ProduceRefused { producer, error, .. } => {
-                self.send(
-                    (producer, node),
-                    self.flight("write", Paint::Producer, REQUEST, Api::Produce.name()),
-                    true,
-                );
+                self.send((producer, node), self.flight("write", Paint::Producer, REQUEST, PRODUCE), true);
                 let key = match error {
                     ErrorCode::NotEnoughReplicas => "rejected.min-isr",
                     ErrorCode::NotLeaderOrFollower => "rejected.not-leader",
@@ -127,14 +120,10 @@ impl Writer<'_> {
                     ErrorCode::KafkaStorageError => "rejected.storage",
                     _ => "rejected",
                 };
-                self.tell((node, producer), RESPONSE, self.say(key), (Paint::Bad, true), Api::Produce.name());
+                self.tell((node, producer), RESPONSE, self.say(key), (Paint::Bad, true), PRODUCE);
             }
             Note::DuplicateBatch { partition, base, count, .. } => {
-                self.send(
-                    (sender, node),
-                    self.flight("again", Paint::Producer, INCOMING, Api::Produce.name()),
-                    true,
-                );
+                self.send((sender, node), self.flight("again", Paint::Producer, INCOMING, PRODUCE), true);
                 if !self.mark_records(
                     (partition, node),
                     range(base, count),
@@ -194,7 +183,7 @@ impl Writer<'_> {
         let label = match arrow {
             Some(way) => {
                 let key = if self.beat.parts.iter().any(Part::is_resend) { "again" } else { "write" };
-                self.fly(Flight { way, ..self.flight(key, Paint::Producer, INCOMING, Api::Produce.name()) });
+                self.fly(Flight { way, ..self.flight(key, Paint::Producer, INCOMING, PRODUCE) });
                 String::new()
             }
             None => self.end.count("written-by", self.end.stage.words.node(producer)),
@@ -244,7 +233,7 @@ impl Writer<'_> {
             Some(way) => {
                 self.fly(Flight {
                     way: way.reversed(),
-                    ..self.flight("read", Paint::Consumer, INCOMING, Api::Fetch.name())
+                    ..self.flight("read", Paint::Consumer, INCOMING, FETCH)
                 });
             }
             None => self.mark(consumer, &self.say("read"), Paint::Consumer),
@@ -271,18 +260,12 @@ impl Writer<'_> {
     ) {
         let (start, is_pushed) = (self.start, part.via.is_some_and(|via| via.request));
         if !is_pushed {
-            self.message(
-                (log.1, leader),
-                REQUEST,
-                self.say("fetch"),
-                (Paint::Blue, false),
-                Api::Fetch.name(),
-            );
+            self.message((log.1, leader), REQUEST, self.say("fetch"), (Paint::Blue, false), FETCH);
         }
         let flight = if is_pushed {
             self.flight("pushed", Paint::Blue, INCOMING, Api::AppendEntries.name())
         } else {
-            self.flight("copy", Paint::Blue, RESPONSE, Api::Fetch.name())
+            self.flight("copy", Paint::Blue, RESPONSE, FETCH)
         };
         let way = |offset, slot: Rect| {
             let from = start.slot(log.0, leader, offset)?.area.middle();

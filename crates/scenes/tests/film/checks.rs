@@ -20,9 +20,9 @@ const SAMPLES: [f64; 4] = [0.17, 0.4, 0.66, 1.0];
 #[derive(Debug, Default)]
 pub(crate) struct Findings(BTreeMap<String, (u32, Vec<String>)>);
 
-type Verdict = Result<(), String>;
+type CheckResult = Result<(), String>;
 
-fn require(holds: bool, problem: impl FnOnce() -> String) -> Verdict {
+fn require(holds: bool, problem: impl FnOnce() -> String) -> CheckResult {
     if holds { Ok(()) } else { Err(problem()) }
 }
 
@@ -34,7 +34,7 @@ impl Findings {
         assert!(self.0.is_empty(), "\n{}", self.0.iter().map(text).collect::<String>());
     }
 
-    fn check(&mut self, rule: &str, place: impl FnOnce() -> String, verdict: Verdict) {
+    fn check(&mut self, rule: &str, place: impl FnOnce() -> String, verdict: CheckResult) {
         let Err(problem) = verdict else { return };
         let (count, examples) = self.0.entry(rule.to_owned()).or_default();
         *count += 1;
@@ -122,7 +122,7 @@ fn snapshots(history: &mut History, subject: Subject, beat: &Beat) -> Vec<Snapsh
     SAMPLES.map(sample).into()
 }
 
-pub(crate) fn order(beat: &Beat, reached: Position, until: Position) -> Verdict {
+pub(crate) fn order(beat: &Beat, reached: Position, until: Position) -> CheckResult {
     let is_ordered =
         beat.from.event <= beat.to.event && beat.from.time <= beat.to.time && beat.from < beat.to;
     let has_facts = beat.is_lapse() == beat.main().next().is_none();
@@ -140,7 +140,7 @@ fn is_unfilled(text: &str) -> bool {
     text.starts_with(' ') || text.ends_with(' ') || keys.iter().any(|key| text.contains(key))
 }
 
-fn caption(stage: &Stage<'_>, beat: &Beat) -> Verdict {
+fn caption(stage: &Stage<'_>, beat: &Beat) -> CheckResult {
     let caption = stage.caption(beat);
     let (sentence, all) = (caption.sentence(), format!("{} {}", caption.sentence(), caption.why));
     let words =
@@ -158,7 +158,7 @@ pub(crate) fn texts(picture: &Picture) -> Vec<(&str, Rect)> {
     picture.items.iter().filter(|item| item.opacity > 0.0).flat_map(Item::texts).collect()
 }
 
-fn translated(picture: &Picture, lang: Lang) -> Verdict {
+fn translated(picture: &Picture, lang: Lang) -> CheckResult {
     let labels =
         picture.targets.iter().map(|target| target.label.as_str()).filter(|it| it.contains("scene."));
     let is_wrong = |text: &&str| is_unfilled(text) || (lang == Lang::English && text.contains(is_han));
@@ -166,7 +166,7 @@ fn translated(picture: &Picture, lang: Lang) -> Verdict {
     wrong.into_iter().chain(labels).next().map_or(Ok(()), |text| Err(format!("'{text}'")))
 }
 
-pub(crate) fn legible(picture: &Picture) -> Verdict {
+pub(crate) fn legible(picture: &Picture) -> CheckResult {
     let (texts, whole) = (texts(picture), Rect::new(0.0, 0.0, picture.width, picture.height).grow(0.5));
     for (place, (text, area)) in texts.iter().enumerate() {
         require(whole.contains(area.at(0.0, 0.0)) && whole.contains(area.at(1.0, 1.0)), || {
@@ -180,7 +180,7 @@ pub(crate) fn legible(picture: &Picture) -> Verdict {
 }
 
 /// A beat can be read without its caption only if the picture says something about it.
-fn labelled(beat: &Beat, last: &Picture) -> Verdict {
+fn labelled(beat: &Beat, last: &Picture) -> CheckResult {
     let has_label =
         last.painted().iter().any(|item| item.key.ends_with("label") && item.texts().next().is_some());
     let key = beat.main().find_map(|part| part.note()).map_or("", |note| note.row().key);
@@ -188,7 +188,7 @@ fn labelled(beat: &Beat, last: &Picture) -> Verdict {
 }
 
 /// An actor has a place of its own, or owns something that is drawn, or is named in a label.
-fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> Verdict {
+fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
     let actor = |part: &beats::Part| match part.note() {
         Some(
             Note::BrokerFenced { broker, .. }
@@ -234,7 +234,7 @@ fn area_of(picture: &Picture, node: NodeId) -> Option<Rect> {
 }
 
 /// Some record starts at a sender of the beat, moves, and ends at a receiver.
-fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> Verdict {
+fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
     let last = &frames[frames.len() - 1];
     let parcels = |frame: &Picture| -> Vec<_> {
         frame.items.iter().filter(|item| item.key.starts_with("parcel")).map(|item| item.shift).collect()
@@ -273,7 +273,7 @@ fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> Verdict {
     require(moves && arrives && late.iter().copied().any(is_stored), || format!("{:?}", beat.kind))
 }
 
-fn timer(beat: &Beat, frames: &[Picture]) -> Verdict {
+fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
     let Some(countdown) = beat.countdown else {
         return require(beat.kind != Kind::Wait, || "no timer".to_owned());
     };
@@ -286,7 +286,7 @@ fn timer(beat: &Beat, frames: &[Picture]) -> Verdict {
 }
 
 /// On a desktop, a scene of at most three replicas, voters or members has no text below 16 px.
-fn size(stage: &Stage<'_>, snapshot: &Snapshot, last: &Picture) -> Verdict {
+fn size(stage: &Stage<'_>, snapshot: &Snapshot, last: &Picture) -> CheckResult {
     let view = &snapshot.view;
     let rows = stage.subject.partitions(view);
     let counts = [view.controllers.len(), view.consumers.len(), rows.clone().count()];

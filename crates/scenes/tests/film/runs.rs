@@ -65,15 +65,15 @@ pub(crate) fn with_faults(mode: Mode, seed: u64) -> (History, (Position, Positio
          producer topics orders interval {interval}ms acks {acks}; consumer topics orders {group}; \
          consumer topics orders {group}"
     );
-    let (mut history, mut dice) = (cluster(mode, seed, &genesis), Rng::stream(seed, mode as u64));
+    let (mut history, mut rng) = (cluster(mode, seed, &genesis), Rng::stream(seed, mode as u64));
     let from = Position::of(&history);
     for _ in 0..3 {
-        let node = match dice.below(6) {
-            0 | 1 => format!("{control}-{}", 1 + dice.below(3)),
-            2 => format!("consumer-{}", 1 + dice.below(2)),
-            _ => format!("broker-{}", 1 + dice.below(2)),
+        let node = match rng.below(6) {
+            0 | 1 => format!("{control}-{}", 1 + rng.below(3)),
+            2 => format!("consumer-{}", 1 + rng.below(2)),
+            _ => format!("broker-{}", 1 + rng.below(2)),
         };
-        let (fault, repair) = match dice.below(6) {
+        let (fault, repair) = match rng.below(6) {
             0 => (format!("crash {node}"), format!("start {node}")),
             1 => (format!("crash {node} unflushed"), format!("start {node}")),
             2 => (format!("pause {node}"), format!("resume {node}")),
@@ -81,10 +81,10 @@ pub(crate) fn with_faults(mode: Mode, seed: u64) -> (History, (Position, Positio
             4 => (format!("cut {node} broker-3"), "heal all".to_owned()),
             _ => (format!("shutdown {node}"), format!("start {node}")),
         };
-        let send = format!("send producer-1 orders-0 k{} {}", dice.below(3), 1 + dice.below(2));
-        let long = [3, 12, 24][dice.below(3) as usize];
+        let send = format!("send producer-1 orders-0 k{} {}", rng.below(3), 1 + rng.below(2));
+        let long = [3, 12, 24][rng.below(3) as usize];
         let script =
-            format!("{send}; run {}ms; {fault}; {send}; run {long}s; {repair}; run 3s", 1 + dice.below(40));
+            format!("{send}; run {}ms; {fault}; {send}; run {long}s; {repair}; run 3s", 1 + rng.below(40));
         // A repair is refused if, for example, a shutdown has not finished.
         lines(&script).into_iter().for_each(|line| drop(Lesson::play(&mut history, &[line])));
     }

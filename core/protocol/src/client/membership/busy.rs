@@ -84,10 +84,10 @@ impl Consumer {
         out: &mut Out,
     ) {
         let joined = membership.epoch > 0 && !matches!(membership.phase, Phase::Joining | Phase::Syncing);
-        let asked = membership.waits_for(|question| *question == GroupRequest::Heartbeat);
+        let in_flight = membership.waits_for(|question| *question == GroupRequest::Heartbeat);
         let reachable =
             membership.coordinator.is_some_and(|node| self.network.ready(node, settings, now, out));
-        if !joined || asked || !reachable || now < membership.heartbeat_at {
+        if !joined || in_flight || !reachable || now < membership.heartbeat_at {
             return;
         }
         match settings.group_protocol {
@@ -139,7 +139,7 @@ impl Consumer {
 
     /// Drops the assignment so that the next poll rejoins the group.
     fn prepare_rejoin(&mut self, membership: &mut Membership, settings: &Settings, out: &mut Out) {
-        membership.asked.retain(|(_, question)| *question == GroupRequest::Find);
+        membership.in_flight.retain(|(_, question)| *question == GroupRequest::Find);
         if settings.group_protocol == GroupProtocol::Classic {
             membership.member = Text::EMPTY;
         }

@@ -58,7 +58,7 @@ impl Consumer {
         membership.has_committed = false;
         self.revoke(membership, |at| !target.contains(&at), out);
         self.add_partitions(membership, &target, out);
-        membership.tells_owned = true;
+        membership.sends_owned_partitions = true;
         membership.heartbeat_at = now;
     }
 
@@ -70,7 +70,7 @@ impl Consumer {
         now: Time,
         out: &mut Out,
     ) {
-        let all = membership.tells_all;
+        let all = membership.sends_all_fields;
         let request = ConsumerGroupHeartbeatRequest {
             group: membership.group,
             member: membership.member,
@@ -79,9 +79,9 @@ impl Consumer {
             rebalance_timeout: all.then_some(settings.max_poll_interval),
             topics: all.then(|| self.subscribed()),
             assignor: self.spec.remote_assignor.filter(|_| all),
-            owned: (all || membership.tells_owned).then(|| membership.owned.clone()),
+            owned: (all || membership.sends_owned_partitions).then(|| membership.owned.clone()),
         };
-        (membership.tells_all, membership.tells_owned) = (false, false);
+        (membership.sends_all_fields, membership.sends_owned_partitions) = (false, false);
         membership.heartbeat_at = now + settings.group_consumer_heartbeat_interval;
         let leaves = !matches!(epoch, MemberEpoch::At(_));
         let question = if leaves { GroupRequest::Leave } else { GroupRequest::Heartbeat };
@@ -92,24 +92,24 @@ impl Consumer {
     pub(super) fn on_heartbeat_response(
         &mut self,
         membership: &mut Membership,
-        told: ConsumerGroupHeartbeatResponse,
+        response: ConsumerGroupHeartbeatResponse,
         settings: &Settings,
         now: Time,
         out: &mut Out,
     ) {
-        if !told.error.is_none() {
-            membership.tells_all = true;
-            return self.on_group_error(membership, told.error, settings, now, out);
+        if !response.error.is_none() {
+            membership.sends_all_fields = true;
+            return self.on_group_error(membership, response.error, settings, now, out);
         }
-        let MemberEpoch::At(epoch) = told.epoch else { return };
+        let MemberEpoch::At(epoch) = response.epoch else { return };
         if membership.phase == Phase::Unjoined {
             membership.commit_at = now + settings.auto_commit_interval;
         }
         membership.phase = Phase::Stable;
         membership.epoch = epoch;
         membership.failures = 0;
-        membership.heartbeat_at = now + told.heartbeat_interval;
-        if let Some(assignment) = told.assignment {
+        membership.heartbeat_at = now + response.heartbeat_interval;
+        if let Some(assignment) = response.assignment {
             membership.target = assignment;
         }
     }

@@ -76,18 +76,23 @@ pub struct Membership {
     /// The coordinator, if known.
     pub coordinator: Option<NodeId>,
     /// The coordinator most recently reported in a note.
-    told: Option<NodeId>,
+    #[serde(rename = "told")]
+    noted_coordinator: Option<NodeId>,
     /// The partitions that the member currently owns.
     pub owned: Vec<TopicPartition>,
     /// The offsets known to be committed.
     pub committed: BTreeMap<TopicPartition, Offset>,
     /// The target assignment.
     pub target: Vec<TopicPartition>,
-    /// KIP-848: whether the next heartbeat includes all fields (`tells_all`) or the owned partitions (`tells_owned`).
-    tells_all: bool,
-    tells_owned: bool,
+    /// KIP-848: whether the next heartbeat includes all fields.
+    #[serde(rename = "tells_all")]
+    sends_all_fields: bool,
+    /// KIP-848: whether the next heartbeat includes the owned partitions.
+    #[serde(rename = "tells_owned")]
+    sends_owned_partitions: bool,
     /// In-flight requests.
-    asked: Vec<(Correlation, GroupRequest)>,
+    #[serde(rename = "asked")]
+    in_flight: Vec<(Correlation, GroupRequest)>,
     /// Whether the commit that precedes a revocation has been made.
     has_committed: bool,
     /// The number of failed attempts since the last success.
@@ -111,13 +116,13 @@ impl Membership {
             epoch: 0,
             phase: Phase::Unjoined,
             coordinator: None,
-            told: None,
+            noted_coordinator: None,
             owned: Vec::new(),
             committed: BTreeMap::new(),
             target: Vec::new(),
-            tells_all: true,
-            tells_owned: true,
-            asked: Vec::new(),
+            sends_all_fields: true,
+            sends_owned_partitions: true,
+            in_flight: Vec::new(),
             has_committed: false,
             failures: 0,
             retry_at: Time::ZERO,
@@ -135,7 +140,7 @@ impl Membership {
     }
 
     fn waits_for(&self, is: impl Fn(&GroupRequest) -> bool) -> bool {
-        self.asked.iter().any(|(_, question)| is(question))
+        self.in_flight.iter().any(|(_, question)| is(question))
     }
 
     /// Delays the next attempt after a failure.
@@ -150,11 +155,11 @@ impl Membership {
     fn lose_coordinator(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         self.coordinator = None;
         if settings.group_protocol == GroupProtocol::Classic {
-            let gone = self.asked.extract_if(.., |(_, question)| *question != GroupRequest::Find);
+            let gone = self.in_flight.extract_if(.., |(_, question)| *question != GroupRequest::Find);
             self.has_committed |=
                 gone.filter(|(_, question)| matches!(question, GroupRequest::Commit(_))).count() > 0;
         }
-        self.tells_all = true;
+        self.sends_all_fields = true;
         if self.phase != Phase::Stable {
             self.phase = Phase::Unjoined;
         }
@@ -236,7 +241,7 @@ impl Consumer {
         if self.network.ready(node, settings, now, out) {
             let request = Message::Group(GroupMessage::FindCoordinatorRequest(membership.group).into());
             let correlation = self.network.send(node, request, settings, now, out);
-            membership.asked.push((correlation, GroupRequest::Find));
+            membership.in_flight.push((correlation, GroupRequest::Find));
         }
     }
 
@@ -252,7 +257,7 @@ impl Consumer {
         let Some(coordinator) = membership.coordinator else { return };
         let correlation =
             self.network.send_within(coordinator, Message::Group(message.into()), within, now, out);
-        membership.asked.push((correlation, question));
+        membership.in_flight.push((correlation, question));
     }
 
     /// Handles a response from the coordinator.
@@ -264,9 +269,9 @@ impl Consumer {
         out: &mut Out,
     ) {
         let Some(mut membership) = self.membership.take() else { return };
-        let place = membership.asked.iter().position(|(number, _)| *number == correlation);
+        let place = membership.in_flight.iter().position(|(number, _)| *number == correlation);
         if let Some(place) = place {
-            let (_, question) = membership.asked.remove(place);
+            let (_, question) = membership.in_flight.remove(place);
             let settings = Arc::clone(&self.settings);
             self.on_group_response(&mut membership, question, message, &settings, now, out);
         }
@@ -287,8 +292,8 @@ impl Consumer {
                 Some(coordinator) => {
                     membership.coordinator = Some(coordinator);
                     // Brokers keep returning a dead coordinator until the metadata changes, so report it only once.
-                    if membership.told != Some(coordinator) {
-                        membership.told = Some(coordinator);
+                    if membership.noted_coordinator != Some(coordinator) {
+                        membership.noted_coordinator = Some(coordinator);
                         out.note(Note::CoordinatorFound { group: membership.group, coordinator });
                     }
                 }
@@ -307,8 +312,8 @@ impl Consumer {
                     self.on_group_error(membership, error, settings, now, out);
                 }
             }
-            (GroupRequest::Heartbeat, GroupMessage::ConsumerGroupHeartbeatResponse(told)) => {
-                self.on_heartbeat_response(membership, told, settings, now, out);
+            (GroupRequest::Heartbeat, GroupMessage::ConsumerGroupHeartbeatResponse(response)) => {
+                self.on_heartbeat_response(membership, response, settings, now, out);
             }
             (GroupRequest::Commit(offsets), GroupMessage::OffsetCommitResponse(error)) => {
                 self.on_committed(membership, offsets, error, settings, now, out);
@@ -347,7 +352,7 @@ impl Consumer {
             | ErrorCode::GroupIdNotFound => {
                 out.note(Note::MemberFenced { group: membership.group, member: membership.member, error });
                 // Responses to other requests sent under the old identity no longer apply.
-                membership.asked.retain(|(_, question)| *question == GroupRequest::Find);
+                membership.in_flight.retain(|(_, question)| *question == GroupRequest::Find);
                 // An unknown classic member needs a new id; a KIP-848 member keeps its id.
                 if error == ErrorCode::UnknownMemberId && settings.group_protocol == GroupProtocol::Classic {
                     membership.member = Text::EMPTY;
@@ -368,7 +373,7 @@ impl Consumer {
         self.revoke(membership, |_| true, out);
         membership.epoch = 0;
         membership.phase = Phase::Unjoined;
-        membership.tells_all = true;
+        membership.sends_all_fields = true;
         membership.target.clear();
     }
 
@@ -380,7 +385,7 @@ impl Consumer {
         let settings = Arc::clone(&self.settings);
         let Some(membership) = &mut self.membership else { return };
         let mut lost = false;
-        for (_, question) in membership.asked.extract_if(.., |(number, _)| failed.contains(number)) {
+        for (_, question) in membership.in_flight.extract_if(.., |(number, _)| failed.contains(number)) {
             lost = true;
             if matches!(question, GroupRequest::Commit(_)) {
                 membership.has_committed = true;
@@ -429,9 +434,9 @@ mod tests {
     use super::*;
 
     fn joining() -> Membership {
-        let asked = [GroupRequest::Join, GroupRequest::Commit(Vec::new()), GroupRequest::Find];
-        let asked = (1..).map(Correlation).zip(asked).collect();
-        Membership { phase: Phase::Joining, asked, ..Membership::new(Text::EMPTY) }
+        let in_flight = [GroupRequest::Join, GroupRequest::Commit(Vec::new()), GroupRequest::Find];
+        let in_flight = (1..).map(Correlation).zip(in_flight).collect();
+        Membership { phase: Phase::Joining, in_flight, ..Membership::new(Text::EMPTY) }
     }
 
     /// Source: `AbstractCoordinator.markCoordinatorUnknown`. Otherwise a late JoinGroup response would trigger a
@@ -440,7 +445,7 @@ mod tests {
     fn a_classic_member_that_loses_its_coordinator_drops_its_pending_requests() {
         let mut membership = joining();
         membership.lose_coordinator(&Settings::default(), Time(1), &mut Out::default());
-        assert_eq!(membership.asked, [(Correlation(3), GroupRequest::Find)]);
+        assert_eq!(membership.in_flight, [(Correlation(3), GroupRequest::Find)]);
         assert_eq!((membership.phase, membership.has_committed), (Phase::Unjoined, true));
     }
 
@@ -450,6 +455,6 @@ mod tests {
         let mut membership = joining();
         let settings = Settings { group_protocol: GroupProtocol::Consumer, ..Settings::default() };
         membership.lose_coordinator(&settings, Time(1), &mut Out::default());
-        assert_eq!(membership.asked.len(), 3);
+        assert_eq!(membership.in_flight.len(), 3);
     }
 }

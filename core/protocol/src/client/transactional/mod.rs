@@ -271,7 +271,7 @@ impl Producer {
     pub(super) fn drive_transaction(&mut self, now: Time, out: &mut Out) -> bool {
         let outstanding = self.not_in_transaction();
         let version_2 = self.settings.features.transaction_version_2;
-        let offsets = self.processor.as_ref().and_then(|it| Some((it.offsets()?, it.told)));
+        let offsets = self.processor.as_ref().and_then(|it| Some((it.offsets()?, it.offsets_progress)));
         // An expired batch counts as complete, although its request may still arrive.
         let is_told = |sent: &SentBatch| sent.batch.is_none();
         let is_flushed = self.in_flight.iter().flat_map(|request| &request.batches).all(is_told)

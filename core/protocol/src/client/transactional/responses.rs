@@ -50,7 +50,7 @@ impl Producer {
 
     fn set_offsets_progress(&mut self, told: OffsetsProgress) {
         if let Some(processor) = self.processor.as_mut() {
-            processor.told = told;
+            processor.offsets_progress = told;
         }
     }
 

@@ -52,7 +52,8 @@ pub struct Group {
     /// The ages of the committed offsets.
     pub(super) ages: OffsetTimestamps,
     /// When to check for expired offsets.
-    pub(super) looks_at: Option<Time>,
+    #[serde(rename = "looks_at")]
+    pub(super) next_expiration_check: Option<Time>,
     /// The state already written to the log.
     pub(super) written: Sections,
     /// A classic group's assignment that is not yet committed.
@@ -94,19 +95,23 @@ impl Group {
             Members::Classic(group) => group.next_deadline(),
             Members::Consumer(group) => group.next_deadline(),
         };
-        members.into_iter().chain(self.storing.map(|storing| storing.deadline)).chain(self.looks_at).min()
+        members
+            .into_iter()
+            .chain(self.storing.map(|storing| storing.deadline))
+            .chain(self.next_expiration_check)
+            .min()
     }
 
     /// Reschedules the expiration check after a change that may have started or stopped the aging of offsets.
     pub(super) fn schedule_expiration(&mut self, now: Time, settings: &Settings) {
         let readers = readers(&self.members);
         self.ages.follow(now, readers);
-        self.looks_at = self.ages.next_look(readers, settings);
+        self.next_expiration_check = self.ages.next_look(readers, settings);
     }
 
     /// Removes the expired offsets and returns their number.
     pub(super) fn expire_offsets(&mut self, now: Time, settings: &Settings) -> u32 {
-        if self.looks_at.is_none_or(|at| at > now) {
+        if self.next_expiration_check.is_none_or(|at| at > now) {
             return 0;
         }
         let expired = self.ages.take_expired(now, readers(&self.members), settings);

@@ -88,14 +88,14 @@ impl ReplicaManager {
         else {
             return T::default();
         };
-        let fences = self.settings.features.io_error_fences_log;
-        if replica.is_closed(fences) {
+        let blocks_after_failure = self.settings.features.io_error_fences_log;
+        if replica.is_closed(blocks_after_failure) {
             return T::default();
         }
         let as_it_was = replica.is_about_to_fail().then(|| group.clone());
         let before = group.deadline();
         let mut raft = RaftOut::new(out.dice);
-        let given = input(group, &mut ReplicaStorage { replica, now, fences }, &mut raft);
+        let given = input(group, &mut ReplicaStorage { replica, now, blocks_after_failure }, &mut raft);
         out.dice = raft.dice;
         if let Some(as_it_was) = as_it_was.filter(|_| !replica.is_about_to_fail()) {
             *group = as_it_was;
@@ -284,8 +284,9 @@ impl ReplicaManager {
 
     /// Keeps a group with an unchanged deadline in the index, unless its disk has failed.
     fn keep_deadline(&mut self, id: TopicPartition, time: Time) {
-        let fences = self.settings.features.io_error_fences_log;
-        let closed = self.disk.replicas.get(&id).is_none_or(|replica| replica.is_closed(fences));
+        let blocks_after_failure = self.settings.features.io_error_fences_log;
+        let closed =
+            self.disk.replicas.get(&id).is_none_or(|replica| replica.is_closed(blocks_after_failure));
         if let Some(rafts) = &mut self.rafts
             && !closed
             && rafts.groups.get(&id).is_some_and(|group| group.deadline() == time)

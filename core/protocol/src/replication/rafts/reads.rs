@@ -156,8 +156,8 @@ impl ReplicaManager {
         }
         let confirms = rafts.read_mode != ReadMode::AskFollowers;
         // fetch.max.wait.ms is how long a consumer waits for records, not for a majority.
-        let patience = question.as_fetch().filter(|_| !confirms).map(|request| request.max_wait);
-        let until = now + patience.unwrap_or(rafts.options.silence());
+        let max_wait = question.as_fetch().filter(|_| !confirms).map(|request| request.max_wait);
+        let until = now + max_wait.unwrap_or(rafts.options.silence());
         let ids: Vec<TopicPartition> = waits.keys().copied().collect();
         let fetched = question.as_fetch().map_or(&[][..], |request| &request.partitions);
         let offsets: ShortMap<TopicPartition, Offset> =

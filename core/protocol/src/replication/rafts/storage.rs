@@ -25,7 +25,7 @@ pub(super) struct ReplicaStorage<'a> {
     pub(super) replica: &'a mut ReplicaLog,
     pub(super) now: Time,
     /// Whether nothing is appended after a failure (KAFKA-10778).
-    pub(super) fences: bool,
+    pub(super) blocks_after_failure: bool,
 }
 
 impl RaftStorage<Record> for ReplicaStorage<'_> {
@@ -50,7 +50,7 @@ impl RaftStorage<Record> for ReplicaStorage<'_> {
     }
 
     fn append(&mut self, entry: Entry<Record>) {
-        if self.replica.fails_to_append(self.fences).is_none() {
+        if self.replica.fails_to_append(self.blocks_after_failure).is_none() {
             self.replica.append(entry, self.now);
         }
     }

@@ -32,8 +32,17 @@ impl HostedReplica {
 
     /// Whether the replica's summary and log are unchanged. It builds no new summary, which would be slower.
     pub(crate) fn is_current(&self, slot: &Slot, partition: &Partition, replica: &ReplicaLog) -> bool {
-        let ReplicaSummary { life, role, hw, leader_epoch, partition_epoch, isr, vote, clean, removed } =
-            &self.summary;
+        let ReplicaSummary {
+            incarnation,
+            role,
+            hw,
+            leader_epoch,
+            partition_epoch,
+            isr,
+            vote,
+            clean,
+            removed,
+        } = &self.summary;
         let same_role = match partition.as_leader() {
             Some(leader) => *role == ObservedRole::Leader && isr.as_ref() == Some(&leader.isr),
             None => *role == ObservedRole::Follower && isr.is_none(),
@@ -41,7 +50,7 @@ impl HostedReplica {
         same_role
             && self.log == bounds(replica)
             && *hw == partition.hw
-            && *life == slot.incarnation
+            && *incarnation == slot.incarnation
             && *leader_epoch == partition.leader_epoch
             && *partition_epoch == partition.partition_epoch
             && *vote == replica.vote

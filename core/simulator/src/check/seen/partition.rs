@@ -22,7 +22,7 @@ use kraftscope_protocol::time::Time;
 /// The last observed state of one replica.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReplicaGhost {
-    pub(crate) glance: ReplicaSummary,
+    pub(crate) summary: ReplicaSummary,
     pub(crate) log: LogGhost,
     /// Whether it lost records in a crash and no leader has found it caught up since.
     pub(crate) lost_records: bool,
@@ -87,7 +87,7 @@ pub(crate) struct PartitionGhost {
     pub(crate) void: Option<VoidReason>,
     /// Whether a leader kept leading an epoch after losing records from it, so that two entries from that epoch may
     /// share an offset.
-    pub(crate) leads_again: bool,
+    pub(crate) led_after_loss: bool,
     /// The reason why the partition no longer tolerates a disk loss.
     pub(crate) losses: Option<VoidReason>,
     /// The smallest number of replicas that held any record when it was committed.
@@ -138,7 +138,7 @@ impl PartitionGhost {
             committed: Log::new(),
             committed_in: Vec::new(),
             void: None,
-            leads_again: false,
+            led_after_loss: false,
             losses: None,
             promised: u32::MAX,
             isr: NodeList::EMPTY,
@@ -200,9 +200,9 @@ impl PartitionGhost {
     }
 
     /// Whether this broker's replica lost records and a new incarnation of the broker has registered since.
-    pub(crate) fn came_back(&self, world: &World, lives: &Incarnations, broker: NodeId) -> bool {
+    pub(crate) fn came_back(&self, world: &World, incarnations: &Incarnations, broker: NodeId) -> bool {
         let copy = self.copies.get(world.place(broker)).filter(|copy| copy.lost_records);
-        copy.zip(lives.of(broker)).is_some_and(|(copy, registered)| registered > copy.lost_in)
+        copy.zip(incarnations.of(broker)).is_some_and(|(copy, registered)| registered > copy.lost_in)
     }
 }
 

@@ -21,7 +21,7 @@ pub(crate) enum ObservedRole {
 /// A replica's state without its log, compared after every step of its broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ReplicaSummary {
-    pub(crate) life: Incarnation,
+    pub(crate) incarnation: Incarnation,
     pub(crate) role: ObservedRole,
     pub(crate) hw: Offset,
     pub(crate) leader_epoch: LeaderEpoch,
@@ -65,7 +65,7 @@ impl ReplicaStep<'_> {
     pub(crate) fn still_leads(&self) -> bool {
         let (before, now) = (&self.before, &self.now);
         let leads = before.role == ObservedRole::Leader && now.role == ObservedRole::Leader;
-        leads && before.life == now.life && before.leader_epoch == now.leader_epoch
+        leads && before.incarnation == now.incarnation && before.leader_epoch == now.leader_epoch
     }
 }
 

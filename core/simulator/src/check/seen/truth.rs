@@ -89,7 +89,7 @@ pub(crate) struct Truth {
     pub(crate) epochs: Vec<(NodeId, BrokerEpoch)>,
     /// The minimum ISR sizes used by the decision being replayed. These are the values from before its first record,
     /// even if it reassigns partition 0.
-    pub(crate) minimums: Vec<(TopicId, u32)>,
+    pub(crate) min_isrs: Vec<(TopicId, u32)>,
     /// Leaderless partitions whose ISR is the single replica that a cancelled reassignment reverted to.
-    pub(crate) gone_back: BTreeSet<TopicPartition>,
+    pub(crate) reverted_partitions: BTreeSet<TopicPartition>,
 }

@@ -184,7 +184,8 @@ pub struct Ghost {
     /// The leader that any voter recognized for each epoch.
     named: Vec<(LeaderEpoch, NodeId)>,
     /// The leader of each epoch, and whether that incarnation has ended.
-    reigns: Vec<(LeaderEpoch, NodeId, bool)>,
+    #[serde(rename = "reigns")]
+    epoch_leaders: Vec<(LeaderEpoch, NodeId, bool)>,
     /// Every record that was ever committed.
     committed: Vec<Entry<MetadataRecord>>,
 }
@@ -193,7 +194,7 @@ impl Ghost {
     /// Records one step of one voter, and returns the invariants it violates.
     pub(super) fn learn(&mut self, before: &Voter, after: &Voter) -> u64 {
         let Some(quorum) = after.quorum() else {
-            self.reigns.iter_mut().filter(|reign| reign.1 == after.id()).for_each(|reign| reign.2 = true);
+            self.epoch_leaders.iter_mut().filter(|term| term.1 == after.id()).for_each(|term| term.2 = true);
             return 0;
         };
         let mut broken = 0;
@@ -223,21 +224,21 @@ impl Ghost {
 
     fn begin_term(&mut self, quorum: &Quorum, voter: &Voter) -> u64 {
         let (epoch, me) = (quorum.epoch(), voter.id());
-        let newest = self.reigns.last().is_none_or(|&(last, ..)| last <= epoch);
+        let newest = self.epoch_leaders.last().is_none_or(|&(last, ..)| last <= epoch);
         let committed = self.committed.iter().enumerate();
         let complete = committed.clone().all(|(offset, entry)| {
             get(&quorum.disk.log, offset as u64).is_some_and(|mine| same(mine, entry))
         });
         let broken = broken_if(newest && !complete, InvariantId::K5);
-        match self.reigns.binary_search_by_key(&epoch, |&(epoch, ..)| epoch) {
+        match self.epoch_leaders.binary_search_by_key(&epoch, |&(epoch, ..)| epoch) {
             Ok(place) => {
-                let (_, leader, over) = self.reigns[place];
+                let (_, leader, over) = self.epoch_leaders[place];
                 broken
                     | broken_if(leader != me, InvariantId::K1)
                     | broken_if(leader == me && over, InvariantId::K17)
             }
             Err(place) => {
-                self.reigns.insert(place, (epoch, me, false));
+                self.epoch_leaders.insert(place, (epoch, me, false));
                 broken
             }
         }

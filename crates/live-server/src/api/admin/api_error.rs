@@ -11,21 +11,21 @@ const MAX_MESSAGE_BYTES: usize = i16::MAX as usize;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::api) struct ApiError {
     code: i16,
-    why: Option<String>,
+    message: Option<String>,
 }
 
 impl ApiError {
-    pub(in crate::api) fn new(code: i16, why: impl Into<String>) -> ApiError {
-        let mut why = why.into();
-        why.truncate(why.floor_char_boundary(MAX_MESSAGE_BYTES));
-        ApiError { code, why: Some(why) }
+    pub(in crate::api) fn new(code: i16, message: impl Into<String>) -> ApiError {
+        let mut message = message.into();
+        message.truncate(message.floor_char_boundary(MAX_MESSAGE_BYTES));
+        ApiError { code, message: Some(message) }
     }
 }
 
 /// An error without a message.
 impl From<i16> for ApiError {
     fn from(code: i16) -> ApiError {
-        ApiError { code, why: None }
+        ApiError { code, message: None }
     }
 }
 
@@ -33,6 +33,6 @@ impl From<i16> for ApiError {
 pub(in crate::api) fn error_fields<T>(outcome: Result<T, ApiError>) -> (i16, Option<StrBytes>) {
     match outcome {
         Ok(_) => (0, None),
-        Err(ApiError { code, why }) => (code, why.as_deref().map(text)),
+        Err(ApiError { code, message }) => (code, message.as_deref().map(text)),
     }
 }

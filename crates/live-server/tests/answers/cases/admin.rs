@@ -132,8 +132,8 @@ fn alter_configs(kafka: &mut Kafka) {
     let read = configs::describe(TOPIC, "plain", Some(&keys));
     for (version, configs) in [(0, &first[..]), (1, &second[..]), (2, &first[..])] {
         kafka.ask(1, "replace all", version, &replace(TOPIC, "plain", configs));
-        kafka.until(1, 2, &read, |told| {
-            told.results[0].configs.iter().any(|it| it.value.as_deref() == configs[0].1)
+        kafka.until(1, 2, &read, |response| {
+            response.results[0].configs.iter().any(|it| it.value.as_deref() == configs[0].1)
         });
         kafka.ask(1, &format!("after AlterConfigs {version}"), 2, &read);
     }

@@ -56,7 +56,7 @@ fn leaders_are_elected_and_partitions_move() {
         kafka.ask(1, what, 0, &request);
     }
     let none = ListPartitionReassignmentsRequest::default();
-    kafka.until(1, 0, &none, |told| told.topics.is_empty());
+    kafka.until(1, 0, &none, |response| response.topics.is_empty());
     kafka.ask(1, "when all have moved", 0, &none);
     let asked = |name: &str| {
         let topic = ListPartitionReassignmentsTopics::default()

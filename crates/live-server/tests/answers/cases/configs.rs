@@ -107,8 +107,8 @@ fn settings_are_described_and_changed() {
     refused(&mut kafka);
     let read = describe(TOPIC, "plain", Some(&["min.insync.replicas", "cleanup.policy"]));
     let own = |value: &'static str| {
-        move |told: &DescribeConfigsResponse| {
-            told.results[0]
+        move |response: &DescribeConfigsResponse| {
+            response.results[0]
                 .configs
                 .iter()
                 .any(|config| config.value.as_deref().is_some_and(|it| it.contains(value)))

@@ -76,9 +76,9 @@ fn committed(group: &str, partitions: &[i32]) -> OffsetFetchRequest {
 /// Waits until the group's coordinator is ready and returns its broker id.
 fn coordinator(kafka: &mut Kafka, group: &str) -> usize {
     let request = FindCoordinatorRequest::default().with_key(word(group));
-    let found = kafka.until(1, 2, &request, |told| told.error_code == 0).node_id.0 as usize;
+    let found = kafka.until(1, 2, &request, |response| response.error_code == 0).node_id.0 as usize;
     let request = DescribeGroupsRequest::default().with_groups(vec![id(group)]);
-    kafka.until(found, 0, &request, |told| ![14, 15, 16].contains(&told.groups[0].error_code));
+    kafka.until(found, 0, &request, |response| ![14, 15, 16].contains(&response.groups[0].error_code));
     found
 }
 
@@ -129,10 +129,10 @@ fn members_join_commit_leave_and_are_described() {
     let request = DescribeGroupsRequest::default().with_groups(vec![id("readers")]);
     kafka.ask(at, "without members", 4, &request);
     for version in kafka.versions::<ListGroupsRequest>(0..=4) {
-        let mut told = kafka.look(at, version, &ListGroupsRequest::default());
+        let mut response = kafka.look(at, version, &ListGroupsRequest::default());
         // Ignore the other groups.
-        told.groups.retain(|group| group.group_id == id("readers"));
-        kafka.note("one group of them", version, &ListGroupsRequest::default(), &told);
+        response.groups.retain(|group| group.group_id == id("readers"));
+        kafka.note("one group of them", version, &ListGroupsRequest::default(), &response);
     }
     kafka.ask(at, "without members", 1, &delete("readers"));
     kafka.ask(elsewhere, "one that is not there", 1, &delete("nobody"));

@@ -94,8 +94,8 @@ fn unwritten(kafka: &mut Kafka) {
 
 /// Source: ProducerStateManagerTest.
 fn idempotent(kafka: &mut Kafka) {
-    kafka.until(1, 0, &InitProducerIdRequest::default().with_transactional_id(None), |told| {
-        told.error_code == 0
+    kafka.until(1, 0, &InitProducerIdRequest::default().with_transactional_id(None), |response| {
+        response.error_code == 0
     });
     let mut producer = 0;
     for version in kafka.versions::<InitProducerIdRequest>(0..=4) {

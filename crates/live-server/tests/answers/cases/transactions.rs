@@ -13,7 +13,7 @@ use kafka_protocol::messages::{
 };
 
 /// `transactional.id`, producer id and epoch.
-type Who = (&'static str, i64, i16);
+type ProducerIdentity = (&'static str, i64, i16);
 
 fn id(name: &str) -> TransactionalId {
     TransactionalId(word(name))
@@ -24,7 +24,7 @@ fn begin(name: &str) -> InitProducerIdRequest {
     request.with_transaction_timeout_ms(60_000).with_producer_id(ProducerId(-1)).with_producer_epoch(-1)
 }
 
-fn add((name, producer, epoch): Who, to: &str, partition: i32) -> AddPartitionsToTxnRequest {
+fn add((name, producer, epoch): ProducerIdentity, to: &str, partition: i32) -> AddPartitionsToTxnRequest {
     let topic = AddPartitionsToTxnTopic::default().with_name(topic(to)).with_partitions(vec![partition]);
     AddPartitionsToTxnRequest::default()
         .with_v3_and_below_transactional_id(id(name))
@@ -33,7 +33,7 @@ fn add((name, producer, epoch): Who, to: &str, partition: i32) -> AddPartitionsT
         .with_v3_and_below_topics(vec![topic])
 }
 
-fn end((name, producer, epoch): Who, committed: bool) -> EndTxnRequest {
+fn end((name, producer, epoch): ProducerIdentity, committed: bool) -> EndTxnRequest {
     EndTxnRequest::default()
         .with_transactional_id(id(name))
         .with_producer_id(ProducerId(producer))
@@ -48,12 +48,12 @@ fn transactions_are_written_committed_and_aborted() {
     kafka.settle(&["ledger"]);
     let [at, elsewhere] = ["teller", "nobody"].map(|name| {
         let find = FindCoordinatorRequest::default().with_key(word(name)).with_key_type(1);
-        kafka.until(1, 2, &find, |told| told.error_code == 0).node_id.0 as usize
+        kafka.until(1, 2, &find, |response| response.error_code == 0).node_id.0 as usize
     });
-    kafka.until(at, 4, &begin("teller"), |told| told.error_code == 0);
+    kafka.until(at, 4, &begin("teller"), |response| response.error_code == 0);
     // Initialising the same transactional id again bumps the epoch.
-    let begun = kafka.until(at, 4, &begin("teller"), |told| told.error_code == 0);
-    let who: Who = ("teller", begun.producer_id.0, begun.producer_epoch);
+    let begun = kafka.until(at, 4, &begin("teller"), |response| response.error_code == 0);
+    let who: ProducerIdentity = ("teller", begun.producer_id.0, begun.producer_epoch);
     let (_, producer, epoch) = who;
     let write =
         |sequence, value| produce("ledger", 0, Some(transactional((producer, epoch, sequence), &[value])));
@@ -66,8 +66,8 @@ fn transactions_are_written_committed_and_aborted() {
     kafka.ask(at, "another producer id", 2, &add(("teller", producer + 9, epoch), "ledger", 0));
     kafka.ask(elsewhere, "nobody's id", 2, &add(("nobody", producer, epoch), "ledger", 0));
     for version in kafka.versions::<AddPartitionsToTxnRequest>(0..=3) {
-        kafka.until(at, version, &add(who, "ledger", 0), |told| {
-            told.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code != 51
+        kafka.until(at, version, &add(who, "ledger", 0), |response| {
+            response.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code != 51
         });
         kafka.ask(at, "a partition", version, &add(who, "ledger", 0));
     }
@@ -78,15 +78,15 @@ fn transactions_are_written_committed_and_aborted() {
     kafka.ask(1, "where an open transaction begins", 2, &list("ledger", 0, -1).with_isolation_level(1));
     kafka.ask(at, "a commit", 2, &end(who, true));
     let stable = |offset: i64| {
-        move |told: &kafka_protocol::messages::ListOffsetsResponse| {
-            told.topics[0].partitions[0].offset == offset
+        move |response: &kafka_protocol::messages::ListOffsetsResponse| {
+            response.topics[0].partitions[0].offset == offset
         }
     };
     kafka.until(1, 2, &list("ledger", 0, -1).with_isolation_level(1), stable(2));
     kafka.ask(1, "what was committed", 11, &fetch("ledger", 0, 0).with_isolation_level(1));
 
-    kafka.until(at, 2, &add(who, "ledger", 0), |told| {
-        told.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code == 0
+    kafka.until(at, 2, &add(who, "ledger", 0), |response| {
+        response.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code == 0
     });
     kafka.ask(1, "in the next transaction", 8, &write(1, "two"));
     kafka.ask(at, "an abort", 2, &end(who, false));
