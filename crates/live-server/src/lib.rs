@@ -22,13 +22,13 @@
 //! replay it to the same digest without any clients.
 //!
 //! Suggested reading order:
-//! - [`shape`] and [`frame`] validate untrusted input, and [`acceptor`] accepts connections.
-//!   [`log_limiter`] bounds its reports.
-//! - [`cluster`] runs the simulation in real time, using [`clock`], [`script`], [`control`] and [`client_slots`].
-//! - [`fault`], [`wait`] and [`reply`] execute and answer the commands of a user or a test.
-//! - [`batch`], [`record`] and [`codec`] parse record batches, and [`batch_store`] keeps their bytes.
-//! - [`api`] has a handler for each Kafka API.
-//! - [`request_log`] and [`progress`] report progress to observers.
+//! - `shape` and `frame` validate untrusted input, and `acceptor` accepts connections.
+//!   `log_limiter` bounds its reports.
+//! - `cluster` runs the simulation in real time, using `clock`, `script`, `control` and `client_slots`.
+//! - `fault`, `wait` and `reply` execute and answer the commands of a user or a test.
+//! - `batch`, `record` and `codec` parse record batches, and `batch_store` keeps their bytes.
+//! - `api` has a handler for each Kafka API.
+//! - `request_log` and `progress` report progress to observers.
 //!
 //! Source: `SocketServer`, `KafkaApis`.
 //!

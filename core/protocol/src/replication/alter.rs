@@ -1,4 +1,4 @@
-//! Sends ISR changes to the controller, or to ZooKeeper ([`super::isr_write`]).
+//! Sends ISR changes to the controller, or to ZooKeeper (`isr_write`).
 //!
 //! Invariants: a broker has one request in flight for all partitions, with one item per partition; an item is removed
 //! only when the controller answers it, and request-level errors are retried forever. A response counts only if its

@@ -9,7 +9,7 @@
 //!
 //! A waiting deletion is checked again only when a follower's log start or the high watermark moves. If a follower dies
 //! instead, the request times out on an idle partition, although the records are gone. Whole segments are deleted in
-//! [`super::retention`].
+//! `retention`.
 //!
 //! Left out: the log-start-offset checkpoint (the start survives every crash).
 

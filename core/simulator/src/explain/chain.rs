@@ -1,7 +1,7 @@
 //! Traces a note back to its root cause: a user action, a fault or a timer.
 //!
 //! Each step refers to the step that sent its message or armed its timer, and following these links gives the chain.
-//! Some causes are not messages: a broker is fenced because its heartbeats stopped. For such notes, [`background`]
+//! Some causes are not messages: a broker is fenced because its heartbeats stopped. For such notes, `background`
 //! searches the history for the event that explains the silence. Steps without notes are omitted. The chain ends at a
 //! user action, at a periodic timer, or when no further cause is known.
 

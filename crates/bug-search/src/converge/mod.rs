@@ -5,7 +5,7 @@
 //! epoch than the quorum leader's.
 //!
 //! With ZooKeeper, the ensemble's committed writes are the authoritative metadata. Per-partition Raft groups have their
-//! own goals ([`rafts`]).
+//! own goals (`rafts`).
 //!
 //! Left out: the resignation of a removed leader (V4).
 

@@ -1,7 +1,7 @@
 //! The global state of a search over real nodes: node states, in-flight messages and spent budgets.
 //!
 //! A node changes only when it handles an input, and the result depends only on its state and that input. Node states
-//! and messages are therefore interned, and each transition is computed only once ([`super::tables`]). A [`GlobalState`] is
+//! and messages are therefore interned, and each transition is computed only once (`tables`). A [`GlobalState`] is
 //! just a few IDs, and most steps are table lookups.
 //!
 //! The network can delay, reorder and (within a budget) drop messages, but never duplicates them. A node has at most

@@ -4,7 +4,7 @@
 //! can fire and every crash. A [`world`] is a few nodes and the actions that can be performed on them. [`quorum`] is
 //! the world of the metadata quorum, [`cluster`] is one partition on complete processes, and [`depths`] lists the
 //! historical bugs they find. States are compared in canonical form ([`canonical`]), symmetric nodes are
-//! interchangeable, and each node transition is computed only once ([`global_state`], [`walk`], [`network`]). The
+//! interchangeable, and each node transition is computed only once ([`global_state`], [`walk`], `network`). The
 //! search algorithm comes from `kraftscope_models`. Every counterexample is replayed in the simulator ([`report`]),
 //! whose checker has the final say.
 //!

@@ -4,8 +4,8 @@
 //! nothing is read without a generation (or member epoch); with auto-commit and a responsive coordinator, a partition
 //! is revoked only after its position has been committed.
 //!
-//! Reading order: this file, for the code that both protocols share; [`classic`]; [`heartbeat`] (KIP-848); [`offsets`]
-//! and `manual`; [`busy`]; `exit`.
+//! Reading order: this file, for the code that both protocols share; `classic`; `heartbeat` (KIP-848); `offsets`
+//! and `manual`; `busy`; `exit`.
 //! Source: `AbstractCoordinator`, `ConsumerCoordinator`, `ConsumerMembershipManager`, `CommitRequestManager`.
 //!
 //! Left out: subscription by regular expression. A consumer joins once it has metadata for its topics.

@@ -4,7 +4,7 @@
 //! assignment), Stable. Invariants: a generation has one leader and one protocol; a member of an earlier generation
 //! gets `ILLEGAL_GENERATION`; an absent static member stays in the group until its session expires.
 //!
-//! Reading order: this file (state and queries), [`join`], [`rebalance`], [`sync`].
+//! Reading order: this file (state and queries), `join`, `rebalance`, `sync`.
 //! Source: `ClassicGroup`, `ClassicGroupMember`, and their handling in `GroupMetadataManager`.
 //!
 //! Left out: protocol types other than `consumer`; the empty-group record that Kafka writes when the first member

@@ -1,6 +1,6 @@
 //! The groups of one `__consumer_offsets` partition, and how they are persisted and replayed.
 //!
-//! Invariant: [`Group::apply`] restores everything that [`Group::sections`] produces. Timeouts and pending requests are
+//! Invariant: `Group::apply` restores everything that `Group::sections` produces. Timeouts and pending requests are
 //! not persisted, so every member starts a new session on a new coordinator.
 //!
 //! Source: `GroupMetadataManager.replay`, `onLoaded`; `OffsetMetadataManager.replay`.

@@ -5,8 +5,8 @@
 //! from its log. Invariants: a response is sent only after all earlier writes are committed; a broker that loses
 //! leadership responds with `NOT_COORDINATOR` and unloads the groups.
 //!
-//! Reading order: this file (the lifecycle of a partition's groups); [`requests`]; [`groups`] (persistence and replay);
-//! [`changes`] (notes); [`admin`] (deleting groups, resetting offsets); `delete_offsets`; `transactions`
+//! Reading order: this file (the lifecycle of a partition's groups); `requests`; [`groups`] (persistence and replay);
+//! [`changes`] (notes); `admin` (deleting groups, resetting offsets); `delete_offsets`; `transactions`
 //! (transactional offset commits).
 //! Source: `CoordinatorRuntime`, `GroupCoordinatorService`, `GroupCoordinatorShard`, `CoordinatorLoaderImpl`.
 //!

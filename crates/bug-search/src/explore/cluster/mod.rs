@@ -5,10 +5,10 @@
 //! are in sync ([`World::prelude`]). Bugs that exist in every Kafka release are disabled unless requested
 //! ([`KNOWN_BUGS`]).
 //!
-//! Routine timers and messages are not explored ([`policy`]): registrations and heartbeats arrive immediately, brokers
-//! are fenced explicitly rather than by timeout, and the controller's periodic tasks do not run on their own. [`rules`]
+//! Routine timers and messages are not explored (`policy`): registrations and heartbeats arrive immediately, brokers
+//! are fenced explicitly rather than by timeout, and the controller's periodic tasks do not run on their own. `rules`
 //! implements the invariants independently of the simulator's checker, which verifies each counterexample when it is
-//! replayed ([`replay`]).
+//! replayed (`replay`).
 //!
 //! Producers write to any broker that considers itself the leader, so a deposed leader that has not found out yet
 //! receives records too. Brokers are elected in assignment order, so they are not symmetric.

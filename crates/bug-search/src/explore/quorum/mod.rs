@@ -1,7 +1,7 @@
 //! The metadata quorum world, which contains only voters running the real [`kraftscope_core::kraft`] code.
 //!
 //! Each voter is a [`Quorum`]. Besides messages and timers, the search explores crashes (with and without losing the
-//! page cache), restarts and appends. The invariants are the checker's K group, implemented independently in [`rules`].
+//! page cache), restarts and appends. The invariants are the checker's K group, implemented independently in `rules`.
 //! A clean search is thus a second opinion, and any counterexample is replayed under the checker.
 //!
 //! Election, fetch and check-quorum timers can fire at any time. A request times out only if it or its response was
