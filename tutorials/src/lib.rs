@@ -16,7 +16,8 @@
 //! The crate also contains the claims: common statements about Kafka, each with a verdict and runs that demonstrate it.
 //!
 //! A [`task`] is an assignment that an instructor builds from this material and grades, and [`scorm`] packages it
-//! for a course system. A [`plan`] arranges the material as a whole class.
+//! for a course system. A [`plan`] arranges the material as a whole class. [`labs`] and [`incidents`] hold the files
+//! that other crates play.
 //!
 //! Chapter names and titles are always compiled in. The files are included only in programs that use the `files`
 //! module, such as the command line and the tests; the web app fetches the files that it needs and parses them with
@@ -28,6 +29,8 @@ mod claims;
 mod files;
 mod glossary;
 mod html;
+pub mod incidents;
+pub mod labs;
 mod language;
 mod lesson;
 mod level;

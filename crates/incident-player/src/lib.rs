@@ -15,7 +15,6 @@
 //! A shift is determined by its incident, its seed and the commands entered. Reloading, branching and grading all
 //! replay those commands.
 
-mod catalog;
 mod damage;
 mod incident;
 mod logs;
@@ -27,9 +26,9 @@ mod setup;
 mod shift;
 mod terminal;
 
-pub use catalog::{INCIDENTS, builtin};
 pub use damage::{Damage, Harm};
 pub use incident::Incident;
+pub use kraftscope_tutorials::incidents::{INCIDENTS, builtin};
 pub use report::{Debrief, Screen, Summary};
 pub use review::review;
 pub use safeguards::Safeguard;

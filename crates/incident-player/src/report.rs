@@ -1,6 +1,6 @@
 //! What a front end shows: the list entry, the operator's screen and the debrief. Prose is HTML with its text escaped.
 
-use crate::catalog::builtin;
+use crate::builtin;
 use crate::damage::{Damage, Harm};
 use crate::incident::{Incident, fill};
 use crate::logs::clock;

@@ -1,34 +1,10 @@
-//! The files of the labs, which are in `tutorials/labs`.
+//! The texts of the labs, read from the files in [`kraftscope_tutorials::labs`].
 
 use kraftscope_core::rule::Point;
-use kraftscope_tutorials::Language;
+use kraftscope_tutorials::{Language, labs};
 use std::collections::BTreeMap;
 
-macro_rules! labs {
-    ($($name:literal),+) => {
-        /// The names of the labs, in the suggested order.
-        pub const NAMES: [&str; Point::ALL.len()] = [$($name),+];
-
-        const DEFINITIONS: [&str; NAMES.len()] = [$(include_str!(concat!("../../../tutorials/labs/", $name, "/lab.txt"))),+];
-
-        const TEXTS: [[&str; Language::WRITTEN.len()]; NAMES.len()] = [$([
-            include_str!(concat!("../../../tutorials/labs/", $name, "/en.md")),
-            include_str!(concat!("../../../tutorials/labs/", $name, "/zh.md")),
-        ]),+];
-    };
-}
-
-labs!("high-watermark", "leader", "isr", "truncation", "vote", "acknowledgement", "duplicate");
-
-const MESSAGES: [&str; Language::ALL.len()] = [
-    include_str!("../../../tutorials/labs/en.json"),
-    include_str!("../../../tutorials/labs/zh.json"),
-    include_str!("../../../tutorials/labs/pt.json"),
-];
-
-pub(crate) fn definition(point: Point) -> &'static str {
-    DEFINITIONS[point as usize]
-}
+pub use kraftscope_tutorials::labs::NAMES;
 
 /// A lab's Markdown file. Its `## ` headings are keys, the same in every language.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +12,7 @@ pub(crate) struct LabText(&'static str);
 
 impl LabText {
     pub(crate) fn of(point: Point, lang: &str) -> LabText {
-        LabText(TEXTS[point as usize][Language::of_tag(lang).of_lessons() as usize])
+        LabText(labs::text(point, Language::of_tag(lang)))
     }
 
     /// The title and the text before the first section.
@@ -69,7 +45,7 @@ pub(crate) struct Messages(BTreeMap<String, String>);
 
 impl Messages {
     pub(crate) fn of(lang: &str) -> Messages {
-        Messages(serde_json::from_str(MESSAGES[Language::of_tag(lang) as usize]).unwrap_or_default())
+        Messages(serde_json::from_str(labs::messages(Language::of_tag(lang))).unwrap_or_default())
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&str> {

@@ -1,9 +1,9 @@
 //! A lab's definition, `lab.txt`. CONTRIBUTING.md describes the format.
 
-use crate::catalog;
 use kraftscope_core::rule::{Point, Rule, Scalar, Type, Value};
 use kraftscope_core::scenario::Scenario;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_tutorials::labs;
 
 /// Every way to give the roles `{A}`, `{B}` and `{C}` to three nodes.
 const ALL_ROLES: [&str; 6] = ["1,2,3", "1,3,2", "2,3,1", "2,1,3", "3,1,2", "3,2,1"];
@@ -35,7 +35,7 @@ impl Lab {
 
     /// The values of the lines that start with `key`, before the first section.
     pub(crate) fn values(self, key: &'static str) -> impl Iterator<Item = &'static str> {
-        let head = catalog::definition(self.point).split("\n[").next().unwrap_or_default();
+        let head = labs::definition(self.point).split("\n[").next().unwrap_or_default();
         head.lines().filter_map(move |line| line.strip_prefix(key)?.strip_prefix(' '))
     }
 
@@ -45,7 +45,7 @@ impl Lab {
 
     /// The arguments and the body of each section `[kind arguments]`.
     pub(crate) fn sections(self, kind: &'static str) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let sections = catalog::definition(self.point).split("\n[").skip(1);
+        let sections = labs::definition(self.point).split("\n[").skip(1);
         sections.filter_map(move |section| section.strip_prefix(kind)?.split_once(']'))
     }
 

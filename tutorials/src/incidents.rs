@@ -1,6 +1,6 @@
-//! The built-in incidents, whose files are in `tutorials/incidents`.
+//! The files of the built-in incidents, `incidents/NAME/{en,zh}.md`. The crate `kraftscope-oncall` plays them.
 
-use kraftscope_tutorials::Language;
+use crate::Language;
 
 macro_rules! incidents {
     ($($name:literal),+ $(,)?) => {
@@ -8,8 +8,8 @@ macro_rules! incidents {
         pub const INCIDENTS: &[&str] = &[$($name),+];
 
         const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
-            include_str!(concat!("../../../tutorials/incidents/", $name, "/en.md")),
-            include_str!(concat!("../../../tutorials/incidents/", $name, "/zh.md")),
+            include_str!(concat!("../incidents/", $name, "/en.md")),
+            include_str!(concat!("../incidents/", $name, "/zh.md")),
         ]),+];
     };
 }
