@@ -3,6 +3,7 @@
 //! The format of `levels/{en,zh}.md` is `## Group`, `### 01-name: Title`, the task, a list of two hints, and the
 //! takeaway as a block quote. The level itself is in `01-name.txt` in the same directory.
 
+use crate::markdown::{self, Section, Syntax};
 use crate::parse::LessonError;
 use crate::prose::{self, Block, Run};
 
@@ -40,45 +41,37 @@ impl Challenge {
 /// Parses the challenges for one language. Errors include the line number.
 pub fn read_challenges(source: &str) -> Result<Vec<Group>, LessonError> {
     let mut groups: Vec<Group> = Vec::new();
-    let mut task = String::new();
-    for (number, line) in source.lines().enumerate() {
-        let wrong = |message: &str| LessonError { line: number as u32 + 1, message: message.to_owned() };
-        if let Some(title) = line.strip_prefix("## ") {
-            attach_task(&mut groups, &mut task);
-            groups.push(Group { title: title.trim().to_owned(), challenges: Vec::new() });
-        } else if let Some(heading) = line.strip_prefix("### ") {
-            attach_task(&mut groups, &mut task);
-            let (name, title) =
-                heading.split_once([':', '：']).ok_or_else(|| wrong("write '### 01-name: Title'"))?;
-            let challenge = Challenge {
-                name: name.trim().to_owned(),
-                title: title.trim().to_owned(),
-                ..Challenge::default()
-            };
-            let group =
-                groups.last_mut().ok_or_else(|| wrong("a challenge must be under a '## Group' heading"))?;
-            group.challenges.push(challenge);
-        } else if let Some(challenge) = groups.last_mut().and_then(|group| group.challenges.last_mut()) {
-            if let Some(hint) = line.strip_prefix("- ") {
-                challenge.hints.push(prose::line(hint));
-            } else if let Some(shows) = line.strip_prefix('>') {
-                challenge.shows.extend(prose::line(&format!("{} ", shows.trim())));
-            } else {
-                task += line;
-                task.push('\n');
-            }
+    for section in markdown::sections(source, Syntax::headings(2..=3)).iter().skip(1) {
+        if section.level == 2 {
+            groups.push(Group { title: section.title.to_owned(), challenges: Vec::new() });
+            continue;
         }
+        let error = |message: &str| LessonError { line: section.line, message: message.to_owned() };
+        let challenge = challenge(section).ok_or_else(|| error("write '### 01-name: Title'"))?;
+        let group =
+            groups.last_mut().ok_or_else(|| error("a challenge must be under a '## Group' heading"))?;
+        group.challenges.push(challenge);
     }
-    attach_task(&mut groups, &mut task);
     Ok(groups)
 }
 
-/// Attaches the accumulated task text to the previous challenge.
-fn attach_task(groups: &mut [Group], task: &mut String) {
-    if let Some(challenge) = groups.last_mut().and_then(|group| group.challenges.last_mut()) {
-        challenge.task = prose::read(task);
+/// `None` if the heading is not `NAME: Title`.
+fn challenge(section: &Section<'_>) -> Option<Challenge> {
+    let (name, title) = section.title.split_once([':', '：'])?;
+    let mut challenge =
+        Challenge { name: name.trim().to_owned(), title: title.trim().to_owned(), ..Challenge::default() };
+    let mut task = Vec::new();
+    for line in section.lines() {
+        if let Some(hint) = line.text.strip_prefix("- ") {
+            challenge.hints.push(prose::line(hint));
+        } else if let Some(takeaway) = line.text.strip_prefix('>') {
+            challenge.shows.extend(prose::line(&format!("{} ", takeaway.trim())));
+        } else {
+            task.push(line);
+        }
     }
-    task.clear();
+    challenge.task = prose::read(&markdown::join(task));
+    Some(challenge)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! states its own expected results, and the comment [`MARK`] marks the point of interest. Invariant: both languages
 //! have the same claims, verdicts and runs.
 
+use crate::markdown::{self, Line, Section, Syntax};
 use crate::parse::LessonError;
 use crate::prose::{self, Block, Run};
 use kraftscope_core::history::History;
@@ -71,30 +72,27 @@ pub struct Shown {
 
 /// Parses the introduction and the claims for one language. Errors include the line number.
 pub fn read_claims(source: &str) -> Result<(Vec<Block>, Vec<Claim>), LessonError> {
-    let mut sections = source.split("\n## ");
-    let head = sections.next().unwrap_or_default();
-    let mut line = 1 + head.lines().count() as u32;
-    let mut all = Vec::new();
-    for section in sections {
-        all.push(claim(section).map_err(|message| LessonError { line, message })?);
-        line += section.lines().count() as u32 + 1;
-    }
-    let intro = head.lines().skip(1).filter(|line| !prose::is_translation(line));
-    Ok((prose::read(&intro.flat_map(|line| [line, "\n"]).collect::<String>()), all))
+    let sections = markdown::sections(source, Syntax::headings(2..=2));
+    let read =
+        |section: &Section<'_>| claim(section).map_err(|message| LessonError { line: section.line, message });
+    let all = sections[1..].iter().map(read).collect::<Result<_, _>>()?;
+    let intro = sections[0].lines().skip(1).filter(|line| !prose::is_translation(line.text));
+    Ok((prose::read(&markdown::join(intro)), all))
 }
 
-fn claim(section: &str) -> Result<Claim, String> {
-    let (title, body) = section.split_once('\n').unwrap_or((section, ""));
-    let (number, said) = title.split_once(". ").ok_or("expected a heading such as '## 4. the claim'")?;
+fn claim(section: &Section<'_>) -> Result<Claim, String> {
+    let (number, said) =
+        section.title.split_once(". ").ok_or("expected a heading such as '## 4. the claim'")?;
     let number = number.parse().map_err(|_| format!("'{number}' is not a number"))?;
-    let is_run = |line: &&str| line.starts_with("- [");
-    let text: String = body.lines().filter(|line| !is_run(line)).map(|line| format!("{line}\n")).collect();
+    let is_run = |line: &Line<'_>| line.text.starts_with("- [");
+    let text = markdown::join(section.lines().filter(|line| !is_run(line)));
     let opened = text.trim().strip_prefix("**").and_then(|rest| rest.split_once("**"));
     let (verdict, why) = opened.ok_or("a claim must begin with its verdict, such as '**Wrong.** …'")?;
     let known = || VERDICTS.map(|(_, _, english, chinese)| format!("{english} {chinese}")).join(", ");
     let verdict = Verdict::parse(verdict)
         .ok_or_else(|| format!("unknown verdict '{verdict}': expected one of {}", known()))?;
-    let runs: Result<Vec<Shown>, String> = body.lines().filter(is_run).map(shown).collect();
+    let runs: Result<Vec<Shown>, String> =
+        section.lines().filter(is_run).map(|line| shown(line.text)).collect();
     Ok(Claim { number, said: prose::line(said.trim()), verdict, why: prose::read(why), runs: runs? })
 }
 

@@ -3,6 +3,7 @@
 //! `glossary/{en,zh}.md` has one section per term: `## high watermark`, a line `[lesson](../chapters/04-isr/en.md) ·
 //! HW, other forms`, and the definition. The first sentence must make sense on its own.
 
+use crate::markdown::{self, Section, Syntax};
 use crate::parse::LessonError;
 use crate::prose::{self, Block};
 
@@ -36,34 +37,25 @@ impl Term {
 
 /// Parses the glossary for one language. Errors include the line number.
 pub fn read_glossary(source: &str) -> Result<Vec<Term>, LessonError> {
-    let mut sections = source.split("\n## ");
-    let mut line = 2 + sections.next().unwrap_or_default().lines().count() as u32;
-    let mut terms = Vec::new();
-    for section in sections {
-        let wrong = || LessonError {
-            line,
-            message:
-                "expected '## term', a blank line, and '[lesson](../chapters/04-isr/en.md) · other forms'"
-                    .into(),
-        };
-        let (name, rest) = section.split_once('\n').ok_or_else(wrong)?;
-        let (place, meaning) = rest.trim_start().split_once('\n').ok_or_else(wrong)?;
-        let (_, place) = place.split_once("](../chapters/").ok_or_else(wrong)?;
-        let (chapter, rest) = place.split_once('/').ok_or_else(wrong)?;
-        let forms = rest.split_once(" · ").map_or("", |(_, forms)| forms);
-        terms.push(Term {
-            name: name.trim().to_owned(),
-            forms: forms
-                .split([',', '，'])
-                .map(|form| form.trim().to_owned())
-                .filter(|form| !form.is_empty())
-                .collect(),
-            chapter: chapter.to_owned(),
-            meaning: prose::read(meaning),
-        });
-        line += section.lines().count() as u32 + 1;
-    }
-    Ok(terms)
+    let message = "expected '## term', a blank line, and '[lesson](../chapters/04-isr/en.md) · other forms'";
+    let read = |section: &Section<'_>| {
+        term(section).ok_or_else(|| LessonError { line: section.line, message: message.into() })
+    };
+    markdown::sections(source, Syntax::headings(2..=2))[1..].iter().map(read).collect()
+}
+
+/// `None` if the section does not start with a link to a lesson.
+fn term(section: &Section<'_>) -> Option<Term> {
+    let mut lines = section.lines().skip_while(|line| line.text.is_empty());
+    let (_, link) = lines.next()?.text.split_once("](../chapters/")?;
+    let (chapter, rest) = link.split_once('/')?;
+    let forms = rest.split_once(" · ").map_or("", |(_, forms)| forms).split([',', '，']);
+    Some(Term {
+        name: section.title.to_owned(),
+        forms: forms.map(|form| form.trim().to_owned()).filter(|form| !form.is_empty()).collect(),
+        chapter: chapter.to_owned(),
+        meaning: prose::read(&markdown::join(lines)),
+    })
 }
 
 /// An occurrence of a glossary term in a text: start byte, end byte, and the index of the term.

@@ -34,6 +34,7 @@ pub mod labs;
 mod language;
 mod lesson;
 mod level;
+pub mod markdown;
 mod moment;
 mod packed;
 mod parse;

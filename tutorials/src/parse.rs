@@ -15,6 +15,7 @@
 //! between `<details>` and `</details>` is optional further reading.
 
 use crate::lesson::{Answer, Goal, Lesson, Part, Predict, Scene, Step};
+use crate::markdown::{self, Element, Fence, Section, Syntax};
 use crate::{prose, script};
 use std::fmt;
 
@@ -33,45 +34,34 @@ impl fmt::Display for LessonError {
     }
 }
 
-struct Fence<'a> {
-    kind: &'a str,
-    line: u32,
-    lines: Vec<(u32, &'a str)>,
-}
-
 enum Piece<'a> {
-    Heading(&'a str),
     Prose(String),
     /// The details shown under *More*.
     More(String),
-    Fence(Fence<'a>),
+    Fence(&'a Fence<'a>),
 }
 
-fn pieces(source: &str) -> Vec<Piece<'_>> {
+/// Splits a lesson's file into the preamble and one section per card.
+pub(crate) fn sections(source: &str) -> Vec<Section<'_>> {
+    markdown::sections(source, Syntax::headings(2..=2))
+}
+
+/// The contents of a section, without the lesson's title and without an unclosed block.
+fn pieces<'a>(section: &'a Section<'a>) -> Vec<Piece<'a>> {
     let mut pieces = Vec::new();
     let mut prose = String::new();
-    let mut fence: Option<Fence<'_>> = None;
-    for (number, line) in source.lines().enumerate() {
-        let number = number as u32 + 1;
-        if let Some(open) = &mut fence {
-            if line.trim() == "```" {
-                pieces.extend(fence.take().map(Piece::Fence));
-            } else {
-                open.lines.push((number, line));
+    for element in &section.elements {
+        match element {
+            Element::Fence(fence) => {
+                flush(&mut prose, &mut pieces);
+                pieces.extend(fence.end.map(|_| Piece::Fence(fence)));
             }
-        } else if let Some(kind) = line.strip_prefix("```") {
-            flush(&mut prose, &mut pieces);
-            fence = Some(Fence { kind: kind.trim(), line: number, lines: Vec::new() });
-        } else if let Some(heading) = line.strip_prefix("## ") {
-            flush(&mut prose, &mut pieces);
-            pieces.push(Piece::Heading(heading.trim()));
-        } else if line.starts_with("<details>") {
-            flush(&mut prose, &mut pieces);
-        } else if line.trim() == "</details>" {
-            pieces.push(Piece::More(std::mem::take(&mut prose)));
-        } else if !prose::is_translation(line) {
-            prose.push_str(line);
-            prose.push('\n');
+            Element::Text(line) if line.number == 1 || prose::is_translation(line.text) => {}
+            Element::Text(line) if line.text.starts_with("<details>") => flush(&mut prose, &mut pieces),
+            Element::Text(line) if line.text.trim_start() == "</details>" => {
+                pieces.push(Piece::More(std::mem::take(&mut prose)));
+            }
+            Element::Text(line) => prose.extend([line.text, "\n"]),
         }
     }
     flush(&mut prose, &mut pieces);
@@ -86,41 +76,38 @@ fn flush<'a>(prose: &mut String, pieces: &mut Vec<Piece<'a>>) {
 }
 
 fn lesson(source: &str) -> Result<Lesson, LessonError> {
-    let refuse = |line: u32, message: &str| LessonError { line, message: message.to_string() };
-    let title = source.lines().next().and_then(|line| line.strip_prefix("# "));
+    let error = |line: u32, message: &str| LessonError { line, message: message.to_string() };
+    let sections = sections(source);
+    let title = markdown::lines(source).next().and_then(|line| line.raw.strip_prefix("# "));
     let title = title
-        .ok_or_else(|| refuse(1, "the first line must be '# ' followed by the title"))?
+        .ok_or_else(|| error(1, "the first line must be '# ' followed by the title"))?
         .trim()
         .to_string();
-    let body = source.split_once('\n').map_or("", |(_, body)| body);
     let mut lesson = Lesson { title, summary: Vec::new(), genesis: String::new(), steps: Vec::new() };
-    for piece in pieces(body) {
-        match (piece, lesson.steps.last_mut()) {
-            (Piece::Heading(heading), _) => {
-                lesson.steps.push(Step { title: heading.to_string(), ..Step::default() });
+    for section in &sections {
+        if section.level > 0 {
+            lesson.steps.push(Step { title: section.title.to_string(), ..Step::default() });
+        }
+        for piece in pieces(section) {
+            match (piece, lesson.steps.last_mut()) {
+                (Piece::Prose(text), None) => lesson.summary.extend(prose::read(&text)),
+                (Piece::Prose(text), Some(step)) => scene(step).text.extend(prose::read(&text)),
+                (Piece::More(text), Some(step)) => scene(step).more.extend(prose::read(&text)),
+                (Piece::More(_), None) => {
+                    return Err(error(1, "'<details>' must be inside a card: move it below a '## ' heading"));
+                }
+                (Piece::Fence(fence), None) if fence.kind() == "genesis" => lesson.genesis = text(fence),
+                (Piece::Fence(fence), None) => {
+                    return Err(error(fence.line, "only a 'genesis' block is allowed before the first card"));
+                }
+                (Piece::Fence(fence), Some(step)) => read_fence(fence, step)?,
             }
-            (Piece::Prose(text), None) => lesson.summary.extend(prose::read(&text)),
-            (Piece::Prose(text), Some(step)) => scene(step).text.extend(prose::read(&text)),
-            (Piece::More(text), Some(step)) => scene(step).more.extend(prose::read(&text)),
-            (Piece::More(_), None) => {
-                return Err(refuse(1, "'<details>' must be inside a card: move it below a '## ' heading"));
-            }
-            (Piece::Fence(fence), None) if fence.kind == "genesis" => {
-                lesson.genesis = text(&fence);
-            }
-            (Piece::Fence(fence), None) => {
-                return Err(refuse(
-                    fence.line + 1,
-                    "only a 'genesis' block is allowed before the first card",
-                ));
-            }
-            (Piece::Fence(fence), Some(step)) => read_fence(&fence, step)?,
         }
     }
     if lesson.steps.is_empty() {
-        return Err(refuse(1, "a lesson needs at least one card: start one with a '## ' heading"));
+        return Err(error(1, "a lesson needs at least one card: start one with a '## ' heading"));
     }
-    script::check(source)?;
+    script::check(&sections)?;
     Ok(lesson)
 }
 
@@ -130,8 +117,8 @@ fn scene(step: &mut Step) -> &mut Scene {
 }
 
 fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
-    let lines = || fence.lines.iter().map(|(_, line)| line.trim()).filter(|line| !line.is_empty());
-    match fence.kind {
+    let lines = || fence.entries().map(|line| line.text.trim_start());
+    match fence.kind() {
         "genesis" => step.genesis = text(fence),
         "scene" => step.staging = lines().map(str::to_string).collect(),
         "focus" => scene(step).focus = lines().collect::<Vec<_>>().join(" "),
@@ -143,30 +130,30 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
             let message = format!(
                 "unknown block '{other}': expected genesis, scene, focus, holds, predict, scenario or goal"
             );
-            return Err(LessonError { line: fence.line + 1, message });
+            return Err(LessonError { line: fence.line, message });
         }
     }
     Ok(())
 }
 
 fn text(fence: &Fence<'_>) -> String {
-    fence.lines.iter().map(|(_, line)| format!("{line}\n")).collect()
+    markdown::join(fence.lines.iter().copied())
 }
 
 fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
     let mut predict = Predict { question: Vec::new(), answers: Vec::new() };
-    for (number, line) in fence.lines.iter().filter(|(_, line)| !line.trim().is_empty()) {
+    for line in fence.entries() {
         let wrong = LessonError {
-            line: number + 1,
+            line: line.number,
             message:
                 "expected '? question', followed by '- [x] correct answer :: why' and '- [ ] wrong answer :: why not'"
                     .into(),
         };
-        if let Some(question) = line.strip_prefix("? ") {
-            predict.question = prose::line(question);
+        if let Some(question) = line.raw.strip_prefix("? ") {
+            predict.question = prose::line(question.trim_end());
             continue;
         }
-        let (right, rest) = match (line.strip_prefix("- [x] "), line.strip_prefix("- [ ] ")) {
+        let (right, rest) = match (line.raw.strip_prefix("- [x] "), line.raw.strip_prefix("- [ ] ")) {
             (Some(rest), _) => (true, rest),
             (None, Some(rest)) => (false, rest),
             (None, None) => return Err(wrong),
@@ -175,12 +162,12 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
         predict.answers.push(Answer {
             text: prose::line(text),
             right,
-            explanation: prose::line(explanation),
+            explanation: prose::line(explanation.trim_end()),
         });
     }
     if predict.answers.iter().filter(|answer| answer.right).count() != 1 {
         return Err(LessonError {
-            line: fence.line + 1,
+            line: fence.line,
             message: "exactly one answer must be marked correct with '- [x]'".into(),
         });
     }
@@ -189,19 +176,19 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
 
 fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
     let mut goal = Goal::default();
-    for (number, line) in fence.lines.iter().filter(|(_, line)| !line.trim().is_empty()) {
-        match line.split_once(": ") {
-            Some(("text", rest)) => goal.text = prose::line(rest),
+    for line in fence.entries() {
+        match line.raw.split_once(": ") {
+            Some(("text", rest)) => goal.text = prose::line(rest.trim_end()),
             Some(("reached", rest)) => {
                 let (text, condition) = rest.split_once(" :: ").unwrap_or(("", rest));
                 goal.parts.push(Part { text: prose::line(text), condition: condition.trim().to_string() });
             }
-            Some(("hint", rest)) => goal.hints.push(prose::line(rest)),
+            Some(("hint", rest)) => goal.hints.push(prose::line(rest.trim_end())),
             Some(("solution", rest)) => goal.solution.push(rest.trim().to_string()),
             _ => {
                 let message =
                     "expected 'text: …', 'reached: text :: CONDITION', 'hint: …' or 'solution: LINE'";
-                return Err(LessonError { line: number + 1, message: message.into() });
+                return Err(LessonError { line: line.number, message: message.into() });
             }
         }
     }

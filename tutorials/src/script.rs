@@ -2,7 +2,8 @@
 //! so that errors point to the right line.
 
 use crate::lesson::{Lesson, read_scene_line};
-use crate::parse::LessonError;
+use crate::markdown::{Element, Fence, Line, Section};
+use crate::parse::{self, LessonError};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, ScriptRunner};
 use kraftscope_core::scenario::{Condition, Scenario, ScenarioError, words::Names};
@@ -18,8 +19,10 @@ const REPLICAS_PER_COST_UNIT: u64 = 150;
 struct Script {
     /// The scenario, with claims as `expect` lines.
     text: String,
+    /// The number of the lesson's line that ends `text`.
+    last_line: u32,
     /// Whether the separator has been written.
-    ruled: bool,
+    has_separator: bool,
     /// The goal conditions, with their line numbers.
     goals: Vec<(u32, String)>,
     /// The lines of the `scene` blocks, with their line numbers.
@@ -27,16 +30,45 @@ struct Script {
 }
 
 impl Script {
-    fn line(&mut self, line: &str) {
-        self.text.push_str(line);
-        self.text.push('\n');
+    /// Appends `text` as the line with this number, after blank lines in place of those that are not executable.
+    fn put(&mut self, number: u32, text: &str) {
+        self.text.extend((self.last_line + 1..number).map(|_| '\n'));
+        self.text.extend([text, "\n"]);
+        self.last_line = number;
     }
 
-    /// Ends the setup by writing the separator in place of a non-executable line.
-    fn rule(&mut self) {
-        let line = if self.ruled { "" } else { SEPARATOR };
-        self.ruled = true;
-        self.line(line);
+    /// Ends the setup, unless it has ended, by writing the separator in place of a fence.
+    fn end_setup(&mut self, number: u32) {
+        if !std::mem::replace(&mut self.has_separator, true) {
+            self.put(number, SEPARATOR);
+        }
+    }
+
+    /// Adds the executable lines of a block.
+    fn add(&mut self, fence: &Fence<'_>) {
+        if is_script(fence) {
+            self.end_setup(fence.line);
+        }
+        for Line { number, text, .. } in fence.entries() {
+            match (fence.kind(), text.split_once(": ")) {
+                ("genesis", _) => {
+                    self.has_separator |= text.trim() == SEPARATOR;
+                    self.put(number, text.trim());
+                }
+                ("scenario", _) => self.put(number, text.trim()),
+                ("scene", _) => self.scenes.push((number, text.trim().to_owned())),
+                ("holds", _) => self.put(number, &format!("expect {}", text.trim())),
+                ("goal", Some(("solution", action))) => self.put(number, action.trim()),
+                ("goal", Some(("reached", goal))) => {
+                    let condition = goal.split_once(" :: ").map_or(goal, |(_, condition)| condition);
+                    self.goals.push((number, condition.trim().to_owned()));
+                }
+                _ => {}
+            }
+        }
+        if let ("genesis", Some(end)) = (fence.kind(), fence.end) {
+            self.end_setup(end);
+        }
     }
 
     /// Runs `read` on the text. An error about the cluster as a whole has no line number, so it is attributed to the
@@ -77,55 +109,25 @@ impl Script {
     }
 }
 
+/// Whether the block continues the run, so that a later `genesis` block starts a new cluster.
+fn is_script(fence: &Fence<'_>) -> bool {
+    matches!(fence.kind(), "scenario" | "holds" | "goal")
+}
+
 /// The scripts in a lesson file, one for each new cluster.
-fn scripts(source: &str) -> Vec<Script> {
-    let mut all = vec![Script::default()];
-    let mut kind: Option<&str> = None;
-    let mut begun = false;
-    for (number, line) in (1_u32..).zip(source.lines().map(str::trim_end)) {
-        let new = kind.is_none() && line.strip_prefix("```").is_some_and(|kind| kind.trim() == "genesis");
-        if new && begun {
-            all.push(Script { text: "\n".repeat(number as usize - 1), ..Script::default() });
+fn scripts(sections: &[Section<'_>]) -> Vec<Script> {
+    let (mut all, mut script) = (Vec::new(), Script::default());
+    let mut has_started = false;
+    for element in sections.iter().flat_map(|section| &section.elements) {
+        let Element::Fence(fence) = element else { continue };
+        let is_genesis = fence.kind() == "genesis";
+        if is_genesis && has_started {
+            all.push(std::mem::take(&mut script));
         }
-        let Some(script) = all.last_mut() else { return all };
-        match (kind, line.strip_prefix("```")) {
-            (None, None) => script.line(""),
-            (None, Some(opened)) => {
-                kind = Some(opened.trim());
-                if matches!(opened.trim(), "scenario" | "holds" | "goal") {
-                    begun = true;
-                    script.rule();
-                } else {
-                    begun |= new;
-                    script.line("");
-                }
-            }
-            (Some(open), Some("")) => {
-                kind = None;
-                if open == "genesis" { script.rule() } else { script.line("") }
-            }
-            (Some("genesis"), _) => {
-                script.ruled |= line.trim() == SEPARATOR;
-                script.line(line.trim());
-            }
-            (Some("scenario"), _) => script.line(line.trim()),
-            (Some("scene"), _) if !line.trim().is_empty() => {
-                script.scenes.push((number, line.trim().to_owned()));
-                script.line("");
-            }
-            (Some("holds"), _) if !line.trim().is_empty() => script.line(&format!("expect {}", line.trim())),
-            (Some("goal"), _) => match line.split_once(": ") {
-                Some(("solution", action)) => script.line(action.trim()),
-                Some(("reached", goal)) => {
-                    let condition = goal.split_once(" :: ").map_or(goal, |(_, condition)| condition);
-                    script.goals.push((number, condition.trim().to_owned()));
-                    script.line("");
-                }
-                _ => script.line(""),
-            },
-            (Some(_), _) => script.line(""),
-        }
+        has_started |= is_genesis || is_script(fence);
+        script.add(fence);
     }
+    all.push(script);
     all
 }
 
@@ -134,8 +136,8 @@ fn at_its_line(error: ScenarioError) -> LessonError {
 }
 
 /// Checks the syntax of everything executable: genesis blocks, script lines and conditions.
-pub(crate) fn check(source: &str) -> Result<(), LessonError> {
-    for script in scripts(source) {
+pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
+    for script in scripts(sections) {
         let scenario = script.read(Scenario::parse)?;
         let names = Names(scenario.genesis.topics.iter().map(|topic| topic.name).collect());
         for (line, condition) in script.goals {
@@ -150,7 +152,7 @@ impl Lesson {
     /// limited to `most` events, or fewer on a large cluster. The error includes the line number.
     pub fn rehearse(source: &str, most: u64) -> Result<(), LessonError> {
         let mut left = most;
-        for script in scripts(source) {
+        for script in scripts(&parse::sections(source)) {
             let (mut history, mut reading) = script.read(ScriptRunner::begin)?;
             // An event costs more when there are more replicas to query and check.
             let topics = history.genesis().topics.iter();

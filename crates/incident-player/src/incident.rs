@@ -7,11 +7,14 @@ use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::words;
 use kraftscope_core::time::Span;
 use kraftscope_tutorials::LessonError;
+use kraftscope_tutorials::markdown::{self, Element, Fence, Syntax};
 
 /// The longest shift, in minutes.
 const MAX_MINUTES: u64 = 60;
 const BLOCKS: [&str; 9] =
     ["incident", "alert", "changes", "genesis", "scenario", "healthy", "moment", "solution", "mistake"];
+
+const SYNTAX: Syntax = Syntax { levels: 1..=2, indented_fences: true };
 
 /// A line of a block, with its number in the file.
 pub(crate) type Line = (u32, String);
@@ -103,7 +106,7 @@ pub(crate) struct Passage {
 impl Incident {
     /// Whether this text is an incident, and not a lesson or a challenge.
     pub fn is_incident(source: &str) -> bool {
-        source.lines().any(|line| line.trim() == "```incident")
+        settings(source).next().is_some()
     }
 
     /// Parses an incident. The seed picks one alternative of each `choose` line.
@@ -113,28 +116,20 @@ impl Incident {
     pub fn read(source: &str, seed: u64) -> Result<Incident, LessonError> {
         let source = fill(source, &choices(source, seed)?);
         let mut incident = Incident { seed, level: 1, limit: Span::secs(20 * 60), ..Incident::default() };
-        let mut block: Option<(u32, &str)> = None;
-        for (number, line) in (1..).zip(source.trim_start_matches('\u{feff}').lines()) {
-            let wrong = |message| LessonError { line: number, message };
-            match (block, line.trim().strip_prefix("```")) {
-                (Some(_), Some("")) => block = None,
-                (Some(_), _) if line.trim().is_empty() => {}
-                (Some((_, kind)), _) => incident.read_line(kind, (number, line.trim())).map_err(wrong)?,
-                (None, Some(kind)) if BLOCKS.contains(&kind) => block = Some((number, kind)),
-                (None, Some(kind)) => {
-                    return Err(wrong(format!(
-                        "'{kind}' is not a block; expected one of {}",
-                        BLOCKS.join(", ")
-                    )));
-                }
-                (None, None) => incident.read_prose(line),
+        for section in markdown::sections(&source, SYNTAX) {
+            match section.level {
+                1 => section.title.clone_into(&mut incident.title),
+                2 => incident
+                    .story
+                    .push(Passage { heading: Some(section.title.to_owned()), ..Passage::default() }),
+                _ => {}
             }
-        }
-        if let Some((line, kind)) = block {
-            return Err(LessonError {
-                line,
-                message: format!("the '{kind}' block is not closed; end it with ```"),
-            });
+            for element in &section.elements {
+                match element {
+                    Element::Text(line) => incident.add_prose(line.text),
+                    Element::Fence(fence) => incident.read_block(fence)?,
+                }
+            }
         }
         let needed = [
             ("a '# Title'", incident.title.is_empty()),
@@ -148,15 +143,26 @@ impl Incident {
         }
     }
 
-    fn read_prose(&mut self, line: &str) {
-        if let Some(title) = line.strip_prefix("# ") {
-            self.title = title.trim().to_owned();
-        } else if let Some(heading) = line.strip_prefix("## ") {
-            self.story.push(Passage { heading: Some(heading.trim().to_owned()), ..Passage::default() });
-        } else {
-            let prose = self.story.last_mut().map_or(&mut self.brief, |passage| &mut passage.prose);
-            prose.extend([line, "\n"]);
+    fn add_prose(&mut self, line: &str) {
+        let prose = self.story.last_mut().map_or(&mut self.brief, |passage| &mut passage.prose);
+        prose.extend([line, "\n"]);
+    }
+
+    fn read_block(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
+        let kind = fence.info;
+        if !BLOCKS.contains(&kind) {
+            let message = format!("'{kind}' is not a block; expected one of {}", BLOCKS.join(", "));
+            return Err(LessonError { line: fence.line, message });
         }
+        for line in fence.entries() {
+            self.read_line(kind, (line.number, line.text.trim_start()))
+                .map_err(|message| LessonError { line: line.number, message })?;
+        }
+        if fence.end.is_none() {
+            let message = format!("the '{kind}' block is not closed; end it with ```");
+            return Err(LessonError { line: fence.line, message });
+        }
+        Ok(())
     }
 
     fn read_line(&mut self, kind: &str, (number, line): (u32, &str)) -> Result<(), String> {
@@ -236,13 +242,17 @@ fn goal(line: &str) -> Result<Goal, String> {
     Ok(Goal { metric, series, at_least: compare == ">=", bound: bound.parse().map_err(|_| wrong())? })
 }
 
+/// The first `incident` block, from its opening fence. It is found even if the block before it is not closed, so that
+/// such a file is still recognised as an incident.
+fn settings(source: &str) -> impl Iterator<Item = (u32, &str)> {
+    let lines = markdown::lines(source).map(|line| (line.number, line.text.trim_start()));
+    lines.skip_while(|(_, line)| *line != "```incident").take_while(|(_, line)| *line != "```")
+}
+
 /// The value of each variable of the `choose` lines, such as `choose B,P 1,0 2,1`.
 fn choices(source: &str, seed: u64) -> Result<Vec<(String, String)>, LessonError> {
     let (mut chosen, mut dice) = (Vec::new(), Rng::stream(seed, 1));
-    let lines = (1..).zip(source.lines().map(str::trim));
-    let settings =
-        lines.skip_while(|(_, line)| *line != "```incident").take_while(|(_, line)| *line != "```");
-    for (line, text) in settings {
+    for (line, text) in settings(source) {
         let ["choose", names, ref rows @ ..] = text.split_whitespace().collect::<Vec<_>>()[..] else {
             continue;
         };
@@ -259,4 +269,21 @@ fn choices(source: &str, seed: u64) -> Result<Vec<(String, String)>, LessonError
 /// Replaces each `{NAME}` with its value.
 pub(crate) fn fill(text: &str, variables: &[(String, String)]) -> String {
     variables.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{INCIDENTS, builtin};
+    use kraftscope_tutorials::Language;
+
+    #[test]
+    fn a_bom_crlf_and_trailing_spaces_are_ignored() {
+        for name in INCIDENTS {
+            let clean = builtin(name, Language::English).expect("a built-in incident");
+            let variant = format!("\u{feff}{}", clean.replace('\n', " \r\n"));
+            assert!(Incident::is_incident(&variant));
+            assert_eq!(Incident::read(&variant, 1), Ok(Incident::read(clean, 1).expect("a valid incident")));
+        }
+    }
 }

@@ -59,7 +59,6 @@ pub fn brief(name: &str, lang: &str) -> Option<Brief> {
     let lab = Lab::find(name)?;
     let text = LabText::of(lab.point, lang);
     let (title, markdown) = text.introduction();
-    let about = |key: &str| text.item("inputs", key).unwrap_or_default();
     let mut described = Vec::new();
     let mut inputs = Vec::new();
     for (&(name, of), value) in lab.point.inputs().iter().zip(lab.example()) {
@@ -69,12 +68,12 @@ pub fn brief(name: &str, lang: &str) -> Option<Brief> {
             && !described.contains(&scalar)
         {
             described.push(scalar);
-            let field = |field| text.item("inputs", &format!("{name}.{field}")).unwrap_or_default();
+            let field = |field| text.input(&format!("{name}.{field}"));
             fields.extend(all.iter().map(|&(name, _)| (name, field(name))));
         }
-        inputs.push(Input { name, about: about(name), example: show(&value, of), fields });
+        inputs.push(Input { name, about: text.input(name), example: show(&value, of), fields });
     }
-    let (_, opening) = lab.sections("opening").next().unwrap_or_default();
+    let opening = lab.section("opening");
     Some(Brief {
         name: lab.point.name(),
         title,

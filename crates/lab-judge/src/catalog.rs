@@ -1,42 +1,59 @@
 //! The texts of the labs, read from the files in [`kraftscope_tutorials::labs`].
+//!
+//! The files are compiled in, so a missing section or invalid JSON is a bug in the project and causes a panic. The tests
+//! read every part in every language.
 
 use kraftscope_core::rule::Point;
+use kraftscope_tutorials::markdown::{self, Section, Syntax};
 use kraftscope_tutorials::{Language, labs};
 use std::collections::BTreeMap;
 
 pub use kraftscope_tutorials::labs::NAMES;
 
 /// A lab's Markdown file. Its `## ` headings are keys, the same in every language.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct LabText(&'static str);
+#[derive(Clone, Debug)]
+pub(crate) struct LabText {
+    point: Point,
+    sections: Vec<Section<'static>>,
+}
 
 impl LabText {
     pub(crate) fn of(point: Point, lang: &str) -> LabText {
-        LabText(labs::text(point, Language::of_tag(lang)))
+        let source = labs::text(point, Language::of_tag(lang));
+        LabText { point, sections: markdown::sections(source, Syntax::headings(1..=2)) }
     }
 
     /// The title and the text before the first section.
-    pub(crate) fn introduction(self) -> (&'static str, &'static str) {
-        first_line(self.0.split("\n## ").next().unwrap_or_default().trim_start_matches("# "))
+    pub(crate) fn introduction(&self) -> (&'static str, &'static str) {
+        let section = self.sections.iter().find(|section| section.level == 1);
+        let section = section.unwrap_or_else(|| missing(self.point, "'# Title'"));
+        (section.title, section.text.trim())
     }
 
-    /// The rest of the heading `## key`, and the text below it.
-    pub(crate) fn section(self, key: &str) -> (&'static str, &'static str) {
-        let found = self.0.split("\n## ").skip(1).find_map(|section| section.strip_prefix(key));
-        let (heading, body) = first_line(found.unwrap_or_default());
-        (heading.trim_start_matches([':', ' ']), body)
+    /// The title and the text of the section `## key` or `## key: title`.
+    pub(crate) fn section(&self, key: &str) -> (&'static str, &'static str) {
+        let found = self.sections.iter().filter(|section| section.level == 2).find_map(|section| {
+            let (name, title) = section.title.split_once(':').unwrap_or((section.title, ""));
+            (name == key).then(|| (title.trim(), section.text.trim()))
+        });
+        found.unwrap_or_else(|| missing(self.point, &format!("section '## {key}'")))
     }
 
     /// The text of the list item ``- `key`: text`` in a section.
-    pub(crate) fn item(self, section: &str, key: &str) -> Option<&'static str> {
+    pub(crate) fn item(&self, section: &str, key: &str) -> Option<&'static str> {
         let start = format!("- `{key}`: ");
-        self.section(section).1.lines().find_map(|line| line.strip_prefix(&start))
+        markdown::lines(self.section(section).1).find_map(|line| line.text.strip_prefix(&start))
+    }
+
+    /// The description of an input, or of a field such as `candidate.id`.
+    pub(crate) fn input(&self, name: &str) -> &'static str {
+        self.item("inputs", name).unwrap_or_else(|| missing(self.point, &format!("description of '{name}'")))
     }
 }
 
-fn first_line(text: &str) -> (&str, &str) {
-    let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
-    (first.trim(), rest.trim())
+/// Panics because the files of a built-in lab lack this part.
+pub(crate) fn missing(point: Point, part: &str) -> ! {
+    panic!("the lab '{}' has no {part}: add it in tutorials/labs", point.name())
 }
 
 /// The sentences that all labs share, in one language.
@@ -45,7 +62,8 @@ pub(crate) struct Messages(BTreeMap<String, String>);
 
 impl Messages {
     pub(crate) fn of(lang: &str) -> Messages {
-        Messages(serde_json::from_str(labs::messages(Language::of_tag(lang))).unwrap_or_default())
+        let json = labs::messages(Language::of_tag(lang));
+        Messages(serde_json::from_str(json).expect("the messages of the labs must be a flat map of strings"))
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&str> {
@@ -67,6 +85,24 @@ mod tests {
     #[test]
     fn the_names_are_those_of_the_points() {
         assert_eq!(NAMES, Point::ALL.map(Point::name));
+    }
+
+    #[test]
+    fn every_historical_mistake_has_a_section_in_every_language() {
+        for (point, language) in Point::ALL.iter().flat_map(|&point| Language::ALL.map(|it| (point, it))) {
+            let lab = crate::lab::Lab { point };
+            for line in lab.values("mistake").chain(lab.values("resembles")) {
+                let (key, _) = line.split_once(' ').expect("a key and a rule");
+                let (title, text) = LabText::of(point, language.tag()).section(&format!("mistake {key}"));
+                assert!(!title.is_empty() && !text.is_empty(), "{point:?} {language:?} {key}");
+            }
+        }
+    }
+
+    #[test]
+    #[should_panic(expected = "the lab 'vote' has no section '## hint'")]
+    fn a_missing_section_is_reported_by_name() {
+        LabText::of(Point::Vote, "en").section("hint");
     }
 
     #[test]

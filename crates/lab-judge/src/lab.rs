@@ -1,5 +1,6 @@
 //! A lab's definition, `lab.txt`. CONTRIBUTING.md describes the format.
 
+use crate::catalog::missing;
 use kraftscope_core::rule::{Point, Rule, Scalar, Type, Value};
 use kraftscope_core::scenario::Scenario;
 use kraftscope_core::sim::genesis::Genesis;
@@ -40,7 +41,12 @@ impl Lab {
     }
 
     pub(crate) fn value(self, key: &'static str) -> &'static str {
-        self.values(key).next().unwrap_or_default()
+        self.values(key).next().unwrap_or_else(|| missing(self.point, &format!("'{key}' line")))
+    }
+
+    /// The body of the section `[kind]`, which every lab must have.
+    pub(crate) fn section(self, kind: &'static str) -> &'static str {
+        self.sections(kind).next().unwrap_or_else(|| missing(self.point, &format!("section '[{kind}]'"))).1
     }
 
     /// The arguments and the body of each section `[kind arguments]`.
@@ -80,8 +86,7 @@ impl Lab {
 
     /// The text of the lab's cluster, followed by `extra` lines.
     pub(crate) fn cluster(self, roles: &str, extra: &str) -> String {
-        let (_, cluster) = self.sections("cluster").next().unwrap_or_default();
-        assign(&format!("{}\n{extra}\n", cluster.trim()), roles)
+        assign(&format!("{}\n{extra}\n", self.section("cluster").trim()), roles)
     }
 
     pub(crate) fn genesis(self, roles: &str, extra: &str, rule: Option<Rule>) -> Result<Genesis, String> {
@@ -96,7 +101,11 @@ impl Lab {
         let example =
             |name| self.values("example").find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
         let value = |name, of| {
-            from_json(&example(name).and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default(), of)
+            let json = example(name).and_then(|json| serde_json::from_str(json).ok());
+            from_json(
+                &json.unwrap_or_else(|| missing(self.point, &format!("valid JSON example of '{name}'"))),
+                of,
+            )
         };
         self.point.inputs().iter().map(|&(name, of)| value(name, of)).collect()
     }

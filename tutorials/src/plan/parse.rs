@@ -1,36 +1,54 @@
 //! Parses the Markdown file of a built-in plan.
 
 use super::{Plan, PlanStep, StepKind};
+use crate::markdown::{self, Element, Line, Syntax};
 use crate::{Language, LessonError, prose};
 
 /// Parses a plan. Errors include the line number.
 pub(super) fn plan(source: &str, language: Language) -> Result<Plan, LessonError> {
     let mut plan = Plan::default();
-    let (mut block, mut text) = ("", String::new());
-    for (number, line) in (1..).zip(source.lines()) {
-        let wrong = |message: String| LessonError { line: number, message };
-        if let Some(name) = line.strip_prefix("```") {
-            block = name;
-        } else if block == "task" {
-            plan.homework += &format!("{line}\n");
-        } else if let Some(title) = line.strip_prefix("# ") {
-            title.clone_into(&mut plan.title);
-        } else if let Some(title) = line.strip_prefix("## ") {
-            add_prose(&mut plan, &std::mem::take(&mut text));
-            plan.steps.push(PlanStep { title: title.to_owned(), ..PlanStep::default() });
-        } else if let Some(step) = plan.steps.last_mut() {
-            if block == "step" {
-                setting(step, line, language).map_err(wrong)?;
-            } else if !marked_line(step, line).map_err(wrong)? {
-                text += &format!("{line}\n");
-            }
-        } else if !line.starts_with('[') {
-            // The line in brackets links to the other language.
-            text += &format!("{line}\n");
+    for section in markdown::sections(source, Syntax::headings(1..=2)) {
+        match section.level {
+            1 => section.title.clone_into(&mut plan.title),
+            2 => plan.steps.push(PlanStep { title: section.title.to_owned(), ..PlanStep::default() }),
+            _ => {}
         }
+        let mut text = String::new();
+        for element in &section.elements {
+            let (block, lines) = match element {
+                Element::Text(line) => ("", std::slice::from_ref(line)),
+                Element::Fence(fence) => (fence.kind(), fence.lines.as_slice()),
+            };
+            for &line in lines {
+                read_line(&mut plan, &mut text, (block, line), language)
+                    .map_err(|message| LessonError { line: line.number, message })?;
+            }
+        }
+        add_prose(&mut plan, &text);
     }
-    add_prose(&mut plan, &text);
     Ok(plan)
+}
+
+/// Applies a line of the named block, or appends it to `text` if it is prose.
+fn read_line(
+    plan: &mut Plan,
+    text: &mut String,
+    (block, line): (&str, Line<'_>),
+    language: Language,
+) -> Result<(), String> {
+    match (block, plan.steps.last_mut()) {
+        ("task", _) => plan.homework.extend([line.text, "\n"]),
+        ("step", Some(step)) => setting(step, line.text, language)?,
+        (_, Some(step)) => {
+            if !marked_line(step, line.raw)? {
+                text.extend([line.text, "\n"]);
+            }
+        }
+        // The line in brackets links to the other language.
+        (_, None) if line.text.starts_with('[') => {}
+        (_, None) => text.extend([line.text, "\n"]),
+    }
+    Ok(())
 }
 
 /// Adds prose to the notes of the last step, or to the summary if there is no step yet.
@@ -42,10 +60,11 @@ fn add_prose(plan: &mut Plan, text: &str) {
 fn marked_line(step: &mut PlanStep, line: &str) -> Result<bool, String> {
     if let Some(rest) = line.strip_prefix("? ") {
         let (question, answer) = rest.split_once(" :: ").ok_or("write '? question :: answer'")?;
-        step.questions.push((prose::line(question), prose::line(answer)));
+        step.questions.push((prose::line(question), prose::line(answer.trim_end())));
     } else if let Some(rest) = line.strip_prefix('@') {
-        let note =
-            rest.split_once(' ').and_then(|(card, note)| Some((card.parse().ok()?, prose::line(note))));
+        let note = rest
+            .split_once(' ')
+            .and_then(|(card, note)| Some((card.parse().ok()?, prose::line(note.trim_end()))));
         step.card_notes.push(note.ok_or("write '@3 note' for a note on card 3")?);
     } else {
         return Ok(false);

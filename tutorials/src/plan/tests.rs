@@ -127,3 +127,11 @@ fn invalid_edits_are_rejected_with_the_reason() {
         assert!(edited(lines).is_err_and(|error| error.contains(reason)), "{lines}");
     }
 }
+
+#[test]
+fn a_bom_crlf_and_trailing_spaces_in_a_plan_are_ignored() {
+    let read = |source: &str| super::parse::plan(source, Language::English).expect("a valid plan");
+    for [clean, ..] in super::FILES {
+        assert_eq!(read(&format!("\u{feff}{}", clean.replace('\n', " \r\n"))), read(clean));
+    }
+}
