@@ -134,11 +134,7 @@ impl Lesson {
     /// error identifies what could not be parsed.
     pub fn scene(&self, step: usize, names: &Names) -> Result<(Subject, Vec<Sign>), String> {
         let staged = self.steps.iter().take(step + 1).rfind(|step| !step.staging.is_empty());
-        let mut scene = (Subject::Cluster, Vec::new());
-        for line in staged.iter().flat_map(|step| &step.staging) {
-            read_scene_line(line, names, &mut scene)?;
-        }
-        Ok(scene)
+        read_scene(staged.map_or(&[], |step| &step.staging), names)
     }
 
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.
@@ -155,6 +151,39 @@ impl Lesson {
         }
         Ok(())
     }
+}
+
+/// The subject of a `scene` block and the signs that it hides, or the reason why it is invalid.
+type ParsedScene = Result<(Subject, Vec<Sign>), String>;
+
+/// [`Lesson::scene`] for consecutive cards, without searching the earlier cards or parsing their blocks again.
+#[derive(Debug, Default)]
+pub(crate) struct SceneTracker<'a> {
+    /// The lines of the latest `scene` block.
+    lines: &'a [String],
+    /// Their meaning with these topic names.
+    cache: Option<(Names, ParsedScene)>,
+}
+
+impl<'a> SceneTracker<'a> {
+    /// Moves to the next card.
+    pub(crate) fn enter(&mut self, step: &'a Step) {
+        if !step.staging.is_empty() {
+            *self = SceneTracker { lines: &step.staging, cache: None };
+        }
+    }
+
+    /// The scene of the current card.
+    pub(crate) fn scene(&mut self, names: &Names) -> &ParsedScene {
+        self.cache.take_if(|(cached, _)| cached != names);
+        &self.cache.get_or_insert_with(|| (names.clone(), read_scene(self.lines, names))).1
+    }
+}
+
+fn read_scene(lines: &[String], names: &Names) -> ParsedScene {
+    let mut scene = (Subject::Cluster, Vec::new());
+    lines.iter().try_for_each(|line| read_scene_line(line, names, &mut scene))?;
+    Ok(scene)
 }
 
 /// Applies one line of a `scene` block to the subject and the hidden signs.

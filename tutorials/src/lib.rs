@@ -63,7 +63,7 @@ pub use lesson::{Answer, Goal, Lesson, Part, Predict, Scene, Step};
 pub use level::{Level, verb};
 pub use moment::{Figure, Moment, fill};
 pub use packed::{Broken, pack, unpack};
-pub use parse::LessonError;
+pub use parse::{LessonError, MAX_LESSON_BYTES};
 pub use prose::{Block, Run, first_sentence, read as read_prose};
 pub use questions::{Format, Question, Quiz};
 pub use review::count_words;

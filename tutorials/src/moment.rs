@@ -46,7 +46,7 @@ impl<'a> Moment<'a> {
         Ok(if passed < 1000.0 { format!("{passed:.0} ms") } else { format!("{:.1} s", passed / 1000.0) })
     }
 
-    /// Evaluates all placeholders in this text. The error identifies the invalid placeholder.
+    /// Evaluates each distinct placeholder in this text. The error identifies the invalid placeholder.
     pub fn figures(&self, text: &[Block]) -> Result<Vec<Figure>, String> {
         let mut found = Vec::new();
         for run in text.iter().flat_map(Block::runs) {
@@ -65,7 +65,9 @@ impl<'a> Moment<'a> {
     fn ask(&self, text: &str, found: &mut Vec<Figure>) -> Result<(), String> {
         for part in text.split('{').skip(1) {
             let (ask, _) = part.split_once('}').ok_or_else(|| format!("unclosed '{{' in '{text}'"))?;
-            found.push((ask.to_owned(), self.figure(ask)?));
+            if found.iter().all(|(known, _)| known != ask) {
+                found.push((ask.to_owned(), self.figure(ask)?));
+            }
         }
         Ok(())
     }

@@ -19,6 +19,9 @@ use crate::markdown::{self, Element, Fence, Section, Syntax};
 use crate::{prose, script};
 use std::fmt;
 
+/// The maximum size of a lesson's file, in bytes. The longest built-in lesson has about a hundredth of it.
+pub const MAX_LESSON_BYTES: usize = 1_000_000;
+
 /// An error in a chapter's file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LessonError {
@@ -41,9 +44,17 @@ enum Piece<'a> {
     Fence(&'a Fence<'a>),
 }
 
-/// Splits a lesson's file into the preamble and one section per card.
-pub(crate) fn sections(source: &str) -> Vec<Section<'_>> {
-    markdown::sections(source, Syntax::headings(2..=2))
+/// Splits a lesson's file into the preamble and one section per card. Fails if the file is too large.
+pub(crate) fn sections(source: &str) -> Result<Vec<Section<'_>>, LessonError> {
+    if source.len() > MAX_LESSON_BYTES {
+        let message = format!(
+            "this lesson has {} bytes, but the limit is {MAX_LESSON_BYTES} ({} MB): split it into several lessons",
+            source.len(),
+            MAX_LESSON_BYTES / 1_000_000
+        );
+        return Err(LessonError { line: 1, message });
+    }
+    Ok(markdown::sections(source, Syntax::headings(2..=2)))
 }
 
 /// The contents of a section, without the lesson's title and without an unclosed block.
@@ -77,7 +88,7 @@ fn flush<'a>(prose: &mut String, pieces: &mut Vec<Piece<'a>>) {
 
 fn lesson(source: &str) -> Result<Lesson, LessonError> {
     let error = |line: u32, message: &str| LessonError { line, message: message.to_string() };
-    let sections = sections(source);
+    let sections = sections(source)?;
     let title = markdown::lines(source).next().and_then(|line| line.raw.strip_prefix("# "));
     let title = title
         .ok_or_else(|| error(1, "the first line must be '# ' followed by the title"))?
@@ -202,7 +213,7 @@ impl Lesson {
             && (text.contains("\n## ") || text.contains("\n```"))
     }
 
-    /// Parses a chapter. Errors include the line number.
+    /// Parses a chapter of at most [`MAX_LESSON_BYTES`]. Errors include the line number.
     pub fn read(source: &str) -> Result<Lesson, LessonError> {
         lesson(source)
     }

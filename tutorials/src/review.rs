@@ -5,7 +5,7 @@
 //! Left out: whether everything is visible, which depends on the layout and is checked by the web app's own tests.
 
 use crate::glossary::{Term, places};
-use crate::lesson::{Lesson, Predict, Scene, Step};
+use crate::lesson::{Lesson, Predict, Scene, SceneTracker, Step};
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use crate::thing::{Thing, things};
@@ -150,7 +150,9 @@ impl Lesson {
             Ok(history) => history,
             Err(what) => return vec![what],
         };
+        let mut scenes = SceneTracker::default();
         for (number, step) in self.steps.iter().enumerate() {
+            scenes.enter(step);
             if !step.genesis.is_empty() {
                 match self.history(number) {
                     Ok(anew) => history = anew,
@@ -159,13 +161,13 @@ impl Lesson {
             }
             let card = format!("card {} '{}'", number + 1, step.title);
             let names = history.names();
-            let shown = self.scene(number, &names).ok().and_then(|(subject, _)| subject.partition());
+            let shown = scenes.scene(&names).as_ref().ok().and_then(|(subject, _)| subject.partition());
             let shown = shown.map(|partition| names.show(partition)).unwrap_or_default();
             if let Err(what) = step.play(&mut history, &mut found, (&card, &shown)) {
                 found.push(format!("{card}: {what}"));
                 return found;
             }
-            match self.scene(number, &history.names()) {
+            match scenes.scene(&history.names()) {
                 Ok((subject, _)) if subject.exists(&history.sim().view(0)) => {}
                 Ok((subject, _)) => found
                     .push(format!("{card}: this cluster has no scene '{}'", subject.show(&history.names()))),

@@ -1,5 +1,5 @@
-//! Extracts the executable parts of a lesson as scenario texts. Every line keeps its line number from the lesson file,
-//! so that errors point to the right line.
+//! Extracts the executable parts of a lesson as scenario texts. The lines keep their distances from the lesson file, so
+//! that errors point to the right line.
 
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
@@ -14,11 +14,17 @@ const SEPARATOR: &str = "----";
 /// The cost of an event grows by its base cost for each multiple of this many replicas.
 const REPLICAS_PER_COST_UNIT: u64 = 150;
 
+/// The longest cluster description that is searched line by line for the cause of an error. Each step parses the
+/// description again, so longer ones are bisected.
+const MAX_SCANNED_LINES: usize = 200;
+
 /// The script for one cluster.
 #[derive(Debug, Default)]
 struct Script {
     /// The scenario, with claims as `expect` lines.
     text: String,
+    /// The number of the lesson's lines before `text`.
+    offset: u32,
     /// The number of the lesson's line that ends `text`.
     last_line: u32,
     /// Whether the separator has been written.
@@ -76,17 +82,31 @@ impl Script {
     fn read<T>(&self, read: impl Fn(&str) -> Result<T, ScenarioError>) -> Result<T, LessonError> {
         read(&self.text).map_err(|error| {
             if error.line > 1 {
-                return at_its_line(error);
+                return self.locate(error);
             }
             let cluster: Vec<&str> = self.text.lines().take_while(|line| *line != SEPARATOR).collect();
             let fails = |count: &usize| {
                 let text = format!("{}\n{SEPARATOR}\n", cluster[..*count].join("\n"));
                 read(&text).is_err_and(|other| other.message == error.message)
             };
-            let counts = (1..=cluster.len()).rev().filter(|count| !cluster[count - 1].is_empty());
-            let line = counts.take_while(fails).last().unwrap_or(1);
-            LessonError { line: line as u32, message: error.message }
+            let counts: Vec<usize> =
+                (1..=cluster.len()).filter(|count| !cluster[count - 1].is_empty()).collect();
+            let first = if counts.len() <= MAX_SCANNED_LINES {
+                counts.len() - counts.iter().rev().take_while(|count| fails(count)).count()
+            } else {
+                counts.partition_point(|count| !fails(count))
+            };
+            let line = counts.get(first).map_or(1, |&count| self.offset + count as u32);
+            LessonError { line, message: error.message }
         })
+    }
+
+    /// Converts a line number in `text` to a line number in the lesson.
+    fn locate(&self, error: ScenarioError) -> LessonError {
+        LessonError {
+            line: if error.line == 0 { 1 } else { self.offset + error.line },
+            message: error.message,
+        }
     }
 
     /// Checks the `scene` blocks against the completed run.
@@ -122,17 +142,14 @@ fn scripts(sections: &[Section<'_>]) -> Vec<Script> {
         let Element::Fence(fence) = element else { continue };
         let is_genesis = fence.kind() == "genesis";
         if is_genesis && has_started {
-            all.push(std::mem::take(&mut script));
+            all.push(script);
+            script = Script { offset: fence.line - 1, last_line: fence.line - 1, ..Script::default() };
         }
         has_started |= is_genesis || is_script(fence);
         script.add(fence);
     }
     all.push(script);
     all
-}
-
-fn at_its_line(error: ScenarioError) -> LessonError {
-    LessonError { line: error.line.max(1), message: error.message }
 }
 
 /// Checks the syntax of everything executable: genesis blocks, script lines and conditions.
@@ -152,14 +169,14 @@ impl Lesson {
     /// limited to `most` events, or fewer on a large cluster. The error includes the line number.
     pub fn rehearse(source: &str, most: u64) -> Result<(), LessonError> {
         let mut left = most;
-        for script in scripts(&parse::sections(source)) {
+        for script in scripts(&parse::sections(source)?) {
             let (mut history, mut reading) = script.read(ScriptRunner::begin)?;
             // An event costs more when there are more replicas to query and check.
             let topics = history.genesis().topics.iter();
             let weight =
                 1 + topics.map(|topic| u64::from(topic.partitions) * u64::from(topic.replicas)).sum::<u64>()
                     / REPLICAS_PER_COST_UNIT;
-            if !reading.go_on(&mut history, left / weight).map_err(at_its_line)? {
+            if !reading.go_on(&mut history, left / weight).map_err(|error| script.locate(error))? {
                 let message = format!(
                     "this lesson takes too long to run (the limit is {most} events, fewer on a large cluster): \
                         shorten the waits in its scripts"
@@ -220,6 +237,21 @@ mod tests {
         }
         assert_eq!(wrong("```scenario\nrun 1s\n```"), "");
         assert_eq!(wrong("```scenario \nrun 1s \n``` "), "", "spaces behind a line say nothing");
+    }
+
+    #[test]
+    fn the_scripts_of_many_clusters_are_no_larger_than_the_lesson() {
+        let text = format!("# A\n{}", "## B\n```genesis\nbrokers 3\n```\n".repeat(1000));
+        let scripts = scripts(&parse::sections(&text).expect("the lesson is below the limit"));
+        assert_eq!(scripts.len(), 1000);
+        assert!(scripts.iter().map(|script| script.text.len()).sum::<usize>() < text.len());
+    }
+
+    #[test]
+    fn an_error_in_a_long_cluster_description_is_reported_at_its_line() {
+        let comments = "# comment\n".repeat(MAX_SCANNED_LINES);
+        let error = wrong(&format!("```genesis\nbrokers 3\ntopic a replicas 5\n{comments}```"));
+        assert!(error.starts_with("line 16: "), "{error}");
     }
 
     #[test]

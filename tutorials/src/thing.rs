@@ -7,9 +7,10 @@ use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::scenario::words::Names;
+use std::collections::BTreeSet;
 
 /// One thing on the stage.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Thing {
     /// `broker-1`: a process.
     Node(NodeId),
@@ -27,7 +28,7 @@ macro_rules! signs {
     ($($(#[$doc:meta])* $name:ident $word:literal;)+) => {
         /// A kind of indicator on the stage. The simplified view shows those that a card requests; the full view shows
         /// all.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Sign {
             $($(#[$doc])* $name,)+
         }
@@ -144,13 +145,9 @@ pub fn things(text: &[Block], focus: &str, moment: &Moment<'_>, names: &Names) -
             }
         }
     }
-    let mut once: Vec<Thing> = Vec::new();
-    for thing in found {
-        if !once.contains(&thing) {
-            once.push(thing);
-        }
-    }
-    Ok(once)
+    let mut seen = BTreeSet::new();
+    found.retain(|thing| seen.insert(thing.clone()));
+    Ok(found)
 }
 
 /// The nouns that take a number: the node kind (`None` for an offset), the singular form and the plural form.

@@ -1,7 +1,7 @@
 //! A lesson's cards as static text for use outside the web app, with placeholders filled in and the two moments in
 //! sequence.
 
-use crate::lesson::{Lesson, Predict};
+use crate::lesson::{Lesson, Predict, SceneTracker, Step};
 use crate::moment::{Figure, Moment};
 use crate::prose::{Block, Run};
 use crate::thing::Sign;
@@ -51,12 +51,13 @@ pub struct CardRun {
     pub script_beats: usize,
 }
 
-impl Lesson {
-    /// Runs one card, given its zero-based index. The error identifies the script line that failed.
-    pub fn card_run(&self, card: usize) -> Result<CardRun, String> {
-        let step = self.steps.get(card).ok_or_else(|| format!("there is no card {}", card + 1))?;
-        let mut history = self.history(card)?;
-        let (subject, hidden) = self.scene(card, &history.names())?;
+impl CardRun {
+    /// Runs a card's script and solution on `history`, which is at the start of the card.
+    fn play(
+        step: &Step,
+        mut history: History,
+        (subject, hidden): (Subject, Vec<Sign>),
+    ) -> Result<CardRun, String> {
         let start = history.event();
         let play = |history: &mut History, lines: &[String]| {
             let from = Position::of(history);
@@ -69,6 +70,32 @@ impl Lesson {
             beats.extend(play(&mut history, &goal.solution)?);
         }
         Ok(CardRun { history, subject, hidden, start, script_end, beats, script_beats })
+    }
+}
+
+impl Lesson {
+    /// Runs one card, given its zero-based index. The error identifies the script line that failed.
+    pub fn card_run(&self, card: usize) -> Result<CardRun, String> {
+        let step = self.steps.get(card).ok_or_else(|| format!("there is no card {}", card + 1))?;
+        let history = self.history(card)?;
+        let scene = self.scene(card, &history.names())?;
+        CardRun::play(step, history, scene)
+    }
+
+    /// Calls `visit` with the index and the run of each card. Unlike [`Lesson::card_run`], it continues the run of the
+    /// previous card instead of replaying it.
+    pub fn for_each_card_run(&self, mut visit: impl FnMut(usize, &CardRun)) -> Result<(), String> {
+        let (mut previous, mut scenes) = (None, SceneTracker::default());
+        for (card, step) in self.steps.iter().enumerate() {
+            let history =
+                previous.filter(|_| step.genesis.is_empty()).map_or_else(|| self.history(card), Ok)?;
+            scenes.enter(step);
+            let scene = scenes.scene(&history.names()).clone()?;
+            let run = CardRun::play(step, history, scene)?;
+            visit(card, &run);
+            previous = Some(run.history);
+        }
+        Ok(())
     }
 
     /// All cards as static text. The error identifies the card that failed to run.

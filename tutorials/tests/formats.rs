@@ -1,6 +1,8 @@
 //! Checks that Markdown files read the same however an editor saved them, and that errors are standard errors.
 
-use kraftscope_tutorials::{CHAPTERS, Language, Lesson, read_challenges, read_claims, read_glossary};
+use kraftscope_tutorials::{
+    CHAPTERS, Language, Lesson, MAX_LESSON_BYTES, read_challenges, read_claims, read_glossary,
+};
 use std::fmt::Debug;
 
 /// Checks that a BOM, CRLF line endings and trailing whitespace do not change what `read` returns.
@@ -33,4 +35,32 @@ fn an_answer_may_have_an_empty_explanation() {
 fn an_error_in_a_claim_is_reported_at_its_heading() {
     let error = read_claims("# Claims\n\n## 1. One\n\nNo verdict.\n").expect_err("the verdict is missing");
     assert_eq!(error.line, 3);
+}
+
+#[test]
+fn a_lesson_above_the_size_limit_is_rejected_with_the_limit_and_the_remedy() {
+    let mut text = String::from("# A\n## B\n");
+    text += &"x".repeat(MAX_LESSON_BYTES - text.len());
+    assert!(Lesson::read(&text).is_ok());
+    text.push('x');
+    let expected = "line 1: this lesson has 1000001 bytes, but the limit is 1000000 (1 MB): split it into several lessons";
+    assert_eq!(Lesson::read(&text).expect_err("too large").to_string(), expected);
+    assert_eq!(Lesson::rehearse(&text, 1).expect_err("too large").to_string(), expected);
+}
+
+#[test]
+fn continuing_from_the_previous_card_gives_the_same_run_as_replaying_it() {
+    let lesson = CHAPTERS[4].lesson(Language::English).expect("a lesson");
+    let mut count = 0;
+    let compare = |card, run: &kraftscope_tutorials::CardRun| {
+        let replayed = lesson.card_run(card).expect("the card runs");
+        assert_eq!(
+            (&run.beats, &run.hidden, run.subject),
+            (&replayed.beats, &replayed.hidden, replayed.subject)
+        );
+        assert_eq!(run.history.to_text(), replayed.history.to_text());
+        count += 1;
+    };
+    lesson.for_each_card_run(compare).expect("the lesson runs");
+    assert_eq!(count, lesson.steps.len());
 }

@@ -17,12 +17,13 @@ const CAPTIONS_PER_PICTURE: usize = 3;
 pub(super) fn write(lesson: &Lesson, lang: Lang) -> Result<String, String> {
     let mut text = format!("<header><h1>{}</h1>{}</header>", html_text(&lesson.title), html(&lesson.summary));
     let mut answers = String::new();
-    for (number, card) in lesson.told()?.iter().enumerate() {
-        let run = lesson.card_run(number)?;
+    let cards = lesson.told()?;
+    lesson.for_each_card_run(|number, run| {
+        let card = &cards[number];
         let heading = format!("<h2>{}. {}</h2>", number + 1, html_text(&card.title));
         let before = prose(&card.before, &card.more[0]);
         let opening = format!("{before}{}", figure(number, 0));
-        let script = beat_rows(&run, number, 0..run.script_beats, lang);
+        let script = beat_rows(run, number, 0..run.script_beats, lang);
         let outcome = script + &prose(&card.after, &card.more[1]) + &goal(card, lang);
         match &card.asked {
             // The heading could give away the answer, so it is printed with the answer.
@@ -40,9 +41,9 @@ pub(super) fn write(lesson: &Lesson, lang: Lang) -> Result<String, String> {
             let heading = if card.asked.is_some() { "" } else { &heading };
             let hints = card.hints.iter().map(|hint| labelled(lang, "print.hint", hint)).collect::<String>();
             answers += &format!("<section>{heading}{hints}</section>");
-            answers += &beat_rows(&run, number, run.script_beats..run.beats.len(), lang);
+            answers += &beat_rows(run, number, run.script_beats..run.beats.len(), lang);
         }
-    }
+    })?;
     let title = html_text(&tr(lang, "print.answers"));
     Ok(format!("{text}<div class=\"answers\"><h1>{title}</h1>{answers}</div>"))
 }
