@@ -37,6 +37,8 @@ impl fmt::Display for LessonError {
     }
 }
 
+impl std::error::Error for LessonError {}
+
 enum Piece<'a> {
     Prose(String),
     /// The details shown under *More*.

@@ -57,6 +57,17 @@ pub enum AddressError {
     Unknown(String),
 }
 
+impl fmt::Display for AddressError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            AddressError::Broken(broken) => broken.fmt(f),
+            AddressError::Unknown(part) => write!(f, "the link has an unknown part '{part}'"),
+        }
+    }
+}
+
+impl std::error::Error for AddressError {}
+
 /// The maximum number of characters of an unrecognised part to show.
 const MAX_QUOTED_CHARS: usize = 40;
 

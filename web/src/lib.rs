@@ -57,6 +57,9 @@ pub mod view;
 
 pub mod bridge;
 
+#[cfg(test)]
+mod error_tests;
+
 use i18n::Lang;
 use platform::{dom, texts};
 use std::rc::Rc;

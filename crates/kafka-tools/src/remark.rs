@@ -229,6 +229,8 @@ impl fmt::Display for Remark {
     }
 }
 
+impl std::error::Error for Remark {}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,6 +4,7 @@ use crate::catalog::{Messages, NAMES};
 use crate::lab::Lab;
 use kraftscope_core::rule::{ErrorKind, Program, RuleError, Scalar, Type, Value};
 use serde::Serialize;
+use std::fmt;
 
 /// An error in a rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -15,6 +16,14 @@ pub struct Problem {
     /// What is wrong, and how to fix it.
     pub message: String,
 }
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for Problem {}
 
 impl Problem {
     pub(crate) fn of(error: &RuleError, source: &str, lang: &str) -> Problem {
