@@ -5,6 +5,7 @@
 //! This module is independent of the browser and the model; `model::link` navigates to an address.
 
 use crate::i18n::Lang;
+use kraftscope_tutorials::task::{Item, ItemKind};
 use kraftscope_tutorials::{Broken, pack, unpack};
 use percent_encoding::percent_decode_str;
 use std::fmt;
@@ -71,7 +72,30 @@ impl std::error::Error for AddressError {}
 /// The maximum number of characters of an unrecognised part to show.
 const MAX_QUOTED_CHARS: usize = 40;
 
+impl From<Item> for Place {
+    fn from(Item { kind, name }: Item) -> Place {
+        match kind {
+            ItemKind::Lesson => Place::Lesson(name, None),
+            ItemKind::Challenge => Place::Challenge(name),
+            ItemKind::Lab => Place::Lab(name, None),
+            ItemKind::Incident => Place::Incident(name, None),
+        }
+    }
+}
+
 impl Place {
+    /// The target as an item of homework. `None` for lists, and for targets that homework cannot contain.
+    pub fn item(self) -> Option<Item> {
+        let (kind, name) = match self {
+            Place::Lesson(name, _) => (ItemKind::Lesson, name),
+            Place::Challenge(name) => (ItemKind::Challenge, name),
+            Place::Lab(name, _) => (ItemKind::Lab, name),
+            Place::Incident(name, _) => (ItemKind::Incident, name),
+            _ => return None,
+        };
+        (!name.is_empty()).then_some(Item { kind, name })
+    }
+
     /// Parses a `KIND=VALUE` pair. `card` and `seed` are the address's options.
     fn read(kind: &str, what: &str, card: Option<usize>, seed: Option<u32>) -> Option<Result<Place, Broken>> {
         Some(match kind {
@@ -242,6 +266,15 @@ mod tests {
 
     fn read(fragment: &str) -> Result<Address, AddressError> {
         Address::read(fragment).expect("it says something")
+    }
+
+    #[test]
+    fn a_homework_item_converts_to_a_place_and_back() {
+        for item in ItemKind::ALL.map(|kind| Item { kind, name: "a-name".into() }) {
+            assert_eq!(Place::from(item.clone()).to_string(), format!("{}=a-name", item.kind.name()));
+            assert_eq!(Place::from(item.clone()).item(), Some(item));
+        }
+        assert_eq!([Place::Lab(String::new(), None).item(), Place::Claim("1".into()).item()], [None, None]);
     }
 
     #[test]

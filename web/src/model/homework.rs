@@ -3,10 +3,10 @@
 //! Each item opens as its ordinary activity. `static/later/student.mjs` stores the student's work and `checklist.mjs`
 //! shows the list, so the model only knows which items are listed, and reports the work on lessons and challenges.
 
-use super::{Effect, LinkMsg, Model, lesson};
-use crate::address::{Address, Place};
+use super::{Effect, Model, lesson};
+use crate::address::Place;
 use kraftscope_tutorials::Beginning;
-use kraftscope_tutorials::task::{Answer, Item, Task};
+use kraftscope_tutorials::task::{Answer, Item, ItemKind, Task};
 use std::rc::Rc;
 
 /// The homework that the student is working on.
@@ -37,8 +37,7 @@ impl Model {
     /// The item of the homework that is open. A presentation is not part of any homework.
     pub fn homework_item(&self) -> Option<&Item> {
         let homework = self.homework.as_ref().filter(|_| !self.present)?;
-        let place = self.place().filter(|place| !matches!(place, Place::Run(_) | Place::Task(_)))?;
-        let item = Item::read(&place.to_string().split('&').next()?.replace('=', " ")).ok()?;
+        let item = self.place()?.item()?;
         homework.items.iter().find(|listed| **listed == item)
     }
 
@@ -49,10 +48,9 @@ impl Model {
         let (kind, name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
         let record = words.next().map(|progress| lesson::record_of(name, progress));
         record.iter().for_each(|record| drop(self.add_record(record.clone())));
-        let opened = match Address::read(&format!("{kind}={name}")) {
-            Some(Ok(address)) => self.update(address.place.open()),
-            Some(Err(why)) => self.update_link(LinkMsg::Lost(why)),
-            None => Vec::new(),
+        let opened = match ItemKind::ALL.into_iter().find(|known| known.name() == kind) {
+            Some(kind) => self.update(Place::from(Item { kind, name: name.to_owned() }).open()),
+            None => self.report_unknown(item),
         };
         record.map(Effect::Progress).into_iter().chain(opened).collect()
     }
