@@ -5,7 +5,7 @@
 use super::mode::releases;
 use super::{Effect, Model, Notice, Tab};
 use crate::session::Session;
-use crate::worker::search::{Finding, SearchReport, Wanted};
+use crate::worker::search::{Finding, SearchProgress, SearchReport, ShrinkProgress, Wanted};
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
@@ -52,32 +52,13 @@ pub enum SearchStatus {
     /// The worker is loading.
     Starting,
     /// The worker is trying seeds.
-    Searching {
-        /// The number of completed runs.
-        seeds: u64,
-        /// The number of events simulated.
-        events: u64,
-        /// Events per second.
-        rate: f64,
-    },
+    Searching(SearchProgress),
     /// A counterexample was found and is being shrunk.
-    Shrinking {
-        /// The id of the violated invariant.
-        rule: String,
-        /// The number of interventions that remain.
-        left: u32,
-        /// The number of shorter runs tried.
-        tried: u32,
-    },
+    Shrinking(ShrinkProgress),
     /// A counterexample was found.
     Found(Finding),
     /// The search was stopped without a result.
-    Stopped {
-        /// The number of completed runs.
-        seeds: u64,
-        /// The number of events simulated.
-        events: u64,
-    },
+    Stopped(SearchProgress),
     /// The search failed, for this reason.
     Failed(String),
 }
@@ -113,10 +94,7 @@ impl Default for SearchState {
 impl SearchState {
     /// Whether a worker is running the search.
     pub const fn is_running(&self) -> bool {
-        matches!(
-            self.stage,
-            SearchStatus::Starting | SearchStatus::Searching { .. } | SearchStatus::Shrinking { .. }
-        )
+        matches!(self.stage, SearchStatus::Starting | SearchStatus::Searching(_) | SearchStatus::Shrinking(_))
     }
 
     pub(super) fn change(&mut self, msg: SearchMsg) {
@@ -155,22 +133,20 @@ impl SearchState {
     }
 
     fn stop(&mut self) {
-        let SearchStatus::Searching { seeds, events, .. } = self.stage else {
+        let SearchStatus::Searching(progress) = self.stage else {
             self.stage = SearchStatus::Idle;
             return;
         };
-        self.stage = SearchStatus::Stopped { seeds, events };
+        self.stage = SearchStatus::Stopped(progress);
         // The next search continues from the seed where this one ended.
-        self.wanted.seed = self.wanted.seed.wrapping_add(seeds);
+        self.wanted.seed = self.wanted.seed.wrapping_add(progress.seeds);
     }
 
     fn told(&mut self, tell: SearchReport) {
         self.stage = match tell {
-            SearchReport::Ready => SearchStatus::Searching { seeds: 0, events: 0, rate: 0.0 },
-            SearchReport::Searching { seeds, events, rate } => {
-                SearchStatus::Searching { seeds, events, rate }
-            }
-            SearchReport::Shrinking { rule, left, tried } => SearchStatus::Shrinking { rule, left, tried },
+            SearchReport::Ready => SearchStatus::Searching(SearchProgress::default()),
+            SearchReport::Searching(progress) => SearchStatus::Searching(progress),
+            SearchReport::Shrinking(progress) => SearchStatus::Shrinking(progress),
             SearchReport::Found(finding) => {
                 self.wanted.seed = finding.seed.wrapping_add(1);
                 SearchStatus::Found(finding)
@@ -275,10 +251,16 @@ mod tests {
     #[test]
     fn a_search_that_was_stopped_goes_on_where_it_ended() {
         let mut hunt = SearchState::default();
-        hunt.told(SearchReport::Searching { seeds: 40, events: 9, rate: 1.0 });
+        hunt.told(SearchReport::Searching(SearchProgress { seeds: 40, events: 9, rate: 1.0 }));
         assert!(hunt.is_running());
         hunt.stop();
         assert_eq!((hunt.wanted.seed, hunt.is_running()), (41, false));
+    }
+
+    #[test]
+    fn progress_is_read_from_the_workers_json() {
+        let report = serde_json::from_str(r#"{"Searching":{"seeds":1,"events":2,"rate":3.0}}"#).ok();
+        assert_eq!(report, Some(SearchReport::Searching(SearchProgress { seeds: 1, events: 2, rate: 3.0 })));
     }
 
     #[test]

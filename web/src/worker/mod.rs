@@ -20,7 +20,7 @@ use kraftscope_search::fault::Fault;
 use kraftscope_search::hunt::{Found, Hunt, HuntSpec, HuntState};
 use kraftscope_search::shrink::Shrink;
 use kraftscope_search::violation::Excuse;
-use search::{Finding, SearchReport, Wanted};
+use search::{Finding, SearchProgress, SearchReport, ShrinkProgress, Wanted};
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -91,11 +91,11 @@ fn search(mut hunt: Hunt, began: f64) {
     }
     let progress = hunt.progress();
     let seconds = ((Date::now() - began) / 1000.0).max(0.001);
-    tell(&SearchReport::Searching {
+    tell(&SearchReport::Searching(SearchProgress {
         seeds: progress.seeds,
         events: progress.events,
         rate: progress.events as f64 / seconds,
-    });
+    }));
     Timeout::new(0, move || search(hunt, began)).forget();
 }
 
@@ -108,11 +108,11 @@ fn shorten(mut shrink: Shrink, found: Found, seeds: u64) {
         }
     }
     let so_far = shrink.finding();
-    tell(&SearchReport::Shrinking {
+    tell(&SearchReport::Shrinking(ShrinkProgress {
         rule: so_far.violation.rule.to_owned(),
         left: so_far.steps,
         tried: so_far.tried as u32,
-    });
+    }));
     Timeout::new(0, move || shorten(shrink, found, seeds)).forget();
 }
 

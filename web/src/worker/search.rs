@@ -35,27 +35,35 @@ pub enum SearchReport {
     /// The worker has loaded and is waiting for a request.
     Ready,
     /// The worker is searching for a run that violates an invariant.
-    Searching {
-        /// The number of completed runs.
-        seeds: u64,
-        /// The number of events simulated and checked.
-        events: u64,
-        /// Events per second.
-        rate: f64,
-    },
+    Searching(SearchProgress),
     /// The worker found a counterexample and is shrinking it.
-    Shrinking {
-        /// The id of the violated invariant.
-        rule: String,
-        /// The number of interventions that remain.
-        left: u32,
-        /// The number of shorter runs tried.
-        tried: u32,
-    },
+    Shrinking(ShrinkProgress),
     /// The search is complete.
     Found(Finding),
     /// The request is invalid, for this reason.
     Refused(String),
+}
+
+/// The progress of the search for a counterexample.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct SearchProgress {
+    /// The number of completed runs.
+    pub seeds: u64,
+    /// The number of events simulated and checked.
+    pub events: u64,
+    /// Events per second.
+    pub rate: f64,
+}
+
+/// The progress of shrinking a counterexample.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShrinkProgress {
+    /// The id of the violated invariant.
+    pub rule: String,
+    /// The number of interventions that remain.
+    pub left: u32,
+    /// The number of shorter runs tried.
+    pub tried: u32,
 }
 
 /// A run that violates an invariant, shrunk as far as possible.

@@ -5,7 +5,7 @@ use crate::model::SearchMsg;
 use crate::model::mode::releases as releases_of;
 use crate::model::search::{SearchState, SearchStatus};
 use crate::view::props::Dispatcher;
-use crate::worker::search::Finding;
+use crate::worker::search::{Finding, SearchProgress, ShrinkProgress};
 use kraftscope_core::config::Acks;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
@@ -43,10 +43,10 @@ const fn stage_name(stage: &SearchStatus) -> &'static str {
     match stage {
         SearchStatus::Idle => "idle",
         SearchStatus::Starting => "starting",
-        SearchStatus::Searching { .. } => "searching",
-        SearchStatus::Shrinking { .. } => "shrinking",
+        SearchStatus::Searching(_) => "searching",
+        SearchStatus::Shrinking(_) => "shrinking",
         SearchStatus::Found(_) => "found",
-        SearchStatus::Stopped { .. } => "stopped",
+        SearchStatus::Stopped(_) => "stopped",
         SearchStatus::Failed(_) => "failed",
     }
 }
@@ -140,13 +140,13 @@ fn words(lang: Lang, stage: &SearchStatus, send: &Dispatcher) -> Html {
     match stage {
         SearchStatus::Idle => say("hunt.idle", &[]),
         SearchStatus::Starting => say("hunt.starting", &[]),
-        SearchStatus::Searching { seeds, events, rate } => {
+        SearchStatus::Searching(SearchProgress { seeds, events, rate }) => {
             let rate = format!("{:.2}", rate / 1e6);
             let args =
                 [("seeds", super::grouped(*seeds)), ("events", super::grouped(*events)), ("rate", rate)];
             html! { <>{ say("hunt.searching", &args) }<progress class="hu-bar" aria-label={tr(lang, "dock.hunt")} /></> }
         }
-        SearchStatus::Shrinking { rule, left, tried } => say(
+        SearchStatus::Shrinking(ShrinkProgress { rule, left, tried }) => say(
             "hunt.shrinking",
             &[
                 ("rule", format!("{rule} {}", promise(lang, rule, "name"))),
@@ -155,7 +155,7 @@ fn words(lang: Lang, stage: &SearchStatus, send: &Dispatcher) -> Html {
             ],
         ),
         SearchStatus::Found(finding) => found(lang, finding, send),
-        SearchStatus::Stopped { seeds, events } => {
+        SearchStatus::Stopped(SearchProgress { seeds, events, .. }) => {
             say("hunt.stopped", &[("seeds", super::grouped(*seeds)), ("events", super::grouped(*events))])
         }
         SearchStatus::Failed(why) => say("hunt.failed", &[("what", why.clone())]),
