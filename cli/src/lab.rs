@@ -39,7 +39,7 @@ pub(crate) fn command(options: &Options) -> ExitCode {
     match judge(name, rule, lang) {
         Ok(verdict) => {
             if options.json {
-                say!("{}", serde_json::to_string(&verdict).unwrap_or_default());
+                say!("{}", serde_json::to_string(&verdict).expect("a verdict has only text and numbers"));
             } else {
                 print(&lab, &verdict);
             }

@@ -23,8 +23,8 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<bool, String> {
     let Some(name) = &options.incident else {
         for name in INCIDENTS {
-            let incident = Incident::read(builtin(name, Language::English).unwrap_or_default(), 1)
-                .map_err(|error| error.to_string())?;
+            let source = builtin(name, Language::English).expect("every listed incident has a file");
+            let incident = Incident::read(source, 1).map_err(|error| error.to_string())?;
             say!("{name}: {} (level {} of 3)", incident.title, incident.level);
         }
         return Ok(true);

@@ -208,8 +208,9 @@ impl Remark {
     /// The message in this language, falling back to English if the language is not supported.
     pub fn say(&self, language: &str) -> String {
         let (_, file) = LANGUAGES.iter().find(|(tag, _)| *tag == language).unwrap_or(&LANGUAGES[0]);
-        let words: BTreeMap<&str, String> = serde_json::from_str(file).unwrap_or_default();
-        let mut rest = words.get(self.key).map_or("", String::as_str);
+        let words: BTreeMap<&str, String> =
+            serde_json::from_str(file).expect("a language file must be a flat map of strings");
+        let mut rest = words.get(self.key).map_or(self.key, String::as_str);
         let mut said = String::new();
         // A substituted value may itself contain braces.
         while let Some((before, (gap, after))) =

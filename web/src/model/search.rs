@@ -205,7 +205,9 @@ impl Model {
             }
             SearchStatus::Failed(_) => vec![Effect::EndWorker],
             _ if ready => {
-                vec![Effect::TellWorker(serde_json::to_string(&self.hunt.wanted).unwrap_or_default())]
+                let json =
+                    serde_json::to_string(&self.hunt.wanted).expect("a query has only text and numbers");
+                vec![Effect::TellWorker(json)]
             }
             _ => Vec::new(),
         }
