@@ -28,10 +28,10 @@ pub const MAKING: &str = "making";
 pub struct Opening {
     /// The model.
     pub model: Model,
-    /// A message to dispatch before the first render.
-    pub first: Option<Msg>,
-    /// A message to dispatch after the first render.
-    pub news: Option<Msg>,
+    /// The message that opens the initial content.
+    pub message_before_mount: Option<Msg>,
+    /// A message to dispatch once the initial content has loaded.
+    pub message_at_mount: Option<Msg>,
 }
 
 /// Whether the URL asks for the default cluster, ignoring any stored state.
@@ -54,21 +54,21 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
     if is_live() {
         let mut model = Model::opening(lang, theme);
         model.wait_for_cluster();
-        return Opening { model, first: None, news: Some(LiveMsg::Join.into()) };
+        return Opening { model, message_before_mount: None, message_at_mount: Some(LiveMsg::Join.into()) };
     }
     let fragment = files::fragment();
     let is_known = router::is_known(&fragment);
     // A plan is stored only in the URL, and reopens above the stored activity.
     if is_known && fragment.starts_with("plan") {
-        return Opening { news: router::message(&fragment), ..kept(lang, theme) };
+        return Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) };
     }
     let link = if is_known { None } else { Address::read(&fragment) };
     match link {
-        Some(Ok(Address { place: Place::Run(text), scene, lang: said, plain }))
+        Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain }))
             if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>
         {
             if is_fresh() {
-                return kept(lang, theme);
+                return restore(lang, theme);
             }
             match load(text, lang, theme) {
                 Ok(mut model) => {
@@ -77,25 +77,27 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
                     if let Some(own) = own_run().filter(|own| own.contains("\n@") && *own != model.text()) {
                         model.keep_own_run(own);
                     }
-                    if let Some(lang) = said {
+                    if let Some(lang) = link_lang {
                         storage::save("lang", lang.tag());
                     }
                     if let Some(plain) = plain {
                         storage::save(DEPTH, if plain { "plain" } else { "full" });
                     }
-                    Opening { model, first: None, news: None }
+                    Opening { model, message_before_mount: None, message_at_mount: None }
                 }
-                Err(what) => Opening { news: Some(RunMsg::Refused(what).into()), ..kept(lang, theme) },
+                Err(what) => {
+                    Opening { message_at_mount: Some(RunMsg::Refused(what).into()), ..restore(lang, theme) }
+                }
             }
         }
         Some(Ok(_)) => {
             // The user's own run is suspended while the link's target is open.
             let own = own_run().filter(|_| !is_fresh()).and_then(|text| load(text, lang, theme).ok());
             let model = own.unwrap_or_else(|| Model::opening(lang, theme));
-            Opening { model, first: router::message(&fragment), news: None }
+            Opening { model, message_before_mount: router::message(&fragment), message_at_mount: None }
         }
-        Some(Err(_)) => Opening { news: router::message(&fragment), ..kept(lang, theme) },
-        None => kept(lang, theme),
+        Some(Err(_)) => Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) },
+        None => restore(lang, theme),
     }
 }
 
@@ -105,23 +107,24 @@ fn own_run() -> Option<String> {
 }
 
 /// The stored state, or else the default cluster.
-fn kept(lang: Lang, theme: Theme) -> Opening {
-    let kept = storage::load(SESSION).filter(|_| !is_fresh());
-    let loaded = kept.and_then(|text| Some((load(text.clone(), lang, theme).ok()?, text)));
+fn restore(lang: Lang, theme: Theme) -> Opening {
+    let stored = storage::load(SESSION).filter(|_| !is_fresh());
+    let loaded = stored.and_then(|text| Some((load(text.clone(), lang, theme).ok()?, text)));
     let Some((mut model, text)) = loaded else {
         let mut model = Model::opening(lang, theme);
         if is_plain() && !dom::is_embedded() {
             model.show_welcome();
         }
-        return Opening { model, first: None, news: None };
+        return Opening { model, message_before_mount: None, message_at_mount: None };
     };
     // A lesson belongs to the run that was stored with it, and the user's own run stays suspended until it ends.
     let lesson = storage::load(LESSON);
     if let Some(own) = storage::load(OWN) {
         model.restore_own_run(own);
     }
-    let first = lesson.filter(|_| model.text() == text).map(|bookmark| LessonMsg::Resume(bookmark).into());
-    Opening { model, first, news: None }
+    let message_before_mount =
+        lesson.filter(|_| model.text() == text).map(|bookmark| LessonMsg::Resume(bookmark).into());
+    Opening { model, message_before_mount, message_at_mount: None }
 }
 
 /// Creates a model from the text of a run or a comparison.

@@ -260,7 +260,7 @@ fn look(object: &Object, store: &Rc<Store>) {
 
 fn measure(object: &Object, store: &Rc<Store>) {
     define(object, "frames", store, |store, _, _| {
-        let report = store.times.report();
+        let report = store.frame_times.report();
         bench::object(&[
             ("count", report.count as f64),
             ("p50", report.p50),

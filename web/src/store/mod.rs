@@ -66,28 +66,32 @@ pub struct Store {
     /// The subscribers for each pane of a comparison.
     pub panes: [Frames; MAX_PANES],
     /// The durations of recent frames.
-    pub times: FrameTimes,
-    wall: Cell<f64>,
+    pub frame_times: FrameTimes,
+    /// The start of the current frame. Like all times here, it is in milliseconds since navigation.
+    frame_time: Cell<f64>,
+    /// The start and the end of the frame that is being measured; 0 before the first frame.
     frame_began: Cell<f64>,
     frame_ended: Cell<f64>,
-    opened: Cell<f64>,
-    unsaved: Cell<bool>,
+    /// The end of the first render; 0 until then.
+    first_render_time: Cell<f64>,
+    has_unsaved_changes: Cell<bool>,
     /// The last frame was too busy to draw the page, so this one does.
-    owes_drawing: Cell<bool>,
+    has_deferred_render: Cell<bool>,
     /// The time at which the run is next saved.
-    due: Cell<f64>,
+    next_save_time: Cell<f64>,
     worker: RefCell<Option<Worker>>,
     router: Router,
     speaker: RefCell<Option<SpeakerWindow>>,
     lecture_began: Cell<f64>,
-    /// The messages to dispatch before and after the first render.
-    first: RefCell<[Option<Msg>; 2]>,
+    message_before_mount: RefCell<Option<Msg>>,
+    /// Dispatched once the initial content has loaded.
+    message_at_mount: RefCell<Option<Msg>>,
     /// Assets are fetched synchronously.
     fetch_sync: Cell<bool>,
-    /// The announcer and its latest announcement.
-    aloud: RefCell<(Announcer, AttrValue)>,
-    /// This tab was reloaded, and its draft has yet to be reopened.
-    again: Cell<bool>,
+    announcer: RefCell<Announcer>,
+    /// The latest announcement for screen readers.
+    announcement: RefCell<AttrValue>,
+    should_reopen_draft: Cell<bool>,
 }
 
 impl fmt::Debug for Store {
@@ -101,7 +105,8 @@ impl Store {
     pub fn open(lang: Lang, bridge: Bridge) -> Store {
         // The loader has already chosen the theme, from storage or at the request of an embedding page.
         let theme = dom::root_value("data-theme").unwrap_or_default();
-        let Opening { model, first, news } = startup::open(lang, Theme::of(&theme));
+        let Opening { model, message_before_mount, message_at_mount } =
+            startup::open(lang, Theme::of(&theme));
         let store = Store {
             bridge,
             model: RefCell::new(model),
@@ -110,22 +115,24 @@ impl Store {
             is_rendered: Cell::new(false),
             frames: Frames::default(),
             panes: std::array::from_fn(|_| Frames::default()),
-            times: FrameTimes::default(),
-            wall: Cell::new(clock()),
+            frame_times: FrameTimes::default(),
+            frame_time: Cell::new(clock()),
             frame_began: Cell::new(0.0),
             frame_ended: Cell::new(0.0),
-            opened: Cell::new(0.0),
-            unsaved: Cell::new(false),
-            owes_drawing: Cell::new(false),
-            due: Cell::new(0.0),
+            first_render_time: Cell::new(0.0),
+            has_unsaved_changes: Cell::new(false),
+            has_deferred_render: Cell::new(false),
+            next_save_time: Cell::new(0.0),
             worker: RefCell::new(None),
             router: Router::default(),
             speaker: RefCell::new(None),
             lecture_began: Cell::new(0.0),
-            first: RefCell::new([first, news]),
+            message_before_mount: RefCell::new(message_before_mount),
+            message_at_mount: RefCell::new(message_at_mount),
             fetch_sync: Cell::new(false),
-            aloud: RefCell::default(),
-            again: Cell::new(true),
+            announcer: RefCell::default(),
+            announcement: RefCell::default(),
+            should_reopen_draft: Cell::new(true),
         };
         if !router::is_known(&files::fragment()) {
             DRAFTS.into_iter().for_each(storage::forget);
@@ -166,15 +173,15 @@ impl Store {
     /// Records that rendering has finished, which ends the frame.
     pub fn drawn(&self) {
         self.frame_ended.set(clock());
-        if self.opened.get() == 0.0 {
-            self.opened.set(clock());
+        if self.first_render_time.get() == 0.0 {
+            self.first_render_time.set(clock());
             platform::js::ready();
         }
     }
 
     /// Milliseconds from navigation to the first frame.
     pub const fn opened(&self) -> f64 {
-        self.opened.get()
+        self.first_render_time.get()
     }
 
     /// Applies a message and performs its effects.
@@ -204,8 +211,9 @@ impl Store {
                 storage::save(DEPTH, if model.plain { "plain" } else { "full" });
             }
             Effect::Save => {
-                self.unsaved.set(true);
-                self.due.set(self.due.get().min(self.wall.get() + MAX_SAVE_DELAY_MS));
+                self.has_unsaved_changes.set(true);
+                self.next_save_time
+                    .set(self.next_save_time.get().min(self.frame_time.get() + MAX_SAVE_DELAY_MS));
                 self.router.turn(&self.model.borrow());
             }
             Effect::Copy(text) => files::copy(&text),
@@ -266,9 +274,9 @@ impl Store {
     /// Starts a new worker and dispatches its reports as messages.
     fn start_worker(self: &Rc<Self>) {
         let store = Rc::clone(self);
-        let started = Worker::start(move |said| {
-            let msg = match said.map(|text| serde_json::from_str::<SearchReport>(&text)) {
-                Ok(Ok(tell)) => SearchMsg::Received(tell),
+        let started = Worker::start(move |response| {
+            let msg = match response.map(|text| serde_json::from_str::<SearchReport>(&text)) {
+                Ok(Ok(report)) => SearchMsg::Received(report),
                 Ok(Err(error)) => SearchMsg::Lost(error.to_string()),
                 Err(why) => SearchMsg::Lost(why),
             };
@@ -363,13 +371,11 @@ impl Store {
         self.on_change(Callback::from(move |()| {
             if !store.model().assets.is_waiting() {
                 store.on_change(Callback::noop());
-                let [_, news] = store.first.take();
-                news.into_iter().for_each(|news| store.dispatch(news));
+                store.message_at_mount.take().into_iter().for_each(|msg| store.dispatch(msg));
                 mount(Rc::clone(&store));
             }
         }));
-        let first = self.first.borrow_mut()[0].take();
-        match first {
+        match self.message_before_mount.take() {
             Some(msg) => {
                 self.router.begin();
                 self.dispatch(msg);
@@ -387,18 +393,21 @@ impl Store {
     }
 
     fn frame(self: &Rc<Self>, wall: f64) {
-        if self.again.get() && self.opened.get() > 0.0 && self.model.borrow().job.is_none() {
-            self.again.set(false);
+        if self.should_reopen_draft.get()
+            && self.first_render_time.get() > 0.0
+            && self.model.borrow().job.is_none()
+        {
+            self.should_reopen_draft.set(false);
             self.reopen_draft();
         }
         if self.speaker.borrow().as_ref().is_some_and(SpeakerWindow::is_closed) {
             self.dispatch(PresentMsg::NotesClosed.into());
         }
         if self.frame_began.get() > 0.0 {
-            self.times.add((self.frame_ended.get() - self.frame_began.get()).max(0.0));
+            self.frame_times.add((self.frame_ended.get() - self.frame_began.get()).max(0.0));
         }
         self.frame_began.set(wall);
-        let passed = wall - self.wall.replace(wall);
+        let passed = wall - self.frame_time.replace(wall);
         if self.job_frame(wall) {
             return self.save_if_due(wall);
         }
@@ -408,11 +417,11 @@ impl Store {
         if let Some(Effect::Progress(record)) = solved {
             self.save_record(record);
         }
-        let is_owed = self.owes_drawing.take();
+        let is_deferred = self.has_deferred_render.take();
         let changed = {
             let mut model = self.model.borrow_mut();
             let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
-            let for_beats = if is_owed { 0.0 } else { BEATS_PER_FRAME };
+            let for_beats = if is_deferred { 0.0 } else { BEATS_PER_FRAME };
             let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.tab == Tab::Events && model.dock_open && model.search_events();
@@ -425,32 +434,32 @@ impl Store {
         self.show_panes(&tick);
         self.frame_ended.set(clock());
         if changed {
-            self.unsaved.set(true);
+            self.has_unsaved_changes.set(true);
         }
         let is_busy =
             clock() - wall > BUSY_FRAME && self.model().player.playing && self.model().plays_beats();
-        if is_owed || ((changed || speaks) && !is_busy) {
+        if is_deferred || ((changed || speaks) && !is_busy) {
             self.redraw();
         } else {
-            self.owes_drawing.set(changed || speaks);
+            self.has_deferred_render.set(changed || speaks);
         }
         self.save_if_due(wall);
     }
 
     /// Updates the screen reader announcement. Returns whether there is a new one.
     fn speak(&self, wall: f64) -> bool {
-        let (model, mut aloud) = (self.model.borrow(), self.aloud.borrow_mut());
+        let (model, mut announcer) = (self.model.borrow(), self.announcer.borrow_mut());
         let (session, beat) = (&model.session, model.reel.shot().map(|shot| &shot.beat));
-        let said = model.words(|words| match beat {
-            Some(beat) => aloud.0.enter_beat(session, beat).then(|| model.caption_of(beat).sentence()),
-            None => aloud.0.listen(session, words, model.player.playing, wall),
+        let text = model.words(|words| match beat {
+            Some(beat) => announcer.enter_beat(session, beat).then(|| model.caption_of(beat).sentence()),
+            None => announcer.listen(session, words, model.player.playing, wall),
         });
-        said.map(|said| aloud.1 = said.into()).is_some()
+        text.map(|text| self.announcement.replace(text.into())).is_some()
     }
 
     /// The current screen reader announcement.
     pub fn announcement(&self) -> AttrValue {
-        self.aloud.borrow().1.clone()
+        self.announcement.borrow().clone()
     }
 
     /// The input for drawing the current frame.

@@ -23,12 +23,15 @@ impl Store {
         let reports = self.model.borrow_mut().take_reports();
         reports.into_iter().for_each(|report| self.perform(report));
         // A live cluster keeps its own run.
-        if !self.unsaved.get() || wall < self.due.get() || self.model.borrow().live().is_some() {
+        if !self.has_unsaved_changes.get()
+            || wall < self.next_save_time.get()
+            || self.model.borrow().live().is_some()
+        {
             return;
         }
         let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
-        self.due.set(wall + pause);
-        let (text, (_, later)) = self.keep();
+        self.next_save_time.set(wall + pause);
+        let (text, (_, later)) = self.save_state();
         self.router.keep(&text);
         let is_at_stake =
             |model: &Model| model.activity().is_guided() || !model.session.interventions().is_empty();
@@ -39,8 +42,8 @@ impl Store {
 
     /// Saves the run, the open lesson and the user's suspended run. Returns the run's text and the result of
     /// [`storage::save_together`].
-    fn keep(&self) -> (String, (bool, bool)) {
-        self.unsaved.set(false);
+    fn save_state(&self) -> (String, (bool, bool)) {
+        self.has_unsaved_changes.set(false);
         let model = self.model.borrow();
         let (text, own, lesson) = (model.stored_text(), model.own_text(), model.bookmark());
         let homework = model.homework.as_ref().map(|homework| &*homework.text);
@@ -59,10 +62,10 @@ impl Store {
         if self.model.borrow().live().is_some() {
             return drop(self.speaker.take());
         }
-        let (_, (here, _)) = self.keep();
+        let (_, (here, _)) = self.save_state();
         self.router.leave(here);
         // The browser may restore this same page later.
-        self.unsaved.set(true);
+        self.has_unsaved_changes.set(true);
         drop(self.speaker.take());
     }
 }
