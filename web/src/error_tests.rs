@@ -22,7 +22,7 @@ fn public_errors_work_with_the_question_mark_operator() {
         (message(kraftscope_labs::preview("no-such-lab", "true", "en")), "no-such-lab"),
         (message(kraftscope_oncall::Incident::read("", 1)), "an incident needs"),
         (message(kraftscope_tools::import([("empty.txt", &b""[..])])), "kafka-topics"),
-        (message(kraftscope_tools::print::groups::groups(&sim, Some("no-such-group"))), "no-such-group"),
+        (message(kraftscope_tools::print::groups(&sim, Some("no-such-group"))), "no-such-group"),
         (message(Address::read("nonsense").expect("the fragment is not empty")), "'nonsense'"),
     ];
     for (message, expected) in cases {

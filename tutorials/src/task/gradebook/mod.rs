@@ -64,7 +64,7 @@ impl std::fmt::Display for GradebookError {
         f.write_str(match self {
             GradebookError::NotText => "the gradebook is not a text file: export it as CSV",
             GradebookError::NoStudents => "the gradebook has no students: it needs a column of names or ids",
-            GradebookError::Scale => "the assignment is graded on a scale of words: change it to points",
+            GradebookError::Scale => "the assignment is graded on a scale: set its grade type to points",
         })
     }
 }
