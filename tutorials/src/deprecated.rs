@@ -2,10 +2,10 @@
 //!
 //! Each is re-exported from the module where it used to be, so existing programs still compile.
 
-pub(crate) mod told {
-    /// The former name of [`CardText`](crate::told::CardText).
+pub(crate) mod cards {
+    /// The former name of [`CardText`](crate::cards::CardText).
     #[deprecated(note = "renamed to CardText")]
-    pub type Told = crate::told::CardText;
+    pub type Told = crate::cards::CardText;
 }
 
 pub(crate) mod glossary {
@@ -22,4 +22,12 @@ pub(crate) mod task {
     /// The former name of [`GradedReply`](crate::task::GradedReply).
     #[deprecated(note = "renamed to GradedReply")]
     pub type Replied = crate::task::GradedReply;
+}
+
+impl crate::Lesson {
+    /// The former name of [`Lesson::card_texts`](crate::Lesson::card_texts).
+    #[deprecated(note = "renamed to card_texts")]
+    pub fn told(&self) -> Result<Vec<crate::CardText>, String> {
+        self.card_texts()
+    }
 }

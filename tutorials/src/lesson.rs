@@ -3,9 +3,9 @@
 //! A card has text for two moments: before its script runs and after. Each is a [`Scene`]. A lesson uses a single run;
 //! see `parse` for the file format.
 
+use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
-use crate::thing::Sign;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::words::Names;

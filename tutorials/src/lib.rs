@@ -24,9 +24,11 @@
 //! this crate.
 
 mod beginning;
+mod cards;
 mod challenges;
 mod claims;
 mod files;
+mod focus;
 mod glossary;
 mod html;
 pub mod incidents;
@@ -45,17 +47,17 @@ mod review;
 pub mod scorm;
 mod script;
 pub mod task;
-mod thing;
 mod title;
-mod told;
 mod track;
 
 mod deprecated;
 
 pub use beginning::Beginning;
+pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
 pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary};
+pub use focus::{Sign, Thing, things};
 pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use html::{html, html_line, html_text};
 pub use language::Language;
@@ -67,14 +69,12 @@ pub use parse::{LessonError, MAX_LESSON_BYTES};
 pub use prose::{Block, Run, first_sentence, read as read_prose};
 pub use questions::{Format, Question, Quiz};
 pub use review::count_words;
-pub use thing::{Sign, Thing, things};
-pub use told::{CardRun, CardText};
 pub use track::{TRACKS, Track, course};
 
 #[allow(deprecated)]
-pub use crate::deprecated::glossary::Place;
+pub use crate::deprecated::cards::Told;
 #[allow(deprecated)]
-pub use crate::deprecated::told::Told;
+pub use crate::deprecated::glossary::Place;
 
 /// One chapter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Evaluates the placeholders and claims in a card's text at one moment of a run.
 
+use crate::focus::Thing;
 use crate::prose::{Block, Run};
-use crate::thing::Thing;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::{Condition, figure, leader_of};
 use kraftscope_core::time::Time;

@@ -4,11 +4,11 @@
 //! read, questions must not be answered by the run in advance, and goals must be reachable but not already met.
 //! Left out: whether everything is visible, which depends on the layout and is checked by the web app's own tests.
 
+use crate::focus::{Thing, things};
 use crate::glossary::{Term, places};
 use crate::lesson::{Lesson, Predict, Scene, SceneTracker, Step};
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
-use crate::thing::{Thing, things};
 use crate::{CHAPTERS, Chapter, course};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::Count;

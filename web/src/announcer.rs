@@ -4,7 +4,7 @@
 //! first. When single-stepping it describes each step.
 
 use crate::i18n::words::Words;
-use crate::i18n::{doings, sentence, t, tr};
+use crate::i18n::{actions, sentence, t, tr};
 use crate::session::Session;
 use kraftscope_core::beats::Beat;
 use kraftscope_core::explain;
@@ -44,7 +44,7 @@ struct Announcement {
 pub fn here(words: &Words<'_>, session: &Session) -> String {
     match (session.moment(), session.log()) {
         (Some((node, note)), _) => sentence::note(words, node, &note),
-        (None, Some(log)) => doings::event(words, log),
+        (None, Some(log)) => actions::event(words, log),
         (None, None) => tr(words.lang, "moment.start"),
     }
 }
@@ -77,7 +77,7 @@ impl Announcer {
         }
         if has_acted && let Some(latest) = session.interventions().last() {
             self.said_at = wall;
-            return Some(doings::did(words, &latest.action));
+            return Some(actions::did(words, &latest.action));
         }
         let history = session.history();
         for log in history.notes(history.first_note(from.next())..history.first_note(event.next())) {

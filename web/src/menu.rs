@@ -5,7 +5,7 @@
 
 mod card;
 mod limits;
-mod lines;
+mod links;
 mod producer;
 
 pub use card::of_card;
@@ -87,7 +87,7 @@ pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<It
         Selection::Flight(packet) => of_flight(packet),
         Selection::Group(name) => of_group(name, view, words),
         Selection::Znode(path) => of_znode(path, view, words),
-        Selection::Link { from, to } => lines::between(from, to, view),
+        Selection::Link { from, to } => links::between(from, to, view),
         Selection::Partition(partition) => {
             let mut items = of_partition(partition, view);
             items.extend(of_moves(partition, None, view, words));
@@ -163,7 +163,7 @@ fn of_node(node: NodeId, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     match node.kind() {
         NodeKind::Broker => {
             items.extend(of_broker(node, view));
-            items.extend(lines::of_broker(node, view, words));
+            items.extend(links::of_broker(node, view, words));
         }
         NodeKind::Producer => items.extend(producer::of(node, view, words)),
         NodeKind::Controller => items.extend(of_controller(node, view)),

@@ -5,11 +5,11 @@
 //! otherwise.
 
 mod feed;
-mod news;
+mod notable;
 mod plan;
 
 pub use feed::{Feed, FeedUpdate};
-pub use news::weight;
+pub use notable::weight;
 pub use plan::Plan;
 
 use crate::conditions;

@@ -4,7 +4,7 @@
 //! note, the latest notable note about the selection, or the latest one overall.
 
 use crate::i18n::words::{Word, Words};
-use crate::i18n::{capital, doings, sentence};
+use crate::i18n::{actions, capital, sentence};
 use crate::select::Selection;
 use crate::session::Session;
 use kraftscope_core::explain::{self, Link, Stuck};
@@ -81,7 +81,7 @@ fn concerns(log: &NoteLog, selected: Option<Selection>, words: &Words<'_>) -> bo
 fn told(session: &Session, link: &Link, words: &Words<'_>) -> WhyLink {
     let by_person = session.interventions().iter().any(|done| done.event == link.event);
     let (sentence, why, source) = match (link.note, link.action) {
-        (_, Some(action)) if by_person => (doings::did(words, &action), String::new(), ""),
+        (_, Some(action)) if by_person => (actions::did(words, &action), String::new(), ""),
         (Some(note), _) => (
             sentence::note(words, link.node, &note),
             sentence::why(words, link.node, &note),
@@ -89,7 +89,7 @@ fn told(session: &Session, link: &Link, words: &Words<'_>) -> WhyLink {
         ),
         (None, _) => {
             let log = session.history().step_log(link.event);
-            (log.map(|log| doings::event(words, log)).unwrap_or_default(), String::new(), "")
+            (log.map(|log| actions::event(words, log)).unwrap_or_default(), String::new(), "")
         }
     };
     WhyLink { event: link.event, time: link.time, sentence, why, source }

@@ -13,3 +13,9 @@ pub(crate) mod sentence {
     #[deprecated(note = "renamed to NoteArgs")]
     pub type Said = crate::sentence::NoteArgs;
 }
+
+/// The former name of [`actions`](crate::actions).
+#[deprecated(note = "renamed to actions")]
+pub mod doings {
+    pub use crate::actions::{did, event, happened, label, percent};
+}

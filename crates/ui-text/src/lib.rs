@@ -16,8 +16,8 @@
 //! `{n|zero|one|other}` choose a plural form by the number at the start of the argument, and `#` in the form is
 //! replaced by the argument. All files must have the same keys with the same placeholders; a test checks this.
 
+pub mod actions;
 pub mod caption;
-pub mod doings;
 pub mod goal;
 pub mod keys;
 pub mod sentence;
@@ -25,6 +25,8 @@ pub mod words;
 
 mod deprecated;
 
+#[allow(deprecated)]
+pub use deprecated::doings;
 pub use kraftscope_tutorials::Language as Lang;
 
 use kraftscope_core::short::ShortMap;

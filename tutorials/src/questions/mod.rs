@@ -8,9 +8,9 @@ mod markdown;
 mod qti;
 pub(crate) mod zip;
 
+use crate::cards::CardText;
 use crate::lesson::{Lesson, Predict};
 use crate::prose::Block;
-use crate::told::CardText;
 
 /// The questions of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,7 +84,7 @@ impl Lesson {
     /// run.
     pub fn quiz(&self) -> Result<Quiz, String> {
         let question = |told: CardText| Some(Question { before: told.before, asked: told.asked? });
-        let questions = self.told()?.into_iter().filter_map(question).collect();
+        let questions = self.card_texts()?.into_iter().filter_map(question).collect();
         Ok(Quiz { title: self.title.clone(), questions })
     }
 }

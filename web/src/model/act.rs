@@ -2,7 +2,7 @@
 
 use super::job::Job;
 use super::{Effect, LiveMsg, Model, Notice, Overlay};
-use crate::i18n::doings;
+use crate::i18n::actions;
 use crate::select::{Selection, WindowPoint};
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::NodeId;
@@ -97,7 +97,7 @@ impl Model {
         }
         let lines: Vec<String> = actions.iter().map(|action| self.session.line(action)).collect();
         let line =
-            self.words(|words| actions.first().map(|action| doings::did(words, action))).unwrap_or_default();
+            self.words(|words| actions.first().map(|action| actions::did(words, action))).unwrap_or_default();
         let was_fed = self.session.is_fed();
         if was_fed && self.send_to_cluster(lines) {
             return;

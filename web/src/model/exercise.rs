@@ -7,8 +7,8 @@
 use super::job::Job;
 use super::{Activity, Effect, LessonMsg, Model, Msg, Notice, RunMsg, TimeMsg};
 use crate::address::{Address, Place};
+use crate::i18n::actions;
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::doings;
 use crate::session::Session;
 use kraftscope_core::beats::{Beat, Fact, Subject};
 use kraftscope_core::id::StepId;
@@ -268,7 +268,7 @@ impl Model {
         self.activity.exercise()?;
         let Fact::Action(action) = beat.main().next()?.fact else { return None };
         let text = self.words(|words| {
-            doings::happened(words, &action).filter(|_| usual.sentence() == doings::did(words, &action))
+            actions::happened(words, &action).filter(|_| usual.sentence() == actions::did(words, &action))
         })?;
         Some(plain(text, usual.why.clone()))
     }

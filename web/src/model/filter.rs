@@ -1,7 +1,7 @@
 //! The filter of the Events tab. A long run is searched incrementally across frames, so typing never stalls.
 
 use crate::i18n::words::Words;
-use crate::i18n::{doings, sentence};
+use crate::i18n::{actions, sentence};
 use crate::session::Session;
 use kraftscope_core::explain;
 use kraftscope_core::history::{NoteLog, StepLog};
@@ -193,7 +193,7 @@ impl Filter {
         let from = log.delivered.map(|delivered| delivered.from);
         self.partition.is_none()
             && (self.node.is_none() || log.node == self.node || from == self.node)
-            && (self.needle.is_empty() || doings::event(words, log).to_lowercase().contains(&self.needle))
+            && (self.needle.is_empty() || actions::event(words, log).to_lowercase().contains(&self.needle))
     }
 
     fn matches(&self, log: &NoteLog, words: &Words<'_>) -> bool {

@@ -7,7 +7,7 @@
 use super::job::{Job, PlanReport};
 use super::run::of_release;
 use super::{Model, Notice, RunMsg, SearchMsg};
-use crate::i18n::doings;
+use crate::i18n::actions;
 use crate::i18n::words::Words;
 use crate::i18n::{t, tr};
 use crate::session::Session;
@@ -116,7 +116,7 @@ impl Model {
 
 /// Describes an action that did not apply, with the reason.
 fn left_out(words: &Words<'_>, action: &Action, why: &Inapplicable) -> String {
-    let did = doings::did(words, action);
+    let did = actions::did(words, action);
     let why = tr(words.lang, &format!("compare.why.{}", why.key()));
     let did = did.trim_end_matches(['.', '。']).to_owned();
     t(words.lang, "notice.mode.left-out", &[("action", did), ("why", why)])

@@ -1,7 +1,6 @@
 //! The root component. It arranges the page and turns the model into props.
 
 use super::caption::Controls;
-use super::chosen::{ChosenProps, chosen, name_of};
 use super::compare::{self, ComparisonProps, Figures, comparison};
 use super::dock::{self, Dock};
 use super::exercise::{self, Host};
@@ -18,9 +17,10 @@ use super::plan::plan_part;
 use super::present::{lecture, remote};
 use super::props::Dispatcher;
 use super::right::{RightProps, right};
+use super::selection_bar::{SelectionBarProps, chosen, name_of};
 use super::transport::{TransportProps, transport};
 use super::{quiet, staging};
-use crate::i18n::{Lang, doings, sentence, tr};
+use crate::i18n::{Lang, actions, sentence, tr};
 use crate::menu;
 use crate::model::compare::MAX_PANES;
 use crate::model::exercise::ExerciseState;
@@ -136,7 +136,7 @@ impl App {
         let model = ctx.props().store.model();
         let (lang, send) = (model.lang, self.send.clone());
         if model.shows_checklist() && !model.shows_slide() {
-            return quiet::checklist(&model, self.over(&model), &send);
+            return minimal::checklist(&model, self.over(&model), &send);
         }
         if let Some(exercise) = model.activity().exercise().filter(|_| !model.shows_slide()) {
             return self.exercise(&model, exercise);
@@ -166,7 +166,7 @@ impl App {
                 <footer class="bottom">
                     { for model.standing().map(|standing| memo(live, LiveProps { lang, standing, servers: servers(&model), send: send.clone() })) }
                     { journey(&model, &self.send) }
-                    { self.chosen(&model) }
+                    { self.selection_bar(&model) }
                     { self.lesson(&model) }
                     { memo(moment, MomentProps { lang, said, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
                     { self.transport(&model) }
@@ -184,13 +184,13 @@ impl App {
         let (lang, send) = (model.lang, &self.send);
         html! {
             <div class="app is-quiet" onpointerover={light}>
-                { quiet::header(model, send) }
+                { minimal::header(model, send) }
                 <main class="places">
-                    if model.welcome { { quiet::intro(model) } }
+                    if model.welcome { { minimal::intro(model) } }
                     { self.stage(model) }
                 </main>
                 <footer class="bottom">
-                    if model.welcome { { quiet::welcome(model, send) } } else { { self.lesson(model) } }
+                    if model.welcome { { minimal::welcome(model, send) } } else { { self.lesson(model) } }
                     { for model.progress().map(|busy| progress(lang, &busy, send)) }
                     { for model.notice.clone().map(|notice| news(lang, notice, send)) }
                 </footer>
@@ -204,7 +204,7 @@ impl App {
         let (lang, send, covered) = (model.lang, &self.send, state.covered);
         html! {
             <div class={classes!("app", "is-exercise", state.is_lab().then_some("is-lab"))} data-covered={covered.to_string()} onpointerover={light}>
-                { quiet::header(model, send) }
+                { minimal::header(model, send) }
                 <main class="places">
                     <Host {lang} place={state.place.clone()} {covered} send={send.clone()} />
                     if !covered {
@@ -357,14 +357,14 @@ impl App {
     }
 
     /// The selection and its actions, for layouts without an inspector next to the stage.
-    fn chosen(&self, model: &Model) -> Html {
+    fn selection_bar(&self, model: &Model) -> Html {
         let Some(target) = model.selected.filter(|_| {
             (model.room != WidthClass::Wide || model.activity().comparison().is_some()) && !model.present
         }) else {
             return Html::default();
         };
         let name = model.words(|words| name_of(target, model, words));
-        memo(chosen, ChosenProps { lang: model.lang, name, target, send: self.send.clone() })
+        memo(chosen, SelectionBarProps { lang: model.lang, name, target, send: self.send.clone() })
     }
 
     fn transport(&self, model: &Model) -> Html {
@@ -465,7 +465,7 @@ pub fn said(model: &Model, stuck: Option<String>) -> Narration {
         match headline {
             Some((event, ..)) if cut_off(session, event).is_some() => Narration {
                 sentence: cut_off(session, event)
-                    .map(|action| doings::did(words, &action))
+                    .map(|action| actions::did(words, &action))
                     .unwrap_or_default(),
                 why: tr(words.lang, "why.cut-off"),
                 source: "",

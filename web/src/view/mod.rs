@@ -3,7 +3,6 @@
 
 pub mod app;
 pub mod caption;
-pub mod chosen;
 pub mod closeup;
 pub mod compare;
 pub mod dock;
@@ -17,6 +16,7 @@ pub mod left;
 pub mod lesson;
 mod live;
 pub mod memo;
+pub mod minimal;
 pub mod moment;
 pub mod overlay;
 pub mod picker;
@@ -24,8 +24,8 @@ mod plan;
 pub mod present;
 pub mod props;
 pub mod prose;
-pub mod quiet;
 pub mod right;
+pub mod selection_bar;
 pub mod stage;
 pub mod staging;
 pub mod transport;

@@ -19,19 +19,19 @@
 //! same length and alphabet as Kafka's. Unknown values are printed the way Kafka prints them. Lists that Kafka keeps in
 //! a hash map appear in that map's iteration order ([`hash_map`]).
 
-mod ask;
 mod groups;
 mod hash_map;
 mod outcome;
+mod query;
 pub mod quorum;
 mod replay;
 mod synthetic;
 mod topics;
 
-pub use ask::{Answer, Query, ask, known};
 pub use groups::{GroupDescription, groups};
 pub use outcome::outcome;
 pub(crate) use outcome::{Reply, reply};
+pub use query::{Answer, Query, ask, known};
 pub(crate) use replay::Replay;
 pub use synthetic::timestamp;
 pub use topics::{Filter, topics};

@@ -6,7 +6,7 @@
 //! `ConsumerGroupCommand`, `Errors`.
 
 use super::Replay;
-use super::ask::{API_TIMEOUT, expired};
+use super::query::{API_TIMEOUT, expired};
 use kraftscope_core::history::{History, Intervention};
 use kraftscope_core::id::{NodeList, StepId};
 use kraftscope_core::node::Command;

@@ -9,7 +9,6 @@ mod compose;
 mod configs;
 mod container;
 mod files;
-mod foreign;
 mod groups;
 mod helm;
 mod image;
@@ -24,6 +23,7 @@ mod settings;
 mod shell;
 mod strimzi;
 mod topics;
+mod unsupported;
 mod variables;
 mod yaml;
 
@@ -97,7 +97,7 @@ fn pass(files: Files, known: ClusterDescription) -> ClusterDescription {
 
 fn file(name: &str, text: &str, input: &mut Input) {
     let place = if name.is_empty() || name == "-" { String::new() } else { format!(" ({name})") };
-    let mut read_whole = |text: &str| match foreign::recognize(&place, text) {
+    let mut read_whole = |text: &str| match unsupported::recognize(&place, text) {
         Some(refusal) => {
             input.known.remarks.push(refusal);
             true

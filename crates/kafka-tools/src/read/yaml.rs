@@ -69,7 +69,7 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) -> bo
         }
         Err(why) => {
             input.known.remarks.push(remark::no_yaml(place, why));
-            return !foreign::has_tool_output(text);
+            return !unsupported::has_tool_output(text);
         }
     };
     let is_named_kafka = name.contains("kafka") || text.to_ascii_lowercase().contains("kafka");

@@ -10,7 +10,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::{Action, Change};
-use kraftscope_words::{caption, doings};
+use kraftscope_words::{actions, caption};
 
 /// The most labels below the scene for links and for violated invariants.
 const MAX_NOTICES: usize = 2;
@@ -36,7 +36,7 @@ impl Writer<'_> {
                 }
             }
             (Some(Kind::Action), _, node) => {
-                let label = doings::label(&self.end.stage.words, &action);
+                let label = actions::label(&self.end.stage.words, &action);
                 match (action, node.filter(|node| self.end.own(*node).is_some())) {
                     // An administrator does this, whichever process the simulator passes it to.
                     (Action::Call(_, Command::ResetOffsets { .. }), _) => self.notice(label, Paint::Ink),

@@ -13,7 +13,7 @@ mod records;
 pub use election::Ballot;
 
 use crate::words::{Word, Words};
-use crate::{capital, doings, fill, has, sentence, t, tr};
+use crate::{actions, capital, fill, has, sentence, t, tr};
 use kraftscope_core::beats::{Beat, Cargo, Fact, Kind, Subject};
 use kraftscope_core::check::INVARIANTS;
 use kraftscope_core::id::NodeId;
@@ -195,8 +195,8 @@ impl Draft<'_> {
             }
             Fact::Action(action) => {
                 // In a lab, the actions are the search's.
-                let happened = self.lab.and_then(|_| doings::happened(self.words, &action));
-                (happened.unwrap_or_else(|| doings::did(self.words, &action)), String::new())
+                let happened = self.lab.and_then(|_| actions::happened(self.words, &action));
+                (happened.unwrap_or_else(|| actions::did(self.words, &action)), String::new())
             }
         };
         let phrase = Phrase { text, strong: false, node: None };

@@ -1,10 +1,10 @@
 //! The event list: one sentence per row, oldest first, scrolled to keep the cursor's row in view. Only visible rows are
 //! rendered, so the cost does not depend on the length of the run.
 
-use super::look::EventsView;
+use super::state::EventsView;
 use crate::canvas::SizeWatch;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, doings, sentence, t, tr};
+use crate::i18n::{Lang, actions, sentence, t, tr};
 use crate::marks::lane_name;
 use crate::model::TimeMsg;
 use crate::model::filter::Row;
@@ -190,7 +190,7 @@ fn say(words: &Words<'_>, session: &Session, row: Row) -> (String, String, Optio
         ),
         (None, Some(log)) => (
             log.node.map(|node| words.node(node)).unwrap_or_default(),
-            doings::event(words, log),
+            actions::event(words, log),
             None,
             false,
         ),

@@ -2,7 +2,7 @@
 
 use super::axis;
 use super::figure;
-use super::look::end_time;
+use super::state::end_time;
 use crate::layout::width_of;
 use crate::marks::Scale;
 use crate::model::{Model, Tab};

@@ -4,7 +4,7 @@
 use super::lanes::Lanes;
 use super::plots::Plots;
 use super::space_time::SpaceTime;
-use crate::i18n::{doings, sentence, tr};
+use crate::i18n::{actions, sentence, tr};
 use crate::marks::Scale;
 use crate::model::{Model, Tab, TimeMsg};
 use crate::platform::paper::{LocalPoint, Paper};
@@ -83,6 +83,6 @@ pub(super) fn sentence_of(model: &Model, event: StepId) -> String {
     let note = history.notes_of(event).find(|note| Some(weight(note)) == best);
     model.words(|words| match note {
         Some(note) => sentence::note(words, log.node, note),
-        None => doings::event(words, log),
+        None => actions::event(words, log),
     })
 }

@@ -1,7 +1,7 @@
 //! A flag on the timeline that marks a user action. It can be moved or removed with the pointer or the keyboard, which
 //! re-simulates everything after it.
 
-use crate::i18n::{Lang, doings, t};
+use crate::i18n::{Lang, actions, t};
 use crate::marks::Scale;
 use crate::model::{ActMsg, TimeMsg};
 use crate::platform::dom;
@@ -110,7 +110,7 @@ fn keys(props: &FlagProps, moving: &UseStateHandle<Option<Time>>) -> Callback<Ke
 
 fn say(props: &FlagProps, moving: Option<Time>) -> String {
     let model = props.send.store().model();
-    let what = model.words(|words| doings::did(words, &props.done.action));
+    let what = model.words(|words| actions::did(words, &props.done.action));
     let (key, time) = match moving {
         Some(time) => ("dock.flag.moving", time),
         None => ("dock.flag", props.done.time),

@@ -3,7 +3,6 @@
 //! The user can resize the panel by its top edge, and the height is stored in the browser. Only [`look`] depends on the
 //! model; anything else that a tab needs from a long run (sentences, marks) is read from the store at draw time.
 
-mod apart;
 mod axis;
 mod checks;
 mod events;
@@ -11,28 +10,29 @@ mod export;
 mod figure;
 mod flag;
 mod lanes;
-mod look;
+mod lazy_panel;
 mod plots;
 mod search;
 mod space_time;
+mod state;
 mod strip;
 mod timeline;
 mod tools;
 mod track;
 
 pub use export::draw_messages;
-pub use look::{DockView, of};
+pub use state::{DockView, of};
 
 use super::memo::memo;
 use super::props::Dispatcher;
 use crate::i18n::{Lang, t, tr};
 use crate::model::{PageMsg, Tab};
 use crate::platform::{dom, storage};
-use apart::LazyPanel;
 use checks::Checks;
 use events::Events;
-use look::Panel;
+use lazy_panel::LazyPanel;
 use search::{HuntProps, hunt_panel};
+use state::Panel;
 use timeline::Timeline;
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@
 //! Nodes with nothing to show in the visible range have no lane.
 
 use super::figure::{Figure, HitInfo, Name, sentence_of};
-use crate::i18n::{capital, doings, t, tr};
+use crate::i18n::{actions, capital, t, tr};
 use crate::layout::width_of;
 use crate::marks::Scale;
 use crate::model::{Model, TimeMsg};
@@ -154,7 +154,7 @@ impl Figure for SpaceTime {
         let (thing, _) = near.min_by(|one, other| one.1.total_cmp(&other.1))?;
         let sentence = sentence_of(model, thing.event);
         let own = model.session.history().step_log(thing.event);
-        let own = own.map(|log| model.words(|words| doings::event(words, log))).unwrap_or_default();
+        let own = own.map(|log| model.words(|words| actions::event(words, log))).unwrap_or_default();
         let more = if own == sentence { String::new() } else { own };
         Some(HitInfo { when: thing.at.to_string(), sentence, more, event: Some(thing.event) })
     }

@@ -8,7 +8,7 @@
 use super::axis;
 use super::figure::{self, Figure, Name};
 use super::flag::Flag;
-use super::look::{TimelineView, end_time};
+use super::state::{TimelineView, end_time};
 use super::track::{Tip, TrackHandlers, use_track_handlers};
 use crate::canvas::SizeWatch;
 use crate::i18n::{Lang, tr};

@@ -2,7 +2,7 @@
 
 use super::axis;
 use super::events::{self, LANES};
-use super::look::{EventsView, Panel, TimelineView, end_time};
+use super::state::{EventsView, Panel, TimelineView, end_time};
 use crate::i18n::{Lang, t, tr};
 use crate::marks::{Scale, lane_name};
 use crate::model::filter::FilterMsg;

@@ -3,7 +3,7 @@
 
 use super::axis;
 use super::figure::HitInfo;
-use super::look::end_time;
+use super::state::end_time;
 use super::timeline::{SharedFigure, TimelineProps};
 use crate::marks::Scale;
 use crate::model::{PageMsg, Tab, TimeMsg};

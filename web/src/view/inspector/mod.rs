@@ -7,10 +7,10 @@ mod ensemble;
 mod facts;
 mod group;
 mod heading;
-mod knobs;
 mod process;
 mod raft;
 mod replica;
+mod settings;
 mod timers;
 mod why;
 
@@ -80,7 +80,7 @@ pub fn inspector(props: &InspectorProps) -> Html {
     let ctx = InspectorContext { words, view: &props.view };
     let Some(selected) = props.selected else { return nothing(&ctx) };
     let facts = facts_of(&ctx, selected);
-    let settings = knobs::settings(selected, props.view.mode, &props.settings);
+    let settings = settings::settings(selected, props.view.mode, &props.settings);
     let timers = timers::of(&ctx, selected);
     html! {
         <div class="inspector" data-testid="inspector">

@@ -71,8 +71,8 @@ fn every_setting_that_is_named_exists() {
     for mode in Mode::ALL {
         let history = opening_in(mode);
         for selected in everything(&history.sim().view(24)) {
-            let settings = knobs::settings(selected, mode, &history.genesis().settings);
-            assert_eq!(settings.len(), knobs::keys(selected, mode).len(), "{selected:?}");
+            let settings = settings::settings(selected, mode, &history.genesis().settings);
+            assert_eq!(settings.len(), settings::keys(selected, mode).len(), "{selected:?}");
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use super::super::props::Dispatcher;
 use super::super::prose::{blocks, runs};
+use super::card_header::head;
 use super::goals::picture;
-use super::head::head;
 use super::task::{self, HandIn};
 use crate::i18n::{Lang, has, t, tr};
 use crate::model::challenge::ChallengeState;

@@ -2,7 +2,7 @@
 
 use super::super::props::Dispatcher;
 use super::super::prose::{blocks, runs};
-use super::head::head;
+use super::card_header::head;
 use crate::i18n::{Lang, t, tr};
 use crate::model::claims::ClaimState;
 use crate::model::{ClaimMsg, Overlay, PageMsg};

@@ -1,17 +1,17 @@
 //! The left panel: the current challenge, the open claim, or the cluster configuration.
 
+mod card_header;
 mod challenge;
-mod chance;
 pub(super) mod choice;
 mod claim;
+mod cluster_form;
 mod goals;
-mod head;
+mod network;
 mod settings;
-mod shape;
 mod task;
 
 pub use challenge::{ChallengeView, GoalStatus};
-pub use chance::NetworkConditions;
+pub use network::NetworkConditions;
 
 use super::props::Dispatcher;
 use crate::i18n::{Lang, capital, goal, t, tr};
@@ -51,9 +51,9 @@ pub fn left(props: &LeftProps) -> Html {
             } else if let Some(claim) = claim {
                 { claim::claim(lang, &claim, &send) }
             } else {
-                { shape::shape(lang, &draft, &send) }
+                { cluster_form::cluster_form(lang, &draft, &send) }
                 { luck(lang, seed, &send) }
-                { chance::chance(lang, &weather, &send) }
+                { network::network(lang, &weather, &send) }
                 { settings::settings(lang, &draft, &send) }
             }
         </aside>

@@ -1,7 +1,7 @@
 //! A searchable list of every setting that the core supports, with its Kafka key, default and unit.
 
 use super::super::props::Dispatcher;
-use super::shape::field;
+use super::cluster_form::field;
 use crate::i18n::{Lang, t, tr};
 use crate::model::RunMsg;
 use crate::model::draft::Draft;
@@ -49,7 +49,7 @@ const fn unit(kind: Kind, has_sizes: bool) -> &'static str {
 
 fn line(lang: Lang, draft: &Draft, setting: &'static Setting, send: &Dispatcher) -> Html {
     let name = format!("set.{}", setting.key);
-    let settings = &draft.shape().settings;
+    let settings = &draft.cluster_form().settings;
     let value = settings.get(setting.key).unwrap_or(Value::Number(0));
     let default = settings.default_of(setting);
     let changed = value != default;

@@ -3,9 +3,9 @@
 mod claims;
 mod course;
 mod help;
-mod make;
 mod menu;
 mod more;
+mod new_challenge;
 mod palette;
 mod share;
 mod until;
@@ -47,7 +47,7 @@ pub fn over(props: &OverProps) -> Html {
         Overlay::More => more::more(lang, &send),
         Overlay::Claims => claims::claims(lang, &send),
         Overlay::Course => course::course(lang, &send),
-        Overlay::Make => html! { <make::Make {lang} {send} /> },
+        Overlay::Make => html! { <new_challenge::Make {lang} {send} /> },
         Overlay::Help => help::help(lang, &send),
         Overlay::Share(link) => share::share(lang, link, &send),
     }

@@ -2,7 +2,7 @@
 
 use super::{Table, at};
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, doings, sentence};
+use crate::i18n::{Lang, actions, sentence};
 use crate::marks::lane_name;
 use kraftscope_core::explain;
 use kraftscope_core::history::{History, NoteLog, StepLog};
@@ -90,7 +90,7 @@ fn of_event(words: &Words<'_>, event: StepId, log: &StepLog) -> Row {
         node: log.node.map(|node| node.to_string()).unwrap_or_default(),
         note: "",
         lane: "",
-        text: doings::event(words, log),
+        text: actions::event(words, log),
     }
 }
 

@@ -17,7 +17,7 @@ const CAPTIONS_PER_PICTURE: usize = 3;
 pub(super) fn write(lesson: &Lesson, lang: Lang) -> Result<String, String> {
     let mut text = format!("<header><h1>{}</h1>{}</header>", html_text(&lesson.title), html(&lesson.summary));
     let mut answers = String::new();
-    let cards = lesson.told()?;
+    let cards = lesson.card_texts()?;
     lesson.for_each_card_run(|number, run| {
         let card = &cards[number];
         let heading = format!("<h2>{}. {}</h2>", number + 1, html_text(&card.title));

@@ -1,7 +1,7 @@
 //! Network conditions: the current latency per hop and the rates of random faults.
 
 use super::super::props::Dispatcher;
-use crate::i18n::doings::percent;
+use crate::i18n::actions::percent;
 use crate::i18n::{Lang, t, tr};
 use crate::model::ActMsg;
 use kraftscope_core::net::Latency;
@@ -21,7 +21,7 @@ pub struct NetworkConditions {
 }
 
 /// The left panel's section for these conditions.
-pub(super) fn chance(lang: Lang, weather: &NetworkConditions, send: &Dispatcher) -> Html {
+pub(super) fn network(lang: Lang, weather: &NetworkConditions, send: &Dispatcher) -> Html {
     let onchange = send.on_change(|name| {
         let latency = Latency::parse(&name).unwrap_or_default();
         ActMsg::Do(vec![Action::Configure(Change::Latency(latency))])

@@ -1,10 +1,10 @@
 //! A lesson's cards as static text for use outside the web app, with placeholders filled in and the two moments in
 //! sequence.
 
+use crate::focus::Sign;
 use crate::lesson::{Lesson, Predict, SceneTracker, Step};
 use crate::moment::{Figure, Moment};
 use crate::prose::{Block, Run};
-use crate::thing::Sign;
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
@@ -99,7 +99,7 @@ impl Lesson {
     }
 
     /// All cards as static text. The error identifies the card that failed to run.
-    pub fn told(&self) -> Result<Vec<CardText>, String> {
+    pub fn card_texts(&self) -> Result<Vec<CardText>, String> {
         let mut history = self.history(0)?;
         let mut all = Vec::new();
         for (number, step) in self.steps.iter().enumerate() {

@@ -11,7 +11,7 @@ use yew::prelude::*;
 /// Props of [`chosen`].
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct ChosenProps {
+pub struct SelectionBarProps {
     pub lang: Lang,
     pub name: String,
     pub target: Selection,
@@ -19,8 +19,8 @@ pub struct ChosenProps {
 }
 
 /// The selection's name, with buttons for its actions and its details.
-pub fn chosen(props: &ChosenProps) -> Html {
-    let ChosenProps { lang, name, target, send } = props.clone();
+pub fn selection_bar(props: &SelectionBarProps) -> Html {
+    let SelectionBarProps { lang, name, target, send } = props.clone();
     let menu = PageMsg::Open(Overlay::Menu(target, WindowPoint::default()));
     html! {
         <div class="chosen" data-testid="chosen">
