@@ -76,8 +76,8 @@ fn build(clone: &Path, folder: &Path, page: &Path) -> Result<(), String> {
     let built = cargo.current_dir(clone).env("CARGO_TARGET_DIR", &target).output();
     let built = built.map_err(|error| format!("cannot start cargo to build the page: {error}"))?;
     if !built.status.success() {
-        let said = String::from_utf8_lossy(&built.stderr);
-        let last: Vec<&str> = said.lines().rev().take(12).collect();
+        let stderr = String::from_utf8_lossy(&built.stderr);
+        let last: Vec<&str> = stderr.lines().rev().take(12).collect();
         let last: Vec<&str> = last.into_iter().rev().collect();
         return Err(format!("failed to build the page: {}", last.join(" | ")));
     }

@@ -36,10 +36,10 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         say!("broker {broker}");
         say!("  graceful restart: {}", summary(restart));
         say!("  crash:            {}", summary(death));
-        let heirs: Vec<String> =
-            death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
-        if !heirs.is_empty() {
-            say!("                    new leaders after the session timeout: {}", heirs.join(", "));
+        let successors: Vec<String> =
+            death.successors.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
+        if !successors.is_empty() {
+            say!("                    new leaders after the session timeout: {}", successors.join(", "));
         }
     }
     let safe: Vec<String> =

@@ -120,8 +120,10 @@ fn guarded(text: &str) -> Result<Report, ScenarioError> {
     let result = catch_unwind(AssertUnwindSafe(|| check(text)));
     std::panic::set_hook(hook);
     result.unwrap_or_else(|panic| {
-        let said = panic.downcast_ref::<String>().cloned();
-        let said = said.or_else(|| panic.downcast_ref::<&str>().map(ToString::to_string)).unwrap_or_default();
-        Err(ScenarioError { line: 0, message: format!("the simulator hit an assertion: {said}") })
+        let panic_message = panic.downcast_ref::<String>().cloned();
+        let panic_message = panic_message
+            .or_else(|| panic.downcast_ref::<&str>().map(ToString::to_string))
+            .unwrap_or_default();
+        Err(ScenarioError { line: 0, message: format!("the simulator hit an assertion: {panic_message}") })
     })
 }

@@ -30,7 +30,7 @@ pub(crate) struct Options {
 }
 
 /// The result of searching for one bug.
-struct Outcome {
+struct BugSearch {
     /// The violated invariant and the number of seeds needed, if the bug was found.
     caught: Option<(&'static str, u64)>,
     /// The number of violations of other invariants during the search.
@@ -60,7 +60,7 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
     all.into_inner().map_err(|_| "a search thread panicked")?
 }
 
-fn search(bug: &Bug, options: &Options) -> Result<Outcome, String> {
+fn search(bug: &Bug, options: &Options) -> Result<BugSearch, String> {
     let start = ThreadTime::now();
     let most = options.seeds.unwrap_or(match bug.reach {
         Reach::Seeds(seeds) => seeds,
@@ -76,10 +76,10 @@ fn search(bug: &Bug, options: &Options) -> Result<Outcome, String> {
         }
         *other.entry(violation.rule).or_default() += 1;
     }
-    Ok(Outcome { caught, other, cpu_seconds: start.elapsed().as_secs_f64() })
+    Ok(BugSearch { caught, other, cpu_seconds: start.elapsed().as_secs_f64() })
 }
 
-fn report(bug: &Bug, outcome: &Outcome, options: &Options) {
+fn report(bug: &Bug, outcome: &BugSearch, options: &Options) {
     let recorded = match bug.reach {
         Reach::Seeds(seeds) => Some(seeds),
         Reach::Not(_) => None,

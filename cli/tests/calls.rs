@@ -21,18 +21,18 @@ fn command(line: &str) -> Command {
 /// Runs a command and returns its standard output, standard error and whether it succeeded. It must not panic.
 fn call(line: &str) -> (String, String, bool) {
     let output = command(line).output().expect("the program starts");
-    let [said, wrong] =
+    let [stdout_text, wrong] =
         [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("it is text"));
     assert!(!wrong.contains("panicked"), "{line}: {wrong}");
     assert!(matches!(output.status.code(), Some(0 | 1)), "{line}: {}", output.status);
-    (said, wrong, output.status.success())
+    (stdout_text, wrong, output.status.success())
 }
 
 /// Runs a command that must succeed and returns its standard output.
 fn says(line: &str) -> String {
-    let (said, wrong, good) = call(line);
+    let (stdout_text, wrong, good) = call(line);
     assert!(good, "{line}: {wrong}");
-    said
+    stdout_text
 }
 
 fn data(line: &str) -> Value {
@@ -125,10 +125,10 @@ fn the_beats_of_a_run_are_printed_for_a_scene() {
 fn a_scenario_that_asks_is_answered_and_an_error_names_its_line() {
     let asks = "brokers 1\ncontrollers 1\ntopic orders partitions 1 replicas 1\n----\nuntil ready\nshow partitions\n\n\
                 run 1s\nshow broken\n";
-    let told = says(&format!("run {}", file("asks.txt", asks)));
+    let output = says(&format!("run {}", file("asks.txt", asks)));
     assert!(
-        told.starts_with("orders-0 replicas=[1] isr=[1] leader=1") && told.ends_with("\nnone\n"),
-        "{told}"
+        output.starts_with("orders-0 replicas=[1] isr=[1] leader=1") && output.ends_with("\nnone\n"),
+        "{output}"
     );
     assert!(!call(&format!("run {} --json", file("asks.txt", asks))).2, "tables are no JSON");
     let wrong = file("wrong.txt", &format!("{asks}\nexpect controller = none\n"));
@@ -140,8 +140,11 @@ fn a_scenario_that_asks_is_answered_and_an_error_names_its_line() {
 fn an_empty_scenario_is_an_error() {
     let empty = file("empty.txt", "# to do\n\n----\n");
     for verb in ["run --digest", "run", "check", "commands"] {
-        let (said, wrong, good) = call(&format!("{verb} {empty}"));
-        assert!(!good && (said + &wrong).contains("empty.txt: the scenario is empty"), "{verb}: {wrong}");
+        let (stdout_text, wrong, good) = call(&format!("{verb} {empty}"));
+        assert!(
+            !good && (stdout_text + &wrong).contains("empty.txt: the scenario is empty"),
+            "{verb}: {wrong}"
+        );
     }
 }
 
@@ -149,23 +152,23 @@ fn an_empty_scenario_is_an_error() {
 fn a_cluster_of_ones_own_is_read_judged_and_described() {
     let topics = "\tTopic: carts\tPartition: 0\tLeader: 2\tReplicas: 1,2,3\tIsr: 2,3\n";
     let topics = file("topics.txt", topics);
-    let (scenario, told, good) = call(&format!("import {topics}"));
-    assert!(good && scenario.contains("crash broker-1") && told.contains("assumed to be down"), "{told}");
+    let (scenario, output, good) = call(&format!("import {topics}"));
+    assert!(good && scenario.contains("crash broker-1") && output.contains("assumed to be down"), "{output}");
     assert!(says(&format!("advise {topics}")).contains("Safe to restart now, one at a time: 2, 3"));
     let run = file("mine.txt", &format!("{scenario}min-isr carts 2\n"));
     assert!(says(&format!("describe {run}")).contains("Leader: 2\tReplicas: 1,2,3\tIsr: 2,3"));
     assert!(
         says(&format!("commands {run}")).contains("--entity-name carts --add-config min.insync.replicas=2")
     );
-    let (_, told, good) = call(&format!("import {}", file("mail.txt", "Dear all,\n")));
-    assert!(!good && told.contains("kafka-topics --describe"), "{told}");
+    let (_, output, good) = call(&format!("import {}", file("mail.txt", "Dear all,\n")));
+    assert!(!good && output.contains("kafka-topics --describe"), "{output}");
 }
 
 #[test]
 fn case_files_are_checked_and_blessed() {
     let file = file("case.txt", "component: murmur2\n\nhash 21\n----\n0\n");
-    let (said, _, good) = call(&format!("check {file}"));
-    assert!(!good && said.ends_with("0 passed, 1 failed\n"), "{said}");
+    let (stdout_text, _, good) = call(&format!("check {file}"));
+    assert!(!good && stdout_text.ends_with("0 passed, 1 failed\n"), "{stdout_text}");
     assert!(says(&format!("check {file} --bless")).ends_with("blessed\n1 passed, 0 failed\n"));
     assert!(says(&format!("check {file}")).ends_with("1 passed, 0 failed\n"));
     let listed = says("check --commands");
@@ -232,10 +235,12 @@ fn answers_to_a_task_are_graded_from_a_folder_and_from_standard_input() {
     let mut input = child.stdin.take().expect("it listens");
     input.write_all((answer(&task, "Anna", 1) + &answer(&task, "Cem", 1)).as_bytes()).expect("it reads");
     drop(input);
-    let said = String::from_utf8(child.wait_with_output().expect("it ends").stdout).expect("it is text");
+    let stdout_text =
+        String::from_utf8(child.wait_with_output().expect("it ends").stdout).expect("it is text");
     assert!(
-        said.contains("the same actions at the same moments as Anna") && said.ends_with("2 of 2 solved\n"),
-        "{said}"
+        stdout_text.contains("the same actions at the same moments as Anna")
+            && stdout_text.ends_with("2 of 2 solved\n"),
+        "{stdout_text}"
     );
 }
 
@@ -294,10 +299,11 @@ fn random_runs_are_played_from_a_seed_on() {
     assert_eq!(seeds("--seeds 2 --from 5"), 2);
     assert_eq!(seeds("--seeds 2 --seed 5"), 1);
     assert_eq!(seeds("--seed 5 --seeds 2"), 2);
-    let (said, _, good) = call("fuzz --seed 0 --preset model --switch truncation=high-watermark");
+    let (stdout_text, _, good) = call("fuzz --seed 0 --preset model --switch truncation=high-watermark");
     assert!(
         !good
-            && said.contains("# kraftscope fuzz --seed 0 --preset model --switch truncation=high-watermark")
+            && stdout_text
+                .contains("# kraftscope fuzz --seed 0 --preset model --switch truncation=high-watermark")
     );
 }
 
@@ -305,8 +311,8 @@ fn random_runs_are_played_from_a_seed_on() {
 fn a_search_may_end_with_the_first_broken_promise() {
     let line = "fuzz --preset model --switch truncation=high-watermark --seeds 100 --jobs 1 --json";
     let played = |line: &str| -> Value {
-        let (said, ..) = call(line);
-        serde_json::from_str::<Value>(said.lines().last().unwrap()).unwrap()
+        let (stdout_text, ..) = call(line);
+        serde_json::from_str::<Value>(stdout_text.lines().last().unwrap()).unwrap()
     };
     let (first, all) = (played(&format!("{line} --first")), played(line));
     assert_eq!(first["violations"], 1);
@@ -325,8 +331,8 @@ fn small_worlds_are_seen_whole() {
     let quiet = "--losses 0 --crashes 0 --max-epoch 1 --go-on --max-states 100000 --max-depth 99";
     assert_eq!(data(&format!("explore --world quorum --voters 2 {quiet} --json"))["complete"], true);
     let out = file("found.txt", "");
-    let (said, _, good) = call(&format!("explore --bug b16 --promise S7 --out {out}"));
-    assert!(!good && said.starts_with("S7 "), "{said}");
+    let (stdout_text, _, good) = call(&format!("explore --bug b16 --promise S7 --out {out}"));
+    assert!(!good && stdout_text.starts_with("S7 "), "{stdout_text}");
     assert!(says(&format!("run {out}")).contains("InvariantBroken"), "the simulator finds it, too");
     let (_, _, good) =
         call("explore --world partition --brokers 1 --records 1 --release 4.1 --switch elr=off");
@@ -356,10 +362,10 @@ fn opened(what: &str) -> (String, String) {
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    let mut said = String::new();
+    let mut stdout_text = String::new();
     let out = program.stdout.take().expect("it is piped");
-    BufReader::new(out).read_line(&mut said).expect("it says its address");
-    let address = said.split_whitespace().nth(1).and_then(|url| url.strip_prefix("http://"));
+    BufReader::new(out).read_line(&mut stdout_text).expect("it says its address");
+    let address = stdout_text.split_whitespace().nth(1).and_then(|url| url.strip_prefix("http://"));
     let (host, name) = address.and_then(|address| address.split_once('/')).expect("it is an address");
     let get = |name: &str| {
         let mut stream = TcpStream::connect(host).expect("it is served");
@@ -396,14 +402,15 @@ fn a_live_cluster_obeys_what_is_typed_and_its_session_plays_again() {
     let typed = b"crash broker-1\nhold\nstep\ngo\npace 7\nend\n";
     program.stdin.take().and_then(|mut stdin| stdin.write_all(typed).ok()).expect("it listens");
     let output = program.wait_with_output().expect("it ends");
-    let [said, wrong] =
+    let [stdout_text, wrong] =
         [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
     assert!(
-        said.contains("bootstrap.servers=127.0.0.1:") && said.contains("\npage: http://127.0.0.1:"),
-        "{said}"
+        stdout_text.contains("bootstrap.servers=127.0.0.1:")
+            && stdout_text.contains("\npage: http://127.0.0.1:"),
+        "{stdout_text}"
     );
     assert!(wrong.contains("'pace 0.01'"), "{wrong}");
-    let digest = said.lines().last().expect("a digest");
+    let digest = stdout_text.lines().last().expect("a digest");
     assert_eq!(says(&format!("run {session} --digest")).trim(), digest);
     assert!(says(&format!("run {session}")).contains("broker-1      Crashed"));
 }
@@ -451,8 +458,8 @@ fn a_wrong_call_is_told_the_place_and_the_remedy() {
         ("play", "unrecognized subcommand 'play'"),
         ("", "Usage: kraftscope <COMMAND>"),
     ] {
-        let (said, wrong, good) = call(line);
-        assert!(!good && said.is_empty() && wrong.contains(expected), "{line}: {wrong}");
+        let (stdout_text, wrong, good) = call(line);
+        assert!(!good && stdout_text.is_empty() && wrong.contains(expected), "{line}: {wrong}");
     }
 }
 

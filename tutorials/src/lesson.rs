@@ -105,10 +105,10 @@ impl Lesson {
     /// identifies the line.
     pub fn history(&self, step: usize) -> Result<History, String> {
         let steps = &self.steps[..self.steps.len().min(step + 1)];
-        let anew = steps.iter().rposition(|step| !step.genesis.is_empty());
-        let genesis = anew.map_or(&self.genesis, |anew| &steps[anew].genesis);
+        let restart = steps.iter().rposition(|step| !step.genesis.is_empty());
+        let genesis = restart.map_or(&self.genesis, |restart| &steps[restart].genesis);
         let mut history = History::from_text(genesis).map_err(|error| error.to_string())?;
-        for before in &steps[anew.unwrap_or(0)..step.min(steps.len())] {
+        for before in &steps[restart.unwrap_or(0)..step.min(steps.len())] {
             Lesson::play(&mut history, &before.script)?;
             if let Some(goal) = &before.goal {
                 Lesson::play(&mut history, &goal.solution)?;

@@ -114,10 +114,10 @@ impl Lesson {
                 ("before", step.words_before(), MAX_WORDS_BEFORE),
                 ("after", step.words_after(), MAX_WORDS_AFTER),
             ];
-            for (when, count, most) in counts {
-                if count > most {
+            for (when, count, limit) in counts {
+                if count > limit {
                     found.push(format!(
-                        "{card}: {count:.0} words {when} the script runs, but the limit is {most}"
+                        "{card}: {count:.0} words {when} the script runs, but the limit is {limit}"
                     ));
                 }
             }
@@ -155,7 +155,7 @@ impl Lesson {
             scenes.enter(step);
             if !step.genesis.is_empty() {
                 match self.history(number) {
-                    Ok(anew) => history = anew,
+                    Ok(restarted) => history = restarted,
                     Err(what) => return vec![what],
                 }
             }

@@ -166,19 +166,19 @@ pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
 
 impl Lesson {
     /// Runs a whole lesson file once, to check that a custom lesson neither hangs nor makes false claims. The run is
-    /// limited to `most` events, or fewer on a large cluster. The error includes the line number.
-    pub fn rehearse(source: &str, most: u64) -> Result<(), LessonError> {
-        let mut left = most;
+    /// limited to `limit` events, or fewer on a large cluster. The error includes the line number.
+    pub fn rehearse(source: &str, limit: u64) -> Result<(), LessonError> {
+        let mut left = limit;
         for script in scripts(&parse::sections(source)?) {
-            let (mut history, mut reading) = script.read(ScriptRunner::begin)?;
+            let (mut history, mut runner) = script.read(ScriptRunner::begin)?;
             // An event costs more when there are more replicas to query and check.
             let topics = history.genesis().topics.iter();
             let weight =
                 1 + topics.map(|topic| u64::from(topic.partitions) * u64::from(topic.replicas)).sum::<u64>()
                     / REPLICAS_PER_COST_UNIT;
-            if !reading.go_on(&mut history, left / weight).map_err(|error| script.locate(error))? {
+            if !runner.go_on(&mut history, left / weight).map_err(|error| script.locate(error))? {
                 let message = format!(
-                    "this lesson takes too long to run (the limit is {most} events, fewer on a large cluster): \
+                    "this lesson takes too long to run (the limit is {limit} events, fewer on a large cluster): \
                         shorten the waits in its scripts"
                 );
                 return Err(LessonError { line: 1, message });
@@ -232,8 +232,8 @@ mod tests {
                 "line 1: this lesson takes too long to run (the limit is 20000 events",
             ),
         ];
-        for (card, told) in all {
-            assert!(wrong(card).starts_with(told), "{card}\n{}", wrong(card));
+        for (card, expected) in all {
+            assert!(wrong(card).starts_with(expected), "{card}\n{}", wrong(card));
         }
         assert_eq!(wrong("```scenario\nrun 1s\n```"), "");
         assert_eq!(wrong("```scenario \nrun 1s \n``` "), "", "spaces behind a line say nothing");

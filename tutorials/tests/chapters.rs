@@ -22,12 +22,12 @@ fn skeleton(step: &Step) -> String {
 
 #[test]
 fn every_chapter_says_the_same_in_every_language() {
-    let bones = |lesson: &Lesson| lesson.steps.iter().map(skeleton).collect::<Vec<_>>();
+    let skeletons = |lesson: &Lesson| lesson.steps.iter().map(skeleton).collect::<Vec<_>>();
     for chapter in CHAPTERS {
         let [first, others @ ..] = Language::WRITTEN.map(|language| lesson(chapter, language));
         for other in others {
             assert_eq!(first.genesis, other.genesis, "{}", chapter.name);
-            assert_eq!(bones(&first), bones(&other), "{}", chapter.name);
+            assert_eq!(skeletons(&first), skeletons(&other), "{}", chapter.name);
         }
     }
 }

@@ -22,10 +22,10 @@ const MAX_QUEUED: usize = 4;
 pub struct Announcer {
     event: StepId,
     past: u64,
-    acts: usize,
+    action_count: usize,
     /// Sorted, with the next announcement first.
     waiting: Vec<Announcement>,
-    said_at: f64,
+    announced_at: f64,
     /// The last beat that was announced.
     beat: Option<Rc<Beat>>,
 }
@@ -52,16 +52,17 @@ pub fn here(words: &Words<'_>, session: &Session) -> String {
 impl Announcer {
     /// Records the beat on the screen. Returns whether it is new, in which case its caption should be spoken.
     pub fn enter_beat(&mut self, session: &Session, beat: &Rc<Beat>) -> bool {
-        (self.event, self.past, self.acts) = (session.event(), session.past(), session.interventions().len());
+        (self.event, self.past, self.action_count) =
+            (session.event(), session.past(), session.interventions().len());
         self.waiting.clear();
         self.beat.replace(Rc::clone(beat)).is_none_or(|last| !Rc::ptr_eq(&last, beat))
     }
 
     /// Processes the events since the last call and returns the sentence to announce now, if any.
     pub fn listen(&mut self, session: &Session, words: &Words<'_>, plays: bool, wall: f64) -> Option<String> {
-        let (event, acts) = (session.event(), session.interventions().len());
+        let (event, action_count) = (session.event(), session.interventions().len());
         let from = std::mem::replace(&mut self.event, event);
-        let has_acted = std::mem::replace(&mut self.acts, acts) < acts;
+        let has_acted = std::mem::replace(&mut self.action_count, action_count) < action_count;
         let is_other = std::mem::replace(&mut self.past, session.past()) != session.past();
         if from == event && !is_other {
             return self.next(words, wall);
@@ -72,11 +73,11 @@ impl Announcer {
         }
         if !plays || event < from {
             self.waiting.clear();
-            self.said_at = wall;
+            self.announced_at = wall;
             return Some(here(words, session));
         }
         if has_acted && let Some(latest) = session.interventions().last() {
-            self.said_at = wall;
+            self.announced_at = wall;
             return Some(actions::did(words, &latest.action));
         }
         let history = session.history();
@@ -99,14 +100,14 @@ impl Announcer {
     }
 
     fn next(&mut self, words: &Words<'_>, wall: f64) -> Option<String> {
-        if self.waiting.is_empty() || wall - self.said_at < SENTENCE_MS {
+        if self.waiting.is_empty() || wall - self.announced_at < SENTENCE_MS {
             return None;
         }
-        self.said_at = wall;
+        self.announced_at = wall;
         let Announcement { node, note, more, .. } = self.waiting.remove(0);
-        let said = sentence::note(words, node, &note);
-        let args = [("said", said.clone()), ("n", more.to_string())];
-        Some(if more == 0 { said } else { t(words.lang, "aloud.more", &args) })
+        let spoken = sentence::note(words, node, &note);
+        let args = [("said", spoken.clone()), ("n", more.to_string())];
+        Some(if more == 0 { spoken } else { t(words.lang, "aloud.more", &args) })
     }
 }
 
@@ -173,15 +174,15 @@ mod tests {
 
         /// Plays in real time at 20 frames per second. Returns each announcement with its time in seconds.
         fn play(&mut self, seconds: u64) -> Vec<(f64, String)> {
-            let (began, mut said) = (self.wall, Vec::new());
+            let (began, mut spoken) = (self.wall, Vec::new());
             let from: Time = self.session.now();
             for frame in 1..=seconds * 20 {
                 self.session.travel(from + Span::millis(frame * 50), u64::MAX);
                 self.wall += 50.0;
                 let now = self.listen(true);
-                said.extend(now.map(|line| ((self.wall - began) / 1000.0, line)));
+                spoken.extend(now.map(|line| ((self.wall - began) / 1000.0, line)));
             }
-            said
+            spoken
         }
     }
 
@@ -190,11 +191,11 @@ mod tests {
         let mut listener = Listener::new();
         listener.act("crash broker-1");
         assert_eq!(listener.listen(true).as_deref(), Some("You crashed broker 1."));
-        let said = listener.play(40);
-        let lines: Vec<&str> = said.iter().map(|(_, line)| line.as_str()).collect();
-        assert!((2..=4).contains(&lines.len()), "{said:#?}");
-        assert!(lines[0].contains("leads"), "{said:#?}");
-        assert!(said.windows(2).all(|pair| pair[1].0 - pair[0].0 >= SENTENCE_MS / 1000.0), "{said:#?}");
+        let spoken = listener.play(40);
+        let lines: Vec<&str> = spoken.iter().map(|(_, line)| line.as_str()).collect();
+        assert!((2..=4).contains(&lines.len()), "{spoken:#?}");
+        assert!(lines[0].contains("leads"), "{spoken:#?}");
+        assert!(spoken.windows(2).all(|pair| pair[1].0 - pair[0].0 >= SENTENCE_MS / 1000.0), "{spoken:#?}");
     }
 
     #[test]
@@ -207,7 +208,7 @@ mod tests {
         let mut listener = Listener::new();
         for _ in 0..10 {
             listener.session.step();
-            assert!(listener.listen(false).is_some_and(|said| !said.is_empty()));
+            assert!(listener.listen(false).is_some_and(|spoken| !spoken.is_empty()));
         }
         listener.session.back();
         assert!(listener.listen(false).is_some());

@@ -69,9 +69,9 @@ fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
         return None;
     }
     Some(match (press.key, press.shift) {
-        ("PageDown", _) | ("ArrowRight" | "ArrowDown", false) => PresentMsg::Onward(TimeMsg::Forward),
+        ("PageDown", _) | ("ArrowRight" | "ArrowDown", false) => PresentMsg::Advance(TimeMsg::Forward),
         ("PageUp", _) | ("ArrowLeft" | "ArrowUp", false) => PresentMsg::Back(TimeMsg::Back),
-        (" ", _) => PresentMsg::Onward(TimeMsg::Toggle),
+        (" ", _) => PresentMsg::Advance(TimeMsg::Toggle),
         ("Home", _) => PresentMsg::Begin,
         ("b" | "B" | ".", _) => PresentMsg::Black,
         ("F5", _) => PresentMsg::Light,
@@ -155,7 +155,7 @@ mod tests {
     #[test]
     fn in_a_lecture_a_remote_walks_on_and_makes_the_screen_black() {
         let pressed = |key| message(Press { key, ..Press::default() }, true);
-        assert_eq!(pressed("PageDown"), Some(PresentMsg::Onward(TimeMsg::Forward).into()));
+        assert_eq!(pressed("PageDown"), Some(PresentMsg::Advance(TimeMsg::Forward).into()));
         assert_eq!(pressed("PageUp"), Some(PresentMsg::Back(TimeMsg::Back).into()));
         assert_eq!(
             [pressed("b"), pressed(".")],

@@ -97,7 +97,7 @@ pub struct Player {
     /// The playback pace.
     pub pace: Pace,
     /// The time range to loop over.
-    pub circle: Option<(Time, Time)>,
+    pub loop_range: Option<(Time, Time)>,
     /// Pause when this event is reached.
     pub stop_at: Option<StepId>,
     /// The displayed time in virtual microseconds.
@@ -124,7 +124,7 @@ impl Default for Player {
         Player {
             playing: false,
             pace: Pace::Beats(1.0),
-            circle: None,
+            loop_range: None,
             stop_at: None,
             at: 0.0,
             gliding: false,

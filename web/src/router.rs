@@ -22,11 +22,11 @@ const PLACE: &str = "place";
 /// Tracks the target that was last written to the URL.
 #[derive(Debug, Default)]
 pub struct Router {
-    here: RefCell<Option<Place>>,
+    current_place: RefCell<Option<Place>>,
     /// The next target to open was reached through a link or the back button, so it already has a history entry.
-    led: Cell<bool>,
+    has_history_entry: Cell<bool>,
     /// The fragment that the page last wrote or handled.
-    seen: RefCell<Option<String>>,
+    last_fragment: RefCell<Option<String>>,
 }
 
 /// Whether this tab's stored state is at least as recent as this fragment.
@@ -50,13 +50,13 @@ pub fn message(fragment: &str) -> Option<Msg> {
 impl Router {
     /// Records that the page starts at a link's target instead of the user's own run.
     pub fn begin(&self) {
-        self.led.set(true);
+        self.has_history_entry.set(true);
     }
 
     /// Handles a change of the URL by the user, and returns the message to dispatch.
     pub fn follow(&self, fragment: &str, model: &Model) -> Option<Msg> {
-        self.led.set(true);
-        self.seen.replace(Some(files::fragment()));
+        self.has_history_entry.set(true);
+        self.last_fragment.replace(Some(files::fragment()));
         // The user's suspended run is more recent than the copy in the URL.
         let is_own = files::is_marked(OWN);
         if is_own && model.activity().is_guided() {
@@ -69,18 +69,18 @@ impl Router {
     /// Writes the page's current target to the URL if it has changed.
     pub fn turn(&self, model: &Model) {
         let place = model.place();
-        let led = self.led.replace(false);
-        if !led && *self.here.borrow() == place {
+        let has_history_entry = self.has_history_entry.replace(false);
+        if !has_history_entry && *self.current_place.borrow() == place {
             return;
         }
         let (fragment, mark) = entry(place.as_ref(), || model.text());
-        *self.here.borrow_mut() = place;
-        if led {
+        *self.current_place.borrow_mut() = place;
+        if has_history_entry {
             files::set_fragment(&fragment, mark);
         } else {
             files::push_fragment(&fragment, mark);
         }
-        self.seen.replace(Some(files::fragment()));
+        self.last_fragment.replace(Some(files::fragment()));
         know(&fragment);
     }
 
@@ -89,14 +89,14 @@ impl Router {
         let before = files::fragment();
         // The browser changes the URL before it reports the change. Writing now would overwrite the entry that the user
         // is going to.
-        if self.seen.borrow().as_ref().is_some_and(|seen| *seen != before) {
+        if self.last_fragment.borrow().as_ref().is_some_and(|last_fragment| *last_fragment != before) {
             return;
         }
         // A link that the page rejected must be rejected again when it is opened, so it is not recorded as known.
         let is_rejected = !before.is_empty() && !is_written_by_page();
-        let (fragment, mark) = entry(self.here.borrow().as_ref(), || text.to_owned());
+        let (fragment, mark) = entry(self.current_place.borrow().as_ref(), || text.to_owned());
         files::set_fragment(&fragment, mark);
-        self.seen.replace(Some(files::fragment()));
+        self.last_fragment.replace(Some(files::fragment()));
         storage::save(KNOWN_FRAGMENTS, &if is_rejected { fragment } else { format!("{before} {fragment}") });
     }
 

@@ -57,7 +57,7 @@ pub fn chain(
 
 fn links(session: &Session, event: StepId, note: u32, words: &Words<'_>) -> Vec<WhyLink> {
     let links = explain::why(session.history(), event, Some(note));
-    links.iter().map(|link| told(session, link, words)).collect()
+    links.iter().map(|link| describe_link(session, link, words)).collect()
 }
 
 /// Whether a note deserves its own explanation. Commits are excluded because they are so frequent that they would hide
@@ -78,7 +78,7 @@ fn concerns(log: &NoteLog, selected: Option<Selection>, words: &Words<'_>) -> bo
     }
 }
 
-fn told(session: &Session, link: &Link, words: &Words<'_>) -> WhyLink {
+fn describe_link(session: &Session, link: &Link, words: &Words<'_>) -> WhyLink {
     let by_person = session.interventions().iter().any(|done| done.event == link.event);
     let (sentence, why, source) = match (link.note, link.action) {
         (_, Some(action)) if by_person => (actions::did(words, &action), String::new(), ""),
@@ -100,7 +100,7 @@ pub fn stuck(session: &Session, words: &Words<'_>) -> Vec<String> {
     let sim = session.history().sim();
     explain::stuck(sim.world(), sim.net())
         .iter()
-        .filter(|found| is_grave(found))
+        .filter(|found| is_serious(found))
         .map(|found| say(found, words))
         .chain(
             unable_to_close(session)
@@ -125,7 +125,7 @@ pub fn unable_to_close(session: &Session) -> Vec<NodeId> {
 }
 
 /// Conditions that clear by themselves within milliseconds are not worth reporting.
-const fn is_grave(found: &Stuck) -> bool {
+const fn is_serious(found: &Stuck) -> bool {
     !matches!(
         found,
         Stuck::HighWatermarkWaitsFor { .. }

@@ -27,8 +27,8 @@ pub(super) fn table(path: &str, text: &str, columns: &[Column]) -> String {
 /// The title, taken from the first comment that is not a `compare` directive.
 fn title(text: &str) -> &str {
     let mut comments = text.lines().map_while(|line| line.trim().strip_prefix('#')).map(str::trim);
-    let said = comments.find(|line| !line.starts_with("compare ")).unwrap_or("A script");
-    said.split(['.', ':']).next().unwrap_or(said)
+    let description = comments.find(|line| !line.starts_with("compare ")).unwrap_or("A script");
+    description.split(['.', ':']).next().unwrap_or(description)
 }
 
 fn cell(outcomes: &[Outcome], figure: Figure) -> String {

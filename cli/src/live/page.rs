@@ -19,10 +19,10 @@ const UPDATE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Sends updates to the pages and executes their commands until the program exits.
 pub(super) fn serve(server: &Server, hand: &Handle, addresses: &str) {
-    let said = server.hear();
+    let commands = server.hear();
     let (mut known, mut last) = (Cursor::default(), None);
     loop {
-        match said.recv_timeout(UPDATE_INTERVAL) {
+        match commands.recv_timeout(UPDATE_INTERVAL) {
             Ok(text) => {
                 let (who, word) = text.split_once(' ').unwrap_or((&text, "hello"));
                 if word == "hello" {
@@ -40,13 +40,13 @@ pub(super) fn serve(server: &Server, hand: &Handle, addresses: &str) {
         // A paused cluster has no updates to send.
         let now = (look.event, look.time, look.pace.to_bits(), look.is_held, look.waiting.len(), look.known);
         if last != Some(now) {
-            server.tell(&told(&look, known).to_string());
+            server.tell(&update(&look, known).to_string());
             (known, last) = (look.known, Some(now));
         }
     }
 }
 
-fn told(look: &Progress, known: Cursor) -> Value {
+fn update(look: &Progress, known: Cursor) -> Value {
     let lines: Vec<Value> = look.lines.iter().map(|(event, line)| json!([event.0, line])).collect();
     let waiting: Vec<Value> = look.waiting.iter().map(asked).collect();
     let answers: Vec<Value> = look.answers.iter().map(answered).collect();
@@ -63,8 +63,8 @@ fn asked(asked: &ClientRequest) -> Value {
 }
 
 fn answered(answered: &CompletedRequest) -> Value {
-    let mut told = asked(&answered.asked);
-    told["answer"] = json!(answered.answer);
-    told["took"] = json!(answered.took.0);
-    told
+    let mut update_json = asked(&answered.asked);
+    update_json["answer"] = json!(answered.answer);
+    update_json["took"] = json!(answered.took.0);
+    update_json
 }

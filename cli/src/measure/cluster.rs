@@ -80,10 +80,10 @@ impl Cluster {
     }
 
     /// Kills the active controller and returns how long the cluster has no controller.
-    pub(super) fn lose_controller(&mut self, patience: Span) -> Result<Option<Span>, String> {
+    pub(super) fn lose_controller(&mut self, timeout: Span) -> Result<Option<Span>, String> {
         let failovers = |cluster: &Cluster| cluster.meter().office.failovers().len();
         let before = failovers(self);
         self.crash(self.controller()?)?;
-        Ok(self.until(patience, |cluster| failovers(cluster) > before))
+        Ok(self.until(timeout, |cluster| failovers(cluster) > before))
     }
 }

@@ -77,7 +77,7 @@ remarks! {
     Wrong same_id(id, first, second);
     Wrong not_a_voter(id);
     Wrong voter_without_role(id);
-    Wrong no_zookeeper_mode(said);
+    Wrong no_zookeeper_mode(message);
     Wrong too_few_brokers(topic, factor, brokers);
     Wrong min_isr_above(names);
     Wrong internal_factor(key, factor, brokers);
@@ -107,7 +107,7 @@ remarks! {
     Assumed added_clients();
     Assumed added_producer();
     Assumed release(release);
-    Assumed near_release(said, release);
+    Assumed near_release(message, release);
     Assumed controllers(n);
     Assumed zookeepers(n);
     Assumed controller_numbers(nodes);
@@ -211,16 +211,16 @@ impl Remark {
         let words: BTreeMap<&str, String> =
             serde_json::from_str(file).expect("a language file must be a flat map of strings");
         let mut rest = words.get(self.key).map_or(self.key, String::as_str);
-        let mut said = String::new();
+        let mut message = String::new();
         // A substituted value may itself contain braces.
         while let Some((before, (gap, after))) =
             rest.split_once('{').and_then(|(before, behind)| Some((before, behind.split_once('}')?)))
         {
-            said += before;
-            said += self.args.iter().find(|(name, _)| *name == gap).map_or("", |(_, value)| value);
+            message += before;
+            message += self.args.iter().find(|(name, _)| *name == gap).map_or("", |(_, value)| value);
             rest = after;
         }
-        said + rest
+        message + rest
     }
 }
 
@@ -242,9 +242,12 @@ mod tests {
             let words: BTreeMap<&str, String> = serde_json::from_str(file).expect("a language file");
             assert_eq!(words.len(), SENTENCES.len(), "{tag}");
             for (key, gaps) in SENTENCES {
-                let said = words.get(key).unwrap_or_else(|| panic!("{tag}.json lacks {key}"));
-                assert!(gaps.iter().all(|gap| said.contains(&format!("{{{gap}}}"))), "{tag}: {key}: {said}");
-                assert_eq!(said.matches('{').count(), gaps.len(), "{tag}: {key}: {said}");
+                let message = words.get(key).unwrap_or_else(|| panic!("{tag}.json lacks {key}"));
+                assert!(
+                    gaps.iter().all(|gap| message.contains(&format!("{{{gap}}}"))),
+                    "{tag}: {key}: {message}"
+                );
+                assert_eq!(message.matches('{').count(), gaps.len(), "{tag}: {key}: {message}");
             }
         }
     }

@@ -71,17 +71,17 @@ fn filters_leave_the_partitions_that_are_in_trouble() {
     let at_min = "\tTopic: zones\tPartition: 0\tLeader: 3\tReplicas: 3\tIsr: 3\tElr: \tLastKnownElr: \n";
     assert_eq!(described(healthy.sim(), &[Filter::AtMinIsr]), at_min);
 
-    let hurt = play(&format!("{SHOP}crash broker-1\nrun 15s\ncrash broker-2\nrun 15s\n"));
+    let degraded = play(&format!("{SHOP}crash broker-1\nrun 15s\ncrash broker-2\nrun 15s\n"));
     let carts = "\tTopic: carts\tPartition: 0\tLeader: 3\tReplicas: 1,2,3\tIsr: 3\tElr: 2\tLastKnownElr: 
 \tTopic: carts\tPartition: 1\tLeader: 3\tReplicas: 2,3,1\tIsr: 3\tElr: 2\tLastKnownElr: 
 ";
     let mail = "\tTopic: mail\tPartition: 0\tLeader: none\tReplicas: 1,2\tIsr: \tElr: 2\tLastKnownElr: 2\n";
-    assert_eq!(described(hurt.sim(), &[Filter::UnderReplicated]), format!("{mail}{carts}"));
-    assert_eq!(described(hurt.sim(), &[Filter::UnderMinIsr]), format!("{mail}{carts}"));
-    assert_eq!(described(hurt.sim(), &[Filter::AtMinIsr]), at_min);
-    assert_eq!(described(hurt.sim(), &[Filter::Unavailable]), mail);
+    assert_eq!(described(degraded.sim(), &[Filter::UnderReplicated]), format!("{mail}{carts}"));
+    assert_eq!(described(degraded.sim(), &[Filter::UnderMinIsr]), format!("{mail}{carts}"));
+    assert_eq!(described(degraded.sim(), &[Filter::AtMinIsr]), at_min);
+    assert_eq!(described(degraded.sim(), &[Filter::Unavailable]), mail);
     assert_eq!(
-        described(hurt.sim(), &[Filter::Unavailable, Filter::AtMinIsr]),
+        described(degraded.sim(), &[Filter::Unavailable, Filter::AtMinIsr]),
         format!("{mail}{at_min}"),
         "those that any filter names"
     );
@@ -91,9 +91,9 @@ fn filters_leave_the_partitions_that_are_in_trouble() {
 fn a_reassignment_under_way_names_who_comes_and_who_goes() {
     let text = SHOP.replace("mail partitions 1", "mail partitions 2");
     let history = play(&format!("{text}reassign mail-1 1,2\nuntil note ReassignmentBegan\n"));
-    let told = described(history.sim(), &[]);
+    let output = described(history.sim(), &[]);
     assert_eq!(
-        told.split_once("Topic: zones").expect("it comes next").0,
+        output.split_once("Topic: zones").expect("it comes next").0,
         "Topic: mail\tTopicId: xxxxxxxxxxxxxxxxxxxxxx\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=1
 \tTopic: mail\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tElr: \tLastKnownElr: 
 \tTopic: mail\tPartition: 1\tLeader: 2\tReplicas: 1,2,3\tIsr: 2,3\tAdding Replicas: 1\tRemoving Replicas: 3\tElr: \tLastKnownElr: 
@@ -104,7 +104,7 @@ fn a_reassignment_under_way_names_who_comes_and_who_goes() {
 
 #[test]
 fn each_release_has_its_layout() {
-    let told = |release: &str, mode: &str| {
+    let output = |release: &str, mode: &str| {
         let genesis = format!(
             "release {release}\nmode {mode}\nbrokers 2\ntopic carts partitions 1 replicas 1 first-broker 1"
         );
@@ -144,8 +144,8 @@ fn topics_have_their_settings_from_their_first_moment() {
         let genesis = format!("release 3.9\nmode {mode}\nbrokers 1\ntopic carts partitions 1 replicas 1");
         let text =
             format!("{genesis} unclean.leader.election.enable true\n----\nuntil leader carts-0 exists\n");
-        let told = described(play(&text).sim(), &[]);
-        assert!(told.contains("Configs: unclean.leader.election.enable=true\n"), "{mode}: {told}");
+        let output = described(play(&text).sim(), &[]);
+        assert!(output.contains("Configs: unclean.leader.election.enable=true\n"), "{mode}: {output}");
     }
 }
 
@@ -159,8 +159,8 @@ fn leading(view: &ClusterView) -> (u16, u32, u64) {
 fn a_quorum_tells_who_leads_and_who_is_behind() {
     let history = play("release 4.2\ncontrollers 3\nbrokers 1\n----\nuntil ready\nrun 1s\n");
     let (leader, epoch, end) = leading(&history.sim().view(0));
-    let told = masked(&quorum::status(history.sim()).expect("it has a leader"));
-    let (head, voters) = told.split_once("MaxFollowerLagTimeMs:   ").expect("it tells the lag");
+    let output = masked(&quorum::status(history.sim()).expect("it has a leader"));
+    let (head, voters) = output.split_once("MaxFollowerLagTimeMs:   ").expect("it tells the lag");
     assert_eq!(
         head,
         format!(
@@ -261,7 +261,7 @@ fn offsets(history: &History, partition: u16) -> String {
 #[test]
 fn a_group_is_described_with_its_members() {
     let history = play(&format!("release 4.2\n{READERS}"));
-    let told = groups(history.sim(), None).expect("all groups");
+    let output = groups(history.sim(), None).expect("all groups");
     let uuid = "x".repeat(36);
     let row = |partition: u16, consumer: u8| {
         format!(
@@ -270,15 +270,15 @@ fn a_group_is_described_with_its_members() {
         )
     };
     let head = "\nGROUP           TOPIC           PARTITION  CURRENT-OFFSET  LOG-END-OFFSET  LAG             CONSUMER-ID                                     HOST            CLIENT-ID\n";
-    assert_eq!((told.len(), &told[0].warning), (1, &None));
-    assert_eq!(masked(&told[0].table), format!("{head}{}{}{}", row(1, 1), row(0, 1), row(2, 2)));
+    assert_eq!((output.len(), &output[0].warning), (1, &None));
+    assert_eq!(masked(&output[0].table), format!("{head}{}{}{}", row(1, 1), row(0, 1), row(2, 2)));
 }
 
 #[test]
 fn members_of_the_new_protocol_have_short_ids() {
     let history = play(&format!("release 4.2\nset group.protocol consumer\n{READERS}"));
-    let told = groups(history.sim(), Some("mailers")).expect("it is there");
-    let last = masked(&told[0].table);
+    let output = groups(history.sim(), Some("mailers")).expect("it is there");
+    let last = masked(&output[0].table);
     assert_eq!(
         last.lines().last().expect("a line"),
         format!(
@@ -291,8 +291,8 @@ fn members_of_the_new_protocol_have_short_ids() {
 #[test]
 fn a_group_without_members_is_told_to_be_empty() {
     let history = play(&format!("release 2.3\n{READERS}shutdown consumer-1\nshutdown consumer-2\nrun 5s\n"));
-    let told = groups(history.sim(), None).expect("all groups");
-    assert_eq!(told[0].warning.as_deref(), Some("Consumer group 'mailers' has no active members."));
+    let output = groups(history.sim(), None).expect("all groups");
+    assert_eq!(output[0].warning.as_deref(), Some("Consumer group 'mailers' has no active members."));
     let row = |partition: u16| {
         format!(
             "carts           {partition}          {} -               -               -\n",
@@ -300,7 +300,7 @@ fn a_group_without_members_is_told_to_be_empty() {
         )
     };
     let head = "\nTOPIC           PARTITION  CURRENT-OFFSET  LOG-END-OFFSET  LAG             CONSUMER-ID     HOST            CLIENT-ID\n";
-    assert_eq!(told[0].table, format!("{head}{}{}{}", row(0), row(1), row(2)));
+    assert_eq!(output[0].table, format!("{head}{}{}{}", row(0), row(1), row(2)));
 }
 
 #[test]
@@ -319,9 +319,9 @@ fn what_nobody_can_tell_is_refused_with_a_remedy() {
 #[test]
 fn made_up_ids_are_those_of_kafka_in_length_and_letters_and_stay() {
     let (first, again) = (play(SHOP), play(SHOP));
-    let told = topics(first.sim(), &[]).expect("it is described");
-    assert_eq!(Ok(&told), topics(again.sim(), &[]).as_ref());
-    let mut ids: Vec<&str> = told.split("TopicId: ").skip(1).map(|rest| &rest[..22]).collect();
+    let output = topics(first.sim(), &[]).expect("it is described");
+    assert_eq!(Ok(&output), topics(again.sim(), &[]).as_ref());
+    let mut ids: Vec<&str> = output.split("TopicId: ").skip(1).map(|rest| &rest[..22]).collect();
     assert!(ids.iter().all(|id| !id.starts_with('-') && id.ends_with(['A', 'Q', 'g', 'w'])), "{ids:?}");
     ids.sort_unstable();
     ids.dedup();
@@ -330,9 +330,9 @@ fn made_up_ids_are_those_of_kafka_in_length_and_letters_and_stay() {
 
 #[test]
 fn what_is_printed_reads_back_as_the_same_cluster() {
-    let hurt = play(&format!("{SHOP}crash broker-1\nrun 15s\n"));
-    let printed = topics(hurt.sim(), &[]).expect("it is described");
-    let status = quorum::status(hurt.sim()).expect("it has a leader");
+    let degraded = play(&format!("{SHOP}crash broker-1\nrun 15s\n"));
+    let printed = topics(degraded.sim(), &[]).expect("it is described");
+    let status = quorum::status(degraded.sim()).expect("it has a leader");
     let files = [("topics", printed.as_bytes()), ("quorum", status.as_bytes())];
     let imported = import(files).expect("a cluster");
     let state = |history: &History| {
@@ -351,5 +351,5 @@ fn what_is_printed_reads_back_as_the_same_cluster() {
         all.sort();
         all
     };
-    assert_eq!(state(&play(&imported.text)), state(&hurt), "{}", imported.text);
+    assert_eq!(state(&play(&imported.text)), state(&degraded), "{}", imported.text);
 }

@@ -128,8 +128,9 @@ fn a_sentence_carries_its_numbers_and_begins_with_a_capital() {
 #[test]
 fn what_is_said_in_one_mode_only_has_words_for_the_others() {
     let of_modes = |key: &&String| Mode::ALL.iter().any(|mode| key.ends_with(&format!(".{}", mode.name())));
-    let told = EN.keys().filter(|key| ["note.", "why.", "stuck."].iter().any(|kind| key.starts_with(kind)));
-    let alone: Vec<&String> = told
+    let note_keys =
+        EN.keys().filter(|key| ["note.", "why.", "stuck."].iter().any(|kind| key.starts_with(kind)));
+    let alone: Vec<&String> = note_keys
         .filter(of_modes)
         .filter(|key| key.rsplit_once('.').is_none_or(|(general, _)| !EN.contains_key(general)))
         .collect();

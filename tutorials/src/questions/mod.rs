@@ -83,7 +83,7 @@ impl Lesson {
     /// The lesson's questions, with placeholders filled in from the run. The error identifies the card that failed to
     /// run.
     pub fn quiz(&self) -> Result<Quiz, String> {
-        let question = |told: CardText| Some(Question { before: told.before, asked: told.asked? });
+        let question = |card: CardText| Some(Question { before: card.before, asked: card.asked? });
         let questions = self.card_texts()?.into_iter().filter_map(question).collect();
         Ok(Quiz { title: self.title.clone(), questions })
     }

@@ -140,9 +140,9 @@ impl Model {
     /// Executes a script line that is not an action, such as a wait or a check. Reports lines that the page does not
     /// support.
     fn carry_out(&mut self, line: &str, error: String) {
-        let said = |key| Notice::good(key, vec![("line", line.to_owned())]);
+        let notice_for = |key| Notice::good(key, vec![("line", line.to_owned())]);
         match Line::parse(line, &self.session.names()) {
-            Ok(Line::Show) => self.tell(Notice { bad: true, ..said("notice.line.show") }),
+            Ok(Line::Show) => self.tell(Notice { bad: true, ..notice_for("notice.line.show") }),
             Ok(
                 read @ (Line::Run(_) | Line::Step(_) | Line::Seek(_) | Line::Until(..) | Line::Expect(..)),
             ) => {
@@ -151,7 +151,7 @@ impl Model {
                 self.player.playing = playing;
             }
             _ if Scenario::parse(&format!("{line}\n----\n")).is_ok() => {
-                self.tell(Notice { bad: true, ..said("notice.line.shape") });
+                self.tell(Notice { bad: true, ..notice_for("notice.line.shape") });
             }
             _ => self.tell(Notice::refusal(error)),
         }

@@ -11,7 +11,7 @@ use std::rc::Rc;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextMsg {
     /// The file's name and contents.
-    Came(String, String),
+    Loaded(String, String),
     /// This file could not be fetched.
     Lost(String),
 }
@@ -21,7 +21,7 @@ pub enum TextMsg {
 pub struct AssetCache {
     texts: Vec<(String, Rc<str>)>,
     /// The files being fetched.
-    coming: Vec<String>,
+    in_flight: Vec<String>,
     waiting: Option<Deferred>,
 }
 
@@ -42,7 +42,7 @@ impl AssetCache {
     pub fn is_waiting(&self) -> bool {
         self.waiting
             .as_ref()
-            .is_some_and(|waiting| waiting.files.iter().any(|file| self.coming.contains(file)))
+            .is_some_and(|waiting| waiting.files.iter().any(|file| self.in_flight.contains(file)))
     }
 
     /// The lesson or claim to reopen when its text arrives.
@@ -54,7 +54,7 @@ impl AssetCache {
     }
 
     fn put(&mut self, msg: TextMsg) {
-        if let TextMsg::Came(file, text) = msg {
+        if let TextMsg::Loaded(file, text) = msg {
             self.texts.push((file, text.into()));
         }
     }
@@ -78,8 +78,8 @@ impl Model {
             return None;
         }
         let asked: Vec<String> =
-            missing.iter().filter(|file| !assets.coming.contains(file)).cloned().collect();
-        assets.coming.extend(asked.iter().cloned());
+            missing.iter().filter(|file| !assets.in_flight.contains(file)).cloned().collect();
+        assets.in_flight.extend(asked.iter().cloned());
         assets.waiting = Some(Deferred { retry: retry.into(), files: missing });
         self.tell(Notice::good("notice.fetching", Vec::new()));
         Some(asked.into_iter().map(Effect::Fetch).collect())
@@ -93,8 +93,8 @@ impl Model {
     }
 
     pub(super) fn update_text(&mut self, msg: TextMsg) -> Vec<Effect> {
-        let (TextMsg::Came(file, _) | TextMsg::Lost(file)) = &msg;
-        self.assets.coming.retain(|coming| coming != file);
+        let (TextMsg::Loaded(file, _) | TextMsg::Lost(file)) = &msg;
+        self.assets.in_flight.retain(|in_flight| in_flight != file);
         let Some(waiting) = self.assets.waiting.take_if(|waiting| waiting.files.contains(file)) else {
             self.assets.put(msg);
             return Vec::new();
@@ -120,7 +120,7 @@ impl Model {
             if let Effect::Fetch(file) = effect {
                 let path = format!("{}/../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
                 let text = std::fs::read_to_string(&path)
-                    .map_or(TextMsg::Lost(file.clone()), |text| TextMsg::Came(file, text));
+                    .map_or(TextMsg::Lost(file.clone()), |text| TextMsg::Loaded(file, text));
                 effects.extend(self.update(text.into()));
             }
         }
@@ -153,8 +153,8 @@ mod tests {
         assert_eq!(model.update(open()), []);
         assert_eq!((notice(&model), model.activity.lesson().is_some()), (Some("notice.fetching"), false));
         let text = include_str!("../../../tutorials/chapters/01-partition/en.md").to_owned();
-        model.update(TextMsg::Came(file, text).into());
-        model.update(TextMsg::Came(words, "# Glossary\n".into()).into());
+        model.update(TextMsg::Loaded(file, text).into());
+        model.update(TextMsg::Loaded(words, "# Glossary\n".into()).into());
         assert_eq!((notice(&model), model.activity.lesson().is_some()), (None, true));
     }
 
@@ -176,7 +176,7 @@ mod tests {
         model.update(LessonMsg::Open("01".into()).into());
         model.say(ClaimMsg::Open("05-stale-reads".into()));
         let late = include_str!("../../../tutorials/chapters/01-partition/en.md").to_owned();
-        model.update(TextMsg::Came("chapters/01-partition/en.md".into(), late).into());
+        model.update(TextMsg::Loaded("chapters/01-partition/en.md".into(), late).into());
         assert!(model.activity.lesson().is_none() && model.activity.claim().is_some());
     }
 }

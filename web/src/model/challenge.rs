@@ -48,7 +48,7 @@ pub struct ChallengeState {
     pub solved: Option<u32>,
     /// Once solved, the run continues until this time, so that a new leader learns of its election and the stage shows
     /// it.
-    settles: Option<Time>,
+    settle_until: Option<Time>,
     /// The number of hints requested.
     pub hints: usize,
     /// Whether the user asked for the solution.
@@ -60,7 +60,7 @@ pub struct ChallengeState {
     /// The challenge's starting point.
     pub(super) begins: Rc<Beginning>,
     /// The cursor is before the starting point, or the user acted there.
-    pub early: bool,
+    pub is_before_start: bool,
     /// The task that the challenge belongs to.
     pub homework: Option<TaskState>,
 }
@@ -73,13 +73,13 @@ impl ChallengeState {
             words: Rc::new(words),
             next: None,
             solved: None,
-            settles: None,
+            settle_until: None,
             hints: 0,
             shown: false,
             actions: 0,
             forbidden: None,
             begins: Rc::new(begins),
-            early: false,
+            is_before_start: false,
             homework: None,
         }
     }
@@ -262,27 +262,30 @@ impl Model {
         let watching = self.player.stop_at.is_some();
         let now = self.session.now();
         if let Some(attempt) = self.activity.challenge_mut()
-            && attempt.settles.is_some_and(|until| now >= until)
+            && attempt.settle_until.is_some_and(|until| now >= until)
         {
-            attempt.settles = None;
+            attempt.settle_until = None;
             self.player.playing = false;
         }
         let open = |attempt: &&mut ChallengeState| attempt.solved.is_none() && !watching && !attempt.waits();
         let attempt = self.activity.challenge_mut().filter(open)?;
         let history = self.session.history();
         attempt.actions = attempt.begins.actions(history);
-        attempt.early = !attempt.begins.is_kept(history);
+        attempt.is_before_start = !attempt.begins.is_kept(history);
         let mut lines = attempt.begins.own(history).iter().map(|done| self.session.line(&done.action));
         attempt.forbidden = lines.find(|line| attempt.level.forbids(line));
         attempt.reached = attempt.level.reached(history);
-        if attempt.early || attempt.forbidden.is_some() || !attempt.reached.iter().all(|reached| *reached) {
+        if attempt.is_before_start
+            || attempt.forbidden.is_some()
+            || !attempt.reached.iter().all(|reached| *reached)
+        {
             return None;
         }
         if let Some(homework) = &mut attempt.homework {
             homework.solve(&attempt.begins, history);
         }
         attempt.solved = Some(attempt.actions);
-        attempt.settles = self.player.playing.then_some(now + SETTLING);
+        attempt.settle_until = self.player.playing.then_some(now + SETTLING);
         let record = attempt.record();
         self.report_challenge();
         record.map(Effect::Progress)
@@ -349,9 +352,9 @@ mod tests {
         let began = model.session.event();
         model.session.seek(StepId(began.0 / 2));
         model.say(TimeMsg::Until("leader orders-0 = broker-1".into()));
-        assert!(attempt(&model).early && attempt(&model).solved.is_none());
+        assert!(attempt(&model).is_before_start && attempt(&model).solved.is_none());
         model.say(TimeMsg::Seek(began));
-        assert!(!attempt(&model).early);
+        assert!(!attempt(&model).is_before_start);
     }
 
     #[test]

@@ -173,7 +173,7 @@ impl Model {
             *exercise = ExerciseState::new(exercise.address(), covered);
         }
         (self.session, self.job, self.notice) = (session, None, None);
-        (self.player.playing, self.player.circle, self.reel.subject) = (false, None, Subject::Cluster);
+        (self.player.playing, self.player.loop_range, self.reel.subject) = (false, None, Subject::Cluster);
         self.reset_view();
         self.follow();
     }
@@ -364,7 +364,7 @@ mod tests {
     #[test]
     fn a_moment_waits_for_the_recording_which_cannot_be_changed() {
         let mut model = on_call();
-        model.at_once = 1;
+        model.sync_slices = 1;
         model.update(ExerciseMsg::Reveal(RUN.into()).into());
         tell(&mut model, "moment", "900 partition orders-0");
         assert!(model.job.is_some());

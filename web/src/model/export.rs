@@ -83,7 +83,7 @@ impl Model {
 
     /// A short description of the page's content, used as a picture's title.
     pub fn title(&self) -> String {
-        let lesson = self.activity.lesson().map(|class| class.lesson.title.clone());
+        let lesson = self.activity.lesson().map(|lesson_state| lesson_state.lesson.title.clone());
         lesson.unwrap_or_else(|| format!("kraftscope, {}", self.session.now()))
     }
 

@@ -47,7 +47,7 @@ pub struct Filter {
     every: bool,
     found: Rc<Vec<Row>>,
     /// The number of notes scanned, or of events if all events are shown.
-    looked_at: u64,
+    scanned: u64,
     past: u64,
 }
 
@@ -61,7 +61,7 @@ impl Default for Filter {
             partition: None,
             every: false,
             found: Rc::default(),
-            looked_at: 0,
+            scanned: 0,
             past: 0,
         }
     }
@@ -100,7 +100,7 @@ impl Filter {
 
     /// Whether the whole run has been searched.
     pub fn is_complete(&self, session: &Session) -> bool {
-        self.looked_at >= self.all(session)
+        self.scanned >= self.all(session)
     }
 
     /// The total number of items to scan.
@@ -121,7 +121,7 @@ impl Filter {
     /// Restarts the scan from the first note.
     pub fn restart(&mut self) {
         self.found = Rc::default();
-        self.looked_at = 0;
+        self.scanned = 0;
     }
 
     /// Shows or hides a lane.
@@ -152,14 +152,14 @@ impl Filter {
     /// Scans the next slice. Returns whether there was anything left to scan.
     pub fn look(&mut self, session: &Session, words: &Words<'_>) -> bool {
         let all = self.all(session);
-        if self.looked_at >= all {
+        if self.scanned >= all {
             return false;
         }
         let worded = !self.needle.is_empty() || self.node.is_some() || self.partition.is_some();
-        let until = all.min(self.looked_at + if worded { SEARCH_SLICE_LEN } else { SLICE_LEN });
+        let until = all.min(self.scanned + if worded { SEARCH_SLICE_LEN } else { SLICE_LEN });
         let found =
             if self.every { self.events(session, words, until) } else { self.notes(session, words, until) };
-        self.looked_at = until;
+        self.scanned = until;
         if !found.is_empty() {
             Rc::make_mut(&mut self.found).extend(found);
         }
@@ -167,7 +167,7 @@ impl Filter {
     }
 
     fn notes(&self, session: &Session, words: &Words<'_>, until: u64) -> Vec<Row> {
-        let rows = session.history().numbered_notes(self.looked_at..until);
+        let rows = session.history().numbered_notes(self.scanned..until);
         let matching = rows.filter(|(_, log)| self.matches(log, words));
         matching.map(|(number, log)| Row { event: log.event, note: Some(number) }).collect()
     }
@@ -175,7 +175,7 @@ impl Filter {
     fn events(&self, session: &Session, words: &Words<'_>, until: u64) -> Vec<Row> {
         let history = session.history();
         let mut rows = Vec::new();
-        for (event, log) in history.steps(StepId(self.looked_at + 1)..StepId(until + 1)) {
+        for (event, log) in history.steps(StepId(self.scanned + 1)..StepId(until + 1)) {
             let numbers = history.first_note(event)..history.first_note(event.next());
             if numbers.is_empty() {
                 rows.extend(self.shows_event(log, words).then_some(Row { event, note: None }));
@@ -209,8 +209,8 @@ impl Filter {
         if self.node.is_none() && self.partition.is_none() {
             return true;
         }
-        let said = sentence::said(words, &log.note);
-        let names = |name: String| said.args.iter().any(|(_, value)| *value == name);
+        let note_args = sentence::said(words, &log.note);
+        let names = |name: String| note_args.args.iter().any(|(_, value)| *value == name);
         self.node.is_none_or(|node| log.node == Some(node) || names(words.node(node)))
             && self.partition.is_none_or(|partition| names(words.partition(partition)))
     }

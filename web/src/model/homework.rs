@@ -63,12 +63,12 @@ impl Model {
     /// Reports the run that has reached the open card's goal, unless the student watched the solution or changed the
     /// card's script.
     pub(super) fn report_goal(&mut self) {
-        let class = self.activity.lesson().filter(|class| !class.progress().shown);
-        let Some(class) = class.filter(|_| self.homework_item().is_some()) else { return };
-        let Ok(start) = class.lesson.goal_start(class.step) else { return };
+        let lesson_state = self.activity.lesson().filter(|lesson_state| !lesson_state.progress().shown);
+        let Some(lesson_state) = lesson_state.filter(|_| self.homework_item().is_some()) else { return };
+        let Ok(start) = lesson_state.lesson.goal_start(lesson_state.step) else { return };
         let (begins, history) = (Beginning::of(&start), self.session.history());
         if begins.is_kept(history) {
-            self.report("goal", class.step, Answer::script_of(&begins, history).join("\n"));
+            self.report("goal", lesson_state.step, Answer::script_of(&begins, history).join("\n"));
         }
     }
 
@@ -133,8 +133,9 @@ mod tests {
     /// Answers every question of the lesson, and calls `reach` with the solution of each goal.
     fn take_lesson(reach: fn(&mut Model, &[String])) -> Verdict {
         let mut model = student("lesson 04-isr 0 -");
-        while let Some(class) = model.activity.lesson().filter(|class| class.has_next()) {
-            let goal = class.now().goal.clone();
+        while let Some(lesson_state) = model.activity.lesson().filter(|lesson_state| lesson_state.has_next())
+        {
+            let goal = lesson_state.now().goal.clone();
             [LessonMsg::Answer(0), LessonMsg::Run, LessonMsg::Skip]
                 .into_iter()
                 .for_each(|msg| model.say(msg));
@@ -175,8 +176,8 @@ mod tests {
         let mut model = student("lesson 04-isr 0 -");
         model.merge_records("04-isr v2 3 0,0,0,0,0,0,0");
         model.say(TaskMsg::Item("lesson 04-isr 0 -".into()));
-        let class = model.activity.lesson().expect("a lesson");
-        assert!(class.step == 0 && class.steps.iter().all(|card| card.answer.is_none()));
+        let lesson_state = model.activity.lesson().expect("a lesson");
+        assert!(lesson_state.step == 0 && lesson_state.steps.iter().all(|card| card.answer.is_none()));
     }
 
     #[test]

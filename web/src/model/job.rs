@@ -82,7 +82,7 @@ impl Model {
     pub(super) fn begin_job(&mut self, job: Job) {
         self.player.playing = false;
         self.job = Some(job);
-        for _ in 0..self.at_once {
+        for _ in 0..self.sync_slices {
             if !self.go_on() {
                 break;
             }
@@ -285,7 +285,7 @@ mod tests {
     /// A model that runs only one slice synchronously.
     fn page() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
-        (model.at_once, model.player.playing) = (1, false);
+        (model.sync_slices, model.player.playing) = (1, false);
         model
     }
 
@@ -300,7 +300,7 @@ mod tests {
     #[test]
     fn a_short_run_is_shown_as_soon_as_it_is_loaded() {
         let mut model = page();
-        model.at_once = SYNC_SLICES;
+        model.sync_slices = SYNC_SLICES;
         model.update(
             RunMsg::Load("brokers 1\ntopic orders partitions 1\n----\nuntil ready\n".to_owned()).into(),
         );

@@ -91,7 +91,8 @@ impl Model {
             self.show_scene(Subject::Partition(journey.track.partition));
             self.session.seek(StepId(first.event.0.saturating_sub(1)));
             self.follow();
-            (self.player.circle, self.player.stop_at, self.player.playing) = (None, Some(last.event), true);
+            (self.player.loop_range, self.player.stop_at, self.player.playing) =
+                (None, Some(last.event), true);
         }
     }
 }

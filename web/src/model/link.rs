@@ -46,11 +46,11 @@ impl Model {
         if let Some(exercise) = self.activity.exercise() {
             return Some(exercise.address());
         }
-        if let Some(class) = self.activity.lesson() {
-            if let Some(text) = &class.own {
+        if let Some(lesson_state) = self.activity.lesson() {
+            if let Some(text) = &lesson_state.own {
                 return Some(Place::Run(text.to_string()));
             }
-            return Some(Place::Lesson(class.chapter.name.to_owned(), Some(class.step + 1)));
+            return Some(Place::Lesson(lesson_state.chapter.name.to_owned(), Some(lesson_state.step + 1)));
         }
         if let Some(homework) = self.activity.challenge().and_then(|attempt| attempt.homework.as_ref()) {
             return Some(Place::Task(homework.task.text()));
@@ -190,7 +190,7 @@ mod tests {
     fn a_card_beyond_the_last_is_the_last() {
         let mut model = page();
         go(&mut model, "lesson=03-leader-dies&card=99");
-        let class = model.activity.lesson().expect("a lesson");
-        assert!(!class.has_next());
+        let lesson_state = model.activity.lesson().expect("a lesson");
+        assert!(!lesson_state.has_next());
     }
 }

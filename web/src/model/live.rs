@@ -45,7 +45,7 @@ pub struct Live {
     /// The bootstrap servers.
     pub servers: Rc<str>,
     /// Whether the cluster is still running.
-    is_there: bool,
+    is_running: bool,
     /// The commands waiting to be sent to the cluster.
     said: Vec<String>,
 }
@@ -54,15 +54,15 @@ pub struct Live {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LiveStatus {
     /// The cluster's run has not arrived yet.
-    Waits,
+    Waiting,
     /// The page shows the present, and the cluster is running.
-    Runs,
+    Running,
     /// The page shows the present, and the cluster is paused, so every client waits.
     Held,
     /// The page shows the cluster's past.
     Past,
     /// The page shows a private run.
-    Parted,
+    Detached,
     /// The cluster has shut down, and its run is now the user's own.
     Ended,
 }
@@ -89,7 +89,7 @@ impl Model {
         self.activity = Activity::Live(Live {
             guests: Rc::default(),
             servers: "".into(),
-            is_there: true,
+            is_running: true,
             said: Vec::new(),
         });
         (self.welcome, self.player.playing) = (false, false);
@@ -100,11 +100,11 @@ impl Model {
     pub fn standing(&self) -> Option<LiveStatus> {
         let live = self.live()?;
         Some(match (self.session.is_fed(), self.session.follows()) {
-            _ if live.servers.is_empty() && live.is_there => LiveStatus::Waits,
-            (false, _) if !live.is_there => LiveStatus::Ended,
-            (false, _) => LiveStatus::Parted,
+            _ if live.servers.is_empty() && live.is_running => LiveStatus::Waiting,
+            (false, _) if !live.is_running => LiveStatus::Ended,
+            (false, _) => LiveStatus::Detached,
             (true, false) => LiveStatus::Past,
-            (true, true) if self.player.playing => LiveStatus::Runs,
+            (true, true) if self.player.playing => LiveStatus::Running,
             (true, true) => LiveStatus::Held,
         })
     }
@@ -112,7 +112,7 @@ impl Model {
     pub(super) fn update_live(&mut self, msg: LiveMsg) -> Vec<Effect> {
         match msg {
             LiveMsg::Received(text) => match serde_json::from_str::<ClusterUpdate>(&text) {
-                Ok(told) => self.hear(told),
+                Ok(received) => self.hear(received),
                 Err(error) => self.refuse(error.to_string()),
             },
             LiveMsg::Join if self.follow_again() => Vec::new(),
@@ -128,18 +128,18 @@ impl Model {
         true
     }
 
-    fn hear(&mut self, told: ClusterUpdate) -> Vec<Effect> {
-        if let Some(why) = told.refused {
+    fn hear(&mut self, received: ClusterUpdate) -> Vec<Effect> {
+        if let Some(why) = received.refused {
             return self.refuse(why);
         }
         if let Some(live) = self.live_mut() {
-            live.is_there = !told.ended;
+            live.is_running = !received.ended;
         }
-        if told.ended {
+        if received.ended {
             self.session.part();
             self.player.playing = false;
         }
-        if let Some(beginning) = told.beginning {
+        if let Some(beginning) = received.beginning {
             match Session::load(&beginning) {
                 Ok(mut session) => {
                     session.listen();
@@ -150,15 +150,15 @@ impl Model {
                 Err(why) => return self.refuse(why),
             }
         }
-        if let (Some(live), Some(servers)) = (self.live_mut(), told.servers) {
+        if let (Some(live), Some(servers)) = (self.live_mut(), received.servers) {
             live.servers = servers.into();
         }
-        if let (Some(live), Some(guests)) = (self.live_mut(), told.guests)
+        if let (Some(live), Some(guests)) = (self.live_mut(), received.guests)
             && *live.guests != guests
         {
             live.guests = Rc::new(guests);
         }
-        let Some(news) = told.news else { return Vec::new() };
+        let Some(news) = received.news else { return Vec::new() };
         if self.session.follows() {
             self.player.playing = !news.held;
             self.player.pace = Pace::Constant(news.pace);
@@ -171,8 +171,8 @@ impl Model {
     pub(super) fn pass_live(&mut self, wall: f64, go_on: impl Fn() -> bool) -> Option<bool> {
         if !self.session.follows() {
             // Playing the past to its end rejoins the present.
-            let is_there = self.session.is_fed() && self.session.event() == self.session.end();
-            if is_there && self.player.playing {
+            let is_running = self.session.is_fed() && self.session.event() == self.session.end();
+            if is_running && self.player.playing {
                 self.follow_again();
             }
             return None;
@@ -268,20 +268,20 @@ mod tests {
     use crate::i18n::Lang;
     use crate::model::{Msg, Theme};
 
-    fn told(text: &str) -> Msg {
+    fn received(text: &str) -> Msg {
         LiveMsg::Received(text.into()).into()
     }
 
     fn page() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.wait_for_cluster();
-        assert_eq!(model.standing(), Some(LiveStatus::Waits));
-        model.update(told(r#"{"beginning":"brokers 2\n","servers":"127.0.0.1:9092"}"#));
-        model.update(told(
+        assert_eq!(model.standing(), Some(LiveStatus::Waiting));
+        model.update(received(r#"{"beginning":"brokers 2\n","servers":"127.0.0.1:9092"}"#));
+        model.update(received(
             r#"{"news":{"event":3,"time":9000000,"pace":1,"held":false,"first":0,"lines":[]}}"#,
         ));
         model.pass(1e6, || true);
-        assert_eq!((model.standing(), model.session.event().0), (Some(LiveStatus::Runs), 3));
+        assert_eq!((model.standing(), model.session.event().0), (Some(LiveStatus::Running), 3));
         model
     }
 
@@ -313,13 +313,13 @@ mod tests {
         assert_eq!(model.update(TimeMsg::Back.into()), [Effect::Save]);
         assert_eq!((model.standing(), model.session.event().0), (Some(LiveStatus::Past), 2));
         model.update(LiveMsg::Join.into());
-        assert_eq!(model.standing(), Some(LiveStatus::Runs));
-        model.update(told(r#"{"ended":true}"#));
+        assert_eq!(model.standing(), Some(LiveStatus::Running));
+        model.update(received(r#"{"ended":true}"#));
         assert_eq!(model.standing(), Some(LiveStatus::Ended));
         model.update(TimeMsg::Forward.into());
         model.update(TimeMsg::Forward.into());
         assert!(model.session.event().0 > 3, "it goes on here");
-        model.update(told("no news"));
+        model.update(received("no news"));
         assert!(model.refusal().is_some());
     }
 }

@@ -133,13 +133,13 @@ pub struct Model {
     /// The current notice.
     pub notice: Option<Notice>,
     /// The remaining display time of the notice, in milliseconds.
-    news_left: f64,
+    notice_ms_left: f64,
     /// The welcome screen is shown.
     pub welcome: bool,
     /// A lesson is shown with the sandbox's tools around it.
     pub tools: bool,
     /// The lesson card that the user left by changing the mode, release or seed.
-    pub left_lesson: Option<Place>,
+    pub suspended_card: Option<Place>,
     /// The configuration form for the next run.
     pub draft: Rc<Draft>,
     /// The filter of the Events tab.
@@ -155,13 +155,13 @@ pub struct Model {
     /// Charts also show rarely useful data: routine messages and metrics that never changed.
     pub more: bool,
     /// The counterexample search.
-    pub hunt: SearchState,
+    pub search: SearchState,
     /// The assets loaded so far.
     pub assets: AssetCache,
     /// The job in progress.
     pub job: Option<Job>,
     /// The number of slices of a job that run synchronously. Without a frame loop, the whole job does.
-    pub at_once: u32,
+    pub sync_slices: u32,
     /// The stage shows the simplified view for beginners.
     pub plain: bool,
     /// The cluster before its mode was changed, and the converted cluster.
@@ -197,10 +197,10 @@ impl Model {
             sheet: None,
             overlay: None,
             notice: None,
-            news_left: 0.0,
+            notice_ms_left: 0.0,
             welcome: false,
             tools: false,
-            left_lesson: None,
+            suspended_card: None,
             draft,
             filter: Filter::default(),
             followed: None,
@@ -208,10 +208,10 @@ impl Model {
             homework: None,
             zoom: None,
             more: false,
-            hunt: SearchState::default(),
+            search: SearchState::default(),
             assets: AssetCache::default(),
             job: None,
-            at_once: u32::MAX,
+            sync_slices: u32::MAX,
             plain: false,
             origin: None,
         };
@@ -296,8 +296,8 @@ impl Model {
 
     /// Ages the notice by `passed` milliseconds. Returns whether it was dismissed.
     pub fn fade(&mut self, passed: f64) -> bool {
-        self.news_left -= passed.min(200.0);
-        self.news_left <= 0.0 && self.notice.take().is_some()
+        self.notice_ms_left -= passed.min(200.0);
+        self.notice_ms_left <= 0.0 && self.notice.take().is_some()
     }
 
     /// The text of the current notice, if it is an error.
@@ -323,7 +323,7 @@ impl Model {
 
     /// Shows a notice.
     fn tell(&mut self, notice: Notice) {
-        self.news_left = if notice.bad { 3.0 * NOTICE_MS } else { NOTICE_MS };
+        self.notice_ms_left = if notice.bad { 3.0 * NOTICE_MS } else { NOTICE_MS };
         self.notice = Some(notice);
     }
 

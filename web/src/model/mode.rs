@@ -69,8 +69,8 @@ impl Model {
             Ok(session) => {
                 let left = genesis.consumers != source.consumers;
                 self.show(session, "notice.mode");
-                if !self.hunt.is_running() {
-                    self.hunt.change(SearchMsg::Mode(mode));
+                if !self.search.is_running() {
+                    self.search.change(SearchMsg::Mode(mode));
                 }
                 let origin = Rc::new(Origin { source, shown: genesis });
                 self.begin_job(Job::Follow(plan, PlanReport::Mode(mode, origin, left)));

@@ -371,9 +371,9 @@ pub enum Effect {
     /// Start the worker.
     StartWorker,
     /// Post this message to the worker.
-    TellWorker(String),
+    PostToWorker(String),
     /// Terminate the worker.
-    EndWorker,
+    StopWorker,
     /// Subscribe to the live cluster.
     Listen,
     /// Send this command to the live cluster.

@@ -129,8 +129,8 @@ impl Model {
     /// Switches the language once the translations for everything open are loaded. Until then `retry` is deferred.
     pub(super) fn translate(&mut self, lang: Lang, retry: impl Into<Msg>) -> Vec<Effect> {
         let words = Some(i18n::file(lang)).filter(|_| !i18n::is_known(lang));
-        let ours = self.activity.lesson().filter(|class| class.own.is_none());
-        let lesson = ours.map(|class| class.chapter.file(lang));
+        let ours = self.activity.lesson().filter(|lesson_state| lesson_state.own.is_none());
+        let lesson = ours.map(|lesson_state| lesson_state.chapter.file(lang));
         let reads_course = self.overlay == Some(Overlay::Course);
         let reads_claims = self.activity.claim().is_some() || self.overlay == Some(Overlay::Claims);
         let claims = reads_claims.then(|| claims::file(lang));
@@ -223,7 +223,9 @@ impl Model {
 
     /// Whether a lesson, challenge or presentation may need the user to act, in which case a click opens the menu.
     fn is_asked_to_act(&self) -> bool {
-        let goal = |class: &lesson::LessonState| class.now().goal.is_some() && !class.progress().reached;
+        let goal = |lesson_state: &lesson::LessonState| {
+            lesson_state.now().goal.is_some() && !lesson_state.progress().reached
+        };
         // Presentation mode has no other place to offer the actions.
         self.present
             || self.welcome
@@ -233,7 +235,7 @@ impl Model {
 
     /// The verbs in the solution of a lesson's goal, which menus list first. Challenges give no such hint.
     pub fn fitting(&self) -> Vec<String> {
-        let goal = self.activity.lesson().and_then(|class| class.now().goal.as_ref());
+        let goal = self.activity.lesson().and_then(|lesson_state| lesson_state.now().goal.as_ref());
         let lines = goal.iter().flat_map(|goal| &goal.solution);
         lines.filter_map(|line| verb(line)).map(str::to_owned).collect()
     }
@@ -258,7 +260,7 @@ impl Model {
         if self.overlay.take().is_some() {
             return;
         }
-        if self.sheet.take().is_none() && self.player.circle.take().is_none() {
+        if self.sheet.take().is_none() && self.player.loop_range.take().is_none() {
             self.selected = None;
             self.notice = None;
             if self.may_zoom() {

@@ -21,7 +21,7 @@ pub enum PresentMsg {
     /// Start or end the presentation.
     Toggle,
     /// Go to the lesson's next stop. Without a lesson, send this message instead.
-    Onward(TimeMsg),
+    Advance(TimeMsg),
     /// Go to the previous stop. Without a lesson, send this message instead.
     Back(TimeMsg),
     /// Go to the lesson's first card, or to the start of the run if there is no lesson.
@@ -44,7 +44,7 @@ pub enum PresentMsg {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stop {
     /// The opening sentence, before anything happens.
-    Said,
+    Opening,
     /// The question, while the audience votes.
     Asked,
     /// The answer and its explanation.
@@ -54,9 +54,9 @@ pub enum Stop {
     /// The outcome of the script.
     Seen,
     /// A goal that the audience reaches by directing the speaker.
-    Sought,
+    Goal,
     /// The summary.
-    Learned,
+    Summary,
     /// A detour from the card, at the audience's request.
     Aside,
 }
@@ -65,13 +65,13 @@ impl Stop {
     /// The name used in the page's markup.
     pub const fn name(self) -> &'static str {
         match self {
-            Stop::Said => "said",
+            Stop::Opening => "said",
             Stop::Asked => "asked",
             Stop::Answered => "answered",
             Stop::Watched => "watched",
             Stop::Seen => "seen",
-            Stop::Sought => "sought",
-            Stop::Learned => "learned",
+            Stop::Goal => "sought",
+            Stop::Summary => "learned",
             Stop::Aside => "aside",
         }
     }
@@ -87,7 +87,7 @@ pub struct Lecture {
     /// The speaker's window is open.
     pub notes: bool,
     /// The card has moved past its opening sentence to its question or goal.
-    turned: bool,
+    is_past_opening: bool,
     /// The card's state before the current detour.
     pub(super) aside: Option<Aside>,
     /// The page's state before the presentation.
@@ -98,7 +98,7 @@ pub struct Lecture {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Aside {
     progress: Progress,
-    turned: bool,
+    is_past_opening: bool,
     vote: Option<usize>,
 }
 
@@ -116,32 +116,32 @@ struct SavedPanels {
 impl Lecture {
     /// Resets the stop and the vote for a new card.
     pub(super) const fn open_card(&mut self) {
-        (self.turned, self.vote) = (false, None);
+        (self.is_past_opening, self.vote) = (false, None);
     }
 }
 
 impl LessonState {
     /// The card's current stop. `watched` is true while its script plays, and `turned` once it is past its opening
     /// sentence.
-    fn stop(&self, watched: bool, turned: bool) -> Stop {
+    fn stop(&self, watched: bool, is_past_opening: bool) -> Stop {
         let (card, progress) = (self.now(), self.progress());
         let asks = self.open_question().is_some();
-        let said = if progress.ran { &card.after } else { &card.before };
-        let read = turned || said.text.is_empty();
+        let scene_text = if progress.ran { &card.after } else { &card.before };
+        let read = is_past_opening || scene_text.text.is_empty();
         if watched {
             Stop::Watched
         } else if card.sums_up() {
-            Stop::Learned
+            Stop::Summary
         } else if asks && read {
             Stop::Asked
         } else if !progress.ran && card.predict.is_some() && !asks {
             Stop::Answered
         } else if card.goal.is_some() && (progress.ran || card.script.is_empty()) && read {
-            Stop::Sought
+            Stop::Goal
         } else if progress.ran {
             Stop::Seen
         } else {
-            Stop::Said
+            Stop::Opening
         }
     }
 }
@@ -149,11 +149,11 @@ impl LessonState {
 impl Model {
     /// The presentation's current stop in its lesson.
     pub fn stop(&self) -> Option<Stop> {
-        let class = self.activity.lesson().filter(|_| self.present && !self.shows_slide())?;
+        let lesson_state = self.activity.lesson().filter(|_| self.present && !self.shows_slide())?;
         if self.lecture.aside.is_some() {
             return Some(Stop::Aside);
         }
-        Some(class.stop(self.player.stop_at.is_some(), self.lecture.turned))
+        Some(lesson_state.stop(self.player.stop_at.is_some(), self.lecture.is_past_opening))
     }
 
     pub(super) fn update_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
@@ -166,7 +166,7 @@ impl Model {
         match msg {
             PresentMsg::Toggle if self.present => self.end_lecture(),
             PresentMsg::Toggle => self.begin_lecture(),
-            PresentMsg::Onward(other) => match self.stop() {
+            PresentMsg::Advance(other) => match self.stop() {
                 Some(stop) => self.next_stop(stop, &other),
                 None => self.turn_without_lesson(other, false),
             },
@@ -208,8 +208,10 @@ impl Model {
             plain: self.plain,
         };
         self.lecture = Lecture { before: Some(before), ..Lecture::default() };
-        if let Some(class) = self.activity.lesson_mut().filter(|class| !class.progress().ran) {
-            class.progress_mut().answer = None;
+        if let Some(lesson_state) =
+            self.activity.lesson_mut().filter(|lesson_state| !lesson_state.progress().ran)
+        {
+            lesson_state.progress_mut().answer = None;
         }
         (self.present, self.welcome) = (true, false);
         self.overlay = None;
@@ -234,34 +236,34 @@ impl Model {
 
     /// Goes to the lesson's next stop. `pressed` identifies the key, because the space bar plays and pauses.
     fn next_stop(&mut self, stop: Stop, pressed: &TimeMsg) -> Vec<Effect> {
-        if *pressed == TimeMsg::Toggle && matches!(stop, Stop::Watched | Stop::Sought | Stop::Aside) {
+        if *pressed == TimeMsg::Toggle && matches!(stop, Stop::Watched | Stop::Goal | Stop::Aside) {
             return self.update_time(TimeMsg::Toggle);
         }
         if stop == Stop::Aside {
             return self.return_to_card();
         }
-        let Some(class) = self.activity.lesson() else { return Vec::new() };
-        let asks = class.open_question().is_some();
-        let seeks = class.now().goal.is_some();
-        let reached = class.progress().reached;
-        let plays = !class.now().script.is_empty();
-        let shows = plays || !class.now().after.text.is_empty() || seeks;
-        let is_last = self.planned_cards().is_some_and(|(_, last)| class.step >= last);
+        let Some(lesson_state) = self.activity.lesson() else { return Vec::new() };
+        let asks = lesson_state.open_question().is_some();
+        let seeks = lesson_state.now().goal.is_some();
+        let reached = lesson_state.progress().reached;
+        let plays = !lesson_state.now().script.is_empty();
+        let shows = plays || !lesson_state.now().after.text.is_empty() || seeks;
+        let is_last = self.planned_cards().is_some_and(|(_, last)| lesson_state.step >= last);
         match stop {
-            Stop::Said if asks || (seeks && !plays) => self.turn(true),
-            Stop::Said if plays => self.run_card(pressed),
+            Stop::Opening if asks || (seeks && !plays) => self.turn(true),
+            Stop::Opening if plays => self.run_card(pressed),
             Stop::Asked => self.reveal(),
             Stop::Answered if shows => self.run_card(pressed),
             Stop::Watched => self.update_time(TimeMsg::Forward),
             Stop::Seen if seeks => self.turn(true),
-            Stop::Sought if !reached => {
+            Stop::Goal if !reached => {
                 let effects = self.update_lesson(LessonMsg::Solve);
-                self.lecture.turned = true;
+                self.lecture.is_past_opening = true;
                 effects
             }
-            Stop::Learned | Stop::Aside => self.turn_cue(false),
+            Stop::Summary | Stop::Aside => self.turn_cue(false),
             _ if is_last => self.turn_cue(false),
-            Stop::Said | Stop::Answered | Stop::Seen | Stop::Sought => self.open_card(LessonMsg::Next),
+            Stop::Opening | Stop::Answered | Stop::Seen | Stop::Goal => self.open_card(LessonMsg::Next),
         }
     }
 
@@ -271,21 +273,21 @@ impl Model {
             return self.return_to_card();
         }
         let first = self.first_card();
-        let Some(class) = self.activity.lesson_mut() else { return Vec::new() };
-        let ran = class.progress().ran;
-        let said = if ran { &class.now().after } else { &class.now().before };
+        let Some(lesson_state) = self.activity.lesson_mut() else { return Vec::new() };
+        let ran = lesson_state.progress().ran;
+        let scene_text = if ran { &lesson_state.now().after } else { &lesson_state.now().before };
         match stop {
-            Stop::Asked | Stop::Sought if !said.text.is_empty() => self.turn(false),
+            Stop::Asked | Stop::Goal if !scene_text.text.is_empty() => self.turn(false),
             Stop::Answered => {
-                class.progress_mut().answer = None;
+                lesson_state.progress_mut().answer = None;
                 self.turn(true)
             }
             Stop::Watched if self.reel.shot().is_some() => self.update_time(TimeMsg::Back),
-            Stop::Seen if self.reel.shot().is_some() && class.now().goal.is_none() => {
+            Stop::Seen if self.reel.shot().is_some() && lesson_state.now().goal.is_none() => {
                 self.update_time(TimeMsg::Back)
             }
-            Stop::Watched | Stop::Seen | Stop::Sought if ran => self.update_lesson(LessonMsg::Again),
-            _ if class.step > first => self.turn_back(),
+            Stop::Watched | Stop::Seen | Stop::Goal if ran => self.update_lesson(LessonMsg::Again),
+            _ if lesson_state.step > first => self.turn_back(),
             _ => self.turn_cue(true),
         }
     }
@@ -299,28 +301,30 @@ impl Model {
     /// plays to show the effect.
     pub(super) fn begin_detour(&mut self) {
         let stop = self.stop();
-        if stop.is_none_or(|stop| matches!(stop, Stop::Sought | Stop::Aside)) {
+        if stop.is_none_or(|stop| matches!(stop, Stop::Goal | Stop::Aside)) {
             return;
         }
-        let progress = self.activity.lesson().map(|class| class.progress().clone());
-        let (turned, vote) = (self.lecture.turned, self.lecture.vote);
-        self.lecture.aside = progress.map(|progress| Aside { progress, turned, vote });
+        let progress = self.activity.lesson().map(|lesson_state| lesson_state.progress().clone());
+        let (is_past_opening, vote) = (self.lecture.is_past_opening, self.lecture.vote);
+        self.lecture.aside = progress.map(|progress| Aside { progress, is_past_opening, vote });
         self.player.stop_at = None;
         self.player.playing = true;
     }
 
     /// Ends the detour and restores the card.
     fn return_to_card(&mut self) -> Vec<Effect> {
-        let Some(Aside { progress, turned, vote }) = self.lecture.aside.take() else { return Vec::new() };
+        let Some(Aside { progress, is_past_opening, vote }) = self.lecture.aside.take() else {
+            return Vec::new();
+        };
         let mut effects = self.update_lesson(LessonMsg::Again);
-        if let Some(class) = self.activity.lesson_mut() {
-            class.progress_mut().answer = progress.answer;
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            lesson_state.progress_mut().answer = progress.answer;
         }
         if progress.ran {
             effects.extend(self.update_lesson(LessonMsg::Run));
             effects.extend(self.update_lesson(LessonMsg::Skip));
         }
-        (self.lecture.turned, self.lecture.vote) = (turned, vote);
+        (self.lecture.is_past_opening, self.lecture.vote) = (is_past_opening, vote);
         self.notice = None;
         effects
     }
@@ -328,19 +332,21 @@ impl Model {
     fn begin_again(&mut self) -> Vec<Effect> {
         self.lecture.aside = None;
         let first = self.first_card();
-        let Some(class) = self.activity.lesson_mut() else { return self.update_time(TimeMsg::ToStart) };
-        class.step = first;
+        let Some(lesson_state) = self.activity.lesson_mut() else {
+            return self.update_time(TimeMsg::ToStart);
+        };
+        lesson_state.step = first;
         self.open_card(LessonMsg::Again)
     }
 
-    fn turn(&mut self, turned: bool) -> Vec<Effect> {
-        self.lecture.turned = turned;
+    fn turn(&mut self, is_past_opening: bool) -> Vec<Effect> {
+        self.lecture.is_past_opening = is_past_opening;
         Vec::new()
     }
 
     /// Starts the card's script: the space bar plays it, and any other key shows its first beat.
     fn run_card(&mut self, pressed: &TimeMsg) -> Vec<Effect> {
-        self.lecture.turned = false;
+        self.lecture.is_past_opening = false;
         let effects = self.update_lesson(LessonMsg::Run);
         if *pressed != TimeMsg::Toggle && self.player.stop_at.is_some() {
             self.next_beat();
@@ -351,8 +357,8 @@ impl Model {
     /// Opens a card with its answer cleared, because the audience has not seen the speaker's earlier answers.
     fn open_card(&mut self, msg: LessonMsg) -> Vec<Effect> {
         let effects = self.update_lesson(msg);
-        if let Some(class) = self.activity.lesson_mut() {
-            class.progress_mut().answer = None;
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            lesson_state.progress_mut().answer = None;
         }
         effects
     }
@@ -360,8 +366,8 @@ impl Model {
     /// Goes to the previous card, and to its last stop if that only requires playing the script.
     fn turn_back(&mut self) -> Vec<Effect> {
         let mut effects = self.open_card(LessonMsg::Previous);
-        let Some(class) = self.activity.lesson() else { return effects };
-        if class.now().goal.is_none() && !class.now().script.is_empty() {
+        let Some(lesson_state) = self.activity.lesson() else { return effects };
+        if lesson_state.now().goal.is_none() && !lesson_state.now().script.is_empty() {
             effects.extend(self.reveal());
             effects.extend(self.update_lesson(LessonMsg::Run));
             effects.extend(self.update_lesson(LessonMsg::Skip));
@@ -373,10 +379,11 @@ impl Model {
     /// vote.
     fn reveal(&mut self) -> Vec<Effect> {
         let vote = self.lecture.vote;
-        let Some(class) = self.activity.lesson_mut() else { return Vec::new() };
-        let right = class.open_question().and_then(|predict| predict.answers.iter().position(|it| it.right));
-        class.progress_mut().answer = vote.or(right);
-        vec![Effect::Progress(class.record()), Effect::Save]
+        let Some(lesson_state) = self.activity.lesson_mut() else { return Vec::new() };
+        let right =
+            lesson_state.open_question().and_then(|predict| predict.answers.iter().position(|it| it.right));
+        lesson_state.progress_mut().answer = vote.or(right);
+        vec![Effect::Progress(lesson_state.record()), Effect::Save]
     }
 
     fn vote(&mut self, number: u8) -> Vec<Effect> {
@@ -384,7 +391,7 @@ impl Model {
         let question = self.activity.lesson().and_then(LessonState::open_question);
         match question.zip(choice) {
             Some((question, choice)) if choice < question.answers.len() => {
-                self.lecture.turned = true;
+                self.lecture.is_past_opening = true;
                 self.lecture.vote = Some(choice).filter(|_| self.lecture.vote != Some(choice));
                 Vec::new()
             }

@@ -33,7 +33,7 @@ pub enum RunMsg {
     /// Rerun the same cluster and plan in another mode.
     Mode(Mode),
     /// Rerun the same plan with another seed.
-    Luck,
+    Reseed,
     /// Set this field of the configuration form to this text.
     Set(String, String),
     /// Add a topic in the form.
@@ -59,7 +59,7 @@ pub enum RunMsg {
     /// Open a file.
     Import,
     /// Import a cluster from the output of Kafka's tools.
-    Bring,
+    ImportCluster,
     /// Export in this format, one of those listed by [`Model::takes`].
     Take(&'static str),
 }
@@ -98,7 +98,7 @@ impl Model {
                 self.again(Genesis { settings, ..self.session.genesis().clone() });
             }
             RunMsg::Mode(mode) => self.change_mode(mode),
-            RunMsg::Luck => {
+            RunMsg::Reseed => {
                 let seed = self.session.genesis().seed.wrapping_add(1);
                 self.again(Genesis { seed, ..self.session.genesis().clone() });
             }
@@ -130,7 +130,7 @@ impl Model {
             RunMsg::LinkTo(text) => return self.link_to(Place::Run(text)),
             RunMsg::Export => return vec![Effect::Download("kraftscope.txt", self.text())],
             RunMsg::Import => return vec![Effect::PickFile],
-            RunMsg::Bring => return self.later("own.bring", Vec::new()),
+            RunMsg::ImportCluster => return self.later("own.bring", Vec::new()),
             RunMsg::Take(what) => {
                 self.tell(Notice::good("take.busy", Vec::new()));
                 return vec![Effect::Take(what)];
@@ -178,8 +178,8 @@ impl Model {
 
     /// Warns that the browser cannot store anything, and offers an export.
     pub fn warn_not_stored(&mut self) {
-        let unkept = Notice { bad: true, ..Notice::good("notice.not-kept", Vec::new()) };
-        self.tell(unkept.with_button("share.export", RunMsg::Export));
+        let not_stored = Notice { bad: true, ..Notice::good("notice.not-kept", Vec::new()) };
+        self.tell(not_stored.with_button("share.export", RunMsg::Export));
     }
 
     pub(super) fn not_loaded(&mut self, what: String) -> Vec<Effect> {
@@ -250,7 +250,7 @@ impl Model {
         let args = vec![("seed", session.genesis().seed.to_string())];
         self.replace_session(session);
         self.player.playing = false;
-        self.player.circle = None;
+        self.player.loop_range = None;
         self.overlay = self.overlay.take().filter(|overlay| matches!(overlay, Overlay::Palette));
         self.tell(Notice::good(news, args).with_button("notice.previous.back", RunMsg::Swap));
         self.follow();
@@ -259,7 +259,7 @@ impl Model {
     /// Makes this the user's own run, which ends any other activity. The run that was shown is kept.
     pub(super) fn replace_session(&mut self, session: Session) {
         if self.activity.lesson().is_some() {
-            self.left_lesson = self.place();
+            self.suspended_card = self.place();
         }
         if let Some(own) = self.adopt_run() {
             self.own_run = Some(own);

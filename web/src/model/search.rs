@@ -5,7 +5,7 @@
 use super::mode::releases;
 use super::{Effect, Model, Notice, Tab};
 use crate::session::Session;
-use crate::worker::search::{Finding, SearchProgress, SearchReport, ShrinkProgress, Wanted};
+use crate::worker::search::{Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress};
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
@@ -67,9 +67,9 @@ pub enum SearchStatus {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SearchState {
     /// The search parameters.
-    pub wanted: Wanted,
+    pub query: SearchQuery,
     /// The progress of the search.
-    pub stage: SearchStatus,
+    pub status: SearchStatus,
 }
 
 impl Default for SearchState {
@@ -77,7 +77,7 @@ impl Default for SearchState {
     fn default() -> SearchState {
         let unsafe_faults = [Fault::Unclean, Fault::Operator];
         let faults = Fault::ALL.iter().filter(|fault| !unsafe_faults.contains(fault));
-        let wanted = Wanted {
+        let query = SearchQuery {
             mode: Mode::KRaft,
             release: Release::default(),
             acks: Acks::All,
@@ -87,31 +87,34 @@ impl Default for SearchState {
             switch: None,
             seed: 1,
         };
-        SearchState { wanted, stage: SearchStatus::Idle }
+        SearchState { query, status: SearchStatus::Idle }
     }
 }
 
 impl SearchState {
     /// Whether a worker is running the search.
     pub const fn is_running(&self) -> bool {
-        matches!(self.stage, SearchStatus::Starting | SearchStatus::Searching(_) | SearchStatus::Shrinking(_))
+        matches!(
+            self.status,
+            SearchStatus::Starting | SearchStatus::Searching(_) | SearchStatus::Shrinking(_)
+        )
     }
 
     pub(super) fn change(&mut self, msg: SearchMsg) {
         match msg {
             SearchMsg::Mode(mode) => {
-                self.wanted.mode = mode;
+                self.query.mode = mode;
                 let known = releases(mode);
                 if let (Some(first), Some(last)) = (known.first(), known.last()) {
-                    self.wanted.release = self.wanted.release.clamp(*first, *last);
+                    self.query.release = self.query.release.clamp(*first, *last);
                 }
             }
-            SearchMsg::Release(release) => self.wanted.release = release,
-            SearchMsg::Acks(acks) => self.wanted.acks = acks,
-            SearchMsg::MinIsr(min_isr) => self.wanted.min_isr = min_isr.clamp(1, 5),
-            SearchMsg::Unclean(unclean) => self.wanted.unclean = unclean,
+            SearchMsg::Release(release) => self.query.release = release,
+            SearchMsg::Acks(acks) => self.query.acks = acks,
+            SearchMsg::MinIsr(min_isr) => self.query.min_isr = min_isr.clamp(1, 5),
+            SearchMsg::Unclean(unclean) => self.query.unclean = unclean,
             SearchMsg::Fault(fault) => {
-                let faults = &mut self.wanted.faults;
+                let faults = &mut self.query.faults;
                 match faults.iter().position(|name| name == fault.name()) {
                     Some(place) => drop(faults.remove(place)),
                     None => faults.push(fault.name().to_owned()),
@@ -119,36 +122,36 @@ impl SearchState {
             }
             SearchMsg::Faults(all) => {
                 let names = Fault::ALL.iter().filter(|_| all).map(|fault| fault.name().to_owned());
-                self.wanted.faults = names.collect();
+                self.query.faults = names.collect();
             }
-            SearchMsg::Switch(name) => self.wanted.switch = turned(&name, self.wanted.release),
+            SearchMsg::Switch(name) => self.query.switch = inverted(&name, self.query.release),
             SearchMsg::Start
             | SearchMsg::Stop
             | SearchMsg::Received(_)
             | SearchMsg::Lost(_)
             | SearchMsg::Open => {}
         }
-        let name = self.wanted.switch.take().map(|(name, _)| name);
-        self.wanted.switch = name.and_then(|name| turned(&name, self.wanted.release));
+        let name = self.query.switch.take().map(|(name, _)| name);
+        self.query.switch = name.and_then(|name| inverted(&name, self.query.release));
     }
 
     fn stop(&mut self) {
-        let SearchStatus::Searching(progress) = self.stage else {
-            self.stage = SearchStatus::Idle;
+        let SearchStatus::Searching(progress) = self.status else {
+            self.status = SearchStatus::Idle;
             return;
         };
-        self.stage = SearchStatus::Stopped(progress);
+        self.status = SearchStatus::Stopped(progress);
         // The next search continues from the seed where this one ended.
-        self.wanted.seed = self.wanted.seed.wrapping_add(progress.seeds);
+        self.query.seed = self.query.seed.wrapping_add(progress.seeds);
     }
 
-    fn told(&mut self, tell: SearchReport) {
-        self.stage = match tell {
+    fn apply_report(&mut self, report: SearchReport) {
+        self.status = match report {
             SearchReport::Ready => SearchStatus::Searching(SearchProgress::default()),
             SearchReport::Searching(progress) => SearchStatus::Searching(progress),
             SearchReport::Shrinking(progress) => SearchStatus::Shrinking(progress),
             SearchReport::Found(finding) => {
-                self.wanted.seed = finding.seed.wrapping_add(1);
+                self.query.seed = finding.seed.wrapping_add(1);
                 SearchStatus::Found(finding)
             }
             SearchReport::Refused(why) => SearchStatus::Failed(why),
@@ -157,7 +160,7 @@ impl SearchState {
 }
 
 /// The named switch with the opposite of its value in this release. `None` if there is no such switch.
-fn turned(name: &str, release: Release) -> Option<(String, String)> {
+fn inverted(name: &str, release: Release) -> Option<(String, String)> {
     let switch = kraftscope_core::switches::SWITCHES.iter().find(|switch| switch.name == name)?;
     let value = if (switch.get)(&release.features()) { "off" } else { "on" };
     Some((name.to_owned(), value.to_owned()))
@@ -167,47 +170,47 @@ impl Model {
     pub(super) fn update_search(&mut self, msg: SearchMsg) -> Vec<Effect> {
         match msg {
             SearchMsg::Start => {
-                self.hunt.stage = SearchStatus::Starting;
+                self.search.status = SearchStatus::Starting;
                 vec![Effect::StartWorker]
             }
             SearchMsg::Stop => {
-                self.hunt.stop();
-                vec![Effect::EndWorker]
+                self.search.stop();
+                vec![Effect::StopWorker]
             }
-            SearchMsg::Received(tell) => self.heard(tell),
+            SearchMsg::Received(report) => self.on_report(report),
             SearchMsg::Lost(why) => {
-                self.hunt.stage = SearchStatus::Failed(why);
-                vec![Effect::EndWorker]
+                self.search.status = SearchStatus::Failed(why);
+                vec![Effect::StopWorker]
             }
             SearchMsg::Open => self.open_finding(),
             change => {
-                if !self.hunt.is_running() {
-                    self.hunt.change(change);
+                if !self.search.is_running() {
+                    self.search.change(change);
                 }
                 Vec::new()
             }
         }
     }
 
-    fn heard(&mut self, tell: SearchReport) -> Vec<Effect> {
-        if !self.hunt.is_running() {
+    fn on_report(&mut self, report: SearchReport) -> Vec<Effect> {
+        if !self.search.is_running() {
             return Vec::new();
         }
-        let ready = tell == SearchReport::Ready;
-        self.hunt.told(tell);
-        match &self.hunt.stage {
+        let ready = report == SearchReport::Ready;
+        self.search.apply_report(report);
+        match &self.search.status {
             SearchStatus::Found(_) => {
-                let mut effects = vec![Effect::EndWorker];
+                let mut effects = vec![Effect::StopWorker];
                 if self.dock_open && self.tab == Tab::Search {
                     effects.extend(self.open_finding());
                 }
                 effects
             }
-            SearchStatus::Failed(_) => vec![Effect::EndWorker],
+            SearchStatus::Failed(_) => vec![Effect::StopWorker],
             _ if ready => {
                 let json =
-                    serde_json::to_string(&self.hunt.wanted).expect("a query has only text and numbers");
-                vec![Effect::TellWorker(json)]
+                    serde_json::to_string(&self.search.query).expect("a query has only text and numbers");
+                vec![Effect::PostToWorker(json)]
             }
             _ => Vec::new(),
         }
@@ -215,7 +218,7 @@ impl Model {
 
     /// Opens the counterexample at its first intervention and plays it up to the invariant violation.
     fn open_finding(&mut self) -> Vec<Effect> {
-        let SearchStatus::Found(finding) = &self.hunt.stage else { return Vec::new() };
+        let SearchStatus::Found(finding) = &self.search.status else { return Vec::new() };
         let end = StepId(finding.event);
         match Session::load(&finding.text) {
             Ok(session) => self.show(session, "notice.counterexample"),
@@ -241,22 +244,22 @@ mod tests {
 
     #[test]
     fn a_switch_is_turned_against_the_release_that_is_played() {
-        let mut hunt = SearchState::default();
-        hunt.change(SearchMsg::Switch("maximal_isr".to_owned()));
-        assert_eq!(hunt.wanted.switch, Some(("maximal_isr".to_owned(), "off".to_owned())));
-        hunt.change(SearchMsg::Switch("leader_epoch_bump_on_shrink".to_owned()));
-        assert_eq!(hunt.wanted.switch.as_ref().map(|(_, value)| value.as_str()), Some("on"));
-        hunt.change(SearchMsg::Switch(String::new()));
-        assert_eq!(hunt.wanted.switch, None);
+        let mut search = SearchState::default();
+        search.change(SearchMsg::Switch("maximal_isr".to_owned()));
+        assert_eq!(search.query.switch, Some(("maximal_isr".to_owned(), "off".to_owned())));
+        search.change(SearchMsg::Switch("leader_epoch_bump_on_shrink".to_owned()));
+        assert_eq!(search.query.switch.as_ref().map(|(_, value)| value.as_str()), Some("on"));
+        search.change(SearchMsg::Switch(String::new()));
+        assert_eq!(search.query.switch, None);
     }
 
     #[test]
     fn a_search_that_was_stopped_goes_on_where_it_ended() {
-        let mut hunt = SearchState::default();
-        hunt.told(SearchReport::Searching(SearchProgress { seeds: 40, events: 9, rate: 1.0 }));
-        assert!(hunt.is_running());
-        hunt.stop();
-        assert_eq!((hunt.wanted.seed, hunt.is_running()), (41, false));
+        let mut search = SearchState::default();
+        search.apply_report(SearchReport::Searching(SearchProgress { seeds: 40, events: 9, rate: 1.0 }));
+        assert!(search.is_running());
+        search.stop();
+        assert_eq!((search.query.seed, search.is_running()), (41, false));
     }
 
     #[test]
@@ -267,11 +270,11 @@ mod tests {
 
     #[test]
     fn a_fault_is_chosen_and_left_out_again() {
-        let mut hunt = SearchState::default();
-        hunt.change(SearchMsg::Faults(false));
-        hunt.change(SearchMsg::Fault(Fault::Crash));
-        assert_eq!(hunt.wanted.faults, ["crash"]);
-        hunt.change(SearchMsg::Fault(Fault::Crash));
-        assert!(hunt.wanted.faults.is_empty());
+        let mut search = SearchState::default();
+        search.change(SearchMsg::Faults(false));
+        search.change(SearchMsg::Fault(Fault::Crash));
+        assert_eq!(search.query.faults, ["crash"]);
+        search.change(SearchMsg::Fault(Fault::Crash));
+        assert!(search.query.faults.is_empty());
     }
 }

@@ -45,7 +45,7 @@ pub enum TimeMsg {
     /// Seek to this time.
     SeekTime(Time),
     /// Loop over this time range.
-    Circle(Option<(Time, Time)>),
+    Loop(Option<(Time, Time)>),
     /// Start or stop playing the beats of the followed record.
     Replay,
 }
@@ -103,9 +103,9 @@ impl Model {
                 self.follow();
             }
             TimeMsg::Replay => self.toggle_replay(),
-            TimeMsg::Circle(circle) => {
-                self.player.circle = circle;
-                if let Some((from, _)) = circle {
+            TimeMsg::Loop(loop_range) => {
+                self.player.loop_range = loop_range;
+                if let Some((from, _)) = loop_range {
                     self.session.seek_time(from);
                     self.follow();
                     self.player.jump(from);
@@ -211,7 +211,7 @@ impl Model {
                 left = left.filter(|_| go_on() && self.player.moves());
             }
         }
-        if let Some((from, to)) = self.player.circle
+        if let Some((from, to)) = self.player.loop_range
             && self.player.time() > to
         {
             self.session.seek_time(from);

@@ -21,8 +21,8 @@ pub fn call(work: &str, given: &JsValue, tell: impl Fn(Result<String, String>) +
         .and_then(|promise| promise.dyn_into::<Promise>().ok());
     let Some(promise) = promise else { return tell(Err(work.to_owned())) };
     let tell = Rc::new(tell);
-    let told = Rc::clone(&tell);
-    let done = Closure::once(move |answer: JsValue| told(Ok(answer.as_string().unwrap_or_default())));
+    let on_success = Rc::clone(&tell);
+    let done = Closure::once(move |answer: JsValue| on_success(Ok(answer.as_string().unwrap_or_default())));
     let failed = Closure::once(move |error: JsValue| {
         let message = Reflect::get(&error, &"message".into()).ok().and_then(|message| message.as_string());
         tell(Err(message.unwrap_or_default()));

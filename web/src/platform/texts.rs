@@ -9,18 +9,18 @@ use web_sys::XmlHttpRequest;
 /// The asset folder, unless the loader specifies another.
 const FOLDER: &str = "./texts";
 
-/// Fetches a file and passes its text or an error to `tell`. With `at_once` the request is synchronous.
-pub fn fetch(file: &str, at_once: bool, tell: impl FnOnce(Result<String, String>) + 'static) {
+/// Fetches a file and passes its text or an error to `tell`. With `is_sync` the request is synchronous.
+pub fn fetch(file: &str, is_sync: bool, tell: impl FnOnce(Result<String, String>) + 'static) {
     let place = global("kraftscopeTexts");
     if let Some(text) = Reflect::get(&place, &file.into()).ok().and_then(|text| text.as_string()) {
         return tell(Ok(text));
     }
     let folder = place.as_string().unwrap_or_else(|| FOLDER.to_owned());
     let request = XmlHttpRequest::new().and_then(|request| {
-        request.open_with_async("GET", &format!("{folder}/{file}"), !at_once).map(|()| request)
+        request.open_with_async("GET", &format!("{folder}/{file}"), !is_sync).map(|()| request)
     });
     let Ok(request) = request else { return tell(Err(file.to_owned())) };
-    if at_once {
+    if is_sync {
         // A failed request throws and has no response.
         let _ = request.send();
         return tell(answer(&request, file));

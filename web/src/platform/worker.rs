@@ -24,10 +24,10 @@ impl Worker {
     pub fn start(hear: impl Fn(Result<String, String>) + 'static) -> Result<Worker, String> {
         let inner = web_sys::Worker::new(&address()).map_err(|error| words(&error))?;
         let hear = std::rc::Rc::new(hear);
-        let told = std::rc::Rc::clone(&hear);
+        let on_success = std::rc::Rc::clone(&hear);
         let on_message =
             Closure::<dyn Fn(web_sys::MessageEvent)>::new(move |event: web_sys::MessageEvent| {
-                told(Ok(event.data().as_string().unwrap_or_default()));
+                on_success(Ok(event.data().as_string().unwrap_or_default()));
             });
         let on_error = Closure::<dyn Fn(JsValue)>::new(move |event: JsValue| hear(Err(words(&event))));
         inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

@@ -36,40 +36,40 @@ pub struct FeedUpdate {
 /// The part of the live run that was received but not replayed yet.
 #[derive(Debug, Default)]
 pub struct Feed {
-    news: FeedUpdate,
+    update: FeedUpdate,
     lines: VecDeque<(u64, String)>,
     /// The number of lines received so far.
-    known: usize,
+    lines_received: usize,
     /// Whether the page shows the present.
     pub follows: bool,
     /// The displayed time in virtual microseconds, and its rate per wall millisecond.
-    shown: f64,
+    shown_micros: f64,
     speed: f64,
 }
 
 impl Feed {
     /// Applies an update. Returns false if an earlier update is missing.
-    pub fn hear(&mut self, mut news: FeedUpdate) -> bool {
-        if news.first > self.known {
+    pub fn hear(&mut self, mut update: FeedUpdate) -> bool {
+        if update.first > self.lines_received {
             return false;
         }
-        let heard = self.known - news.first;
-        self.known = self.known.max(news.first + news.lines.len());
-        self.lines.extend(news.lines.drain(..).skip(heard));
-        self.speed = (news.time as f64 - self.shown) / if news.held { STEP_MS } else { DELAY_MS };
-        self.news = news;
+        let heard = self.lines_received - update.first;
+        self.lines_received = self.lines_received.max(update.first + update.lines.len());
+        self.lines.extend(update.lines.drain(..).skip(heard));
+        self.speed = (update.time as f64 - self.shown_micros) / if update.held { STEP_MS } else { DELAY_MS };
+        self.update = update;
         true
     }
 
     /// Whether the cluster is paused.
     pub const fn is_held(&self) -> bool {
-        self.news.held
+        self.update.held
     }
 
     /// Advances by `wall` milliseconds and returns the time to show.
     fn pass(&mut self, wall: f64) -> Time {
-        self.shown = (self.shown + self.speed * wall).min(self.news.time as f64);
-        Time(self.shown as u64)
+        self.shown_micros = (self.shown_micros + self.speed * wall).min(self.update.time as f64);
+        Time(self.shown_micros as u64)
     }
 }
 
@@ -101,21 +101,23 @@ impl Session {
 
     /// Whether the display is far behind the present, as when a page joins late and has to replay everything first.
     pub fn is_far_behind(&self) -> bool {
-        self.feed.as_ref().is_some_and(|feed| feed.follows && feed.news.time > self.now().0 + MAX_LAG_MICROS)
+        self.feed
+            .as_ref()
+            .is_some_and(|feed| feed.follows && feed.update.time > self.now().0 + MAX_LAG_MICROS)
     }
 
     /// Advances by `wall` milliseconds and replays the events up to that time, for as long as `go_on` allows. Returns
     /// the time to show, or `None` if an action that succeeded in the live cluster cannot be replayed.
     pub fn keep_up(&mut self, wall: f64, go_on: impl Fn() -> bool) -> Option<Time> {
         let mut feed = self.feed.take()?;
-        let shown = feed.pass(wall);
+        let shown_micros = feed.pass(wall);
         self.history.seek(self.history.end());
         let mut is_there = true;
-        while self.event().0 < feed.news.event {
+        while self.event().0 < feed.update.event {
             let next = self.event().0 + 1;
             let line = feed.lines.front().filter(|(event, _)| *event == next).map(|(_, line)| line.as_str());
             let due = line.map_or_else(|| self.history.next_due(), moment);
-            if due.is_some_and(|due| due > shown) {
+            if due.is_some_and(|due| due > shown_micros) {
                 break;
             }
             if !go_on() {
@@ -134,7 +136,7 @@ impl Session {
             }
         }
         self.feed = Some(feed);
-        Some(if is_there { shown.max(self.now()) } else { self.now() })
+        Some(if is_there { shown_micros.max(self.now()) } else { self.now() })
     }
 }
 
@@ -165,8 +167,8 @@ mod tests {
         }
     }
 
-    fn hear(here: &mut Session, news: FeedUpdate) -> bool {
-        here.feed().is_some_and(|feed| feed.hear(news))
+    fn hear(here: &mut Session, update: FeedUpdate) -> bool {
+        here.feed().is_some_and(|feed| feed.hear(update))
     }
 
     #[test]

@@ -137,7 +137,7 @@ impl Store {
         if !router::is_known(&files::fragment()) {
             DRAFTS.into_iter().for_each(storage::forget);
         }
-        store.model.borrow_mut().at_once = SYNC_SLICES;
+        store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
         if is_plain() && (is_fresh() || storage::load(SESSION).is_none()) {
             // A newcomer's sandbox starts with its panels closed.
@@ -241,7 +241,7 @@ impl Store {
                 let (store, name) = (Rc::clone(self), file.clone());
                 texts::fetch(&file, self.fetch_sync.get(), move |text| {
                     store.dispatch(
-                        text.map_or(TextMsg::Lost(name.clone()), |text| TextMsg::Came(name, text)).into(),
+                        text.map_or(TextMsg::Lost(name.clone()), |text| TextMsg::Loaded(name, text)).into(),
                     );
                 });
             }
@@ -249,12 +249,12 @@ impl Store {
             Effect::OpenNotes => self.open_notes(),
             Effect::CloseNotes => drop(self.speaker.take()),
             Effect::StartWorker => self.start_worker(),
-            Effect::TellWorker(text) => {
+            Effect::PostToWorker(text) => {
                 if let Some(worker) = &*self.worker.borrow() {
                     worker.tell(&text);
                 }
             }
-            Effect::EndWorker => drop(self.worker.take()),
+            Effect::StopWorker => drop(self.worker.take()),
             Effect::Listen => (self.bridge.listen)(self),
             Effect::Say(what) => later::call("live.say", &what.into(), |_| ()),
         }

@@ -5,7 +5,7 @@
 //! periodic timer ends a chain, and so does a second routine event in a row; otherwise the whole future would be
 //! highlighted.
 
-use super::flow::{Weight, told};
+use super::flow::{Weight, summary};
 use crate::session::Session;
 use kraftscope_core::explain;
 use kraftscope_core::history::StepLog;
@@ -90,20 +90,21 @@ impl Highlight {
 
     fn look_ahead(&mut self, session: &Session, end: u64) {
         let history = session.history();
-        for told in told(history, self.next, end) {
-            let cause = told.log.cause.filter(|_| !is_clock(&told.log)).and_then(|cause| self.effect(cause));
+        for summary in summaries(history, self.next, end) {
+            let cause =
+                summary.log.cause.filter(|_| !is_clock(&summary.log)).and_then(|cause| self.effect(cause));
             if let Some(silent) = cause {
-                let silent = if told.weight == Weight::Routine { silent + 1 } else { 0 };
+                let silent = if summary.weight == Weight::Routine { silent + 1 } else { 0 };
                 if silent < 2 {
-                    self.effects.push((told.event, silent));
+                    self.effects.push((summary.event, silent));
                 }
-            } else if told.news {
+            } else if summary.news {
                 // Finding a chain can be slow, so find only one per frame.
-                let links = explain::why(history, told.event, None);
+                let links = explain::why(history, summary.event, None);
                 if links.iter().any(|link| self.effect(link.event).is_some()) {
-                    self.effects.push((told.event, 0));
+                    self.effects.push((summary.event, 0));
                 }
-                self.next = told.event.0 + 1;
+                self.next = summary.event.0 + 1;
                 return;
             }
         }

@@ -31,7 +31,7 @@ pub enum Weight {
     #[default]
     Routine,
     /// More than routine, but not notable.
-    Telling,
+    Significant,
     /// A notable event.
     Notable,
 }
@@ -69,12 +69,12 @@ pub(super) struct EventSummary {
 }
 
 /// The retained events in the range `first..end`.
-pub(super) fn told(history: &History, first: u64, end: u64) -> Vec<EventSummary> {
+pub(super) fn summaries(history: &History, first: u64, end: u64) -> Vec<EventSummary> {
     let range = StepId(first)..StepId(end);
     let mut notes = history.notes(history.first_note(range.start)..history.first_note(range.end)).peekable();
     let mut all = Vec::new();
     for (event, log) in history.steps(range) {
-        let mut told = EventSummary {
+        let mut summary = EventSummary {
             event,
             log: *log,
             weight: Weight::Routine,
@@ -83,9 +83,9 @@ pub(super) fn told(history: &History, first: u64, end: u64) -> Vec<EventSummary>
             way: None,
         };
         while let Some(said) = notes.next_if(|said| said.event <= event) {
-            told.hear(&said.note);
+            summary.hear(&said.note);
         }
-        all.push(told);
+        all.push(summary);
     }
     all
 }
@@ -97,7 +97,7 @@ impl EventSummary {
             return;
         }
         let notable = explain::is_notable(note);
-        self.weight = self.weight.max(if notable { Weight::Notable } else { Weight::Telling });
+        self.weight = self.weight.max(if notable { Weight::Notable } else { Weight::Significant });
         self.news |= notable && matches!(explain::lane(note), Some(Lane::Elections | Lane::Isr));
         let (fate, way) = match *note {
             Note::MessageDropped { from, to } => (Fate::Lost, (from, to)),
@@ -125,7 +125,7 @@ impl EventSummary {
 #[derive(Clone, Debug, Default)]
 pub struct Flow {
     /// In event order.
-    pub things: Vec<FlowItem>,
+    pub summaries: Vec<FlowItem>,
     /// The ranges for which the history keeps only an outline.
     pub gaps: Vec<Stretch>,
     first: u64,
@@ -163,12 +163,12 @@ impl Flow {
         }
         let time = |event: u64| history.time_of(StepId(event)).unwrap_or_default();
         let mut expected = self.next;
-        for told in told(history, self.next, end) {
-            if told.event.0 > expected {
-                add_gap(&mut self.gaps, time(expected), told.log.time);
+        for summary in summaries(history, self.next, end) {
+            if summary.event.0 > expected {
+                add_gap(&mut self.gaps, time(expected), summary.log.time);
             }
-            expected = told.event.0 + 1;
-            self.things.extend(told.thing(history));
+            expected = summary.event.0 + 1;
+            self.summaries.extend(summary.thing(history));
         }
         if expected < end {
             add_gap(&mut self.gaps, time(expected), time(end.min(session.end().0)));
@@ -179,7 +179,7 @@ impl Flow {
 
     /// The entries that may be visible in a range that starts at `from`.
     pub fn seen(&self, from: Time) -> &[FlowItem] {
-        &self.things[self.things.partition_point(|thing| thing.at < from)..]
+        &self.summaries[self.summaries.partition_point(|thing| thing.at < from)..]
     }
 }
 
@@ -229,7 +229,7 @@ mod tests {
             (thing.from, thing.to, thing.sent, thing.at)
                 == (flight.from, flight.to, flight.sent_at, flight.deliver_at)
         };
-        assert!(flow.things.iter().any(|thing| same(&thing)), "{flight:?}");
+        assert!(flow.summaries.iter().any(|thing| same(&thing)), "{flight:?}");
     }
 
     #[test]
@@ -244,7 +244,7 @@ mod tests {
         session.seek_time(session.now() + kraftscope_core::time::Span::millis(50));
         let flow = flow(&session);
         let fates = |fate| {
-            flow.things
+            flow.summaries
                 .iter()
                 .filter(|thing| (thing.from, thing.sent, thing.fate) == (from, sent, fate))
                 .count()
@@ -255,8 +255,9 @@ mod tests {
 
     #[test]
     fn a_cut_link_stops_what_is_sent_and_a_dead_node_refuses_it() {
-        let fates =
-            |script: &str, fate| flow(&run(script)).things.iter().filter(|thing| thing.fate == fate).count();
+        let fates = |script: &str, fate| {
+            flow(&run(script)).summaries.iter().filter(|thing| thing.fate == fate).count()
+        };
         assert!(fates("isolate broker-1\nrun 1s\n", Fate::Stopped) > 0);
         assert!(fates("crash leader:orders-0\nrun 5s\n", Fate::Refused) > 0);
         assert_eq!(fates("run 1s\n", Fate::Stopped), 0);

@@ -142,7 +142,7 @@ impl App {
             return self.exercise(&model, exercise);
         }
         if model.shows_slide() || (model.present && model.activity().comparison().is_none()) {
-            let (words, level) = (said(&model, None), level_of(&model));
+            let (words, level) = (narration(&model, None), level_of(&model));
             return lecture(&model, words, level, [self.stage(&model), self.over(&model)], &self.send);
         }
         if model.is_quiet() {
@@ -150,10 +150,10 @@ impl App {
         }
         let reasons = self.reasons(&model);
         // A lesson's strip has the caption, and any other sentence could answer its question.
-        let said = if model.activity().lesson().is_some() {
+        let narration = if model.activity().lesson().is_some() {
             Narration::default()
         } else {
-            said(&model, reasons.stuck.first().cloned())
+            narration(&model, reasons.stuck.first().cloned())
         };
         html! {
             <div class="app" data-present={model.present.to_string()} data-lesson={model.activity().is_guided().to_string()} onpointerover={light}>
@@ -168,7 +168,7 @@ impl App {
                     { journey(&model, &self.send) }
                     { self.selection_bar(&model) }
                     { self.lesson(&model) }
-                    { memo(moment, MomentProps { lang, said, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
+                    { memo(moment, MomentProps { lang, narration, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
                     { self.transport(&model) }
                     if !model.present && model.activity().comparison().is_none() {
                         <Dock {lang} look={dock::of(&model)} send={send.clone()} />
@@ -214,7 +214,7 @@ impl App {
                                 if state.is_lab() {
                                     { exercise::strip(model, send) }
                                 } else {
-                                    { memo(moment, MomentProps { lang, said: said(model, None), notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
+                                    { memo(moment, MomentProps { lang, narration: narration(model, None), notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
                                     { self.transport(model) }
                                 }
                             </div>
@@ -233,7 +233,7 @@ impl App {
     }
 
     fn lesson(&self, model: &Model) -> Html {
-        let Some(class) = model.activity().lesson().cloned() else { return Html::default() };
+        let Some(lesson_state) = model.activity().lesson().cloned() else { return Html::default() };
         let controls = model
             .is_quiet()
             .then(|| Controls { playing: model.player.playing, enabled: model.lesson_controls() });
@@ -242,7 +242,7 @@ impl App {
             lesson,
             LessonProps {
                 lang: model.lang,
-                class,
+                lesson_state,
                 watching,
                 is_homework: model.homework_item().is_some(),
                 caption: model.caption(),
@@ -278,14 +278,14 @@ impl App {
         }
         let sim = model.session.history().sim();
         let rates = sim.rates().iter().map(|(rate, parts)| (*rate, *parts)).collect();
-        let weather = NetworkConditions { latency: sim.net().latency, rates };
+        let conditions = NetworkConditions { latency: sim.net().latency, rates };
         let props = LeftProps {
             lang: model.lang,
             claim: model.activity().claim().cloned(),
             level: level_of(model),
             draft: Rc::clone(&model.draft),
             seed: model.session.genesis().seed,
-            weather,
+            conditions,
             watching: model.player.stop_at.is_some(),
             send: self.send.clone(),
         };
@@ -421,7 +421,7 @@ fn light(event: PointerEvent) {
 fn to_lesson(model: &Model) -> Option<Msg> {
     match model.activity().lesson() {
         Some(_) => Some(PageMsg::ToggleTools.into()),
-        None => model.left_lesson.clone().map(crate::address::Place::open),
+        None => model.suspended_card.clone().map(crate::address::Place::open),
     }
 }
 
@@ -433,7 +433,7 @@ fn servers(model: &Model) -> Rc<str> {
 /// The lesson picker's current value.
 fn chosen_lesson(model: &Model) -> Option<&'static str> {
     let claims = model.activity().claim().is_some() || model.overlay == Some(Overlay::Claims);
-    let chapter = model.activity().lesson().map(|class| class.chapter.name);
+    let chapter = model.activity().lesson().map(|lesson_state| lesson_state.chapter.name);
     if claims { Some(CLAIMS) } else { chapter.or(model.activity().challenge().map(|_| CHALLENGE)) }
 }
 
@@ -445,7 +445,7 @@ fn cut_off(session: &Session, event: StepId) -> Option<Action> {
 
 /// The text for the cursor position: the beat's caption, or else the latest notable event, plus the current event if it
 /// is routine.
-pub fn said(model: &Model, stuck: Option<String>) -> Narration {
+pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
     if let Some(caption) = model.caption() {
         return Narration {
             sentence: caption.sentence(),

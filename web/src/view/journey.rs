@@ -119,18 +119,18 @@ fn line(props: &StripProps, words: &Words<'_>, moment: &Moment, drawn: Option<Ht
     html! {
         <button class="journey-line" aria-current={(event == props.event).then_some("step")} data-note={moment.note.row().key} {onclick}>
             { for drawn }
-            <span><b>{ at }</b>{ " " }{ told(words, moment) }</span>
+            <span><b>{ at }</b>{ " " }{ describe_moment(words, moment) }</span>
         </button>
     }
 }
 
 /// A moment as a sentence.
-pub fn told(words: &Words<'_>, moment: &Moment) -> String {
-    let mut said = sentence::said(words, &moment.note);
-    said.args.push(("at", words.node(moment.node)));
-    said.args.push(("offset", moment.offset.unwrap_or_default().to_string()));
+pub fn describe_moment(words: &Words<'_>, moment: &Moment) -> String {
+    let mut note_args = sentence::said(words, &moment.note);
+    note_args.args.push(("at", words.node(moment.node)));
+    note_args.args.push(("offset", moment.offset.unwrap_or_default().to_string()));
     let again = if moment.again { ".again" } else { "" };
-    capital(&words.tell(&format!("journey.{}{again}", said.name), &said.args))
+    capital(&words.tell(&format!("journey.{}{again}", note_args.name), &note_args.args))
 }
 
 /// What a picture is waiting for, as a sentence.

@@ -17,7 +17,7 @@ pub struct LessonProps {
     /// The language.
     pub lang: Lang,
     /// The lesson and its card.
-    pub class: LessonState,
+    pub lesson_state: LessonState,
     /// The card's script or solution has not reached its end.
     pub watching: bool,
     /// The lesson is an item of homework, so it shows no solution and ends at the list.
@@ -32,16 +32,18 @@ pub struct LessonProps {
 
 /// The strip.
 pub fn lesson(props: &LessonProps) -> Html {
-    let LessonProps { lang, class, watching, send, .. } = props;
-    let (lang, step, progress) = (*lang, class.now(), class.progress());
-    let place = [("n", (class.step + 1).to_string()), ("of", class.steps.len().to_string())];
+    let LessonProps { lang, lesson_state, watching, send, .. } = props;
+    let (lang, step, progress) = (*lang, lesson_state.now(), lesson_state.progress());
+    let place = [("n", (lesson_state.step + 1).to_string()), ("of", lesson_state.steps.len().to_string())];
     let is_concluded = progress.ran && !*watching && !step.after.text.is_empty();
-    let renderer =
-        ProseRenderer::new(&class.terms, if is_concluded { &class.concluded } else { &class.figures });
+    let renderer = ProseRenderer::new(
+        &lesson_state.terms,
+        if is_concluded { &lesson_state.figures_after } else { &lesson_state.figures },
+    );
     // A heading could give away the answer.
     let is_secret = step.predict.is_some() && (!progress.ran || *watching);
     let words = match (&props.caption, &step.predict) {
-        (Some(said), _) if *watching => caption(said),
+        (Some(beat_caption), _) if *watching => caption(beat_caption),
         (_, predict) if !progress.ran || *watching => html! {
             <>
                 { scene(lang, &step.before, &renderer, "before") }
@@ -56,14 +58,14 @@ pub fn lesson(props: &LessonProps) -> Html {
         },
     };
     html! {
-        <section class="teller lesson" data-testid="lesson" data-step={class.step.to_string()} data-done={class.is_done().to_string()} aria-label={class.lesson.title.clone()}>
-            <progress class="lesson-progress" max={class.steps.len().to_string()} value={(class.step + 1).to_string()} aria-label={t(lang, "lesson.step", &place)} />
+        <section class="teller lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
+            <progress class="lesson-progress" max={lesson_state.steps.len().to_string()} value={(lesson_state.step + 1).to_string()} aria-label={t(lang, "lesson.step", &place)} />
             { for props.controls.map(|state| controls(lang, state, send)) }
             <div class="teller-words" tabindex="0" role="group" aria-label={t(lang, "lesson.step", &place)}>
                 <h2 class="caps">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 <div class="teller-text" aria-live={if *watching { "off" } else { "polite" }}>
                     { words }
-                    if let Some(goal) = step.goal.as_ref().filter(|_| class.is_acting()) { { target(props, goal, &renderer) } }
+                    if let Some(goal) = step.goal.as_ref().filter(|_| lesson_state.is_acting()) { { target(props, goal, &renderer) } }
                 </div>
             </div>
             { turn(props) }
@@ -133,11 +135,12 @@ fn verdict(lang: Lang, predict: &Predict, answer: Option<usize>, renderer: &Pros
 }
 
 fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Html {
-    let (lang, class) = (props.lang, &props.class);
-    let progress = class.progress();
+    let (lang, lesson_state) = (props.lang, &props.lesson_state);
+    let progress = lesson_state.progress();
     // A single part without a count would only repeat the task.
-    let says_more = goal.parts.len() > 1 || matches!(class.parts.as_slice(), [PartProgress::Count(..)]);
-    let parts = goal.parts.iter().zip(&class.parts).filter(|_| says_more);
+    let says_more =
+        goal.parts.len() > 1 || matches!(lesson_state.parts.as_slice(), [PartProgress::Count(..)]);
+    let parts = goal.parts.iter().zip(&lesson_state.parts).filter(|_| says_more);
     let part = |(part, far): (&kraftscope_tutorials::Part, &PartProgress)| {
         let count = match *far {
             PartProgress::Count(now, to) => t(
@@ -161,8 +164,8 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
             <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>{ " " }{ renderer.runs(&goal.text) }</p>
             if says_more { <ul class="goal-parts">{ for parts.map(part) }</ul> }
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
-            if let Some(said) = props.caption.as_ref().filter(|_| !props.watching) {
-                <p class="goal-note" data-testid="sentence" aria-live="off">{ super::caption::sentence(said) }</p>
+            if let Some(beat_caption) = props.caption.as_ref().filter(|_| !props.watching) {
+                <p class="goal-note" data-testid="sentence" aria-live="off">{ super::caption::sentence(beat_caption) }</p>
             } else if !progress.reached && hint.is_none() && !props.watching {
                 <p class="goal-note">{ tr(lang, "lesson.act") }</p>
             }
@@ -172,10 +175,10 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
 
 /// The back button and the primary forward button. The latter is always the same element, so it keeps keyboard focus.
 fn turn(props: &LessonProps) -> Html {
-    let &LessonProps { lang, ref class, watching, is_homework, ref send, .. } = props;
-    let (step, progress, say) = (class.now(), class.progress(), |key| tr(lang, key));
-    let help =
-        step.goal.as_ref().filter(|_| class.is_acting() && !progress.reached && !watching).map(|goal| {
+    let &LessonProps { lang, ref lesson_state, watching, is_homework, ref send, .. } = props;
+    let (step, progress, say) = (lesson_state.now(), lesson_state.progress(), |key| tr(lang, key));
+    let help = step.goal.as_ref().filter(|_| lesson_state.is_acting() && !progress.reached && !watching).map(
+        |goal| {
             if progress.hints < goal.hints.len() {
                 ("hint", say("lesson.hint"), LessonMsg::Hint)
             } else if is_homework {
@@ -183,20 +186,21 @@ fn turn(props: &LessonProps) -> Html {
             } else {
                 ("solve", say("lesson.solve"), LessonMsg::Solve)
             }
-        });
+        },
+    );
     // While a goal is open, the way forward is in the picture.
     let leads_on = !watching && help.is_none();
     let other = help.or_else(|| {
-        (!class.has_next() && !is_homework)
+        (!lesson_state.has_next() && !is_homework)
             .then(|| ("lesson-play-on", say("lesson.play-on"), LessonMsg::PlayOn))
     });
-    let (id, text, msg) = match class.chapter.next() {
-        _ if class.open_question().is_some() => ("lesson-wait", say("lesson.next"), None),
+    let (id, text, msg) = match lesson_state.chapter.next() {
+        _ if lesson_state.open_question().is_some() => ("lesson-wait", say("lesson.next"), None),
         _ if watching => ("lesson-skip", say("lesson.skip"), Some(LessonMsg::Skip)),
         _ if !progress.ran && !step.script.is_empty() => {
             ("lesson-run", say("lesson.run"), Some(LessonMsg::Run))
         }
-        _ if class.has_next() => ("lesson-next", say("lesson.next"), Some(LessonMsg::Next)),
+        _ if lesson_state.has_next() => ("lesson-next", say("lesson.next"), Some(LessonMsg::Next)),
         Some(next) => ("lesson-after", say("lesson.after"), Some(LessonMsg::Open(next.name.into()))),
         None => ("lesson-leave", say("lesson.leave"), Some(LessonMsg::Open(String::new()))),
     };
@@ -208,7 +212,7 @@ fn turn(props: &LessonProps) -> Html {
     };
     html! {
         <div class="turn">
-            <button class="button quiet" data-testid="lesson-previous" disabled={class.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ say("lesson.previous") }</button>
+            <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ say("lesson.previous") }</button>
             { other.map_or_else(Html::default, |(id, text, msg)| html! { <button class="button" data-testid={id} onclick={send.on_click(msg)}>{ text }</button> }) }
             <button class={classes!("button", leads_on.then_some("primary"))} id={MAIN_BUTTON} data-testid={id} aria-disabled={msg.is_none().to_string()}
                 title={msg.is_none().then(|| say("lesson.answer-first"))} onclick={msg.map(|msg| send.on_click(msg))}>{ text }</button>

@@ -22,14 +22,14 @@ pub(super) struct LiveProps {
 pub(super) fn live(props: &LiveProps) -> Html {
     let LiveProps { lang, standing, servers, send } = props;
     let name = match standing {
-        LiveStatus::Waits => "waits",
-        LiveStatus::Runs => "runs",
+        LiveStatus::Waiting => "waits",
+        LiveStatus::Running => "runs",
         LiveStatus::Held => "held",
         LiveStatus::Past => "past",
-        LiveStatus::Parted => "parted",
+        LiveStatus::Detached => "parted",
         LiveStatus::Ended => "ended",
     };
-    let is_elsewhere = matches!(standing, LiveStatus::Past | LiveStatus::Parted | LiveStatus::Ended);
+    let is_elsewhere = matches!(standing, LiveStatus::Past | LiveStatus::Detached | LiveStatus::Ended);
     html! {
         <div class="live" data-testid="live" data-standing={name} role="status">
             <span>{ t(*lang, &format!("live.{name}"), &[("servers", servers.to_string())]) }</span>

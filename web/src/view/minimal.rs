@@ -17,11 +17,11 @@ use yew::prelude::*;
 /// The header. Everything else is behind its last button.
 pub fn header(model: &Model, send: &Dispatcher) -> Html {
     let (lang, other) = (model.lang, model.lang.next());
-    let lesson = model.activity().lesson().map(|class| {
-        let number = CHAPTERS.iter().position(|chapter| chapter == class.chapter);
+    let lesson = model.activity().lesson().map(|lesson_state| {
+        let number = CHAPTERS.iter().position(|chapter| chapter == lesson_state.chapter);
         number.map_or_else(
-            || class.lesson.title.clone(),
-            |number| format!("{} · {}", number + 1, class.lesson.title),
+            || lesson_state.lesson.title.clone(),
+            |number| format!("{} · {}", number + 1, lesson_state.lesson.title),
         )
     });
     let exercise = model.activity().exercise();
@@ -70,7 +70,7 @@ pub fn welcome(model: &Model, send: &Dispatcher) -> Html {
     let down = row
         .and_then(|row| row.copies.iter().find(|copy| copy.health == Health::Down))
         .map(|copy| copy.broker);
-    let deed = match down {
+    let suggestion = match down {
         Some(broker) => Some((
             t(lang, "welcome.restart", &[("node", model.words(|words| words.node(broker)))]),
             Action::Start(broker),
@@ -84,7 +84,7 @@ pub fn welcome(model: &Model, send: &Dispatcher) -> Html {
             { controls(lang, Controls { playing: model.player.playing, enabled: [true; 3] }, send) }
             <div class="teller-words">{ for model.caption().as_ref().map(caption) }</div>
             <div class="turn">
-                { for deed.map(|(text, action)| html! {
+                { for suggestion.map(|(text, action)| html! {
                     <button class="button is-harm" data-testid="welcome-act" onclick={send.on_click(ActMsg::Do(vec![action]))}>{ text }</button>
                 }) }
                 <button class="button primary" data-testid="welcome-course" onclick={send.on_click(LessonMsg::Open(CHAPTERS[0].name.into()))}>{ tr(lang, "welcome.course") }</button>

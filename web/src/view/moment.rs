@@ -31,7 +31,7 @@ pub struct Narration {
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub struct MomentProps {
     pub lang: Lang,
-    pub said: Narration,
+    pub narration: Narration,
     pub notice: Option<Notice>,
     /// The progress of a long-running job.
     pub busy: Option<Progress>,
@@ -40,15 +40,15 @@ pub struct MomentProps {
 
 /// The strip between the stage and the playback controls.
 pub fn moment(props: &MomentProps) -> Html {
-    let MomentProps { lang, said, notice, busy, send } = props.clone();
+    let MomentProps { lang, narration, notice, busy, send } = props.clone();
     html! {
         <div class="moment">
-            <p class="sentence" title={(!said.source.is_empty()).then_some(said.source)}>
-                <span data-testid="sentence">{ said.caption.as_ref().map_or_else(|| html! { { said.sentence } }, sentence) }</span>
-                if !said.why.is_empty() { <span class="why" data-testid="why-line">{ " " }{ said.why }</span> }
+            <p class="sentence" title={(!narration.source.is_empty()).then_some(narration.source)}>
+                <span data-testid="sentence">{ narration.caption.as_ref().map_or_else(|| html! { { narration.sentence } }, sentence) }</span>
+                if !narration.why.is_empty() { <span class="why" data-testid="why-line">{ " " }{ narration.why }</span> }
             </p>
-            if !said.routine.is_empty() { <p class="routine" data-testid="routine">{ said.routine }</p> }
-            { for said.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
+            if !narration.routine.is_empty() { <p class="routine" data-testid="routine">{ narration.routine }</p> }
+            { for narration.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
             { for notice.map(|notice| news(lang, notice, &send)) }
         </div>

@@ -10,7 +10,7 @@ use yew::prelude::*;
 pub(super) fn plan_part(work: &'static str, model: &Model, send: &Dispatcher) -> Html {
     let Some(plan) = &model.plan else { return Html::default() };
     let number = |number: Option<usize>| number.map(|number| number.to_string()).unwrap_or_default();
-    let card = model.planned_cards().and(model.activity().lesson()).map(|class| class.step + 1);
+    let card = model.planned_cards().and(model.activity().lesson()).map(|lesson_state| lesson_state.step + 1);
     let fragment = Place::Plan(plan.address.clone());
     let given = [plan.address.clone(), number(model.cue_index()), number(card), model.lang.tag().to_owned()];
     html! { <PlanPart {work} {given} {fragment} send={send.clone()} /> }

@@ -20,7 +20,7 @@ use kraftscope_search::fault::Fault;
 use kraftscope_search::hunt::{Found, Hunt, HuntSpec, HuntState};
 use kraftscope_search::shrink::Shrink;
 use kraftscope_search::violation::Excuse;
-use search::{Finding, SearchProgress, SearchReport, ShrinkProgress, Wanted};
+use search::{Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress};
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -55,7 +55,8 @@ pub fn start() {
         if let Ok(request) = serde_json::from_str(&text) {
             return tell(&plan::handle(request));
         }
-        let hunt = serde_json::from_str::<Wanted>(&text).map_err(|error| error.to_string()).and_then(hunt);
+        let hunt =
+            serde_json::from_str::<SearchQuery>(&text).map_err(|error| error.to_string()).and_then(hunt);
         match hunt {
             Ok(hunt) => search(hunt, Date::now()),
             Err(why) => tell(&SearchReport::Refused(why)),
@@ -66,17 +67,17 @@ pub fn start() {
     tell(&SearchReport::Ready);
 }
 
-fn hunt(wanted: Wanted) -> Result<Hunt, String> {
-    let faults: Result<Vec<Fault>, String> = wanted.faults.iter().map(|name| Fault::parse(name)).collect();
+fn hunt(query: SearchQuery) -> Result<Hunt, String> {
+    let faults: Result<Vec<Fault>, String> = query.faults.iter().map(|name| Fault::parse(name)).collect();
     Hunt::new(HuntSpec {
-        mode: wanted.mode,
-        acks: wanted.acks,
-        min_isr: wanted.min_isr,
-        unclean: wanted.unclean,
-        release: wanted.release,
-        switches: wanted.switch.into_iter().collect(),
+        mode: query.mode,
+        acks: query.acks,
+        min_isr: query.min_isr,
+        unclean: query.unclean,
+        release: query.release,
+        switches: query.switch.into_iter().collect(),
         faults: faults?,
-        seed: wanted.seed,
+        seed: query.seed,
     })
 }
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 /// The parameters of a search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Wanted {
+pub struct SearchQuery {
     /// The mode in which the clusters run.
     pub mode: Mode,
     /// The Kafka release to simulate.

@@ -73,9 +73,9 @@ fn describe(sim: &Sim, group: &GroupView) -> GroupDescription {
 
 fn rows(sim: &Sim, group: &GroupView) -> Vec<Row> {
     // A classic group reports its assignment only while it is stable (`GroupMetadata.summary`).
-    let is_told = group.protocol != "classic" || group.state == "Stable";
+    let shows_assignment = group.protocol != "classic" || group.state == "Stable";
     let mut members: Vec<&GroupMemberView> =
-        group.members.iter().filter(|member| is_told && !member.assigned.is_empty()).collect();
+        group.members.iter().filter(|member| shows_assignment && !member.assigned.is_empty()).collect();
     members.sort_by_key(|member| std::cmp::Reverse(member.assigned.len()));
     let taken: BTreeSet<TopicPartition> =
         members.iter().flat_map(|member| member.assigned.iter().copied()).collect();

@@ -22,7 +22,7 @@ const MAX_EVENTS_SEARCHED: u64 = 20_000;
 
 /// The outcome of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Outcome {
+enum RequestStatus {
     Done,
     Refused(ErrorCode),
     /// No node could handle the request within a minute.
@@ -52,7 +52,7 @@ pub(crate) fn reply(replay: &mut Replay<'_>, done: &Intervention, names: &Names)
     let outcome = find(replay.history(), done, command);
     let unknown_broker = match *command {
         // Without a controller the tool times out before it checks the brokers.
-        Command::Reassign { target: Some(target), .. } if outcome != Outcome::TimedOut => {
+        Command::Reassign { target: Some(target), .. } if outcome != RequestStatus::TimedOut => {
             unknown_broker(replay, done, target)
         }
         _ => None,
@@ -64,9 +64,9 @@ pub(crate) fn reply(replay: &mut Replay<'_>, done: &Intervention, names: &Names)
     // The tools exit with 0 when there is nothing to do.
     let failed = !matches!(
         outcome,
-        Outcome::Done
-            | Outcome::Open
-            | Outcome::Refused(ErrorCode::ElectionNotNeeded | ErrorCode::NoReassignmentInProgress)
+        RequestStatus::Done
+            | RequestStatus::Open
+            | RequestStatus::Refused(ErrorCode::ElectionNotNeeded | ErrorCode::NoReassignmentInProgress)
     );
     Reply { output, failed, unknown_broker }
 }
@@ -78,9 +78,9 @@ fn unknown_broker(replay: &mut Replay<'_>, done: &Intervention, target: NodeList
     unknown.map(|broker| broker.number()).min()
 }
 
-fn output(command: &Command, outcome: Outcome, done: &Intervention, names: &Names) -> Option<String> {
+fn output(command: &Command, outcome: RequestStatus, done: &Intervention, names: &Names) -> Option<String> {
     let timed_out = |call| expired(call, done.time + API_TIMEOUT);
-    if outcome == Outcome::Open {
+    if outcome == RequestStatus::Open {
         return None;
     }
     match *command {
@@ -93,21 +93,21 @@ fn output(command: &Command, outcome: Outcome, done: &Intervention, names: &Name
             Some(reassigned(outcome, target.is_some(), &of, timed_out("listPartitionReassignments")))
         }
         Command::CreateTopic { name, .. } | Command::CreateTopicOn { name, .. } => Some(match outcome {
-            Outcome::Done => format!("Created topic {name}."),
-            Outcome::Refused(ErrorCode::TopicAlreadyExists) => {
+            RequestStatus::Done => format!("Created topic {name}."),
+            RequestStatus::Refused(ErrorCode::TopicAlreadyExists) => {
                 format!("Error while executing topic command : Topic '{name}' already exists.")
             }
             other => topic_error(other, timed_out("createTopics")),
         }),
-        Command::AddPartitions { .. } if outcome != Outcome::Done => {
+        Command::AddPartitions { .. } if outcome != RequestStatus::Done => {
             Some(topic_error(outcome, timed_out("createPartitions")))
         }
-        Command::DeleteTopic(_) if outcome != Outcome::Done => {
+        Command::DeleteTopic(_) if outcome != RequestStatus::Done => {
             Some(topic_error(outcome, timed_out("deleteTopics")))
         }
         Command::ConfigureTopic { topic, .. } => Some(match outcome {
-            Outcome::Done => format!("Completed updating config for topic {}.", names.name(topic)),
-            Outcome::Refused(error) => {
+            RequestStatus::Done => format!("Completed updating config for topic {}.", names.name(topic)),
+            RequestStatus::Refused(error) => {
                 format!("java.util.concurrent.ExecutionException: {}", exception(error))
             }
             _ => format!(
@@ -115,12 +115,14 @@ fn output(command: &Command, outcome: Outcome, done: &Intervention, names: &Name
                 timeout_exception(&timed_out("incrementalAlterConfigs"))
             ),
         }),
-        Command::UnregisterBroker(broker) if outcome == Outcome::Done => {
+        Command::UnregisterBroker(broker) if outcome == RequestStatus::Done => {
             Some(format!("Broker {} is no longer registered.", broker.number()))
         }
         Command::DeleteGroup(group) => Some(match outcome {
-            Outcome::Done => format!("Deletion of requested consumer groups ('{group}') was successful."),
-            Outcome::Refused(error) => format!(
+            RequestStatus::Done => {
+                format!("Deletion of requested consumer groups ('{group}') was successful.")
+            }
+            RequestStatus::Refused(error) => format!(
                 "Error: Deletion of some consumer groups failed:\n* Group '{group}' could not be deleted due to: {}",
                 exception(error)
             ),
@@ -131,42 +133,42 @@ fn output(command: &Command, outcome: Outcome, done: &Intervention, names: &Name
 }
 
 /// `LeaderElectionCommand` for one partition.
-fn elected(outcome: Outcome, kind: &str, of: &str) -> String {
+fn elected(outcome: RequestStatus, kind: &str, of: &str) -> String {
     match outcome {
-        Outcome::Done => format!("Successfully completed leader election ({kind}) for partitions {of}"),
-        Outcome::Refused(ErrorCode::ElectionNotNeeded) => {
+        RequestStatus::Done => format!("Successfully completed leader election ({kind}) for partitions {of}"),
+        RequestStatus::Refused(ErrorCode::ElectionNotNeeded) => {
             format!("Valid replica already elected for partitions {of}")
         }
-        Outcome::Refused(error) => {
+        RequestStatus::Refused(error) => {
             format!("Error completing leader election ({kind}) for partition: {of}: {}", exception(error))
         }
-        Outcome::TimedOut | Outcome::Open => "Timeout waiting for election results".into(),
+        RequestStatus::TimedOut | RequestStatus::Open => "Timeout waiting for election results".into(),
     }
 }
 
 /// `ReassignPartitionsCommand` output for starting or cancelling the reassignment of one partition.
-fn reassigned(outcome: Outcome, begins: bool, of: &str, timed_out: String) -> String {
+fn reassigned(outcome: RequestStatus, begins: bool, of: &str, timed_out: String) -> String {
     match outcome {
-        Outcome::Done if begins => format!("Successfully started partition reassignment for {of}"),
-        Outcome::Done => format!("Successfully cancelled partition reassignment for: {of}"),
-        Outcome::Refused(ErrorCode::NoReassignmentInProgress) => {
+        RequestStatus::Done if begins => format!("Successfully started partition reassignment for {of}"),
+        RequestStatus::Done => format!("Successfully cancelled partition reassignment for: {of}"),
+        RequestStatus::Refused(ErrorCode::NoReassignmentInProgress) => {
             "None of the specified partition reassignments are active.".into()
         }
-        Outcome::Refused(error) => format!("Error reassigning partition(s):\n{of}: {}", message(error)),
-        Outcome::TimedOut | Outcome::Open => format!("Error: {}", timeout_exception(&timed_out)),
+        RequestStatus::Refused(error) => format!("Error reassigning partition(s):\n{of}: {}", message(error)),
+        RequestStatus::TimedOut | RequestStatus::Open => format!("Error: {}", timeout_exception(&timed_out)),
     }
 }
 
-fn topic_error(outcome: Outcome, timed_out: String) -> String {
+fn topic_error(outcome: RequestStatus, timed_out: String) -> String {
     let why = match outcome {
-        Outcome::Refused(error) => message(error).to_owned(),
+        RequestStatus::Refused(error) => message(error).to_owned(),
         _ => timed_out,
     };
     format!("Error while executing topic command : {why}")
 }
 
 /// Finds this intervention's request and its outcome as of the cursor.
-fn find(history: &History, done: &Intervention, command: &Command) -> Outcome {
+fn find(history: &History, done: &Intervention, command: &Command) -> RequestStatus {
     let last = StepId(history.event().0.min(done.event.0 + MAX_EVENTS_SEARCHED));
     let waits = matches!(done.action, Action::Ask(_));
     let mut asked = (!waits).then_some(done.event);
@@ -175,19 +177,19 @@ fn find(history: &History, done: &Intervention, command: &Command) -> Outcome {
         let step = history.step_log(log.event);
         let is_ours = |action: &Action| matches!(action, Action::Ask(other) if other == command);
         if matches!(log.note, Note::AdminTimedOut { .. }) && step.is_some_and(|step| is_ours(&step.action)) {
-            return Outcome::TimedOut;
+            return RequestStatus::TimedOut;
         }
         let Note::CommandRefused { error, .. } = log.note else { continue };
         if asked.is_none() {
             asked = reached(history, done.event, log.event, command);
         }
         if asked.is_some_and(|asked| is_caused_by(history, log.event, asked)) {
-            return Outcome::Refused(error);
+            return RequestStatus::Refused(error);
         }
     }
     match asked.or_else(|| reached(history, done.event, last, command)) {
-        Some(_) => Outcome::Done,
-        None => Outcome::Open,
+        Some(_) => RequestStatus::Done,
+        None => RequestStatus::Open,
     }
 }
 

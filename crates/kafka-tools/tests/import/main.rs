@@ -21,8 +21,8 @@ fn end(imported: &Imported) -> ClusterView {
 
 /// The remarks that report an error or a difference from the input.
 fn trouble(imported: &Imported) -> Vec<String> {
-    let is_grave = |remark: &&Remark| matches!(remark.kind, Kind::Wrong | Kind::Differs);
-    imported.remarks.iter().filter(is_grave).map(Remark::to_string).collect()
+    let is_serious = |remark: &&Remark| matches!(remark.kind, Kind::Wrong | Kind::Differs);
+    imported.remarks.iter().filter(is_serious).map(Remark::to_string).collect()
 }
 
 /// Asserts that the scenario has each of these lines.
@@ -206,9 +206,9 @@ fn what_cannot_be_true_is_said() {
     let imported = read(
         "\tTopic: carts\tPartition: 0\tLeader: 3\tReplicas: 1,2,2\tIsr: 1,2\n\tTopic: carts\tPartition: 1\tLeader: 1\tRepli",
     );
-    let told = trouble(&imported).join("\n");
+    let warnings = trouble(&imported).join("\n");
     for part in ["leader 3 is not in the ISR", "lists broker 2 twice", "Line 2 is incomplete"] {
-        assert!(told.contains(part), "{part}: {told}");
+        assert!(warnings.contains(part), "{part}: {warnings}");
     }
 }
 

@@ -94,7 +94,7 @@ impl Draft<'_> {
                     return Some("leader.several");
                 }
                 self.node("leader", leader);
-                let is_told = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
+                let became_leader = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
                 let is_moved = |(_, note)| matches!(note, Note::ReassignmentCompleted { .. });
                 match choice {
                     Some(LeaderChoice::InSync | LeaderChoice::Preferred)
@@ -103,7 +103,7 @@ impl Draft<'_> {
                         "leader.moved"
                     }
                     Some(LeaderChoice::InSync | LeaderChoice::Preferred)
-                        if !self.beat.main().any(is_told) =>
+                        if !self.beat.main().any(became_leader) =>
                     {
                         "leader.chosen"
                     }

@@ -132,7 +132,7 @@ impl Model {
         }
         self.push(activity, shown);
         self.overlay = None;
-        self.player.circle = None;
+        self.player.loop_range = None;
         self.reset_view();
     }
 
@@ -205,7 +205,7 @@ impl Model {
         self.reel.subject = Subject::Cluster;
         if self.activity.is_guided() {
             (self.dock_open, self.previous) = (false, None);
-            self.left_lesson = None;
+            self.suspended_card = None;
             self.show_left(self.activity.has_card());
         } else {
             (self.left_open, self.sheet) = (false, None);

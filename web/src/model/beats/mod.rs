@@ -43,7 +43,7 @@ impl Model {
 
     /// The indicators that the open lesson hides.
     pub fn hidden(&self) -> Rc<Vec<Sign>> {
-        self.activity.lesson().map(|class| Rc::clone(&class.hidden)).unwrap_or_default()
+        self.activity.lesson().map(|lesson_state| Rc::clone(&lesson_state.hidden)).unwrap_or_default()
     }
 
     /// Shows another scene at the same cursor.
@@ -131,7 +131,7 @@ impl Model {
 
     /// Whether the beat player, rather than the clock, is driving the run.
     pub fn plays_beats(&self) -> bool {
-        let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.circle.is_none();
+        let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
         self.reel.stepping || (self.player.playing && by_choice && self.activity.comparison().is_none())
     }
 
@@ -244,7 +244,8 @@ impl Model {
     }
 
     pub(super) fn show_beat_before(&mut self, until: Position) {
-        let floor = self.activity.lesson().map(|class| class.start).filter(|start| *start <= until);
+        let floor =
+            self.activity.lesson().map(|lesson_state| lesson_state.start).filter(|start| *start <= until);
         let workload = self.stretch().workload;
         let time = self.reel.show_before(&mut self.session, until, floor, workload);
         self.player.jump(time);

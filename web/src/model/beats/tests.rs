@@ -106,7 +106,7 @@ fn looking_ahead_computes_no_future_that_an_action_would_fork() {
 fn the_arrow_keys_stay_within_a_card() {
     let mut model = first_screen();
     model.say(LessonMsg::OpenAt("03-leader-dies".into(), 2));
-    let card = |model: &Model| model.activity.lesson().map(|class| class.step);
+    let card = |model: &Model| model.activity.lesson().map(|lesson_state| lesson_state.step);
     let start = model.session.event();
     assert_eq!(press(&mut model, TimeMsg::Forward), None, "the question comes first");
     model.say(LessonMsg::Answer(0));
@@ -141,7 +141,7 @@ fn a_class_sees_the_captions_that_a_student_sees() {
             }
             model.complete_step();
             let is_watched = model.player.stop_at.is_some()
-                && model.activity.lesson().is_some_and(|class| class.step == 2);
+                && model.activity.lesson().is_some_and(|lesson_state| lesson_state.step == 2);
             seen.extend(model.caption().filter(|_| is_watched).map(|caption| caption.sentence()));
         }
         seen
@@ -155,7 +155,9 @@ fn a_summary_shows_the_cluster_that_the_student_has_left() {
     let mut model = first_screen();
     model.say(LessonMsg::OpenAt("04-isr".into(), 7));
     act(&mut model, "start broker-2");
-    play(&mut model, |model| model.activity.lesson().is_some_and(|class| class.progress().reached));
+    play(&mut model, |model| {
+        model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached)
+    });
     model.say(LessonMsg::Next);
     assert!(model.session.holds("down broker-3") && !model.session.holds("down broker-2"));
 }
@@ -167,8 +169,8 @@ fn changing_the_mode_in_a_lesson_leaves_a_way_back_to_its_card() {
     let card = model.place();
     model.say(RunMsg::Mode(Mode::ZooKeeper));
     assert!(model.activity.lesson().is_none());
-    model.say(model.left_lesson.clone().expect("a way back").open());
-    assert_eq!((model.place(), model.left_lesson.clone()), (card, None));
+    model.say(model.suspended_card.clone().expect("a way back").open());
+    assert_eq!((model.place(), model.suspended_card.clone()), (card, None));
 }
 
 #[test]

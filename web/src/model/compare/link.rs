@@ -15,7 +15,7 @@ pub(super) fn text(compare: &Compare, now: Time) -> String {
     let genesis = print_genesis(&script.base);
     seal(format!(
         "# {}\n{AT}{}\nformat {FORMAT}\n{genesis}----\n{}",
-        compare.differ,
+        compare.difference,
         show_span(Span(now.0)),
         script.lines()
     ))

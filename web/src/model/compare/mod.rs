@@ -72,7 +72,7 @@ pub const SETTINGS: &[(&str, [&str; 2])] = &[
 #[derive(Debug)]
 pub struct Compare {
     /// What differs between the panes.
-    pub differ: Dimension,
+    pub difference: Dimension,
     /// The script's name. Empty for the run that was displayed before.
     pub name: String,
     /// The script.
@@ -147,11 +147,11 @@ impl Model {
     }
 
     /// Shows the script in all variants of `differ`.
-    fn compare(&mut self, name: String, script: Script, differ: Dimension, options: ViewOptions) {
-        match pane::all(&script, &differ) {
+    fn compare(&mut self, name: String, script: Script, difference: Dimension, options: ViewOptions) {
+        match pane::all(&script, &difference) {
             Ok(mut panes) => {
                 let Some(first) = panes.first_mut().and_then(|pane| pane.session.take()) else { return };
-                let compare = Compare { differ, name, script, panes, focus: 0, alone: false };
+                let compare = Compare { difference, name, script, panes, focus: 0, alone: false };
                 self.enter(Activity::Compare(Box::new(compare)), first);
                 self.begin_job(Job::Stage(Staging::new(options)));
             }
@@ -221,10 +221,10 @@ impl Model {
                 session
             };
             session.seek_time(at);
-            let unmet = pane::act(session, at, line);
-            done += u32::from(unmet.is_empty());
-            pane.unmet.retain(|known| known.at < at);
-            pane.unmet.extend(unmet);
+            let skipped = pane::act(session, at, line);
+            done += u32::from(skipped.is_empty());
+            pane.skipped.retain(|known| known.at < at);
+            pane.skipped.extend(skipped);
         }
         self.player.notice();
         self.welcome = false;
@@ -241,13 +241,13 @@ impl Model {
         let mut script = compare.script.clone();
         match script.remove_last(now) {
             Some(at) => {
-                let (name, differ) = (compare.name.clone(), compare.differ.clone());
+                let (name, difference) = (compare.name.clone(), compare.difference.clone());
                 let (focus, alone) = (compare.focus, compare.alone);
                 let news = Some(Notice::good("notice.undone", Vec::new()));
                 self.compare(
                     name,
                     script,
-                    differ,
+                    difference,
                     ViewOptions { at: Some(at), focus, alone, play: false, news },
                 );
             }
@@ -257,37 +257,40 @@ impl Model {
 
     fn change_script(&mut self, name: String) {
         let Some(compare) = self.activity.comparison() else { return };
-        let (script, differ) = match script::find(&name) {
+        let (script, difference) = match script::find(&name) {
             Some(text) => match Script::of_text(text) {
                 Ok(found) => {
-                    let asked = Dimension::of_text(text).unwrap_or_else(|| compare.differ.clone());
+                    let asked = Dimension::of_text(text).unwrap_or_else(|| compare.difference.clone());
                     (found, asked)
                 }
                 Err(what) => return self.tell(Notice::refusal(what)),
             },
-            None => {
-                (Script::of_run(self.suspended_session().unwrap_or(&self.session)), compare.differ.clone())
-            }
+            None => (
+                Script::of_run(self.suspended_session().unwrap_or(&self.session)),
+                compare.difference.clone(),
+            ),
         };
-        self.compare(name, script, differ, ViewOptions { play: true, ..ViewOptions::default() });
+        self.compare(name, script, difference, ViewOptions { play: true, ..ViewOptions::default() });
     }
 
     fn change_differ(&mut self, msg: CompareMsg) {
         let Some(compare) = self.activity.comparison() else { return };
-        let Some(differ) = changed(&compare.differ, msg, &compare.script.base.settings) else { return };
+        let Some(difference) = changed(&compare.difference, msg, &compare.script.base.settings) else {
+            return;
+        };
         let at = self.session.now();
         let (name, script) = (compare.name.clone(), compare.script.clone());
-        self.compare(name, script, differ, ViewOptions { at: Some(at), ..ViewOptions::default() });
+        self.compare(name, script, difference, ViewOptions { at: Some(at), ..ViewOptions::default() });
     }
 
     fn load_compare(&mut self, text: &str) {
-        let differ = Dimension::of_text(text).unwrap_or_else(|| Dimension::Modes(Mode::ALL.to_vec()));
+        let difference = Dimension::of_text(text).unwrap_or_else(|| Dimension::Modes(Mode::ALL.to_vec()));
         match Script::of_text(text) {
             Ok(script) => {
                 self.compare(
                     String::new(),
                     script,
-                    differ,
+                    difference,
                     ViewOptions { at: link::cursor(text), ..ViewOptions::default() },
                 );
             }
@@ -369,8 +372,8 @@ fn two_values(key: &str, settings: &Settings) -> Option<[String; 2]> {
 }
 
 /// The variants after applying `msg`, or `None` if it changes nothing.
-fn changed(differ: &Dimension, msg: CompareMsg, settings: &Settings) -> Option<Dimension> {
-    let next = match (differ, msg) {
+fn changed(difference: &Dimension, msg: CompareMsg, settings: &Settings) -> Option<Dimension> {
+    let next = match (difference, msg) {
         (_, CompareMsg::Kind(kind)) => match kind.as_str() {
             "releases" => Dimension::Releases(vec![Release::V0_10, Release::V4_1]),
             "set" => {
@@ -401,7 +404,7 @@ fn changed(differ: &Dimension, msg: CompareMsg, settings: &Settings) -> Option<D
         }
         _ => return None,
     };
-    (next != *differ).then_some(next)
+    (next != *difference).then_some(next)
 }
 
 #[cfg(test)]

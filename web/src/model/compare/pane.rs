@@ -28,22 +28,22 @@ pub struct Pane {
     /// The pane's run. `None` for the focused pane, whose session the model owns.
     pub session: Option<Session>,
     /// The lines that did not apply in this pane.
-    pub unmet: Vec<SkippedLine>,
+    pub skipped: Vec<SkippedLine>,
 }
 
 /// Creates a pane for each variant, without running the script.
-pub(super) fn all(script: &Script, differ: &Dimension) -> Result<Vec<Pane>, String> {
-    let variants = differ.variants().into_iter().take(MAX_PANES);
+pub(super) fn all(script: &Script, difference: &Dimension) -> Result<Vec<Pane>, String> {
+    let variants = difference.variants().into_iter().take(MAX_PANES);
     let pane = |variant: Variant| {
         let session = Session::measured(variant.of(&script.base)?)?;
-        Ok(Pane { variant, session: Some(session), unmet: Vec::new() })
+        Ok(Pane { variant, session: Some(session), skipped: Vec::new() })
     };
     variants.map(pane).collect()
 }
 
 /// Resolves the line for this pane and executes it. Returns the parts that did not apply.
 pub(super) fn act(session: &mut Session, at: Time, line: &str) -> Vec<SkippedLine> {
-    let unmet = |line: &str, why: Inapplicable| SkippedLine { at, line: line.to_owned(), why };
+    let skipped = |line: &str, why: Inapplicable| SkippedLine { at, line: line.to_owned(), why };
     let lines = match resolve(line, session.history().sim(), &session.names()) {
         Ok(lines) => lines,
         Err(why) => return vec![unmet(line, why)],

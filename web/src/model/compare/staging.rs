@@ -14,10 +14,10 @@ pub struct Staging {
     step: usize,
     pane: usize,
     /// Whether the step's time is fixed, and whether the current pane has reached that time.
-    begun: bool,
-    sought: bool,
+    is_time_fixed: bool,
+    has_reached_time: bool,
     /// The number of events that the current pane may still spend waiting on the step.
-    patience: u64,
+    events_left: u64,
     /// The time at which the previous step ended in all panes.
     now: Time,
     /// The time to seek the panes to, once all steps have run.
@@ -43,9 +43,9 @@ impl Staging {
         Staging {
             step: 0,
             pane: 0,
-            begun: false,
-            sought: false,
-            patience: MAX_STEP_EVENTS,
+            is_time_fixed: false,
+            has_reached_time: false,
+            events_left: MAX_STEP_EVENTS,
             now: Time::ZERO,
             travel: None,
             options,
@@ -94,18 +94,18 @@ impl Model {
             staging.pane = 0;
             return Some(staging);
         };
-        if !staging.begun {
+        if !staging.is_time_fixed {
             step.at = staging.now + step.after;
-            (staging.begun, staging.now) = (true, step.at);
+            (staging.is_time_fixed, staging.now) = (true, step.at);
         }
         let (at, line) = (step.at, step.line.clone());
         let session = session(&mut self.session, compare, staging.pane)?;
-        staging.sought = staging.sought || session.travel(at, events);
-        if !staging.sought {
+        staging.has_reached_time = staging.has_reached_time || session.travel(at, events);
+        if !staging.has_reached_time {
             return Some(staging);
         }
-        let unmet = match line.strip_prefix("until ") {
-            Some(condition) => match wait(session, at, condition, &mut staging.patience, events) {
+        let skipped = match line.strip_prefix("until ") {
+            Some(condition) => match wait(session, at, condition, &mut staging.events_left, events) {
                 Some(Ok(())) => {
                     staging.now = staging.now.max(session.now());
                     Vec::new()
@@ -115,11 +115,12 @@ impl Model {
             },
             None => act(session, at, &line),
         };
-        compare.panes[staging.pane].unmet.extend(unmet);
-        (staging.pane, staging.sought, staging.patience) = (staging.pane + 1, false, MAX_STEP_EVENTS);
+        compare.panes[staging.pane].skipped.extend(skipped);
+        (staging.pane, staging.has_reached_time, staging.events_left) =
+            (staging.pane + 1, false, MAX_STEP_EVENTS);
         if staging.pane >= panes {
             compare.script.steps[staging.step].then = staging.now;
-            (staging.step, staging.pane, staging.begun) = (staging.step + 1, 0, false);
+            (staging.step, staging.pane, staging.is_time_fixed) = (staging.step + 1, 0, false);
         }
         Some(staging)
     }
@@ -144,19 +145,19 @@ fn wait(
     session: &mut Session,
     from: Time,
     condition: &str,
-    patience: &mut u64,
+    events_left: &mut u64,
     events: u64,
 ) -> Option<Result<(), Inapplicable>> {
     if session.holds(condition) {
         return Some(Ok(()));
     }
-    let slice_events = events.min(*patience);
+    let slice_events = events.min(*events_left);
     match session.until(condition, slice_events) {
         Ok(true) => return Some(Ok(())),
-        Ok(false) => *patience -= slice_events,
+        Ok(false) => *events_left -= slice_events,
         Err(why) => return Some(Err(Inapplicable::NotNow(why))),
     }
-    if *patience > 0 && session.next_due().is_some() {
+    if *events_left > 0 && session.next_due().is_some() {
         return None;
     }
     session.seek_time(from);

@@ -2,11 +2,11 @@ use super::*;
 use crate::i18n::Lang;
 use crate::model::{ActMsg, RunMsg, Theme, TimeMsg};
 
-fn comparing(differ: Dimension) -> Model {
+fn comparing(difference: Dimension) -> Model {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     model.player.playing = false;
     let script = Script::of_run(&model.session);
-    model.compare(String::new(), script, differ, ViewOptions::default());
+    model.compare(String::new(), script, difference, ViewOptions::default());
     model
 }
 
@@ -53,9 +53,9 @@ fn what_has_no_meaning_in_a_pane_is_named_there_and_done_in_the_others() {
     let mut model = comparing(Dimension::Modes(vec![Mode::ZooKeeper, Mode::KRaft]));
     model.update(CompareMsg::Do("crash controller-1".to_owned()).into());
     let compare = model.activity.comparison().expect("compares");
-    let why: Vec<&str> = compare.panes[0].unmet.iter().map(|unmet| unmet.why.key()).collect();
+    let why: Vec<&str> = compare.panes[0].skipped.iter().map(|skipped| skipped.why.key()).collect();
     assert_eq!(why, ["no-controllers"]);
-    assert!(compare.panes[1].unmet.is_empty());
+    assert!(compare.panes[1].skipped.is_empty());
 }
 
 #[test]

@@ -125,8 +125,8 @@ impl Model {
             LessonMsg::Again => self.turn_page(0),
             LessonMsg::Solve => self.solve(),
             LessonMsg::Hint => {
-                if let Some(class) = self.activity.lesson_mut() {
-                    class.progress_mut().hints += 1;
+                if let Some(lesson_state) = self.activity.lesson_mut() {
+                    lesson_state.progress_mut().hints += 1;
                 }
             }
             LessonMsg::PlayOn => {
@@ -147,41 +147,43 @@ impl Model {
             || LessonMsg::Open(name.to_owned()),
             |card| LessonMsg::OpenAt(name.to_owned(), card),
         );
-        let mut class = self.load_lesson(chapter, again)?;
+        let mut lesson_state = self.load_lesson(chapter, again)?;
         // The audience has not seen the speaker's earlier answers.
         if !self.present {
-            self.recall(&mut class);
+            self.recall(&mut lesson_state);
         }
         if let Some(card) = card {
-            class.step = card.min(class.steps.len().saturating_sub(1));
+            lesson_state.step = card.min(lesson_state.steps.len().saturating_sub(1));
         }
-        self.begin_lesson(class);
+        self.begin_lesson(lesson_state);
         Ok(())
     }
 
     /// Opens a user-written lesson. The error holds the effects to perform instead.
     fn read_lesson(&mut self, text: &str) -> Result<(), Vec<Effect>> {
-        let class = LessonState::open(Chapter::OWN, text, self.terms());
-        let class = class.and_then(|class| {
+        let lesson_state = LessonState::open(Chapter::OWN, text, self.terms());
+        let lesson_state = lesson_state.and_then(|lesson_state| {
             Lesson::rehearse(text, MAX_LESSON_EVENTS).map_err(|error| error.to_string())?;
-            Ok(class)
+            Ok(lesson_state)
         });
-        let mut class = class.map_err(|what| {
+        let mut lesson_state = lesson_state.map_err(|what| {
             self.tell(Notice { bad: true, ..Notice::good("notice.no-lesson", vec![("what", what)]) });
             Vec::new()
         })?;
         // Keep the author on the card that is being edited.
-        if let Some(open) = self.activity.lesson().filter(|open| open.lesson.title == class.lesson.title) {
-            class.step = open.step.min(class.steps.len() - 1);
+        if let Some(open) =
+            self.activity.lesson().filter(|open| open.lesson.title == lesson_state.lesson.title)
+        {
+            lesson_state.step = open.step.min(lesson_state.steps.len() - 1);
         }
-        self.begin_lesson(class);
+        self.begin_lesson(lesson_state);
         Ok(())
     }
 
-    pub(super) fn begin_lesson(&mut self, class: LessonState) {
-        match class.lesson.history(class.step) {
+    pub(super) fn begin_lesson(&mut self, lesson_state: LessonState) {
+        match lesson_state.lesson.history(lesson_state.step) {
             Ok(history) => {
-                self.enter(Activity::Lesson(Box::new(class)), Session::of(history));
+                self.enter(Activity::Lesson(Box::new(lesson_state)), Session::of(history));
                 self.begin_card();
                 self.notice = None;
             }
@@ -191,8 +193,8 @@ impl Model {
 
     /// The text of the open lesson.
     pub fn lesson_text(&self) -> Option<Rc<str>> {
-        let class = self.activity.lesson()?;
-        class.own.clone().or_else(|| self.assets.text(&class.chapter.file(self.lang)))
+        let lesson_state = self.activity.lesson()?;
+        lesson_state.own.clone().or_else(|| self.assets.text(&lesson_state.chapter.file(self.lang)))
     }
 
     /// Loads the lesson in the page's language. If its files are not loaded yet, `retry` is deferred and the error holds
@@ -230,15 +232,15 @@ impl Model {
         if let Some(attempt) = self.activity.challenge() {
             return Some(format!("{LEVEL} {}", attempt.bookmark()));
         }
-        let Some(class) = self.activity.lesson() else { return self.assets.bookmark() };
+        let Some(lesson_state) = self.activity.lesson() else { return self.assets.bookmark() };
         let state = match self.player.stop_at {
             Some(_) => "watched",
-            None if class.progress().reached => "reached",
-            None if class.progress().ran => "ran",
+            None if lesson_state.progress().reached => "reached",
+            None if lesson_state.progress().ran => "ran",
             None => "open",
         };
-        let own = class.own.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
-        Some(format!("{} {state}{own}", class.chapter.name))
+        let own = lesson_state.own.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
+        Some(format!("{} {state}{own}", lesson_state.chapter.name))
     }
 
     /// Resumes a lesson that was open on the displayed run. A script that was still playing is not part of that run, so
@@ -259,24 +261,24 @@ impl Model {
         if name == LEVEL {
             return self.resume_level(state, again);
         }
-        let (mut class, state) = if name == Chapter::OWN.name {
+        let (mut lesson_state, state) = if name == Chapter::OWN.name {
             let (state, text) = state.split_once(' ').unwrap_or_default();
             (LessonState::open(Chapter::OWN, text, self.terms()).map_err(|what| self.refuse(what))?, state)
         } else {
             let Some(chapter) = Chapter::named(name) else { return Ok(()) };
             (self.load_lesson(chapter, again)?, state)
         };
-        self.recall(&mut class);
-        class.progress_mut().reached = state == "reached";
-        class.progress_mut().ran = state == "ran" || state == "reached";
+        self.recall(&mut lesson_state);
+        lesson_state.progress_mut().reached = state == "reached";
+        lesson_state.progress_mut().ran = state == "ran" || state == "reached";
         // Only the text of the run was stored, so the card's start is found by playing the lesson.
-        if let Ok(history) = class.lesson.history(class.step) {
-            class.start = Position::of(&history);
+        if let Ok(history) = lesson_state.lesson.history(lesson_state.step) {
+            lesson_state.start = Position::of(&history);
         }
-        class.ends = self.session.event();
-        class.parts = parts(class.now().goal.as_ref(), &self.session);
-        class.look(&self.session);
-        self.reenter(Activity::Lesson(Box::new(class)));
+        lesson_state.ends = self.session.event();
+        lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
+        lesson_state.look(&self.session);
+        self.reenter(Activity::Lesson(Box::new(lesson_state)));
         self.stage_card();
         if state == "watched" {
             self.turn_page(0);
@@ -285,36 +287,37 @@ impl Model {
     }
 
     /// Restores a lesson's stored progress.
-    fn recall(&self, class: &mut LessonState) {
-        let name = class.chapter.name;
+    fn recall(&self, lesson_state: &mut LessonState) {
+        let name = lesson_state.chapter.name;
         let kept = self.records.iter().find(|record| record.split(' ').next() == Some(name));
         if let Some(record) = kept {
-            class.recall(record);
+            lesson_state.recall(record);
         }
     }
 
     /// Reloads the lesson after a change of language.
     pub(super) fn translate_lesson(&mut self) {
         let (lang, terms) = (self.lang, self.terms());
-        if let Some(class) = self.activity.lesson_mut().filter(|class| class.own.is_none())
-            && let Some(text) = self.assets.text(&class.chapter.file(lang))
+        if let Some(lesson_state) =
+            self.activity.lesson_mut().filter(|lesson_state| lesson_state.own.is_none())
+            && let Some(text) = self.assets.text(&lesson_state.chapter.file(lang))
         {
-            class.translate(&text, terms);
+            lesson_state.translate(&text, terms);
         }
     }
 
     /// Moves by this many cards, and replays the run to the start of the new card.
     fn turn_page(&mut self, by: isize) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        let last = class.steps.len().saturating_sub(1);
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        let last = lesson_state.steps.len().saturating_sub(1);
         // The next card starts where this one ended, unless the student departed from the script.
-        let straight = class.now().goal.is_none() && self.session.event() == class.ends;
-        let onward = by > 0 && straight && class.progress().ran && self.player.stop_at.is_none();
-        class.step = class.step.saturating_add_signed(by).min(last);
+        let straight = lesson_state.now().goal.is_none() && self.session.event() == lesson_state.ends;
+        let onward = by > 0 && straight && lesson_state.progress().ran && self.player.stop_at.is_none();
+        lesson_state.step = lesson_state.step.saturating_add_signed(by).min(last);
         // A summary shows the cluster as the student left it.
-        let onward = onward || (by > 0 && class.now().sums_up() && self.player.stop_at.is_none());
-        if !(onward && class.now().genesis.is_empty()) {
-            match class.lesson.history(class.step) {
+        let onward = onward || (by > 0 && lesson_state.now().sums_up() && self.player.stop_at.is_none());
+        if !(onward && lesson_state.now().genesis.is_empty()) {
+            match lesson_state.lesson.history(lesson_state.step) {
                 Ok(history) => {
                     self.session = Session::of(history);
                     self.reset_view();
@@ -327,11 +330,12 @@ impl Model {
 
     /// Opens the current card, paused. The run is at the card's beginning.
     fn begin_card(&mut self) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        *class.progress_mut() = Progress { answer: class.progress().answer, ..Progress::default() };
-        class.start = Position::of(self.session.history());
-        class.parts = parts(class.now().goal.as_ref(), &self.session);
-        class.look(&self.session);
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        *lesson_state.progress_mut() =
+            Progress { answer: lesson_state.progress().answer, ..Progress::default() };
+        lesson_state.start = Position::of(self.session.history());
+        lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
+        lesson_state.look(&self.session);
         self.lecture.open_card();
         (self.player.stop_at, self.player.playing) = (None, false);
         self.selected = None;
@@ -341,49 +345,53 @@ impl Model {
 
     /// Shows the scene of the current card.
     fn stage_card(&mut self) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        let (subject, hidden) =
-            class.lesson.scene(class.step, &self.session.names()).unwrap_or((Subject::Cluster, Vec::new()));
-        class.hidden = Rc::new(hidden);
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        let (subject, hidden) = lesson_state
+            .lesson
+            .scene(lesson_state.step, &self.session.names())
+            .unwrap_or((Subject::Cluster, Vec::new()));
+        lesson_state.hidden = Rc::new(hidden);
         self.show_scene(subject);
         self.zoomed = false;
     }
 
     fn answer(&mut self, number: usize) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        if class.open_question().is_some_and(|predict| number < predict.answers.len()) {
-            class.progress_mut().answer = Some(number);
-            let card = class.step;
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        if lesson_state.open_question().is_some_and(|predict| number < predict.answers.len()) {
+            lesson_state.progress_mut().answer = Some(number);
+            let card = lesson_state.step;
             self.report_choice(card, number);
             self.run_script();
         }
     }
 
     fn run_script(&mut self) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        if class.open_question().is_some() || class.progress().ran {
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        if lesson_state.open_question().is_some() || lesson_state.progress().ran {
             return;
         }
-        let script = class.now().script.clone();
+        let script = lesson_state.now().script.clone();
         // The script belongs to the card's start, which the student may have left with the sandbox's tools.
-        if self.session.event() != class.start.event || self.session.end() != class.start.event {
+        if self.session.event() != lesson_state.start.event || self.session.end() != lesson_state.start.event
+        {
             self.turn_page(0);
         }
-        if let Some(class) = self.activity.lesson_mut() {
-            class.progress_mut().ran = true;
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            lesson_state.progress_mut().ran = true;
         }
         self.watch(&script);
     }
 
     fn solve(&mut self) {
-        let solution = self.activity.lesson().and_then(|class| class.now().goal.as_ref());
+        let solution = self.activity.lesson().and_then(|lesson_state| lesson_state.now().goal.as_ref());
         let Some(solution) = solution.map(|goal| goal.solution.clone()) else { return };
         self.turn_page(0);
-        if let Some(class) = self.activity.lesson_mut() {
-            let progress = class.progress_mut();
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            let progress = lesson_state.progress_mut();
             (progress.ran, progress.shown) = (true, true);
         }
-        let script = self.activity.lesson().map(|class| class.now().script.clone()).unwrap_or_default();
+        let script =
+            self.activity.lesson().map(|lesson_state| lesson_state.now().script.clone()).unwrap_or_default();
         self.watch(&[script, solution].concat());
     }
 
@@ -394,8 +402,8 @@ impl Model {
             self.tell(Notice::refusal(what));
         }
         let ends = self.session.event();
-        if let Some(class) = self.activity.lesson_mut() {
-            class.ends = ends;
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            lesson_state.ends = ends;
         }
         if ends > began {
             self.session.seek(began);
@@ -425,25 +433,25 @@ impl Model {
     pub(super) fn watched(&mut self) {
         self.player.stop_at = None;
         self.player.playing = false;
-        if let Some(class) = self.activity.lesson_mut() {
-            class.parts = parts(class.now().goal.as_ref(), &self.session);
-            class.look(&self.session);
+        if let Some(lesson_state) = self.activity.lesson_mut() {
+            lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
+            lesson_state.look(&self.session);
         }
         self.check_goal();
     }
 
     /// Checks whether the card's goal has been reached.
     pub(super) fn check_goal(&mut self) {
-        let Some(class) = self.activity.lesson_mut() else { return };
-        let Some(goal) = &class.now().goal else { return };
-        let (progress, now) = (class.progress(), class.now());
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        let Some(goal) = &lesson_state.now().goal else { return };
+        let (progress, now) = (lesson_state.progress(), lesson_state.now());
         let open = (progress.ran || now.script.is_empty()) && !progress.reached;
         if !open || self.player.stop_at.is_some_and(|end| self.session.event() < end) {
             return;
         }
-        class.parts = parts(Some(goal), &self.session);
-        if class.parts.iter().all(|part| part.is_met()) {
-            class.progress_mut().reached = true;
+        lesson_state.parts = parts(Some(goal), &self.session);
+        if lesson_state.parts.iter().all(|part| part.is_met()) {
+            lesson_state.progress_mut().reached = true;
             // The beat that reached the goal still plays to its end.
             self.reel.stepping = self.reel.is_moving();
             self.player.playing = false;

@@ -62,7 +62,7 @@ pub struct LessonState {
     /// The figures referenced by the text before the card's script.
     pub figures: Rc<Vec<Figure>>,
     /// The figures referenced by the text after the script.
-    pub concluded: Rc<Vec<Figure>>,
+    pub figures_after: Rc<Vec<Figure>>,
     /// The progress of each part of the goal.
     pub parts: Vec<PartProgress>,
     /// The event at which the current script ends.
@@ -88,7 +88,7 @@ impl LessonState {
             step: 0,
             hidden: Rc::default(),
             figures: Rc::default(),
-            concluded: Rc::default(),
+            figures_after: Rc::default(),
             parts: Vec::new(),
             ends: StepId(0),
             start: Position::default(),
@@ -172,12 +172,12 @@ impl LessonState {
         };
         let goal = || step.goal.iter().map(|goal| Block::Paragraph(goal.text.clone()));
         if ran {
-            self.concluded = Rc::new(figures(session.history(), &step.after, goal().collect()));
+            self.figures_after = Rc::new(figures(session.history(), &step.after, goal().collect()));
             return;
         }
         let question = step.predict.iter().map(|predict| Block::Paragraph(predict.question.clone()));
         let opening = figures(session.history(), &step.before, question.chain(goal()).collect());
-        let mut concluded = Vec::new();
+        let mut figures_after = Vec::new();
         if step
             .after
             .text
@@ -188,9 +188,9 @@ impl LessonState {
         {
             let mut history = session.history().clone();
             if Lesson::play(&mut history, &step.script).is_ok() {
-                concluded = figures(&history, &step.after, Vec::new());
+                figures_after = figures(&history, &step.after, Vec::new());
             }
         }
-        (self.figures, self.concluded) = (Rc::new(opening), Rc::new(concluded));
+        (self.figures, self.figures_after) = (Rc::new(opening), Rc::new(figures_after));
     }
 }

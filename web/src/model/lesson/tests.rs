@@ -3,15 +3,15 @@
 use super::*;
 use crate::model::Theme;
 
-fn class(name: &str) -> Model {
+fn lesson_state(name: &str) -> Model {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     model.say(LessonMsg::Open(name.into()));
     model
 }
 
 fn step(model: &Model) -> (usize, bool, bool) {
-    let class = model.activity.lesson().expect("a lesson is open");
-    (class.step, class.open_question().is_some(), class.is_done())
+    let lesson_state = model.activity.lesson().expect("a lesson is open");
+    (lesson_state.step, lesson_state.open_question().is_some(), lesson_state.is_done())
 }
 
 fn say(model: &mut Model, msgs: impl IntoIterator<Item = LessonMsg>) {
@@ -20,7 +20,7 @@ fn say(model: &mut Model, msgs: impl IntoIterator<Item = LessonMsg>) {
 
 #[test]
 fn nothing_is_revealed_before_it_was_predicted() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Run, LessonMsg::Skip, LessonMsg::Next]);
     assert_eq!(step(&model), (2, true, false));
     let before = model.session.end();
@@ -33,14 +33,14 @@ fn nothing_is_revealed_before_it_was_predicted() {
 
 #[test]
 fn what_was_answered_is_kept_and_taken_up_again() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next, LessonMsg::Answer(2)]);
     let record = model.activity.lesson().expect("a lesson is open").record();
     let mut later = Model::opening(Lang::Chinese, Theme::Auto);
     later.records = vec![record];
     say(&mut later, [LessonMsg::Open("leader-dies".into())]);
-    let class = later.activity.lesson().expect("a lesson is open");
-    assert_eq!((class.step, class.progress().answer), (2, Some(2)));
+    let lesson_state = later.activity.lesson().expect("a lesson is open");
+    assert_eq!((lesson_state.step, lesson_state.progress().answer), (2, Some(2)));
 }
 
 /// A reloaded page has only the run, the bookmark and the progress records.
@@ -54,7 +54,7 @@ fn reloaded(model: &Model) -> Model {
 
 #[test]
 fn a_page_that_is_loaded_anew_has_the_lesson_open_at_its_step() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
     assert_eq!(step(&reloaded(&model)), (2, true, false));
     say(&mut model, [LessonMsg::Answer(0), LessonMsg::Skip]);
@@ -65,7 +65,7 @@ fn a_page_that_is_loaded_anew_has_the_lesson_open_at_its_step() {
 
 #[test]
 fn a_script_that_was_half_watched_begins_anew_when_the_page_is_loaded() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
     let (event, digest) = (model.session.event(), model.session.history().digest());
     say(&mut model, [LessonMsg::Answer(0)]);
@@ -77,7 +77,7 @@ fn a_script_that_was_half_watched_begins_anew_when_the_page_is_loaded() {
 
 #[test]
 fn going_back_a_step_plays_the_run_to_its_beginning() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next]);
     let (event, digest) = (model.session.event(), model.session.history().digest());
     say(&mut model, [LessonMsg::Run, LessonMsg::Skip, LessonMsg::Next, LessonMsg::Previous]);
@@ -87,7 +87,7 @@ fn going_back_a_step_plays_the_run_to_its_beginning() {
 #[test]
 fn every_step_of_every_lesson_can_be_done() {
     for chapter in CHAPTERS {
-        let mut model = class(chapter.name);
+        let mut model = lesson_state(chapter.name);
         loop {
             say(&mut model, [LessonMsg::Answer(0), LessonMsg::Run, LessonMsg::Skip]);
             if !step(&model).2 {
@@ -116,7 +116,7 @@ fn a_lesson_that_somebody_wrote_opens_from_its_text_and_costs_no_run() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     let own = model.session.history().digest();
     model.say(RunMsg::Load(own_text()));
-    let title = model.activity.lesson().map(|class| class.lesson.title.clone());
+    let title = model.activity.lesson().map(|lesson_state| lesson_state.lesson.title.clone());
     assert_eq!(title.as_deref(), Some("<b>Mine</b> When the leader dies"));
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
     let later = reloaded(&model);
@@ -127,7 +127,7 @@ fn a_lesson_that_somebody_wrote_opens_from_its_text_and_costs_no_run() {
 
 #[test]
 fn a_lesson_that_is_wrong_is_refused_with_its_line_and_the_open_one_stays() {
-    let mut model = class("leader-dies");
+    let mut model = lesson_state("leader-dies");
     let text = own_text();
     let line = text.lines().position(|line| line == "run 5s").expect("it runs") + 1;
     for (wrong, said) in [
@@ -135,9 +135,12 @@ fn a_lesson_that_is_wrong_is_refused_with_its_line_and_the_open_one_stays() {
         ("run 100h", "too long to run (the limit is 100000 events".to_owned()),
     ] {
         model.say(RunMsg::Load(text.replacen("run 5s", wrong, 1)));
-        let told = model.refusal().expect("a refusal");
-        assert!(told.contains(&said), "{told}");
-        assert_eq!(model.activity.lesson().map(|class| class.chapter.name), Some("03-leader-dies"));
+        let message = model.refusal().expect("a refusal");
+        assert!(message.contains(&said), "{message}");
+        assert_eq!(
+            model.activity.lesson().map(|lesson_state| lesson_state.chapter.name),
+            Some("03-leader-dies")
+        );
     }
 }
 

@@ -15,17 +15,17 @@ impl Model {
 
     /// Whether back, play and forward have an effect on the current card.
     pub fn lesson_controls(&self) -> [bool; 3] {
-        let Some(class) = self.activity.lesson() else { return [true; 3] };
-        let has_moved = self.reel.shot().is_some() || self.session.event() > class.start.event;
+        let Some(lesson_state) = self.activity.lesson() else { return [true; 3] };
+        let has_moved = self.reel.shot().is_some() || self.session.event() > lesson_state.start.event;
         let is_free = self.runs_freely();
-        let may_run = class.open_question().is_none() && !class.now().script.is_empty();
-        [has_moved, is_free || may_run, is_free || (may_run && !class.progress().ran)]
+        let may_run = lesson_state.open_question().is_none() && !lesson_state.now().script.is_empty();
+        [has_moved, is_free || may_run, is_free || (may_run && !lesson_state.progress().ran)]
     }
 
     /// Handles a message that has a different meaning in a lesson. Returns `None` for all other messages.
     pub(in crate::model) fn time_in_lesson(&mut self, msg: &TimeMsg) -> Option<Vec<Effect>> {
-        let class = self.activity.lesson()?;
-        let (ran, ends, start) = (class.progress().ran, class.ends, class.start);
+        let lesson_state = self.activity.lesson()?;
+        let (ran, ends, start) = (lesson_state.progress().ran, lesson_state.ends, lesson_state.start);
         let is_free = self.runs_freely();
         let [back, play, forward] = self.lesson_controls();
         match msg {

@@ -99,7 +99,7 @@ impl Model {
                 let is_open = self
                     .planned_cards()
                     .zip(self.activity.lesson())
-                    .is_some_and(|((first, last), class)| (first..=last).contains(&class.step));
+                    .is_some_and(|((first, last), lesson_state)| (first..=last).contains(&lesson_state.step));
                 if !is_open {
                     self.show_cue(index, false);
                 }
@@ -126,10 +126,12 @@ impl Model {
 
     /// The first and last planned card of the open lesson. `None` if the lecturer has opened another lesson.
     pub fn planned_cards(&self) -> Option<(usize, usize)> {
-        let (Cue::Lesson(name, text, first, last), class) = (self.cue()?, self.activity.lesson()?) else {
+        let (Cue::Lesson(name, text, first, last), lesson_state) = (self.cue()?, self.activity.lesson()?)
+        else {
             return None;
         };
-        (class.chapter.name == name || class.own.as_deref() == Some(text)).then_some((*first, *last))
+        (lesson_state.chapter.name == name || lesson_state.own.as_deref() == Some(text))
+            .then_some((*first, *last))
     }
 
     /// Returns to the plan's editor when the presentation ends.
@@ -159,10 +161,10 @@ impl Model {
             Cue::Lesson(name, text, first, last) => {
                 let chapter = Chapter::named(&name).unwrap_or(Chapter::OWN);
                 match LessonState::open(chapter, &text, self.terms()) {
-                    Ok(mut class) => {
-                        class.step =
-                            (if at_end { last } else { first }).min(class.steps.len().saturating_sub(1));
-                        self.begin_lesson(class);
+                    Ok(mut lesson_state) => {
+                        lesson_state.step = (if at_end { last } else { first })
+                            .min(lesson_state.steps.len().saturating_sub(1));
+                        self.begin_lesson(lesson_state);
                     }
                     Err(what) => drop(self.refuse(what)),
                 }

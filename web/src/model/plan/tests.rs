@@ -14,7 +14,7 @@ fn start(index: usize) -> PlanMsg {
     PlanMsg::read("start", text).expect("a class")
 }
 
-fn class(index: usize) -> Model {
+fn lesson_state(index: usize) -> Model {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     model.say(PlanMsg::Open("replication".into()));
     model.say(start(index));
@@ -23,7 +23,7 @@ fn class(index: usize) -> Model {
 
 /// The cue, and the card if it shows a lesson.
 fn position(model: &Model) -> (Option<usize>, Option<usize>) {
-    (model.cue_index(), model.stop().and(model.activity.lesson()).map(|class| class.step))
+    (model.cue_index(), model.stop().and(model.activity.lesson()).map(|lesson_state| lesson_state.step))
 }
 
 fn walk(model: &mut Model, press: &PresentMsg) -> Vec<(usize, Option<usize>)> {
@@ -38,9 +38,9 @@ fn walk(model: &mut Model, press: &PresentMsg) -> Vec<(usize, Option<usize>)> {
 
 #[test]
 fn a_remote_walks_the_planned_cards_and_every_other_cue_in_both_directions() {
-    let mut model = class(0);
+    let mut model = lesson_state(0);
     let mut all = vec![(0, None), (1, Some(1)), (1, Some(2)), (2, None), (3, None), (4, None), (5, None)];
-    assert_eq!(walk(&mut model, &PresentMsg::Onward(TimeMsg::ForwardNotable)), all);
+    assert_eq!(walk(&mut model, &PresentMsg::Advance(TimeMsg::ForwardNotable)), all);
     all.reverse();
     assert_eq!(walk(&mut model, &PresentMsg::Back(TimeMsg::BackNotable)), all);
     assert_eq!(model.place(), Some(Place::Plan("replication".into())));
@@ -48,18 +48,18 @@ fn a_remote_walks_the_planned_cards_and_every_other_cue_in_both_directions() {
 
 #[test]
 fn the_next_key_solves_a_challenge_before_it_moves_on() {
-    let mut model = class(3);
+    let mut model = lesson_state(3);
     for _ in 0..2 {
-        model.say(PresentMsg::Onward(TimeMsg::Forward));
+        model.say(PresentMsg::Advance(TimeMsg::Forward));
     }
     assert!(model.activity.challenge().is_some_and(|attempt| attempt.shown && attempt.solved.is_some()));
-    model.say(PresentMsg::Onward(TimeMsg::Forward));
+    model.say(PresentMsg::Advance(TimeMsg::Forward));
     assert!(model.activity.exercise().is_some());
 }
 
 #[test]
 fn leaving_shows_the_editor_and_the_class_continues_on_the_same_card() {
-    let mut model = class(1);
+    let mut model = lesson_state(1);
     model.say(LessonMsg::Next);
     model.say(PageMsg::Close);
     assert_eq!((model.present, model.cue_index(), model.plan.is_some()), (false, None, true));

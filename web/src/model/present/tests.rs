@@ -11,7 +11,7 @@ fn lecture(lesson: &str) -> Model {
 }
 
 fn on(model: &mut Model) -> Option<Stop> {
-    model.say(PresentMsg::Onward(TimeMsg::ForwardNotable));
+    model.say(PresentMsg::Advance(TimeMsg::ForwardNotable));
     model.stop()
 }
 
@@ -23,17 +23,17 @@ fn back(model: &mut Model) -> Option<Stop> {
 #[test]
 fn a_remote_stops_at_the_question_the_answer_each_beat_and_the_conclusion() {
     let mut model = lecture("03-leader-dies");
-    assert_eq!(model.stop(), Some(Stop::Said));
+    assert_eq!(model.stop(), Some(Stop::Opening));
     assert_eq!([on(&mut model), on(&mut model)], [Some(Stop::Watched), Some(Stop::Seen)]);
     let card: Vec<_> = (0..6).filter_map(|_| on(&mut model)).collect();
     let beats = [Stop::Watched; 2];
-    assert_eq!(card[..3], [Stop::Said, Stop::Asked, Stop::Answered]);
+    assert_eq!(card[..3], [Stop::Opening, Stop::Asked, Stop::Answered]);
     assert_eq!((&card[3..5], card[5]), (&beats[..], Stop::Seen));
     let mut stops: Vec<_> =
-        (0..12).map_while(|_| back(&mut model).filter(|stop| *stop != Stop::Said)).collect();
+        (0..12).map_while(|_| back(&mut model).filter(|stop| *stop != Stop::Opening)).collect();
     stops.dedup();
     assert!(stops.ends_with(&[Stop::Watched, Stop::Answered, Stop::Asked]), "{stops:?}");
-    assert_eq!(model.activity.lesson().map(|class| class.step), Some(1));
+    assert_eq!(model.activity.lesson().map(|lesson_state| lesson_state.step), Some(1));
 }
 
 #[test]
@@ -42,16 +42,16 @@ fn a_remote_alone_walks_every_lesson_to_its_end() {
         let mut model = lecture(chapter.name);
         let mut asked = 0;
         for _ in 0..120 {
-            let class = model.activity.lesson().expect("a lesson");
+            let lesson_state = model.activity.lesson().expect("a lesson");
             asked += usize::from(model.stop() == Some(Stop::Asked));
-            if model.stop() == Some(Stop::Learned) && !class.has_next() {
+            if model.stop() == Some(Stop::Summary) && !lesson_state.has_next() {
                 break;
             }
             on(&mut model);
         }
-        let class = model.activity.lesson().expect("a lesson");
-        let questions = class.lesson.steps.iter().filter(|card| card.predict.is_some()).count();
-        assert_eq!((model.stop(), class.has_next()), (Some(Stop::Learned), false), "{}", chapter.name);
+        let lesson_state = model.activity.lesson().expect("a lesson");
+        let questions = lesson_state.lesson.steps.iter().filter(|card| card.predict.is_some()).count();
+        assert_eq!((model.stop(), lesson_state.has_next()), (Some(Stop::Summary), false), "{}", chapter.name);
         assert_eq!(asked, questions, "{} passed a question over", chapter.name);
     }
 }
@@ -70,7 +70,7 @@ fn the_class_votes_before_the_answer_is_shown() {
         (Some(1), Some(Stop::Asked), event)
     );
     assert_eq!(on(&mut model), Some(Stop::Answered));
-    assert_eq!(model.activity.lesson().and_then(|class| class.progress().answer), Some(1));
+    assert_eq!(model.activity.lesson().and_then(|lesson_state| lesson_state.progress().answer), Some(1));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn what_the_class_asks_for_is_shown_and_then_the_card_is_as_it_was() {
     let card = model.session.history().digest();
     model.say(ActMsg::Line("crash broker-2".into()));
     assert_eq!((model.stop(), model.player.playing), (Some(Stop::Aside), true));
-    model.say(PresentMsg::Onward(TimeMsg::Toggle));
+    model.say(PresentMsg::Advance(TimeMsg::Toggle));
     assert_eq!((model.stop(), model.player.playing), (Some(Stop::Aside), false));
     assert_eq!(on(&mut model), Some(Stop::Seen));
     assert_eq!(model.session.history().digest(), card);
@@ -91,11 +91,14 @@ fn what_the_class_asks_for_is_shown_and_then_the_card_is_as_it_was() {
 #[test]
 fn a_lecture_can_begin_at_the_first_card() {
     let mut model = lecture("03-leader-dies");
-    while model.activity.lesson().is_some_and(|class| class.step < 2) {
+    while model.activity.lesson().is_some_and(|lesson_state| lesson_state.step < 2) {
         on(&mut model);
     }
     model.say(PresentMsg::Begin);
-    assert_eq!((model.activity.lesson().map(|class| class.step), model.stop()), (Some(0), Some(Stop::Said)));
+    assert_eq!(
+        (model.activity.lesson().map(|lesson_state| lesson_state.step), model.stop()),
+        (Some(0), Some(Stop::Opening))
+    );
 }
 
 #[test]

@@ -30,7 +30,7 @@ use yew::prelude::*;
 #[derive(Clone, Debug, PartialEq)]
 pub struct CompareView {
     /// What differs between the panes.
-    pub differ: Dimension,
+    pub difference: Dimension,
     /// The name of the script.
     pub script: String,
     /// The focused pane.
@@ -55,7 +55,7 @@ pub fn of(model: &Model, figures: Same<Figures>) -> Option<CompareView> {
     let panes = compare.panes.iter().enumerate().map(|(number, pane)| look_of(model, number, pane)).collect();
     let partition = model.selected.and_then(Selection::partition).unwrap_or_default();
     Some(CompareView {
-        differ: compare.differ.clone(),
+        difference: compare.difference.clone(),
         script: compare.name.clone(),
         focus: compare.focus,
         alone: compare.alone,
@@ -71,8 +71,8 @@ fn look_of(model: &Model, number: usize, pane: &Pane) -> PaneView {
     let session = model.pane_session(number);
     let names = session.names();
     let words = Words { lang: model.lang, mode: session.genesis().mode, topics: &names };
-    let said = session.latest_notable().map(|(_, node, note)| sentence::note(&words, node, &note));
-    let shown = pane.unmet.iter().filter(|unmet| unmet.at <= model.player.time());
+    let latest = session.latest_notable().map(|(_, node, note)| sentence::note(&words, node, &note));
+    let shown = pane.skipped.iter().filter(|skipped| skipped.at <= model.player.time());
     PaneView {
         title: title(
             model.lang,
@@ -84,8 +84,8 @@ fn look_of(model: &Model, number: usize, pane: &Pane) -> PaneView {
         ),
         view: session.view(),
         names: session.names(),
-        sentence: said.unwrap_or_default(),
-        unmet: shown.map(|unmet| without(model.lang, unmet)).collect(),
+        sentence: latest.unwrap_or_default(),
+        skipped: shown.map(|skipped| without(model.lang, skipped)).collect(),
     }
 }
 
@@ -100,12 +100,12 @@ fn title(lang: Lang, variant: &Variant, name: &str) -> String {
     }
 }
 
-fn without(lang: Lang, unmet: &SkippedLine) -> String {
-    let why = match &unmet.why {
+fn without(lang: Lang, skipped: &SkippedLine) -> String {
+    let why = match &skipped.why {
         Inapplicable::NotNow(why) if lang == Lang::English => why.clone(),
         why => tr(lang, &format!("compare.why.{}", why.key())),
     };
-    t(lang, "compare.without", &[("action", unmet.line.clone()), ("why", why)])
+    t(lang, "compare.without", &[("action", skipped.line.clone()), ("why", why)])
 }
 
 /// Props of [`comparison`].
@@ -126,7 +126,7 @@ pub fn comparison(props: &ComparisonProps) -> Html {
     let shown = look.panes.iter().enumerate().filter(|(number, _)| !look.alone || *number == look.focus);
     html! {
         <section class="compare" aria-label={tr(lang, "compare.title")} data-testid="comparison">
-            { memo(setup, SetupProps { lang, differ: look.differ.clone(), script: look.script.clone(), send: send.clone() }) }
+            { memo(setup, SetupProps { lang, difference: look.difference.clone(), script: look.script.clone(), send: send.clone() }) }
             { actions(lang, &look, &send) }
             <div class="cmp-panes" data-panes={if look.alone { 1 } else { look.panes.len() }.to_string()} data-alone={look.alone.to_string()}>
                 { for shown.map(|(number, look_of_pane)| keyed(number, pane, PaneProps {

@@ -23,7 +23,7 @@ pub struct PaneView {
     /// The latest notable event.
     pub sentence: String,
     /// The actions that did not apply, and why.
-    pub unmet: Vec<String>,
+    pub skipped: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -43,7 +43,7 @@ pub(super) struct PaneProps {
 pub(super) fn pane(props: &PaneProps) -> Html {
     let PaneProps { lang, number, look, focused, alone, selected, paused, on, send } = props.clone();
     let frames = send.store().panes.get(number).cloned().unwrap_or_default();
-    let unmet = look.unmet.len();
+    let skipped = look.skipped.len();
     html! {
         <section class="cmp-pane" data-focused={focused.to_string()} aria-label={look.title.clone()} data-testid={format!("pane-{number}")}>
             <div class="cmp-head">
@@ -61,10 +61,10 @@ pub(super) fn pane(props: &PaneProps) -> Html {
                     <Stage view={look.view.clone()} {frames} {selected} {paused} {lang} {on} />
                 }
             </div>
-            if let Some(last) = look.unmet.last() {
-                <p class="warning cmp-without" data-testid={format!("pane-without-{number}")} title={look.unmet.join("\n")}>
+            if let Some(last) = look.skipped.last() {
+                <p class="warning cmp-without" data-testid={format!("pane-without-{number}")} title={look.skipped.join("\n")}>
                     { last.clone() }
-                    if unmet > 1 { { " " }{ t(lang, "compare.without.more", &[("n", (unmet - 1).to_string())]) } }
+                    if skipped > 1 { { " " }{ t(lang, "compare.without.more", &[("n", (skipped - 1).to_string())]) } }
                 </p>
             }
         </section>

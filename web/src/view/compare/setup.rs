@@ -14,14 +14,14 @@ use yew::prelude::*;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct SetupProps {
     pub(super) lang: Lang,
-    pub(super) differ: Dimension,
+    pub(super) difference: Dimension,
     pub(super) script: String,
     pub(super) send: Dispatcher,
 }
 
 pub(super) fn setup(props: &SetupProps) -> Html {
-    let SetupProps { lang, differ, script, send } = props.clone();
-    let kind = match differ {
+    let SetupProps { lang, difference, script, send } = props.clone();
+    let kind = match difference {
         Dimension::Modes(_) => "modes",
         Dimension::Releases(_) => "releases",
         Dimension::Setting(..) => "set",
@@ -36,7 +36,7 @@ pub(super) fn setup(props: &SetupProps) -> Html {
                     }) }
                 </select>
             </label>
-            { choices(lang, &differ, &send) }
+            { choices(lang, &difference, &send) }
             <label class="inline">
                 <span class="note">{ tr(lang, "compare.script") }</span>
                 <select class="field" data-testid="compare-script" onchange={send.on_change(CompareMsg::Script)}>
@@ -52,8 +52,8 @@ pub(super) fn setup(props: &SetupProps) -> Html {
     }
 }
 
-fn choices(lang: Lang, differ: &Dimension, send: &Dispatcher) -> Html {
-    match differ {
+fn choices(lang: Lang, difference: &Dimension, send: &Dispatcher) -> Html {
+    match difference {
         Dimension::Modes(chosen) => html! {
             <div class="segments" role="group" aria-label={tr(lang, "compare.kind.modes")}>
                 { for Mode::ALL.map(|mode| html! {

@@ -59,7 +59,7 @@ pub(super) trait Figure {
     }
 
     /// A description of the current selection.
-    fn said(&self, _model: &Model) -> String {
+    fn description(&self, _model: &Model) -> String {
         String::new()
     }
 }

@@ -63,7 +63,7 @@ impl Figure for Lanes {
         } else {
             t(model.lang, "dock.timeline.more", &[("n", hit.others.to_string())])
         };
-        let (when, sentence) = (hit.mark.time.to_string(), said(model, hit.mark.event, lane));
+        let (when, sentence) = (hit.mark.time.to_string(), description(model, hit.mark.event, lane));
         Some(HitInfo { when, sentence, more, event: Some(hit.mark.event) })
     }
 }
@@ -79,11 +79,11 @@ const fn ink_of(lane: Lane) -> &'static str {
 }
 
 /// The sentence for an event's note in this lane, preferring a notable one.
-fn said(model: &Model, event: StepId, lane: Lane) -> String {
+fn description(model: &Model, event: StepId, lane: Lane) -> String {
     let history = model.session.history();
     let node = history.step_log(event).and_then(|log| log.node);
     let notes = || history.notes_of(event).filter(|note| explain::lane(note) == Some(lane));
     let note = notes().find(|note| explain::is_notable(note)).or_else(|| notes().next());
-    let told = note.map(|note| model.words(|words| sentence::note(words, node, note)));
-    told.unwrap_or_else(|| tr(model.lang, "dock.outline"))
+    let described = note.map(|note| model.words(|words| sentence::note(words, node, note)));
+    described.unwrap_or_else(|| tr(model.lang, "dock.outline"))
 }

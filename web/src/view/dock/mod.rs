@@ -31,7 +31,7 @@ use crate::platform::{dom, storage};
 use checks::Checks;
 use events::Events;
 use lazy_panel::LazyPanel;
-use search::{HuntProps, hunt_panel};
+use search::{SearchProps, search_panel};
 use state::Panel;
 use timeline::Timeline;
 use yew::prelude::*;
@@ -64,8 +64,8 @@ pub fn Dock(props: &DockProps) -> Html {
         Panel::Checks(states) => Some(
             html! { <Checks {lang} mode={props.look.mode} states={states.clone()} send={send.clone()} /> },
         ),
-        Panel::Search(hunt) => {
-            Some(memo(hunt_panel, HuntProps { lang, hunt: hunt.clone(), send: send.clone() }))
+        Panel::Search(search) => {
+            Some(memo(search_panel, SearchProps { lang, search: search.clone(), send: send.clone() }))
         }
         Panel::Lazy(work) => Some(html! { <LazyPanel key={*work} {lang} {work} /> }),
     };

@@ -105,7 +105,7 @@ impl Figure for Plots {
         Some(TimeMsg::Pause)
     }
 
-    fn said(&self, model: &Model) -> String {
+    fn description(&self, model: &Model) -> String {
         let metric = self.rows.get(self.marked);
         let say = |&at: &usize| {
             format!("{} {}", METRICS[at].name, show(at, self.metrics.value(at, model.player.time())))

@@ -17,30 +17,30 @@ use yew::prelude::*;
 const MIN_ISR: [u32; 3] = [1, 2, 3];
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct HuntProps {
+pub(super) struct SearchProps {
     pub(super) lang: Lang,
-    pub(super) hunt: SearchState,
+    pub(super) search: SearchState,
     pub(super) send: Dispatcher,
 }
 
 /// The panel.
-pub(super) fn hunt_panel(props: &HuntProps) -> Html {
-    let HuntProps { lang, hunt, send } = props;
+pub(super) fn search_panel(props: &SearchProps) -> Html {
+    let SearchProps { lang, search, send } = props;
     html! {
-        <div class="hu" data-testid="hunt" data-stage={stage_name(&hunt.stage)}>
+        <div class="hu" data-testid="hunt" data-status={status_name(&search.status)}>
             <div class="hu-ask">
-                <div class="hu-line">{ question(*lang, hunt, send) }</div>
+                <div class="hu-line">{ question(*lang, search, send) }</div>
                 <div class="hu-line hu-faults" role="group" aria-label={tr(*lang, "hunt.faults")}>
-                    { faults(*lang, hunt, send) }
+                    { faults(*lang, search, send) }
                 </div>
             </div>
-            <div class="hu-answer" role="status">{ answer(*lang, hunt, send) }</div>
+            <div class="hu-answer" role="status">{ answer(*lang, search, send) }</div>
         </div>
     }
 }
 
-const fn stage_name(stage: &SearchStatus) -> &'static str {
-    match stage {
+const fn status_name(status: &SearchStatus) -> &'static str {
+    match status {
         SearchStatus::Idle => "idle",
         SearchStatus::Starting => "starting",
         SearchStatus::Searching(_) => "searching",
@@ -59,22 +59,22 @@ fn select(id: &str, label: String, disabled: bool, onchange: Callback<Event>, op
     }
 }
 
-fn question(lang: Lang, hunt: &SearchState, send: &Dispatcher) -> Html {
-    let (wanted, busy) = (&hunt.wanted, hunt.is_running());
+fn question(lang: Lang, search: &SearchState, send: &Dispatcher) -> Html {
+    let (query, busy) = (&search.query, search.is_running());
     let modes = Mode::ALL
-        .map(|mode| option(mode.name(), tr(lang, &format!("mode.{}", mode.name())), mode == wanted.mode));
+        .map(|mode| option(mode.name(), tr(lang, &format!("mode.{}", mode.name())), mode == query.mode));
     let on_mode = send.on_change(|name| SearchMsg::Mode(Mode::parse(&name).unwrap_or_default()));
-    let releases = releases_of(wanted.mode)
+    let releases = releases_of(query.mode)
         .into_iter()
-        .map(|release| option(release.name(), release.name().to_owned(), release == wanted.release));
+        .map(|release| option(release.name(), release.name().to_owned(), release == query.release));
     let acks = [("all", Acks::All), ("1", Acks::One), ("0", Acks::Zero)];
-    let min_isr = MIN_ISR.map(|n| option(&n.to_string(), n.to_string(), n == wanted.min_isr));
-    let unclean = ["false", "true"].map(|on| option(on, on.to_owned(), (on == "true") == wanted.unclean));
+    let min_isr = MIN_ISR.map(|n| option(&n.to_string(), n.to_string(), n == query.min_isr));
+    let unclean = ["false", "true"].map(|on| option(on, on.to_owned(), (on == "true") == query.unclean));
     let switches = SWITCHES.iter().map(|switch| {
-        let chosen = wanted.switch.as_ref().is_some_and(|(name, _)| name == switch.name);
+        let chosen = query.switch.as_ref().is_some_and(|(name, _)| name == switch.name);
         option(switch.name, format!("{} ({})", switch.name, switch.source), chosen)
     });
-    let none = option("", tr(lang, "hunt.switch.none"), wanted.switch.is_none());
+    let none = option("", tr(lang, "hunt.switch.none"), query.switch.is_none());
     let on_release = send.on_change(|name| SearchMsg::Release(Release::parse(&name).unwrap_or_default()));
     let on_acks = send.on_change(move |name| {
         SearchMsg::Acks(acks.iter().find(|(known, _)| *known == name).map_or(Acks::All, |(_, acks)| *acks))
@@ -86,7 +86,7 @@ fn question(lang: Lang, hunt: &SearchState, send: &Dispatcher) -> Html {
             { select("mode", tr(lang, "mode"), busy, on_mode, modes.into_iter().collect()) }
             { select("release", tr(lang, "header.release"), busy, on_release, releases.collect()) }
             { select("acks", "acks".to_owned(), busy, on_acks, acks.map(|(name, value)| {
-                option(name, name.to_owned(), value == wanted.acks)
+                option(name, name.to_owned(), value == query.acks)
             }).into_iter().collect()) }
             { select("min-isr", "min.insync.replicas".to_owned(), busy, on_min_isr, min_isr.into_iter().collect()) }
             { select("unclean", "unclean.leader.election.enable".to_owned(), busy, on_unclean, unclean.into_iter().collect()) }
@@ -99,11 +99,11 @@ fn option(value: &str, text: String, selected: bool) -> Html {
     html! { <option key={value.to_owned()} value={value.to_owned()} {selected}>{ text }</option> }
 }
 
-fn faults(lang: Lang, hunt: &SearchState, send: &Dispatcher) -> Html {
-    let disabled = hunt.is_running();
+fn faults(lang: Lang, search: &SearchState, send: &Dispatcher) -> Html {
+    let disabled = search.is_running();
     let chip = |fault: &Fault| {
         let name = fault.name();
-        let pressed = hunt.wanted.faults.iter().any(|known| known == name);
+        let pressed = search.query.faults.iter().any(|known| known == name);
         html! {
             <button key={name} class="button chip" data-testid={format!("hunt-fault-{name}")} {disabled}
                 aria-pressed={pressed.to_string()} title={tr(lang, &format!("fault.{name}.what"))}
@@ -121,23 +121,23 @@ fn faults(lang: Lang, hunt: &SearchState, send: &Dispatcher) -> Html {
     }
 }
 
-fn answer(lang: Lang, hunt: &SearchState, send: &Dispatcher) -> Html {
-    let button = if hunt.is_running() {
+fn answer(lang: Lang, search: &SearchState, send: &Dispatcher) -> Html {
+    let button = if search.is_running() {
         html! {
             <button class="button" data-testid="hunt-stop" onclick={send.on_click(SearchMsg::Stop)}>{ tr(lang, "hunt.stop") }</button>
         }
     } else {
         html! {
             <button class="button primary" data-testid="hunt-start" onclick={send.on_click(SearchMsg::Start)}>
-                { tr(lang, if hunt.wanted.seed > 1 { "hunt.again" } else { "hunt.start" }) }</button>
+                { tr(lang, if search.query.seed > 1 { "hunt.again" } else { "hunt.start" }) }</button>
         }
     };
-    html! { <>{ button }<div class="hu-words" data-testid="hunt-words">{ words(lang, &hunt.stage, send) }</div></> }
+    html! { <>{ button }<div class="hu-words" data-testid="hunt-words">{ words(lang, &search.status, send) }</div></> }
 }
 
-fn words(lang: Lang, stage: &SearchStatus, send: &Dispatcher) -> Html {
+fn words(lang: Lang, status: &SearchStatus, send: &Dispatcher) -> Html {
     let say = |key: &str, args: &[(&str, String)]| html! { <p>{ t(lang, key, args) }</p> };
-    match stage {
+    match status {
         SearchStatus::Idle => say("hunt.idle", &[]),
         SearchStatus::Starting => say("hunt.starting", &[]),
         SearchStatus::Searching(SearchProgress { seeds, events, rate }) => {

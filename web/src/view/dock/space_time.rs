@@ -38,7 +38,7 @@ const EPOCHS: [(&str, &str); 8] = [
 #[derive(Debug, Default)]
 pub(super) struct SpaceTime {
     flow: Flow,
-    light: Highlight,
+    highlight: Highlight,
     standings: NodeStates,
     past: u64,
     partition: Option<TopicPartition>,
@@ -81,7 +81,7 @@ impl Figure for SpaceTime {
             self.course = self.standings.course(partition);
         }
         let chosen = (!model.player.playing).then_some(session.event());
-        let mut changed = self.light.shine(session, chosen);
+        let mut changed = self.highlight.shine(session, chosen);
         changed |= self.flow.read(session, (scale.from, scale.to));
         changed |= turned || self.scale != Some(scale) || self.more != model.more;
         (self.scale, self.more) = (Some(scale), model.more);
@@ -163,7 +163,7 @@ impl Figure for SpaceTime {
     fn arrow(&mut self, model: &Model, key: &str) -> Option<TimeMsg> {
         let (event, now) = (model.session.event(), model.session.now());
         let lane = model.session.log().and_then(|log| self.place(log.node?)).unwrap_or(0);
-        let all = || self.flow.things.iter().filter(|thing| self.shows(thing));
+        let all = || self.flow.summaries.iter().filter(|thing| self.shows(thing));
         let found = match key {
             "ArrowRight" => all().find(|thing| thing.event > event),
             "ArrowLeft" => all().rev().find(|thing| thing.event < event),
@@ -176,7 +176,7 @@ impl Figure for SpaceTime {
         found.map(|thing| TimeMsg::Seek(thing.event))
     }
 
-    fn said(&self, model: &Model) -> String {
+    fn description(&self, model: &Model) -> String {
         sentence_of(model, model.session.event())
     }
 }
@@ -186,7 +186,7 @@ type LaneLabel = (f64, f64, f64, String, (&'static str, &'static str));
 
 impl SpaceTime {
     fn shows(&self, thing: &FlowItem) -> bool {
-        self.more || thing.weight > Weight::Routine || self.light.is_lit(thing.event)
+        self.more || thing.weight > Weight::Routine || self.highlight.is_lit(thing.event)
     }
 
     /// The items shown in the visible range.
@@ -245,7 +245,7 @@ impl SpaceTime {
         let mut last = vec![[f64::MIN; 2]; self.rows.len() * self.rows.len()];
         for thing in self.seen() {
             let Some(line @ [x, _, to_x, to_y]) = self.line(thing, row) else { continue };
-            let lit = self.light.is_lit(thing.event);
+            let lit = self.highlight.is_lit(thing.event);
             if thing.fate != Fate::Arrived {
                 lines[4].push([to_x - 3.5, to_y - 3.5, to_x + 3.5, to_y + 3.5]);
                 lines[4].push([to_x - 3.5, to_y + 3.5, to_x + 3.5, to_y - 3.5]);
@@ -268,7 +268,7 @@ impl SpaceTime {
                 lines[if lit { 3 } else { thing.weight as usize }].push(line);
             }
         }
-        let dim = if self.light.is_on() { 0.5 } else { 1.0 };
+        let dim = if self.highlight.is_on() { 0.5 } else { 1.0 };
         let styles = [
             ("--line-2", 0.6, 0.5),
             ("--ink-3", 0.8, dim),
@@ -382,6 +382,6 @@ mod tests {
         let other = model.session.log().and_then(|log| figure.place(log.node?)).expect("a lane");
         assert_eq!(other.abs_diff(lane), 1);
         model.update(TimeMsg::Seek(event).into());
-        assert!(figure.said(&model).len() > 5);
+        assert!(figure.description(&model).len() > 5);
     }
 }

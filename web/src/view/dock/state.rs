@@ -64,7 +64,7 @@ pub struct TimelineView {
     /// Whether the view is zoomed in on part of the run.
     pub zoomed: bool,
     /// The time range that playback loops over.
-    pub circle: Option<(Time, Time)>,
+    pub loop_range: Option<(Time, Time)>,
     /// The user's interventions, with their indexes.
     pub done: Vec<(u32, Intervention)>,
     /// The run's branches, which are only worth showing if there is more than one.
@@ -106,7 +106,7 @@ pub fn of(model: &Model) -> DockView {
         Tab::Timeline | Tab::SpaceTime | Tab::Metrics => Panel::Timeline(timeline(model)),
         Tab::Events => Panel::Events(events(model)),
         Tab::Checks => Panel::Checks(Rc::new(states(model))),
-        Tab::Search => Panel::Search(model.hunt.clone()),
+        Tab::Search => Panel::Search(model.search.clone()),
         Tab::Tools => Panel::Lazy("tools.fill"),
         Tab::Clients => Panel::Lazy("live.fill"),
     };
@@ -143,7 +143,7 @@ fn timeline(model: &Model) -> TimelineView {
         led: led.map(|partition| model.words(|words| words.partition(partition))),
         shown: axis::stretch(model.zoom, end_time(model)),
         zoomed: model.zoom.is_some(),
-        circle: model.player.circle,
+        loop_range: model.player.loop_range,
         done: flags(model),
         branches,
         empty: model.session.end() == StepId(0),
@@ -162,9 +162,9 @@ fn events(model: &Model) -> EventsView {
     let view = model.session.view();
     let filter = &model.filter;
     let named = |id: TopicPartition| (id, model.words(|words| words.partition(id)));
-    let keepers = view.controllers.iter().map(|node| node.id);
-    let keepers = keepers.chain(view.zookeepers.iter().map(|node| node.id));
-    let nodes = keepers.chain(view.brokers.iter().map(|node| node.id));
+    let metadata_nodes = view.controllers.iter().map(|node| node.id);
+    let metadata_nodes = metadata_nodes.chain(view.zookeepers.iter().map(|node| node.id));
+    let nodes = metadata_nodes.chain(view.brokers.iter().map(|node| node.id));
     let clients = view.producers.iter().map(|node| node.id).chain(view.consumers.iter().map(|node| node.id));
     EventsView {
         event: model.session.event(),

@@ -63,7 +63,7 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
     html! {
         <div class="tl" data-figure={tab.name()}>
             <div class="tl-names" aria-hidden="true">{ for names.iter().map(name) }</div>
-            { track(props, &parts, &scale, hand, (*range).or(props.look.circle), (*tip).clone()) }
+            { track(props, &parts, &scale, hand, (*range).or(props.look.loop_range), (*tip).clone()) }
         </div>
     }
 }
@@ -83,7 +83,7 @@ fn track(
     parts: &Parts,
     scale: &Scale,
     hand: TrackHandlers,
-    circle: Option<(Time, Time)>,
+    loop_range: Option<(Time, Time)>,
     tip: Option<Tip>,
 ) -> Html {
     let lang = props.lang;
@@ -100,7 +100,7 @@ fn track(
                         <span key={tick.label.clone()} style={format!("left:{:.1}px", tick.x)}>{ tick.label.clone() }</span>
                     }) }
                 </div>
-                { circle.map_or_else(Html::default, |(from, to)| band(scale, from, to)) }
+                { loop_range.map_or_else(Html::default, |(from, to)| band(scale, from, to)) }
                 <div class="tl-veil" ref={&parts.veil} />
                 <div class="tl-caret" ref={&parts.caret} data-testid="caret" />
                 if props.look.empty { <p class="tl-empty">{ tr(lang, "dock.timeline.empty") }</p> }
@@ -193,7 +193,7 @@ struct Painter {
     paper: Option<Paper>,
     size: (f64, f64),
     painted: f64,
-    themed: f64,
+    theme_checked_at: f64,
     caret: f64,
     event: Option<StepId>,
 }
@@ -216,7 +216,7 @@ impl Painter {
             named: Vec::new(),
             size: (0.0, 0.0),
             painted: f64::MIN,
-            themed: f64::MIN,
+            theme_checked_at: f64::MIN,
             caret: f64::MIN,
             event: None,
         }
@@ -244,8 +244,8 @@ impl Painter {
         if due {
             self.size = paper.fit();
         }
-        if tick.wall - self.themed > THEME_EVERY {
-            self.themed = tick.wall;
+        if tick.wall - self.theme_checked_at > THEME_EVERY {
+            self.theme_checked_at = tick.wall;
             due |= paper.theme_changed();
         }
         let rests = due || !tick.playing || tick.wall - self.painted > PAINT_EVERY;
@@ -270,9 +270,9 @@ impl Painter {
             self.named.clone_from(&names);
             self.names.set(names);
         }
-        let said = drawn.said(model);
-        let gap = if said.is_empty() { "" } else { ": " };
-        set_attribute(&self.parts.track, "aria-valuetext", &format!("{}{gap}{said}", tick.time));
+        let description = drawn.description(model);
+        let gap = if description.is_empty() { "" } else { ": " };
+        set_attribute(&self.parts.track, "aria-valuetext", &format!("{}{gap}{description}", tick.time));
     }
 
     /// Returns whether it moved.

@@ -35,7 +35,7 @@ fn timeline(lang: Lang, look: &TimelineView, send: &Dispatcher) -> Html {
                 <span class="note" data-testid="figure-of">{ t(lang, "dock.space-time.of", &[("partition", partition.clone())]) }</span>
             }
             if look.tab != Tab::Timeline { { more(lang, look, send) } }
-            { for look.circle.map(|circle| circling(lang, circle, send)) }
+            { for look.loop_range.map(|loop_range| circling(lang, loop_range, send)) }
             { zoom_button(lang, "zoom-out", "−", 2.0, send) }
             { zoom_button(lang, "zoom-in", "+", 0.5, send) }
             <button class="button" data-testid="zoom-all" title={tr(lang, "dock.zoom-all.title")} disabled={!look.zoomed}
@@ -76,7 +76,7 @@ fn circling(lang: Lang, (from, to): (Time, Time), send: &Dispatcher) -> Html {
     let words = t(lang, "dock.loop", &[("from", from.to_string()), ("to", to.to_string())]);
     html! {
         <button class="button" data-testid="loop-clear" title={tr(lang, "dock.loop.clear")}
-            onclick={send.on_click(TimeMsg::Circle(None))}>{ words }{ " ×" }</button>
+            onclick={send.on_click(TimeMsg::Loop(None))}>{ words }{ " ×" }</button>
     }
 }
 

@@ -53,7 +53,7 @@ enum Gesture {
 
 #[derive(Debug, Default)]
 struct GestureState {
-    grip: Gesture,
+    gesture: Gesture,
     pointers: Vec<(i32, f64)>,
 }
 
@@ -66,7 +66,7 @@ struct Context {
     canvas: NodeRef,
     tip: UseStateSetter<Option<Tip>>,
     range: UseStateHandle<Option<(Time, Time)>>,
-    doing: Rc<RefCell<GestureState>>,
+    gesture_state: Rc<RefCell<GestureState>>,
 }
 
 /// Creates the event handlers and listens to the wheel.
@@ -87,7 +87,7 @@ pub(super) fn use_track_handlers(
         canvas: canvas.clone(),
         tip: tip.setter(),
         range: range.clone(),
-        doing: use_mut_ref(GestureState::default),
+        gesture_state: use_mut_ref(GestureState::default),
     };
     let (turned, watched) = (hand.clone(), track.clone());
     use_effect_with((), move |()| {
@@ -117,7 +117,7 @@ impl Context {
     }
 
     fn now_circling(&self) -> Option<(Time, Time)> {
-        self.send.store().model().player.circle
+        self.send.store().model().player.loop_range
     }
 
     fn end(&self) -> Time {
@@ -136,11 +136,11 @@ impl Context {
         let at = within(&self.canvas, &event);
         let scale = self.scale(at.width);
         let second = {
-            let mut doing = self.doing.borrow_mut();
-            doing.pointers.retain(|(id, _)| *id != event.pointer_id());
-            doing.pointers.push((event.pointer_id(), at.x));
-            let second = doing.pointers.len() == 2;
-            doing.grip = match doing.pointers[..] {
+            let mut gesture_state = self.gesture_state.borrow_mut();
+            gesture_state.pointers.retain(|(id, _)| *id != event.pointer_id());
+            gesture_state.pointers.push((event.pointer_id(), at.x));
+            let second = gesture_state.pointers.len() == 2;
+            gesture_state.gesture = match gesture_state.pointers[..] {
                 [(_, a), (_, b)] => Gesture::Pinch((a - b).abs().max(1.0), (a + b) / 2.0),
                 _ if event.shift_key() => Gesture::Range(at.x, self.clamped(&scale, at.x)),
                 _ => Gesture::Seek(at.x),
@@ -167,12 +167,12 @@ impl Context {
     fn moved(&self, event: PointerEvent) {
         let at = within(&self.canvas, &event);
         let scale = self.scale(at.width);
-        let grip = self.doing.borrow().grip;
-        match grip {
+        let gesture = self.gesture_state.borrow().gesture;
+        match gesture {
             Gesture::None => self.tip.set(self.look(at)),
             Gesture::Seek(from) if (at.x - from).abs() <= CLICK => {}
             Gesture::Seek(_) => {
-                self.doing.borrow_mut().grip = Gesture::Seek(f64::MIN);
+                self.gesture_state.borrow_mut().gesture = Gesture::Seek(f64::MIN);
                 self.send.now(TimeMsg::SeekTime(self.clamped(&scale, at.x)));
             }
             Gesture::Range(_, from) => {
@@ -187,28 +187,32 @@ impl Context {
 
     fn pinch(&self, pointer: i32, x: f64, before: (f64, f64), scale: &Scale) {
         let now = {
-            let mut doing = self.doing.borrow_mut();
-            doing.pointers.iter_mut().filter(|(id, _)| *id == pointer).for_each(|(_, place)| *place = x);
-            let [(_, a), (_, b)] = doing.pointers[..] else { return };
+            let mut gesture_state = self.gesture_state.borrow_mut();
+            gesture_state
+                .pointers
+                .iter_mut()
+                .filter(|(id, _)| *id == pointer)
+                .for_each(|(_, place)| *place = x);
+            let [(_, a), (_, b)] = gesture_state.pointers[..] else { return };
             let now = ((a - b).abs().max(1.0), (a + b) / 2.0);
-            doing.grip = Gesture::Pinch(now.0, now.1);
+            gesture_state.gesture = Gesture::Pinch(now.0, now.1);
             now
         };
         self.zoom(axis::zoomed(scale, now.1, before.0 / now.0, self.end()));
     }
 
     fn up(&self, event: PointerEvent) {
-        let grip = {
-            let mut doing = self.doing.borrow_mut();
-            doing.pointers.retain(|(id, _)| *id != event.pointer_id());
-            std::mem::take(&mut doing.grip)
+        let gesture = {
+            let mut gesture_state = self.gesture_state.borrow_mut();
+            gesture_state.pointers.retain(|(id, _)| *id != event.pointer_id());
+            std::mem::take(&mut gesture_state.gesture)
         };
-        if let Gesture::Range(began, from) = grip {
+        if let Gesture::Range(began, from) = gesture {
             let at = within(&self.canvas, &event);
             let to = self.clamped(&self.scale(at.width), at.x);
             let wide = (at.x - began).abs() > CLICK && from != to;
             self.range.set(None);
-            self.send.now(TimeMsg::Circle(wide.then_some((from.min(to), from.max(to)))));
+            self.send.now(TimeMsg::Loop(wide.then_some((from.min(to), from.max(to)))));
         }
     }
 
@@ -235,7 +239,7 @@ impl Context {
             "0" => self.zoom(None),
             "[" => self.circle(cursor, self.now_circling().map_or(end, |(_, to)| to)),
             "]" => self.circle(self.now_circling().map_or(Time::ZERO, |(from, _)| from), cursor),
-            "Escape" if self.now_circling().is_some() => self.send.now(TimeMsg::Circle(None)),
+            "Escape" if self.now_circling().is_some() => self.send.now(TimeMsg::Loop(None)),
             _ if key.starts_with("Arrow") && !event.shift_key() => {
                 let leads = self.drawn.borrow_mut().arrow(&self.send.store().model(), &key);
                 let Some(msg) = leads else { return };
@@ -249,7 +253,7 @@ impl Context {
 
     fn circle(&self, from: Time, to: Time) {
         if from < to {
-            self.send.now(TimeMsg::Circle(Some((from, to))));
+            self.send.now(TimeMsg::Loop(Some((from, to))));
         }
     }
 

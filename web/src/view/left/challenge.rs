@@ -30,7 +30,7 @@ pub struct ChallengeView {
     /// The brokers, for the picture of the target state.
     pub brokers: Vec<u16>,
     /// The current replica placement, as (partition, broker) pairs.
-    pub homes: Vec<(String, u16)>,
+    pub placement: Vec<(String, u16)>,
     /// The time since the last action, as text. It is shown because some effects take a while.
     pub waited: Option<String>,
     /// The challenge is an item of homework, so it shows no solution and leads back to the list.
@@ -56,7 +56,7 @@ pub(super) fn level(lang: Lang, look: &ChallengeView, watching: bool, send: &Dis
             <div class="prose">{ blocks(&attempt.words.task) }</div>
             <section class="goal" data-reached={solved.to_string()} aria-live="polite">
                 <h3 class="caps">{ tr(lang, if solved { "lesson.reached" } else { "level.shall-be" }) }</h3>
-                { picture(lang, &attempt.level.goals, &look.brokers, &look.homes) }
+                { picture(lang, &attempt.level.goals, &look.brokers, &look.placement) }
                 <ul class="level-goals">{ for wanted.iter().map(goal) }</ul>
                 { for (!attempt.level.without.is_empty()).then(|| html! {
                     <p class="note">{ t(lang, "level.without", &[("verbs", verbs(lang, &attempt.level.without))]) }</p>
@@ -69,7 +69,7 @@ pub(super) fn level(lang: Lang, look: &ChallengeView, watching: bool, send: &Dis
             { for attempt.forbidden.as_ref().map(|line| html! {
                 <p class="warning" data-testid="level-forbidden">{ t(lang, "level.forbidden", &[("line", line.clone())]) }</p>
             }) }
-            if attempt.early { <p class="warning" data-testid="level-early">{ tr(lang, "level.early") }</p> }
+            if attempt.is_before_start { <p class="warning" data-testid="level-early">{ tr(lang, "level.early") }</p> }
             { for attempt.words.hints.iter().take(if solved { 0 } else { attempt.hints }).map(|hint| html! { <p class="note" data-testid="hint-text">{ runs(hint) }</p> }) }
             if solved && !attempt.words.shows.is_empty() { <div class="look" data-testid="level-shows"><p>{ runs(&attempt.words.shows) }</p></div> }
             { for homework.map(|homework| html! {

@@ -95,7 +95,7 @@ pub(super) fn cluster_form(lang: Lang, draft: &Draft, send: &Dispatcher) -> Html
             <div class="row">
                 <h2>{ tr(lang, "left.shape") }</h2>
                 <span class="spring" />
-                <button class="button small" data-testid="own-bring" onclick={send.on_click(RunMsg::Bring)}>{ tr(lang, "own") }</button>
+                <button class="button small" data-testid="own-bring" onclick={send.on_click(RunMsg::ImportCluster)}>{ tr(lang, "own") }</button>
             </div>
             if let Some(rule) = next.settings.rule {
                 <p class="warning" data-testid="own-rule">{ t(lang, "left.rule", &[("rule", rule.to_string())]) }</p>

@@ -65,8 +65,8 @@ impl<'a> Clauses<'a> {
     }
 }
 
-/// The picture, if there is anything to draw. `homes` is the current replica placement.
-pub(super) fn picture(lang: Lang, goals: &[String], brokers: &[u16], homes: &[(String, u16)]) -> Html {
+/// The picture, if there is anything to draw. `placement` is the current replica placement.
+pub(super) fn picture(lang: Lang, goals: &[String], brokers: &[u16], placement: &[(String, u16)]) -> Html {
     let clauses = Clauses::of(goals);
     let rows = clauses.partitions();
     if rows.is_empty() {
@@ -78,7 +78,7 @@ pub(super) fn picture(lang: Lang, goals: &[String], brokers: &[u16], homes: &[(S
     };
     let row = |partition: &&str| {
         let nobody = clauses.has(&["leader", partition, "=", "none"]);
-        let has = |number: u16| homes.iter().any(|(name, broker)| name == partition && *broker == number);
+        let has = |number: u16| placement.iter().any(|(name, broker)| name == partition && *broker == number);
         let cells = brokers.iter().map(|number| {
             let wanted = clauses.cell(partition, *number);
             if wanted.is_specified() || has(*number) {

@@ -32,7 +32,7 @@ pub struct LeftProps {
     pub level: Option<ChallengeView>,
     pub draft: Rc<Draft>,
     pub seed: u64,
-    pub weather: NetworkConditions,
+    pub conditions: NetworkConditions,
     /// Whether a script is still playing.
     pub watching: bool,
     pub send: Dispatcher,
@@ -40,7 +40,7 @@ pub struct LeftProps {
 
 /// The panel.
 pub fn left(props: &LeftProps) -> Html {
-    let LeftProps { lang, claim, level, draft, seed, weather, watching, send } = props.clone();
+    let LeftProps { lang, claim, level, draft, seed, conditions, watching, send } = props.clone();
     html! {
         <aside class="side left" data-testid="left" aria-label={tr(lang, "left.label")}>
             <button class="button quiet icon side-close" aria-label={tr(lang, "close")} onclick={send.on_click(PageMsg::ToggleLeft)}>
@@ -52,8 +52,8 @@ pub fn left(props: &LeftProps) -> Html {
                 { claim::claim(lang, &claim, &send) }
             } else {
                 { cluster_form::cluster_form(lang, &draft, &send) }
-                { luck(lang, seed, &send) }
-                { network::network(lang, &weather, &send) }
+                { reseed(lang, seed, &send) }
+                { network::network(lang, &conditions, &send) }
                 { settings::settings(lang, &draft, &send) }
             }
         </aside>
@@ -73,7 +73,7 @@ pub(super) fn level_of(model: &Model) -> Option<ChallengeView> {
     });
     let brokers = model.session.genesis().broker_ids().map(|id| id.number()).collect();
     let view = model.session.view();
-    let homes = model.words(|words| {
+    let placement = model.words(|words| {
         let copies =
             view.partitions.iter().flat_map(|of| of.copies.iter().map(|copy| (of.partition, copy.broker)));
         copies.map(|(partition, broker)| (words.partition(partition), broker.number())).collect()
@@ -83,17 +83,17 @@ pub(super) fn level_of(model: &Model) -> Option<ChallengeView> {
     let waited = last.map(|last| Span(model.session.now().since(last).0 / 1_000_000 * 1_000_000));
     let waited = waited.filter(|waited| waited.0 > 0).map(|waited| model.words(|words| words.span(waited)));
     let is_homework = model.homework_item().is_some();
-    Some(ChallengeView { attempt, wanted: Rc::new(wanted), brokers, homes, waited, is_homework })
+    Some(ChallengeView { attempt, wanted: Rc::new(wanted), brokers, placement, waited, is_homework })
 }
 
-fn luck(lang: Lang, seed: u64, send: &Dispatcher) -> Html {
+fn reseed(lang: Lang, seed: u64, send: &Dispatcher) -> Html {
     html! {
         <section class="group">
             <h3 class="caps">{ tr(lang, "left.seed") }</h3>
             <p class="note">{ tr(lang, "left.seed.what") }</p>
             <div class="row">
                 <span class="note">{ t(lang, "transport.seed", &[("n", seed.to_string())]) }</span>
-                <button class="button" data-testid="luck" onclick={send.on_click(RunMsg::Luck)}>{ tr(lang, "left.luck") }</button>
+                <button class="button" data-testid="luck" onclick={send.on_click(RunMsg::Reseed)}>{ tr(lang, "left.luck") }</button>
                 <button class="button" data-testid="fresh" onclick={send.on_click(RunMsg::Fresh)}>{ tr(lang, "left.fresh") }</button>
             </div>
         </section>

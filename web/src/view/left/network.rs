@@ -21,7 +21,7 @@ pub struct NetworkConditions {
 }
 
 /// The left panel's section for these conditions.
-pub(super) fn network(lang: Lang, weather: &NetworkConditions, send: &Dispatcher) -> Html {
+pub(super) fn network(lang: Lang, conditions: &NetworkConditions, send: &Dispatcher) -> Html {
     let onchange = send.on_change(|name| {
         let latency = Latency::parse(&name).unwrap_or_default();
         ActMsg::Do(vec![Action::Configure(Change::Latency(latency))])
@@ -34,19 +34,19 @@ pub(super) fn network(lang: Lang, weather: &NetworkConditions, send: &Dispatcher
                 <span>{ tr(lang, "left.latency") }</span>
                 <select class="field" data-testid="weather-latency" {onchange}>
                     { for Latency::ALL.map(|latency| html! {
-                        <option key={latency.name()} value={latency.name()} selected={latency == weather.latency}>
+                        <option key={latency.name()} value={latency.name()} selected={latency == conditions.latency}>
                             { tr(lang, &format!("latency.{}", latency.name())) }
                         </option>
                     }) }
                 </select>
             </label>
-            { for Rate::ALL.map(|rate| line(lang, rate, weather, send)) }
+            { for Rate::ALL.map(|rate| line(lang, rate, conditions, send)) }
         </details>
     }
 }
 
-fn line(lang: Lang, rate: Rate, weather: &NetworkConditions, send: &Dispatcher) -> Html {
-    let now = weather.rates.iter().find(|(known, _)| *known == rate).map_or(0, |(_, parts)| *parts);
+fn line(lang: Lang, rate: Rate, conditions: &NetworkConditions, send: &Dispatcher) -> Html {
+    let now = conditions.rates.iter().find(|(known, _)| *known == rate).map_or(0, |(_, parts)| *parts);
     let onchange = send.on_change(move |parts| {
         ActMsg::Do(vec![Action::Configure(Change::Rate(rate, parts.parse().unwrap_or(0)))])
     });

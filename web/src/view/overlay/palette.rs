@@ -76,8 +76,8 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("header.share", RunMsg::Share.into()),
         say("share.export", RunMsg::Export.into()),
         say("share.import", RunMsg::Import.into()),
-        say("own", RunMsg::Bring.into()),
-        say("left.luck", RunMsg::Luck.into()),
+        say("own", RunMsg::ImportCluster.into()),
+        say("left.luck", RunMsg::Reseed.into()),
         say("left.fresh", RunMsg::Fresh.into()),
         say("header.left", PageMsg::ToggleLeft.into()),
     ];

@@ -18,7 +18,7 @@ use yew::prelude::*;
 /// separate window.
 pub fn lecture(
     model: &Model,
-    said: Narration,
+    narration: Narration,
     level: Option<ChallengeView>,
     [stage, over]: [Html; 2],
     send: &Dispatcher,
@@ -35,12 +35,12 @@ pub fn lecture(
     let (lang, stop) = (model.lang, model.stop());
     let props = StripProps {
         lang,
-        class: model.activity().lesson().cloned(),
+        lesson_state: model.activity().lesson().cloned(),
         stop,
         lecture: model.lecture.clone(),
         level,
         claim: model.activity().claim().cloned(),
-        said,
+        narration,
         notice: model.notice.clone(),
         busy: model.progress(),
         send: send.clone(),

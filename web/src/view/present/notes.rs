@@ -17,41 +17,42 @@ use yew::prelude::*;
 /// The notes for the current point in the lecture.
 pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
     let (lang, stop) = (model.lang, model.stop());
-    let class = stop.and(model.activity().lesson());
+    let lesson_state = stop.and(model.activity().lesson());
     let last = model.planned_cards().map_or(usize::MAX, |(_, last)| last);
-    let minutes = class.map(|class| t(lang, "notes.of", &[("n", class.lesson.minutes().to_string())]));
+    let minutes = lesson_state
+        .map(|lesson_state| t(lang, "notes.of", &[("n", lesson_state.lesson.minutes().to_string())]));
     html! {
         <div class="notes" data-testid="notes" data-stop={stop.map(Stop::name)}>
             if model.plan.is_some() {
                 { plan_part("plan.notes", model, send) }
             } else {
                 <p class="notes-clock"><Elapsed send={send.clone()} />{ for minutes.map(|minutes| html! { <span>{ minutes }</span> }) }</p>
-                if class.is_none() { <p>{ tr(lang, "notes.free") }</p> }
+                if lesson_state.is_none() { <p>{ tr(lang, "notes.free") }</p> }
             }
-            { for class.map(|class| card(lang, class, stop, last)) }
+            { for lesson_state.map(|lesson_state| card(lang, lesson_state, stop, last)) }
             <p class="note">{ tr(lang, "notes.keys") }</p>
         </div>
     }
 }
 
 /// The current card, and the next one unless the presentation leaves the lesson after card `last`.
-fn card(lang: Lang, class: &LessonState, stop: Option<Stop>, last: usize) -> Html {
-    let (now, renderer) = (class.now(), ProseRenderer::new(&[], &class.figures));
+fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, last: usize) -> Html {
+    let (now, renderer) = (lesson_state.now(), ProseRenderer::new(&[], &lesson_state.figures));
     let here = |stops: &[Stop]| stop.is_some_and(|stop| stops.contains(&stop)).to_string();
-    let place = [("n", (class.step + 1).to_string()), ("of", class.steps.len().to_string())];
+    let place = [("n", (lesson_state.step + 1).to_string()), ("of", lesson_state.steps.len().to_string())];
     html! {
         <>
             <h1>{ &now.title }</h1>
-            <p class="caps">{ &class.lesson.title }{ " · " }{ t(lang, "lesson.step", &place) }</p>
-            <section data-here={here(&[Stop::Said, Stop::Learned])}>{ scene(&now.before, &renderer) }</section>
+            <p class="caps">{ &lesson_state.lesson.title }{ " · " }{ t(lang, "lesson.step", &place) }</p>
+            <section data-here={here(&[Stop::Opening, Stop::Summary])}>{ scene(&now.before, &renderer) }</section>
             { for now.predict.as_ref().map(|asked| html! {
                 <section data-here={here(&[Stop::Asked, Stop::Answered])}>{ question(asked, &renderer) }</section>
             }) }
-            <section data-here={here(&[Stop::Watched, Stop::Seen])}>{ scene(&now.after, &ProseRenderer::new(&[], &class.concluded)) }</section>
+            <section data-here={here(&[Stop::Watched, Stop::Seen])}>{ scene(&now.after, &ProseRenderer::new(&[], &lesson_state.figures_after)) }</section>
             { for now.goal.as_ref().map(|goal| html! {
-                <section data-here={here(&[Stop::Sought])}>{ task(lang, goal) }</section>
+                <section data-here={here(&[Stop::Goal])}>{ task(lang, goal) }</section>
             }) }
-            { for class.lesson.steps.get(class.step + 1).filter(|_| class.step < last).map(|next| coming(lang, next)) }
+            { for lesson_state.lesson.steps.get(lesson_state.step + 1).filter(|_| lesson_state.step < last).map(|next| coming(lang, next)) }
         </>
     }
 }

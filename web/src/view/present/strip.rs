@@ -21,13 +21,13 @@ use yew::prelude::*;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct StripProps {
     pub(super) lang: Lang,
-    pub(super) class: Option<LessonState>,
+    pub(super) lesson_state: Option<LessonState>,
     pub(super) stop: Option<Stop>,
     pub(super) lecture: Lecture,
     pub(super) level: Option<ChallengeView>,
     pub(super) claim: Option<ClaimState>,
     /// The description of the current moment.
-    pub(super) said: Narration,
+    pub(super) narration: Narration,
     pub(super) notice: Option<Notice>,
     /// The progress of a long-running job.
     pub(super) busy: Option<Progress>,
@@ -36,22 +36,23 @@ pub(super) struct StripProps {
 
 /// The strip.
 pub(super) fn strip(props: &StripProps) -> Html {
-    let StripProps { lang, class, stop, lecture, level, claim, said, notice, busy, send } = props.clone();
-    let words = match (class.as_ref().zip(stop), level, claim) {
-        (Some((class, stop)), ..) => card(lang, class, stop, &lecture, &said, &send),
-        (None, Some(level), _) => task(&level, &said),
+    let StripProps { lang, lesson_state, stop, lecture, level, claim, narration, notice, busy, send } =
+        props.clone();
+    let words = match (lesson_state.as_ref().zip(stop), level, claim) {
+        (Some((lesson_state, stop)), ..) => card(lang, lesson_state, stop, &lecture, &narration, &send),
+        (None, Some(level), _) => task(&level, &narration),
         (None, None, Some(claim)) => html! {
             <>
                 <p>{ runs(&claim.claim.said) }</p>
                 <p class="strip-why">{ for claim.shown().map(|shown| runs(&shown.look)) }</p>
             </>
         },
-        (None, None, None) => moment(&said),
+        (None, None, None) => moment(&narration),
     };
     html! {
         <section class="strip" data-testid="strip" data-stop={stop.map(Stop::name)} aria-label={tr(lang, "present.strip")}>
             <div class="strip-words">{ words }</div>
-            { tools(lang, class.as_ref(), &send) }
+            { tools(lang, lesson_state.as_ref(), &send) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
             { for notice.map(|notice| news(lang, notice, &send)) }
             { black(lecture.black, &send) }
@@ -65,23 +66,23 @@ pub(super) fn black(on: bool, send: &Dispatcher) -> Html {
 }
 
 /// What just happened, and why.
-fn moment(said: &Narration) -> Html {
-    html! { <p class="strip-moment" data-testid="sentence">{ said.caption.as_ref().map_or_else(|| html! { { &said.sentence } }, super::super::caption::sentence) }<span class="strip-why">{ " " }{ &said.why }</span></p> }
+fn moment(narration: &Narration) -> Html {
+    html! { <p class="strip-moment" data-testid="sentence">{ narration.caption.as_ref().map_or_else(|| html! { { &narration.sentence } }, super::super::caption::sentence) }<span class="strip-why">{ " " }{ &narration.why }</span></p> }
 }
 
 /// All of the card's stops, stacked, with only one visible.
 fn card(
     lang: Lang,
-    class: &LessonState,
+    lesson_state: &LessonState,
     stop: Stop,
     lecture: &Lecture,
-    said: &Narration,
+    narration: &Narration,
     send: &Dispatcher,
 ) -> Html {
-    let (card, done) = (class.now(), class.progress());
+    let (card, done) = (lesson_state.now(), lesson_state.progress());
     let text = |scene: &Scene, figures| html! { <div class="strip-text">{ ProseRenderer::new(&[], figures).blocks(&scene.text) }</div> };
     let stops = [
-        (Stop::Said, text(&card.before, &class.figures)),
+        (Stop::Opening, text(&card.before, &lesson_state.figures)),
         (
             Stop::Asked,
             card.predict
@@ -92,17 +93,14 @@ fn card(
             Stop::Answered,
             card.predict.as_ref().map_or_else(Html::default, |asked| answer(asked, done.answer)),
         ),
-        (Stop::Watched, moment(said)),
-        (Stop::Seen, text(&card.after, &class.concluded)),
-        (
-            Stop::Sought,
-            card.goal.as_ref().map_or_else(Html::default, |goal| sought(lang, goal, done.reached)),
-        ),
+        (Stop::Watched, moment(narration)),
+        (Stop::Seen, text(&card.after, &lesson_state.figures_after)),
+        (Stop::Goal, card.goal.as_ref().map_or_else(Html::default, |goal| sought(lang, goal, done.reached))),
         (
             Stop::Aside,
-            html! { <>{ moment(said) }<p class="strip-why" data-testid="strip-back">{ tr(lang, "present.aside") }</p></> },
+            html! { <>{ moment(narration) }<p class="strip-why" data-testid="strip-back">{ tr(lang, "present.aside") }</p></> },
         ),
-        (Stop::Learned, if card.sums_up() { learned(&card.before.text) } else { Html::default() }),
+        (Stop::Summary, if card.sums_up() { learned(&card.before.text) } else { Html::default() }),
     ];
     let place = |(of, words): (Stop, Html)| {
         let shown = of == stop;
@@ -132,7 +130,7 @@ fn question(lang: Lang, asked: &Predict, vote: Option<usize>, send: &Dispatcher)
 
 /// The correct answer with its explanation, plus the class's answer if it differs.
 fn answer(asked: &Predict, given: Option<usize>) -> Html {
-    let told = |(i, answer): (usize, &kraftscope_tutorials::Answer)| {
+    let explained = |(i, answer): (usize, &kraftscope_tutorials::Answer)| {
         let (verdict, sign) = if answer.right { ("right", "✓") } else { ("wrong", "✗") };
         (answer.right || given == Some(i)).then(|| {
             html! {
@@ -142,7 +140,7 @@ fn answer(asked: &Predict, given: Option<usize>) -> Html {
             }
         })
     };
-    html! { <>{ for asked.answers.iter().enumerate().filter_map(told) }</> }
+    html! { <>{ for asked.answers.iter().enumerate().filter_map(explained) }</> }
 }
 
 fn sought(lang: Lang, goal: &Goal, reached: bool) -> Html {
@@ -158,17 +156,17 @@ fn learned(text: &[Block]) -> Html {
 }
 
 /// A challenge's task, or what happens while its solution is shown, and which of its goals are met.
-fn task(level: &ChallengeView, said: &Narration) -> Html {
+fn task(level: &ChallengeView, narration: &Narration) -> Html {
     let goal = |wanted: &super::super::left::GoalStatus| {
         let (verdict, sign) = if wanted.reached { (Some("right"), "✓") } else { (None, "○") };
         html! { <p class="strip-verdict" data-verdict={verdict} data-testid="strip-goal"><b aria-hidden="true">{ sign }</b><span>{ &wanted.words }</span></p> }
     };
-    let words = if level.attempt.shown { moment(said) } else { blocks(&level.attempt.words.task) };
+    let words = if level.attempt.shown { moment(narration) } else { blocks(&level.attempt.words.task) };
     html! { <>{ words }{ for level.wanted.iter().map(goal) }</> }
 }
 
 /// On-screen buttons for speakers without a remote.
-pub(super) fn tools(lang: Lang, class: Option<&LessonState>, send: &Dispatcher) -> Html {
+pub(super) fn tools(lang: Lang, lesson_state: Option<&LessonState>, send: &Dispatcher) -> Html {
     let button = |id: &'static str, sign: &'static str, msg: PresentMsg| {
         let title = tr(lang, &format!("present.{id}"));
         html! {
@@ -177,14 +175,14 @@ pub(super) fn tools(lang: Lang, class: Option<&LessonState>, send: &Dispatcher) 
             </button>
         }
     };
-    let place = class.map(|class| {
-        let args = [("n", (class.step + 1).to_string()), ("of", class.steps.len().to_string())];
+    let place = lesson_state.map(|lesson_state| {
+        let args = [("n", (lesson_state.step + 1).to_string()), ("of", lesson_state.steps.len().to_string())];
         html! { <span class="strip-place">{ t(lang, "present.place", &args) }</span> }
     });
     html! {
         <div class="strip-tools">
             { button("back", "back", PresentMsg::Back(TimeMsg::Back)) }
-            { button("onward", "forward", PresentMsg::Onward(TimeMsg::Forward)) }
+            { button("onward", "forward", PresentMsg::Advance(TimeMsg::Forward)) }
             { button("notes", "side", PresentMsg::Notes) }
             { button("leave", "close", PresentMsg::Toggle) }
             { for place }

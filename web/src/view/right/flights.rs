@@ -43,7 +43,7 @@ fn line(lang: Lang, view: &ClusterView, flight: &FlightView, send: &Dispatcher) 
         (false, false) => "right.flight.response",
     };
     let target = Selection::Flight(flight.id);
-    let deeds = menu::of_flight(flight.id).into_iter().enumerate().map(|(i, item)| {
+    let buttons = menu::of_flight(flight.id).into_iter().enumerate().map(|(i, item)| {
         let label = t(lang, &format!("do.{}", item.name), &item.args);
         html! {
             <button key={i} class="button quiet small" data-testid={format!("flight-{}", item.name)}
@@ -53,7 +53,7 @@ fn line(lang: Lang, view: &ClusterView, flight: &FlightView, send: &Dispatcher) 
     html! {
         <li key={flight.id.0} class="flight" data-testid="flight" data-routine={flight.routine.to_string()}>
             <button class="flight-name" onclick={send.on_click(PageMsg::Select(Some(target)))}>{ t(lang, key, &args) }</button>
-            <span class="deeds">{ for deeds }</span>
+            <span class="deeds">{ for buttons }</span>
         </li>
     }
 }

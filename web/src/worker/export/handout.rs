@@ -78,9 +78,9 @@ fn beat_rows(run: &CardRun, card: usize, range: Range<usize>, lang: Lang) -> Str
     while done < beats.len() {
         let row = &beats[done..][..row_length(&beats[done..])];
         let item = |beat| {
-            let said =
+            let caption =
                 reel::caption(&words, run.subject, &run.hidden, run.history.genesis().settings.rule, beat);
-            format!("<li>{} <small>{}</small></li>", html_text(&said.sentence()), html_text(&said.why))
+            format!("<li>{} <small>{}</small></li>", html_text(&caption.sentence()), html_text(&caption.why))
         };
         let captions =
             format!("<ol start=\"{}\">{}</ol>", done + 1, row.iter().map(item).collect::<String>());

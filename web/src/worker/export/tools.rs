@@ -68,9 +68,9 @@ pub(super) fn ask(run: &str, event: u64, tool: Tool) -> Result<Vec<u8>, String> 
             None => History::from_text(run).map_err(|error| error.to_string())?,
         };
         history.seek(StepId(event));
-        let told = tell(&history, tool);
+        let output = tell(&history, tool);
         *last = Some((run[..cursor].to_owned(), history));
-        serde_json::to_vec(&told?).map_err(|error| error.to_string())
+        serde_json::to_vec(&output?).map_err(|error| error.to_string())
     })
 }
 
@@ -111,7 +111,7 @@ mod tests {
 
     const RUN: &str = "controllers 1\nbrokers 2\ntopic carts partitions 1 replicas 2 first-broker 1\n----\nuntil ready\nrun 2s\n";
 
-    fn told(history: &History, event: u64) -> serde_json::Value {
+    fn output_at(history: &History, event: u64) -> serde_json::Value {
         let bytes = ask(&history.to_text(), event, Tool::Topics).expect("a cluster");
         serde_json::from_slice(&bytes).expect("JSON")
     }
@@ -120,17 +120,17 @@ mod tests {
     fn the_answer_follows_the_run_and_waits_where_nobody_can_give_it() {
         let mut history = History::from_text(RUN).expect("a scenario");
         let up = history.event().0;
-        assert!(told(&history, up)["printed"].as_str().is_some_and(|text| text.contains("Isr: 1,2")));
+        assert!(output_at(&history, up)["printed"].as_str().is_some_and(|text| text.contains("Isr: 1,2")));
         for line in ["crash broker-1", "crash controller-1"] {
             let actions = kraftscope_core::history::read(&history, line).expect("a line");
             for action in actions {
                 history.act(history.now(), action).expect("it can be done");
             }
         }
-        let now = told(&history, history.event().0);
+        let now = output_at(&history, history.event().0);
         assert!(now["failed"] == true && now["waited"] == "60 s" && now["printed"] == "");
         assert!(now["known"].as_str().is_some_and(|text| text.contains("Isr: 1,2")), "{now}");
-        let before = told(&history, up);
+        let before = output_at(&history, up);
         assert!(before["waited"].is_null(), "the past is asked, too: {before}");
     }
 }
