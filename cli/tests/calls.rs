@@ -22,7 +22,7 @@ fn command(line: &str) -> Command {
 fn call(line: &str) -> (String, String, bool) {
     let output = command(line).output().expect("the program starts");
     let [stdout_text, wrong] =
-        [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("it is text"));
+        [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("the output is UTF-8"));
     assert!(!wrong.contains("panicked"), "{line}: {wrong}");
     assert!(matches!(output.status.code(), Some(0 | 1)), "{line}: {}", output.status);
     (stdout_text, wrong, output.status.success())
@@ -47,7 +47,7 @@ fn file(name: &str, text: &str) -> String {
 }
 
 #[test]
-fn every_command_has_its_options() {
+fn every_command_lists_its_options() {
     const OPTIONS: [(&str, &str); 19] = [
         ("open", "port no-browser"),
         ("live", "log save port no-browser json no-page page exit-on-eof host anybody-can-connect"),
@@ -87,14 +87,14 @@ fn every_command_has_its_options() {
 }
 
 #[test]
-fn a_scenario_is_played_and_shown_in_four_ways() {
+fn run_prints_a_scenario_in_four_formats() {
     let file = file("play.txt", SCENARIO);
     let digest = says(&format!("run {file} --digest"));
     assert!(digest.len() == 17 && digest.trim().chars().all(|digit| digit.is_ascii_hexdigit()));
     assert!(says(&format!("run {file}")).contains("broker-1      Crashed"));
     assert!(says(&format!("run {file} --trace")).contains("crash broker-1"));
     assert!(data(&format!("run {file} --json"))["brokers"].is_array());
-    assert_eq!(says(&format!("run --json --trace {file} --digest")), digest, "the last word counts");
+    assert_eq!(says(&format!("run --json --trace {file} --digest")), digest, "the last option wins");
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn the_beats_of_a_run_are_printed_for_a_scene() {
 }
 
 #[test]
-fn a_scenario_that_asks_is_answered_and_an_error_names_its_line() {
+fn run_prints_show_lines_and_reports_errors_by_line() {
     let asks = "brokers 1\ncontrollers 1\ntopic orders partitions 1 replicas 1\n----\nuntil ready\nshow partitions\n\n\
                 run 1s\nshow broken\n";
     let output = says(&format!("run {}", file("asks.txt", asks)));
@@ -130,7 +130,7 @@ fn a_scenario_that_asks_is_answered_and_an_error_names_its_line() {
         output.starts_with("orders-0 replicas=[1] isr=[1] leader=1") && output.ends_with("\nnone\n"),
         "{output}"
     );
-    assert!(!call(&format!("run {} --json", file("asks.txt", asks))).2, "tables are no JSON");
+    assert!(!call(&format!("run {} --json", file("asks.txt", asks))).2, "--json cannot print tables");
     let wrong = file("wrong.txt", &format!("{asks}\nexpect controller = none\n"));
     let (_, error, good) = call(&format!("run {wrong}"));
     assert!(!good && error.contains("line 11: "), "{error}");
@@ -149,7 +149,7 @@ fn an_empty_scenario_is_an_error() {
 }
 
 #[test]
-fn a_cluster_of_ones_own_is_read_judged_and_described() {
+fn a_real_cluster_is_imported_assessed_and_described() {
     let topics = "\tTopic: carts\tPartition: 0\tLeader: 2\tReplicas: 1,2,3\tIsr: 2,3\n";
     let topics = file("topics.txt", topics);
     let (scenario, output, good) = call(&format!("import {topics}"));
@@ -179,7 +179,7 @@ fn case_files_are_checked_and_blessed() {
 }
 
 #[test]
-fn questions_of_lessons_are_printed_for_other_programs() {
+fn lesson_questions_are_exported_for_other_programs() {
     let lesson = "tutorials/chapters/03-leader-dies/en.md";
     let text = says(&format!("lesson --questions markdown {lesson}"));
     assert!(text.starts_with("# When the leader dies\n") && text.contains("- [ ] A. "), "{text}");
@@ -190,7 +190,7 @@ fn questions_of_lessons_are_printed_for_other_programs() {
 }
 
 #[test]
-fn a_claim_is_played() {
+fn claims_replays_a_claim() {
     assert!(says("claims 1").ends_with("1 passed, 0 failed\n"));
     assert_eq!(data("claims --zh 1 --json")[0]["number"], 1);
 }
@@ -200,7 +200,7 @@ fn answer(task: &Task, who: &str, broker: u32) -> String {
     let mut history = task.level.history().expect("a cluster");
     let begins = Beginning::of(&history);
     let lines = ["run 1s", &format!("crash broker-{broker}"), "run 15s"].map(str::to_owned);
-    Lesson::play(&mut history, &lines).expect("it can be played");
+    Lesson::play(&mut history, &lines).expect("the script runs");
     let answer = Answer::of(task, who, Vec::new(), &begins, &history);
     format!("https://kafka.example/#answer={}\n", pack(&answer.text()))
 }
@@ -232,11 +232,13 @@ fn answers_to_a_task_are_graded_from_a_folder_and_from_standard_input() {
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    let mut input = child.stdin.take().expect("it listens");
-    input.write_all((answer(&task, "Anna", 1) + &answer(&task, "Cem", 1)).as_bytes()).expect("it reads");
+    let mut input = child.stdin.take().expect("the server is listening");
+    input
+        .write_all((answer(&task, "Anna", 1) + &answer(&task, "Cem", 1)).as_bytes())
+        .expect("the program reads its input");
     drop(input);
-    let stdout_text =
-        String::from_utf8(child.wait_with_output().expect("it ends").stdout).expect("it is text");
+    let stdout_text = String::from_utf8(child.wait_with_output().expect("the program exits").stdout)
+        .expect("the output is UTF-8");
     assert!(
         stdout_text.contains("the same actions at the same moments as Anna")
             && stdout_text.ends_with("2 of 2 solved\n"),
@@ -257,7 +259,7 @@ fn a_script_is_compared_in_variants() {
 /// Source: Kafka documentation, "Replication": an ISR of f + 1 replicas tolerates f failures; Raft (extended version),
 /// section 5.1: a minority may fail.
 #[test]
-fn an_isr_survives_all_but_one_and_raft_a_minority() {
+fn an_isr_survives_all_but_one_failure_and_raft_only_a_minority() {
     let table = says("measure survive --replicas 3 --seeds 1 --markdown");
     for row in [
         "| | zookeeper | kraft | kafkaraft |",
@@ -272,7 +274,7 @@ fn an_isr_survives_all_but_one_and_raft_a_minority() {
 }
 
 #[test]
-fn what_was_measured_lies_in_the_known_range() {
+fn measured_recovery_times_are_within_the_known_ranges() {
     let svg = file("known.svg", "");
     let lines = says(&format!("known --seeds 1 --svg {svg}"));
     assert!(
@@ -284,7 +286,7 @@ fn what_was_measured_lies_in_the_known_range() {
 }
 
 #[test]
-fn a_failover_is_measured_by_size_and_read_again() {
+fn failover_is_measured_by_cluster_size_and_the_results_can_be_reloaded() {
     let points = says("scale --modes kraft,kafkaraft --partitions 10,20 --brokers 4 --release 4.2 --json");
     let (points, svg) = (file("points.json", &points), file("scale.svg", ""));
     let table = says(&format!("measure scale --read {points} --markdown --svg {svg}"));
@@ -294,7 +296,7 @@ fn a_failover_is_measured_by_size_and_read_again() {
 }
 
 #[test]
-fn random_runs_are_played_from_a_seed_on() {
+fn fuzzing_starts_at_the_given_seed() {
     let seeds = |line: &str| data(&format!("fuzz --preset model --jobs 1 --json {line}"))["seeds"].clone();
     assert_eq!(seeds("--seeds 2 --from 5"), 2);
     assert_eq!(seeds("--seeds 2 --seed 5"), 1);
@@ -308,7 +310,7 @@ fn random_runs_are_played_from_a_seed_on() {
 }
 
 #[test]
-fn a_search_may_end_with_the_first_broken_promise() {
+fn fuzzing_can_stop_at_the_first_violation() {
     let line = "fuzz --preset model --switch truncation=high-watermark --seeds 100 --jobs 1 --json";
     let played = |line: &str| -> Value {
         let (stdout_text, ..) = call(line);
@@ -320,34 +322,37 @@ fn a_search_may_end_with_the_first_broken_promise() {
 }
 
 #[test]
-fn old_bugs_are_looked_for() {
+fn zoo_searches_for_historical_bugs() {
     assert_eq!(data("zoo b35 --jobs 1 --seeds 10 --json")["bug"], "b35");
     assert!(says("zoo b35 --seeds 10").contains("a voter with a replaced disk votes twice"));
     assert_eq!(data("fuzz --bug b35 --preset 4.2 --seed 1 --json")["seeds_needed"], Value::Null);
 }
 
 #[test]
-fn small_worlds_are_seen_whole() {
+fn small_clusters_are_explored_exhaustively() {
     let quiet = "--losses 0 --crashes 0 --max-epoch 1 --go-on --max-states 100000 --max-depth 99";
     assert_eq!(data(&format!("explore --world quorum --voters 2 {quiet} --json"))["complete"], true);
     let out = file("found.txt", "");
     let (stdout_text, _, good) = call(&format!("explore --bug b16 --promise S7 --out {out}"));
     assert!(!good && stdout_text.starts_with("S7 "), "{stdout_text}");
-    assert!(says(&format!("run {out}")).contains("InvariantBroken"), "the simulator finds it, too");
+    assert!(
+        says(&format!("run {out}")).contains("InvariantBroken"),
+        "the simulator also finds the violation"
+    );
     let (_, _, good) =
         call("explore --world partition --brokers 1 --records 1 --release 4.1 --switch elr=off");
     assert!(good);
 }
 
 #[test]
-fn abstract_models_are_counted() {
+fn models_counts_the_states_of_abstract_models() {
     let size = "--replicas 2 --log 2 --records 1 --max-epoch 1 --max-states 100000";
     assert_eq!(data(&format!("models --spec kip320 {size} --json"))["strong_isr"], Value::Null);
     assert!(says(&format!("models --spec kip320 {size} --without fetch-epoch")).contains("weak_isr"));
 }
 
 #[test]
-fn help_version_and_completions_are_there() {
+fn help_version_and_completions_are_available() {
     assert!(says("--help").contains("measure") && says("-h").contains("Usage: kraftscope <COMMAND>"));
     assert!(says("--version").starts_with("kraftscope 0."));
     for shell in ["bash", "elvish", "fish", "powershell", "zsh"] {
@@ -364,24 +369,24 @@ fn opened(what: &str) -> (String, String) {
         .expect("the program starts");
     let mut stdout_text = String::new();
     let out = program.stdout.take().expect("it is piped");
-    BufReader::new(out).read_line(&mut stdout_text).expect("it says its address");
+    BufReader::new(out).read_line(&mut stdout_text).expect("the program prints its address");
     let address = stdout_text.split_whitespace().nth(1).and_then(|url| url.strip_prefix("http://"));
     let (host, name) = address.and_then(|address| address.split_once('/')).expect("it is an address");
     let get = |name: &str| {
         let mut stream = TcpStream::connect(host).expect("it is served");
         let request = format!("GET /{name} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
-        stream.write_all(request.as_bytes()).expect("it listens");
+        stream.write_all(request.as_bytes()).expect("the server is listening");
         let mut answer = String::new();
         stream.read_to_string(&mut answer).expect("it answers");
         answer.split_once("\r\n\r\n").expect("a head and a body").1.to_owned()
     };
     let got = (get(name), get(""));
-    program.kill().and_then(|()| program.wait()).expect("it ends");
+    program.kill().and_then(|()| program.wait()).expect("the program exits");
     got
 }
 
 #[test]
-fn the_page_is_served_and_sent_on_to_a_run() {
+fn open_serves_the_page_and_redirects_to_the_run() {
     assert_eq!(opened(""), ("the page".into(), "the page".into()));
     let (run, page) = opened(&file("open.txt", SCENARIO));
     assert!(run.contains("location.replace(\"./#run=") && page == "the page", "{run}");
@@ -390,7 +395,7 @@ fn the_page_is_served_and_sent_on_to_a_run() {
 }
 
 #[test]
-fn a_live_cluster_obeys_what_is_typed_and_its_session_plays_again() {
+fn a_live_cluster_runs_typed_commands_and_its_session_replays() {
     let session = file("session.txt", "");
     let mut program = command(&format!("live --no-browser --save {session}"))
         .env("KRAFTSCOPE_PAGE", file("page.html", "the page"))
@@ -400,8 +405,8 @@ fn a_live_cluster_obeys_what_is_typed_and_its_session_plays_again() {
         .spawn()
         .expect("the program starts");
     let typed = b"crash broker-1\nhold\nstep\ngo\npace 7\nend\n";
-    program.stdin.take().and_then(|mut stdin| stdin.write_all(typed).ok()).expect("it listens");
-    let output = program.wait_with_output().expect("it ends");
+    program.stdin.take().and_then(|mut stdin| stdin.write_all(typed).ok()).expect("the server is listening");
+    let output = program.wait_with_output().expect("the program exits");
     let [stdout_text, wrong] =
         [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
     assert!(
@@ -416,7 +421,7 @@ fn a_live_cluster_obeys_what_is_typed_and_its_session_plays_again() {
 }
 
 #[test]
-fn brokers_listen_where_others_reach_them_only_when_the_risk_is_named() {
+fn listening_beyond_loopback_requires_an_explicit_flag() {
     for host in ["0.0.0.0", "192.0.2.1", "::"] {
         let (_, why, good) = call(&format!("live --no-browser --host {host}"));
         assert!(
@@ -429,7 +434,7 @@ fn brokers_listen_where_others_reach_them_only_when_the_risk_is_named() {
 }
 
 #[test]
-fn a_wrong_call_is_told_the_place_and_the_remedy() {
+fn a_usage_error_reports_the_location_and_the_remedy() {
     let wrong = file("wrong.txt", "brokers many\n----\n");
     for (line, expected) in [
         ("run missing.txt", "missing.txt: No such file or directory (os error 2): specify a readable file"),
@@ -464,7 +469,7 @@ fn a_wrong_call_is_told_the_place_and_the_remedy() {
 }
 
 #[test]
-fn a_reader_who_has_enough_ends_the_program_quietly() {
+fn a_closed_pipe_ends_the_program_quietly() {
     let file = file("long.txt", &SCENARIO.replace("2s", "60s"));
     let mut child = command(&format!("run {file} --trace"))
         .stdout(Stdio::piped())
@@ -472,7 +477,7 @@ fn a_reader_who_has_enough_ends_the_program_quietly() {
         .spawn()
         .expect("the program starts");
     drop(child.stdout.take());
-    let output = child.wait_with_output().expect("it ends");
+    let output = child.wait_with_output().expect("the program exits");
     assert_eq!(String::from_utf8_lossy(&output.stderr), "");
-    assert!(!output.status.success(), "nobody has seen the end");
+    assert!(!output.status.success(), "the search is incomplete");
 }

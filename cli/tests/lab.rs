@@ -12,7 +12,7 @@ fn lab(arguments: &[&str]) -> (Option<i32>, String, String) {
 }
 
 #[test]
-fn a_right_rule_exits_with_0_and_says_how_far_the_search_went() {
+fn a_correct_rule_exits_with_0_and_reports_the_extent_of_the_search() {
     let (status, printed, _) = lab(&["high-watermark", "--rule", "min(isr.map(r => r.logEnd))"]);
     assert!(status == Some(0) && printed.starts_with("No counterexample in "), "{printed}");
 }

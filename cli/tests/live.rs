@@ -39,12 +39,12 @@ impl Process {
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        self.child.stdin.as_mut().expect("it is open").write_all(bytes).expect("it reads");
+        self.child.stdin.as_mut().expect("it is open").write_all(bytes).expect("the program reads its input");
     }
 
     fn line(&mut self) -> String {
         let mut line = String::new();
-        self.output.as_mut().expect("it is open").read_line(&mut line).expect("it is text");
+        self.output.as_mut().expect("it is open").read_line(&mut line).expect("the output is UTF-8");
         line
     }
 
@@ -75,10 +75,15 @@ impl Process {
         self.child.stdin = None;
         let (mut output, mut errors) = (String::new(), String::new());
         if let Some(reader) = &mut self.output {
-            reader.read_to_string(&mut output).expect("it is text");
+            reader.read_to_string(&mut output).expect("the output is UTF-8");
         }
-        self.child.stderr.take().expect("it is piped").read_to_string(&mut errors).expect("it is text");
-        (self.child.wait().expect("it ends").code(), output, errors)
+        self.child
+            .stderr
+            .take()
+            .expect("it is piped")
+            .read_to_string(&mut errors)
+            .expect("the output is UTF-8");
+        (self.child.wait().expect("the program exits").code(), output, errors)
     }
 
     fn assert_replays(&self, end: &Value) {
@@ -102,7 +107,7 @@ impl Drop for Process {
 }
 
 #[test]
-fn a_test_can_crash_the_leader_and_ask_who_leads() {
+fn a_test_can_crash_the_leader_and_query_the_new_one() {
     let (mut live, start) = Process::json("failover", CLUSTER);
     assert_eq!((&start["type"], &start["page"]), (&json!("start"), &Value::Null));
     let address = start["brokers"]["broker-2"].as_str().expect("an address");
@@ -254,7 +259,7 @@ fn without_json_the_cluster_outlives_its_input() {
     let mut error = String::new();
     BufReader::new(live.child.stderr.as_mut().expect("it is piped"))
         .read_line(&mut error)
-        .expect("it is text");
+        .expect("the output is UTF-8");
     assert!(error.contains("line 3"), "{error}");
     live.terminate();
     assert_eq!(live.finish().0, Some(0));

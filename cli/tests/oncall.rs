@@ -9,7 +9,7 @@ fn run(arguments: &[&str], input: &str) -> (bool, String) {
     let mut child =
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
     child.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("it reads its input");
-    let output = child.wait_with_output().expect("it ends");
+    let output = child.wait_with_output().expect("the program exits");
     (output.status.success(), String::from_utf8(output.stdout).expect("text"))
 }
 

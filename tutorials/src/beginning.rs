@@ -61,7 +61,7 @@ mod tests {
 
     fn played(history: &mut History, lines: &[&str]) {
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
-        Lesson::play(history, &lines).expect("it can be played");
+        Lesson::play(history, &lines).expect("the script runs");
     }
 
     fn cluster() -> (History, Beginning) {
@@ -73,22 +73,22 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_done_since_counts_and_a_cut_link_counts_once() {
+    fn only_actions_since_the_start_count_and_a_cut_link_counts_once() {
         let (mut history, begins) = cluster();
         assert_eq!(begins.actions(&history), 0);
         played(&mut history, &["run 1s", "cut broker-1 broker-2", "run 1s", "pause broker-1"]);
         assert_eq!((begins.own(&history).len(), begins.actions(&history)), (3, 2));
         history.seek_time(Time(history.now().0 - 1), 1000);
-        assert_eq!(begins.actions(&history), 1, "what lies ahead of the cursor is not done");
+        assert_eq!(begins.actions(&history), 1, "actions after the cursor do not count");
         assert!(begins.is_kept(&history));
     }
 
     #[test]
-    fn whoever_goes_back_before_the_beginning_has_left_it() {
+    fn seeking_before_the_start_leaves_the_challenge() {
         let (mut history, begins) = cluster();
         history.back();
         assert!(!begins.is_kept(&history));
         played(&mut history, &["pause broker-2", "run 5s"]);
-        assert!(!begins.is_kept(&history), "the past is another one");
+        assert!(!begins.is_kept(&history), "the history before the start has changed");
     }
 }

@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_challenge_has_a_task_hints_and_what_it_shows() {
+    fn a_challenge_has_a_task_hints_and_a_takeaway() {
         let text = "# Challenges\n\n## First clicks\n\n### 01-one: One\n\nStop **it**.\n\n- Where?\n- There.\n\n> It went.\n\n### 02-two: Two\n\nGo.\n";
         let groups = read_challenges(text).expect("challenges");
         let first = &groups[0].challenges[0];

@@ -109,7 +109,7 @@ mod tests {
     const TEXT: &str = "# Glossary\n\nWords.\n\n## high watermark\n\n[4](../chapters/04-isr/en.md) · HW\n\nUp to here. Later more.\n\n## log\n\n[1](../chapters/01-partition/en.md)\n\nRecords in order.\n";
 
     #[test]
-    fn a_section_is_a_word_with_its_lesson_and_its_forms() {
+    fn a_section_defines_a_term_with_its_lesson_and_forms() {
         let terms = read_glossary(TEXT).expect("a glossary");
         assert_eq!((terms[0].name.as_str(), terms[0].chapter.as_str()), ("high watermark", "04-isr"));
         assert_eq!(
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn words_are_found_in_all_their_forms_and_not_within_others() {
+    fn terms_match_in_all_their_forms_but_not_inside_other_words() {
         let terms = read_glossary(TEXT).expect("a glossary");
         let found = |text: &str| {
             places(text, &terms).iter().map(|(from, to, _)| text[*from..*to].to_owned()).collect::<Vec<_>>()

@@ -84,14 +84,14 @@ mod tests {
     use super::Language;
 
     #[test]
-    fn a_chinese_browser_reads_chinese_and_one_of_an_unknown_language_english() {
+    fn browser_tags_select_a_language_and_fall_back_to_english() {
         let read = ["zh", "zh-TW", "ZH-cn", "en-GB", "pt-BR", "eo", "z", ""];
         let read = read.map(|tag| Language::of_tag(tag).tag());
         assert_eq!(read, ["zh", "zh", "zh", "en", "pt", "en", "en", "en"]);
     }
 
     #[test]
-    fn whoever_asks_for_the_next_language_again_and_again_meets_all() {
+    fn next_cycles_through_all_languages() {
         let mut met = vec![Language::default()];
         while met.last().map(|last| last.next()) != Some(Language::default()) {
             met.extend(met.last().map(|last| last.next()));
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn lessons_are_there_in_a_language_in_which_they_are_written() {
+    fn every_language_maps_to_a_language_with_lessons() {
         for language in Language::ALL {
             let lessons = language.of_lessons();
             assert_eq!(Language::WRITTEN[lessons as usize], lessons);

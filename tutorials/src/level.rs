@@ -223,7 +223,7 @@ mod tests {
     const TEXT: &str = "level 1\ntitle Another leader\ngoal leader orders-0 = broker-2\nwithout pause\npar 1\nsolution crash broker-1\nsolution until leader orders-0 = broker-2\ncontrollers 1\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n----\nuntil ready\n";
 
     #[test]
-    fn a_level_is_one_text_and_its_solution_reaches_its_goal() {
+    fn a_level_is_read_from_one_text_and_its_solution_reaches_its_goal() {
         let level = Level::read(TEXT).expect("a level");
         assert_eq!(Level::read(&level.text()), Ok(level.clone()));
         assert_eq!(level.review(), Vec::<String>::new());
@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_level_that_is_no_challenge_is_found_out() {
+    fn review_reports_a_trivial_goal_a_failing_solution_and_a_wrong_par() {
         let solved = TEXT.replace("= broker-2\nwithout", "= broker-1\nwithout").replace("par 1", "par 2");
         let found = Level::read(&solved).expect("a level").review().join("; ");
         assert!(
@@ -244,8 +244,8 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_the_line_of_the_whole_text() {
-        let line = |text: &str| Level::read(text).expect_err("it is wrong").line;
+    fn errors_give_the_line_number_in_the_whole_file() {
+        let line = |text: &str| Level::read(text).expect_err("the input is invalid").line;
         assert_eq!(line(&TEXT.replace("brokers 3", "brokers many")), 9);
         assert_eq!(line(&TEXT.replace("level 1", "level 7")), 1);
     }

@@ -93,7 +93,7 @@ mod tests {
     use kraftscope_core::time::Time;
 
     #[test]
-    fn a_text_survives_the_way_through_a_link() {
+    fn text_round_trips_through_a_link() {
         for text in ["", "a", "ab", "abc", "seed 7\nbrokers 3\n----\n@12 3s crash broker-1\n", "种子"] {
             let letters = pack(text);
             assert!(letters.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)), "{letters}");
@@ -102,8 +102,8 @@ mod tests {
     }
 
     #[test]
-    fn a_link_with_one_letter_changed_is_never_another_run() {
-        let mut history = History::new(Genesis::default()).expect("the opening cluster");
+    fn a_link_with_one_character_changed_never_opens_another_run() {
+        let mut history = History::new(Genesis::default()).expect("the default cluster");
         history.seek_time(Time(2_000_000), u64::MAX);
         history.act(history.now(), Action::Crash(NodeId::broker(1), Loss::Nothing)).expect("it runs");
         let (text, link) = (history.to_text(), pack(&history.to_text()));
@@ -114,32 +114,32 @@ mod tests {
                 let read = unpack(&changed).ok();
                 // A text that has lost its last line is not a valid recorded run, so parsing it fails.
                 let opened = read.filter(|read| *read != text && History::from_text(read).is_ok());
-                assert_eq!(opened, None, "letter {at} of {} became {letter}", link.len());
+                assert_eq!(opened, None, "character {at} of {} became {letter}", link.len());
             }
         }
     }
 
     #[test]
-    fn letters_that_were_cut_are_refused() {
+    fn a_truncated_link_is_rejected() {
         let whole = pack(&"seed 7\nbrokers 3\ntopic orders partitions 3 replicas 3\n".repeat(3));
         assert_eq!(unpack(&whole[..whole.len() - 9]), Err(Broken::Cut));
     }
 
     #[test]
-    fn a_bomb_is_not_unpacked() {
+    fn a_decompression_bomb_is_rejected() {
         let bomb = URL_SAFE_NO_PAD.encode(compress_to_vec(&vec![b'a'; 50_000_000], 9));
         assert!(bomb.len() < MAX_ENCODED_CHARS);
         assert_eq!(unpack(&bomb), Err(Broken::Bomb));
     }
 
     #[test]
-    fn foreign_letters_and_endless_links_are_refused() {
+    fn invalid_characters_and_overlong_links_are_rejected() {
         assert_eq!(unpack("%%%"), Err(Broken::Letters));
         assert_eq!(unpack(&"A".repeat(MAX_ENCODED_CHARS + 1)), Err(Broken::Long));
     }
 
     #[test]
-    fn bytes_that_are_no_text_are_refused() {
+    fn invalid_utf_8_is_rejected() {
         let letters = URL_SAFE_NO_PAD.encode(compress_to_vec(&[0xff, 0xfe, 0xc0], 9));
         assert_eq!(unpack(&letters), Err(Broken::NoText));
     }

@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_give_their_text_a_style() {
+    fn delimiters_style_their_text() {
         let runs = line("the **leader** of `orders-0` *pushes* nothing");
         let expected = [
             text("the "),
@@ -193,13 +193,13 @@ mod tests {
     }
 
     #[test]
-    fn a_mark_without_its_partner_is_text() {
+    fn an_unmatched_delimiter_is_plain_text() {
         assert_eq!(line("2 * 3 is `6"), [text("2 * 3 is `6")]);
         assert_eq!(line("日志**末端**。"), [text("日志"), Run::Strong("末端".into()), text("。")]);
     }
 
     #[test]
-    fn empty_lines_part_blocks_and_lists_keep_their_items() {
+    fn blank_lines_separate_blocks_and_lists_keep_their_items() {
         let blocks = read("one\ntwo\n\n- a\n  b\n- c\n");
         let list = Block::List(vec![vec![text("a b")], vec![text("c")]]);
         assert_eq!(blocks, [Block::Paragraph(vec![text("one two")]), list]);

@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_is_wrong_is_told_at_its_line() {
+    fn every_error_is_reported_at_its_line() {
         let all = [
             ("```scenario\nrun 1s\nfly away\n```", "line 16: "),
             ("```holds\nleader orders-0 = broker-1\nleader nobody = 3\n```", "line 16: "),
@@ -236,7 +236,7 @@ mod tests {
             assert!(wrong(card).starts_with(expected), "{card}\n{}", wrong(card));
         }
         assert_eq!(wrong("```scenario\nrun 1s\n```"), "");
-        assert_eq!(wrong("```scenario \nrun 1s \n``` "), "", "spaces behind a line say nothing");
+        assert_eq!(wrong("```scenario \nrun 1s \n``` "), "", "trailing spaces are ignored");
     }
 
     #[test]
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn every_lesson_of_ours_passes_as_one_of_somebody_else() {
+    fn every_built_in_lesson_passes_the_checks_for_custom_lessons() {
         for chapter in CHAPTERS {
             for language in Language::WRITTEN {
                 let played = Lesson::rehearse(chapter.source(language), 100_000);

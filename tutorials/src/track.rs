@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_a_chapter_is_the_one_in_its_name() {
+    fn a_chapters_number_matches_its_name() {
         for chapter in CHAPTERS {
             assert_eq!(chapter.number(), chapter.name[..2].parse().ok());
         }

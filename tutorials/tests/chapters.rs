@@ -21,7 +21,7 @@ fn skeleton(step: &Step) -> String {
 }
 
 #[test]
-fn every_chapter_says_the_same_in_every_language() {
+fn every_chapter_has_the_same_structure_in_every_language() {
     let skeletons = |lesson: &Lesson| lesson.steps.iter().map(skeleton).collect::<Vec<_>>();
     for chapter in CHAPTERS {
         let [first, others @ ..] = Language::WRITTEN.map(|language| lesson(chapter, language));
@@ -33,10 +33,10 @@ fn every_chapter_says_the_same_in_every_language() {
 }
 
 #[test]
-fn every_chapter_asks_and_sets_a_goal() {
+fn every_chapter_has_a_question_and_a_goal() {
     for chapter in CHAPTERS {
         let lesson = lesson(chapter, Language::English);
-        assert!(lesson.steps.iter().any(|step| step.predict.is_some()), "{} asks nothing", chapter.name);
+        assert!(lesson.steps.iter().any(|step| step.predict.is_some()), "{} has no question", chapter.name);
         assert!(lesson.steps.iter().any(|step| step.goal.is_some()), "{} has no goal", chapter.name);
     }
 }
@@ -44,7 +44,7 @@ fn every_chapter_asks_and_sets_a_goal() {
 /// Applies the rules of `Lesson::review`: short cards, no term before its lesson, true claims, questions not answered
 /// in advance, and reachable goals.
 #[test]
-fn every_chapter_can_be_followed_in_every_language() {
+fn every_chapter_passes_review_in_every_language() {
     let review = |chapter: &'static Chapter, language: Language| {
         let terms = glossary(language).expect("the glossary can be read");
         let found = lesson(chapter, language).review(Some(chapter), &terms);
@@ -58,13 +58,13 @@ fn every_chapter_can_be_followed_in_every_language() {
             scope.spawn(move || Language::WRITTEN.map(|language| review(chapter, language)).concat())
         };
         let reading: Vec<_> = CHAPTERS.iter().map(begin).collect();
-        reading.into_iter().flat_map(|read| read.join().expect("nobody panics")).collect()
+        reading.into_iter().flat_map(|read| read.join().expect("no thread panicked")).collect()
     });
     assert_eq!(found, Vec::<String>::new());
 }
 
 #[test]
-fn every_word_of_the_glossary_comes_in_a_lesson_and_in_every_language() {
+fn every_glossary_term_has_a_lesson_and_exists_in_every_language() {
     let all = Language::WRITTEN.map(|language| glossary(language).expect("the glossary can be read"));
     let chapters = |terms: &[Term]| terms.iter().map(|term| term.chapter.clone()).collect::<Vec<_>>();
     for terms in &all {
@@ -91,10 +91,10 @@ fn the_manual_lists_every_chapter_in_order() {
 
 /// A directory that is missing from the list would be silently ignored.
 #[test]
-fn every_folder_is_a_lesson_and_every_case_file_a_run_of_a_claim() {
+fn every_chapter_folder_and_claim_file_is_listed() {
     let names = |folder: &str, ending: &str| {
         let path = format!("{}/{folder}", env!("CARGO_MANIFEST_DIR"));
-        let entries = std::fs::read_dir(path).expect("the folder is there");
+        let entries = std::fs::read_dir(path).expect("the folder exists");
         let found =
             entries.map(|entry| entry.expect("it can be read").file_name().into_string().expect("a name"));
         let mut found: Vec<String> =

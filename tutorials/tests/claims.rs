@@ -13,14 +13,14 @@ fn skeleton(claim: &Claim) -> String {
 }
 
 #[test]
-fn every_run_shows_what_its_file_says() {
+fn every_run_meets_the_expectations_in_its_file() {
     for run in CLAIMS {
         run.check().unwrap_or_else(|differs| panic!("{}: {differs}", run.name));
     }
 }
 
 #[test]
-fn every_claim_says_the_same_in_every_language() {
+fn every_claim_has_the_same_structure_in_every_language() {
     let [first, others @ ..] = Language::WRITTEN.map(|language| all(language).iter().map(skeleton).collect());
     others.into_iter().for_each(|other: Vec<String>| assert_eq!(first, other));
 }
@@ -32,7 +32,7 @@ fn the_claims_are_numbered_without_a_gap() {
 }
 
 #[test]
-fn every_claim_has_its_reasons_and_a_run_with_something_to_look_at() {
+fn every_claim_has_an_explanation_and_an_annotated_run() {
     for claim in Language::WRITTEN.map(all).iter().flatten() {
         assert!(!claim.said.is_empty() && !claim.why.is_empty(), "claim {}", claim.number);
         assert!(!claim.runs.is_empty(), "claim {} has no run", claim.number);
@@ -55,7 +55,7 @@ fn every_run_belongs_to_a_claim_and_names_its_number() {
 }
 
 #[test]
-fn every_run_opens_at_its_mark_with_the_rest_still_to_come() {
+fn every_run_opens_at_its_mark_with_events_remaining() {
     for run in CLAIMS {
         assert_eq!(run.text.lines().filter(|line| *line == MARK).count(), 1, "{}", run.name);
         let history = run.history().unwrap_or_else(|error| panic!("{}: {error}", run.name));
@@ -65,6 +65,6 @@ fn every_run_opens_at_its_mark_with_the_rest_still_to_come() {
 }
 
 #[test]
-fn a_run_that_is_not_there_is_refused() {
+fn an_unknown_run_is_rejected() {
     assert_eq!(ClaimRun::named("21-nothing"), None);
 }

@@ -25,16 +25,16 @@ fn every_solution_solves_its_challenge_and_none_is_shorter_than_par() {
     let found = std::thread::scope(|scope| {
         let other = scope.spawn(|| second.iter().cloned().flat_map(review).collect::<Vec<_>>());
         let mut found: Vec<String> = first.iter().cloned().flat_map(review).collect();
-        found.extend(other.join().expect("nobody panics"));
+        found.extend(other.join().expect("no thread panicked"));
         found
     });
     assert_eq!(found, Vec::<String>::new());
 }
 
 #[test]
-fn every_challenge_has_its_file_and_its_words_in_every_language() {
+fn every_challenge_has_a_file_and_text_in_every_language() {
     let folder =
-        std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("levels")).expect("the folder is there");
+        std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("levels")).expect("the folder exists");
     let names = folder.map(|entry| entry.expect("it can be read").file_name().into_string().expect("a name"));
     let mut files: Vec<String> = names.filter_map(|name| Some(name.strip_suffix(".txt")?.into())).collect();
     files.sort();
@@ -53,6 +53,10 @@ fn every_challenge_has_its_file_and_its_words_in_every_language() {
             .filter(|challenge| !whole(challenge))
             .map(|challenge| challenge.name.as_str())
             .collect();
-        assert_eq!(lacking, Vec::<&str>::new(), "{language:?}: a title, a task, two hints and what it shows");
+        assert_eq!(
+            lacking,
+            Vec::<&str>::new(),
+            "{language:?}: expected a title, a task, two hints and a takeaway"
+        );
     }
 }

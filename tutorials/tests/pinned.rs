@@ -54,13 +54,13 @@ impl Pinned<'_> {
             }
             Pinned::Kept(section) => {
                 let (name, rest) = section.split_once('\n').expect("a name");
-                let mut text = rest.split_once('\n').expect("where it stands").1;
+                let mut text = rest.split_once('\n').expect("the header ends with a newline").1;
                 while text.starts_with(GONE) {
                     text = text.split_once('\n').expect("the text itself").1;
                 }
                 let history = History::from_text(text).unwrap_or_else(|error| panic!("{name}: {error}"));
                 let again = History::from_text(&history.to_text()).expect("a text that was just written");
-                assert_eq!(again.digest(), history.digest(), "{name} is another run when it is saved again");
+                assert_eq!(again.digest(), history.digest(), "{name} changes when it is saved and loaded");
                 let unplayed: String =
                     history.unplayed().iter().map(|error| format!("{GONE}{error}\n")).collect();
                 format!("{}{unplayed}{text}", head(name, &history))
@@ -117,21 +117,21 @@ fn play(all: &[Pinned<'_>]) -> String {
     let played = Mutex::new(vec![String::new(); all.len()]);
     let work = || {
         loop {
-            let Some(number) = next.lock().expect("nobody panics here").next() else { return };
+            let Some(number) = next.lock().expect("the lock is not poisoned").next() else { return };
             let text = all[number].play();
-            played.lock().expect("nobody panics here")[number] = text;
+            played.lock().expect("the lock is not poisoned")[number] = text;
         }
     };
     std::thread::scope(|scope| {
         scope.spawn(work);
         work();
     });
-    played.into_inner().expect("nobody panics here").concat()
+    played.into_inner().expect("the lock is not poisoned").concat()
 }
 
 #[test]
-fn every_run_comes_to_what_is_pinned() {
-    let pinned = std::fs::read_to_string(FILE).expect("the file lies beside this one");
+fn every_run_matches_its_pinned_result() {
+    let pinned = std::fs::read_to_string(FILE).expect("pinned.txt is readable");
     let kept = pinned.split(HEAD).filter(|section| section.starts_with(KEPT)).map(Pinned::Kept);
     let openings = Mode::ALL
         .into_iter()
@@ -147,15 +147,15 @@ fn every_run_comes_to_what_is_pinned() {
     let name = |run: &str| run.lines().next().unwrap_or_default().to_owned();
     for is in played.split(HEAD) {
         let was = pinned.split(HEAD).find(|was| name(was) == name(is));
-        let was =
-            was.unwrap_or_else(|| panic!("{} is not pinned yet: UPDATE_EXPECT=1 writes it down", name(is)));
+        let was = was
+            .unwrap_or_else(|| panic!("{} is not pinned yet: run with UPDATE_EXPECT=1 to pin it", name(is)));
         assert_eq!(was, is, "this run has changed");
     }
-    assert_eq!(pinned.len(), played.len(), "runs were taken away");
+    assert_eq!(pinned.len(), played.len(), "some pinned runs no longer exist");
 }
 
 #[test]
-fn the_digest_of_behaviour_follows_events_and_ignores_state() {
+fn the_behaviour_digest_depends_on_events_and_ignores_state() {
     let run = |genesis: &str, script: &str| {
         let text = format!(
             "brokers 3\ntopic orders partitions 1 replicas 3\n{genesis}----\nrun 5s\n{script}run 1s\n"

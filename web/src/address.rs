@@ -265,7 +265,7 @@ mod tests {
     use super::*;
 
     fn read(fragment: &str) -> Result<Address, AddressError> {
-        Address::read(fragment).expect("it says something")
+        Address::read(fragment).expect("the fragment is not empty")
     }
 
     #[test]
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn every_place_is_read_as_it_was_written() {
+    fn every_place_round_trips_through_a_link() {
         let places = [
             Place::Run("seed 7\nbrokers 3\n".into()),
             Place::Lesson("03-leader-dies".into(), None),
@@ -317,19 +317,19 @@ mod tests {
     }
 
     #[test]
-    fn an_address_for_a_card_reads_like_one() {
+    fn a_link_to_a_card_is_human_readable() {
         let place = Place::Lesson("03-leader-dies".into(), Some(3));
         let address = Address { place, scene: None, lang: Some(Lang::English), plain: Some(true) };
         assert_eq!(address.to_string(), "lesson=03-leader-dies&card=3&lang=en&depth=plain");
     }
 
     #[test]
-    fn an_empty_address_leads_nowhere_and_is_no_fault() {
+    fn an_empty_address_has_no_target_and_is_not_an_error() {
         assert_eq!(Address::read(""), None);
     }
 
     #[test]
-    fn what_means_nothing_is_named() {
+    fn an_unknown_part_is_reported() {
         for (fragment, part) in [
             ("timeline", "timeline"),
             ("lesson=03&card=three", "card=three"),
@@ -338,12 +338,14 @@ mod tests {
         ] {
             assert_eq!(read(fragment), Err(AddressError::Unknown(part.into())));
         }
-        let Err(AddressError::Unknown(long)) = read(&"x".repeat(900)) else { panic!("it means nothing") };
+        let Err(AddressError::Unknown(long)) = read(&"x".repeat(900)) else {
+            panic!("the address is invalid")
+        };
         assert_eq!(long.chars().count(), MAX_QUOTED_CHARS + 1);
     }
 
     #[test]
-    fn a_link_is_read_whatever_a_mail_or_a_chat_did_to_it() {
+    fn a_link_mangled_by_mail_or_chat_is_still_read() {
         let text = "seed 7\nbrokers 3\ntopic orders partitions 3 replicas 3\n".repeat(9);
         let run =
             Address { place: Place::Run(text), scene: None, lang: Some(Lang::Chinese), plain: Some(true) };
@@ -369,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_that_lost_its_end_leads_to_its_place_or_nowhere() {
+    fn a_truncated_link_opens_its_own_target_or_nothing() {
         let card = "lesson=03-leader-dies&card=3&lang=zh&depth=plain";
         for end in "lesson=03".len()..card.len() {
             let place = read(&card[..end]).expect("a lesson").place;
@@ -386,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_run_says_what_is_wrong_with_it() {
+    fn a_corrupt_run_link_reports_the_reason() {
         assert_eq!(read("run=%%%&lang=en"), Err(AddressError::Broken(Broken::Letters)));
     }
 }

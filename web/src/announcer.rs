@@ -157,7 +157,7 @@ mod tests {
         fn new() -> Listener {
             let session = Session::opening(Genesis::default()).expect("the default genesis is valid");
             let mut listener = Listener { session, aloud: Announcer::default(), wall: 10_000.0 };
-            assert_eq!(listener.listen(false), None, "the opening of the page needs no words");
+            assert_eq!(listener.listen(false), None, "nothing is announced when the page opens");
             listener
         }
 
@@ -169,7 +169,7 @@ mod tests {
 
         fn act(&mut self, line: &str) {
             let actions = self.session.read(line).expect("a line of a script");
-            self.session.act(self.session.now(), &actions).expect("an action that is possible");
+            self.session.act(self.session.now(), &actions).expect("the action is possible");
         }
 
         /// Plays in real time at 20 frames per second. Returns each announcement with its time in seconds.
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failover_is_told_in_five_sentences_and_the_new_leader_comes_first() {
+    fn a_failover_is_announced_in_five_sentences_with_the_new_leader_first() {
         let mut listener = Listener::new();
         listener.act("crash broker-1");
         assert_eq!(listener.listen(true).as_deref(), Some("You crashed broker 1."));
@@ -199,12 +199,12 @@ mod tests {
     }
 
     #[test]
-    fn while_nothing_breaks_nothing_is_said() {
+    fn nothing_is_announced_while_the_cluster_is_healthy() {
         assert_eq!(Listener::new().play(30), []);
     }
 
     #[test]
-    fn each_single_step_is_told() {
+    fn each_single_step_is_announced() {
         let mut listener = Listener::new();
         for _ in 0..10 {
             listener.session.step();
@@ -212,6 +212,6 @@ mod tests {
         }
         listener.session.back();
         assert!(listener.listen(false).is_some());
-        assert_eq!(listener.listen(false), None, "a moment is told once");
+        assert_eq!(listener.listen(false), None, "an event is announced once");
     }
 }

@@ -84,10 +84,10 @@ mod tests {
     use kraftscope_core::sim::genesis::Genesis;
 
     #[test]
-    fn every_condition_of_a_mode_can_be_read_there_and_has_words() {
+    fn every_preset_condition_parses_in_its_mode_and_has_a_label() {
         for mode in Mode::ALL {
             let genesis = crate::model::mode::genesis_in(&Genesis::default(), mode);
-            let session = Session::new(genesis).expect("makes a cluster");
+            let session = Session::new(genesis).expect("a valid genesis");
             let wrong: Vec<&str> = of(mode)
                 .into_iter()
                 .filter(|(name, _)| {
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn a_raft_group_commits_under_a_note_of_its_own() {
+    fn kafkaraft_has_no_preset_for_the_high_watermark_note() {
         assert!(of(Mode::KafkaRaft).iter().all(|(_, text)| *text != "note HighWatermarkAdvanced"));
     }
 }

@@ -146,14 +146,14 @@ mod tests {
     }
 
     #[test]
-    fn the_keys_of_a_presenters_remote_step() {
+    fn a_presentation_remote_controls_playback() {
         assert_eq!(pressed("PageDown"), Some(TimeMsg::Forward.into()));
         assert_eq!(pressed("PageUp"), Some(TimeMsg::Back.into()));
         assert_eq!(pressed("."), Some(TimeMsg::Toggle.into()));
     }
 
     #[test]
-    fn in_a_lecture_a_remote_walks_on_and_makes_the_screen_black() {
+    fn in_a_presentation_a_remote_advances_and_blanks_the_screen() {
         let pressed = |key| message(Press { key, ..Press::default() }, true);
         assert_eq!(pressed("PageDown"), Some(PresentMsg::Advance(TimeMsg::Forward).into()));
         assert_eq!(pressed("PageUp"), Some(PresentMsg::Back(TimeMsg::Back).into()));
@@ -170,14 +170,14 @@ mod tests {
     }
 
     #[test]
-    fn shift_makes_a_step_a_leap() {
+    fn shift_steps_to_the_next_notable_event() {
         assert_eq!(pressed("ArrowRight"), Some(TimeMsg::Forward.into()));
         let leap = Press { key: "ArrowRight", shift: true, ..Press::default() };
         assert_eq!(message(leap, false), Some(TimeMsg::ForwardNotable.into()));
     }
 
     #[test]
-    fn who_types_text_presses_no_keys_but_escape() {
+    fn only_escape_is_a_shortcut_while_typing() {
         let typed = |key| message(Press { key, typing: true, ..Press::default() }, false);
         assert_eq!([typed("k"), typed(" "), typed("ArrowLeft")], [None, None, None]);
         assert_eq!(typed("Escape"), Some(PageMsg::Close.into()));

@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_of_one_pixel_are_one_column() {
+    fn marks_on_the_same_pixel_share_a_column() {
         let marks = marks(&[0, 4_000, 5_000, 90_000]);
         let scale = Scale::new(Time(0), Time(100_000), 10.0);
         let columns = marks.columns(Lane::Elections, &scale);
@@ -186,14 +186,14 @@ mod tests {
     }
 
     #[test]
-    fn only_what_lies_within_the_scale_is_shown() {
+    fn only_marks_within_the_scale_are_shown() {
         let marks = marks(&[0, 4_000, 5_000, 90_000]);
         let scale = Scale::new(Time(4_500), Time(50_000), 100.0);
         assert_eq!(marks.columns(Lane::Elections, &scale).len(), 1);
     }
 
     #[test]
-    fn a_long_lane_loses_marks_of_long_ago_only() {
+    fn a_long_lane_drops_only_old_marks() {
         let mut marks = marks(&(0..100).collect::<Vec<_>>());
         thin(&mut marks.lanes[0]);
         let left: Vec<u64> = marks.lanes[0].iter().map(|mark| mark.time.0).collect();
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_past_loses_its_marks() {
+    fn truncating_the_history_drops_its_marks() {
         let mut marks = marks(&[0, 4_000, 5_000, 90_000]);
         marks.truncate(StepId(2), 2);
         assert_eq!(marks.lane(Lane::Elections).len(), 2);
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_falls_on_a_pixel_and_back() {
+    fn time_converts_to_a_pixel_and_back() {
         let scale = Scale::new(Time(1_000_000), Time(3_000_000), 200.0);
         assert!((scale.x(Time(2_000_000)) - 100.0).abs() < 1e-9);
         assert_eq!(scale.time(50.0), Time(1_500_000));

@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_takes_six_tenths_of_a_second_whatever_the_network() {
+    fn a_message_takes_600_ms_regardless_of_network_latency() {
         assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &HOP) - 600.0).abs() < 1.0);
         let far = Outlook { next: Some(Time(5_090_000)), flight: Some(Span::millis(90)), ..HOP };
         assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &far) - 600.0).abs() < 1.0);
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_that_is_too_slow_says_which_speed_it_reaches() {
+    fn a_slow_machine_reports_its_actual_speed() {
         let mut player = playing(Pace::Constant(10.0));
         let mut second = |factor: u64| {
             for _ in 0..=100 {
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn an_idle_gap_takes_time_by_its_logarithm() {
+    fn an_idle_gap_takes_logarithmic_time() {
         let gap = |millis: u64| {
             let ahead = Outlook { next: Some(HOP.now + Span::millis(millis)), flight: None, ..HOP };
             wall_until_due(&mut playing(Pace::Adaptive(1.0)), &ahead)
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn routine_traffic_passes_faster_and_never_slows_what_matters() {
+    fn routine_traffic_plays_faster_and_never_slows_other_messages() {
         let routine = Outlook { flight: None, routine: Some(Span::millis(1)), ..HOP };
         assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &routine) - 180.0).abs() < 1.0);
         let both = Outlook { routine: Some(Span::millis(1)), ..HOP };
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn a_paused_clock_stands_still_until_a_step_glides_to_the_next_event() {
+    fn a_paused_clock_moves_only_when_a_step_glides_to_the_next_event() {
         let mut player = Player::default();
         player.jump(HOP.now);
         assert_eq!(player.advance(16.0, &HOP), None);
@@ -329,14 +329,14 @@ mod tests {
     }
 
     #[test]
-    fn nothing_left_to_happen_stops_the_clock() {
+    fn the_clock_stops_when_no_events_remain() {
         let mut player = playing(Pace::Constant(1.0));
         assert_eq!(player.advance(16.0, &Outlook { next: None, ..HOP }), None);
         assert_eq!(player.time(), HOP.now);
     }
 
     #[test]
-    fn a_long_time_without_news_goes_faster_until_something_notable_happens() {
+    fn a_long_quiet_period_speeds_up_until_a_notable_event() {
         let mut player = playing(Pace::Adaptive(1.0));
         let slow = Outlook { next: Some(Time(3_600_000_000)), flight: Some(Span::secs(3)), ..HOP };
         let calm = player.rate(&slow);

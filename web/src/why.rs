@@ -230,15 +230,15 @@ mod tests {
     use kraftscope_core::sim::genesis::Genesis;
 
     fn after(line: &str, until: &str) -> Session {
-        let mut session = Session::opening(Genesis::default()).expect("the default makes a cluster");
-        let actions = session.read(line).expect("reads");
-        session.act(session.now(), &actions).expect("is possible");
+        let mut session = Session::opening(Genesis::default()).expect("the default genesis is valid");
+        let actions = session.read(line).expect("the text parses");
+        session.act(session.now(), &actions).expect("the action is possible");
         assert_eq!(session.until(until, 20_000), Ok(true));
         session
     }
 
     #[test]
-    fn an_election_is_followed_back_to_the_person_who_stopped_the_leader() {
+    fn an_election_is_traced_back_to_the_action_that_stopped_the_leader() {
         let session = after("crash broker-1", "new leader");
         let names = session.names();
         let links =
@@ -248,14 +248,14 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_promise_is_told_before_the_crash_that_broke_it() {
+    fn a_violation_is_listed_before_the_crash_that_caused_it() {
         let broken = Note::InvariantBroken { invariant: 0, partition: None, node: None, offset: None };
         let crashed = Note::Crashed { node: NodeId::broker(1), lost: 0 };
         assert!(crate::session::weight(&broken) > crate::session::weight(&crashed));
     }
 
     #[test]
-    fn what_is_selected_has_a_chain_of_its_own() {
+    fn a_selection_has_its_own_causal_chain() {
         let session = after("crash broker-1", "new leader");
         let names = session.names();
         let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &names };
@@ -264,11 +264,11 @@ mod tests {
     }
 
     #[test]
-    fn a_quorum_without_majority_says_why_nothing_happens() {
+    fn a_quorum_without_a_majority_explains_the_stall() {
         let session = after("crash controller-1", "time >= 1s");
         let mut session = session;
-        let more = session.read("crash controller-2").expect("reads");
-        session.act(session.now(), &more).expect("is possible");
+        let more = session.read("crash controller-2").expect("the text parses");
+        session.act(session.now(), &more).expect("the action is possible");
         let names = session.names();
         let lines = stuck(&session, &Words { lang: Lang::English, mode: Mode::KRaft, topics: &names });
         assert!(lines.first().is_some_and(|line| line.contains("majority")), "{lines:?}");

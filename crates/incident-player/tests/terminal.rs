@@ -15,7 +15,7 @@ fn start(number: &str) -> Shift {
 
 /// Source: the output of the same commands on Kafka 4.2.0.
 #[test]
-fn the_tools_print_what_kafkas_print() {
+fn tool_output_matches_kafkas() {
     let mut shift = start("1");
     for (command, expected) in [
         ("bin/kafka-topics.sh --bootstrap-server localhost:9092 --list", "__consumer_offsets\norders\n"),
@@ -72,7 +72,7 @@ fn a_plan_can_be_written_as_a_file_and_executed() {
 }
 
 #[test]
-fn looking_and_acting_take_time_but_a_mistyped_command_does_not() {
+fn queries_and_actions_take_time_but_a_mistyped_command_does_not() {
     let mut shift = start("1");
     for (command, took, failed) in [
         ("help", 0, false),
@@ -149,7 +149,7 @@ fn no_command_line_panics() {
 }
 
 #[test]
-fn the_debrief_prices_each_decision_and_a_branch_replays_the_same_night() {
+fn the_debrief_shows_the_cost_of_each_decision_and_a_branch_replays_the_same_shift() {
     let reset = "kafka-consumer-groups --group billing --reset-offsets --topic orders --to-latest --execute";
     let shift = Shift::replay(
         incident("2"),

@@ -259,11 +259,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_the_last_in_sync_must_not_go() {
+    fn stopping_the_last_in_sync_replica_is_unsafe() {
         let text = "controllers 3\nbrokers 3\ntopic carts partitions 1 replicas 2 min.insync.replicas 1 first-broker 1\n\
             topic mails partitions 1 replicas 3 min.insync.replicas 2 first-broker 2\n----\nuntil ready\ncrash broker-1\nrun 12s\n";
         let found = outlooks(text).expect("a scenario");
-        let [two, three] = found.as_slice() else { panic!("two run: {found:?}") };
+        let [two, three] = found.as_slice() else { panic!("two brokers are running: {found:?}") };
         // Broker 2 has the only in-sync replica of carts, and mails requires two.
         assert_eq!((two.broker, two.death.leaders.as_slice()), (2, ["carts-0".to_owned()].as_slice()));
         assert_eq!(two.death.writes, ["mails-0"]);
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_healthy_cluster_can_do_without_any_broker() {
+    fn a_healthy_cluster_tolerates_the_loss_of_any_broker() {
         let text = "controllers 3\nbrokers 3\ntopic carts partitions 3 replicas 3 min.insync.replicas 2 first-broker 1\n----\nuntil ready\n";
         let found = outlooks(text).expect("a scenario");
         assert!(

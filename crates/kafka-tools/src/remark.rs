@@ -237,7 +237,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_language_has_every_sentence_with_its_gaps() {
+    fn every_language_has_every_message_with_its_placeholders() {
         for (tag, file) in LANGUAGES {
             let words: BTreeMap<&str, String> = serde_json::from_str(file).expect("a language file");
             assert_eq!(words.len(), SENTENCES.len(), "{tag}");

@@ -15,7 +15,7 @@ fn names(names: &str) -> Vec<String> {
 
 /// Before 3.7 the quorum leader stays active without a majority.
 #[test]
-fn the_crash_of_a_second_combined_node_takes_the_quorum_with_it() {
+fn the_crash_of_a_second_combined_node_loses_the_quorum() {
     for release in ["3.5", "4.2"] {
         let text = cluster(
             &format!("release {release}\ncontrollers 3 combined\n{CARTS}"),
@@ -23,7 +23,7 @@ fn the_crash_of_a_second_combined_node_takes_the_quorum_with_it() {
         );
         let advisor = Advisor::new(&text).expect("a scenario");
         assert_eq!(advisor.unavailable(), ["broker-3"]);
-        let found = advisor.outlooks().expect("outlooks");
+        let found = advisor.outlooks().expect("advice for each broker");
         let (leaders, writes) = (names("carts-0 carts-2"), names("carts-1"));
         assert_eq!(found[0].death, Impact { leaders, writes, controller: true, heirs: vec![] }, "{release}");
         assert!(
@@ -59,12 +59,12 @@ fn a_partition_is_named_exactly_if_a_write_to_it_is_not_acknowledged() {
 }
 
 #[test]
-fn everything_stops_with_the_only_node() {
+fn stopping_the_only_node_stops_everything() {
     for genesis in ["controllers 1 combined", "release 3.9\nmode zookeeper"] {
         let text = cluster(&format!("{genesis}\nbrokers 1\ntopic carts partitions 1 replicas 1"), "");
         let advisor = Advisor::new(&text).expect("a scenario");
         let all = Impact { leaders: names("carts-0"), controller: true, ..Impact::default() };
-        let outlook = advisor.outlooks().expect("outlooks").remove(0);
+        let outlook = advisor.outlooks().expect("advice for each broker").remove(0);
         assert_eq!((outlook.restart, outlook.death), (all.clone(), all), "{genesis}");
         assert!(advisor.unavailable().is_empty());
     }
@@ -75,7 +75,7 @@ fn no_restart_is_safe_without_a_quorum() {
     let text = cluster(&format!("controllers 3\n{CARTS}"), "crash controller-1\ncrash controller-2\nrun 5s");
     let advisor = Advisor::new(&text).expect("a scenario");
     assert_eq!(advisor.unavailable(), ["controller-1", "controller-2"]);
-    let restart = advisor.outlooks().expect("outlooks").remove(0).restart;
+    let restart = advisor.outlooks().expect("advice for each broker").remove(0).restart;
     assert!(restart.controller && restart.leaders == ["carts-0"], "{restart:?}");
 }
 

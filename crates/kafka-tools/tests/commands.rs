@@ -100,7 +100,7 @@ fn caveats(history: &History) -> Vec<Caveat> {
 }
 
 fn ask(history: &mut History, command: Command) {
-    history.act(history.now(), Action::Ask(command)).expect("anything can be asked");
+    history.act(history.now(), Action::Ask(command)).expect("a valid query");
     history.seek_time(history.now() + Span::millis(100), u64::MAX);
 }
 
@@ -133,7 +133,7 @@ fn settings_have_the_values_that_kafka_reads() {
 }
 
 #[test]
-fn with_record_sizes_a_size_is_a_command() {
+fn size_settings_become_commands_when_records_have_sizes() {
     let history = run("set kraftscope.record.bytes 100\n", "config carts retention.bytes 2199023255552");
     assert_eq!(caveats(&history), []);
     assert!(format!("{:?}", calls(&history)).contains("retention.bytes=2199023255552"));
@@ -278,7 +278,7 @@ fn a_random_group_name_arrives_unchanged_or_gets_no_command() {
 
 /// Source: the options of each tool in 0.10.2.2, 1.1.1, 2.0.1, 2.3.1, 2.4.1, 2.5.1 and 2.6.3.
 #[test]
-fn flags_fit_the_release() {
+fn flags_match_the_release() {
     let (topics, configs, election, reassign) =
         ("topics", "configs", "leader-election", "reassign-partitions");
     for (release, on_zookeeper) in [

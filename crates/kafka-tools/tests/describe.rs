@@ -9,7 +9,7 @@ use kraftscope_tools::import;
 use kraftscope_tools::print::{DescribeError, Filter, groups, quorum, topics};
 
 fn play(text: &str) -> History {
-    History::from_text(text).expect("a scenario that can be played")
+    History::from_text(text).expect("a valid scenario")
 }
 
 /// Replaces the characters of UUIDs with `x`, and the digits of timestamps with `9`.
@@ -32,7 +32,7 @@ fn masked(text: &str) -> String {
 }
 
 fn described(sim: &Sim, filters: &[Filter]) -> String {
-    masked(&topics(sim, filters).expect("a mode of Kafka's"))
+    masked(&topics(sim, filters).expect("a mode that Kafka's tools support"))
 }
 
 /// Three topics whose hash map order (mail, zones, carts) is not alphabetical.
@@ -64,7 +64,7 @@ Topic: carts\tTopicId: xxxxxxxxxxxxxxxxxxxxxx\tPartitionCount: 2\tReplicationFac
 }
 
 #[test]
-fn filters_leave_the_partitions_that_are_in_trouble() {
+fn filters_select_the_unhealthy_partitions() {
     let healthy = play(SHOP);
     let all = [Filter::UnderReplicated, Filter::UnderMinIsr, Filter::Unavailable];
     assert_eq!(described(healthy.sim(), &all), "");
@@ -83,23 +83,27 @@ fn filters_leave_the_partitions_that_are_in_trouble() {
     assert_eq!(
         described(degraded.sim(), &[Filter::Unavailable, Filter::AtMinIsr]),
         format!("{mail}{at_min}"),
-        "those that any filter names"
+        "filters are combined with OR"
     );
 }
 
 #[test]
-fn a_reassignment_under_way_names_who_comes_and_who_goes() {
+fn an_ongoing_reassignment_lists_adding_and_removing_replicas() {
     let text = SHOP.replace("mail partitions 1", "mail partitions 2");
     let history = play(&format!("{text}reassign mail-1 1,2\nuntil note ReassignmentBegan\n"));
     let output = described(history.sim(), &[]);
     assert_eq!(
-        output.split_once("Topic: zones").expect("it comes next").0,
+        output.split_once("Topic: zones").expect("the next topic is listed").0,
         "Topic: mail\tTopicId: xxxxxxxxxxxxxxxxxxxxxx\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=1
 \tTopic: mail\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tElr: \tLastKnownElr: 
 \tTopic: mail\tPartition: 1\tLeader: 2\tReplicas: 1,2,3\tIsr: 2,3\tAdding Replicas: 1\tRemoving Replicas: 3\tElr: \tLastKnownElr: 
 "
     );
-    assert_eq!(described(history.sim(), &[Filter::UnderReplicated]), "", "who comes is not missed yet");
+    assert_eq!(
+        described(history.sim(), &[Filter::UnderReplicated]),
+        "",
+        "an adding replica does not count as under-replicated"
+    );
 }
 
 #[test]
@@ -139,7 +143,7 @@ fn each_release_has_its_layout() {
 }
 
 #[test]
-fn topics_have_their_settings_from_their_first_moment() {
+fn topics_show_their_settings_from_creation() {
     for mode in ["kraft", "zookeeper"] {
         let genesis = format!("release 3.9\nmode {mode}\nbrokers 1\ntopic carts partitions 1 replicas 1");
         let text =
@@ -151,16 +155,16 @@ fn topics_have_their_settings_from_their_first_moment() {
 
 /// The active controller's number, epoch and log end offset.
 fn leading(view: &ClusterView) -> (u16, u32, u64) {
-    let active = view.controllers.iter().find(|controller| controller.active).expect("one is active");
+    let active = view.controllers.iter().find(|controller| controller.active).expect("an active controller");
     (active.id.number(), active.epoch.0, active.log.end.0)
 }
 
 #[test]
-fn a_quorum_tells_who_leads_and_who_is_behind() {
+fn the_quorum_status_shows_the_leader_and_the_lag() {
     let history = play("release 4.2\ncontrollers 3\nbrokers 1\n----\nuntil ready\nrun 1s\n");
     let (leader, epoch, end) = leading(&history.sim().view(0));
-    let output = masked(&quorum::status(history.sim()).expect("it has a leader"));
-    let (head, voters) = output.split_once("MaxFollowerLagTimeMs:   ").expect("it tells the lag");
+    let output = masked(&quorum::status(history.sim()).expect("the quorum has a leader"));
+    let (head, voters) = output.split_once("MaxFollowerLagTimeMs:   ").expect("the output has the lag");
     assert_eq!(
         head,
         format!(
@@ -201,7 +205,7 @@ fn replicas_of_combined_nodes_have_one_line_each() {
     let followers = (1..=3).filter(|id| *id != leader).map(|id| row(id, "Follower"));
     let rows: String = [row(leader, "Leader")].into_iter().chain(followers).collect();
     assert_eq!(
-        masked(&quorum::replication(history.sim()).expect("it has a leader")),
+        masked(&quorum::replication(history.sim()).expect("the quorum has a leader")),
         format!(
             "NodeId\tDirectoryId           \tLogEndOffset\tLag\tLastFetchTimestamp\tLastCaughtUpTimestamp\tStatus  \t\n{rows}{}",
             row(4, "Observer")
@@ -210,12 +214,12 @@ fn replicas_of_combined_nodes_have_one_line_each() {
 }
 
 #[test]
-fn a_voter_that_the_leader_never_heard_of_is_behind_by_everything() {
+fn a_voter_that_never_fetched_lags_by_the_whole_log() {
     let text = "release 3.7\ncontrollers 3\nbrokers 1\n----\nuntil running controller-2\ncrash controller-2\nuntil ready\nrun 1s\n";
     let history = play(text);
     let (leader, epoch, end) = leading(&history.sim().view(0));
     assert_eq!(
-        masked(&quorum::status(history.sim()).expect("it has a leader")),
+        masked(&quorum::status(history.sim()).expect("the quorum has a leader")),
         format!(
             "ClusterId:              xxxxxxxxxxxxxxxxxxxxxx
 LeaderId:               300{leader}
@@ -228,7 +232,7 @@ CurrentObservers:       [1]\n",
             end + 1
         )
     );
-    let table = masked(&quorum::replication(history.sim()).expect("it has a leader"));
+    let table = masked(&quorum::replication(history.sim()).expect("the quorum has a leader"));
     let lag = end + 1;
     let dead =
         format!("3002  \t-1          \t{lag:<3}\t-1                \t-1                   \tFollower\t");
@@ -252,8 +256,8 @@ fn offsets(history: &History, partition: u16) -> String {
     let view = history.sim().view(0);
     let committed = view.groups[0].offsets.iter().find(|(at, _)| at.partition == partition);
     let (at, committed) = committed.expect("it has committed");
-    let found = view.partitions.iter().find(|found| found.partition == *at).expect("it is there");
-    let leader = found.copies.iter().find(|copy| copy.is_true_leader).expect("it has a leader");
+    let found = view.partitions.iter().find(|found| found.partition == *at).expect("the entry exists");
+    let leader = found.copies.iter().find(|copy| copy.is_true_leader).expect("the quorum has a leader");
     let end = leader.log.hw.expect("it runs");
     format!("{:<15} {:<15} {:<15}", committed.0, end.0, end.0 - committed.0)
 }
@@ -277,7 +281,7 @@ fn a_group_is_described_with_its_members() {
 #[test]
 fn members_of_the_new_protocol_have_short_ids() {
     let history = play(&format!("release 4.2\nset group.protocol consumer\n{READERS}"));
-    let output = groups(history.sim(), Some("mailers")).expect("it is there");
+    let output = groups(history.sim(), Some("mailers")).expect("the entry exists");
     let last = masked(&output[0].table);
     assert_eq!(
         last.lines().last().expect("a line"),
@@ -289,7 +293,7 @@ fn members_of_the_new_protocol_have_short_ids() {
 }
 
 #[test]
-fn a_group_without_members_is_told_to_be_empty() {
+fn a_group_without_members_is_reported_as_empty() {
     let history = play(&format!("release 2.3\n{READERS}shutdown consumer-1\nshutdown consumer-2\nrun 5s\n"));
     let output = groups(history.sim(), None).expect("all groups");
     assert_eq!(output[0].warning.as_deref(), Some("Consumer group 'mailers' has no active members."));
@@ -304,7 +308,7 @@ fn a_group_without_members_is_told_to_be_empty() {
 }
 
 #[test]
-fn what_nobody_can_tell_is_refused_with_a_remedy() {
+fn an_unanswerable_query_fails_with_a_remedy() {
     let zookeeper = play("release 3.9\nmode zookeeper\nbrokers 1\n----\nuntil ready\n");
     assert_eq!(quorum::status(zookeeper.sim()), Err(DescribeError::NoQuorum));
     let young = play("controllers 3\nbrokers 1\n----\n");
@@ -312,27 +316,27 @@ fn what_nobody_can_tell_is_refused_with_a_remedy() {
     assert_eq!(topics(young.sim(), &[]), Ok(String::new()));
     let raft = play("mode kafkaraft\ncontrollers 1\nbrokers 3\n----\n");
     assert_eq!(topics(raft.sim(), &[]), Err(DescribeError::NoSuchMode));
-    let unknown = groups(play(READERS).sim(), Some("nobody")).expect_err("there is none");
+    let unknown = groups(play(READERS).sim(), Some("nobody")).expect_err("the group does not exist");
     assert!(unknown.to_string().ends_with("existing groups: mailers"), "{unknown}");
 }
 
 #[test]
-fn made_up_ids_are_those_of_kafka_in_length_and_letters_and_stay() {
+fn synthetic_ids_have_kafkas_format_and_are_stable() {
     let (first, again) = (play(SHOP), play(SHOP));
-    let output = topics(first.sim(), &[]).expect("it is described");
+    let output = topics(first.sim(), &[]).expect("the topics can be described");
     assert_eq!(Ok(&output), topics(again.sim(), &[]).as_ref());
     let mut ids: Vec<&str> = output.split("TopicId: ").skip(1).map(|rest| &rest[..22]).collect();
     assert!(ids.iter().all(|id| !id.starts_with('-') && id.ends_with(['A', 'Q', 'g', 'w'])), "{ids:?}");
     ids.sort_unstable();
     ids.dedup();
-    assert_eq!(ids.len(), 3, "each topic has its own");
+    assert_eq!(ids.len(), 3, "each topic has its own id");
 }
 
 #[test]
-fn what_is_printed_reads_back_as_the_same_cluster() {
+fn printed_output_imports_as_the_same_cluster() {
     let degraded = play(&format!("{SHOP}crash broker-1\nrun 15s\n"));
-    let printed = topics(degraded.sim(), &[]).expect("it is described");
-    let status = quorum::status(degraded.sim()).expect("it has a leader");
+    let printed = topics(degraded.sim(), &[]).expect("the topics can be described");
+    let status = quorum::status(degraded.sim()).expect("the quorum has a leader");
     let files = [("topics", printed.as_bytes()), ("quorum", status.as_bytes())];
     let imported = import(files).expect("a cluster");
     let state = |history: &History| {

@@ -83,7 +83,7 @@ mod tests {
     use kraftscope_core::rule::ErrorKind;
 
     #[test]
-    fn the_names_are_those_of_the_points() {
+    fn lab_names_match_the_rule_points() {
         assert_eq!(NAMES, Point::ALL.map(Point::name));
     }
 

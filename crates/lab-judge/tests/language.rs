@@ -23,7 +23,7 @@ fn expressions_mean_what_they_mean_in_javascript() {
 }
 
 #[test]
-fn errors_mark_the_place_and_name_the_remedy() {
+fn errors_give_the_location_and_the_remedy() {
     let (deep, long) = ("(".repeat(30) + "1", "1+".repeat(251));
     let slow = "sum(replicas.map(a => ".repeat(7) + "1" + &"))".repeat(7);
     for (rule, expected) in [
@@ -67,7 +67,7 @@ fn names_are_completed_from_the_scope_and_the_type() {
 }
 
 #[test]
-fn a_rule_is_part_of_the_runs_text_and_replays_to_the_bit() {
+fn a_rule_is_part_of_the_runs_text_and_replays_exactly() {
     let cluster = "topic orders replicas 3\nproducer topics orders interval 50ms\n";
     let run =
         |rule: &str| History::from_text(&format!("{cluster}{rule}\n----\nrun 3s\ncrash broker-1\nrun 12s\n"));

@@ -9,11 +9,11 @@ use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Span;
 use std::sync::LazyLock;
 
-static EN: LazyLock<&Texts> = LazyLock::new(|| texts(Lang::English).expect("learned"));
+static EN: LazyLock<&Texts> = LazyLock::new(|| texts(Lang::English).expect("the language loads"));
 
 /// Runs this check on every language and returns the problems found.
 fn wrong(find: impl Fn(&'static Texts) -> Vec<String>) -> Vec<(&'static str, Vec<String>)> {
-    let found = Lang::ALL.map(|lang| (lang.tag(), find(texts(lang).expect("learned"))));
+    let found = Lang::ALL.map(|lang| (lang.tag(), find(texts(lang).expect("the language loads"))));
     found.into_iter().filter(|(_, wrong)| !wrong.is_empty()).collect()
 }
 
@@ -45,7 +45,7 @@ fn the_loader_knows_every_language() {
 }
 
 #[test]
-fn all_languages_fill_the_same_placeholders() {
+fn all_languages_use_the_same_placeholders() {
     let differs =
         |key: &&String, texts: &Texts| texts.get(*key).is_some_and(|t| holes(t) != holes(&EN[*key]));
     let different = |texts: &'static Texts| EN.keys().filter(|key| differs(key, texts)).cloned().collect();
@@ -53,7 +53,7 @@ fn all_languages_fill_the_same_placeholders() {
 }
 
 #[test]
-fn no_text_is_empty_or_lacks_a_brace() {
+fn no_text_is_empty_or_has_unbalanced_braces() {
     let is_broken =
         |text: &str| text.trim().is_empty() || text.matches('{').count() != text.matches('}').count();
     let broken = |texts: &Texts| texts.values().filter(|text| is_broken(text)).cloned().collect();
@@ -61,13 +61,13 @@ fn no_text_is_empty_or_lacks_a_brace() {
 }
 
 #[test]
-fn every_note_has_a_sentence_and_a_why_in_every_language() {
+fn every_note_has_a_sentence_and_a_reason_in_every_language() {
     let keys = || KEYS.iter().flat_map(|name| [format!("note.{name}"), format!("why.{name}")]);
     assert_eq!(wrong(|texts| keys().filter(|key| !texts.contains_key(key)).collect()), []);
 }
 
 #[test]
-fn every_variant_of_a_translated_enum_has_words_in_every_language() {
+fn every_variant_of_a_translated_enum_has_text_in_every_language() {
     let mut keys = Vec::new();
     for (prefixes, variants) in super::keys::ALL {
         for prefix in *prefixes {
@@ -88,13 +88,13 @@ fn a_placeholder_is_filled_and_a_form_is_chosen_by_number() {
 }
 
 #[test]
-fn an_unknown_key_shows_itself() {
+fn an_unknown_key_falls_back_to_the_key() {
     assert_eq!(t(Lang::English, "no.such.key", &[]), "no.such.key");
 }
 
 /// Source: `KafkaRaftClient` grants votes and pre-votes by the same rule; the sentence must distinguish them.
 #[test]
-fn a_sentence_carries_its_numbers_and_begins_with_a_capital() {
+fn a_sentence_includes_its_numbers_and_is_capitalized() {
     let names = Names(vec![Text::new("orders").unwrap()]);
     let say = |lang, note: &Note| {
         sentence::note(&Words { lang, mode: Mode::KRaft, topics: &names }, Some(NodeId::controller(1)), note)
@@ -126,7 +126,7 @@ fn a_sentence_carries_its_numbers_and_begins_with_a_capital() {
 }
 
 #[test]
-fn what_is_said_in_one_mode_only_has_words_for_the_others() {
+fn every_mode_specific_text_has_a_general_fallback() {
     let of_modes = |key: &&String| Mode::ALL.iter().any(|mode| key.ends_with(&format!(".{}", mode.name())));
     let note_keys =
         EN.keys().filter(|key| ["note.", "why.", "stuck."].iter().any(|kind| key.starts_with(kind)));
@@ -139,7 +139,7 @@ fn what_is_said_in_one_mode_only_has_words_for_the_others() {
 
 /// Source: `ZkPartitionStateMachine` writes znodes; a Raft group elects its leader itself.
 #[test]
-fn a_leader_leads_for_the_reason_of_the_mode() {
+fn the_reason_for_leadership_depends_on_the_mode() {
     let names = Names(vec![Text::new("orders").unwrap()]);
     let partition = TopicPartition { topic: TopicId(0), partition: 0 };
     let led = Note::BecameLeader { partition, epoch: LeaderEpoch(1), epoch_start: Offset(0), hw: Offset(0) };

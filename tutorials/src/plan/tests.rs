@@ -38,7 +38,7 @@ fn every_step_has_a_name_minutes_notes_and_a_question_and_the_homework_is_last()
 }
 
 #[test]
-fn the_languages_differ_only_in_their_words() {
+fn translations_differ_only_in_their_text() {
     let shape = |plan: Plan| {
         let items =
             plan.homework.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("say "));

@@ -9,11 +9,11 @@ const LESSON: &str = "# A/B: {who} leads?\n\nIt asks.\n\n```genesis\nbrokers 3\n
 
 fn written(format: Format) -> String {
     let lesson = Lesson::read(LESSON).expect("a lesson");
-    String::from_utf8_lossy(&format.write(&[lesson.quiz().expect("it plays")])).into_owned()
+    String::from_utf8_lossy(&format.write(&[lesson.quiz().expect("the lesson runs")])).into_owned()
 }
 
 #[test]
-fn markdown_has_the_questions_first_and_the_reasons_behind_them() {
+fn markdown_lists_the_questions_before_the_explanations() {
     let text = written(Format::Markdown);
     let (asked, answered) = text.split_once("\n---\n").expect("a line between them");
     assert!(asked.contains("Now `broker 1` leads") && asked.contains("- [ ] B. broker 2\n"), "{asked}");
@@ -22,7 +22,7 @@ fn markdown_has_the_questions_first_and_the_reasons_behind_them() {
 }
 
 #[test]
-fn gift_escapes_what_would_end_an_answer() {
+fn gift_escapes_special_characters_in_answers() {
     let text = written(Format::Gift);
     assert!(text.starts_with("$CATEGORY: kraftscope/A//B"), "{text}");
     assert!(text.contains("  ~broker 1 #It is <strong>gone</strong>\\: \\~1 s\n"), "{text}");
@@ -33,7 +33,7 @@ fn gift_escapes_what_would_end_an_answer() {
 }
 
 #[test]
-fn qti_is_a_zip_whose_right_answer_scores() {
+fn qti_is_a_zip_file_in_which_the_correct_answer_scores() {
     let text = written(Format::Qti);
     assert!(text.starts_with("PK\x03\x04") && text.contains("imsmanifest.xml"));
     let scored = text.split("<setvar").next().and_then(|before| before.rsplit_once("\"response1\">"));
@@ -42,10 +42,10 @@ fn qti_is_a_zip_whose_right_answer_scores() {
 }
 
 #[test]
-fn the_questions_of_every_lesson_can_be_taken_away() {
+fn the_questions_of_every_lesson_can_be_exported() {
     for chapter in crate::CHAPTERS {
         for language in crate::Language::WRITTEN {
-            let quiz = chapter.lesson(language).expect("a lesson").quiz().expect("it plays");
+            let quiz = chapter.lesson(language).expect("a lesson").quiz().expect("the lesson runs");
             let text = String::from_utf8_lossy(&Format::Gift.write(&[quiz])).into_owned();
             assert!(!text.contains("\\{"), "{}: a figure is missing: {text}", chapter.name);
         }

@@ -41,7 +41,7 @@ fn checksum(bytes: &[u8]) -> u32 {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_checksum_is_that_of_the_standard() {
+    fn the_checksum_matches_the_standard_check_value() {
         assert_eq!(super::checksum(b"123456789"), 0xcbf4_3926);
     }
 }

@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_that_is_not_here_is_asked_for_once_and_opens_when_it_comes() {
+    fn a_missing_lesson_is_fetched_once_and_opens_when_it_arrives() {
         let mut model = page();
         let open = || Msg::from(LessonMsg::Open("01".into()));
         let file = "chapters/01-partition/en.md".to_owned();
@@ -159,19 +159,19 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_does_not_come_can_be_tried_again() {
+    fn a_failed_fetch_can_be_retried() {
         let mut model = page();
         let open = Msg::from(PageMsg::Open(Overlay::Claims));
         assert_eq!(model.update(open.clone()), [Effect::Fetch(CLAIMS.into())]);
         model.update(TextMsg::Lost(CLAIMS.into()).into());
-        let (_, back) = model.notice.clone().and_then(|notice| notice.back).expect("a way back");
+        let (_, back) = model.notice.clone().and_then(|notice| notice.back).expect("a button to go back");
         assert_eq!((model.refusal().is_some(), &*back), (true, &open));
         assert_eq!(model.update(*back), [Effect::Fetch(CLAIMS.into())]);
         assert!(model.assets.is_waiting());
     }
 
     #[test]
-    fn only_the_latest_wish_waits() {
+    fn only_the_latest_deferred_message_is_retried() {
         let mut model = page();
         model.update(LessonMsg::Open("01".into()).into());
         model.say(ClaimMsg::Open("05-stale-reads".into()));

@@ -143,7 +143,7 @@ mod tests {
     use crate::model::{ActMsg, Theme, TimeMsg};
 
     #[test]
-    fn what_ones_actions_led_to_becomes_a_challenge_that_they_solve() {
+    fn the_users_actions_become_a_challenge_that_they_solve() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         assert_eq!(model.session.reached_since(), Vec::<String>::new());
         model.say(ActMsg::Line("crash broker-1".into()));
@@ -157,17 +157,22 @@ mod tests {
         let [Effect::Link(Address { place: Place::Run(text), .. })] = effects.as_slice() else {
             panic!("{effects:?}")
         };
-        assert_eq!(kraftscope_core::scenario::is_whole(text), Some(true), "a link would call it cut");
+        assert_eq!(
+            kraftscope_core::scenario::is_whole(text),
+            Some(true),
+            "the text needs a valid checksum, or its link counts as truncated"
+        );
         let level = Level::read(text).expect("a level");
         assert_eq!((level.par, level.review()), (1, Vec::new()));
     }
 
     #[test]
-    fn a_wish_of_two_halves_stays_whole() {
+    fn cutting_both_directions_of_a_link_counts_as_one_action() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.say(ActMsg::Line("cut broker-1 broker-3".into()));
         // The grouping survives a reload.
-        let mut model = Model::reading(model.text(), Lang::English, Theme::Auto).expect("what was kept");
+        let mut model =
+            Model::reading(model.text(), Lang::English, Theme::Auto).expect("the stored run is valid");
         assert_eq!((model.session.action_count(), model.session.user_interventions().len()), (1, 2));
         model.say(TimeMsg::Until("isr orders-0 lacks broker-3".into()));
         let goals = vec!["isr orders-0 = 1,2".to_owned()];

@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn an_action_counts_and_the_goal_is_seen_when_it_is_reached() {
+    fn actions_are_counted_and_reaching_the_goal_is_detected() {
         let mut model = page();
         assert_eq!((attempt(&model).actions, attempt(&model).solved), (0, None));
         model.say(ActMsg::Line("crash broker-1".into()));
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_way_that_is_not_allowed_solves_nothing() {
+    fn a_forbidden_action_does_not_solve_the_challenge() {
         let mut model = page();
         model.say(ActMsg::Line("pause broker-1".into()));
         model.say(TimeMsg::Until("leader orders-0 = broker-2".into()));
@@ -345,7 +345,7 @@ mod tests {
 
     /// The goal was true before something broke.
     #[test]
-    fn going_back_before_the_beginning_solves_nothing() {
+    fn acting_before_the_start_does_not_solve_the_challenge() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         let text = TEXT.replace("= broker-2\nwithout", "= broker-1\nwithout");
         model.say(ChallengeMsg::Play(text + "crash broker-1\nuntil leader orders-0 = broker-2\n"));
@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn a_solution_that_was_watched_is_not_kept() {
+    fn a_watched_solution_is_not_stored_as_progress() {
         let mut model = page();
         model.say(ChallengeMsg::Solve);
         model.say(LessonMsg::Skip);
@@ -367,15 +367,15 @@ mod tests {
     }
 
     #[test]
-    fn a_reload_keeps_what_was_done_and_whether_the_way_was_shown() {
+    fn a_reload_keeps_the_actions_and_whether_the_solution_was_shown() {
         for open in [ChallengeMsg::Play(TEXT.into()), ChallengeMsg::Open("02-another-leader".into())] {
             let mut model = Model::opening(Lang::English, Theme::Auto);
             model.say(open);
             model.say(ChallengeMsg::Hint);
             model.say(ActMsg::Line("crash broker-3".into()));
             let reload = |model: &Model| {
-                let mut later =
-                    Model::reading(model.text(), Lang::English, Theme::Auto).expect("what was kept");
+                let mut later = Model::reading(model.text(), Lang::English, Theme::Auto)
+                    .expect("the stored run is valid");
                 later.say(LessonMsg::Resume(model.bookmark().expect("a challenge is open")));
                 later
             };
@@ -391,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn ones_own_run_is_there_again_afterwards() {
+    fn the_users_run_is_restored_after_a_challenge() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         let own = model.session.history().digest();
         model.say(ChallengeMsg::Play(TEXT.into()));

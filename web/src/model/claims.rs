@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_opens_before_its_end_so_that_it_can_be_played_on() {
+    fn a_run_opens_before_its_end_so_that_playback_can_continue() {
         let mut model = page();
         open(&mut model, "05-stale-reads");
         assert!(model.session.event() < model.session.end());
@@ -147,14 +147,14 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_that_is_not_there_is_refused() {
+    fn an_unknown_claim_is_rejected() {
         let mut model = page();
         open(&mut model, "99");
         assert!(model.activity.claim().is_none() && model.refusal().is_some());
     }
 
     #[test]
-    fn a_lesson_takes_the_place_of_a_claim_and_the_other_way_round() {
+    fn a_lesson_and_a_claim_replace_each_other() {
         let mut model = page();
         open(&mut model, "4");
         model.say(LessonMsg::Open("01".into()));
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn another_language_keeps_the_claim_and_its_run() {
+    fn changing_the_language_keeps_the_claim_and_its_run() {
         let mut model = page();
         open(&mut model, "05-stale-reads");
         model.say(PageMsg::SetLang(Lang::Chinese));
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_that_is_loaded_anew_has_the_claim_open() {
+    fn a_reload_reopens_the_claim() {
         let mut model = page();
         open(&mut model, "05-stale-reads");
         let session = Session::load(&model.session.text()).expect("a run that was saved");

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn two_tabs_keep_what_each_of_them_has_done() {
+    fn two_tabs_keep_each_others_progress() {
         let mut tabs = [(); 2].map(|()| Model::opening(Lang::English, Theme::Auto));
         let mut kept = String::new();
         let mut add = |tab: &mut Model, record: &str| {

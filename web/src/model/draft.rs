@@ -283,7 +283,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_field_without_a_legal_value_keeps_its_text_and_its_error() {
+    fn an_invalid_field_keeps_its_text_and_its_error() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("brokers", "many");
         assert_eq!(draft.text("brokers", draft.shape().brokers), "many");
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn brokers_have_the_ids_that_they_have_at_home() {
+    fn brokers_can_have_custom_ids() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("brokers", "0,1001-1002");
         assert_eq!(draft.genesis().map(|genesis| genesis.topics[0].first_broker), Ok(Some(0)));
@@ -303,19 +303,19 @@ mod tests {
     }
 
     #[test]
-    fn combined_nodes_leave_no_controller_over() {
+    fn combined_nodes_allow_no_extra_controllers() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("spare", "1");
         draft.set("combined", "true");
         draft.set("start-time", "6s");
-        let genesis = draft.genesis().expect("is legal");
+        let genesis = draft.genesis().expect("the value is valid");
         assert!(genesis.combined && genesis.spare_controllers == 0 && genesis.start_time == Span::secs(6));
         draft.set("controllers", "5");
-        assert!(draft.genesis().expect_err("is refused").contains("brokers 5"));
+        assert!(draft.genesis().expect_err("the value is rejected").contains("brokers 5"));
     }
 
     #[test]
-    fn a_cluster_as_in_production_says_what_is_other_and_goes_back() {
+    fn the_production_preset_lists_its_changes_and_can_be_undone() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("production", "true");
         assert!(draft.shape().is_in_production() && draft.genesis().is_ok());
@@ -329,14 +329,14 @@ mod tests {
 
     /// Source: KafkaConfig.validateValues.
     #[test]
-    fn a_refused_setting_shows_the_rule_of_kafka() {
+    fn a_rejected_setting_shows_kafkas_constraint() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("set.replica.lag.time.max.ms", "400");
-        assert!(draft.genesis().expect_err("is refused").contains("replica.lag.time.max.ms"));
+        assert!(draft.genesis().expect_err("the value is rejected").contains("replica.lag.time.max.ms"));
     }
 
     #[test]
-    fn min_insync_replicas_as_high_as_the_replication_factor_is_warned_of() {
+    fn min_insync_replicas_equal_to_the_replication_factor_gives_a_warning() {
         let mut draft = Draft::of(&Genesis::default());
         draft.set("topic.0.min", "3");
         assert!(draft.warnings().contains(&Warning::NoFaultTolerance { replicas: 3 }));
@@ -348,7 +348,7 @@ mod tests {
         draft.set("topic.0.name", "invoices");
         draft.add_topic();
         draft.remove_topic(1);
-        let genesis = draft.genesis().expect("is legal");
+        let genesis = draft.genesis().expect("the value is valid");
         let names: Vec<&str> = genesis.producers[0].topics.iter().map(Text::as_str).collect();
         assert_eq!(names, ["invoices", "topic-1"]);
         assert_eq!(genesis.consumers[0].topics, genesis.producers[0].topics);

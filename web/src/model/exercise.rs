@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn a_counterexample_opens_in_the_sandbox_and_the_own_run_is_kept() {
+    fn a_counterexample_opens_in_the_sandbox_and_the_users_run_is_kept() {
         let mut model = lab();
         tell(&mut model, "explore", "");
         model.work(|| true);

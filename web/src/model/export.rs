@@ -129,7 +129,7 @@ mod tests {
     use crate::model::{LessonMsg, Theme, TimeMsg};
 
     #[test]
-    fn everything_that_can_be_taken_has_words_and_a_function() {
+    fn every_export_has_a_label_and_a_function() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/later/");
         for (kind, forms) in EXPORTS {
             assert!(
@@ -139,7 +139,7 @@ mod tests {
             for form in *forms {
                 let (module, function) = form.split_once('.').expect("a function of a module");
                 let text =
-                    std::fs::read_to_string(format!("{folder}{module}.mjs")).expect("the module is there");
+                    std::fs::read_to_string(format!("{folder}{module}.mjs")).expect("the module exists");
                 let is_there = ["const", "function"].iter().any(|word| {
                     text.contains(&format!("export {word} {function}"))
                         || text.contains(&format!("export async {word} {function}"))
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn questions_are_offered_where_there_are_some() {
+    fn the_question_export_is_offered_only_if_there_are_questions() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         let offers = |model: &Model| model.takes().iter().any(|(kind, _)| *kind == "questions");
         assert!(!offers(&model));
@@ -174,7 +174,7 @@ mod tests {
     #[test]
     fn a_card_has_a_picture_for_its_opening_and_for_each_beat() {
         let chapter = kraftscope_tutorials::Chapter::named("03-leader-dies").expect("a chapter");
-        let mut run = chapter.lesson(Lang::English).expect("a lesson").card_run(1).expect("it plays");
+        let mut run = chapter.lesson(Lang::English).expect("a lesson").card_run(1).expect("the lesson runs");
         let count = run.beats.len();
         let stills: Vec<Still> = (0..).map_while(|beats| Still::of_card(&mut run, beats)).collect();
         assert_eq!(stills.len(), count + 1);

@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn every_event_is_a_row_when_every_event_is_asked_for() {
+    fn showing_all_events_gives_one_row_per_event() {
         let session = session();
         let mut filter = Filter { hidden: Vec::new(), ..Filter::default() };
         filter.change(FilterMsg::Every(true));
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_and_a_partition_leave_only_what_concerns_them() {
+    fn node_and_partition_filters_keep_only_related_events() {
         let session = session();
         let partition = session.view().partitions[0].partition;
         let mut filter = Filter { hidden: Vec::new(), ..Filter::default() };
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_is_found_in_the_sentence_whatever_its_case() {
+    fn text_search_is_case_insensitive() {
         let session = session();
         let mut filter = Filter::default();
         filter.search("BECOMES the leader of Orders-0");

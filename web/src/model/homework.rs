@@ -148,7 +148,7 @@ mod tests {
     #[test]
     fn a_lesson_is_solved_by_the_students_own_actions_only() {
         let act = |model: &mut Model, lines: &[String]| {
-            model.session.play(lines).expect("it can be played");
+            model.session.play(lines).expect("the script runs");
             model.check_goal();
         };
         assert_eq!(take_lesson(act), Verdict::Solved);
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_asks_again_what_the_homework_has_no_answer_for() {
+    fn a_lesson_repeats_questions_that_were_answered_outside_the_homework() {
         let mut model = student("lesson 04-isr 0 -");
         model.merge_records("04-isr v2 3 0,0,0,0,0,0,0");
         model.say(TaskMsg::Item("lesson 04-isr 0 -".into()));

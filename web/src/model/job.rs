@@ -312,7 +312,7 @@ mod tests {
     const RUN: &str = "brokers 3\ntopic orders partitions 3 replicas 3\nproducer topics orders interval 100ms\n----\nuntil ready\nrun 60s\ncrash broker-1\nrun 30s\n";
 
     #[test]
-    fn a_long_run_opens_in_many_frames_and_shows_how_far_it_is() {
+    fn a_long_run_loads_over_many_frames_and_shows_progress() {
         let mut model = page();
         model.update(RunMsg::Load(RUN.to_owned()).into());
         let early = model.session.now();
@@ -344,20 +344,20 @@ mod tests {
     }
 
     #[test]
-    fn its_text_stays_whole_while_it_is_played_and_it_goes_on_after_a_stop() {
+    fn a_loading_run_keeps_its_full_text_and_resumes_after_a_stop() {
         let mut model = page();
         model.update(RunMsg::Load(RUN.to_owned()).into());
         assert_eq!(model.text(), RUN);
         model.update(RunMsg::Stop.into());
         assert_eq!((model.progress(), model.session.interventions().len()), (None, 0));
-        let on = model.notice.as_ref().and_then(|notice| notice.back.clone()).expect("a way on");
+        let on = model.notice.as_ref().and_then(|notice| notice.back.clone()).expect("a button to continue");
         model.update(*on.1);
         finish(&mut model);
         assert_eq!(model.session.interventions().len(), 1);
     }
 
     #[test]
-    fn a_line_that_lets_much_time_pass_can_be_stopped() {
+    fn a_long_running_line_can_be_stopped() {
         let mut model = page();
         let before = model.session.now();
         model.update(ActMsg::Line("run 60s".to_owned()).into());
@@ -374,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_fails_late_leaves_the_run_that_was_shown() {
+    fn a_run_that_fails_late_restores_the_previous_run() {
         let mut model = page();
         let before = model.text();
         model.update(RunMsg::Load(format!("{RUN}expect isr orders-0 = 9\n")).into());
@@ -384,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn the_panes_of_a_comparison_are_there_at_once_and_fill_by_and_by() {
+    fn comparison_panes_appear_immediately_and_fill_incrementally() {
         let mut model = page();
         model.update(CompareMsg::Toggle.into());
         assert_eq!(model.activity.comparison().map(|compare| compare.panes.len()), Some(3));

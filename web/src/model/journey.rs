@@ -108,7 +108,7 @@ mod tests {
     /// The opening cluster, just after its producer was asked to send a record to follow.
     fn followed() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
-        let partition = model.session.names().partition("orders-0").expect("it is there");
+        let partition = model.session.names().partition("orders-0").expect("the entry exists");
         model.update(PageMsg::Ask(Ask::Send(NodeId::producer(1), partition)).into());
         model
     }
@@ -127,11 +127,11 @@ mod tests {
             model.work(|| true);
             model.pass(16.0, || true);
         }
-        panic!("it never came so far");
+        panic!("the expected state was never reached");
     }
 
     #[test]
-    fn a_record_that_is_sent_is_followed_to_its_reader_and_then_replayed_as_beats() {
+    fn a_sent_record_is_followed_to_its_consumer_and_then_replayed_as_beats() {
         let mut model = followed();
         assert!(model.player.playing && !model.dock_open);
         play(&mut model, read);
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn another_past_has_another_journey() {
+    fn changing_the_past_changes_the_journey() {
         let mut model = followed();
         play(&mut model, read);
         model.update(ActMsg::Undo.into());

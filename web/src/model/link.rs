@@ -129,7 +129,7 @@ mod tests {
     }
 
     fn go(model: &mut Model, fragment: &str) {
-        model.say(match Address::read(fragment).expect("it says something") {
+        model.say(match Address::read(fragment).expect("the fragment is not empty") {
             Ok(address) => LinkMsg::Go(Box::new(address)),
             Err(why) => LinkMsg::Lost(why),
         });
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_open_is_what_its_link_opens() {
+    fn the_link_to_the_open_content_opens_the_same_content() {
         for open in [
             Msg::from(LessonMsg::Open("04-isr".into())),
             ChallengeMsg::Open("02-another-leader".into()).into(),
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_link_says_beyond_the_page_keeps_ones_run() {
+    fn an_invalid_link_keeps_the_users_run() {
         let mut model = page();
         let own = model.session.history().digest();
         for fragment in ["quiz=4", "lesson=99-nothing", "claim=99", "challenge=nothing", "run=%%%"] {
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_that_lost_its_end_opens_what_it_can_only_be() {
+    fn a_truncated_name_opens_its_only_match() {
         for (fragment, place) in [
             ("challenge=02-anoth", Place::Challenge("02-another-leader".into())),
             ("claim=05-sta", Place::Claim("05-stale-reads".into())),
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_card_beyond_the_last_is_the_last() {
+    fn a_card_number_beyond_the_end_opens_the_last_card() {
         let mut model = page();
         go(&mut model, "lesson=03-leader-dies&card=99");
         let lesson_state = model.activity.lesson().expect("a lesson");

@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_done_in_the_present_is_said_to_the_cluster() {
+    fn actions_in_the_present_are_sent_to_the_cluster() {
         let mut model = page();
         let said = |effects: Vec<Effect>| -> Vec<String> {
             let words = effects.into_iter().filter_map(|effect| match effect {
@@ -301,13 +301,13 @@ mod tests {
         assert_eq!(said(model.update(TimeMsg::Forward.into())), ["step"]);
         assert_eq!(said(model.update(TimeMsg::SetPace(Pace::Constant(100.0)).into())), ["pace 1"]);
         assert_eq!(said(model.update(ActMsg::Line("crash broker-1".into()).into())), ["crash broker-1"]);
-        assert_eq!(model.session.event().0, 3, "nothing happens but there");
+        assert_eq!(model.session.event().0, 3, "only the live cluster advances the run");
         model.update(ActMsg::Undo.into());
         assert!(model.refusal().is_some());
     }
 
     #[test]
-    fn who_looks_back_looks_alone_and_a_cluster_that_ends_leaves_its_run() {
+    fn seeking_back_is_local_and_the_run_remains_after_the_cluster_ends() {
         let mut model = page();
         model.update(TimeMsg::SetStep(StepSize::Action).into());
         assert_eq!(model.update(TimeMsg::Back.into()), [Effect::Save]);
@@ -318,7 +318,7 @@ mod tests {
         assert_eq!(model.standing(), Some(LiveStatus::Ended));
         model.update(TimeMsg::Forward.into());
         model.update(TimeMsg::Forward.into());
-        assert!(model.session.event().0 > 3, "it goes on here");
+        assert!(model.session.event().0 > 3, "the run continues locally");
         model.update(received("no news"));
         assert!(model.refusal().is_some());
     }

@@ -130,7 +130,7 @@ mod tests {
     use kraftscope_core::id::Text;
 
     #[test]
-    fn a_mode_has_only_the_releases_that_know_it() {
+    fn a_mode_offers_only_the_releases_that_support_it() {
         assert_eq!(releases(Mode::ZooKeeper).last(), Some(&Release::V3_9));
         assert_eq!(releases(Mode::KafkaRaft).first(), Some(&Release::V3_9));
         let genesis = genesis_in(&Genesis::default(), Mode::ZooKeeper);
@@ -142,7 +142,7 @@ mod tests {
 
     /// Source: kafkaraft has no group coordinator.
     #[test]
-    fn a_group_is_left_out_where_nobody_can_coordinate_it() {
+    fn a_group_is_omitted_if_no_broker_can_coordinate_it() {
         let mut source = Genesis::default();
         source.consumers[0].group = Text::new("shop");
         let genesis = genesis_in(&source, Mode::KafkaRaft);
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_mode_cannot_have_comes_back_with_the_mode_that_has_it() {
+    fn unsupported_features_are_restored_when_switching_back() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         let before = model.session.genesis().clone();
         for mode in [Mode::ZooKeeper, Mode::KafkaRaft, Mode::KRaft] {
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn the_opening_cluster_works_in_every_mode() {
+    fn the_default_cluster_works_in_every_mode() {
         for mode in Mode::ALL {
             let mut model = Model::opening(Lang::English, Theme::Auto);
             model.update(RunMsg::Mode(mode).into());
@@ -169,11 +169,11 @@ mod tests {
     }
 
     #[test]
-    fn an_action_without_a_meaning_in_the_mode_is_named() {
+    fn an_action_that_the_mode_does_not_support_is_reported() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.update(ActMsg::Line("crash controller-1".to_owned()).into());
         model.update(RunMsg::Mode(Mode::ZooKeeper).into());
-        let notice = model.notice.expect("says what became of the plan");
+        let notice = model.notice.expect("a notice about the replayed actions");
         assert_eq!(notice.key, "notice.mode.without");
         let named = &notice.args[2].1;
         assert!(

@@ -301,7 +301,7 @@ mod tests {
     use crate::model::Theme;
 
     #[test]
-    fn a_file_opens_where_it_belongs() {
+    fn a_file_opens_in_the_activity_that_matches_its_format() {
         let task = "task 1\ntitle Failover\nlevel 1\ngoal leader orders-0 = broker-2\npar 1\ncontrollers 1\n\
             brokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n----\nuntil ready\n";
         let mut model = Model::opening(Lang::English, Theme::Auto);
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_came_with_a_link_leads_back_to_ones_own() {
+    fn a_run_from_a_link_offers_a_way_back_to_the_users_run() {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         let own = model.session.history().digest();
         let mut other = Model::reading("seed 9\n".into(), Lang::English, Theme::Auto).expect("a run");
@@ -327,6 +327,6 @@ mod tests {
         other.say(RunMsg::Swap);
         assert_eq!(other.session.history().digest(), own);
         model.say(RunMsg::Swap);
-        assert_eq!(model.session.history().digest(), own, "there is no run before");
+        assert_eq!(model.session.history().digest(), own, "there is no previous run");
     }
 }

@@ -243,7 +243,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_switch_is_turned_against_the_release_that_is_played() {
+    fn a_switch_is_inverted_relative_to_the_release() {
         let mut search = SearchState::default();
         search.change(SearchMsg::Switch("maximal_isr".to_owned()));
         assert_eq!(search.query.switch, Some(("maximal_isr".to_owned(), "off".to_owned())));
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_that_was_stopped_goes_on_where_it_ended() {
+    fn a_stopped_search_resumes_at_the_next_seed() {
         let mut search = SearchState::default();
         search.apply_report(SearchReport::Searching(SearchProgress { seeds: 40, events: 9, rate: 1.0 }));
         assert!(search.is_running());
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_is_chosen_and_left_out_again() {
+    fn a_fault_can_be_toggled() {
         let mut search = SearchState::default();
         search.change(SearchMsg::Faults(false));
         search.change(SearchMsg::Fault(Fault::Crash));

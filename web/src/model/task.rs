@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn a_student_answers_plays_and_hands_in_what_the_lecturer_finds_solved() {
+    fn a_students_answers_and_run_are_graded_as_solved() {
         let mut model = student();
         assert!(homework(&model).question().is_none() && model.player.playing);
         assert_eq!(homework(&model).replies[0], Reply::Chose(1), "the first answer counts");
@@ -339,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_solved_can_be_handed_in_and_shows_no_solution() {
+    fn an_unsolved_task_can_be_handed_in_and_shows_no_solution() {
         let mut model = student();
         assert!(model.activity.challenge().is_some_and(|attempt| attempt.level.solutions.is_empty()));
         model.say(ActMsg::Line("crash broker-3".into()));
@@ -348,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_without_the_solution_goes_when_the_challenge_is_solved() {
+    fn an_outdated_answer_link_is_cleared_when_the_challenge_is_solved() {
         let mut model = student();
         model.say(TaskMsg::Handed("#answer=open".into()));
         model.say(ActMsg::Line("crash broker-1".into()));
@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn the_link_to_a_failed_attempt_goes_with_it() {
+    fn restarting_clears_the_link_to_a_failed_attempt() {
         let mut model = student();
         model.say(TaskMsg::Handed("#answer=failed".into()));
         model.say(ChallengeMsg::Again);
@@ -366,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_student_finds_neither_answers_nor_run() {
+    fn the_next_student_sees_neither_the_answers_nor_the_run() {
         let mut model = student();
         model.say(ActMsg::Line("crash broker-3".into()));
         assert!(homework(&model).is_begun());
@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_called_after_who_hands_it_in() {
+    fn an_answer_file_is_named_after_the_student() {
         let mut model = student();
         model.update(TaskMsg::HandIn("Zoë O'Neil / 张伟".into()).into());
         model.say(TaskMsg::Handed("#answer=x".into()));
@@ -386,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_asked_for_a_name_is_asked_until_it_is_entered() {
+    fn a_required_name_is_requested_until_it_is_entered() {
         let mut model = student();
         model.update(TaskMsg::HandIn(String::new()).into());
         assert!(model.notice.is_some());
@@ -396,10 +396,10 @@ mod tests {
 
     /// The lecturer has the task open and grades its answers.
     #[test]
-    fn the_task_that_is_open_is_told_to_whoever_checks() {
+    fn the_open_task_is_passed_to_the_grading_dialog() {
         let [Effect::Later("answers.check", given)] = &*student().update(TaskMsg::Check("a".into()).into())
         else {
-            panic!("a window opens")
+            panic!("expected the grading dialog to open")
         };
         assert_eq!(Task::read(&given[1]).map(|task| task.title), Ok("Failover".into()));
     }
@@ -409,8 +409,7 @@ mod tests {
         let mut model = student();
         model.say(ActMsg::Line("crash broker-1".into()));
         model.say(TaskMsg::Enter("Anna".into()));
-        let mut later =
-            Model::reading(model.text(), Lang::English, Theme::Auto).expect("the run that was kept");
+        let mut later = Model::reading(model.text(), Lang::English, Theme::Auto).expect("the stored run");
         later.say(LessonMsg::Resume(model.bookmark().expect("a task is open")));
         let kept = |model: &Model| {
             (homework(model).replies.clone(), homework(model).step, homework(model).who.clone())

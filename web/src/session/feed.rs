@@ -163,7 +163,7 @@ mod tests {
 
     fn act(there: &mut History, line: &str) {
         for action in read(there, line).expect("an action") {
-            there.act(there.now(), action).expect("it can be done");
+            there.act(there.now(), action).expect("the action is possible");
         }
     }
 
@@ -172,17 +172,17 @@ mod tests {
     }
 
     #[test]
-    fn the_page_plays_what_happened_there_and_nothing_else() {
+    fn the_page_replays_exactly_the_events_of_the_live_cluster() {
         let mut there = History::from_text(&format!("{CLUSTER}----\nuntil ready\n")).expect("a run");
         let mut here = Session::load(CLUSTER).expect("a run");
         here.listen();
-        assert!(!here.step(), "nothing is known to have happened");
+        assert!(!here.step(), "no events have been received");
         act(&mut there, "crash broker-1");
         there.seek_time(there.now(), 1000);
         assert!(hear(&mut here, news(&there, 0)));
         assert!(here.is_far_behind() && here.keep_up(1e6, || true).is_some());
         assert_eq!(here.history().digest(), there.digest());
-        assert!(!here.step() && !here.step_message(), "what comes next may be a client's");
+        assert!(!here.step() && !here.step_message(), "the next event may depend on a real client");
         here.seek_time(Time(u64::MAX));
         assert_eq!(here.event(), there.event());
 
@@ -192,7 +192,7 @@ mod tests {
         assert!(hear(&mut here, news(&there, 1)));
         assert!(here.keep_up(1e6, || true).is_some());
         assert_eq!(here.history().digest(), there.digest());
-        assert!(hear(&mut here, news(&there, 0)), "what is known is passed over");
-        assert!(!hear(&mut here, news(&there, 5)), "something is missing");
+        assert!(hear(&mut here, news(&there, 0)), "lines that were already received are skipped");
+        assert!(!hear(&mut here, news(&there, 5)), "a gap in the updates is detected");
     }
 }

@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn from_a_crash_follows_the_new_leader_and_back() {
+    fn a_crash_and_the_new_leader_are_linked_in_both_directions() {
         let session = run();
         let crash = event(&session, |note| matches!(note, Note::Crashed { .. }));
         let fenced = event(&session, |note| matches!(note, Note::BrokerFenced { .. }));
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn what_goes_on_anyway_does_not_follow_from_an_event() {
+    fn background_activity_is_not_an_effect_of_an_event() {
         let session = run();
         let crash = event(&session, |note| matches!(note, Note::Crashed { .. }));
         let light = lit(&session, crash);

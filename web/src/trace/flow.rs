@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_flies_as_long_as_the_picture_shows_it() {
+    fn a_messages_flight_time_matches_the_stage() {
         let mut session = flying();
         let flight = session.view().flights.iter().find(|flight| !flight.lost).cloned().expect("a message");
         session.seek_time(flight.deliver_at);
@@ -233,13 +233,13 @@ mod tests {
     }
 
     #[test]
-    fn a_doubled_message_arrives_twice_and_a_dropped_one_is_lost() {
+    fn a_duplicated_message_arrives_twice_and_a_dropped_one_is_lost() {
         let mut session = flying();
         let id = session.view().flights[0].id;
         let (from, sent) = (session.view().flights[0].from, session.view().flights[0].sent_at);
         for line in [format!("duplicate {id}"), format!("drop {id}")] {
             let actions = session.read(&line).expect("an action");
-            session.act(session.now(), &actions).expect("is possible");
+            session.act(session.now(), &actions).expect("the action is possible");
         }
         session.seek_time(session.now() + kraftscope_core::time::Span::millis(50));
         let flow = flow(&session);
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_link_stops_what_is_sent_and_a_dead_node_refuses_it() {
+    fn a_cut_link_holds_messages_and_a_dead_node_refuses_them() {
         let fates = |script: &str, fate| {
             flow(&run(script)).summaries.iter().filter(|thing| thing.fate == fate).count()
         };
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn of_what_was_long_ago_it_is_told_that_details_are_missing_until_somebody_goes_there() {
+    fn the_distant_past_has_gaps_until_the_cursor_visits_it() {
         let mut session = run("");
         while session.end().0 < 140_000 {
             session.travel(session.now() + kraftscope_core::time::Span::secs(60), 20_000);

@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn a_piece_is_the_same_only_with_the_same_props() {
+    fn memoised_pieces_are_equal_only_with_equal_props() {
         let props = |piece: Rc<dyn Piece>| HolderProps { piece };
         let one = props(Rc::new(Drawing { draw: number, props: 1 }));
         assert!(one == props(Rc::new(Drawing { draw: number, props: 1 })));

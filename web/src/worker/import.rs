@@ -72,15 +72,17 @@ mod tests {
     fn a_description_becomes_a_run_and_advice() {
         let line = "\tTopic: carts\tPartition: 0\tLeader: 2\tReplicas: 1,2\tIsr: 2\n";
         let request = serde_json::json!({ "Import": { "pieces": [["pasted", line]], "lang": "zh" } });
-        let request = serde_json::from_value(request).expect("what the page asks");
-        let ImportResponse::Imported { text, remarks } = answer(&request) else { panic!("it is a cluster") };
+        let request = serde_json::from_value(request).expect("a valid request");
+        let ImportResponse::Imported { text, remarks } = answer(&request) else {
+            panic!("expected an imported cluster")
+        };
         assert!(
             text.contains("crash broker-1")
                 && remarks.iter().any(|(kind, said)| *kind == "assumed" && said.contains("视为已停止"))
         );
         let ImportResponse::Advice { brokers: found, unavailable } = answer(&ImportRequest::Advise(text))
         else {
-            panic!("it can be played")
+            panic!("expected advice")
         };
         assert_eq!(unavailable, ["broker-1"]);
         assert_eq!(

@@ -32,17 +32,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hashes_are_those_of_java() {
+    fn hashes_match_javas() {
         assert_eq!((text("polygenelubricants"), text("hello")), (0x8000_0000, 99_162_322));
     }
 
     #[test]
-    fn a_map_grows_when_three_quarters_are_taken() {
+    fn a_map_grows_when_it_is_three_quarters_full() {
         let mut numbers = [16, 3, 1];
         order(&mut numbers, 3, |&number| number);
-        assert_eq!(numbers, [16, 1, 3], "four buckets hold three");
+        assert_eq!(numbers, [16, 1, 3], "four buckets hold three keys");
         let mut numbers = [5, 4, 3, 1];
         order(&mut numbers, 4, |&number| number);
-        assert_eq!(numbers, [1, 3, 4, 5], "four need eight");
+        assert_eq!(numbers, [1, 3, 4, 5], "four keys need eight buckets");
     }
 }

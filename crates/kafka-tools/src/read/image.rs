@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tag_gives_the_kafka_version_only_where_it_is_known_to() {
+    fn only_known_image_tags_imply_a_kafka_version() {
         for (image, version) in [
             ("apache/kafka:4.1.0@sha256:0a1b", "4.1.0"),
             ("bitnami/kafka:3", "3"),

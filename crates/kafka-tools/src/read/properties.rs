@@ -75,7 +75,7 @@ mod tests {
 
     /// Source: the examples in the Javadoc of `Properties.load(Reader)`.
     #[test]
-    fn lines_are_parsed_as_java_does() {
+    fn lines_are_parsed_like_java_properties() {
         let text = "a = 1\n b:2\nc   :3\nd 4\n! e=5 \\\nf=x, \\\n   y\ng=C:\\\\k\\\\\nh\\:\\==\\u0036\ni\n";
         let pairs: Vec<String> = parse(text).iter().map(|(key, value)| format!("{key}→{value}")).collect();
         assert_eq!(pairs, ["a→1", "b→2", "c→3", "d→4", "f→x, y", "g→C:\\k\\", "h:=→6", "i→"]);

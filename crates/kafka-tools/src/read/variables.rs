@@ -73,7 +73,7 @@ mod tests {
 
     /// Source: "Interpolation" in the Compose specification.
     #[test]
-    fn variables_are_filled_as_compose_does() {
+    fn variables_are_interpolated_as_in_compose() {
         let variables = parse("A=1 # one\nexport EMPTY=\nB=\"${A}2\"\n");
         let filled =
             fill("$A ${B} ${EMPTY:-x}${EMPTY-y} ${C:-${D:-z}} ${A:+on} $$A $C ${C:?why}", &variables);

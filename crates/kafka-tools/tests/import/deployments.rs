@@ -98,14 +98,14 @@ fn a_fenced_file_with_many_aliases_is_read() {
 }
 
 #[test]
-fn aliases_that_explode_are_refused() {
+fn exponential_yaml_aliases_are_rejected() {
     let level = |n: usize| format!("x{n}: &a{n} [{}]\n", vec![format!("*a{}", n - 1); 9].join(","));
     let text = format!("x0: &a0 [k]\n{}services: {{}}\n", (1..12).map(level).collect::<String>());
     assert_eq!(import([("", text.as_bytes())]).expect_err("too large").key, "no_yaml");
 }
 
 #[test]
-fn a_stateful_set_is_its_pods() {
+fn a_stateful_set_is_imported_as_its_pods() {
     let imported = read(
         "kind: StatefulSet\nmetadata: {name: k}\nspec:\n  replicas: 2\n  template:\n    spec:\n      containers:\n      \
          - command: [sh, -c, 'kafka-server-start.sh s.properties --override broker.id=${HOSTNAME##*-} --override \
@@ -135,7 +135,7 @@ fn strimzi_pools_topics_and_lists_follow_the_operator() {
 }
 
 #[test]
-fn helm_values_are_read_as_their_chart_does() {
+fn helm_values_are_interpreted_as_in_their_chart() {
     let new = read(
         "kafka:\n  controller: {replicaCount: 1, controllerOnly: true}\n  broker: {replicaCount: 2}\n  replicaCount: 9\n  \
          extraConfig: |\n    min.insync.replicas=2\n  provisioning: {enabled: true, topics: [{name: t, partitions: 3}]}\n",
@@ -187,7 +187,7 @@ fn a_stray_kafka_field_does_not_hide_the_values_around_it() {
 }
 
 #[test]
-fn mounted_properties_make_a_server() {
+fn a_container_with_mounted_properties_is_a_server() {
     let compose = "services:\n  a: {build: ., volumes: ['./a.properties:/kafka/config/server.properties']}\n  \
                    b: {build: ., volumes: ['./conf:/c:ro'], command: kafka-server-start.sh /c/b.properties}\n  \
                    game: {image: minecraft, volumes: ['./mc.properties:/data/server.properties']}\n";

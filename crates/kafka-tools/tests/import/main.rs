@@ -16,7 +16,7 @@ fn read(text: &str) -> Imported {
 }
 
 fn end(imported: &Imported) -> ClusterView {
-    History::from_text(&imported.text).expect("a scenario that can be played").sim().view(1)
+    History::from_text(&imported.text).expect("a valid scenario").sim().view(1)
 }
 
 /// The remarks that report an error or a difference from the input.
@@ -51,7 +51,7 @@ Topic: carts\tTopicId: aaaaaaaaaaaaaaaaaaaaaa\tPartitionCount: 3\tReplicationFac
 ";
 
 #[test]
-fn a_cluster_with_a_dead_broker_stands_where_it_stood() {
+fn a_cluster_with_a_dead_broker_is_reproduced() {
     let imported = read(ONE_DOWN);
     assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
     let view = end(&imported);
@@ -61,7 +61,7 @@ fn a_cluster_with_a_dead_broker_stands_where_it_stood() {
 }
 
 #[test]
-fn who_died_first_is_found_by_playing() {
+fn the_order_of_crashes_is_found_by_simulation() {
     let imported = read(
         "Topic: carts\tTopicId: a\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2
 \tTopic: carts\tPartition: 0\tLeader: 3\tReplicas: 1,2,3\tIsr: 3\tElr: 1\tLastKnownElr: 
@@ -73,7 +73,7 @@ fn who_died_first_is_found_by_playing() {
 }
 
 #[test]
-fn a_leader_that_is_not_the_preferred_one_leads() {
+fn a_non_preferred_leader_is_reproduced() {
     let imported = read(
         "Topic:carts\tPartitionCount:2\tReplicationFactor:3\tConfigs:
 \tTopic: carts\tPartition: 0\tLeader: 1003\tReplicas: 1001,1002,1003\tIsr: 1003,1001,1002
@@ -88,7 +88,7 @@ fn a_leader_that_is_not_the_preferred_one_leads() {
 }
 
 #[test]
-fn a_living_follower_that_lags_lags() {
+fn a_running_follower_outside_the_isr_is_reproduced() {
     let imported = read(
         "\tTopic: carts\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,3
 \tTopic: carts\tPartition: 1\tLeader: 3\tReplicas: 3,2\tIsr: 3,2
@@ -99,7 +99,7 @@ fn a_living_follower_that_lags_lags() {
 }
 
 #[test]
-fn a_dead_broker_is_fenced_also_if_it_was_the_controller_or_has_a_long_session() {
+fn a_dead_broker_is_fenced_even_if_it_was_the_controller_or_has_a_long_session() {
     let combined =
         "process.roles=broker,controller\nnode.id=2\ncontroller.quorum.voters=1@a:9093,2@b:9093,3@c:9093\n";
     for (dead, leader, other) in [(1, 2, 3), (2, 3, 1), (3, 1, 2)] {
@@ -118,7 +118,7 @@ fn a_dead_broker_is_fenced_also_if_it_was_the_controller_or_has_a_long_session()
 }
 
 #[test]
-fn a_reassignment_under_way_begins() {
+fn an_ongoing_reassignment_is_started() {
     let imported = read(
         "\tTopic: carts\tPartition: 0\tLeader: 2\tReplicas: 3,1,2\tIsr: 2,1\tAdding Replicas: 3\tRemoving Replicas: 2
 Status of partition reassignment:
@@ -129,7 +129,7 @@ Reassignment of partition carts-0 is still in progress.
 }
 
 #[test]
-fn the_right_controller_leads_in_the_right_epoch() {
+fn the_active_controller_and_its_epoch_are_reproduced() {
     let imported = read(
         "ClusterId:              abcdefghijklmnopqrstuv
 LeaderId:               12
@@ -141,12 +141,12 @@ CurrentObservers:       [{\"id\": 1, \"directoryId\": \"b\"}, {\"id\": 2}]
     );
     assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
     let view = end(&imported);
-    let active = view.controllers.iter().find(|controller| controller.active).expect("one leads");
+    let active = view.controllers.iter().find(|controller| controller.active).expect("an active controller");
     assert_eq!((active.id.number(), active.epoch.0, view.brokers.len()), (3, 4, 2));
 }
 
 #[test]
-fn groups_have_their_members() {
+fn group_members_are_imported() {
     let imported = read(
         "Consumer group 'old' has no active members.
 
@@ -160,7 +160,7 @@ mail            carts           1          3               3               0    
 }
 
 #[test]
-fn what_is_secret_stands_nowhere() {
+fn secrets_never_appear_in_the_result() {
     let imported = read(
         "process.roles=broker,controller\nnode.id=7\ncontroller.quorum.voters=7@a:9093,8@b:9093,9@c:9093\n\
          replica.lag.time.max.ms = 20000\nssl.keystore.password=hunter2\n\
@@ -175,7 +175,7 @@ fn what_is_secret_stands_nowhere() {
 }
 
 #[test]
-fn a_compose_file_is_its_brokers() {
+fn a_compose_file_is_imported_as_its_brokers() {
     let imported = read(
         "x-kafka: &kafka\n  image: apache/kafka:4.1.0\nservices:\n  one:\n    <<: *kafka\n    environment:\n      KAFKA_NODE_ID: 1\n\
          \x20     KAFKA_PROCESS_ROLES: broker,controller\n      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@one:9093,2@two:9093,3@three:9093\n\
@@ -189,7 +189,7 @@ fn a_compose_file_is_its_brokers() {
 }
 
 #[test]
-fn strimzi_resources_are_a_cluster_and_its_topics() {
+fn strimzi_resources_are_imported_as_a_cluster_with_topics() {
     let imported = read(
         "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: shop}\nspec:\n  kafka:\n    version: 3.9.0\n    replicas: 3\n\
          \x20   config: {min.insync.replicas: 2}\n  zookeeper: {replicas: 3}\n---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\n\
@@ -202,7 +202,7 @@ fn strimzi_resources_are_a_cluster_and_its_topics() {
 }
 
 #[test]
-fn what_cannot_be_true_is_said() {
+fn inconsistent_input_is_reported() {
     let imported = read(
         "\tTopic: carts\tPartition: 0\tLeader: 3\tReplicas: 1,2,2\tIsr: 1,2\n\tTopic: carts\tPartition: 1\tLeader: 1\tRepli",
     );
@@ -213,13 +213,13 @@ fn what_cannot_be_true_is_said() {
 }
 
 #[test]
-fn a_text_about_something_else_says_what_may_be_given() {
+fn unrelated_text_is_rejected_with_the_accepted_formats() {
     let why = import([("notes", "Dear all,\nsee you on Monday.\n".as_bytes())]).expect_err("no cluster");
     assert!(why.to_string().contains("kafka-topics --describe"), "{why}");
 }
 
 #[test]
-fn texts_as_people_save_them_read_like_clean_ones() {
+fn other_encodings_and_line_endings_read_like_clean_files() {
     let clean = read(ONE_DOWN);
     let windows = ONE_DOWN.replace('\n', "\r\n");
     let marked = format!("\u{feff}{ONE_DOWN}");
@@ -235,7 +235,7 @@ fn texts_as_people_save_them_read_like_clean_ones() {
 }
 
 #[test]
-fn groups_are_as_far_behind_as_they_were() {
+fn consumer_lag_is_reproduced() {
     let imported = read(
         "
 GROUP           TOPIC           PARTITION  CURRENT-OFFSET  LOG-END-OFFSET  LAG             CONSUMER-ID     HOST            CLIENT-ID
@@ -244,7 +244,7 @@ billing         carts           0          840             913             73   
 ",
     );
     assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
-    let history = History::from_text(&imported.text).expect("a scenario that can be played");
+    let history = History::from_text(&imported.text).expect("a valid scenario");
     let groups = kraftscope_tools::print::groups(history.sim(), None).expect("groups");
     let lag = |group: &str| {
         let table = groups.iter().find(|found| found.table.contains(group)).map(|found| found.table.clone());
@@ -257,7 +257,7 @@ billing         carts           0          840             913             73   
 }
 
 #[test]
-fn how_long_records_live_is_taken_over_and_described() {
+fn retention_settings_are_imported_and_described() {
     let imported = read(
         "Topic: carts\tTopicId: a\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: min.insync.replicas=1,cleanup.policy=compact,segment.bytes=1073741824,retention.ms=-1,delete.retention.ms=3600000
 \tTopic: carts\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\tElr: \tLastKnownElr: 
@@ -269,7 +269,7 @@ fn how_long_records_live_is_taken_over_and_described() {
         "{}",
         imported.text
     );
-    let history = History::from_text(&imported.text).expect("a scenario that can be played");
+    let history = History::from_text(&imported.text).expect("a valid scenario");
     let printed = kraftscope_tools::print::topics(history.sim(), &[]).expect("topics");
     assert!(
         printed

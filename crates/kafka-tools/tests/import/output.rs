@@ -68,7 +68,7 @@ fn kcat_lists_the_brokers_that_are_up() {
 }
 
 #[test]
-fn a_member_without_partitions_is_a_member_and_no_topic() {
+fn a_member_without_partitions_is_not_mistaken_for_a_topic() {
     let imported = read(
         "$ kafka-consumer-groups --describe --group mail\n\
          TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG\nCONSUMER-ID HOST CLIENT-ID\n\
@@ -121,7 +121,7 @@ fn a_lagging_voter_is_reported_until_it_is_known() {
 }
 
 #[test]
-fn numbers_beyond_the_limits_are_cut_and_reported() {
+fn numbers_beyond_the_limits_are_clamped_and_reported() {
     let imported = read(
         "Topic: a TopicId: x PartitionCount: 4294967295 ReplicationFactor: 1\nTopic: b Partition: 4294967295 Leader: 1 Replicas: 1 Isr: 1\n",
     );
@@ -183,7 +183,7 @@ fn a_command_that_is_joined_to_its_output_is_read_with_it() {
 }
 
 #[test]
-fn a_voter_is_down_by_its_last_fetch_and_not_by_a_time_that_was_cut_out() {
+fn a_voters_last_fetch_time_marks_it_as_down_unless_the_time_was_removed() {
     let imported = read(
         "NodeId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp Status\n\
          1 9 0 1790000090000 1 Leader\n2 9 0 … … Follower\n3 4 5 1790000080000 1 Follower\n",

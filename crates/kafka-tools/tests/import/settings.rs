@@ -3,7 +3,7 @@
 use super::{end, has_lines, import, read, remarked, trouble};
 
 #[test]
-fn properties_are_parsed_as_java_does() {
+fn properties_are_parsed_as_in_java() {
     let imported = read(
         "broker.id: 5\nzookeeper.connect zk:2181\nlog.dirs=D:\\\\data\\\\\nmin.insync.replicas=2\n# off \\\n\
          replica.lag.time.max.ms = 12\\\n  000\nlog.cleanup.policy=delete, compact\n",
@@ -52,7 +52,7 @@ fn every_key_is_simulated_or_reported_for_the_right_reason() {
 }
 
 #[test]
-fn legal_values_become_the_nearest_that_the_simulator_holds() {
+fn valid_values_become_the_nearest_that_the_simulator_supports() {
     let imported = read(
         "broker.id=1\nlog.retention.ms=2592000000\nlog.retention.hours=1\nlog.roll.hours=2\nlog.retention.bytes=-1\n\
          log.segment.bytes=10485760\nlog.cleaner.min.cleanable.ratio=0.333\nlog.cleaner.backoff.ms=2592000000\n",
@@ -71,7 +71,7 @@ fn legal_values_become_the_nearest_that_the_simulator_holds() {
 }
 
 #[test]
-fn one_file_of_three_combined_nodes_is_three_combined_nodes() {
+fn one_file_that_lists_three_combined_nodes_imports_all_three() {
     for quorum in ["voters=1@a:9093,2@b:9093,3@c:9093", "bootstrap.servers=a:9093,b:9093,c:9093"] {
         let imported =
             read(&format!("process.roles=broker,controller\nnode.id=1\ncontroller.quorum.{quorum}\n"));
@@ -89,7 +89,7 @@ fn settings_alone_get_a_cluster_that_fits_them() {
 }
 
 #[test]
-fn large_ids_are_renumbered_in_all_files_alike() {
+fn large_ids_are_renumbered_consistently_across_files() {
     let topics = "Topic: t\tPartition: 0\tLeader: 100002\tReplicas: 100002,1,40000\tIsr: 100002,1,40000\n";
     let server = "broker.id=100002\nbroker.rack=eu-1b\nzookeeper.connect=z:2181\n";
     let imported = import([("topics", topics.as_bytes()), ("server", server.as_bytes())]).expect("a cluster");
@@ -135,7 +135,7 @@ fn a_line_that_is_not_understood_is_shown_without_its_secret() {
 }
 
 #[test]
-fn a_refusal_says_what_the_file_is() {
+fn a_rejected_file_is_identified_by_its_kind() {
     for (text, what) in [
         ("resource \"aws_msk_configuration\" \"a\" {\n  x = <<P\nnum.partitions=2\nP\n}\n", "Terraform"),
         (

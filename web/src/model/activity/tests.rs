@@ -71,7 +71,7 @@ fn leave(model: &mut Model) {
         Kind::Incident | Kind::Lab => model.say(ExerciseMsg::Leave),
         Kind::Claim => model.say(ClaimMsg::Open(String::new())),
         Kind::Compare => model.say(CompareMsg::Close),
-        Kind::Sandbox | Kind::Live => unreachable!("there is nothing beneath it"),
+        Kind::Sandbox | Kind::Live => unreachable!("no activity is suspended"),
     }
 }
 
@@ -127,7 +127,7 @@ fn a_challenge_is_not_solved_in_a_comparison() {
 }
 
 #[test]
-fn starting_a_challenge_again_keeps_the_own_run() {
+fn restarting_a_challenge_keeps_the_users_run() {
     let mut model = page(Kind::Sandbox);
     let own = state(&model);
     enter(&mut model, Kind::Challenge);
@@ -148,7 +148,7 @@ fn a_suspended_lesson_continues_in_the_language_of_the_page() {
 }
 
 #[test]
-fn a_new_run_ends_every_activity_and_the_own_run_stays_stored() {
+fn a_new_run_ends_every_activity_and_the_users_run_stays_stored() {
     for next in ENTERED {
         let mut model = page(Kind::Sandbox);
         let own = model.text();

@@ -44,7 +44,7 @@ fn play(model: &mut Model, done: impl Fn(&Model) -> bool) -> (f64, f64) {
         still = if model.reel.is_moving() { 0.0 } else { still + FRAME };
         longest = longest.max(still);
     }
-    panic!("it never got that far");
+    panic!("the expected state was never reached");
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn the_first_failover_takes_at_most_ten_seconds_whenever_the_leader_is_crashed()
 }
 
 #[test]
-fn a_playing_picture_is_never_still_for_two_seconds() {
+fn the_picture_never_freezes_for_two_seconds_during_playback() {
     for mode in Mode::ALL {
         for scene in ["cluster", "partition orders-0", "quorum", "log orders-0"] {
             let mut model = Model::opening(Lang::English, Theme::Auto);
@@ -122,7 +122,7 @@ fn the_arrow_keys_stay_within_a_card() {
 }
 
 #[test]
-fn a_class_sees_the_captions_that_a_student_sees() {
+fn a_presentation_shows_the_same_captions_as_a_lesson() {
     let captions = |present: bool| {
         let mut model = first_screen();
         model.say(LessonMsg::OpenAt("03-leader-dies".into(), 2));
@@ -151,7 +151,7 @@ fn a_class_sees_the_captions_that_a_student_sees() {
 }
 
 #[test]
-fn a_summary_shows_the_cluster_that_the_student_has_left() {
+fn a_summary_shows_the_cluster_as_the_student_left_it() {
     let mut model = first_screen();
     model.say(LessonMsg::OpenAt("04-isr".into(), 7));
     act(&mut model, "start broker-2");
@@ -169,7 +169,7 @@ fn changing_the_mode_in_a_lesson_leaves_a_way_back_to_its_card() {
     let card = model.place();
     model.say(RunMsg::Mode(Mode::ZooKeeper));
     assert!(model.activity.lesson().is_none());
-    model.say(model.suspended_card.clone().expect("a way back").open());
+    model.say(model.suspended_card.clone().expect("a button to go back").open());
     assert_eq!((model.place(), model.suspended_card.clone()), (card, None));
 }
 

@@ -15,7 +15,7 @@ fn releases() -> Dimension {
 }
 
 #[test]
-fn a_deed_is_done_in_every_pane_at_the_same_moment() {
+fn an_action_applies_to_every_pane_at_the_same_time() {
     let mut model = comparing(releases());
     model.update(CompareMsg::Do("crash leader:orders-0".to_owned()).into());
     let at: Vec<Time> = (0..2).map(|pane| model.pane_session(pane).interventions()[0].time).collect();
@@ -26,21 +26,21 @@ fn a_deed_is_done_in_every_pane_at_the_same_moment() {
 }
 
 #[test]
-fn a_comparison_that_was_closed_can_be_opened_again_as_it_was() {
+fn a_closed_comparison_reopens_unchanged() {
     let mut model = comparing(releases());
     model.update(CompareMsg::Do("crash leader:orders-0".to_owned()).into());
     model.update(CompareMsg::Close.into());
     let back = model.notice.as_ref().and_then(|notice| notice.back.clone());
-    model.update(*back.expect("there is a way back").1);
+    model.update(*back.expect("a button to go back").1);
     assert!(model.activity.comparison().is_some());
     assert!((0..2).all(|pane| model.pane_session(pane).interventions().len() == 1));
 }
 
 #[test]
-fn a_pane_is_shown_alone_and_the_others_go_on() {
+fn the_other_panes_continue_while_one_is_shown_alone() {
     let mut model = comparing(releases());
     model.update(CompareMsg::Alone(1).into());
-    let compare = model.activity.comparison().expect("compares");
+    let compare = model.activity.comparison().expect("a comparison is open");
     assert_eq!((compare.alone, compare.focus, compare.panes.len()), (true, 1, 2));
     model.update(CompareMsg::Do("crash leader:orders-0".to_owned()).into());
     assert!((0..2).all(|pane| model.pane_session(pane).interventions().len() == 1));
@@ -49,17 +49,17 @@ fn a_pane_is_shown_alone_and_the_others_go_on() {
 }
 
 #[test]
-fn what_has_no_meaning_in_a_pane_is_named_there_and_done_in_the_others() {
+fn an_action_that_one_pane_skips_is_reported_there_and_applied_in_the_others() {
     let mut model = comparing(Dimension::Modes(vec![Mode::ZooKeeper, Mode::KRaft]));
     model.update(CompareMsg::Do("crash controller-1".to_owned()).into());
-    let compare = model.activity.comparison().expect("compares");
+    let compare = model.activity.comparison().expect("a comparison is open");
     let why: Vec<&str> = compare.panes[0].skipped.iter().map(|skipped| skipped.why.key()).collect();
     assert_eq!(why, ["no-controllers"]);
     assert!(compare.panes[1].skipped.is_empty());
 }
 
 #[test]
-fn a_comparison_comes_back_from_its_text() {
+fn a_comparison_round_trips_through_its_text() {
     let mut model = comparing(releases());
     model.update(CompareMsg::Do("crash leader:orders-0".to_owned()).into());
     model.update(TimeMsg::SeekTime(model.session.now() + Span::secs(12)).into());
@@ -72,7 +72,7 @@ fn a_comparison_comes_back_from_its_text() {
 }
 
 #[test]
-fn the_other_panes_follow_the_clock_of_the_one_in_focus() {
+fn the_other_panes_follow_the_clock_of_the_focused_pane() {
     let mut model = comparing(releases());
     let at = model.session.now() + Span::secs(3);
     model.update(TimeMsg::SeekTime(at).into());
@@ -86,7 +86,7 @@ fn the_other_panes_follow_the_clock_of_the_one_in_focus() {
 }
 
 #[test]
-fn every_script_of_the_page_can_be_read_and_says_what_it_compares() {
+fn every_built_in_script_parses_and_declares_its_comparison() {
     for (name, text) in SCRIPTS {
         assert!(Script::of_text(text).is_ok(), "{name}");
         assert!(Dimension::of_text(text).is_some(), "{name}");
@@ -107,7 +107,7 @@ fn the_acknowledged_record_is_lost_before_0_11_and_kept_today() {
 }
 
 #[test]
-fn stopping_shows_the_run_from_before() {
+fn stopping_restores_the_previous_run() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     let before = model.text();
     model.update(CompareMsg::Toggle.into());
@@ -117,7 +117,7 @@ fn stopping_shows_the_run_from_before() {
 }
 
 #[test]
-fn a_setting_that_is_offered_exists() {
+fn every_offered_setting_exists() {
     for (key, _) in SETTINGS {
         assert!(find(key).is_some(), "{key}");
     }

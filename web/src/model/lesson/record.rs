@@ -99,14 +99,14 @@ mod tests {
     use kraftscope_tutorials::{Chapter, Language};
 
     #[test]
-    fn a_record_is_read_as_it_was_written() {
+    fn a_progress_record_round_trips() {
         let record = Record { card: 5, answers: vec![None, Some(2), None, None, None, Some(0)], done: true };
         assert_eq!(record.write("15-acks"), "15-acks v2 5 -,2,-,-,-,0 done");
         assert_eq!(Record::read(&record.write("05-acknowledged-and-lost")), record);
     }
 
     #[test]
-    fn a_right_answer_in_format_1_is_still_right() {
+    fn a_correct_answer_in_format_1_is_still_correct() {
         for (name, card) in SWAPPED {
             let lesson =
                 Chapter::named(name).expect("a chapter").lesson(Language::English).expect("a lesson");

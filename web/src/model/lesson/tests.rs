@@ -19,7 +19,7 @@ fn say(model: &mut Model, msgs: impl IntoIterator<Item = LessonMsg>) {
 }
 
 #[test]
-fn nothing_is_revealed_before_it_was_predicted() {
+fn nothing_is_revealed_before_the_question_is_answered() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Run, LessonMsg::Skip, LessonMsg::Next]);
     assert_eq!(step(&model), (2, true, false));
@@ -32,7 +32,7 @@ fn nothing_is_revealed_before_it_was_predicted() {
 }
 
 #[test]
-fn what_was_answered_is_kept_and_taken_up_again() {
+fn answers_are_stored_and_restored() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next, LessonMsg::Answer(2)]);
     let record = model.activity.lesson().expect("a lesson is open").record();
@@ -53,7 +53,7 @@ fn reloaded(model: &Model) -> Model {
 }
 
 #[test]
-fn a_page_that_is_loaded_anew_has_the_lesson_open_at_its_step() {
+fn a_reload_reopens_the_lesson_at_its_card() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
     assert_eq!(step(&reloaded(&model)), (2, true, false));
@@ -64,7 +64,7 @@ fn a_page_that_is_loaded_anew_has_the_lesson_open_at_its_step() {
 }
 
 #[test]
-fn a_script_that_was_half_watched_begins_anew_when_the_page_is_loaded() {
+fn a_partly_watched_script_restarts_after_a_reload() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
     let (event, digest) = (model.session.event(), model.session.history().digest());
@@ -76,7 +76,7 @@ fn a_script_that_was_half_watched_begins_anew_when_the_page_is_loaded() {
 }
 
 #[test]
-fn going_back_a_step_plays_the_run_to_its_beginning() {
+fn going_back_a_card_replays_the_run_to_its_start() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next]);
     let (event, digest) = (model.session.event(), model.session.history().digest());
@@ -85,7 +85,7 @@ fn going_back_a_step_plays_the_run_to_its_beginning() {
 }
 
 #[test]
-fn every_step_of_every_lesson_can_be_done() {
+fn every_card_of_every_lesson_can_be_completed() {
     for chapter in CHAPTERS {
         let mut model = lesson_state(chapter.name);
         loop {
@@ -104,7 +104,7 @@ fn every_step_of_every_lesson_can_be_done() {
 
 /// A built-in lesson with a user's edits.
 fn own_text() -> String {
-    Chapter::named("03-leader-dies").expect("it is there").source(Lang::English).replacen(
+    Chapter::named("03-leader-dies").expect("the entry exists").source(Lang::English).replacen(
         "# ",
         "# <b>Mine</b> ",
         1,
@@ -112,7 +112,7 @@ fn own_text() -> String {
 }
 
 #[test]
-fn a_lesson_that_somebody_wrote_opens_from_its_text_and_costs_no_run() {
+fn a_custom_lesson_opens_from_its_text_and_keeps_the_users_run() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     let own = model.session.history().digest();
     model.say(RunMsg::Load(own_text()));
@@ -126,7 +126,7 @@ fn a_lesson_that_somebody_wrote_opens_from_its_text_and_costs_no_run() {
 }
 
 #[test]
-fn a_lesson_that_is_wrong_is_refused_with_its_line_and_the_open_one_stays() {
+fn an_invalid_lesson_is_rejected_with_its_line_and_the_open_lesson_stays() {
     let mut model = lesson_state("leader-dies");
     let text = own_text();
     let line = text.lines().position(|line| line == "run 5s").expect("it runs") + 1;
@@ -145,7 +145,7 @@ fn a_lesson_that_is_wrong_is_refused_with_its_line_and_the_open_one_stays() {
 }
 
 #[test]
-fn whoever_edits_a_lesson_stays_at_his_card() {
+fn editing_a_lesson_keeps_the_current_card() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     model.say(RunMsg::Load(own_text()));
     say(&mut model, [LessonMsg::Next]);

@@ -33,11 +33,11 @@ fn walk(model: &mut Model, press: &PresentMsg) -> Vec<(usize, Option<usize>)> {
         seen.push(position(model));
     }
     seen.dedup();
-    seen.into_iter().map(|(cue, card)| (cue.expect("the class goes on"), card)).collect()
+    seen.into_iter().map(|(cue, card)| (cue.expect("the presentation continues"), card)).collect()
 }
 
 #[test]
-fn a_remote_walks_the_planned_cards_and_every_other_cue_in_both_directions() {
+fn a_remote_steps_through_the_planned_cards_and_all_other_cues_in_both_directions() {
     let mut model = lesson_state(0);
     let mut all = vec![(0, None), (1, Some(1)), (1, Some(2)), (2, None), (3, None), (4, None), (5, None)];
     assert_eq!(walk(&mut model, &PresentMsg::Advance(TimeMsg::ForwardNotable)), all);

@@ -37,7 +37,7 @@ fn a_remote_stops_at_the_question_the_answer_each_beat_and_the_conclusion() {
 }
 
 #[test]
-fn a_remote_alone_walks_every_lesson_to_its_end() {
+fn a_remote_alone_can_complete_every_lesson() {
     for chapter in CHAPTERS {
         let mut model = lecture(chapter.name);
         let mut asked = 0;
@@ -52,7 +52,7 @@ fn a_remote_alone_walks_every_lesson_to_its_end() {
         let lesson_state = model.activity.lesson().expect("a lesson");
         let questions = lesson_state.lesson.steps.iter().filter(|card| card.predict.is_some()).count();
         assert_eq!((model.stop(), lesson_state.has_next()), (Some(Stop::Summary), false), "{}", chapter.name);
-        assert_eq!(asked, questions, "{} passed a question over", chapter.name);
+        assert_eq!(asked, questions, "{} skipped a question", chapter.name);
     }
 }
 
@@ -74,7 +74,7 @@ fn the_class_votes_before_the_answer_is_shown() {
 }
 
 #[test]
-fn what_the_class_asks_for_is_shown_and_then_the_card_is_as_it_was() {
+fn a_detour_is_shown_and_then_the_card_is_restored() {
     let mut model = lecture("03-leader-dies");
     while model.stop() != Some(Stop::Seen) {
         on(&mut model);
@@ -102,7 +102,7 @@ fn a_lecture_can_begin_at_the_first_card() {
 }
 
 #[test]
-fn a_black_screen_holds_time_and_the_next_key_only_ends_it() {
+fn a_black_screen_pauses_playback_and_the_next_key_only_dismisses_it() {
     let mut model = lecture("03-leader-dies");
     assert_eq!(on(&mut model), Some(Stop::Watched));
     model.say(PresentMsg::Black);
@@ -111,7 +111,7 @@ fn a_black_screen_holds_time_and_the_next_key_only_ends_it() {
 }
 
 #[test]
-fn leaving_brings_the_page_back_as_it_was() {
+fn leaving_a_presentation_restores_the_page() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     let panels = |model: &Model| (model.left_open, model.right_open, model.dock_open, model.plain);
     let before = panels(&model);

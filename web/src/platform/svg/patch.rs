@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn another_structure_or_escaped_text_has_to_be_parsed() {
+    fn a_different_structure_or_escaped_text_must_be_parsed() {
         for (from, to) in [
             (" opacity=\"0.5\"", ""),
             ("rect", "circle"),

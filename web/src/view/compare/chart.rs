@@ -78,7 +78,7 @@ mod tests {
     const SECOND: u64 = 1_000_000;
 
     #[test]
-    fn a_stretch_without_a_leader_is_as_wide_as_it_was_long() {
+    fn a_leaderless_period_has_a_width_proportional_to_its_duration() {
         let leaderless_course = vec![(Time(5 * SECOND), 2), (Time(10 * SECOND), 0)];
         let course = TimeSeries { leaderless: leaderless_course, acknowledged: Vec::new(), partitions: 4 };
         assert_eq!(leaderless(&course, Time(0), Time(20 * SECOND)), "M60.0 0V21.0H120.0V0z");
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_with_the_most_answers_is_as_high_as_the_chart() {
+    fn the_busiest_second_fills_the_height_of_the_chart() {
         let course = TimeSeries { acknowledged: vec![0, 4, 2], ..TimeSeries::default() };
         assert_eq!(
             acknowledged(&course, Time(0), Time(20 * SECOND), 4),

@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_figure_is_said_with_its_unit() {
+    fn a_figure_is_formatted_with_its_unit() {
         let said = [
             (Unit::Time, 8_851_000),
             (Unit::Time, 18_400_000),

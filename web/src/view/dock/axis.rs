@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn the_axis_reaches_beyond_the_end_and_seldom_changes() {
+    fn the_axis_extends_beyond_the_end_and_rarely_changes() {
         assert_eq!(reach(Time(0)), Time(500_000));
         assert_eq!(reach(Time(4_100_000)), Time(5_000_000));
         assert_eq!(reach(Time(4_800_000)), Time(5_000_000));
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn ticks_stand_at_round_times_with_the_decimals_they_need() {
+    fn ticks_are_at_round_times_with_enough_decimals() {
         assert_eq!(labels(0, 4_000_000, 400.0), ["0 s", "1 s", "2 s", "3 s"]);
         assert_eq!(labels(1_000, 3_500, 250.0), ["0.001 s", "0.002 s", "0.003 s"]);
         assert_eq!(labels(12_100_000, 12_300_000, 200.0), ["12.1 s", "12.2 s"]);
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stretch_moves_no_further_than_there_is_time() {
+    fn panning_stays_within_the_run() {
         let scale = Scale::new(Time(1_000_000), Time(2_000_000), 100.0);
         assert_eq!(moved(&scale, 50.0, Time(4_000_000)), Some((Time(1_500_000), Time(2_500_000))));
         assert_eq!(moved(&scale, -900.0, Time(4_000_000)), Some((Time(0), Time(1_000_000))));
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stretch_follows_a_caret_that_leaves_it() {
+    fn the_visible_range_follows_the_caret() {
         let shown = (Time(1_000_000), Time(2_000_000));
         assert_eq!(followed(shown, Time(1_500_000)), None);
         assert_eq!(followed(shown, Time(2_000_001)), Some((Time(1_900_001), Time(2_900_001))));

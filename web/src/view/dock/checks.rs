@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn the_english_statement_is_that_of_the_core() {
+    fn the_english_statement_matches_the_cores() {
         let other: Vec<&str> = INVARIANTS
             .iter()
             .filter(|rule| tr(Lang::English, &format!("check.{}.statement", rule.id)) != rule.statement)
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_promise_is_shown_even_where_the_mode_gives_none() {
+    fn a_violated_invariant_is_shown_even_if_it_does_not_apply_to_the_mode() {
         let broken = State::Broken { event: StepId(7), partition: None, node: None, offset: None };
         let row = InvariantId::Z1 as usize;
         assert!(
@@ -222,14 +222,14 @@ mod tests {
     }
 
     #[test]
-    fn broken_promises_come_first() {
+    fn violated_invariants_come_first() {
         let holds = State::Holds { checked: 1 };
         let broken = State::Broken { event: StepId(7), partition: None, node: None, offset: None };
         assert_eq!(order(&[holds, holds, broken, holds]), [2, 0, 1, 3]);
     }
 
     #[test]
-    fn thousands_stand_apart() {
+    fn thousands_are_separated() {
         assert_eq!([7, 1234, 1_234_567].map(grouped), ["7", "1\u{202f}234", "1\u{202f}234\u{202f}567"]);
     }
 }

@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn the_row_of_the_cursor_is_the_last_that_has_happened() {
+    fn the_cursors_row_is_the_latest_event() {
         let rows = rows(&[2, 5, 5, 9]);
         assert_eq!(at_cursor(&rows, StepId(1)), None);
         assert_eq!(at_cursor(&rows, StepId(5)), Some(2));
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_rows_that_are_seen_are_made() {
+    fn only_visible_rows_are_rendered() {
         assert_eq!(seen((0.0, 120.0), 1_000_000), 0..10);
         assert_eq!(seen((2400.0, 120.0), 1_000_000), 96..110);
         assert_eq!(seen((2400.0, 120.0), 3), 3..3);
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn more_rows_than_a_browser_can_scroll_are_cut_around_the_cursor() {
+    fn a_list_too_long_to_scroll_is_limited_to_rows_around_the_cursor() {
         let many = rows(&(1..=1_000_000).collect::<Vec<_>>());
         assert_eq!(part(&many, StepId(10)), 0..MAX_ROWS);
         assert_eq!(part(&many, StepId(500_000)), 300_000..700_000);

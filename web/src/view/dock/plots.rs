@@ -165,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_the_values_on_one_pixel_the_greatest_is_drawn() {
+    fn the_largest_value_in_each_pixel_is_drawn() {
         let series =
             [(Time(0), Some(0)), (Time(50_000), Some(3)), (Time(50_100), Some(1)), (Time(50_200), Some(0))];
         let scale = Scale::new(Time(0), Time(100_000), 100.0);

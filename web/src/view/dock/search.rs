@@ -196,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_fault_has_words_in_every_language() {
+    fn every_fault_has_a_label_in_every_language() {
         let keys = Fault::ALL
             .iter()
             .flat_map(|fault| [format!("fault.{}", fault.name()), format!("fault.{}.what", fault.name())]);

@@ -347,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_of_which_nothing_is_told_have_no_lane() {
+    fn nodes_without_events_have_no_lane() {
         let (mut model, mut figure) = shown("run 2s\n");
         model.player.playing = true;
         let scale = Scale::new(Time(model.session.now().0 - 1_000_000), model.session.now(), 1000.0);
@@ -363,7 +363,7 @@ mod tests {
         let (width, height) = (1000.0, 160.0);
         let [x, y, to_x, to_y] = figure.line(&thing, height / figure.rows.len() as f64).expect("a line");
         let at = LocalPoint { x: (x + to_x) / 2.0, y: (y + to_y) / 2.0, width, height };
-        let found = figure.find(&model, at).expect("a message lies there");
+        let found = figure.find(&model, at).expect("a message is at that point");
         assert!(!found.sentence.is_empty() && found.event.is_some());
         assert_eq!(figure.find(&model, LocalPoint { x: 999.0, y: 1.0, width, height }), None);
     }
@@ -371,7 +371,7 @@ mod tests {
     #[test]
     fn arrows_go_from_event_to_event_and_from_lane_to_lane() {
         let (mut model, mut figure) = shown("run 1s\n");
-        let back = figure.arrow(&model, "ArrowLeft").expect("something happened before");
+        let back = figure.arrow(&model, "ArrowLeft").expect("an earlier event");
         model.update(back.into());
         let event = model.session.event();
         assert!(event < model.session.end());

@@ -85,7 +85,7 @@ mod tests {
     use kraftscope_core::time::Time;
 
     fn run(events: u64) -> (History, Marks) {
-        let mut history = History::new(Genesis::default()).expect("the default genesis makes a cluster");
+        let mut history = History::new(Genesis::default()).expect("the default genesis is valid");
         history.seek(StepId(events));
         let mut marks = Marks::default();
         marks.extend(&history);
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_that_grew_are_those_that_are_made_at_once() {
+    fn incrementally_built_columns_match_a_full_rebuild() {
         let (mut history, mut marks) = run(500);
         let scale = Scale::new(Time(0), Time(20_000_000), 300.0);
         let mut strip = of(&marks, scale);
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn another_scale_or_another_past_begins_anew() {
+    fn a_new_scale_or_a_changed_past_rebuilds_the_columns() {
         let (_, marks) = run(500);
         let scale = Scale::new(Time(0), Time(20_000_000), 300.0);
         let mut strip = of(&marks, scale);
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn the_pointer_finds_a_notable_mark_before_a_nearer_one_that_is_not() {
+    fn the_pointer_prefers_a_notable_mark_to_a_nearer_routine_mark() {
         let (_, marks) = run(3000);
         let scale = Scale::new(Time(0), Time(60_000_000_000), 10.0);
         let found = hit(&marks, Lane::Elections, &scale, 0.0).expect("elections happened");

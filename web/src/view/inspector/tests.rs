@@ -67,7 +67,7 @@ fn everything_that_can_be_selected_has_facts_in_both_languages() {
 }
 
 #[test]
-fn every_setting_that_is_named_exists() {
+fn every_listed_setting_exists() {
     for mode in Mode::ALL {
         let history = opening_in(mode);
         for selected in everything(&history.sim().view(24)) {
@@ -78,7 +78,7 @@ fn every_setting_that_is_named_exists() {
 }
 
 #[test]
-fn a_leader_shows_its_followers_and_what_they_count_for() {
+fn a_leader_lists_its_followers() {
     let history = opening();
     let (view, names) = (history.sim().view(24), history.names());
     let ctx = InspectorContext {
@@ -92,7 +92,7 @@ fn a_leader_shows_its_followers_and_what_they_count_for() {
 }
 
 #[test]
-fn a_thing_that_is_gone_has_no_facts() {
+fn a_selection_that_no_longer_exists_has_no_facts() {
     let history = opening();
     let (view, names) = (history.sim().view(24), history.names());
     let ctx = InspectorContext {

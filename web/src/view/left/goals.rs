@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn goals_say_who_leads_who_is_in_sync_and_how_much_each_has() {
+    fn goals_show_the_leader_the_isr_and_the_record_counts() {
         let goals = [
             "leader orders-0 = broker-2 and isr orders-0 = 2,3".to_owned(),
             "leo orders-0 broker-3 = 4".to_owned(),

@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_is_found_by_what_people_call_it() {
+    fn the_crash_command_is_found_by_its_synonyms() {
         let model = Model::opening(Lang::English, Theme::Auto);
         let all = entries(&model);
         for query in ["stop broker 2", "kill broker 2"] {
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn every_command_has_words_in_both_languages() {
+    fn every_command_has_a_label_in_both_languages() {
         for lang in Lang::ALL {
             let model = Model::opening(lang, Theme::Auto);
             let bare: Vec<String> = entries(&model)

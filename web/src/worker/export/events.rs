@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_filter_shows_is_what_is_taken() {
+    fn the_export_contains_only_the_filtered_events() {
         let mut model = run();
         model.update(PageMsg::Filter(FilterMsg::Every(true)).into());
         model.update(PageMsg::FilterText("producer".into()).into());
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_spreadsheet_takes_no_cell_for_a_formula() {
+    fn no_cell_can_be_mistaken_for_a_formula() {
         let all = ["=1+1", " @SUM(A1)", "-2", "a, \"b\"", "plain"].map(cell);
         assert_eq!(all, ["'=1+1", "' @SUM(A1)", "'-2", "\"a, \"\"b\"\"\"", "plain"]);
     }

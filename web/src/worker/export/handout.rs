@@ -131,10 +131,10 @@ mod tests {
     use kraftscope_tutorials::CHAPTERS;
 
     #[test]
-    fn no_answer_stands_before_the_answers() {
+    fn no_answer_appears_before_the_answer_section() {
         for chapter in CHAPTERS {
             let lesson = chapter.lesson(Lang::English).expect("a lesson");
-            let text = write(&lesson, Lang::English).expect("it plays");
+            let text = write(&lesson, Lang::English).expect("the lesson runs");
             let (asked, answered) = text.split_once("<div class=\"answers\">").expect("answers");
             // The lesson's own title may name every possible answer.
             let asked = asked.split_once("</h1>").expect("a title").1;
@@ -155,14 +155,14 @@ mod tests {
     }
 
     #[test]
-    fn every_caption_is_printed_and_those_of_a_question_only_among_the_answers() {
+    fn every_caption_is_printed_and_a_questions_captions_only_with_the_answers() {
         for chapter in CHAPTERS {
             let lesson = chapter.lesson(Lang::English).expect("a lesson");
-            let text = write(&lesson, Lang::English).expect("it plays");
+            let text = write(&lesson, Lang::English).expect("the lesson runs");
             let (asked, answered) = text.split_once("<div class=\"answers\">").expect("answers");
             let mut counts = [0, 0];
             for (number, step) in lesson.steps.iter().enumerate() {
-                let run = lesson.card_run(number).expect("it plays");
+                let run = lesson.card_run(number).expect("the lesson runs");
                 let open = if step.predict.is_some() { 0 } else { run.script_beats };
                 counts = [counts[0] + open, counts[1] + run.beats.len() - open];
             }
@@ -178,9 +178,9 @@ mod tests {
     }
 
     #[test]
-    fn markup_of_a_foreign_lesson_stays_text() {
+    fn markup_in_a_custom_lesson_is_escaped() {
         let text = "# <img src=x>\n\nB\n\n```genesis\nbrokers 3\n----\nuntil ready\n```\n\n## <script>\n\n**<b onclick=\"1\">** and `</p>`\n";
-        let written = write(&Lesson::read(text).expect("a lesson"), Lang::English).expect("it plays");
+        let written = write(&Lesson::read(text).expect("a lesson"), Lang::English).expect("the lesson runs");
         assert!(
             !written.contains("<img") && !written.contains("<script") && !written.contains("<b onclick"),
             "{written}"

@@ -117,20 +117,20 @@ mod tests {
     }
 
     #[test]
-    fn the_answer_follows_the_run_and_waits_where_nobody_can_give_it() {
+    fn tool_output_follows_the_cursor_and_times_out_if_no_server_can_answer() {
         let mut history = History::from_text(RUN).expect("a scenario");
         let up = history.event().0;
         assert!(output_at(&history, up)["printed"].as_str().is_some_and(|text| text.contains("Isr: 1,2")));
         for line in ["crash broker-1", "crash controller-1"] {
             let actions = kraftscope_core::history::read(&history, line).expect("a line");
             for action in actions {
-                history.act(history.now(), action).expect("it can be done");
+                history.act(history.now(), action).expect("the action is possible");
             }
         }
         let now = output_at(&history, history.event().0);
         assert!(now["failed"] == true && now["waited"] == "60 s" && now["printed"] == "");
         assert!(now["known"].as_str().is_some_and(|text| text.contains("Isr: 1,2")), "{now}");
         let before = output_at(&history, up);
-        assert!(before["waited"].is_null(), "the past is asked, too: {before}");
+        assert!(before["waited"].is_null(), "an earlier event can be queried: {before}");
     }
 }
