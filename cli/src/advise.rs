@@ -37,7 +37,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         say!("  graceful restart: {}", summary(restart));
         say!("  crash:            {}", summary(death));
         let successors: Vec<String> =
-            death.successors.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
+            death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
         if !successors.is_empty() {
             say!("                    new leaders after the session timeout: {}", successors.join(", "));
         }

@@ -84,10 +84,10 @@ fn report(bug: &Bug, outcome: &BugSearch, options: &Options) {
         Reach::Seeds(seeds) => Some(seeds),
         Reach::Not(_) => None,
     };
-    let (promise, seeds) = outcome.caught.unzip();
+    let (invariant, seeds) = outcome.caught.unzip();
     if options.json {
         let line = json!({
-            "bug": bug.name, "promise": promise, "seeds_needed": seeds, "recorded": recorded,
+            "bug": bug.name, "promise": invariant, "seeds_needed": seeds, "recorded": recorded,
             "other": outcome.other, "cpu_seconds": (outcome.cpu_seconds * 1000.0).round() / 1000.0,
         });
         say!("{line}");
@@ -95,8 +95,8 @@ fn report(bug: &Bug, outcome: &BugSearch, options: &Options) {
     }
     let show = |number: Option<u64>| number.map_or_else(|| "-".to_string(), |number| number.to_string());
     let Bug { name, about, .. } = bug;
-    let (promise, cpu) = (promise.unwrap_or("-"), outcome.cpu_seconds);
-    say!("{name:<5} {promise:<9} {:>6} {:>7} {cpu:>8.2}  {about}", show(seeds), show(recorded));
+    let (invariant, cpu) = (invariant.unwrap_or("-"), outcome.cpu_seconds);
+    say!("{name:<5} {invariant:<9} {:>6} {:>7} {cpu:>8.2}  {about}", show(seeds), show(recorded));
     if let Reach::Not(reason) = bug.reach {
         say!("      skipped: {reason}");
     } else if outcome.caught.is_none() && !outcome.other.is_empty() {

@@ -117,14 +117,14 @@ fn each_release_has_its_layout() {
     };
     let isr = "Replicas: 1\tIsr: 1";
     assert_eq!(
-        told("2.0", "zookeeper"),
+        output("2.0", "zookeeper"),
         format!(
             "Topic:carts\tPartitionCount:1\tReplicationFactor:1\tConfigs:min.insync.replicas=1
 \tTopic: carts\tPartition: 0\tLeader: -1\t{isr}\n"
         )
     );
     assert_eq!(
-        told("2.3", "zookeeper"),
+        output("2.3", "zookeeper"),
         format!(
             "Topic:carts\tPartitionCount:1\tReplicationFactor:1\tConfigs:min.insync.replicas=1
 \tTopic: carts\tPartition: 0\tLeader: none\t{isr}\n"
@@ -133,11 +133,11 @@ fn each_release_has_its_layout() {
     let spaced = "PartitionCount: 1\tReplicationFactor: 1\tConfigs: min.insync.replicas=1
 \tTopic: carts\tPartition: 0\tLeader: none\tReplicas: 1\tIsr: 1";
     let id = "TopicId: xxxxxxxxxxxxxxxxxxxxxx";
-    assert_eq!(told("2.6", "zookeeper"), format!("Topic: carts\t{spaced}\n"));
-    assert_eq!(told("3.7", "kraft"), format!("Topic: carts\t{id}\t{spaced}\n"));
-    assert_eq!(told("3.9", "kraft"), format!("Topic: carts\t{id}\t{spaced}\tElr: \tLastKnownElr: \n"));
+    assert_eq!(output("2.6", "zookeeper"), format!("Topic: carts\t{spaced}\n"));
+    assert_eq!(output("3.7", "kraft"), format!("Topic: carts\t{id}\t{spaced}\n"));
+    assert_eq!(output("3.9", "kraft"), format!("Topic: carts\t{id}\t{spaced}\tElr: \tLastKnownElr: \n"));
     assert_eq!(
-        told("3.9", "zookeeper"),
+        output("3.9", "zookeeper"),
         format!("Topic: carts\t{id}\t{spaced}\tElr: N/A\tLastKnownElr: N/A\n")
     );
 }

@@ -31,7 +31,7 @@ pub(super) fn on_print(store: &Rc<Store>) {
         // Paper is white.
         dom::set_root("data-theme", "light");
         store.frames.show(&Tick { printed, playing: false, ..store.tick(clock()) });
-        store.look();
+        store.apply_appearance();
     });
 }
 

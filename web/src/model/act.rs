@@ -107,7 +107,7 @@ impl Model {
             Err(refusal) => self.tell(Notice::refusal(refusal)),
             Ok(done) => {
                 self.begin_detour();
-                let news = match done.kept {
+                let notice = match done.kept {
                     _ if was_fed => Notice::good("live.alone", vec![("action", line)])
                         .with_button("live.back", LiveMsg::Join),
                     Some(branch) => Notice::good("notice.forked", vec![("action", line)])
@@ -121,7 +121,7 @@ impl Model {
                 if self.is_quiet() && !self.present {
                     self.player.playing = true;
                 } else {
-                    self.tell(news);
+                    self.tell(notice);
                 }
                 self.explain_delayed_close(actions);
             }
@@ -165,10 +165,10 @@ impl Model {
         }
         let branches = self.session.branches();
         let kept = branches.iter().position(|branch| !branch.current && branches.len() > before);
-        let news = Notice::good("notice.undone", Vec::new());
+        let notice = Notice::good("notice.undone", Vec::new());
         self.tell(match kept {
-            Some(branch) => news.with_button("notice.forked.back", ActMsg::Switch(branch as u32)),
-            None => news,
+            Some(branch) => notice.with_button("notice.forked.back", ActMsg::Switch(branch as u32)),
+            None => notice,
         });
         self.follow();
     }

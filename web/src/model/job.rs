@@ -221,7 +221,7 @@ impl Model {
                 ),
                 Msg::Act(_) | Msg::Lesson(_) | Msg::Challenge(_) | Msg::Claim(_) | Msg::Task(_) => true,
                 Msg::Exercise(_) => self.activity.exercise().is_none(),
-                Msg::Present(msg) => matches!(msg, PresentMsg::Onward(_) | PresentMsg::Back(_)),
+                Msg::Present(msg) => matches!(msg, PresentMsg::Advance(_) | PresentMsg::Back(_)),
                 Msg::Page(_) | Msg::Search(_) | Msg::Text(_) | Msg::Link(_) | Msg::Plan(_) | Msg::Live(_) => {
                     false
                 }

@@ -110,7 +110,7 @@ impl Model {
         }
         self.plain = address.plain.unwrap_or(self.plain);
         self.plan = None;
-        effects.push(Effect::Look);
+        effects.push(Effect::ApplyAppearance);
         effects.extend(self.update(address.place.open()));
         // A link that was truncated within its scene name still opens the run.
         let _ = address.scene.map(|scene| self.show_named_scene(&scene));

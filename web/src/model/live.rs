@@ -97,7 +97,7 @@ impl Model {
     }
 
     /// How the displayed run relates to the live cluster, if the page was opened on one.
-    pub fn standing(&self) -> Option<LiveStatus> {
+    pub fn live_status(&self) -> Option<LiveStatus> {
         let live = self.live()?;
         Some(match (self.session.is_fed(), self.session.follows()) {
             _ if live.servers.is_empty() && live.is_running => LiveStatus::Waiting,
@@ -196,7 +196,7 @@ impl Model {
 
     /// Drains the queued commands as effects.
     pub(super) fn drain_commands(&mut self) -> Vec<Effect> {
-        self.live_mut().into_iter().flat_map(|live| live.said.drain(..)).map(Effect::Say).collect()
+        self.live_mut().into_iter().flat_map(|live| live.said.drain(..)).map(Effect::SendToCluster).collect()
     }
 
     /// Applies a playback message to the cluster. Returns whether the message was handled.
@@ -275,13 +275,13 @@ mod tests {
     fn page() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.wait_for_cluster();
-        assert_eq!(model.standing(), Some(LiveStatus::Waiting));
+        assert_eq!(model.live_status(), Some(LiveStatus::Waiting));
         model.update(received(r#"{"beginning":"brokers 2\n","servers":"127.0.0.1:9092"}"#));
         model.update(received(
             r#"{"news":{"event":3,"time":9000000,"pace":1,"held":false,"first":0,"lines":[]}}"#,
         ));
         model.pass(1e6, || true);
-        assert_eq!((model.standing(), model.session.event().0), (Some(LiveStatus::Running), 3));
+        assert_eq!((model.live_status(), model.session.event().0), (Some(LiveStatus::Running), 3));
         model
     }
 
@@ -290,7 +290,7 @@ mod tests {
         let mut model = page();
         let said = |effects: Vec<Effect>| -> Vec<String> {
             let words = effects.into_iter().filter_map(|effect| match effect {
-                Effect::Say(what) => Some(what),
+                Effect::SendToCluster(what) => Some(what),
                 _ => None,
             });
             words.collect()
@@ -311,11 +311,11 @@ mod tests {
         let mut model = page();
         model.update(TimeMsg::SetStep(StepSize::Action).into());
         assert_eq!(model.update(TimeMsg::Back.into()), [Effect::Save]);
-        assert_eq!((model.standing(), model.session.event().0), (Some(LiveStatus::Past), 2));
+        assert_eq!((model.live_status(), model.session.event().0), (Some(LiveStatus::Past), 2));
         model.update(LiveMsg::Join.into());
-        assert_eq!(model.standing(), Some(LiveStatus::Running));
+        assert_eq!(model.live_status(), Some(LiveStatus::Running));
         model.update(received(r#"{"ended":true}"#));
-        assert_eq!(model.standing(), Some(LiveStatus::Ended));
+        assert_eq!(model.live_status(), Some(LiveStatus::Ended));
         model.update(TimeMsg::Forward.into());
         model.update(TimeMsg::Forward.into());
         assert!(model.session.event().0 > 3, "the run continues locally");

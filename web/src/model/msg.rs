@@ -341,7 +341,7 @@ impl From<PageMsg> for Msg {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Apply and store the language, theme and presentation mode.
-    Look,
+    ApplyAppearance,
     /// Store the run.
     Save,
     /// Copy this text to the clipboard.
@@ -377,5 +377,5 @@ pub enum Effect {
     /// Subscribe to the live cluster.
     Listen,
     /// Send this command to the live cluster.
-    Say(String),
+    SendToCluster(String),
 }

@@ -69,11 +69,11 @@ impl Model {
             PageMsg::SetLang(lang) => return self.translate(lang, PageMsg::SetLang(lang)),
             PageMsg::SetTheme(theme) => {
                 self.theme = theme;
-                return vec![Effect::Look];
+                return vec![Effect::ApplyAppearance];
             }
             PageMsg::ToggleDepth => {
                 self.plain = !self.plain;
-                return vec![Effect::Look];
+                return vec![Effect::ApplyAppearance];
             }
             PageMsg::Open(overlay) => return self.open(overlay),
             PageMsg::Ask(ask) => return self.asked(ask),
@@ -152,7 +152,7 @@ impl Model {
         self.translate_lesson();
         self.translate_claim();
         self.translate_level();
-        vec![Effect::Look]
+        vec![Effect::ApplyAppearance]
     }
 
     fn open(&mut self, overlay: Overlay) -> Vec<Effect> {

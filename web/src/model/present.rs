@@ -217,7 +217,7 @@ impl Model {
         self.overlay = None;
         self.sheet = None;
         self.notice = None;
-        vec![Effect::Look]
+        vec![Effect::ApplyAppearance]
     }
 
     pub(super) fn end_lecture(&mut self) -> Vec<Effect> {
@@ -231,7 +231,7 @@ impl Model {
             (self.sheet, self.plain) = (before.sheet, before.plain);
         }
         let close = lecture.notes.then_some(Effect::CloseNotes);
-        close.into_iter().chain([Effect::Look]).collect()
+        close.into_iter().chain([Effect::ApplyAppearance]).collect()
     }
 
     /// Goes to the lesson's next stop. `pressed` identifies the key, because the space bar plays and pauses.

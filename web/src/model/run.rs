@@ -246,13 +246,13 @@ impl Model {
     }
 
     /// Shows another run and keeps the previous one.
-    pub(super) fn show(&mut self, session: Session, news: &'static str) {
+    pub(super) fn show(&mut self, session: Session, notice_key: &'static str) {
         let args = vec![("seed", session.genesis().seed.to_string())];
         self.replace_session(session);
         self.player.playing = false;
         self.player.loop_range = None;
         self.overlay = self.overlay.take().filter(|overlay| matches!(overlay, Overlay::Palette));
-        self.tell(Notice::good(news, args).with_button("notice.previous.back", RunMsg::Swap));
+        self.tell(Notice::good(notice_key, args).with_button("notice.previous.back", RunMsg::Swap));
         self.follow();
     }
 

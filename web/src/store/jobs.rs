@@ -37,7 +37,7 @@ impl Store {
         }
         self.model.borrow_mut().work(|| clock() - wall < WORK_PER_FRAME);
         self.frame_ended.set(clock());
-        self.unsaved.set(true);
+        self.has_unsaved_changes.set(true);
         if self.model().has_hidden_job() {
             let draw = self.draw_progress.borrow().clone();
             draw.emit(());

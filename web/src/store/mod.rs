@@ -149,7 +149,7 @@ impl Store {
         store.model.borrow_mut().room = room();
         // A phone shows the stage first.
         store.model.borrow_mut().dock_open &= !dom::media("(max-width: 640px), (max-height: 800px)");
-        store.look();
+        store.apply_appearance();
         store
     }
 
@@ -203,8 +203,8 @@ impl Store {
 
     fn perform(self: &Rc<Self>, effect: Effect) {
         match effect {
-            Effect::Look => {
-                self.look();
+            Effect::ApplyAppearance => {
+                self.apply_appearance();
                 let model = self.model.borrow();
                 storage::save("lang", model.lang.tag());
                 storage::save("theme", model.theme.name());
@@ -256,7 +256,7 @@ impl Store {
             }
             Effect::StopWorker => drop(self.worker.take()),
             Effect::Listen => (self.bridge.listen)(self),
-            Effect::Say(what) => later::call("live.say", &what.into(), |_| ()),
+            Effect::SendToCluster(what) => later::call("live.say", &what.into(), |_| ()),
         }
     }
 
@@ -330,7 +330,7 @@ impl Store {
     }
 
     /// Applies the language, theme and presentation mode to the document.
-    pub fn look(&self) {
+    pub fn apply_appearance(&self) {
         let model = self.model.borrow();
         dom::set_root("lang", model.lang.tag());
         dom::set_root("data-theme", if model.theme == Theme::Auto { "" } else { model.theme.name() });

@@ -5,7 +5,7 @@
 //! periodic timer ends a chain, and so does a second routine event in a row; otherwise the whole future would be
 //! highlighted.
 
-use super::flow::{Weight, summary};
+use super::flow::{Weight, summaries};
 use crate::session::Session;
 use kraftscope_core::explain;
 use kraftscope_core::history::StepLog;
@@ -122,12 +122,12 @@ mod tests {
     use kraftscope_core::note::Note;
 
     fn lit(session: &Session, event: StepId) -> Highlight {
-        let mut light = Highlight::default();
-        light.shine(session, Some(event));
+        let mut highlight = Highlight::default();
+        highlight.shine(session, Some(event));
         for _ in 0..5000 {
-            light.shine(session, Some(event));
+            highlight.shine(session, Some(event));
         }
-        light
+        highlight
     }
 
     fn run() -> Session {
@@ -146,20 +146,20 @@ mod tests {
         let crash = event(&session, |note| matches!(note, Note::Crashed { .. }));
         let fenced = event(&session, |note| matches!(note, Note::BrokerFenced { .. }));
         let leads = event(&session, |note| matches!(note, Note::BecameLeader { epoch, .. } if epoch.0 == 1));
-        let light = lit(&session, crash);
-        assert!(light.is_lit(fenced) && light.is_lit(leads), "{:?}", light.effects);
-        let light = lit(&session, leads);
-        assert!(light.is_lit(fenced) && light.is_lit(crash), "{:?}", light.causes);
+        let highlight = lit(&session, crash);
+        assert!(highlight.is_lit(fenced) && highlight.is_lit(leads), "{:?}", highlight.effects);
+        let highlight = lit(&session, leads);
+        assert!(highlight.is_lit(fenced) && highlight.is_lit(crash), "{:?}", highlight.causes);
     }
 
     #[test]
     fn background_activity_is_not_an_effect_of_an_event() {
         let session = run();
         let crash = event(&session, |note| matches!(note, Note::Crashed { .. }));
-        let light = lit(&session, crash);
+        let highlight = lit(&session, crash);
         let all = session.end().0 - crash.0;
-        assert!((light.effects.len() as u64) < all / 4, "{} of {all}", light.effects.len());
-        let mut light = light;
-        assert!(light.shine(&session, None) && !light.is_on() && !light.is_lit(crash));
+        assert!((highlight.effects.len() as u64) < all / 4, "{} of {all}", highlight.effects.len());
+        let mut highlight = highlight;
+        assert!(highlight.shine(&session, None) && !highlight.is_on() && !highlight.is_lit(crash));
     }
 }

@@ -125,7 +125,7 @@ impl EventSummary {
 #[derive(Clone, Debug, Default)]
 pub struct Flow {
     /// In event order.
-    pub summaries: Vec<FlowItem>,
+    pub items: Vec<FlowItem>,
     /// The ranges for which the history keeps only an outline.
     pub gaps: Vec<Stretch>,
     first: u64,
@@ -168,7 +168,7 @@ impl Flow {
                 add_gap(&mut self.gaps, time(expected), summary.log.time);
             }
             expected = summary.event.0 + 1;
-            self.summaries.extend(summary.thing(history));
+            self.items.extend(summary.thing(history));
         }
         if expected < end {
             add_gap(&mut self.gaps, time(expected), time(end.min(session.end().0)));
@@ -179,7 +179,7 @@ impl Flow {
 
     /// The entries that may be visible in a range that starts at `from`.
     pub fn seen(&self, from: Time) -> &[FlowItem] {
-        &self.summaries[self.summaries.partition_point(|thing| thing.at < from)..]
+        &self.items[self.items.partition_point(|item| item.at < from)..]
     }
 }
 
@@ -225,11 +225,11 @@ mod tests {
         let flight = session.view().flights.iter().find(|flight| !flight.lost).cloned().expect("a message");
         session.seek_time(flight.deliver_at);
         let flow = flow(&session);
-        let same = |thing: &&FlowItem| {
-            (thing.from, thing.to, thing.sent, thing.at)
+        let same = |item: &&FlowItem| {
+            (item.from, item.to, item.sent, item.at)
                 == (flight.from, flight.to, flight.sent_at, flight.deliver_at)
         };
-        assert!(flow.summaries.iter().any(|thing| same(&thing)), "{flight:?}");
+        assert!(flow.items.iter().any(|item| same(&item)), "{flight:?}");
     }
 
     #[test]
@@ -244,10 +244,7 @@ mod tests {
         session.seek_time(session.now() + kraftscope_core::time::Span::millis(50));
         let flow = flow(&session);
         let fates = |fate| {
-            flow.summaries
-                .iter()
-                .filter(|thing| (thing.from, thing.sent, thing.fate) == (from, sent, fate))
-                .count()
+            flow.items.iter().filter(|item| (item.from, item.sent, item.fate) == (from, sent, fate)).count()
         };
         assert_eq!(fates(Fate::Lost), 1);
         assert!(fates(Fate::Arrived) + fates(Fate::Refused) >= 1);
@@ -255,9 +252,8 @@ mod tests {
 
     #[test]
     fn a_cut_link_holds_messages_and_a_dead_node_refuses_them() {
-        let fates = |script: &str, fate| {
-            flow(&run(script)).summaries.iter().filter(|thing| thing.fate == fate).count()
-        };
+        let fates =
+            |script: &str, fate| flow(&run(script)).items.iter().filter(|item| item.fate == fate).count();
         assert!(fates("isolate broker-1\nrun 1s\n", Fate::Stopped) > 0);
         assert!(fates("crash leader:orders-0\nrun 5s\n", Fate::Refused) > 0);
         assert_eq!(fates("run 1s\n", Fate::Stopped), 0);

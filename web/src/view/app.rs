@@ -10,16 +10,16 @@ use super::left::{LeftProps, NetworkConditions, left, level_of};
 use super::lesson::{LessonProps, lesson};
 use super::live::{LiveProps, live};
 use super::memo::memo;
-use super::moment::{MomentProps, Narration, moment, news, progress};
+use super::moment::{MomentProps, Narration, moment, notice_bar, progress};
 use super::overlay::{OverProps, over};
 use super::picker::PickerProps;
 use super::plan::plan_part;
 use super::present::{lecture, remote};
 use super::props::Dispatcher;
 use super::right::{RightProps, right};
-use super::selection_bar::{SelectionBarProps, chosen, name_of};
+use super::selection_bar::{SelectionBarProps, name_of, selection_bar};
 use super::transport::{TransportProps, transport};
-use super::{quiet, staging};
+use super::{minimal, staging};
 use crate::i18n::{Lang, actions, sentence, tr};
 use crate::menu;
 use crate::model::compare::MAX_PANES;
@@ -156,7 +156,7 @@ impl App {
             narration(&model, reasons.stuck.first().cloned())
         };
         html! {
-            <div class="app" data-present={model.present.to_string()} data-lesson={model.activity().is_guided().to_string()} onpointerover={light}>
+            <div class="app" data-present={model.present.to_string()} data-lesson={model.activity().is_guided().to_string()} onpointerover={highlight}>
                 { self.header(&model) }
                 <main class="places">
                     { self.left(&model) }
@@ -164,14 +164,14 @@ impl App {
                     { self.right(&model, &reasons) }
                 </main>
                 <footer class="bottom">
-                    { for model.standing().map(|standing| memo(live, LiveProps { lang, standing, servers: servers(&model), send: send.clone() })) }
+                    { for model.live_status().map(|live_status| memo(live, LiveProps { lang, live_status, servers: servers(&model), send: send.clone() })) }
                     { journey(&model, &self.send) }
                     { self.selection_bar(&model) }
                     { self.lesson(&model) }
                     { memo(moment, MomentProps { lang, narration, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
                     { self.transport(&model) }
                     if !model.present && model.activity().comparison().is_none() {
-                        <Dock {lang} look={dock::of(&model)} send={send.clone()} />
+                        <Dock {lang} state={dock::of(&model)} send={send.clone()} />
                     }
                 </footer>
                 { self.over(&model) }
@@ -183,7 +183,7 @@ impl App {
     fn quiet(&self, model: &Model) -> Html {
         let (lang, send) = (model.lang, &self.send);
         html! {
-            <div class="app is-quiet" onpointerover={light}>
+            <div class="app is-quiet" onpointerover={highlight}>
                 { minimal::header(model, send) }
                 <main class="places">
                     if model.welcome { { minimal::intro(model) } }
@@ -192,7 +192,7 @@ impl App {
                 <footer class="bottom">
                     if model.welcome { { minimal::welcome(model, send) } } else { { self.lesson(model) } }
                     { for model.progress().map(|busy| progress(lang, &busy, send)) }
-                    { for model.notice.clone().map(|notice| news(lang, notice, send)) }
+                    { for model.notice.clone().map(|notice| notice_bar(lang, notice, send)) }
                 </footer>
                 { self.over(model) }
             </div>
@@ -203,7 +203,7 @@ impl App {
     fn exercise(&self, model: &Model, state: &ExerciseState) -> Html {
         let (lang, send, covered) = (model.lang, &self.send, state.covered);
         html! {
-            <div class={classes!("app", "is-exercise", state.is_lab().then_some("is-lab"))} data-covered={covered.to_string()} onpointerover={light}>
+            <div class={classes!("app", "is-exercise", state.is_lab().then_some("is-lab"))} data-covered={covered.to_string()} onpointerover={highlight}>
                 { minimal::header(model, send) }
                 <main class="places">
                     <Host {lang} place={state.place.clone()} {covered} send={send.clone()} />
@@ -221,7 +221,7 @@ impl App {
                         </div>
                     }
                 </main>
-                if let Some(notice) = model.notice.clone().filter(|_| covered) { <footer class="bottom">{ news(lang, notice, send) }</footer> }
+                if let Some(notice) = model.notice.clone().filter(|_| covered) { <footer class="bottom">{ notice_bar(lang, notice, send) }</footer> }
                 if model.present { { remote(model, send) } }
                 { self.over(model) }
             </div>
@@ -317,7 +317,12 @@ impl App {
         let Some(look) = compare::of(model, figures) else { return Html::default() };
         memo(
             comparison,
-            ComparisonProps { lang: model.lang, look, asks: Rc::clone(&self.asks), send: self.send.clone() },
+            ComparisonProps {
+                lang: model.lang,
+                state: look,
+                asks: Rc::clone(&self.asks),
+                send: self.send.clone(),
+            },
         )
     }
 
@@ -364,7 +369,7 @@ impl App {
             return Html::default();
         };
         let name = model.words(|words| name_of(target, model, words));
-        memo(chosen, SelectionBarProps { lang: model.lang, name, target, send: self.send.clone() })
+        memo(selection_bar, SelectionBarProps { lang: model.lang, name, target, send: self.send.clone() })
     }
 
     fn transport(&self, model: &Model) -> Html {
@@ -413,7 +418,7 @@ impl App {
     }
 }
 
-fn light(event: PointerEvent) {
+fn highlight(event: PointerEvent) {
     platform::svg::light(&event);
 }
 

@@ -1,7 +1,7 @@
 //! The element that `static/later/oncall.mjs` or `labs.mjs` fills, and the strip below a lab's stage.
 
 use super::caption::{Controls, caption, controls};
-use super::moment::{news, progress};
+use super::moment::{notice_bar, progress};
 use super::props::Dispatcher;
 use crate::address::Place;
 use crate::i18n::Lang;
@@ -56,7 +56,7 @@ pub(super) fn strip(model: &Model, send: &Dispatcher) -> Html {
                 <div class="teller-words" tabindex="0">{ for model.caption().or_else(|| model.moment_caption()).as_ref().map(caption) }</div>
             </div>
             { for model.progress().map(|busy| progress(lang, &busy, send)) }
-            { for model.notice.clone().map(|notice| news(lang, notice, send)) }
+            { for model.notice.clone().map(|notice| notice_bar(lang, notice, send)) }
         </>
     }
 }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub(super) struct LiveProps {
     pub lang: Lang,
-    pub standing: LiveStatus,
+    pub live_status: LiveStatus,
     /// The addresses that clients connect to.
     pub servers: Rc<str>,
     pub send: Dispatcher,
@@ -20,8 +20,8 @@ pub(super) struct LiveProps {
 
 /// Renders the status line.
 pub(super) fn live(props: &LiveProps) -> Html {
-    let LiveProps { lang, standing, servers, send } = props;
-    let name = match standing {
+    let LiveProps { lang, live_status, servers, send } = props;
+    let name = match live_status {
         LiveStatus::Waiting => "waits",
         LiveStatus::Running => "runs",
         LiveStatus::Held => "held",
@@ -29,9 +29,9 @@ pub(super) fn live(props: &LiveProps) -> Html {
         LiveStatus::Detached => "parted",
         LiveStatus::Ended => "ended",
     };
-    let is_elsewhere = matches!(standing, LiveStatus::Past | LiveStatus::Detached | LiveStatus::Ended);
+    let is_elsewhere = matches!(live_status, LiveStatus::Past | LiveStatus::Detached | LiveStatus::Ended);
     html! {
-        <div class="live" data-testid="live" data-standing={name} role="status">
+        <div class="live" data-testid="live" data-live_status={name} role="status">
             <span>{ t(*lang, &format!("live.{name}"), &[("servers", servers.to_string())]) }</span>
             if is_elsewhere {
                 <button class="button small" data-testid="live-now" onclick={send.on_click(LiveMsg::Join)}>{ tr(*lang, "live.now") }</button>

@@ -3,7 +3,7 @@
 use super::caption::{Controls, caption, controls};
 use super::homework::homework;
 use super::icon::icon;
-use super::moment::news;
+use super::moment::notice_bar;
 use super::props::Dispatcher;
 use super::transport::Clock;
 use crate::i18n::{t, tr};
@@ -52,7 +52,7 @@ pub fn checklist(model: &Model, over: Html, send: &Dispatcher) -> Html {
         <div class="app">
             { header(model, send) }
             <main class="places">{ homework(model, send) }</main>
-            if let Some(notice) = model.notice.clone() { <footer class="bottom">{ news(model.lang, notice, send) }</footer> }
+            if let Some(notice) = model.notice.clone() { <footer class="bottom">{ notice_bar(model.lang, notice, send) }</footer> }
             { over }
         </div>
     }

@@ -50,7 +50,7 @@ pub fn moment(props: &MomentProps) -> Html {
             if !narration.routine.is_empty() { <p class="routine" data-testid="routine">{ narration.routine }</p> }
             { for narration.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
-            { for notice.map(|notice| news(lang, notice, &send)) }
+            { for notice.map(|notice| notice_bar(lang, notice, &send)) }
         </div>
     }
 }
@@ -84,7 +84,7 @@ fn ProgressBar(ProgressBarProps { lang, busy, send }: &ProgressBarProps) -> Html
 }
 
 /// A notice, with an optional button that reverts or goes back.
-pub(super) fn news(lang: Lang, notice: Notice, send: &Dispatcher) -> Html {
+pub(super) fn notice_bar(lang: Lang, notice: Notice, send: &Dispatcher) -> Html {
     let role = if notice.bad { "alert" } else { "status" };
     html! {
         <div class="notice" data-testid="notice" data-bad={notice.bad.to_string()} {role}>

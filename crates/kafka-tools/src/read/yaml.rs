@@ -1,6 +1,6 @@
 //! YAML documents, and access to their fields. A reader removes each field that it uses, so that the rest can be reported.
 
-use super::{Input, compose, foreign, helm};
+use super::{Input, compose, helm, unsupported};
 use crate::known::is_name_char;
 use crate::remark;
 use serde_json::Value;

@@ -135,7 +135,7 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
         let mut seen = Vec::new();
         for _ in 0..20 {
             if present {
-                model.say(PresentMsg::Onward(TimeMsg::Forward));
+                model.say(PresentMsg::Advance(TimeMsg::Forward));
             } else {
                 model.say(TimeMsg::Forward);
             }

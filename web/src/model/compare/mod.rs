@@ -167,8 +167,8 @@ impl Model {
         self.job = None;
         let text = self.text();
         self.leave();
-        let news = Notice::good("compare.closed", Vec::new());
-        self.tell(news.with_button("compare.reopen", CompareMsg::Load(text)));
+        let notice = Notice::good("compare.closed", Vec::new());
+        self.tell(notice.with_button("compare.reopen", CompareMsg::Load(text)));
         let mut effects = vec![Effect::Save];
         if self.activity.is_guided() {
             // The language may have changed while it was suspended.
@@ -229,8 +229,8 @@ impl Model {
         self.player.notice();
         self.welcome = false;
         let key = if done > 0 { "notice.done" } else { "compare.nowhere" };
-        let news = Notice::good(key, vec![("action", line.to_owned())]);
-        self.tell(news.with_button("notice.undo", super::ActMsg::Undo));
+        let notice = Notice::good(key, vec![("action", line.to_owned())]);
+        self.tell(notice.with_button("notice.undo", super::ActMsg::Undo));
         self.follow();
     }
 
@@ -243,12 +243,12 @@ impl Model {
             Some(at) => {
                 let (name, difference) = (compare.name.clone(), compare.difference.clone());
                 let (focus, alone) = (compare.focus, compare.alone);
-                let news = Some(Notice::good("notice.undone", Vec::new()));
+                let notice = Some(Notice::good("notice.undone", Vec::new()));
                 self.compare(
                     name,
                     script,
                     difference,
-                    ViewOptions { at: Some(at), focus, alone, play: false, news },
+                    ViewOptions { at: Some(at), focus, alone, play: false, notice },
                 );
             }
             None => self.tell(Notice::good("notice.nothing-to-undo", Vec::new())),

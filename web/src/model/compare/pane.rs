@@ -46,14 +46,14 @@ pub(super) fn act(session: &mut Session, at: Time, line: &str) -> Vec<SkippedLin
     let skipped = |line: &str, why: Inapplicable| SkippedLine { at, line: line.to_owned(), why };
     let lines = match resolve(line, session.history().sim(), &session.names()) {
         Ok(lines) => lines,
-        Err(why) => return vec![unmet(line, why)],
+        Err(why) => return vec![skipped(line, why)],
     };
     let mut left = Vec::new();
     for concrete in lines {
         let actions = match session.read(&concrete) {
             Ok(actions) => actions,
             Err(why) => {
-                left.push(unmet(&concrete, Inapplicable::NotNow(why)));
+                left.push(skipped(&concrete, Inapplicable::NotNow(why)));
                 continue;
             }
         };
@@ -61,12 +61,12 @@ pub(super) fn act(session: &mut Session, at: Time, line: &str) -> Vec<SkippedLin
         for action in actions {
             match here(action, session.history().sim().world()) {
                 Ok(action) => meant.push(action),
-                Err(why) => left.push(unmet(&concrete, why)),
+                Err(why) => left.push(skipped(&concrete, why)),
             }
         }
         if !meant.is_empty() {
             let done = session.act(at, &meant).map_err(Inapplicable::NotNow);
-            left.extend(done.err().map(|why| unmet(&concrete, why)));
+            left.extend(done.err().map(|why| skipped(&concrete, why)));
         }
     }
     left

@@ -34,7 +34,7 @@ pub(super) struct ViewOptions {
     pub(super) alone: bool,
     /// Whether to start playing.
     pub(super) play: bool,
-    pub(super) news: Option<Notice>,
+    pub(super) notice: Option<Notice>,
 }
 
 impl Staging {
@@ -134,8 +134,8 @@ impl Model {
         self.follow();
         self.player.jump(time);
         self.player.playing = options.play;
-        if let Some(news) = options.news {
-            self.tell(news);
+        if let Some(notice) = options.notice {
+            self.tell(notice);
         }
     }
 }

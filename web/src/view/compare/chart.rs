@@ -19,17 +19,17 @@ pub(super) struct ChartProps {
     /// The current time, drawn as a line.
     pub(super) now: Time,
     /// The peak number of records acknowledged per second, across all panes.
-    pub(super) most: u32,
+    pub(super) peak: u32,
 }
 
 pub(super) fn chart(props: &ChartProps) -> Html {
-    let ChartProps { lang, pane, course, from, to, now, most } = props.clone();
+    let ChartProps { lang, pane, course, from, to, now, peak } = props.clone();
     let worst = course.leaderless.iter().map(|(_, missing)| *missing).max().unwrap_or(0);
-    let args = [("n", worst.to_string()), ("all", course.partitions.to_string()), ("most", most.to_string())];
+    let args = [("n", worst.to_string()), ("all", course.partitions.to_string()), ("most", peak.to_string())];
     html! {
         <svg class="cmp-chart" viewBox={format!("0 0 {WIDTH} {HEIGHT}")} preserveAspectRatio="none" role="img"
              data-testid={format!("course-{pane}")} aria-label={t(lang, "compare.course.said", &args)}>
-            <path class="cmp-acks" d={acknowledged(&course, from, to, most)} />
+            <path class="cmp-acks" d={acknowledged(&course, from, to, peak)} />
             <path class="cmp-missing" d={leaderless(&course, from, to)} />
             <path class="cmp-now" d={format!("M{:.1} 0V{HEIGHT}", x(now, from, to))} />
         </svg>
@@ -42,7 +42,7 @@ fn x(time: Time, from: Time, to: Time) -> f64 {
 }
 
 /// A bar for each second.
-fn acknowledged(course: &TimeSeries, from: Time, to: Time, most: u32) -> String {
+fn acknowledged(course: &TimeSeries, from: Time, to: Time, peak: u32) -> String {
     let mut path = String::new();
     for (second, &count) in course.acknowledged.iter().enumerate() {
         let begin = Time(second as u64 * 1_000_000);
@@ -50,7 +50,7 @@ fn acknowledged(course: &TimeSeries, from: Time, to: Time, most: u32) -> String 
             continue;
         }
         let (left, right) = (x(begin, from, to), x(Time(begin.0 + 1_000_000), from, to));
-        let height = f64::from(count) / f64::from(most.max(1)) * (HEIGHT - 2.0);
+        let height = f64::from(count) / f64::from(peak.max(1)) * (HEIGHT - 2.0);
         path.push_str(&format!("M{left:.1} {HEIGHT}V{:.1}H{right:.1}V{HEIGHT}z", HEIGHT - height));
     }
     path

@@ -113,7 +113,7 @@ fn without(lang: Lang, skipped: &SkippedLine) -> String {
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub struct ComparisonProps {
     pub lang: Lang,
-    pub look: CompareView,
+    pub state: CompareView,
     /// The callback for each pane's stage.
     pub asks: Rc<Vec<Callback<Ask>>>,
     pub send: Dispatcher,
@@ -121,34 +121,34 @@ pub struct ComparisonProps {
 
 /// The whole comparison, which replaces the stage and panels.
 pub fn comparison(props: &ComparisonProps) -> Html {
-    let ComparisonProps { lang, look, asks, send } = props.clone();
-    let titles = look.panes.iter().map(|pane| pane.title.clone()).collect();
-    let shown = look.panes.iter().enumerate().filter(|(number, _)| !look.alone || *number == look.focus);
+    let ComparisonProps { lang, state, asks, send } = props.clone();
+    let titles = state.panes.iter().map(|pane| pane.title.clone()).collect();
+    let shown = state.panes.iter().enumerate().filter(|(number, _)| !state.alone || *number == state.focus);
     html! {
         <section class="compare" aria-label={tr(lang, "compare.title")} data-testid="comparison">
-            { memo(setup, SetupProps { lang, difference: look.difference.clone(), script: look.script.clone(), send: send.clone() }) }
-            { actions(lang, &look, &send) }
-            <div class="cmp-panes" data-panes={if look.alone { 1 } else { look.panes.len() }.to_string()} data-alone={look.alone.to_string()}>
+            { memo(setup, SetupProps { lang, difference: state.difference.clone(), script: state.script.clone(), send: send.clone() }) }
+            { actions(lang, &state, &send) }
+            <div class="cmp-panes" data-panes={if state.alone { 1 } else { state.panes.len() }.to_string()} data-alone={state.alone.to_string()}>
                 { for shown.map(|(number, look_of_pane)| keyed(number, pane, PaneProps {
                     lang,
                     number,
-                    look: look_of_pane.clone(),
-                    focused: number == look.focus,
-                    alone: look.alone,
-                    selected: look.selected.filter(|_| number == look.focus),
-                    paused: look.paused,
+                    state: look_of_pane.clone(),
+                    focused: number == state.focus,
+                    alone: state.alone,
+                    selected: state.selected.filter(|_| number == state.focus),
+                    paused: state.paused,
                     on: asks.get(number).cloned().unwrap_or_default(),
                     send: send.clone(),
                 })) }
             </div>
-            { memo(table, TableProps { lang, titles, figures: look.figures.clone() }) }
+            { memo(table, TableProps { lang, titles, figures: state.figures.clone() }) }
         </section>
     }
 }
 
 /// Buttons for actions that apply to every pane.
-fn actions(lang: Lang, look: &CompareView, send: &Dispatcher) -> Html {
-    let partition = &look.partition;
+fn actions(lang: Lang, state: &CompareView, send: &Dispatcher) -> Html {
+    let partition = &state.partition;
     let actions = [
         ("leader", format!("crash leader:{partition}")),
         ("controller", "crash controller".to_owned()),

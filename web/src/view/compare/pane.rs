@@ -30,7 +30,7 @@ pub struct PaneView {
 pub(super) struct PaneProps {
     pub(super) lang: Lang,
     pub(super) number: usize,
-    pub(super) look: PaneView,
+    pub(super) state: PaneView,
     pub(super) focused: bool,
     /// Whether this is the only pane drawn.
     pub(super) alone: bool,
@@ -41,28 +41,28 @@ pub(super) struct PaneProps {
 }
 
 pub(super) fn pane(props: &PaneProps) -> Html {
-    let PaneProps { lang, number, look, focused, alone, selected, paused, on, send } = props.clone();
+    let PaneProps { lang, number, state, focused, alone, selected, paused, on, send } = props.clone();
     let frames = send.store().panes.get(number).cloned().unwrap_or_default();
-    let skipped = look.skipped.len();
+    let skipped = state.skipped.len();
     html! {
-        <section class="cmp-pane" data-focused={focused.to_string()} aria-label={look.title.clone()} data-testid={format!("pane-{number}")}>
+        <section class="cmp-pane" data-focused={focused.to_string()} aria-label={state.title.clone()} data-testid={format!("pane-{number}")}>
             <div class="cmp-head">
                 <button class="button small" data-testid={format!("pane-focus-{number}")} aria-pressed={focused.to_string()}
-                    title={tr(lang, "compare.focus")} onclick={send.on_click(CompareMsg::Focus(number))}>{ look.title.clone() }</button>
-                <span class="note cmp-said" title={look.sentence.clone()} data-testid={format!("pane-said-{number}")}>{ look.sentence.clone() }</span>
+                    title={tr(lang, "compare.focus")} onclick={send.on_click(CompareMsg::Focus(number))}>{ state.title.clone() }</button>
+                <span class="note cmp-said" title={state.sentence.clone()} data-testid={format!("pane-said-{number}")}>{ state.sentence.clone() }</span>
                 <button class="button quiet small" data-testid={format!("pane-alone-{number}")} aria-pressed={alone.to_string()}
                     title={tr(lang, if alone { "compare.all.what" } else { "compare.alone.what" })}
                     onclick={send.on_click(CompareMsg::Alone(number))}>{ tr(lang, if alone { "compare.all" } else { "compare.alone" }) }</button>
             </div>
             <div class="cmp-stage">
-                if is_large(&look.view) {
-                    { large(lang, &look.view, &look.names, selected, on) }
+                if is_large(&state.view) {
+                    { large(lang, &state.view, &state.names, selected, on) }
                 } else {
-                    <Stage view={look.view.clone()} {frames} {selected} {paused} {lang} {on} />
+                    <Stage view={state.view.clone()} {frames} {selected} {paused} {lang} {on} />
                 }
             </div>
-            if let Some(last) = look.skipped.last() {
-                <p class="warning cmp-without" data-testid={format!("pane-without-{number}")} title={look.skipped.join("\n")}>
+            if let Some(last) = state.skipped.last() {
+                <p class="warning cmp-without" data-testid={format!("pane-without-{number}")} title={state.skipped.join("\n")}>
                     { last.clone() }
                     if skipped > 1 { { " " }{ t(lang, "compare.without.more", &[("n", (skipped - 1).to_string())]) } }
                 </p>

@@ -17,7 +17,7 @@ pub(super) struct TableProps {
 
 pub(super) fn table(props: &TableProps) -> Html {
     let TableProps { lang, titles, figures } = props.clone();
-    let most =
+    let peak =
         figures.courses.iter().flat_map(|course| course.acknowledged.iter().copied()).max().unwrap_or(0);
     html! {
         <div class="cmp-scroll" role="region" tabindex="0" aria-label={tr(lang, "compare.figure")}>
@@ -37,7 +37,7 @@ pub(super) fn table(props: &TableProps) -> Html {
                             <span class="note cmp-key"><i class="cmp-missing" />{ tr(lang, "compare.course.leaderless") }</span>
                         </th>
                         { for figures.courses.iter().enumerate().map(|(pane, course)| html! {
-                            <td key={pane}>{ chart(&ChartProps { lang, pane, course: course.clone(), from: figures.from, to: figures.to, now: figures.now, most }) }</td>
+                            <td key={pane}>{ chart(&ChartProps { lang, pane, course: course.clone(), from: figures.from, to: figures.to, now: figures.now, peak }) }</td>
                         }) }
                     </tr>
                     { for figures.rows.iter().map(|row| line(lang, row)) }

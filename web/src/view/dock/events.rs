@@ -39,21 +39,21 @@ const MAX_ROWS: usize = 400_000;
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub(super) struct EventsProps {
     pub lang: Lang,
-    pub look: EventsView,
+    pub state: EventsView,
     pub send: Dispatcher,
 }
 
 /// The list.
 #[component]
 pub(super) fn Events(props: &EventsProps) -> Html {
-    let EventsProps { lang, look, send } = props;
+    let EventsProps { lang, state, send } = props;
     let list = use_node_ref();
     let place = use_state(|| (0.0, 0.0));
     let active = use_state(|| None::<usize>);
     use_height(&list, &place);
-    let part = part(&look.rows, look.event);
-    let rows = &look.rows[part.clone()];
-    let cursor = at_cursor(rows, look.event);
+    let part = part(&state.rows, state.event);
+    let rows = &state.rows[part.clone()];
+    let cursor = at_cursor(rows, state.event);
     use_following(&list, &place, cursor, rows.len());
     let seen = seen(*place, rows.len());
     let onscroll = {
@@ -67,7 +67,7 @@ pub(super) fn Events(props: &EventsProps) -> Html {
             aria-label={tr(*lang, "dock.events.label")}
             aria-activedescendant={marked.map(|row| format!("event-row-{row}"))}>
             if rows.is_empty() {
-                <p class="ev-empty" data-testid="events-empty">{ nothing(*lang, look) }</p>
+                <p class="ev-empty" data-testid="events-empty">{ nothing(*lang, state) }</p>
             }
             <div class="ev-space" style={format!("height:{}px", rows.len() as f64 * ROW)}>
                 { lines(props, rows, seen, marked, cursor, send) }
@@ -76,8 +76,8 @@ pub(super) fn Events(props: &EventsProps) -> Html {
     }
 }
 
-fn nothing(lang: Lang, look: &EventsView) -> String {
-    let key = match (look.event, look.complete) {
+fn nothing(lang: Lang, state: &EventsView) -> String {
+    let key = match (state.event, state.complete) {
         (StepId(0), _) => "dock.events.start",
         (_, false) => "dock.events.searching",
         (_, true) => "dock.events.none",
@@ -149,11 +149,11 @@ fn lines(
         let row = rows[number];
         let (node, sentence, lane, notable) = model.words(|words| say(words, &model.session, row));
         let time = model.session.history().time_of(row.event).map(|time| time.to_string());
-        let now = row.event == props.look.event;
+        let now = row.event == props.state.event;
         let class = classes!(
             "ev-row",
             notable.then_some("is-notable"),
-            (row.event > props.look.event).then_some("is-ahead"),
+            (row.event > props.state.event).then_some("is-ahead"),
             (marked == Some(number)).then_some("is-marked"),
             (now || cursor == Some(number)).then_some("is-now"),
         );
@@ -236,9 +236,9 @@ fn keys(
 }
 
 /// The number of rows that match the filter, as text.
-pub(super) fn count(lang: Lang, look: &EventsView) -> String {
-    let key = if look.complete { "dock.events.count" } else { "dock.events.counting" };
-    t(lang, key, &[("n", look.rows.len().to_string())])
+pub(super) fn count(lang: Lang, state: &EventsView) -> String {
+    let key = if state.complete { "dock.events.count" } else { "dock.events.counting" };
+    t(lang, key, &[("n", state.rows.len().to_string())])
 }
 
 #[cfg(test)]

@@ -46,46 +46,46 @@ const BOUNDS: (i32, i32) = (88, 560);
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub struct DockProps {
     pub lang: Lang,
-    pub look: DockView,
+    pub state: DockView,
     pub send: Dispatcher,
 }
 
 /// The tabs and the active tab's panel.
 #[component]
 pub fn Dock(props: &DockProps) -> Html {
-    let DockProps { lang, look, send } = props;
+    let DockProps { lang, state, send } = props;
     let (lang, height) = (*lang, use_state(kept_height));
-    let panel = match &look.panel {
+    let panel = match &state.panel {
         Panel::Closed => None,
-        Panel::Timeline(look) => {
-            Some(html! { <Timeline key={look.tab.name()} {lang} look={look.clone()} send={send.clone()} /> })
-        }
-        Panel::Events(look) => Some(html! { <Events {lang} look={look.clone()} send={send.clone()} /> }),
+        Panel::Timeline(state) => Some(
+            html! { <Timeline key={state.tab.name()} {lang} state={state.clone()} send={send.clone()} /> },
+        ),
+        Panel::Events(state) => Some(html! { <Events {lang} state={state.clone()} send={send.clone()} /> }),
         Panel::Checks(states) => Some(
-            html! { <Checks {lang} mode={props.look.mode} states={states.clone()} send={send.clone()} /> },
+            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} send={send.clone()} /> },
         ),
         Panel::Search(search) => {
             Some(memo(search_panel, SearchProps { lang, search: search.clone(), send: send.clone() }))
         }
         Panel::Lazy(work) => Some(html! { <LazyPanel key={*work} {lang} {work} /> }),
     };
-    let toggle = tr(lang, if look.open { "dock.collapse" } else { "dock.expand" });
+    let toggle = tr(lang, if state.open { "dock.collapse" } else { "dock.expand" });
     html! {
-        <section class="dock" data-open={look.open.to_string()} aria-label={tr(lang, "dock.label")}>
-            if look.open { <Handle {lang} height={*height} set={height.setter()} /> }
+        <section class="dock" data-open={state.open.to_string()} aria-label={tr(lang, "dock.label")}>
+            if state.open { <Handle {lang} height={*height} set={height.setter()} /> }
             <div class="dock-head">
                 <div class="tabs" role="tablist" aria-label={tr(lang, "dock.label")}>
-                    { for Tab::ALL.into_iter().filter(|tab| *tab != Tab::Clients || look.live).map(|tab| tab_button(props, tab)) }
+                    { for Tab::ALL.into_iter().filter(|tab| *tab != Tab::Clients || state.live).map(|tab| tab_button(props, tab)) }
                 </div>
-                { tools::of(lang, &look.panel, send) }
-                <button class="button quiet dock-toggle" data-testid="dock-toggle" aria-expanded={look.open.to_string()}
+                { tools::of(lang, &state.panel, send) }
+                <button class="button quiet dock-toggle" data-testid="dock-toggle" aria-expanded={state.open.to_string()}
                     title={toggle.clone()} aria-label={toggle} onclick={send.on_click(PageMsg::ToggleDock)}>
-                    { if look.open { "▾" } else { "▴" } }
+                    { if state.open { "▾" } else { "▴" } }
                 </button>
             </div>
             { panel.map_or_else(Html::default, |panel| html! {
-                <div class={classes!("panel", (look.tab != Tab::Timeline).then_some("is-list"))} role="tabpanel" id="dock-panel" aria-labelledby={format!("tab-{}", look.tab.name())}
-                    data-testid={format!("panel-{}", look.tab.name())} style={format!("--dock-height:{}px", *height)}>
+                <div class={classes!("panel", (state.tab != Tab::Timeline).then_some("is-list"))} role="tabpanel" id="dock-panel" aria-labelledby={format!("tab-{}", state.tab.name())}
+                    data-testid={format!("panel-{}", state.tab.name())} style={format!("--dock-height:{}px", *height)}>
                     { panel }
                 </div>
             }) }
@@ -94,22 +94,22 @@ pub fn Dock(props: &DockProps) -> Html {
 }
 
 fn tab_button(props: &DockProps, tab: Tab) -> Html {
-    let DockProps { lang, look, send } = props;
-    let chosen = tab == look.tab && look.open;
-    let broken = tab == Tab::Checks && look.broken.is_some_and(|broken| broken > 0);
+    let DockProps { lang, state, send } = props;
+    let chosen = tab == state.tab && state.open;
+    let broken = tab == Tab::Checks && state.broken.is_some_and(|broken| broken > 0);
     html! {
         <button key={tab.name()} role="tab" id={format!("tab-{}", tab.name())} aria-selected={chosen.to_string()}
             class={classes!("tab", broken.then_some("is-broken"))} aria-controls={chosen.then_some("dock-panel")}
             data-testid={format!("tab-{}", tab.name())} onclick={send.on_click(PageMsg::ShowTab(tab))}>
-            { label(*lang, tab, look) }
+            { label(*lang, tab, state) }
         </button>
     }
 }
 
-fn label(lang: Lang, tab: Tab, look: &DockView) -> String {
+fn label(lang: Lang, tab: Tab, state: &DockView) -> String {
     let name = tr(lang, &format!("dock.{}", tab.name()));
-    match (tab, look.broken) {
-        (Tab::Checks, Some(0)) => format!("{name} {} ✓", checks::of_mode(look.mode).count()),
+    match (tab, state.broken) {
+        (Tab::Checks, Some(0)) => format!("{name} {} ✓", checks::of_mode(state.mode).count()),
         (Tab::Checks, Some(n)) => format!("⚠ {}", t(lang, "dock.checks.sum", &[("n", n.to_string())])),
         _ => name,
     }

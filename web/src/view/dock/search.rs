@@ -149,7 +149,7 @@ fn words(lang: Lang, status: &SearchStatus, send: &Dispatcher) -> Html {
         SearchStatus::Shrinking(ShrinkProgress { rule, left, tried }) => say(
             "hunt.shrinking",
             &[
-                ("rule", format!("{rule} {}", promise(lang, rule, "name"))),
+                ("rule", format!("{rule} {}", invariant_text(lang, rule, "name"))),
                 ("left", left.to_string()),
                 ("tried", tried.to_string()),
             ],
@@ -166,7 +166,7 @@ fn found(lang: Lang, finding: &Finding, send: &Dispatcher) -> Html {
     let headline = if finding.excuse.is_some() { "hunt.found.loss" } else { "hunt.found" };
     let args = [
         ("rule", finding.rule.clone()),
-        ("name", promise(lang, &finding.rule, "name")),
+        ("name", invariant_text(lang, &finding.rule, "name")),
         ("seeds", super::grouped(finding.seeds)),
         ("steps", finding.steps.to_string()),
         ("event", finding.event.to_string()),
@@ -174,7 +174,7 @@ fn found(lang: Lang, finding: &Finding, send: &Dispatcher) -> Html {
     html! {
         <>
             <p><strong>{ t(lang, headline, &args) }</strong></p>
-            <p data-testid="hunt-statement">{ promise(lang, &finding.rule, "statement") }</p>
+            <p data-testid="hunt-statement">{ invariant_text(lang, &finding.rule, "statement") }</p>
             { for finding.excuse.iter().map(|why| html! {
                 <p data-testid="hunt-excuse">{ tr(lang, &format!("hunt.excuse.{why}")) }</p>
             }) }
@@ -186,7 +186,7 @@ fn found(lang: Lang, finding: &Finding, send: &Dispatcher) -> Html {
 }
 
 /// The name or statement of an invariant, or of a liveness goal that a healed cluster must reach.
-fn promise(lang: Lang, rule: &str, what: &str) -> String {
+fn invariant_text(lang: Lang, rule: &str, what: &str) -> String {
     let key = format!("check.{rule}.{what}");
     if has(lang, &key) { tr(lang, &key) } else { tr(lang, &format!("goal.{rule}.{what}")) }
 }

@@ -87,8 +87,8 @@ impl Figure for SpaceTime {
         (self.scale, self.more) = (Some(scale), model.more);
         if changed {
             let mut used: Vec<NodeId> = Vec::new();
-            for thing in self.seen() {
-                for node in [thing.from, thing.to] {
+            for item in self.seen() {
+                for node in [item.from, item.to] {
                     if !used.contains(&node) {
                         used.push(node);
                     }
@@ -146,34 +146,34 @@ impl Figure for SpaceTime {
 
     fn find(&self, model: &Model, at: LocalPoint) -> Option<HitInfo> {
         let row = at.height / self.rows.len().max(1) as f64;
-        let near = self.seen().filter_map(|thing| {
-            let (off, along) = distance(self.line(thing, row)?, at.x, at.y);
+        let near = self.seen().filter_map(|item| {
+            let (off, along) = distance(self.line(item, row)?, at.x, at.y);
             // One message starts where another arrives, so prefer the line's end, which is its event.
-            (off <= REACH).then_some((thing, off - f64::from(thing.weight as u8) - 3.0 * along))
+            (off <= REACH).then_some((item, off - f64::from(item.weight as u8) - 3.0 * along))
         });
-        let (thing, _) = near.min_by(|one, other| one.1.total_cmp(&other.1))?;
-        let sentence = sentence_of(model, thing.event);
-        let own = model.session.history().step_log(thing.event);
+        let (item, _) = near.min_by(|one, other| one.1.total_cmp(&other.1))?;
+        let sentence = sentence_of(model, item.event);
+        let own = model.session.history().step_log(item.event);
         let own = own.map(|log| model.words(|words| actions::event(words, log))).unwrap_or_default();
         let more = if own == sentence { String::new() } else { own };
-        Some(HitInfo { when: thing.at.to_string(), sentence, more, event: Some(thing.event) })
+        Some(HitInfo { when: item.at.to_string(), sentence, more, event: Some(item.event) })
     }
 
     /// Left and right seek to the previous and next event; up and down seek to the nearest event in another lane.
     fn arrow(&mut self, model: &Model, key: &str) -> Option<TimeMsg> {
         let (event, now) = (model.session.event(), model.session.now());
         let lane = model.session.log().and_then(|log| self.place(log.node?)).unwrap_or(0);
-        let all = || self.flow.summaries.iter().filter(|thing| self.shows(thing));
+        let all = || self.flow.items.iter().filter(|item| self.shows(item));
         let found = match key {
-            "ArrowRight" => all().find(|thing| thing.event > event),
-            "ArrowLeft" => all().rev().find(|thing| thing.event < event),
+            "ArrowRight" => all().find(|item| item.event > event),
+            "ArrowLeft" => all().rev().find(|item| item.event < event),
             _ => {
                 let other = if key == "ArrowUp" { lane.checked_sub(1)? } else { lane + 1 };
                 let node = *self.rows.get(other)?;
-                all().filter(|thing| thing.to == node).min_by_key(|thing| thing.at.0.abs_diff(now.0))
+                all().filter(|item| item.to == node).min_by_key(|item| item.at.0.abs_diff(now.0))
             }
         };
-        found.map(|thing| TimeMsg::Seek(thing.event))
+        found.map(|item| TimeMsg::Seek(item.event))
     }
 
     fn description(&self, model: &Model) -> String {
@@ -185,14 +185,14 @@ impl Figure for SpaceTime {
 type LaneLabel = (f64, f64, f64, String, (&'static str, &'static str));
 
 impl SpaceTime {
-    fn shows(&self, thing: &FlowItem) -> bool {
-        self.more || thing.weight > Weight::Routine || self.highlight.is_lit(thing.event)
+    fn shows(&self, item: &FlowItem) -> bool {
+        self.more || item.weight > Weight::Routine || self.highlight.is_lit(item.event)
     }
 
     /// The items shown in the visible range.
     fn seen(&self) -> impl Iterator<Item = &FlowItem> + '_ {
         let (from, to) = self.scale.map_or((Time::ZERO, Time::ZERO), |scale| (scale.from, scale.to));
-        self.flow.seen(from).iter().filter(move |thing| thing.sent <= to && self.shows(thing))
+        self.flow.seen(from).iter().filter(move |item| item.sent <= to && self.shows(item))
     }
 
     fn place(&self, node: NodeId) -> Option<usize> {
@@ -200,11 +200,11 @@ impl SpaceTime {
     }
 
     /// A message's line, up to the point that it reached.
-    fn line(&self, thing: &FlowItem, row: f64) -> Option<[f64; 4]> {
+    fn line(&self, item: &FlowItem, row: f64) -> Option<[f64; 4]> {
         let scale = self.scale?;
         let y = |node| Some(row * (self.place(node)? as f64 + 0.5));
-        let (x, y, to_x, to_y) = (scale.x(thing.sent), y(thing.from)?, scale.x(thing.at), y(thing.to)?);
-        let part = match thing.fate {
+        let (x, y, to_x, to_y) = (scale.x(item.sent), y(item.from)?, scale.x(item.at), y(item.to)?);
+        let part = match item.fate {
             Fate::Lost => BREAKS_AT,
             Fate::Stopped => CUT_AT,
             Fate::Arrived | Fate::Refused => 1.0,
@@ -243,19 +243,19 @@ impl SpaceTime {
         let mut lines: [Vec<[f64; 4]>; 5] = Default::default();
         let mut dots = Vec::new();
         let mut last = vec![[f64::MIN; 2]; self.rows.len() * self.rows.len()];
-        for thing in self.seen() {
-            let Some(line @ [x, _, to_x, to_y]) = self.line(thing, row) else { continue };
-            let lit = self.highlight.is_lit(thing.event);
-            if thing.fate != Fate::Arrived {
+        for item in self.seen() {
+            let Some(line @ [x, _, to_x, to_y]) = self.line(item, row) else { continue };
+            let lit = self.highlight.is_lit(item.event);
+            if item.fate != Fate::Arrived {
                 lines[4].push([to_x - 3.5, to_y - 3.5, to_x + 3.5, to_y + 3.5]);
                 lines[4].push([to_x - 3.5, to_y + 3.5, to_x + 3.5, to_y - 3.5]);
             }
-            if thing.from == thing.to {
+            if item.from == item.to {
                 dots.push((to_x, to_y, lit));
                 continue;
             }
             // Skip lines that would fall on the same pixels.
-            let way = self.place(thing.from).zip(self.place(thing.to));
+            let way = self.place(item.from).zip(self.place(item.to));
             let known = way.map(|(from, to)| &mut last[from * self.rows.len() + to]);
             let same = known.is_some_and(|known| {
                 let same = (known[0] - x).abs() < 0.6 && (known[1] - to_x).abs() < 0.6;
@@ -265,7 +265,7 @@ impl SpaceTime {
                 same
             });
             if lit || !same {
-                lines[if lit { 3 } else { thing.weight as usize }].push(line);
+                lines[if lit { 3 } else { item.weight as usize }].push(line);
             }
         }
         let dim = if self.highlight.is_on() { 0.5 } else { 1.0 };
@@ -359,9 +359,9 @@ mod tests {
     #[test]
     fn the_pointer_finds_a_message_where_it_is_drawn() {
         let (model, figure) = shown("");
-        let thing = *figure.seen().find(|thing| thing.from != thing.to).expect("a message");
+        let item = *figure.seen().find(|item| item.from != item.to).expect("a message");
         let (width, height) = (1000.0, 160.0);
-        let [x, y, to_x, to_y] = figure.line(&thing, height / figure.rows.len() as f64).expect("a line");
+        let [x, y, to_x, to_y] = figure.line(&item, height / figure.rows.len() as f64).expect("a line");
         let at = LocalPoint { x: (x + to_x) / 2.0, y: (y + to_y) / 2.0, width, height };
         let found = figure.find(&model, at).expect("a message is at that point");
         assert!(!found.sentence.is_empty() && found.event.is_some());

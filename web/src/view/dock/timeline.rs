@@ -39,7 +39,7 @@ const PAINT_EVERY: f64 = 120.0;
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub(super) struct TimelineProps {
     pub lang: Lang,
-    pub look: TimelineView,
+    pub state: TimelineView,
     pub send: Dispatcher,
 }
 
@@ -52,18 +52,18 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
     let room = use_mut_ref(|| (0.0, 0.0));
     use_size(&parts, &size, &room);
     let names = use_state(Vec::new);
-    let tab = props.look.tab;
+    let tab = props.state.tab;
     let drawn: SharedFigure = use_mut_ref(move || figure::of(tab));
     use_painting(props, &parts, &room, &drawn, &names);
     let tip = use_state(|| None::<Tip>);
     let range = use_state(|| None::<(Time, Time)>);
     let hand = use_track_handlers(props, (&parts.track, &parts.canvas), &drawn, &tip, &range);
-    let (from, to) = props.look.shown;
+    let (from, to) = props.state.shown;
     let scale = Scale::new(from, to, size.0);
     html! {
         <div class="tl" data-figure={tab.name()}>
             <div class="tl-names" aria-hidden="true">{ for names.iter().map(name) }</div>
-            { track(props, &parts, &scale, hand, (*range).or(props.look.loop_range), (*tip).clone()) }
+            { track(props, &parts, &scale, hand, (*range).or(props.state.loop_range), (*tip).clone()) }
         </div>
     }
 }
@@ -90,7 +90,7 @@ fn track(
     html! {
         <div class="tl-area">
             <div class="tl-track" ref={&parts.track} data-testid="timeline" tabindex="0" role="slider"
-                aria-label={tr(lang, &format!("dock.{}.label", props.look.tab.name()))} aria-valuemin="0" aria-valuenow="0"
+                aria-label={tr(lang, &format!("dock.{}.label", props.state.tab.name()))} aria-valuemin="0" aria-valuenow="0"
                 onpointerdown={hand.down} onpointermove={hand.moved} onpointerup={hand.up.clone()}
                 onpointercancel={hand.up} onpointerleave={hand.left} onkeydown={hand.key}>
                 <div class="tl-top" />
@@ -103,7 +103,7 @@ fn track(
                 { loop_range.map_or_else(Html::default, |(from, to)| band(scale, from, to)) }
                 <div class="tl-veil" ref={&parts.veil} />
                 <div class="tl-caret" ref={&parts.caret} data-testid="caret" />
-                if props.look.empty { <p class="tl-empty">{ tr(lang, "dock.timeline.empty") }</p> }
+                if props.state.empty { <p class="tl-empty">{ tr(lang, "dock.timeline.empty") }</p> }
                 { tip.map_or_else(Html::default, |tip| tooltip(scale, tip)) }
             </div>
             <div class="tl-flags">{ flags(props, parts, scale) }</div>
@@ -118,7 +118,7 @@ fn flags(props: &TimelineProps, parts: &Parts, scale: &Scale) -> Html {
                 track={parts.track.clone()} send={props.send.clone()} />
         }
     };
-    props.look.done.iter().map(flag).collect()
+    props.state.done.iter().map(flag).collect()
 }
 
 fn band(scale: &Scale, from: Time, to: Time) -> Html {

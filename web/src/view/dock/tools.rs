@@ -20,35 +20,35 @@ pub(super) fn of(lang: Lang, panel: &Panel, send: &Dispatcher) -> Html {
         Panel::Closed | Panel::Checks(_) | Panel::Search(_) | Panel::Lazy(_) => {
             return html! { <div class="spring" /> };
         }
-        Panel::Timeline(look) => timeline(lang, look, send),
-        Panel::Events(look) => filter(lang, look, send),
+        Panel::Timeline(state) => timeline(lang, state, send),
+        Panel::Events(state) => filter(lang, state, send),
     };
     html! { <div class="dock-tools">{ tools }</div> }
 }
 
-fn timeline(lang: Lang, look: &TimelineView, send: &Dispatcher) -> Html {
+fn timeline(lang: Lang, state: &TimelineView, send: &Dispatcher) -> Html {
     html! {
         <>
-            if look.branches.len() > 1 { { branches(lang, &look.branches, send) } }
+            if state.branches.len() > 1 { { branches(lang, &state.branches, send) } }
             <div class="spring" />
-            if let Some(partition) = &look.led {
+            if let Some(partition) = &state.led {
                 <span class="note" data-testid="figure-of">{ t(lang, "dock.space-time.of", &[("partition", partition.clone())]) }</span>
             }
-            if look.tab != Tab::Timeline { { more(lang, look, send) } }
-            { for look.loop_range.map(|loop_range| circling(lang, loop_range, send)) }
+            if state.tab != Tab::Timeline { { more(lang, state, send) } }
+            { for state.loop_range.map(|loop_range| circling(lang, loop_range, send)) }
             { zoom_button(lang, "zoom-out", "−", 2.0, send) }
             { zoom_button(lang, "zoom-in", "+", 0.5, send) }
-            <button class="button" data-testid="zoom-all" title={tr(lang, "dock.zoom-all.title")} disabled={!look.zoomed}
+            <button class="button" data-testid="zoom-all" title={tr(lang, "dock.zoom-all.title")} disabled={!state.zoomed}
                 onclick={send.on_click(PageMsg::Zoom(None))}>{ tr(lang, "dock.zoom-all") }</button>
         </>
     }
 }
 
 /// The toggle for minor details.
-fn more(lang: Lang, look: &TimelineView, send: &Dispatcher) -> Html {
-    let key = format!("dock.{}.more", look.tab.name());
+fn more(lang: Lang, state: &TimelineView, send: &Dispatcher) -> Html {
+    let key = format!("dock.{}.more", state.tab.name());
     html! {
-        <button class="button" data-testid="figure-more" aria-pressed={look.more.to_string()}
+        <button class="button" data-testid="figure-more" aria-pressed={state.more.to_string()}
             title={tr(lang, &format!("{key}.title"))} onclick={send.on_click(PageMsg::ToggleMore)}>{ tr(lang, &key) }</button>
     }
 }
@@ -107,33 +107,33 @@ fn branches(lang: Lang, branches: &[BranchInfo], send: &Dispatcher) -> Html {
     }
 }
 
-fn filter(lang: Lang, look: &EventsView, send: &Dispatcher) -> Html {
+fn filter(lang: Lang, state: &EventsView, send: &Dispatcher) -> Html {
     let every = {
         let send = send.clone();
-        let every = !look.every;
+        let every = !state.every;
         Callback::from(move |_: MouseEvent| send.now(PageMsg::Filter(FilterMsg::Every(every))))
     };
     html! {
         <>
             <div class="dock-lanes" role="group" aria-label={tr(lang, "dock.lanes")}>
-                { for LANES.map(|lane| lane_button(lang, lane, look, send)) }
+                { for LANES.map(|lane| lane_button(lang, lane, state, send)) }
             </div>
-            { nodes(lang, look, send) }
-            { partitions(lang, look, send) }
-            <input class="field" type="search" data-testid="events-search" value={look.query.clone()}
+            { nodes(lang, state, send) }
+            { partitions(lang, state, send) }
+            <input class="field" type="search" data-testid="events-search" value={state.query.clone()}
                 placeholder={tr(lang, "dock.search")} aria-label={tr(lang, "dock.search")}
                 oninput={send.on_input(PageMsg::FilterText)} />
-            <button class="button" data-testid="events-every" aria-pressed={look.every.to_string()}
+            <button class="button" data-testid="events-every" aria-pressed={state.every.to_string()}
                 title={tr(lang, "dock.every.title")} onclick={every}>{ tr(lang, "dock.every") }</button>
-            <span class="note dock-count" data-testid="events-count">{ events::count(lang, look) }</span>
+            <span class="note dock-count" data-testid="events-count">{ events::count(lang, state) }</span>
             <div class="spring" />
         </>
     }
 }
 
-fn lane_button(lang: Lang, lane: Option<Lane>, look: &EventsView, send: &Dispatcher) -> Html {
+fn lane_button(lang: Lang, lane: Option<Lane>, state: &EventsView, send: &Dispatcher) -> Html {
     let name = lane.map_or("other", lane_name);
-    let shown = look.lanes.contains(&lane);
+    let shown = state.lanes.contains(&lane);
     html! {
         <button key={name} class="button lane" data-testid={format!("lane-{name}")} data-lane={name}
             aria-pressed={shown.to_string()} onclick={send.on_click(PageMsg::FilterLane(lane))}>
@@ -142,39 +142,39 @@ fn lane_button(lang: Lang, lane: Option<Lane>, look: &EventsView, send: &Dispatc
     }
 }
 
-fn nodes(lang: Lang, look: &EventsView, send: &Dispatcher) -> Html {
+fn nodes(lang: Lang, state: &EventsView, send: &Dispatcher) -> Html {
     let onchange = send.on_change(|text| PageMsg::Filter(FilterMsg::Node(NodeId::parse(&text).ok())));
     let model = send.store().model();
     let option = |node: NodeId| {
         html! {
-            <option key={node.to_string()} value={node.to_string()} selected={look.node == Some(node)}>
+            <option key={node.to_string()} value={node.to_string()} selected={state.node == Some(node)}>
                 { model.words(|words| words.node(node)) }
             </option>
         }
     };
     html! {
         <select class="field" data-testid="events-node" aria-label={tr(lang, "dock.node")} {onchange}>
-            <option value="" selected={look.node.is_none()}>{ tr(lang, "dock.node.all") }</option>
-            { for look.nodes.iter().copied().map(option) }
+            <option value="" selected={state.node.is_none()}>{ tr(lang, "dock.node.all") }</option>
+            { for state.nodes.iter().copied().map(option) }
         </select>
     }
 }
 
-fn partitions(lang: Lang, look: &EventsView, send: &Dispatcher) -> Html {
-    let all: Vec<(TopicPartition, String)> = look.partitions.clone();
+fn partitions(lang: Lang, state: &EventsView, send: &Dispatcher) -> Html {
+    let all: Vec<(TopicPartition, String)> = state.partitions.clone();
     let onchange = send.on_change(move |text| {
         let found = all.iter().find(|(_, name)| *name == text).map(|(partition, _)| *partition);
         PageMsg::Filter(FilterMsg::Partition(found))
     });
     let option = |(partition, name): &(TopicPartition, String)| {
         html! {
-            <option key={name.clone()} value={name.clone()} selected={look.partition == Some(*partition)}>{ name.clone() }</option>
+            <option key={name.clone()} value={name.clone()} selected={state.partition == Some(*partition)}>{ name.clone() }</option>
         }
     };
     html! {
         <select class="field" data-testid="events-partition" aria-label={tr(lang, "dock.partition")} {onchange}>
-            <option value="" selected={look.partition.is_none()}>{ tr(lang, "dock.partition.all") }</option>
-            { for look.partitions.iter().map(option) }
+            <option value="" selected={state.partition.is_none()}>{ tr(lang, "dock.partition.all") }</option>
+            { for state.partitions.iter().map(option) }
         </select>
     }
 }

@@ -80,7 +80,7 @@ pub(super) fn use_track_handlers(
 ) -> TrackHandlers {
     let (track, canvas) = places;
     let hand = Context {
-        tab: props.look.tab,
+        tab: props.state.tab,
         drawn: Rc::clone(drawn),
         send: props.send.clone(),
         track: track.clone(),

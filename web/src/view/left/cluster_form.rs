@@ -80,7 +80,7 @@ fn start_times(lang: Lang, own: Span) -> Vec<(String, String)> {
 
 /// The whole form with its button.
 pub(super) fn cluster_form(lang: Lang, draft: &Draft, send: &Dispatcher) -> Html {
-    let next = draft.cluster_form();
+    let next = draft.shape();
     let latencies = Latency::ALL
         .map(|latency| (latency.name().to_owned(), tr(lang, &format!("latency.{}", latency.name()))));
     let protocols =
@@ -134,14 +134,14 @@ pub(super) fn cluster_form(lang: Lang, draft: &Draft, send: &Dispatcher) -> Html
 
 fn topic(lang: Lang, draft: &Draft, number: usize, topic: &TopicSpec, send: &Dispatcher) -> Html {
     let name = |part: &str| format!("topic.{number}.{part}");
-    let min = topic.min_insync_replicas.unwrap_or(draft.cluster_form().settings.min_insync_replicas);
+    let min = topic.min_insync_replicas.unwrap_or(draft.shape().settings.min_insync_replicas);
     let unclean = topic.unclean_leader_election_enable;
-    let unclean = unclean.unwrap_or(draft.cluster_form().settings.unclean_leader_election_enable);
+    let unclean = unclean.unwrap_or(draft.shape().settings.unclean_leader_election_enable);
     let yes_no = ["false", "true"].map(|value| (value.to_owned(), tr(lang, &format!("word.{value}"))));
     let policies =
         ["delete", "compact", "compact,delete"].map(|policy| (policy.to_owned(), policy.to_owned()));
     let policy = topic.logs.get(TopicConfig::CleanupPolicy);
-    let policy = policy.unwrap_or(draft.cluster_form().settings.log_cleanup_policy.0 as u32);
+    let policy = policy.unwrap_or(draft.shape().settings.log_cleanup_policy.0 as u32);
     let policy = TopicConfig::CleanupPolicy.show(policy);
     html! {
         <fieldset class="card" key={number}>
@@ -160,7 +160,7 @@ fn topic(lang: Lang, draft: &Draft, number: usize, topic: &TopicSpec, send: &Dis
 
 fn producer(lang: Lang, draft: &Draft, number: usize, producer: &ProducerSpec, send: &Dispatcher) -> Html {
     let name = |part: &str| format!("producer.{number}.{part}");
-    let acks = producer.acks_with(&draft.cluster_form().settings);
+    let acks = producer.acks_with(&draft.shape().settings);
     let all = [Acks::All, Acks::One, Acks::Zero]
         .map(|acks| (show_acks(acks).to_owned(), format!("acks={}", show_acks(acks))));
     let way = producer.transactional.map_or_else(|| "none".to_owned(), |own| own.records.to_string());

@@ -49,7 +49,7 @@ const fn unit(kind: Kind, has_sizes: bool) -> &'static str {
 
 fn line(lang: Lang, draft: &Draft, setting: &'static Setting, send: &Dispatcher) -> Html {
     let name = format!("set.{}", setting.key);
-    let settings = &draft.cluster_form().settings;
+    let settings = &draft.shape().settings;
     let value = settings.get(setting.key).unwrap_or(Value::Number(0));
     let default = settings.default_of(setting);
     let changed = value != default;

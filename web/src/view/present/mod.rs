@@ -5,7 +5,7 @@ mod strip;
 
 use super::left::ChallengeView;
 use super::memo::memo;
-use super::moment::{Narration, news};
+use super::moment::{Narration, notice_bar};
 use super::plan::plan_part;
 use super::props::Dispatcher;
 use crate::i18n::tr;
@@ -60,7 +60,7 @@ pub fn remote(model: &Model, send: &Dispatcher) -> Html {
     let notice = model.notice.clone().filter(|_| model.shows_slide());
     html! {
         <aside class="strip-remote" aria-label={tr(model.lang, "present.strip")}>
-            { for notice.map(|notice| news(model.lang, notice, send)) }
+            { for notice.map(|notice| notice_bar(model.lang, notice, send)) }
             { tools(model.lang, None, send) }
             { black(model.lecture.black, send) }
             { speaker(model, send) }

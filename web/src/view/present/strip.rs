@@ -4,7 +4,7 @@
 //! All stops of a card are as tall as the tallest one, so that the picture does not move as the lecture advances.
 
 use super::super::left::ChallengeView;
-use super::super::moment::{Narration, news, progress};
+use super::super::moment::{Narration, notice_bar, progress};
 use super::super::props::Dispatcher;
 use super::super::prose::{ProseRenderer, blocks, runs};
 use crate::i18n::{Lang, t, tr};
@@ -54,7 +54,7 @@ pub(super) fn strip(props: &StripProps) -> Html {
             <div class="strip-words">{ words }</div>
             { tools(lang, lesson_state.as_ref(), &send) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
-            { for notice.map(|notice| news(lang, notice, &send)) }
+            { for notice.map(|notice| notice_bar(lang, notice, &send)) }
             { black(lecture.black, &send) }
         </section>
     }
