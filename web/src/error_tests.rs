@@ -3,7 +3,6 @@
 use crate::address::Address;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_tutorials::task::Gradebook;
 use kraftscope_tutorials::{Lesson, unpack};
 use std::error::Error;
 
@@ -18,7 +17,6 @@ fn public_errors_work_with_the_question_mark_operator() {
     let cases = [
         (message(Lesson::read("no title")), "line 1: the first line must be"),
         (message(unpack("%%%")), "invalid characters"),
-        (message(Gradebook::read(b"a,b\n")), "no students"),
         (message(kraftscope_labs::preview("no-such-lab", "true", "en")), "no-such-lab"),
         (message(kraftscope_oncall::Incident::read("", 1)), "an incident needs"),
         (message(kraftscope_tools::import([("empty.txt", &b""[..])])), "kafka-topics"),

@@ -59,18 +59,6 @@ impl GradebookError {
     }
 }
 
-impl std::fmt::Display for GradebookError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            GradebookError::NotText => "the gradebook is not a text file: export it as CSV",
-            GradebookError::NoStudents => "the gradebook has no students: it needs a column of names or ids",
-            GradebookError::Scale => "the assignment is graded on a scale: set its grade type to points",
-        })
-    }
-}
-
-impl std::error::Error for GradebookError {}
-
 /// A column that can take the grades.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Column {
