@@ -1,7 +1,7 @@
 //! Parses and prints links: the fragment after `#` in the page's URL.
 //!
 //! The format is `KIND=VALUE`, followed by options separated by `&`: `lesson=03-leader-dies&card=3&lang=zh&depth=full`.
-//! To add a kind of link, add a variant to [`Place`], print it in the `Display` impl and parse it in [`Place::read`].
+//! To add a kind of link, add a variant to [`Place`], print it in the `Display` impl and parse it in `Place::read`.
 //! This module is independent of the browser and the model; `model::link` navigates to an address.
 
 use crate::i18n::Lang;

@@ -22,7 +22,7 @@
 //! | [`remark`] | warnings and errors for the user |
 //! | [`advice`] | predicts which brokers are safe to take down |
 //! | [`commands`] | turns the actions of a run into commands for Kafka's tools |
-//! | [`print`] | prints a simulated cluster as Kafka's tools would |
+//! | [`print`](mod@print) | prints a simulated cluster as Kafka's tools would |
 
 pub mod advice;
 pub mod commands;

@@ -6,7 +6,7 @@
 //! 2. Live followers that are out of sync are cut off from their leader.
 //! 3. Brokers that are down crash, one at a time.
 //! 4. Planned and ongoing reassignments start.
-//! 5. Groups fall behind ([`crate::lag`]).
+//! 5. Groups fall behind (`lag`).
 //! 6. `baseline` keeps these steps out of the commands for the real cluster.
 
 use crate::draft::Draft;

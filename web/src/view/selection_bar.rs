@@ -8,7 +8,7 @@ use crate::select::{Selection, WindowPoint};
 use crate::view::icon::icon;
 use yew::prelude::*;
 
-/// Props of [`chosen`].
+/// Props of [`selection_bar`].
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the names are self-explanatory")]
 pub struct SelectionBarProps {

@@ -3,7 +3,7 @@
 //! The bottom of the stack is the user's own run: the sandbox or a live cluster. A lesson, a challenge, an exercise or a
 //! claim (the *guided* activities) and a comparison each have their own run, and suspend the activity that they were
 //! entered from.
-//! [`Model::enter`], [`Model::leave`] and [`Model::adopt_run`] are the only ways to change the activity.
+//! `Model::enter`, `Model::leave` and `Model::adopt_run` are the only ways to change the activity.
 //!
 //! Invariant: the stack holds at most one guided activity, and never two comparisons in a row, so its depth is at most
 //! four.
