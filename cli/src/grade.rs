@@ -4,7 +4,7 @@ use crate::arguments::write;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
-    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, gather, max_points, table,
+    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, max_points, table,
 };
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -48,7 +48,7 @@ struct SheetOptions {
     /// Adds a column with this heading instead
     #[arg(long, value_name = "HEADING", requires = "sheet", conflicts_with = "column")]
     add_column: Option<String>,
-    /// The grade for full points; by default, the maximum in the sheet, or else the task's points
+    /// The grade for full points; required unless the sheet states the column's maximum
     #[arg(long, value_name = "GRADE", requires = "sheet", value_parser = positive)]
     out_of: Option<f64>,
     /// Gives the answers under one name to a student in the sheet, as in 'Benny=Ito, Ben'; can be repeated
@@ -71,8 +71,11 @@ fn english(key: &str, args: &[(&str, String)]) -> String {
 const MAX_FILE_BYTES: u64 = 50_000_000;
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
-    let grader = Grader::with_incidents(task(&options.task)?, Shift::grade)
-        .map_err(|error| format!("{}: {error}", options.task))?
+    let source = if is_link(&options.task) { "the task's link" } else { &options.task };
+    let grader = task(&options.task, source)
+        .and_then(|task| {
+            Grader::with_incidents(task, Shift::grade).map_err(|error| format!("{source}: {error}"))
+        })?
         .with_labs(kraftscope_labs::passes);
     let mut found = Found::default();
     for path in &options.answers {
@@ -81,6 +84,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
             path.file_name().is_some_and(|name| name.to_string_lossy().contains("_assignsubmission_"));
         look(path, path.parent().filter(|_| is_student).unwrap_or(path), &mut found)?;
     }
+    found.finish();
     if found.answers.is_empty() {
         return Err("no answers found: specify the files or directory that contain them".into());
     }
@@ -107,9 +111,16 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 
 /// Fills in the sheet, gives the marks the names on its roster, and prints what to check to standard error.
 fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) -> Result<Vec<u8>, String> {
-    let bytes = std::fs::read(path).map_err(|error| error.to_string())?;
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)
+        .and_then(|file| file.take(Gradebook::MAX_BYTES as u64 + 1).read_to_end(&mut bytes))
+        .map_err(|error| error.to_string())?;
     let book = Gradebook::read(&bytes).map_err(|error| english(error.key(), &[]))?;
-    let (target, stated) = target(&book, options, task)?;
+    let target = target(&book, options, task)?;
+    let out_of = options
+        .out_of
+        .map_or_else(|| book.maximum(&target), Ok)
+        .map_err(|why| format!("{} Specify the grade for full points with --out-of.", why.text(&english)))?;
     let students = book.students();
     let mut assigned = vec![None; marks.len()];
     for pair in &options.assign {
@@ -127,17 +138,16 @@ fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) ->
     }
     let rows = book.identify(marks, &|answer| assigned[answer]);
     let max = max_points(task, marks);
-    let out_of = options.out_of.or(stated).unwrap_or(max.into());
     let filled = book.fill(marks, &rows, &target, (max, out_of));
     filled.notes.iter().for_each(|note| tell!("check: {}", note.text(marks, &english)));
     tell!("{} of {} students graded; {max} points give the grade {out_of}", filled.graded, students.len());
     Ok(filled.bytes)
 }
 
-/// The column to fill in, and its highest grade if the sheet states it.
-fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<(Target, Option<f64>), String> {
+/// The column to fill in.
+fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<Target, String> {
     if let Some(heading) = &options.add_column {
-        return Ok((Target::New(heading.clone()), None));
+        return Ok(Target::New(heading.clone()));
     }
     let columns = book.columns();
     let named = |text: &String| {
@@ -146,7 +156,7 @@ fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<(Targ
         columns.iter().find(|it| it.heading == *text).or(only).cloned()
     };
     let column = options.column.as_ref().map_or_else(|| book.column_for(&task.title), named);
-    column.map(|column| (Target::Column(column.index), column.max)).ok_or_else(|| {
+    column.map(|column| Target::Column(column.index)).ok_or_else(|| {
         let headings: String = columns.iter().map(|column| format!("\n  {}", column.heading)).collect();
         if headings.is_empty() {
             return "no column can take the grades: add one with --add-column".to_owned();
@@ -155,21 +165,25 @@ fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<(Targ
     })
 }
 
-/// Reads the task from a link or a file.
-fn task(given: &str) -> Result<Task, String> {
+fn is_link(task: &str) -> bool {
+    task.contains("task=")
+}
+
+/// Reads the task from a link or a file. `source` names it in errors.
+fn task(given: &str, source: &str) -> Result<Task, String> {
     let mut found = Found::default();
-    let is_link = given.contains("task=");
+    let is_link = is_link(given);
     if is_link {
-        gather(given, given.as_bytes(), &mut found);
+        found.search(source, given.as_bytes());
     } else {
         look(Path::new(given), Path::new(given), &mut found)?;
     }
     let text = found.tasks.first().ok_or_else(|| {
         let remedy =
             if is_link { "copy the whole link" } else { "the file must contain the task's link or text" };
-        format!("{given}: no task found: {remedy}")
+        format!("{source}: no task found: {remedy}")
     })?;
-    Task::read(text).map_err(|error| format!("{given}: {error}"))
+    Task::read(text).map_err(|error| format!("{source}: {error}"))
 }
 
 /// Searches a file or directory for answers. Each answer is labelled with its path relative to `named`.
@@ -179,7 +193,7 @@ fn look(path: &Path, named: &Path, found: &mut Found) -> Result<(), String> {
     if path.as_os_str() == "-" {
         let mut bytes = Vec::new();
         std::io::stdin().read_to_end(&mut bytes).map_err(place)?;
-        gather("-", &bytes, found);
+        found.search("-", &bytes);
         return Ok(());
     }
     if path.is_dir() {
@@ -191,7 +205,7 @@ fn look(path: &Path, named: &Path, found: &mut Found) -> Result<(), String> {
     let size = std::fs::metadata(path).map_err(place)?.len();
     let bytes = if size > MAX_FILE_BYTES { Vec::new() } else { std::fs::read(path).map_err(place)? };
     let name = path.strip_prefix(named).ok().filter(|name| !name.as_os_str().is_empty()).unwrap_or(path);
-    gather(&name.to_string_lossy(), &bytes, found);
+    found.search(&name.to_string_lossy(), &bytes);
     Ok(())
 }
 

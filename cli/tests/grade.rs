@@ -33,9 +33,50 @@ fn a_gradebook_is_filled_in_only_where_the_column_and_the_student_are_certain() 
     let (filled, error) = fill(&[]);
     assert!(filled.is_none() && error.contains("--column") && error.contains("\n  Week 2"), "{error}");
     let (filled, error) = fill(&["--column", "2"]);
+    assert!(filled.is_none() && error.contains("--out-of"), "{error}");
+    let (filled, error) = fill(&["--column", "2", "--out-of", "3"]);
     assert!(filled.as_deref() == Some(text) && error.contains("“Anna” could not be matched"), "{error}");
     let (filled, error) = fill(&["--column", "2", "--out-of", "7.5", "--assign", "Anna=Anna Schmidt"]);
     assert_eq!(filled, Some(text.replace("1,5;", "1,5;7,5")), "{error}");
     assert!(error.contains("Anna Schmidt submitted as “Anna”"), "{error}");
-    assert_eq!(fill(&["--column", "2", "--assign", "Anna=Nobody"]).0, None);
+    assert_eq!(fill(&["--column", "2", "--out-of", "3", "--assign", "Anna=Nobody"]).0, None);
+}
+
+/// Grades the answers in `tests/moodle` into one of its sheets. Returns that sheet before and after, the output, and the
+/// standard error.
+fn moodle(sheet: &str, arguments: &[&str]) -> (String, Option<String>, String, String) {
+    let out = format!("{}/moodle-{sheet}", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::remove_file(&out).ok();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    command.current_dir("tests/moodle").args(["grade", "task.txt", "--sheet", sheet, "--out", &out]);
+    let output = command.args(arguments).output().expect("it starts");
+    let filled = std::fs::read_to_string(&out).ok();
+    assert_eq!(output.status.success(), filled.is_some());
+    let [table, error] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("text"));
+    (std::fs::read_to_string(format!("tests/moodle/{sheet}")).expect("a sheet"), filled, table, error)
+}
+
+#[test]
+fn moodles_worksheet_is_scaled_to_its_maximum_and_lists_each_student_once() {
+    let (sheet, filled, table, error) = moodle("worksheet.csv", &["submissions.zip", "worksheet.csv"]);
+    let expected = sheet.replacen(",,100.00", ",90.48,100.00", 1).replace(",,100.00", ",23.81,100.00");
+    assert_eq!(filled, Some(expected), "{error}");
+    assert!(table.ends_with("1 of 3 solved\n") && !table.contains("twice"), "{table}");
+}
+
+#[test]
+fn moodles_export_needs_a_maximum() {
+    let (_, filled, _, error) = moodle("grade-export.csv", &["submissions.zip"]);
+    assert!(filled.is_none() && error.contains("does not state") && error.contains("--out-of"), "{error}");
+    let (sheet, filled, _, error) = moodle("grade-export.csv", &["submissions.zip", "--out-of", "100"]);
+    let expected =
+        sheet.replace("anna@example.com,-", "anna@example.com,90.48").replace("com,-", "com,23.81");
+    assert_eq!(filled, Some(expected), "{error}");
+}
+
+#[test]
+fn grades_that_moodle_has_locked_are_reported_and_not_counted() {
+    let (sheet, filled, _, error) = moodle("worksheet-files-only.csv", &["submissions-flat.zip"]);
+    assert_eq!((filled, error.matches("locked or overridden").count()), (Some(sheet), 2), "{error}");
+    assert!(error.contains("0 of 3 students graded"), "{error}");
 }

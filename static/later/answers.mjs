@@ -44,11 +44,14 @@ async function letters(file) {
   return read;
 }
 
-/** Files larger than this many bytes cannot be answers. */
+/** Files larger than this many bytes cannot be answers or gradebooks. */
 const MAX_FILE_BYTES = 20_000_000;
 
-/** @param {string} name @param {File} file @returns {Promise<[string, string]>} */
-const piece = async (name, file) => [name, file.size > MAX_FILE_BYTES ? '' : await letters(file)];
+/** Of a larger table, enough is read for the worker to report its size. @param {string} name @param {File} file @returns {Promise<[string, string]>} */
+async function piece(name, file) {
+  const isRead = file.size <= MAX_FILE_BYTES || /\.(csv|tsv|xls|txt)$/i.test(name);
+  return [name, isRead ? await letters(file.slice(0, MAX_FILE_BYTES + 1)) : ''];
+}
 
 /** Reads a file, or all files in a dropped folder, recursively. @param {any} entry @returns {Promise<[string, string][]>} */
 export async function within(entry) {
@@ -132,7 +135,8 @@ class Desk {
   /** @param {[string, string][]} more */
   add(more) {
     // Ignore duplicate files.
-    inputs.pieces.push(...more.filter(([name, content]) => !inputs.pieces.some((known) => known[0] === name && known[1] === content)));
+    const known = new Set(inputs.pieces.map((each) => each.join('\0')));
+    inputs.pieces = inputs.pieces.concat(more.filter((each) => !known.has(each.join('\0'))));
     keepInputs();
     return this.grade();
   }

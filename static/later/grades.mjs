@@ -3,7 +3,7 @@
  * Scores and assigned names are stored in this browser under the task's id.
  */
 import { readEntry, writeEntry } from './entries.mjs';
-import { filter, repliesView, sheetView, tableView } from './results.mjs';
+import { drawSheet, filter, repliesView, tableView } from './results.mjs';
 import { save } from './save.mjs';
 import { ask, button, lang, make, wordsFile } from './window.mjs';
 
@@ -125,7 +125,8 @@ export class Grades {
     const assigned = this.assigned();
     /** @type {import('./results.mjs').SheetActions} */
     const actions = {
-      target: (target) => choose({ target }),
+      // Another column may have another maximum.
+      target: (target) => choose({ target, outOf: null }),
       outOf: (outOf) => choose({ outOf }),
       assign: (answer, student) => this.decide(this.nameKey(answer), student || null),
       assigned: (answer) => assigned[answer],
@@ -137,7 +138,8 @@ export class Grades {
     };
     const focused = this.sheet.querySelector(':focus')?.getAttribute('data-testid');
     const { Ok: sheet, Err: why } = report.sheet;
-    this.sheet.replaceChildren(...(sheet ? sheetView(sheet, outline.title, actions, say) : [make('p', { className: 'error', role: 'alert', textContent: `${gradebook.file[0]}: ${why}` })]));
+    if (sheet) drawSheet(this.sheet, sheet, { title: outline.title, points: report.max }, actions, say);
+    else this.sheet.replaceChildren(make('p', { className: 'error', role: 'alert', textContent: `${gradebook.file[0]}: ${why}` }));
     /** @type {HTMLElement | null} */ (this.sheet.querySelector(`[data-testid=${focused}]`))?.focus();
   }
 }

@@ -11,8 +11,8 @@ import { button, make } from './window.mjs';
  * @typedef {{ text: string, right: boolean | null, percent: number | null }} Reply
  * @typedef {{ from: string, who: string, verdict: string, run: string, replies: Reply[], items: ItemMark[] }} Mark
  * @typedef {{ Column: number } | { New: string }} Target
- * @typedef {{ students: string[], columns: { index: number, heading: string, max: number | null }[], target: Target | null, out_of: number,
- *   graded: number, notes: [string, number | null][], letters: string }} Sheet
+ * @typedef {{ students: string[], columns: { index: number, heading: string, max: number | null }[], target: Target | null,
+ *   question: string | null, out_of: number | null, graded: number, notes: [string, number | null][], letters: string }} Sheet
  * @typedef {{ table: string[][], csv: string, max: number, sheet: { Ok?: Sheet, Err?: string } | null }} Report
  */
 
@@ -22,6 +22,8 @@ const [RIGHT, WRONG] = ['✓', '✗'];
 const [SOLVED, POINTS, FIRST_QUESTION] = [1, 2, 4];
 /** The scores that a free-text reply can get, in percent of a point. @type {[number | null, string][]} */
 const SCORES = [[null, '–'], [0, '0'], [50, '½'], [100, '1']];
+/** The number of notes whose list of students is filled at once. The others wait until they are used. */
+const MAX_FILLED_LISTS = 20;
 
 /** @param {string} run @param {(run: string) => void} look @param {Say} say */
 const showButton = (run, look, say) => (run ? [button('answers-show', say('answers.show'), () => look(run), 'small')] : []);
@@ -84,7 +86,9 @@ export function tableView(report, outline, marks, look, say) {
     });
     return [line, more];
   });
-  return make('table', { id: 'answers-table' }, make('thead', {}, headings(report, outline, marks, say)), make('tbody', {}, ...lines));
+  const body = make('tbody');
+  for (const line of lines) body.append(line);
+  return make('table', { id: 'answers-table' }, make('thead', {}, headings(report, outline, marks, say)), body);
 }
 
 /** Shows all rows of the table, or only the unsolved ones. @param {HTMLElement} table @param {boolean} isUnsolvedOnly */
@@ -123,8 +127,8 @@ export function repliesView(outline, marks, score, say) {
  *   assigned: (answer: number) => string | null, save: () => void }} SheetActions
  */
 
-/** The gradebook's column and scale, what to check, and the button that saves it. @param {Sheet} sheet @param {string} title @param {SheetActions} actions @param {Say} say */
-export function sheetView({ students, columns, target, out_of: outOf, graded, notes }, title, actions, say) {
+/** The gradebook's column and maximum, and the button that saves it. @param {Sheet} sheet @param {string} title @param {SheetActions} actions @param {Say} say */
+function controls({ columns, target, out_of: outOf }, title, actions, say) {
   /** @type {[string, Target | null][]} */
   const targets = columns.map(({ heading, index }) => [heading, { Column: index }]);
   targets.push([say('gradebook.new'), { New: title || say('homework') }]);
@@ -132,25 +136,55 @@ export function sheetView({ students, columns, target, out_of: outOf, graded, no
   const column = make('select', { className: 'field', id: 'gradebook-column' }, ...targets.map(([text]) => new Option(text)));
   column.selectedIndex = targets.findIndex(([, each]) => JSON.stringify(each) === JSON.stringify(target));
   column.addEventListener('change', () => actions.target(targets[column.selectedIndex][1]));
-  const isStated = Boolean(columns[target ? column.selectedIndex : -1]?.max);
-  const scale = make('input', { className: 'field', type: 'number', min: 0.01, step: 'any', value: outOf, disabled: isStated, id: 'gradebook-max' });
-  scale.addEventListener('change', () => actions.outOf(scale.valueAsNumber > 0 ? scale.valueAsNumber : null));
-  const checks = notes.map(([text, answer]) => {
-    const line = make('li', { className: 'warning', id: 'gradebook-note' }, make('span', { textContent: text }));
-    if (answer === null) return line;
-    const choice = make('select', { className: 'field', id: `gradebook-assign-${answer}`, label: text }, new Option(say('gradebook.assign'), ''), ...students.map((name) => new Option(name, name)));
-    choice.value = actions.assigned(answer) ?? '';
-    choice.addEventListener('change', () => actions.assign(answer, choice.value));
-    line.append(choice);
-    return line;
+  const isFixed = !target || Boolean(columns[column.selectedIndex]?.max);
+  const scale = make('input', { className: 'field', type: 'number', min: 0.01, step: 'any', required: true, value: outOf ?? '', disabled: isFixed, id: 'gradebook-max' });
+  const save = Object.assign(button('gradebook-save', say('gradebook.save'), actions.save, 'primary'), { disabled: outOf === null });
+  scale.addEventListener('input', () => {
+    save.disabled = !scale.validity.valid;
+    actions.outOf(save.disabled ? null : scale.valueAsNumber);
   });
-  const row = make(
+  return make(
     'div',
     { className: 'row' },
     make('label', { className: 'inline' }, say('gradebook.column'), column),
     make('label', { className: 'inline' }, say('gradebook.max'), scale),
-    Object.assign(button('gradebook-save', say('gradebook.save'), actions.save, 'primary'), { disabled: !target }),
-    make('span', { className: 'note', id: 'gradebook-count', textContent: target ? say('gradebook.count', { n: graded, of: students.length }) : '' }),
+    save,
+    make('span', { className: 'note', id: 'gradebook-count' }),
   );
-  return [row, ...(checks.length > 0 ? [make('ul', { tabIndex: 0, label: say('grade.remark') }, ...checks)] : [])];
+}
+
+/** The list of what to check. @param {Sheet} sheet @param {SheetActions} actions @param {Say} say */
+function notesView({ students, notes }, actions, say) {
+  const list = make('ul', { tabIndex: 0, label: say('grade.remark') });
+  notes.forEach(([text, answer], place) => {
+    const line = list.appendChild(make('li', { className: 'warning', id: 'gradebook-note' }, make('span', { textContent: text })));
+    if (answer === null) return;
+    const choice = line.appendChild(make('select', { className: 'field', id: `gradebook-assign-${answer}`, label: text }));
+    const assigned = actions.assigned(answer) ?? '';
+    /** @param {string[]} names */
+    const offer = (names) => {
+      choice.replaceChildren(new Option(say('gradebook.assign'), ''));
+      for (const name of names) choice.append(new Option(name, name, false, name === assigned));
+    };
+    offer(place < MAX_FILLED_LISTS ? students : [assigned].filter(Boolean));
+    for (const moment of ['pointerdown', 'focus']) choice.addEventListener(moment, () => { if (choice.length <= students.length) offer(students); });
+    choice.addEventListener('change', () => actions.assign(answer, choice.value));
+  });
+  return list;
+}
+
+/**
+ * Shows the gradebook in `host`. The controls are kept until the column changes, so that typing is not interrupted.
+ * @param {HTMLElement} host @param {Sheet} sheet @param {{ title: string, points: number }} task @param {SheetActions} actions @param {Say} say
+ */
+export function drawSheet(host, sheet, { title, points }, actions, say) {
+  const { students, target, question, out_of: grade, graded, notes } = sheet;
+  if (host.dataset.target !== JSON.stringify(target)) host.replaceChildren(controls(sheet, title, actions, say));
+  host.dataset.target = JSON.stringify(target);
+  const [row, ...old] = host.children;
+  for (const element of old) element.remove();
+  const count = grade === null ? '' : `${say('gradebook.count', { n: graded, of: students.length })} · ${say('gradebook.scaled', { points, grade })}`;
+  row.lastElementChild?.replaceChildren(count);
+  if (question) host.append(make('p', { className: 'warning', role: 'alert', id: 'gradebook-question', textContent: question }));
+  if (notes.length > 0) host.append(notesView(sheet, actions, say));
 }

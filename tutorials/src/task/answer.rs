@@ -20,7 +20,9 @@
 //! An answer to homework is in format 3. Instead of a run, it has the [`Work`] on each item.
 
 use super::item::{read_shift, shift_lines};
-use super::{FORMATS, HOMEWORK_FORMAT, Item, Task, Work, format_version, one_line};
+use super::{
+    FORMATS, HOMEWORK_FORMAT, Item, Task, Work, abridge, format_version, one_line, starts_with_word,
+};
 use crate::beginning::Beginning;
 use crate::parse::LessonError;
 use kraftscope_core::history::{History, seal};
@@ -91,14 +93,16 @@ impl Answer {
 
     /// Whether this text starts like an answer.
     pub fn is_answer(text: &str) -> bool {
-        text.trim_start().starts_with("answer ")
+        starts_with_word(text, "answer")
     }
 
     /// Parses an answer. Errors include the line number.
     pub fn read(text: &str) -> Result<Answer, LessonError> {
         let mut answer = Answer::default();
         for (number, line) in (1..).zip(text.lines()) {
-            answer.read_line(line.trim()).map_err(|message| LessonError { line: number, message })?;
+            answer
+                .read_line(line.trim())
+                .map_err(|why| LessonError { line: number, message: abridge(&why) })?;
         }
         Ok(answer)
     }

@@ -1,7 +1,7 @@
 //! Grades answers by replaying each one from the start of the task. Nothing that an answer claims is trusted.
 
 use super::replay::{Exercise, Labs};
-use super::{Answer, Item, ItemKind, Reply, Submission, Task, Work};
+use super::{Answer, Item, ItemKind, Reply, Submission, Task, Work, abridge};
 use serde::{Deserialize, Serialize};
 
 /// The result of grading an answer.
@@ -213,7 +213,7 @@ impl Grader {
     /// # Errors
     /// If a scenario is invalid, an item is unknown, or the task sets an incident; see [`Grader::with_incidents`].
     pub fn new(task: Task) -> Result<Grader, String> {
-        Grader::prepare(task, None)
+        Grader::prepare(task, None).map_err(|error| abridge(&error))
     }
 
     /// Like [`Grader::new`], but also accepts a task that sets incidents.
@@ -221,7 +221,7 @@ impl Grader {
     /// # Errors
     /// If a scenario is invalid, or an item or incident is unknown.
     pub fn with_incidents(task: Task, replay: Replay) -> Result<Grader, String> {
-        Grader::prepare(task, Some(replay))
+        Grader::prepare(task, Some(replay)).map_err(|error| abridge(&error))
     }
 
     /// Lets the grader judge labs; without it, their verdict is [`Verdict::Impossible`]. Verdicts are cached by lab and

@@ -46,7 +46,7 @@ pub use crate::prose::line;
 pub use answer::{Answer, Reply};
 pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
-pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target};
+pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target, UnknownMaximum};
 pub use item::{Item, ItemKind, Work};
 pub use replay::ITEM_POINTS;
 pub use sheet::{Say, cell, csv, max_points, table};
@@ -148,7 +148,7 @@ impl Choice {
 impl Task {
     /// Whether this text starts like a task.
     pub fn is_task(text: &str) -> bool {
-        text.trim_start().starts_with("task ")
+        starts_with_word(text, "task")
     }
 
     /// The name of the built-in incident, if the task sets one instead of a challenge.
@@ -170,6 +170,12 @@ impl Task {
 
     /// Parses a task. Errors include the line number.
     pub fn read(text: &str) -> Result<Task, LessonError> {
+        // Spaces are replaced only if necessary, because the id depends on those in the questions.
+        let task = Task::parse(text).or_else(|_| Task::parse(&plain_spaces(text)));
+        task.map_err(|error| LessonError { message: abridge(&error.message), ..error })
+    }
+
+    fn parse(text: &str) -> Result<Task, LessonError> {
         let mut task = Task::default();
         let mut rest = text;
         let (mut number, mut is_incident) = (0, false);
@@ -316,6 +322,32 @@ const fn format_version(has_items: bool, is_incident: bool) -> &'static str {
     }
 }
 
+/// Whether the text starts with this word and a space of any kind.
+fn starts_with_word(text: &str, word: &str) -> bool {
+    text.trim_start().strip_prefix(word).is_some_and(|rest| rest.starts_with(is_space))
+}
+
+fn is_space(sign: char) -> bool {
+    sign.is_whitespace() && !['\n', '\r'].contains(&sign)
+}
+
+/// Replaces the no-break, wide and other spaces that web pages, word processors and input methods insert.
+fn plain_spaces(text: &str) -> String {
+    text.replace(is_space, " ")
+}
+
+/// Leaves out the middle of a message that quotes a very long input. The end is kept, because it has the remedy.
+fn abridge(message: &str) -> String {
+    const HEAD_CHARS: usize = 60;
+    const TAIL_CHARS: usize = 200;
+    const MAX_MESSAGE_CHARS: usize = 600;
+    let length = message.chars().count();
+    if length <= MAX_MESSAGE_CHARS {
+        return message.to_owned();
+    }
+    message.chars().take(HEAD_CHARS).chain(['…']).chain(message.chars().skip(length - TAIL_CHARS)).collect()
+}
+
 /// Collapses the text to one line.
 fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -357,6 +389,27 @@ mod text_tests {
         assert_ne!(id(&TEXT.replace("= broker-2", "= broker-3")), id(TEXT));
         assert_ne!(id(&TEXT.replace("brokers 3", "brokers 4")), id(TEXT));
         assert_ne!(id(&TEXT.replace("The other brokers", "Nobody")), id(TEXT));
+    }
+
+    #[test]
+    fn unusual_spaces_are_read_as_spaces() {
+        for space in ["\u{a0}", "\u{202f}", "\u{3000}", "\t"] {
+            let text = TEXT.replace(' ', space);
+            assert!(Task::is_task(&text) && Task::read(&text) == Task::read(TEXT), "{space:?}");
+        }
+        let french = Task::read(&TEXT.replace("leader?", "leader\u{a0}?")).expect("a task");
+        assert!(french.questions[0].text.ends_with("\u{a0}?"), "the id of a valid task changed");
+    }
+
+    #[test]
+    fn an_error_does_not_repeat_a_long_line() {
+        let long = "长".repeat(40_000);
+        for word in ["say Make", "name", "brokers 3", "until ready"] {
+            let error = Task::read(&TEXT.replacen(word, &long, 1)).expect_err(word);
+            assert!(error.message.chars().count() < 300, "{word}");
+        }
+        let error = Answer::read(&long).expect_err("not an answer").message;
+        assert!(error.chars().count() < 300 && error.ends_with("not a valid line in an answer"));
     }
 
     #[test]

@@ -21,16 +21,21 @@ fn words(name: &str) -> Vec<String> {
 /// The maximum number of words in a name whose order may differ.
 const MAX_NAME_WORDS: usize = 12;
 
+/// The name's words joined without spaces, starting with each word in turn. The first spelling has the order in which
+/// the name was written. There is always at least one.
+pub(super) fn spellings(name: &str) -> Vec<String> {
+    let words = words(name);
+    if words.is_empty() {
+        return vec![name.to_owned()];
+    }
+    let firsts = 0..words.len().min(MAX_NAME_WORDS);
+    firsts.map(|first| words[first..].concat() + &words[..first].concat()).collect()
+}
+
 /// Whether both texts are the same name.
 pub(super) fn is_same_name(one: &str, other: &str) -> bool {
-    let (one_words, other_words) = (words(one), words(other));
-    let rotates_to = |words: &[String], name: String| {
-        (0..words.len().min(MAX_NAME_WORDS))
-            .any(|first| words[first..].concat() + &words[..first].concat() == name)
-    };
-    one == other
-        || rotates_to(&one_words, other_words.concat())
-        || rotates_to(&other_words, one_words.concat())
+    let (one, other) = (spellings(one), spellings(other));
+    one.contains(&other[0]) || other.contains(&one[0])
 }
 
 #[cfg(test)]

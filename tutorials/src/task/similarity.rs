@@ -17,6 +17,8 @@
 //! Identical free-text replies are also flagged, if they are too long for two students to have written independently.
 
 use super::Mark;
+use std::collections::HashMap;
+use std::hash::Hash;
 
 /// The number of distinct times at which a student may act while the clock runs.
 const RUNNING_TIMESTAMPS: f64 = 300.0;
@@ -45,43 +47,56 @@ pub enum Sign {
 
 /// For each answer, the most similar other answer and the reason; `None` if nothing is suspicious.
 pub fn resembles(marks: &[Mark]) -> Vec<Option<(usize, Sign)>> {
-    let words: Vec<Vec<String>> = marks.iter().map(free_text_replies).collect();
-    let sign = |one: usize, other: usize| {
-        let same = |(own, others): (&String, &String)| own.len() >= MIN_REPLY_BYTES && own == others;
-        let question = words[one].iter().zip(&words[other]).position(same);
-        let deeds = deeds(&marks[one], &marks[other], marks.len());
-        let item = copied_item(&marks[one], &marks[other], marks.len());
-        deeds.into_iter().chain(item).chain(question.map(|place| Sign::Words(place + 1))).min()
+    let mut best = vec![None; marks.len()];
+    let mut flag = |partners: Vec<Option<usize>>, sign: &dyn Fn(&Mark) -> Option<Sign>| {
+        for ((best, mark), partner) in best.iter_mut().zip(marks).zip(partners) {
+            *best = partner.and_then(|other| Some((sign(mark)?, other))).into_iter().chain(*best).min();
+        }
     };
-    let others = |one: usize| (0..marks.len()).filter(move |other| *other != one);
-    let most = |one: usize| others(one).filter_map(|other| Some((sign(one, other)?, other))).min();
-    (0..marks.len()).map(|one| most(one).map(|(sign, other)| (other, sign))).collect()
+    let is_other = |one: usize, other: usize| one != other;
+    let deeds = || marks.iter().map(|mark| Some(mark).filter(|mark| !mark.deeds.is_empty()));
+    let named = deeds().map(|mark| mark.filter(|it| !it.who.is_empty()).map(|it| (&it.who, &it.deeds)));
+    flag(partners(named, is_other), &|_| Some(Sign::Twice));
+    flag(partners(deeds().map(|mark| Some(&mark?.deeds)), is_other), &|mark| rate(mark.moments, marks.len()));
+    // With many items, possible coincidences are too common to report.
+    let is_other_student = |one: usize, other: usize| {
+        one != other && (marks[one].who.is_empty() || marks[one].who != marks[other].who)
+    };
+    for item in 0..marks.iter().map(|mark| mark.items.len()).max().unwrap_or_default() {
+        let deeds = marks.iter().map(|mark| Some(&mark.items.get(item)?.deeds));
+        let sign = |mark: &Mark| rate(mark.items[item].moments, marks.len()).filter(|it| *it == Sign::Deeds);
+        flag(partners(deeds, is_other_student), &sign);
+    }
+    let words: Vec<Vec<String>> = marks.iter().map(free_text_replies).collect();
+    for question in 0..words.iter().map(Vec::len).max().unwrap_or_default() {
+        let long = words.iter().map(|own| own.get(question).filter(|reply| reply.len() >= MIN_REPLY_BYTES));
+        flag(partners(long, is_other), &|_| Some(Sign::Words(question + 1)));
+    }
+    best.into_iter().map(|best| best.map(|(sign, other)| (other, sign))).collect()
 }
 
-/// Rates a match between the actions of two answers, given the total number of answers; `None` if there is nothing to
-/// report.
-fn deeds(one: &Mark, other: &Mark, answers: usize) -> Option<Sign> {
-    if one.deeds.is_empty() || one.deeds != other.deeds {
-        return None;
+/// For each answer with a key, the first answer that has the same key and `differs` from it. `differs` must be the
+/// negation of an equivalence, so that two answers per key are enough to remember.
+fn partners<Key: Copy + Eq + Hash>(
+    keys: impl Iterator<Item = Option<Key>>,
+    differs: impl Fn(usize, usize) -> bool,
+) -> Vec<Option<usize>> {
+    let keys: Vec<Option<Key>> = keys.collect();
+    let mut groups: HashMap<Key, (usize, Option<usize>)> = HashMap::new();
+    for (index, key) in keys.iter().enumerate().filter_map(|(index, key)| Some((index, (*key)?))) {
+        let (first, second) = groups.entry(key).or_insert((index, None));
+        *second = second.or(differs(index, *first).then_some(index));
     }
-    if !one.who.is_empty() && one.who == other.who {
-        return Some(Sign::Twice);
-    }
-    rate(one.moments, answers)
-}
-
-/// Flags homework in which one item has the same actions. With many items, possible coincidences are too common to
-/// report.
-fn copied_item(one: &Mark, other: &Mark, answers: usize) -> Option<Sign> {
-    let is_same_student = !one.who.is_empty() && one.who == other.who;
-    let same = one.items.iter().zip(&other.items).filter(|(own, others)| own.deeds == others.deeds);
-    same.filter_map(|(own, _)| rate(own.moments, answers))
-        .find(|sign| *sign == Sign::Deeds && !is_same_student)
+    let partner = |(index, key): (usize, &Option<Key>)| {
+        let (first, second) = groups[key.as_ref()?];
+        if differs(index, first) { Some(first) } else { second }
+    };
+    keys.iter().enumerate().map(partner).collect()
 }
 
 /// Rates a match of this many [`Mark::moments`] among this many answers.
 fn rate(moments: u32, answers: usize) -> Option<Sign> {
-    let pairs = (answers * (answers - 1) / 2) as f64;
+    let pairs = answers as f64 * (answers as f64 - 1.0) / 2.0;
     let by_chance =
         pairs / if moments == 0 { PAUSE_POINTS } else { RUNNING_TIMESTAMPS.powi(moments.min(9) as i32) };
     match moments {

@@ -223,6 +223,30 @@ fn an_archive_of_the_course_system_is_looked_through() {
 }
 
 #[test]
+fn moodles_worksheet_adds_only_what_its_download_lacks() {
+    let [anna, ben, cem] = ["Anna", "Ben", "Cem"].map(|who| link(&answer(who, &["run 1s"])));
+    let rows = format!(
+        "Participant 1,Anna,\nParticipant 2,Ben,{ben}\nParticipant 3,Cem,{cem}\nParticipant 4,Dora,\n"
+    );
+    let mut found = Found::default();
+    found.search("grades.csv", format!("Identifier,Full name,Online text\n{rows}").as_bytes());
+    found.search("Anna_1_assignsubmission_onlinetext/onlinetext.html", b"<p>See the file.</p>");
+    found.search("Anna_1_assignsubmission_file/a.txt", anna.as_bytes());
+    found.search("Ben_2_assignsubmission_onlinetext/onlinetext.html", ben.as_bytes());
+    found.search("Team_3_assignsubmission_file/photo.jpg", b"");
+    found.finish();
+    let listed: Vec<_> =
+        found.answers.iter().map(|handed| (handed.who.as_str(), handed.text.is_ok())).collect();
+    assert_eq!(listed, [("Cem", true), ("Dora", false), ("Anna", true), ("Ben", true), ("Team", false)]);
+}
+
+#[test]
+fn an_answer_whose_spaces_became_no_break_spaces_is_read() {
+    let text = answer("Anna", &WAY).replace(' ', "\u{a0}");
+    assert_eq!(graded("mail.txt", &text), [("Anna".to_owned(), Verdict::Solved)]);
+}
+
+#[test]
 fn a_link_that_was_cut_is_told_and_the_next_one_is_read() {
     let (a, b) = (link(&answer("Anna", &WAY)), link(&answer("Ben", &["run 1s"])));
     let verdicts = graded("list.txt", &format!("{}\n\n{b}\n", &a[..a.len() - 20]));

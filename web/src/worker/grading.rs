@@ -9,7 +9,7 @@ use crate::i18n::{self, Lang};
 use gloo_timers::callback::Timeout;
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::pack;
-use kraftscope_tutorials::task::{Found, Gradebook, Grader, Mark, Submission, Task, gather};
+use kraftscope_tutorials::task::{Found, Gradebook, GradebookError, Grader, Mark, Submission, Task};
 use qrcodegen::{QrCode, QrCodeEcc};
 use serde::{Deserialize, Serialize};
 
@@ -167,14 +167,20 @@ pub fn bytes(letters: &str) -> Vec<u8> {
 }
 
 /// Extracts the contents of these files, and finds the last gradebook among them. One without answers is preferred,
-/// because a table of answers also has names.
+/// because a table of answers also has names. A gradebook that cannot be filled in counts too, so that the report can
+/// explain why.
 fn found(pieces: &[(String, String)]) -> (Found, Option<usize>) {
     let (mut found, mut roster, mut worksheet) = (Found::default(), None, None);
     for (index, (name, letters)) in pieces.iter().enumerate() {
         let (bytes, before) = (bytes(letters), found.answers.len());
-        gather(name, &bytes, &mut found);
         let is_table = [".csv", ".tsv", ".xls", ".txt"].iter().any(|end| name.to_lowercase().ends_with(end));
-        if !is_table || name.contains("_assignsubmission_") || Gradebook::read(&bytes).is_err() {
+        let book =
+            (is_table && !name.contains("_assignsubmission_")).then(|| Gradebook::read(&bytes).map(drop));
+        // The page passes only the start of a larger file.
+        if bytes.len() <= Gradebook::MAX_BYTES {
+            found.search(name, &bytes);
+        }
+        if matches!(book, None | Some(Err(GradebookError::NotText | GradebookError::NoStudents))) {
             continue;
         }
         if found.answers[before..].iter().all(|handed| handed.text == Err(None)) {
@@ -184,6 +190,7 @@ fn found(pieces: &[(String, String)]) -> (Found, Option<usize>) {
             worksheet = Some(index);
         }
     }
+    found.finish();
     (found, roster.or(worksheet))
 }
 

@@ -16,8 +16,10 @@ pub(super) enum Role {
     Participant,
     /// A number, a user name or an email address.
     Id,
-    /// The grade in Moodle's grading worksheet is in the column before this one.
+    /// The grade for full points in Moodle's grading worksheet.
     MaxGrade,
+    /// Whether Moodle lets the worksheet change this student's grade.
+    Changeable,
     /// The worksheet takes words, such as "passed", instead of points.
     Scale,
     /// Neither an identity nor a grade that can be imported.
@@ -25,7 +27,7 @@ pub(super) enum Role {
 }
 
 /// The known headings of each role, separated by `|`.
-const HEADINGS: [(Role, &str); 8] = [
+const HEADINGS: [(Role, &str); 9] = [
     (
         Role::Name,
         "full name|name|student|student name|姓名|全名|学生|学生姓名|nome completo|aluno|estudante|nombre completo|\
@@ -49,10 +51,15 @@ const HEADINGS: [(Role, &str); 8] = [
         Role::MaxGrade,
         "maximum grade|最高成绩|最高得分|最高分|满分|nota máxima|calificación máxima|note maximale|bestwertung",
     ),
+    (
+        Role::Changeable,
+        "grade can be changed|nota pode ser alterada|la calificación puede cambiarse|la note peut être modifiée|\
+         bewertung kann geändert werden",
+    ),
     (Role::Scale, "scale|escala|barème|skala"),
     (
         Role::Other,
-        "institution|department|section|group|groups|root account|notes|status|grade can be changed|last access|\
+        "institution|department|section|group|groups|root account|notes|status|last access|\
          availability|child course id|last downloaded from this course|suspended|机构|院系|系别|班级|instituição|\
          departamento|abteilung",
     ),
@@ -76,24 +83,38 @@ const NOT_POINTS: [&str; 12] = [
 
 /// The role of the column with this heading; `None` if it may hold a grade.
 pub(super) fn role(heading: &str) -> Option<Role> {
-    let heading = fold(heading).split_whitespace().collect::<Vec<_>>().join(" ").replace('’', "'");
+    let heading = normalize(heading);
     let known = HEADINGS.iter().find(|(_, all)| all.split('|').any(|known| known == heading));
     known
         .map(|(role, _)| *role)
         .or(NOT_POINTS.iter().any(|part| heading.contains(part)).then_some(Role::Other))
 }
 
-/// The points in Blackboard's heading `Essay [Total Pts: 100 Score] |1234`.
-pub(super) fn points(heading: &str) -> Option<f64> {
-    let (inside, _) = heading.rsplit_once('[')?.1.split_once(']')?;
-    inside.split_once([':', '：'])?.1.split_whitespace().find_map(number)
+fn normalize(heading: &str) -> String {
+    fold(heading).split_whitespace().collect::<Vec<_>>().join(" ").replace('’', "'")
 }
 
-/// Parses a number with a decimal point or a decimal comma. `1,000` is ambiguous, so it is not a number.
-pub(super) fn number(text: &str) -> Option<f64> {
-    let (whole, decimals) = text.rsplit_once(['.', ',']).unwrap_or((text, "0"));
-    let is_ambiguous = decimals.len() == 3 && !whole.contains(['.', ',']);
-    let plain = format!("{}.{decimals}", whole.replace(['.', ','], ""));
-    let is_digits = plain.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    plain.parse().ok().filter(|_| is_digits && !whole.is_empty() && !is_ambiguous)
+/// Whether this is the heading of the grade in Moodle's worksheet.
+pub(super) fn is_grade(heading: &str) -> bool {
+    ["grade", "成绩", "nota", "calificación", "note", "bewertung"].contains(&&*normalize(heading))
+}
+
+/// Whether only Blackboard writes this heading.
+pub(super) fn is_blackboards(heading: &str) -> bool {
+    blackboard_points(heading).is_some()
+        || ["availability", "child course id"].contains(&&*normalize(heading))
+}
+
+/// Whether this text could be the id of a column.
+pub(super) fn is_id(text: &str) -> bool {
+    !text.trim().is_empty() && text.trim().bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// The points, and the way that they are displayed, in Blackboard's heading `Essay [Total Pts: 100 Score] |1234`.
+pub(super) fn blackboard_points(heading: &str) -> Option<(&str, &str)> {
+    let (inside, after) = heading.rsplit_once('[')?.1.split_once(']')?;
+    let (label, value) = inside.split_once([':', '：'])?;
+    let digits = value.trim_end_matches(|sign: char| !sign.is_ascii_digit());
+    let is_blackboard = normalize(label) == "total pts" || after.trim().strip_prefix('|').is_some_and(is_id);
+    is_blackboard.then(|| (digits.trim(), value[digits.len()..].trim()))
 }

@@ -4,26 +4,39 @@
 //! download, or any table with a column of names. Only the cells with the new grades change; every other byte is kept,
 //! including the encoding, the delimiter and the quotation marks. Nothing that a student typed is written to it.
 
+mod fill;
 mod headings;
+mod maximum;
+mod note;
+mod numbers;
 mod roster;
 mod table;
 #[cfg(test)]
 mod tests;
 
+pub use maximum::UnknownMaximum;
+pub use note::Note;
+
 use super::name::fold;
-use super::{Mark, Say, sheet};
-use headings::{Role, number};
-use roster::Student;
+use super::{Mark, Say};
+use headings::Role;
+use numbers::is_number;
+use roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
+use std::fmt;
 use table::{Source, Table};
 
+/// The maximum number of rows below the headings. The message `gradebook.too-large` states this limit and the next.
+const MAX_ROWS: usize = 50_000;
+/// The maximum number of columns.
+const MAX_COLUMNS: usize = 1000;
 /// The maximum number of rows above the headings.
 const MAX_TITLE_ROWS: usize = 10;
 /// The first cell of the row in which Canvas lists the points of each assignment, and its value for computed columns.
 const POINTS_ROW: &str = "points possible";
 const READ_ONLY: &str = "(read only)";
 /// What an LMS writes in place of a grade.
-const PLACEHOLDERS: [&str; 7] = ["", "-", "ex", "n/a", "needs grading", "in progress", "exempt"];
+const PLACEHOLDERS: [&str; 6] = ["-", "ex", "n/a", "needs grading", "in progress", "exempt"];
 
 /// A sheet with one row per student.
 #[derive(Clone, Debug)]
@@ -46,6 +59,8 @@ pub enum GradebookError {
     NoStudents,
     /// The sheet is a Moodle worksheet for an assignment that is graded on a scale of words.
     Scale,
+    /// The sheet has more than 50,000 rows or 1,000 columns, or its file exceeds [`Gradebook::MAX_BYTES`].
+    TooLarge,
 }
 
 impl GradebookError {
@@ -55,9 +70,23 @@ impl GradebookError {
             GradebookError::NotText => "gradebook.not-text",
             GradebookError::NoStudents => "gradebook.no-students",
             GradebookError::Scale => "gradebook.scale",
+            GradebookError::TooLarge => "gradebook.too-large",
         }
     }
 }
+
+impl fmt::Display for GradebookError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            GradebookError::NotText => "the sheet is not a text file",
+            GradebookError::NoStudents => "the sheet lists no students",
+            GradebookError::Scale => "the assignment is graded on a scale instead of points",
+            GradebookError::TooLarge => "the sheet is too large",
+        })
+    }
+}
+
+impl std::error::Error for GradebookError {}
 
 /// A column that can take the grades.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -66,7 +95,7 @@ pub struct Column {
     pub index: usize,
     /// The heading.
     pub heading: String,
-    /// The highest grade, if the sheet states it.
+    /// The highest grade, if the sheet states it beyond doubt; see [`Gradebook::maximum`].
     pub max: Option<f64>,
 }
 
@@ -77,42 +106,6 @@ pub enum Target {
     Column(usize),
     /// A new last column with this heading.
     New(String),
-}
-
-/// Something that the instructor should check before importing the sheet.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Note {
-    /// The answer with this index fits no student or several, so it has no row.
-    Unlisted(usize),
-    /// The name typed in the answer with this index differs from the graded student's name.
-    Differs(usize),
-    /// The answer with this index is the best of several by one student.
-    Best(usize),
-    /// The grade of the answer with this index replaces this one.
-    Replaces(usize, String),
-    /// The answer with this index has a free-text reply that counts but has no score.
-    Unscored(usize),
-    /// The free-text question with this index has replies, but does not count because none has a score.
-    Uncounted(usize),
-}
-
-impl Note {
-    /// The note as a sentence.
-    pub fn text(&self, marks: &[Mark], say: &Say<'_>) -> String {
-        let (key, mark, old) = match self {
-            Note::Unlisted(mark) => ("gradebook.unlisted", mark, ""),
-            Note::Differs(mark) => ("gradebook.differs", mark, ""),
-            Note::Best(mark) => ("gradebook.best", mark, ""),
-            Note::Replaces(mark, old) => ("gradebook.replaces", mark, old.as_str()),
-            Note::Unscored(mark) => ("gradebook.unscored", mark, ""),
-            Note::Uncounted(question) => {
-                return say("gradebook.uncounted", &[("n", (question + 1).to_string())]);
-            }
-        };
-        let Mark { who, from, typed, .. } = &marks[*mark];
-        let who = if who.is_empty() { from } else { who };
-        say(key, &[("old", old.to_owned()), ("who", who.clone()), ("typed", typed.clone())])
-    }
 }
 
 /// A sheet with the grades filled in.
@@ -127,20 +120,30 @@ pub struct Filled {
 }
 
 impl Gradebook {
+    /// The size limit of a sheet's file.
+    pub const MAX_BYTES: usize = 20_000_000;
+
     /// Reads a sheet with commas, semicolons or tabs.
     pub fn read(bytes: &[u8]) -> Result<Gradebook, GradebookError> {
+        if bytes.len() > Gradebook::MAX_BYTES {
+            return Err(GradebookError::TooLarge);
+        }
         let source = Source::decode(bytes).ok_or(GradebookError::NotText)?;
-        let books = [b'\t', b';', b','].map(|delimiter| Gradebook::of(Table::split(&source, delimiter)));
-        let widest = books.into_iter().flatten().max_by_key(|book| book.roles.len());
-        let book = widest.ok_or(GradebookError::NoStudents)?;
-        if book.roles.contains(&Some(Role::Scale)) { Err(GradebookError::Scale) } else { Ok(book) }
+        let books =
+            [b'\t', b';', b','].into_iter().filter_map(|sign| Gradebook::of(Table::split(&source, sign)));
+        let book = books.max_by_key(|book| book.roles.len()).ok_or(GradebookError::NoStudents)?;
+        if book.table.rows.len() - book.head - 1 > MAX_ROWS || book.width() > MAX_COLUMNS {
+            return Err(GradebookError::TooLarge);
+        }
+        if book.position(Role::Scale).is_some() { Err(GradebookError::Scale) } else { Ok(book) }
     }
 
     fn of(table: Table) -> Option<Gradebook> {
         let roles = |row: usize| table.rows[row].iter().map(|cell| headings::role(&cell.text)).collect();
         let known = |row: &usize| {
             let roles: Vec<Option<Role>> = roles(*row);
-            roles.iter().flatten().filter(|role| !matches!(role, Role::Other | Role::MaxGrade)).count()
+            let is_identity = |role: &&Role| !matches!(role, Role::Other | Role::MaxGrade | Role::Changeable);
+            roles.iter().flatten().filter(is_identity).count()
         };
         let head =
             (0..table.rows.len().min(MAX_TITLE_ROWS)).rev().max_by_key(known).filter(|row| known(row) > 0)?;
@@ -148,18 +151,30 @@ impl Gradebook {
             table.rows[*row].iter().any(|cell| [POINTS_ROW, READ_ONLY].contains(&&*fold(&cell.text)))
         });
         let mut book = Gradebook { roles: roles(head), table, head, points_row, students: Vec::new() };
-        let rows = (head + 1..book.table.rows.len()).filter(|row| Some(*row) != points_row);
-        book.students = rows.filter_map(|row| book.student(row)).collect();
+        let rows = (head + 1..book.table.rows.len()).take(MAX_ROWS).filter(|row| Some(*row) != points_row);
+        let is_worksheet = book.is_worksheet();
+        book.students = rows.filter_map(|row| book.student(row, is_worksheet)).collect();
         (!book.students.is_empty()).then_some(book)
+    }
+
+    /// The number of cells in the longest row, from the headings on.
+    fn width(&self) -> usize {
+        self.table.rows[self.head..].iter().map(Vec::len).max().unwrap_or_default()
+    }
+
+    /// The first column with this role.
+    fn position(&self, role: Role) -> Option<usize> {
+        self.roles.iter().position(|known| *known == Some(role))
     }
 
     /// The non-empty cells of a row in the columns with this role.
     fn cells(&self, row: usize, role: Role) -> impl Iterator<Item = &str> {
-        let columns = (0..self.roles.len()).filter(move |column| self.roles[*column] == Some(role));
-        columns.map(move |column| self.table.cell(row, column)).filter(|text| !text.is_empty())
+        let cells =
+            self.table.rows[row].iter().zip(&self.roles).filter(move |(_, known)| **known == Some(role));
+        cells.map(|(cell, _)| cell.text.as_str()).filter(|text| !text.is_empty())
     }
 
-    fn student(&self, row: usize) -> Option<Student> {
+    fn student(&self, row: usize, is_worksheet: bool) -> Option<Student> {
         let first = |role| self.cells(row, role).next();
         let parts = match (first(Role::GivenName), first(Role::FamilyName), first(Role::Name)) {
             (Some(given), Some(family), _) => [Some(given), Some(family)],
@@ -169,7 +184,7 @@ impl Gradebook {
         let ids: Vec<String> =
             self.cells(row, Role::Participant).chain(self.cells(row, Role::Id)).map(fold).collect();
         // In German, the participant's heading is "ID".
-        let participant = ids.first().filter(|_| self.is_worksheet() || first(Role::Participant).is_some());
+        let participant = ids.first().filter(|_| is_worksheet || first(Role::Participant).is_some());
         let participant = participant.map(|cell| cell.chars().filter(char::is_ascii_digit).collect());
         (!name.is_empty() || !ids.is_empty()).then(|| Student {
             row,
@@ -180,17 +195,20 @@ impl Gradebook {
     }
 
     fn is_worksheet(&self) -> bool {
-        self.roles.contains(&Some(Role::MaxGrade))
+        self.position(Role::MaxGrade).is_some()
+    }
+
+    /// The column that Moodle imports from its worksheet. In a language whose heading is not known, it precedes the
+    /// maximum.
+    fn worksheet_column(&self) -> Option<usize> {
+        let before =
+            self.position(Role::MaxGrade)?.checked_sub(1).filter(|index| self.roles[*index].is_none());
+        self.table.rows[self.head].iter().position(|cell| headings::is_grade(&cell.text)).or(before)
     }
 
     /// The students' names, in the order of the sheet. Students who share a name have an id appended.
     pub fn students(&self) -> Vec<String> {
-        (0..self.students.len()).map(|index| self.label(index)).collect()
-    }
-
-    fn label(&self, index: usize) -> String {
-        let student = &self.students[index];
-        student.label(self.students.iter().filter(|other| other.name == student.name).count() > 1)
+        roster::labels(&self.students)
     }
 
     fn values(&self, column: usize) -> impl Iterator<Item = &str> {
@@ -199,36 +217,34 @@ impl Gradebook {
 
     /// The columns that can take the grades.
     pub fn columns(&self) -> Vec<Column> {
-        let column = |index: usize, max: Option<f64>| {
-            let heading = self.table.cell(self.head, index).to_owned();
-            Column {
-                index,
-                max: max.or_else(|| headings::points(&heading)).filter(|max| *max > 0.0),
-                heading,
-            }
+        let column = |index: usize| Column {
+            index,
+            heading: self.table.cell(self.head, index).to_owned(),
+            max: self.maximum(&Target::Column(index)).ok(),
         };
-        if let Some(max) = self.roles.iter().position(|role| *role == Some(Role::MaxGrade))
-            && max > 0
-            && self.roles[max - 1].is_none()
-        {
-            return vec![column(max - 1, self.values(max).find_map(number))];
+        if let Some(index) = self.worksheet_column() {
+            return vec![column(index)];
         }
         let points = |index: usize| self.points_row.map_or("", |row| self.table.cell(row, index));
-        let is_grade = |text: &str| number(text).is_some() || PLACEHOLDERS.contains(&&*fold(text));
+        let is_grade =
+            |text: &str| text.is_empty() || is_number(text) || PLACEHOLDERS.contains(&&*fold(text));
+        let takes_grades = |it: &Column| {
+            it.max.is_some()
+                || headings::blackboard_points(&it.heading).is_some()
+                || self.values(it.index).all(is_grade)
+        };
         let free = (0..self.roles.len()).filter(|index| self.roles[*index].is_none());
         // Canvas has a remark in place of the points of a computed column.
         let writable = free.filter(|index| !points(*index).starts_with('('));
-        let columns = writable.map(|index| column(index, number(points(index))));
-        columns
-            .filter(|it| !it.heading.is_empty() && (it.max.is_some() || self.values(it.index).all(is_grade)))
-            .collect()
+        writable.map(column).filter(|it| !it.heading.is_empty() && takes_grades(it)).collect()
     }
 
     /// The column for the task with this title; `None` if the instructor has to choose. A sheet's only column is not
     /// assumed to be the right one if it already has grades, except in Moodle's worksheet, which is for one assignment.
     pub fn column_for(&self, title: &str) -> Option<Column> {
         let (mut columns, title) = (self.columns(), fold(title));
-        let is_unused = |column: &Column| self.values(column.index).all(|text| number(text).is_none());
+        let is_unused =
+            |column: &Column| self.values(column.index).all(|text| !text.contains(char::is_numeric));
         if !matches!(&columns[..], [only] if self.is_worksheet() || is_unused(only)) {
             columns.retain(|column| !title.is_empty() && has_phrase(&fold(&column.heading), &title));
         }
@@ -242,73 +258,17 @@ impl Gradebook {
         marks: &mut [Mark],
         chosen: &dyn Fn(usize) -> Option<usize>,
     ) -> Vec<Option<usize>> {
+        let (roster, labels) = (Roster::new(&self.students), self.students());
         let identify = |(index, mark): (usize, &mut Mark)| {
             let found = chosen(index).filter(|student| *student < self.students.len());
-            let found = found.or_else(|| roster::find(&self.students, mark))?;
-            mark.who = self.label(found);
+            let found = found.or_else(|| roster.find(mark))?;
+            mark.who.clone_from(&labels[found]);
             if self.students[found].answers_to(&mark.typed) {
                 mark.typed.clear();
             }
             Some(found)
         };
         marks.iter_mut().enumerate().map(identify).collect()
-    }
-
-    /// Writes each student's best grade. `students` is the result of [`Gradebook::identify`]. `max_points` is the
-    /// task's maximum, which becomes the grade `out_of`.
-    pub fn fill(
-        &self,
-        marks: &[Mark],
-        students: &[Option<usize>],
-        target: &Target,
-        (max_points, out_of): (u32, f64),
-    ) -> Filled {
-        let graded = || (0..marks.len()).filter(|index| marks[*index].is_graded());
-        let mut notes: Vec<Note> =
-            graded().filter(|index| students[*index].is_none()).map(Note::Unlisted).collect();
-        let width = self.table.rows[self.head..].iter().map(Vec::len).max().unwrap_or_default();
-        let column = if let Target::Column(index) = target { width.min(*index) } else { width };
-        let has_decimal_comma = self.has_decimal_comma();
-        let write = |grade: f64| {
-            let text = ((grade * 100.0).round() / 100.0).to_string();
-            if has_decimal_comma { text.replace('.', ",") } else { text }
-        };
-        let mut cells = Vec::new();
-        for (place, student) in self.students.iter().enumerate() {
-            let own = || graded().filter(move |index| students[*index] == Some(place));
-            let best = own().max_by(|one, other| marks[*one].points().total_cmp(&marks[*other].points()));
-            let Some(best) = best else { continue };
-            let grade = write(marks[best].points() / f64::from(max_points.max(1)) * out_of);
-            let old = self.table.cell(student.row, column);
-            let is_replaced =
-                !["", "-", "needs grading"].contains(&&*fold(old)) && number(old) != number(&grade);
-            notes.extend(own().filter(|index| !marks[*index].typed.is_empty()).map(Note::Differs));
-            notes.extend((own().count() > 1).then_some(Note::Best(best)));
-            notes.extend(is_replaced.then(|| Note::Replaces(best, old.to_owned())));
-            notes.extend(has_unscored_reply(&marks[best], marks).then_some(Note::Unscored(best)));
-            cells.push((student.row, grade));
-        }
-        notes.extend(uncounted_questions(marks).map(Note::Uncounted));
-        let graded = cells.len();
-        if let Target::New(heading) = target {
-            let content = |row: usize| match cells.iter().find(|(graded, _)| *graded == row) {
-                Some((_, grade)) => grade.clone(),
-                None if row == self.head => sheet::escape_formulas(&super::one_line(heading)),
-                None if Some(row) == self.points_row => write(out_of),
-                None => String::new(),
-            };
-            cells = (self.head..self.table.rows.len()).map(|row| (row, content(row))).collect();
-        }
-        Filled { bytes: self.table.write(column, &cells), graded, notes }
-    }
-
-    /// Whether the sheet's numbers have a decimal comma. Without any decimals, semicolons between cells imply it.
-    fn has_decimal_comma(&self) -> bool {
-        let cells = self.table.rows[self.head + 1..].iter().flat_map(|row| row.iter().zip(&self.roles));
-        let numbers = cells.filter(|(cell, role)| **role != Some(Role::Id) && number(&cell.text).is_some());
-        let mut separators =
-            numbers.filter_map(|(cell, _)| cell.text.chars().rfind(|sign| !sign.is_ascii_digit()));
-        separators.next().map_or(self.table.delimiter == b';', |separator| separator == ',')
     }
 }
 
@@ -317,22 +277,4 @@ fn has_phrase(text: &str, phrase: &str) -> bool {
     let is_letter = |letter: char| letter.is_ascii_alphanumeric();
     text.match_indices(phrase)
         .any(|(at, _)| !text[..at].ends_with(is_letter) && !text[at + phrase.len()..].starts_with(is_letter))
-}
-
-/// The free-text questions that have replies but no scores.
-fn uncounted_questions(marks: &[Mark]) -> impl Iterator<Item = usize> {
-    let questions = marks.iter().map(|mark| mark.replies.len()).max().unwrap_or_default();
-    (0..questions).filter(|&question| {
-        let replies = || marks.iter().filter_map(|mark| mark.replies.get(question));
-        replies().any(|reply| reply.right.is_none() && !reply.text.is_empty())
-            && replies().all(|reply| reply.percent.is_none())
-    })
-}
-
-/// Whether the mark lacks a score for a free-text question that was scored in another answer.
-fn has_unscored_reply(mark: &Mark, marks: &[Mark]) -> bool {
-    mark.replies.iter().enumerate().any(|(place, reply)| {
-        let is_scored = |other: &Mark| other.replies.get(place).is_some_and(|reply| reply.percent.is_some());
-        !reply.text.is_empty() && !is_scored(mark) && marks.iter().any(is_scored)
-    })
 }

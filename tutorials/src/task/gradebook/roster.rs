@@ -3,8 +3,12 @@
 //! What the learning management system recorded comes first: the row that contained the answer, or the id in the name
 //! of a downloaded file. The typed name is used only if there is no such record, and only if it fits exactly one student.
 
-use super::super::name::{fold, is_same_name};
+use super::super::name::{fold, is_same_name, spellings};
 use super::super::{Mark, moodle};
+use std::collections::HashMap;
+
+/// The maximum length of a user name in the name of a file from Blackboard.
+const MAX_USER_NAME_BYTES: usize = 256;
 
 /// A row that belongs to a student.
 #[derive(Clone, Debug)]
@@ -24,8 +28,20 @@ impl Student {
         !text.is_empty() && (is_same_name(&self.name, text) || self.ids.contains(&fold(text)))
     }
 
+    /// Whether a Moodle folder with this name can be the student's own. With anonymous submissions, it is named after the
+    /// word in the participant cell.
+    fn owns(&self, folder: &str) -> bool {
+        let is_anonymous = |cell: &String| moodle::is_anonymous(folder, cell);
+        is_same_name(&self.name, folder) || !self.participant.is_empty() && self.ids.iter().any(is_anonymous)
+    }
+
+    /// Whether this path is in a Moodle folder that is named after a group or another student.
+    pub(super) fn is_foreign(&self, path: &str) -> bool {
+        moodle::participant(path).is_some_and(|(folder, _)| !self.owns(folder))
+    }
+
     /// The name, with an id if `is_shared`, or only the id if the roster is anonymous.
-    pub(super) fn label(&self, is_shared: bool) -> String {
+    fn label(&self, is_shared: bool) -> String {
         let id = self.ids.first().filter(|_| is_shared || self.name.is_empty());
         match id {
             Some(id) if self.name.is_empty() => id.clone(),
@@ -35,24 +51,116 @@ impl Student {
     }
 }
 
-/// The index of the student who submitted this answer; `None` unless there is exactly one.
-pub(super) fn find(students: &[Student], mark: &Mark) -> Option<usize> {
-    let only = |fits: &dyn Fn(&Student) -> bool| {
-        let mut found = (0..students.len()).filter(|index| fits(&students[*index]));
-        found.next().filter(|_| found.next().is_none())
-    };
-    if let Some((_, number)) = moodle::participant(&mark.from).filter(|(_, number)| !number.is_empty())
-        && students.iter().any(|student| !student.participant.is_empty())
-    {
-        return only(&|student| student.participant == number);
+/// The name under which each student is listed.
+pub(super) fn labels(students: &[Student]) -> Vec<String> {
+    let mut counts: HashMap<&str, usize> = HashMap::new();
+    students.iter().for_each(|student| *counts.entry(&student.name).or_default() += 1);
+    students.iter().map(|student| student.label(counts[student.name.as_str()] > 1)).collect()
+}
+
+/// The students who fit a name or an id.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Match {
+    #[default]
+    Nobody,
+    One(usize),
+    Several,
+}
+
+impl Match {
+    fn union(self, other: Match) -> Match {
+        match (self, other) {
+            (Match::Nobody, only) | (only, Match::Nobody) => only,
+            _ if self == other => self,
+            _ => Match::Several,
+        }
     }
-    let from = fold(&mark.from);
-    let file = from.rsplit(['/', '\\']).next().unwrap_or_default();
-    let is_named_in = |id: &String| {
-        from == *id || file.contains(&format!("_{id}_attempt_")) || canvas_user(file) == Some(id.as_str())
-    };
-    only(&|student| student.ids.iter().any(is_named_in))
-        .or_else(|| only(&|student| student.answers_to(&mark.who)))
+
+    fn only(self) -> Option<usize> {
+        if let Match::One(student) = self { Some(student) } else { None }
+    }
+}
+
+/// The students for each key.
+#[derive(Debug, Default)]
+struct Index(HashMap<String, Match>);
+
+impl Index {
+    fn add(&mut self, keys: impl IntoIterator<Item = String>, student: usize) {
+        for key in keys.into_iter().filter(|key| !key.is_empty()) {
+            let entry = self.0.entry(key).or_default();
+            *entry = entry.union(Match::One(student));
+        }
+    }
+
+    fn get(&self, keys: impl IntoIterator<Item = impl AsRef<str>>) -> Match {
+        keys.into_iter().filter_map(|key| self.0.get(key.as_ref()).copied()).fold(Match::Nobody, Match::union)
+    }
+}
+
+/// The students, indexed so that the time to find one does not depend on their number.
+#[derive(Debug, Default)]
+pub(super) struct Roster<'a> {
+    students: &'a [Student],
+    participants: Index,
+    ids: Index,
+    /// By the first of each name's [`spellings`].
+    names: Index,
+    /// By all of them.
+    spellings: Index,
+}
+
+impl<'a> Roster<'a> {
+    pub(super) fn new(students: &'a [Student]) -> Roster<'a> {
+        let mut roster = Roster { students, ..Roster::default() };
+        for (index, student) in students.iter().enumerate() {
+            let spellings = spellings(&student.name);
+            roster.participants.add([student.participant.clone()], index);
+            roster.ids.add(student.ids.clone(), index);
+            roster.names.add(spellings.first().cloned(), index);
+            roster.spellings.add(spellings, index);
+        }
+        roster
+    }
+
+    /// The students who [answer to](Student::answers_to) this text.
+    fn named(&self, text: &str) -> Match {
+        let spellings = spellings(text);
+        self.spellings
+            .get(spellings.first())
+            .union(self.names.get(&spellings))
+            .union(self.ids.get([fold(text)]))
+    }
+
+    /// The index of the student who submitted this answer; `None` unless there is exactly one.
+    pub(super) fn find(&self, mark: &Mark) -> Option<usize> {
+        if let Some((folder, number)) = moodle::participant(&mark.from) {
+            return self.find_by_folder(folder, number, &mark.typed);
+        }
+        let from = fold(&mark.from);
+        let file = from.rsplit(['/', '\\']).next().unwrap_or_default();
+        let ids = blackboard_users(file).chain(canvas_user(file)).chain([from.as_str()]);
+        self.ids.get(ids).only().or_else(|| self.named(&mark.who).only())
+    }
+
+    /// The number in the name of a Moodle folder may also be a group's id, or a participant number in another
+    /// assignment, so it counts only if the name fits too.
+    fn find_by_folder(&self, folder: &str, number: &str, typed: &str) -> Option<usize> {
+        let numbered = self.participants.get([number]).only();
+        numbered.filter(|student| self.students[*student].owns(folder)).or_else(|| match self.named(folder) {
+            Match::Nobody => self.named(typed).only(),
+            named => named.only(),
+        })
+    }
+}
+
+/// The possible user names in the name of a file from Blackboard, `Week_1_jane_doe_attempt_2026-01-01_answer.txt`. Both
+/// the title and the user name may contain underscores.
+fn blackboard_users(file: &str) -> impl Iterator<Item = &str> {
+    file.match_indices("_attempt_").flat_map(move |(end, _)| {
+        let users = file[..end].rmatch_indices('_').map(move |(start, _)| &file[start + 1..end]);
+        users.take_while(|user| user.len() <= MAX_USER_NAME_BYTES)
+    })
 }
 
 /// The user id in the name of a file from Canvas: `doejane_LATE_1234_5678_answer.txt` or `doejane_1234_text.html`.

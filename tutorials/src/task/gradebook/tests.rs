@@ -136,6 +136,96 @@ fn the_only_column_is_not_overwritten_if_it_has_other_grades() {
     assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));
 }
 
+fn maximum(sheet: &str) -> Result<f64, UnknownMaximum> {
+    let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
+    book.maximum(&Target::Column(book.columns().last().expect("a column").index))
+}
+
+#[test]
+fn a_maximum_is_read_only_if_it_is_beyond_doubt() {
+    let unreadable = |text: &str| Err(UnknownMaximum::Unreadable(text.into()));
+    let worksheet = |max: &str| maximum(&WORKSHEET.replace("10.00", &format!("\"{max}\"")));
+    for max in ["100", "100.0", "100.000", "100,000", "100.00000"] {
+        assert_eq!(worksheet(max), Ok(100.0), "{max}");
+    }
+    for max in ["1.0000E+02", "1,000", "10.000", "100000", "0.00", "-5", "100%"] {
+        assert_eq!(worksheet(max), unreadable(max));
+    }
+    assert_eq!(worksheet(""), Err(UnknownMaximum::Missing));
+    let mixed = WORKSHEET.replacen("10.00", "20.00", 1);
+    assert_eq!(maximum(&mixed), Err(UnknownMaximum::Inconsistent("20.00".into(), "10.00".into())));
+
+    assert_eq!(maximum(MOODLE), Err(UnknownMaximum::Missing));
+    assert_eq!(maximum("Name,Kafka [week: 3]\nAnna,\n"), Err(UnknownMaximum::Missing));
+    assert_eq!(maximum(&CANVAS.replace("20.00", "2E+01")), unreadable("2E+01"));
+    let blackboard = |points: &str| maximum(&BLACKBOARD.replace("Pts: 50 Score", &format!("Pts: {points}")));
+    assert_eq!(blackboard("1 000 Score"), unreadable("1 000"));
+    assert_eq!(blackboard("20 Percentage"), Err(UnknownMaximum::NotPoints("Percentage".into())));
+}
+
+#[test]
+fn three_decimals_hide_neither_a_column_nor_its_grades_nor_the_decimal_comma() {
+    let book = Gradebook::read(b"Name,Quiz\nAnna,7.000\n").expect("a gradebook");
+    assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));
+    let sheet = "Name,Grade,Status,Maximum grade\nAnna,#,,\"50,000\"\n";
+    let filled = fill(sheet.replace('#', "").as_bytes(), "", vec![mark("a.txt", "Anna", 3)]);
+    assert_eq!(text(&filled), sheet.replace('#', "\"37,5\""));
+}
+
+#[test]
+fn the_number_of_a_moodle_folder_counts_only_if_the_name_fits() {
+    let grade = |sheet: &str, folder: &str, typed: &str| {
+        let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
+        let mut marks = [mark(&format!("{folder}_assignsubmission_file/a.txt"), typed, 4)];
+        let students = book.identify(&mut marks, &|_| None);
+        (students[0], book.fill(&marks, &students, &Target::Column(4), (4, 10.0)).notes)
+    };
+    assert_eq!(grade(WORKSHEET, "Team A_8", "Anna Schmidt"), (Some(0), vec![Note::Group(0)]));
+    assert_eq!(grade(WORKSHEET, "Team A_8", ""), (None, vec![Note::Unlisted(0)]));
+    assert_eq!(grade(WORKSHEET, "Anna Schmidt_8", ""), (Some(0), vec![]), "a number of another assignment");
+    assert_eq!(grade(WORKSHEET, "Ben Ito_1", "Anna Schmidt").0, None);
+    let anonymous =
+        "ID,Status,Gruppe,Zeit,Bewertung,Bestwertung\nTeilnehmer/in7,,,,,10\nTeilnehmer/in8,,,,,10\n";
+    assert_eq!(grade(anonymous, "Teilnehmerin_8", ""), (Some(1), vec![]));
+    assert_eq!(grade(anonymous, "Team A_8", "").0, None);
+}
+
+#[test]
+fn a_locked_row_is_reported_and_not_graded() {
+    let unknown_language = WORKSHEET.replace("Grade can be changed", "成绩可否修改").replacen("Yes", "否", 1);
+    for sheet in [WORKSHEET.replacen("Yes", "No", 1), unknown_language] {
+        let filled = fill(sheet.as_bytes(), "", vec![mark("Participant 7", "", 3)]);
+        assert_eq!((text(&filled), filled.graded, &filled.notes[..]), (&*sheet, 0, &[Note::Locked(0)][..]));
+    }
+}
+
+#[test]
+fn a_new_column_comes_with_what_the_course_system_will_make_of_it() {
+    let renamed = || Note::Renamed("Kafka #2".into());
+    for (sheet, heading, written, notes) in [
+        (MOODLE, "Kafka (2)", "Kafka (2)", vec![Note::NewColumn]),
+        (WORKSHEET, "Kafka", "Kafka", vec![Note::IgnoredColumn]),
+        (CANVAS, "Kafka (2)", "Kafka #2", vec![renamed()]),
+        (BLACKBOARD, "Kafka |2", "Kafka #2", vec![Note::TextColumn, renamed()]),
+    ] {
+        let (book, target) =
+            (Gradebook::read(sheet.as_bytes()).expect("a gradebook"), Target::New(heading.into()));
+        let filled = book.fill(&[], &[], &target, (4, 4.0));
+        assert!(text(&filled).lines().next().is_some_and(|line| line.ends_with(written)), "{heading}");
+        assert_eq!((filled.notes, book.maximum(&target)), (notes, Err(UnknownMaximum::Missing)));
+    }
+}
+
+#[test]
+fn a_sheet_above_a_limit_is_rejected() {
+    let rows = |count: usize| format!("Name\n{}", "A\n".repeat(count));
+    let columns = |count: usize| format!("Name\nA{}\n", ",".repeat(count - 1)).replacen('\n', ",Quiz\n", 1);
+    let error = |sheet: String| Gradebook::read(sheet.as_bytes()).err();
+    assert_eq!([rows(MAX_ROWS), columns(MAX_COLUMNS)].map(error), [None; 2]);
+    let large = [rows(MAX_ROWS + 1), columns(MAX_COLUMNS + 1), "A".repeat(Gradebook::MAX_BYTES + 1)];
+    assert_eq!(large.map(error), [Some(GradebookError::TooLarge); 3]);
+}
+
 #[test]
 fn other_files_are_rejected_and_no_truncation_panics() {
     assert_eq!(

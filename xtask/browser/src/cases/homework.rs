@@ -8,6 +8,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the form adds, reorders and removes items, and edits an existing task", run: sets },
     Case { name: "every kind of item is worked through across reloads and graded", run: goes_round },
     Case { name: "the gradebook comes back with the grades, and scores survive a reload", run: fills },
+    Case { name: "Moodle's files list each student once, and a missing maximum is asked for", run: asks },
     Case { name: "a script follows the score, and saves and restores the work", run: is_scripted },
     Case { name: "axe finds nothing in homework", run: accessible },
 ];
@@ -199,6 +200,25 @@ fn fills(page: &mut Page) -> Result<()> {
     let sheet = String::from_utf8(bytes)?;
     ensure!(name == "Grades-graded.csv" && sheet == expected, "{name}: {sheet}");
     Ok(())
+}
+
+fn asks(page: &mut Page) -> Result<()> {
+    let folder = crate::shell::root().join("cli/tests/moodle");
+    page.drop_files(
+        &["task.txt", "submissions.zip", "worksheet.csv", "grade-export.csv"].map(|name| folder.join(name)),
+    )?;
+    shows(page, "gradebook-question", "does not state this column's maximum")?;
+    let state = page.js("[document.querySelectorAll('tr.line').length, document.querySelector('[data-testid=gradebook-save]').disabled]")?;
+    ensure!(
+        state == json!([3, true]) && value(page, "gradebook-max")?.is_empty(),
+        "rows, and no saving: {state}"
+    );
+    taking::catch(page)?;
+    page.type_into("gradebook-max", "100")?;
+    page.click("gradebook-save")?;
+    let sheet = String::from_utf8(taking::caught(page)?.1)?;
+    ensure!(sheet.contains("anna@example.com,90.48,") && sheet.contains("wei@example.com,23.81,"), "{sheet}");
+    shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")
 }
 
 fn is_scripted(page: &mut Page) -> Result<()> {

@@ -1,0 +1,59 @@
+//! What the instructor should check before importing a filled-in sheet.
+
+use crate::task::{Mark, Say, moodle};
+
+/// Something that the instructor should check before importing the sheet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Note {
+    /// The answer with this index fits no student or several, so it has no row.
+    Unlisted(usize),
+    /// The name typed in the answer with this index differs from the graded student's name.
+    Differs(usize),
+    /// The answer with this index is the best of several by one student.
+    Best(usize),
+    /// The grade of the answer with this index replaces this one.
+    Replaces(usize, String),
+    /// The answer with this index has a free-text reply that counts but has no score.
+    Unscored(usize),
+    /// The free-text question with this index has replies, but does not count because none has a score.
+    Uncounted(usize),
+    /// The answer with this index gets no grade, because Moodle does not let the worksheet change its student's grade.
+    Locked(usize),
+    /// The answer with this index is in a Moodle folder that is not named after its student, but probably after a group.
+    Group(usize),
+    /// The sheet has no place for the maximum of the new column.
+    NewColumn,
+    /// Blackboard imports the new column as text, which is worth no points.
+    TextColumn,
+    /// Moodle ignores a new column in a grading worksheet.
+    IgnoredColumn,
+    /// The new column got this heading, because the end of the requested one would be read as another column's id.
+    Renamed(String),
+}
+
+impl Note {
+    /// The note as a sentence.
+    pub fn text(&self, marks: &[Mark], say: &Say<'_>) -> String {
+        let (key, mark, old) = match self {
+            Note::Unlisted(mark) => ("gradebook.unlisted", mark, ""),
+            Note::Differs(mark) => ("gradebook.differs", mark, ""),
+            Note::Best(mark) => ("gradebook.best", mark, ""),
+            Note::Replaces(mark, old) => ("gradebook.replaces", mark, old.as_str()),
+            Note::Unscored(mark) => ("gradebook.unscored", mark, ""),
+            Note::Locked(mark) => ("gradebook.locked", mark, ""),
+            Note::Group(mark) => ("gradebook.group", mark, ""),
+            Note::Uncounted(question) => {
+                return say("gradebook.uncounted", &[("n", (question + 1).to_string())]);
+            }
+            Note::NewColumn => return say("gradebook.new-column", &[]),
+            Note::TextColumn => return say("gradebook.text-column", &[]),
+            Note::IgnoredColumn => return say("gradebook.ignored-column", &[]),
+            Note::Renamed(heading) => return say("gradebook.renamed", &[("heading", heading.clone())]),
+        };
+        let Mark { who, from, typed, .. } = &marks[*mark];
+        let who = if who.is_empty() { from } else { who };
+        let (folder, _) = moodle::participant(from).unwrap_or_default();
+        let args = [("old", old), ("folder", folder), ("who", who), ("typed", typed)];
+        say(key, &args.map(|(name, value)| (name, value.to_owned())))
+    }
+}
