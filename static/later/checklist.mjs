@@ -125,15 +125,18 @@ function progressView(homework, say) {
   const [bar, count, points] = [make('progress', { label: say('homework') }), make('b'), make('span', { className: 'note' })];
   const warning = make('p', { className: 'warning', textContent: say('homework.not-stored') });
   const hasWritten = homework.outline.questions.some(({ choices }) => choices.length === 0);
-  const inCourse = make('p', { className: 'note hw-in-course', textContent: `${say('scorm.saved')} ${hasWritten ? say('scorm.written') : ''}` });
+  const states = ['saved', 'saving'].map((state) => make('span', { className: `hw-${state}`, id: `lms-${state}`, textContent: say(`scorm.${state}`) }));
+  const inCourse = make('p', { className: 'note hw-in-course' }, ...states);
+  const written = make('p', { className: 'note hw-written', hidden: !hasWritten, textContent: say('scorm.written') });
+  const inBrowser = make('p', { className: 'note hw-in-browser', id: 'homework-stored', textContent: say('homework.stored') });
   const update = () => {
     const { score, max, done, total } = homework.progress;
     Object.assign(bar, { max: total, value: done });
     count.textContent = say('homework.done', { n: done, of: total });
     points.textContent = say('homework.points', { n: score, of: max });
-    warning.hidden = homework.isStored;
+    [warning.hidden, inBrowser.hidden] = [homework.isStored, !homework.isStored];
   };
-  return { element: make('div', { className: 'hw-progress', id: 'homework-progress' }, count, points, bar, inCourse, warning), update };
+  return { element: make('div', { className: 'hw-progress', id: 'homework-progress' }, count, points, bar, inCourse, written, inBrowser, warning), update };
 }
 
 /** The buttons that leave the homework and that, after a confirmation, erase it. @param {Homework} homework @param {Page} page @param {Say} say */

@@ -1,4 +1,4 @@
-//! SCORM packages: exported with one click, and run in a frame against the runtime `scorm-again`.
+//! SCORM packages: exported with one click, and run in a frame of a course system that behaves like Moodle.
 use super::tasks::{appears, made};
 use super::{Case, Page, taking};
 use crate::host::Host;
@@ -8,7 +8,11 @@ use serde_json::{Value, json};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a package reports its score and resumes elsewhere, for its student only", run: reports },
-    Case { name: "work that is too large, damaged or not saved is reported", run: warns },
+    Case {
+        name: "work that is too large or damaged is reported, and a failed commit is repeated",
+        run: warns,
+    },
+    Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
 ];
 
@@ -16,28 +20,9 @@ const RUNTIME: &str = "scorm-again@3.4.3";
 const TASK: &str = "task 3\ntitle Replication & <ISR>\nenter name\n? Why?\n\
     item challenge 02-another-leader\nitem incident 09-flapping\n";
 
-/// A course system. `stored` is its data at the last commit, and `errors` lists the calls that the runtime rejected.
-const COURSE: &str = r#"<!doctype html><title>Course</title><link rel="icon" href="data:,"><script src="scorm12.js"></script><body><script>
-  const errors = [], calls = [];
-  let stored, page, isDown = false;
-  function launch(cmi) {
-    const api = new Scorm12API({ logLevel: 5 });
-    api.loadFromJSON({ cmi });
-    window.API = Object.fromEntries(['Initialize', 'GetValue', 'SetValue', 'Commit', 'Finish'].map((name) => [`LMS${name}`, (...given) => {
-      if (name === 'Commit' && isDown) return 'false';
-      const result = api[`LMS${name}`](...given);
-      calls.push(name);
-      if (api.LMSGetLastError() !== '0') errors.push(`${name} ${given}: ${api.LMSGetLastError()}`);
-      if (name === 'Commit') stored = api.renderCMIToJSONObject().cmi;
-      return result;
-    }]));
-    const frame = Object.assign(document.createElement('iframe'), { src: 'index.html', width: 1300, height: 800 });
-    page = document.body.appendChild(frame).contentWindow;
-  }
-  const leave = () => document.querySelector('iframe').remove();
-  const find = (id) => page.document.querySelector(`[data-testid=${id}]`);
-  const enter = (id, value) => Object.assign(find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));
-</script>"#;
+/// The course system's page; see `course.js`.
+const COURSE: &str = r#"<!doctype html><title>Course</title><link rel="icon" href="data:,">
+<meta name="viewport" content="width=device-width"><script src="scorm12.js"></script><body><script src="course.js"></script>"#;
 
 /// The files of an uncompressed zip file.
 fn unzip(mut bytes: &[u8]) -> Result<Vec<(String, String)>> {
@@ -86,12 +71,14 @@ fn course(page: &mut Page, [html, runtime]: &[String; 2]) -> Result<Host> {
     for (name, text) in [("index.html", html.as_str()), ("scorm12.js", runtime), ("course.html", COURSE)] {
         host.add(name, text);
     }
+    host.add("course.js", include_str!("course.js"));
     page.visit_url(&format!("{}course.html", host.url()))?;
     Ok(host)
 }
 
-fn launch(page: &Page, cmi: &Value, progress: &str) -> Result<()> {
-    page.run("launch(arguments[0])", std::slice::from_ref(cmi))?;
+/// Enters as the student whose attempt is in `stored`.
+fn launch(page: &Page, student: &Value, progress: &str) -> Result<()> {
+    page.run("launch(arguments[0])", std::slice::from_ref(student))?;
     shows(page, "homework-progress", progress)
 }
 
@@ -111,40 +98,47 @@ fn solve_challenge(page: &Page) -> Result<()> {
         "page.kraftscope.act('crash broker-1'); page.kraftscope.until('leader orders-0 = broker-2')",
         &[],
     )?;
-    page.wait_long_until("stored.core.score.raw === '50' && stored.suspend_data")?;
+    shows(page, "to-homework", "1/3")?;
     click(page, "to-homework")
 }
 
-/// Closes the frame, and returns the data with which the course system would resume.
+/// Closes the frame of a graded visit, and returns the attempt on the server.
 fn leave(page: &Page) -> Result<Value> {
     page.run("leave()", &[])?;
-    let end = page.js("[calls.at(-1), errors, stored.core.exit, stored.core.session_time > '00:00:00']")?;
+    let end =
+        page.js("[calls.at(-1), errors, stored['core.exit'], read('core.session_time') > '00:00:00']")?;
     ensure!(end == json!(["Finish", [], "suspend", true]), "the session ended with {end}");
-    page.js(
-        "(({ suspend_data, core: { student_id, student_name, lesson_status, score } }) => \
-         ({ suspend_data, core: { student_id, student_name, lesson_status, score, entry: 'resume' } }))(stored)",
-    )
+    page.js("stored")
+}
+
+fn set_attempt(page: &Page, attempt: &Value) -> Result<()> {
+    page.run("stored = arguments[0]", std::slice::from_ref(attempt)).map(drop)
 }
 
 fn student(id: &str, name: &str) -> Value {
-    json!({ "core": { "student_id": id, "student_name": name } })
+    json!({ "student_id": id, "student_name": name })
 }
 
 fn reports(page: &mut Page) -> Result<()> {
     let Some(files) = package(page)? else { return Ok(()) };
+    let anna = student("11", "Schmidt, Anna");
     let _first = course(page, &files)?;
-    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    launch(page, &anna, "0 of 3 done")?;
     ensure!(page.js_text("find('task-who').value")? == "Anna Schmidt", "the name was not taken");
     solve_challenge(page)?;
-    let anna = leave(page)?;
-    ensure!(anna["core"]["lesson_status"] == "incomplete" && anna["core"]["score"]["max"] == "100", "{anna}");
+    page.wait_long_until("stored[SCORE] === '50' && stored.suspend_data && isShown('lms-saved')")?;
+    ensure!(page.js("isShown('homework-stored')")? == false, "the browser is said to save the work");
+    let attempt = leave(page)?;
+    ensure!(attempt["core.lesson_status"] == "incomplete" && attempt["core.score.max"] == "100", "{attempt}");
 
+    set_attempt(page, &json!({}))?;
     launch(page, &student("12", "Ito, Ben"), "0 of 3 done")?;
     let left = page
         .js("Object.keys({ ...localStorage, ...sessionStorage }).filter((key) => !key.endsWith('depth'))")?;
-    ensure!(left == json!([]) && leave(page)?["suspend_data"] == "", "the browser kept {left}");
+    ensure!(left == json!([]) && leave(page)?["suspend_data"].is_null(), "the browser kept {left}");
 
     let _second = course(page, &files)?;
+    set_attempt(page, &attempt)?;
     launch(page, &anna, "1 of 3 done")?;
     page.run("enter('task-words-field', '因为')", &[])?;
     click(page, "item-incident-09-flapping")?;
@@ -153,32 +147,69 @@ fn reports(page: &mut Page) -> Result<()> {
         page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
         page.press(&["Enter"])?;
     }
-    page.wait_long_until("stored.core.score.raw === '100' && stored.core.lesson_status === 'completed'")?;
-    leave(page).map(drop)
+    page.wait_long_until("stored[SCORE] === '100' && stored[STATUS] === 'completed'")?;
+    leave(page)?;
+    launch(page, &anna, "3 of 3 done")?;
+    shows(page, "lms-banner", "the course system has your score of 100%")
 }
 
 fn warns(page: &mut Page) -> Result<()> {
     let Some(files) = package(page)? else { return Ok(()) };
+    let anna = student("11", "Schmidt, Anna");
     let _host = course(page, &files)?;
-    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    launch(page, &anna, "0 of 3 done")?;
+    page.run("accepts = 0", &[])?;
     solve_challenge(page)?;
-    shows(page, "homework-progress", "1 of 3 done")?;
-    page.run("isDown = true; enter('task-words-field', 'Because')", &[])?;
-    shows(page, "lms-warning", "did not save")?;
-    let essay =
-        "isDown = false; enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
+    shows(page, "lms-banner", "did not save")?;
+    // The server recovers for one request. The score itself does not change again.
+    page.run("accepts = 1; enter('task-words-field', 'Because')", &[])?;
+    page.wait_until("accepts === 0")?;
+    let state =
+        page.js("[isShown('lms-saved'), isShown('lms-banner'), Math.round(stored[SCORE]), stored[STATUS]]")?;
+    ensure!(state == json!([false, true, 50, "incomplete"]), "after half a retry: {state}");
+    let essay = "accepts = Infinity; \
+        enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
     page.run(essay, &[])?;
     shows(page, "lms-warning", "too large")?;
-    let mut anna = leave(page)?;
+    page.wait_until("stored[SCORE] === '50' && isShown('lms-saved') && !find('lms-banner')")?;
+    leave(page)?;
     launch(page, &anna, "1 of 3 done5 of 10 points")?;
     leave(page)?;
 
-    anna["suspend_data"] = json!("damaged");
+    page.run("stored.suspend_data = 'damaged'", &[])?;
     launch(page, &anna, "0 of 3 done")?;
     shows(page, "lms-warning", "could not be restored")?;
     page.run("enter('task-words-field', 'Because')", &[])?;
     page.wait_until("stored.suspend_data !== 'damaged'")?;
-    ensure!(leave(page)?["core"]["score"]["raw"] == "50", "the score went down");
+    ensure!(leave(page)?["core.score.raw"] == "50", "the score went down");
+    Ok(())
+}
+
+fn ungraded(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let anna = [student("11", "Schmidt, Anna")];
+    let _host = course(page, &files)?;
+    page.run("launch(arguments[0]); leaveWhileLoading()", &anna)?;
+    page.wait_long_until("calls.at(-1) === 'Finish'")?;
+    let attempt = page.js("stored")?;
+    ensure!(attempt["core.lesson_status"] == "incomplete", "leaving early stored {attempt}");
+
+    page.run("stored = {}; launch(arguments[0], 'Preview')", &anna)?;
+    shows(page, "lms-banner", "This visit is not graded. You are in a preview")?;
+    click(page, "item-challenge-02-another-leader")?;
+    page.wait_long_until("find('level') && isShown('lms-banner')")?;
+    let attempt = page.js("(leave(), stored)")?;
+    ensure!(attempt == json!({ "core.lesson_status": "browsed" }), "the preview stored {attempt}");
+
+    page.run("forceCompleted = true", &[])?;
+    launch(page, &anna[0], "0 of 3 done")?;
+    page.run("enter('task-words-field', 'Because')", &[])?;
+    page.wait_until("stored.suspend_data && isShown('lms-saved') && !find('lms-banner')")?;
+    page.run("leave()", &[])?;
+    launch(page, &anna[0], "1 of 3 done")?;
+    shows(page, "lms-banner", "This visit is not graded. The course system has closed your attempt")?;
+    let state = page.js("[isShown('lms-saved'), isShown('task-hand-in'), errors]")?;
+    ensure!(state == json!([false, true, []]), "in review mode: {state}");
     Ok(())
 }
 
