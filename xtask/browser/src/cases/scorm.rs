@@ -98,8 +98,8 @@ fn solve_challenge(page: &Page) -> Result<()> {
         "page.kraftscope.act('crash broker-1'); page.kraftscope.until('leader orders-0 = broker-2')",
         &[],
     )?;
-    shows(page, "to-homework", "1/3")?;
-    click(page, "to-homework")
+    click(page, "to-homework")?;
+    shows(page, "homework-progress", "1 of 3 done")
 }
 
 /// Closes the frame of a graded visit, and returns the attempt on the server.
