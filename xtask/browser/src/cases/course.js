@@ -34,8 +34,10 @@ function launch(student, button = 'Enter') {
   const mode = button === 'Preview' ? 'browse' : stored[STATUS] === 'completed' ? 'review' : 'normal';
   // A value counts as sent before its request, so a failed one is not repeated. This outlives a reload of the frame.
   const sent = { ...Object.fromEntries(STORED.map((name) => [name, ''])), ...stored };
+  // The runtime has defaults that Moodle does not have, so other elements count only once they are set.
+  const written = new Set([`cmi.${STATUS}`]);
   const send = (isLast) => {
-    const values = Object.fromEntries(STORED.map((name) => [name, read(name)]));
+    const values = Object.fromEntries(STORED.filter((name) => written.has(`cmi.${name}`)).map((name) => [name, read(name)]));
     if (isLast && values[STATUS] === 'not attempted') values[STATUS] = 'completed';
     const changes = Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== sent[name]));
     Object.assign(sent, changes);
@@ -54,6 +56,7 @@ function launch(student, button = 'Enter') {
   window.API = Object.fromEntries(['Initialize', 'GetValue', 'SetValue', 'Commit', 'Finish'].map((name) => [`LMS${name}`, (...given) => {
     calls.push(name);
     if (name === 'Initialize') initialize();
+    if (name === 'SetValue') written.add(given[0]);
     const isStored = !['Commit', 'Finish'].includes(name) || send(name === 'Finish');
     const result = runtime[`LMS${name}`](...given);
     if (runtime.LMSGetLastError() !== '0') errors.push(`${name} ${given}: ${runtime.LMSGetLastError()}`);
