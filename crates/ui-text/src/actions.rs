@@ -9,6 +9,7 @@ use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
+use kraftscope_core::wire::Api;
 use kraftscope_core::wire::OffsetSpec;
 
 type Args = Vec<(&'static str, String)>;
@@ -318,8 +319,8 @@ fn client_parts(words: &Words<'_>, command: &Command, args: &mut Args) -> &'stat
 pub fn event(words: &Words<'_>, log: &StepLog) -> String {
     let to = log.node.word(words);
     if let Some(delivered) = log.delivered {
-        let key = match (delivered.api, delivered.request) {
-            ("Disconnect", _) => "step.disconnect",
+        let key = match (Api::from_name(delivered.api), delivered.request) {
+            (Some(Api::Disconnect), _) => "step.disconnect",
             (_, true) => "step.request",
             (_, false) => "step.response",
         };

@@ -6,6 +6,7 @@ use crate::tr;
 use kraftscope_core::beats::{Beat, Kind, Part};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
+use kraftscope_core::wire::Api;
 
 impl Draft<'_> {
     pub(super) fn election(&mut self, note: Note) -> Option<&'static str> {
@@ -14,7 +15,7 @@ impl Draft<'_> {
             .main()
             .next()
             .and_then(|part| part.via)
-            .is_some_and(|via| !via.request && via.api.ends_with("Vote"));
+            .is_some_and(|via| !via.request && (via.is(Api::Vote) || via.is(Api::RequestVote)));
         let several = distinct(self.beat.main().filter_map(|part| part.node)).len() > 1;
         let key = match note {
             Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. } => {

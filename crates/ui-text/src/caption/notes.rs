@@ -6,6 +6,7 @@ use kraftscope_core::beats::{Kind, Part};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::view::member_node;
+use kraftscope_core::wire::Api;
 
 impl Draft<'_> {
     /// What the cluster did. The fields of the first main note are available as arguments.
@@ -120,12 +121,13 @@ impl Draft<'_> {
             {
                 self.args.push(("offsets", self.words.offsets(to, from)));
                 let via = self.beat.main().next().and_then(|part| part.via);
-                let api =
-                    via.filter(|via| via.from.kind() == NodeKind::Broker).map(|via| (via.api, via.request));
+                let api = via
+                    .filter(|via| via.from.kind() == NodeKind::Broker)
+                    .and_then(|via| Some((Api::from_name(via.api)?, via.request)));
                 match (note, api) {
                     (Note::MetadataLogTruncated { .. }, _) => "truncate.metadata",
-                    (_, Some(("OffsetForLeaderEpoch", _))) => "truncate.epoch",
-                    (_, Some(("Fetch", false) | ("AppendEntries", _))) => "truncate",
+                    (_, Some((Api::OffsetForLeaderEpoch, _))) => "truncate.epoch",
+                    (_, Some((Api::Fetch, false) | (Api::AppendEntries, _))) => "truncate",
                     (Note::LogTruncated { hw, .. }, _) if hw == to => "truncate.hw",
                     _ => "truncate",
                 }

@@ -7,7 +7,7 @@ use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
-use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::wire::{Api, ErrorCode};
 
 /// The half-open offset range that a note refers to.
 fn range(note: Note) -> Option<(TopicPartition, Offset, Offset)> {
@@ -94,7 +94,7 @@ impl Draft<'_> {
             }
             Note::MessageDropped { from, to } => {
                 self.named.extend([from, to]);
-                match part.via.filter(|via| via.api == "Produce") {
+                match part.via.filter(|via| via.is(Api::Produce)) {
                     Some(via) if via.request => "lost.write",
                     Some(_) => "lost.ack",
                     None => "lost",
@@ -126,7 +126,7 @@ impl Draft<'_> {
 
     /// A transactional write is appended when its coordinator answers, so its producer is not always known.
     fn append(&mut self, is_single: bool) -> &'static str {
-        let sender = |part: &Part| part.via.filter(|via| via.api == "Produce").map(|via| via.from);
+        let sender = |part: &Part| part.via.filter(|via| via.is(Api::Produce)).map(|via| via.from);
         let senders: Option<Vec<NodeId>> = self.beat.main().map(sender).collect();
         let Some(senders) = senders else {
             self.actors();

@@ -8,6 +8,7 @@ use crate::model::{ActMsg, PageMsg};
 use crate::select::Selection;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::view::{ClusterView, FlightView};
+use kraftscope_core::wire::Api;
 use yew::prelude::*;
 
 /// The maximum number of messages listed.
@@ -38,7 +39,7 @@ fn line(lang: Lang, view: &ClusterView, flight: &FlightView, send: &Dispatcher) 
     ];
     let key = match (flight.blocked, flight.request) {
         (true, _) => "right.flight.blocked",
-        _ if flight.api == "Disconnect" => "right.flight.disconnect",
+        _ if flight.api == Api::Disconnect.name() => "right.flight.disconnect",
         (false, true) => "right.flight.request",
         (false, false) => "right.flight.response",
     };
