@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_is_filled_once_for_each_list() {
+    fn a_folder_is_populated_once_per_requirements_file() {
         let folder = std::env::temp_dir().join(format!("kraftscope-clients-{}", std::process::id()));
         let mut filled = 0;
         for wanted in ["Cargo.toml", "Cargo.toml", "clippy.toml"] {

@@ -99,14 +99,14 @@ mod tests {
     }
 
     #[test]
-    fn every_mutant_fits_the_source_and_has_a_name_of_its_own() {
+    fn every_mutant_applies_to_the_source_and_has_a_unique_name() {
         let patches = all(&shell::root()).unwrap();
         let names: std::collections::BTreeSet<&String> = patches.iter().map(|patch| &patch.name).collect();
         assert_eq!(names.len(), patches.len());
     }
 
     #[test]
-    fn a_patch_is_a_piece_of_a_line_with_what_goes_and_what_comes() {
+    fn a_patch_replaces_part_of_a_line() {
         let list = "raft/vote.rs\n\none\n    a [-<=-]{+==+} b\n    survives: so it is\ntwo\n    if {+!+}a\n";
         let [one, two] = &read(list).unwrap()[..] else { panic!("there are two") };
         assert_eq!(
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_list_is_said_with_its_line() {
+    fn errors_in_the_patch_list_name_their_line() {
         let wrong = |text: &str| read(text).unwrap_err().replace(LIST, "");
         assert!(wrong("vote.rs").starts_with(":1: 2 files in the core end in `vote.rs`"));
         assert!(

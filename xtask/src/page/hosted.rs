@@ -43,14 +43,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_slim_form_asks_for_no_module_and_is_not_installed() {
+    fn the_embed_page_preloads_no_module_and_is_not_installable() {
         let html = "<html lang=\"en\">\n<link rel=\"manifest\" href=\"m\">\n<link rel=\"preload\" href=\"w\" as=\"fetch\">\n<script>\n";
         assert_eq!(slim(html).unwrap(), "<html lang=\"en\" data-embed=\"transport\">\n<script>\n");
         assert!(slim("<html>").is_err());
     }
 
     #[test]
-    fn the_worker_names_the_page_by_its_address_and_keeps_lessons_for_later() {
+    fn the_service_worker_lists_the_page_by_url_and_caches_lessons_later() {
         let mut site = Site::default();
         site.add("index.html", "page");
         let lessons = site.add_hashed_folder("texts", &[("chapters/a.md".into(), "a".into())].into());

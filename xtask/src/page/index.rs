@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_worker_is_a_link_of_its_own() {
+    fn a_worker_has_its_own_link() {
         let worker =
             "<link data-trunk rel=rust href=web/Cargo.toml data-bin=work data-type=worker data-loader-shim>";
         let index = Index::parse(format!("{PAGE}{worker}")).unwrap();
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_of_texts_is_known_by_where_it_goes() {
+    fn a_text_folder_is_recognised_by_its_target_path() {
         let link = |to: &str| {
             format!("<link data-trunk rel=copy-dir href=crates/ui-text/i18n data-target-path={to}>")
         };

@@ -53,8 +53,12 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
     let rust = index.rust()?.clone();
     let worker = index.worker()?.to_string();
     wasm::compile(&rust.manifest, &[&rust.bin, &worker], profile)?;
-    let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile)?;
-    let worker = wasm::bound(&worker, WORKER, Form::Script, profile)?;
+    let (bindings, worker) = std::thread::scope(|scope| {
+        let worker = scope.spawn(|| wasm::bound(&worker, WORKER, Form::Script, profile));
+        let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile);
+        (bindings, worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    });
+    let (bindings, worker) = (bindings?, worker?);
     let initializer = shell::read(&root.join(&rust.initializer))?;
     let mut css = String::new();
     for path in index.css() {
@@ -260,7 +264,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_says_where_it_is_published() {
+    fn a_published_page_has_a_canonical_link() {
         let head = |published| with_head("<meta charset=\"utf-8\">", "default-src 'self'", published);
         let page = head(Some("https://example.org/kafka/")).expect("an address");
         assert!(page.ends_with("<link rel=\"canonical\" href=\"https://example.org/kafka/\">"), "{page}");
@@ -268,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_is_refused() {
+    fn an_invalid_public_url_is_rejected() {
         for wrong in ["", "example.org", "file:///tmp/", "https://a.org/#x", "https://a.org/\"><script>"] {
             assert!(check_address(wrong).is_err(), "{wrong}");
         }

@@ -107,7 +107,7 @@ mod tests {
 
     /// Clippy and the native tests would never see WebAssembly-only code.
     #[test]
-    fn the_page_has_no_line_for_webassembly_alone() {
+    fn no_code_is_specific_to_webassembly() {
         for folder in ["core", "crates", "tutorials", "web"] {
             for path in shell::files_below(&shell::root().join(folder)) {
                 if path.extension().is_some_and(|extension| extension == "rs") {

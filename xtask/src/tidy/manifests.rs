@@ -48,10 +48,11 @@ fn bindgen_versions(lock: &str, findings: &mut Findings) {
     }
 }
 
-/// Packaging strips path dependencies, so each one also needs a version.
+/// Packaging strips path dependencies, so each one also needs a version, unless only tests use it.
 fn versions_of_own(manifest: &str, findings: &mut Findings) {
     for (number, line) in manifest.lines().enumerate() {
-        if line.contains("path = \"") && !line.contains("version = \"") {
+        if line.contains("path = \"") && !line.contains("version = \"") && !line.starts_with("test-support ")
+        {
             let what = "a path dependency without a version breaks `cargo package`: add `version = \"…\"`";
             findings.add("Cargo.toml", number + 1, what);
         }
@@ -74,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bindgen_and_its_tool_must_be_of_one_version() {
+    fn wasm_bindgen_and_its_tool_must_have_the_same_version() {
         let lock = |tool| {
             format!(
                 "[[package]]\nname = \"wasm-bindgen\"\nversion = \"0.2.130\"\n\n\
@@ -89,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crate_of_this_folder_is_named_with_its_version() {
+    fn a_path_dependency_needs_a_version() {
         let manifest = "a = { version = \"0.1.0\", path = \"a\" }\nb = { path = \"b\" }\n";
         let mut findings = Findings::default();
         versions_of_own(manifest, &mut findings);

@@ -217,13 +217,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn comments_and_strings_are_no_code() {
+    fn comments_and_strings_are_not_code() {
         let text = "a // \"x\nb /* { /* } */ */ \"{\\\"\" 'c' '\\'' r#\"}\"# <'a> '测'";
         assert_eq!(mask(text), "a      \nb                 \"   \" ' ' '  ' r#\" \"# <'a> '   '");
     }
 
     #[test]
-    fn test_modules_are_no_product() {
+    fn test_modules_are_not_product_code() {
         let source = Source::new(
             "core/src/a.rs".into(),
             "fn a() {}\n#[cfg(test)]\nmod tests {\n    fn b() {}\n}\nfn c() {}\n".into(),

@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_colour_may_stand_only_in_a_custom_property() {
+    fn a_colour_may_appear_only_in_a_custom_property() {
         let css = ":root { --ink: #123; }\n#fade { color: var(--ink); transition: color 1s }\n/* #fff */\n\
                    a { border: 1px solid #aabbcc }\nb { color: white; fill: rgb(1 2 3) }\nc { mask: url(#face) }\n";
         let lines: Vec<String> =
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_note_that_is_only_asked_for_has_not_happened() {
+    fn requesting_a_note_does_not_count_as_testing_it() {
         let text = "show notes Started Stopped\n----\nbroker-1 Started\n";
         assert_eq!(without_questions(text), "----\nbroker-1 Started\n");
     }

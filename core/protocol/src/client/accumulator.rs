@@ -24,10 +24,11 @@ use crate::time::Time;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The batch queues, and the sticky partitioner of each topic.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RecordAccumulator {
     /// The batches of each partition, in send order.
     pub queues: BTreeMap<TopicPartition, VecDeque<Batch>>,
@@ -41,7 +42,8 @@ pub struct RecordAccumulator {
 }
 
 /// A record to be appended to a partition's queue.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerRecord {
     /// The destination topic.
     pub topic: TopicId,

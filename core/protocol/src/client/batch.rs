@@ -10,13 +10,14 @@ use crate::sizes::{BATCH_HEADER_BYTES, offset_delta};
 use crate::time::{Span, Time};
 use alloc::vec;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The most records in a batch, because the index of a record within its batch is 16 bits wide.
 pub const MAX_BATCH_RECORDS: u32 = 1 << 16;
 
 /// Records that are sent together and appended to the log together.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Batch {
     /// The destination partition.
     pub partition: TopicPartition,

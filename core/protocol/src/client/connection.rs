@@ -11,10 +11,11 @@ use crate::id::Correlation;
 use crate::node::Out;
 use crate::time::Time;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The state of a connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ConnectionState {
     /// Not connected.
     Disconnected {
@@ -28,7 +29,8 @@ pub enum ConnectionState {
 }
 
 /// The reason a request was sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Purpose {
     /// Opens the connection, and may double as the pending metadata update.
     Connect {
@@ -42,7 +44,8 @@ pub enum Purpose {
 }
 
 /// A request that is awaiting its response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InFlightRequest {
     /// The correlation id.
     pub correlation: Correlation,
@@ -53,7 +56,8 @@ pub struct InFlightRequest {
 }
 
 /// A connection to one broker.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Connection {
     /// The current state.
     pub state: ConnectionState,

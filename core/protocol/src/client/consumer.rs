@@ -31,7 +31,7 @@ use crate::wire::{
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The number of recent records that a consumer keeps.
 const MAX_RECENT_RECORDS: usize = 16;
@@ -42,7 +42,8 @@ const MAX_RECENT_RECORDS: usize = 16;
 const MAX_IN_FLIGHT: u32 = 100;
 
 /// A consumer's subscription and configuration.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerSpec {
     /// The names of the subscribed topics.
     pub topics: Vec<Text>,
@@ -63,7 +64,8 @@ pub struct ConsumerSpec {
 }
 
 /// A fetch that is awaiting its response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -74,7 +76,8 @@ pub struct FetchInFlight {
 }
 
 /// A consumer client.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Consumer {
     /// The consumer's node id.
     pub id: NodeId,

@@ -21,13 +21,14 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The maximum number of records in all batches of one `Produce` request.
 pub const MAX_REQUEST_RECORDS: u32 = 1_000_000;
 
 /// A batch in a `Produce` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct SentBatch {
     partition: TopicPartition,
     /// The serial number of the first record.
@@ -36,7 +37,8 @@ struct SentBatch {
 }
 
 /// A request that is awaiting its response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct PendingCall {
     call: CallId,
     to: NodeId,
@@ -47,7 +49,8 @@ struct PendingCall {
 }
 
 /// The state of an external client.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ExternalClient {
     /// The node id. External clients use producer ids.
     pub id: NodeId,

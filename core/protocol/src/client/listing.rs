@@ -12,13 +12,14 @@ use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, ListOffsetsRequest, ListOffsetsResponse, Message, OffsetSpec};
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `default.api.timeout.ms`.
 const API_TIMEOUT: Span = Span::secs(60);
 
 /// A pending offset query from the application.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Listing {
     call: CallId,
     partition: TopicPartition,

@@ -17,10 +17,11 @@ use crate::wire::{LeaderHint, MetadataResponse, PartitionMetadata};
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A partition's leader and leader epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderAndEpoch {
     /// The leader, if there is one.
     pub leader: Option<NodeId>,
@@ -29,7 +30,8 @@ pub struct LeaderAndEpoch {
 }
 
 /// A client's view of the cluster.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Metadata {
     /// The brokers in the latest response, or the bootstrap servers before the first response.
     pub brokers: NodeVec,

@@ -19,7 +19,7 @@ use crate::short::ShortMap;
 use crate::time::{Span, Time};
 use crate::wire::{Envelope, Message};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// How a response was classified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,8 @@ pub enum Answer {
 }
 
 /// A client's network layer.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct NetworkClient {
     /// The cached cluster metadata.
     pub metadata: Metadata,

@@ -21,10 +21,11 @@ use crate::wire::{
     OffsetForLeaderEpochResponse, OffsetForLeaderPartition, OffsetSpec,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// An in-flight `ListOffsets` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LookupInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -33,7 +34,8 @@ pub struct LookupInFlight {
 }
 
 /// An in-flight `OffsetForLeaderEpoch` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ValidationInFlight {
     /// The correlation id.
     pub correlation: Correlation,

@@ -16,13 +16,14 @@ use crate::record::{Entry, Record, RecordAttributes};
 use crate::time::{Span, Time};
 use crate::wire::AbortedTransaction;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// How long the application waits after `poll` has thrown before it polls again.
 const RETRY_AFTER: Span = Span::secs(1);
 
 /// The application's speed, and the records that are waiting for it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Pace {
     /// The time that the application needs for each record.
     pub record_time: Span,
@@ -33,7 +34,8 @@ pub struct Pace {
 }
 
 /// The unread part of one partition's fetch response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Buffered {
     partition: TopicPartition,
     offset: Offset,

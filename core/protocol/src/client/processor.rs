@@ -24,10 +24,11 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The progress of sending a transaction's offsets.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum OffsetsProgress {
     /// No coordinator knows about the offsets yet.
     #[default]
@@ -39,7 +40,8 @@ pub(super) enum OffsetsProgress {
 }
 
 /// The consuming side of the application.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Processor {
     /// The consumer, which is a group member.
     pub consumer: Consumer,

@@ -28,7 +28,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::client::MOST_RECORDS_PER_SEND;
@@ -37,7 +37,8 @@ pub use crate::deprecated::client::MOST_RECORDS_PER_SEND;
 pub const MAX_RECORDS_PER_SEND: u32 = 10_000;
 
 /// A producer's workload and configuration.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerSpec {
     /// The names of the workload's topics, used round-robin.
     pub topics: Vec<Text>,
@@ -70,7 +71,8 @@ impl ProducerSpec {
 }
 
 /// The destination topic of a send.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Target {
     /// By id.
     Id(TopicId),
@@ -79,7 +81,8 @@ pub enum Target {
 }
 
 /// A send that is waiting for metadata or for memory (`KafkaProducer.waitOnMetadata`, `BufferPool.allocate`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BlockedSend {
     /// The destination topic.
     pub target: Target,
@@ -120,7 +123,8 @@ impl BlockedSend {
 }
 
 /// A summary of a batch for display.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BatchState {
     /// The destination partition.
     pub partition: TopicPartition,
@@ -139,7 +143,8 @@ pub struct BatchState {
 }
 
 /// A producer client.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Producer {
     /// The producer's node id.
     pub id: NodeId,

@@ -19,13 +19,14 @@ use crate::wire::{Envelope, ErrorCode, GroupMessage, LeaderHint, Message, Produc
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The number of batch outcomes that a producer keeps.
 const MAX_HISTORY_BATCHES: usize = 16;
 
 /// A produce request that is awaiting its response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -36,7 +37,8 @@ pub struct ProduceInFlight {
 }
 
 /// One batch of an in-flight request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SentBatch {
     /// The partition, which stays muted until the response arrives even if the batch has expired.
     pub partition: TopicPartition,
@@ -48,7 +50,8 @@ pub struct SentBatch {
 }
 
 /// The outcome of a batch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Delivery {
     /// When the outcome was reported to the application.
     pub at: Time,
@@ -63,7 +66,8 @@ pub struct Delivery {
 }
 
 /// The result of a send, as reported to the application.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fate {
     /// Acknowledged at this offset.
     Acknowledged(Offset),

@@ -17,10 +17,11 @@ use crate::time::Time;
 use crate::wire::ErrorCode;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The progress of obtaining a producer id.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum InitProducerId {
     /// No id is needed at the moment.
     #[default]
@@ -40,7 +41,8 @@ pub enum InitProducerId {
 type BatchKey = (ProducerIdAndEpoch, Sequence);
 
 /// The sequence state of one partition.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TxnPartitionEntry {
     /// The producer id and epoch that the sequence numbers belong to.
     pub producer: ProducerIdAndEpoch,
@@ -78,7 +80,8 @@ impl TxnPartitionEntry {
 }
 
 /// The id, epoch and sequence state of one producer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionManager {
     /// The id and epoch for new batches.
     pub producer: ProducerIdAndEpoch,

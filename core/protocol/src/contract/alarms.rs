@@ -6,10 +6,11 @@
 use crate::node::{Out, Timer};
 use crate::time::Time;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The armed timers and their due times.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Alarms {
     /// Sorted by timer. There are only a few, and they are looked up on every input.
     armed: Vec<(Timer, Time)>,

@@ -23,13 +23,14 @@ use crate::time::Span;
 use crate::wire::{Envelope, ErrorCode, Message, OffsetSpec};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 pub use crate::deprecated::contract::Part;
 pub use crate::deprecated::fragments::{GuestHeartbeat, GuestRecords, GuestRequest, GuestTransaction};
 
 /// An input to a node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Input {
     /// The process starts. This is always the first input of an incarnation.
     Boot,
@@ -44,7 +45,8 @@ pub enum Input {
 }
 
 /// A command that a user, a lesson or a search sends to a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Command {
     /// Stop gracefully. A broker performs a controlled shutdown, a controller resigns if it is the leader, and a client
     /// calls `close`.
@@ -241,7 +243,8 @@ impl Command {
 }
 
 /// The size and timestamp that an application chooses for a record.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SendOptions {
     /// The size of the value in bytes; `None` uses the producer's usual size.
     pub size: Option<u32>,
@@ -250,7 +253,8 @@ pub struct SendOptions {
 }
 
 /// A call that an application makes on a transactional producer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TransactionCommand {
     /// `beginTransaction`.
     Begin,
@@ -261,7 +265,8 @@ pub enum TransactionCommand {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Outcome {
     /// This node has done its part.
     Done,
@@ -270,7 +275,8 @@ pub enum Outcome {
 }
 
 /// An action that a node requests from its driver.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Effect {
     /// Send a message.
     Send {
@@ -366,7 +372,8 @@ impl Out {
 }
 
 /// The contents of the `quorum-state` file, which survive a crash of a quorum voter or observer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ElectionState {
     /// `leaderEpoch`.
     pub leader_epoch: LeaderEpoch,
@@ -377,7 +384,8 @@ pub struct ElectionState {
 }
 
 /// How much unflushed data a crash loses.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Loss {
     /// The process dies but the machine stays up, so the page cache survives (F1).
     #[default]

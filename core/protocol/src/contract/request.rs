@@ -12,7 +12,7 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
-use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use serde::{Serialize, Serializer};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The approximate size of the requests that are kept although nothing owns them.
@@ -59,10 +59,11 @@ impl Serialize for RequestHandle {
     }
 }
 
-impl<'de> Deserialize<'de> for RequestHandle {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<RequestHandle, D::Error> {
+#[cfg(feature = "deserialize")]
+impl<'de> serde::Deserialize<'de> for RequestHandle {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<RequestHandle, D::Error> {
         let handle = Option::<Message>::deserialize(deserializer)?.and_then(RequestHandle::new);
-        handle.ok_or_else(|| de::Error::custom("expected a request that a client can send"))
+        handle.ok_or_else(|| serde::de::Error::custom("expected a request that a client can send"))
     }
 }
 

@@ -4,7 +4,7 @@ use crate::id::NodeId;
 use alloc::format;
 use alloc::string::String;
 use core::fmt;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A component of a process, used to route timers and messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,8 @@ pub enum Subsystem {
 macro_rules! timers {
     ($($(#[$doc:meta])* $name:ident $(($argument:ident: $type:ty))? $part:ident $kind:ident;)*) => {
         /// A timer, identified by its purpose. Arming a timer that is already armed reschedules it.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum Timer {
             $($(#[$doc])* $name $(($type))?,)*
         }

@@ -8,10 +8,11 @@ use crate::id::{LeaderEpoch, Offset, Text, TopicId, TopicPartition};
 use crate::sequence::{ProducerIdAndEpoch, Sequence};
 use crate::time::Span;
 use crate::wire::{MemberEpoch, OffsetSpec, ServerAssignor};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Consecutive records in a batch that have the same key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[deprecated(note = "send a `wire::Message` with `Command::Request`")]
 pub struct GuestRecords {
     pub partition: TopicPartition,
@@ -23,7 +24,8 @@ pub struct GuestRecords {
 }
 
 /// The fields of a KIP-848 heartbeat, except for its lists. `None` and `false` mean unchanged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[deprecated(note = "send a `wire::Message` with `Command::Request`")]
 pub struct GuestHeartbeat {
     pub epoch: MemberEpoch,
@@ -34,7 +36,8 @@ pub struct GuestHeartbeat {
 }
 
 /// A request, or a fragment of the next request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[deprecated(note = "send a `wire::Message` with `Command::Request`")]
 pub enum GuestRequest {
     Records(GuestRecords),
@@ -65,7 +68,8 @@ pub enum GuestRequest {
 }
 
 /// A request from a transactional producer, or a fragment of one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[deprecated(note = "send a `wire::Message` with `Command::Request`")]
 pub enum GuestTransaction {
     Of { id: Text, producer: ProducerIdAndEpoch },

@@ -16,7 +16,7 @@ use crate::wire::*;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::mem::take;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 impl Producer {
     /// Handles the input if this producer wraps an external client, and otherwise returns it.
@@ -55,7 +55,8 @@ impl ExternalClient {
 }
 
 /// The fragments received so far for the next request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(crate) struct RequestBuilder {
     batches: Vec<ProduceBatch>,
     positions: Vec<FetchPartition>,

@@ -23,10 +23,11 @@ use crate::wire::{
     ServerAssignor, Subscription,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The state of a group (`ConsumerGroupState`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum GroupState {
     /// No members.
     Empty,
@@ -51,7 +52,8 @@ impl GroupState {
 }
 
 /// A KIP-848 consumer group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroup {
     /// The group id.
     pub id: Text,

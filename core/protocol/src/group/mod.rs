@@ -28,7 +28,7 @@ pub use consumer::ConsumerGroup;
 use crate::id::{Correlation, NodeId, Text};
 use crate::node::Out;
 use crate::wire::{GroupMessage, Message};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::group::Asker;
@@ -37,7 +37,8 @@ pub use crate::deprecated::group::Asker;
 pub use crate::deprecated::group::ages;
 
 /// The sender of a request that is waiting for a response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Requester {
     /// The sending node.
     pub node: NodeId,

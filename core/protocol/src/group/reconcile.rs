@@ -10,10 +10,11 @@ use crate::sort;
 use crate::time::{Span, Time};
 use crate::wire::ServerAssignor;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A member's reconciliation state (`MemberState`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MemberState {
     /// The member has its full target assignment.
     #[default]
@@ -36,7 +37,8 @@ impl MemberState {
 }
 
 /// A member (`ConsumerGroupMember`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Member {
     /// The last epoch sent to the member; 0 initially.
     pub epoch: u32,

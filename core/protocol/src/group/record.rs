@@ -37,13 +37,14 @@ use crate::wire::{CommittedEpochs, CommittedMetadata};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::group::Fact;
 
 /// The type and subject of a fact.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[allow(missing_docs, reason = "documented in the table above")]
 pub enum Kind {
     Offset(TopicPartition),
@@ -82,7 +83,8 @@ impl Kind {
 }
 
 /// The content of one record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GroupRecord {
     /// The type and subject.
     pub kind: Kind,

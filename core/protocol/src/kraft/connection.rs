@@ -18,7 +18,7 @@ use crate::node::{Out, Timer};
 use crate::time::{Span, Time};
 use crate::wire::Message;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::kraft::USELESS_ANSWER_PAUSE;
@@ -30,7 +30,8 @@ const RECONNECT_BACKOFF: Span = Span::millis(50);
 const RECONNECT_BACKOFF_MAX: Span = Span::millis(500);
 
 /// State of the connection to one node. A node that is not listed is ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ConnectionState {
     /// A request may be sent.
     Ready,
@@ -43,14 +44,16 @@ pub enum ConnectionState {
 }
 
 /// The connections of one replica.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Connections {
     connections: Vec<Connection>,
     last: Correlation,
 }
 
 /// One connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Connection {
     node: NodeId,
     state: ConnectionState,

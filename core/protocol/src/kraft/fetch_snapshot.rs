@@ -21,10 +21,11 @@ use crate::time::Time;
 use crate::wire::{ErrorCode, FetchSnapshotRequest, FetchSnapshotResponse, Message};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A snapshot that is being fetched.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Download {
     /// The snapshot id.
     pub id: SnapshotId,

@@ -62,14 +62,15 @@ use crate::voters::VoterSet;
 use crate::wire::{ApiVersionsResponse, Envelope, ErrorCode, Message};
 use alloc::sync::Arc;
 use connection::{Connections, NO_PROGRESS_BACKOFF};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use voters::VoterHistory;
 
 #[allow(deprecated)]
 pub use crate::deprecated::kraft::Asker;
 
 /// The state that survives a crash: the `quorum-state` file and the log directory.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumDisk {
     /// Epoch, leader and vote. Written before the role changes.
     pub election: ElectionState,
@@ -94,7 +95,8 @@ impl QuorumDisk {
 }
 
 /// One replica of the metadata log.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Quorum {
     /// The state that survives a crash.
     pub disk: QuorumDisk,

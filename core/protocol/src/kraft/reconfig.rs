@@ -22,13 +22,14 @@ use crate::wire::{
     AddRaftVoterRequest, ApiVersionsResponse, ErrorCode, Message, QuorumResponse, RaftVoterResponse,
     RemoveRaftVoterRequest, UpdateRaftVoterRequest,
 };
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::kraft::Asker;
 
 /// The requester of a voter change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum VoterChangeRequester {
     /// A user's command.
     Call(CallId),
@@ -37,7 +38,8 @@ pub enum VoterChangeRequester {
 }
 
 /// A change in progress (`AddVoterHandlerState`, `RemoveVoterHandlerState`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterChange {
     /// The voter being added or removed.
     pub voter: Voter,

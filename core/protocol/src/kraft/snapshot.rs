@@ -22,10 +22,11 @@ use crate::note::Note;
 use crate::record::MetadataRecord;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// One frozen snapshot.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Snapshot {
     /// The snapshot id.
     pub id: SnapshotId,
@@ -34,7 +35,8 @@ pub struct Snapshot {
 }
 
 /// The snapshots of a log, oldest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Snapshots(Vec<Arc<Snapshot>>);
 
 impl Snapshots {

@@ -12,10 +12,11 @@ use crate::id::Offset;
 use crate::record::MetadataRecord;
 use crate::voters::VoterSet;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The voter sets that a replica may still need.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterHistory {
     /// The initial set, from the bootstrap checkpoint or `controller.quorum.voters`.
     bootstrap: VoterSet,

@@ -13,7 +13,7 @@ use crate::id::{Correlation, NodeId};
 use crate::node::{Out, Timer};
 use crate::time::{Span, Time};
 use crate::wire::{Envelope, Message};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `controller.socket.timeout.ms`, 30000.
 const CONTROLLER_SOCKET_TIMEOUT: Span = Span::secs(30);
@@ -22,7 +22,8 @@ const CONTROLLER_SOCKET_TIMEOUT: Span = Span::secs(30);
 const RECONNECT_BACKOFF: Span = Span::millis(50);
 
 /// A channel from a broker to the active controller.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerChannel {
     timer: Timer,
     retry_timeout: Span,
@@ -32,7 +33,8 @@ pub struct ControllerChannel {
     next_correlation: Correlation,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Request {
     created: Time,
     message: Message,
@@ -41,7 +43,8 @@ struct Request {
 }
 
 /// The state of the request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum RequestState {
     /// Waiting for a controller. The node that just failed is skipped until the backoff ends.
     Queued { failed: Option<NodeId> },

@@ -25,10 +25,11 @@ use crate::record::{MetadataRecord, TopicConfig};
 use crate::time::Time;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A controller, active or not.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumController {
     pub(super) settings: Arc<Settings>,
     /// The replay of committed records.
@@ -41,7 +42,8 @@ pub struct QuorumController {
 }
 
 /// The state of an active controller.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Active {
     epoch: LeaderEpoch,
     /// The replay of the whole log, including records not yet written.

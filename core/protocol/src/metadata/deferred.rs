@@ -11,10 +11,11 @@ use crate::wire::{
 };
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A reply and its recipient.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Reply {
     /// No reply; the controller acted on its own.
     Nobody,
@@ -81,7 +82,8 @@ pub fn error_response(message: &Message, error: ErrorCode) -> Message {
 }
 
 /// The queue of deferred replies.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DeferredReplies {
     /// Each reply with the last offset it waits for, in non-decreasing order.
     queue: VecDeque<(Offset, Reply)>,

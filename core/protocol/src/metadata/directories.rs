@@ -25,7 +25,7 @@ use crate::short::ShortMap;
 use crate::time::{Span, Time};
 use crate::wire::{AssignReplicasToDirsRequest, Envelope, ErrorCode, Message};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// How long a broker collects assignments before it sends them; doubled after each failure (`STANDARD_BACKOFF`).
 const INITIAL_DELAY: Span = Span::millis(100);
@@ -71,7 +71,8 @@ pub fn assign_replicas_to_dirs(
 }
 
 /// The broker's side.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AssignmentsManager {
     me: NodeId,
     directory: DirectoryId,

@@ -10,13 +10,14 @@ use crate::short::ShortMap;
 use crate::time::{Span, Time};
 use crate::wire::BrokerHeartbeatRequest;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::metadata::Circumstances;
 
 /// How the controller sees a broker (`BrokerControlState`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum BrokerControlState {
     /// The broker leads nothing and is in no ISR, except as the last member.
     Fenced,
@@ -74,7 +75,8 @@ impl HeartbeatContext {
 }
 
 /// One broker's soft state (`BrokerHeartbeatState`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct BrokerHeartbeat {
     fenced: bool,
     /// The last metadata offset it reported; `None` before its first heartbeat to this controller.
@@ -90,7 +92,8 @@ impl BrokerHeartbeat {
 }
 
 /// One broker incarnation and the time of its last contact.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Session {
     /// The broker id.
     pub broker: NodeId,
@@ -101,7 +104,8 @@ pub struct Session {
 }
 
 /// Sessions and heartbeat states of all brokers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeartbeatTable {
     /// Sorted by broker and epoch, without duplicates.
     sessions: Vec<Session>,

@@ -13,13 +13,14 @@ use crate::sequence::ProducerId;
 use crate::short::ShortMap;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::metadata::Touched;
 
 /// A registered broker.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistration {
     /// The process's own random id.
     pub incarnation: Incarnation,
@@ -46,7 +47,8 @@ impl BrokerRegistration {
 }
 
 /// A topic.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicImage {
     /// The topic name.
     pub name: Text,
@@ -96,11 +98,13 @@ impl TopicImage {
 }
 
 /// The ids and names of deleted topics. Kafka gives each topic a random id; here ids are numbers that are never reused.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deleted(ShortMap<TopicId, Text>);
 
 /// The full cluster metadata.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Image {
     /// Registered brokers.
     pub brokers: ShortMap<NodeId, BrokerRegistration>,

@@ -25,7 +25,7 @@ use crate::wire::{
     Envelope, ErrorCode, Message,
 };
 use alloc::sync::Arc;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The heartbeat interval until just after the broker has caught up, which keeps startup fast if there is nothing to
 /// recover.
@@ -38,7 +38,8 @@ const SHUTDOWN_PACE: Span = Span::millis(50);
 const CONTROLLED_SHUTDOWN_TIMEOUT: Span = Span::secs(300);
 
 /// A broker's lifecycle state (`BrokerState`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum BrokerState {
     /// Not started.
     #[default]
@@ -56,7 +57,8 @@ pub enum BrokerState {
 }
 
 /// The lifecycle of one broker process.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Lifecycle {
     me: NodeId,
     incarnation: Incarnation,

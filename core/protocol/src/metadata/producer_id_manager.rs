@@ -14,7 +14,7 @@ use crate::note::Note;
 use crate::sequence::{ProducerEpoch, ProducerId, ProducerIdAndEpoch};
 use crate::time::{Span, Time};
 use crate::wire::{AllocateProducerIdsRequest, Envelope, ErrorCode, InitProducerIdResponse, Message};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `RETRY_BACKOFF_MS`: how long to wait after an error before requesting another block.
 const RETRY_BACKOFF: Span = Span::millis(50);
@@ -35,7 +35,8 @@ pub struct Controller {
 }
 
 /// Hands out producer ids from the broker's current block.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerIdManager {
     me: NodeId,
     current: ProducerIdsBlock,

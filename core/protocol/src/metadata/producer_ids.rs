@@ -9,13 +9,14 @@ use crate::note::Note;
 use crate::record::MetadataRecord;
 use crate::sequence::ProducerId;
 use crate::wire::{AllocateProducerIdsRequest, AllocateProducerIdsResponse, ErrorCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 pub const PRODUCER_ID_BLOCK_SIZE: u32 = 1000;
 
 /// A range of ids that one broker may hand out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerIdsBlock {
     /// The next id.
     next: ProducerId,

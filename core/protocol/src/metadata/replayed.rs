@@ -9,10 +9,11 @@ use crate::metadata::image::Image;
 use crate::record::MetadataRecord;
 use crate::short::ShortMap;
 use alloc::sync::Arc;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A replay of the metadata log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Replayed {
     /// Shared with clones until it changes.
     image: Arc<Image>,

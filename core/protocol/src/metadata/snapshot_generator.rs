@@ -9,10 +9,11 @@ use crate::config::Settings;
 use crate::id::Offset;
 use crate::kraft::{Quorum, Snapshot};
 use crate::time::{Span, Time};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Tracks the records and time since the last snapshot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SnapshotGenerator {
     #[serde(rename = "most")]
     max_records: u32,

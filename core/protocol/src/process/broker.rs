@@ -21,10 +21,11 @@ use crate::transaction::{Host as TransactionHost, TransactionCoordinator};
 use crate::wire::{Envelope, ErrorCode, Message, TransactionMessage};
 use alloc::boxed::Box;
 use alloc::sync::Arc;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A broker.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Broker {
     /// The broker's node id.
     pub id: NodeId,
@@ -43,7 +44,8 @@ pub struct Broker {
 }
 
 /// A broker's control plane.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Plane {
     /// The controller quorum.
     KRaft(Box<KRaftPlane>),

@@ -22,10 +22,11 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A broker's link to the controller quorum.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct KRaftPlane {
     /// The observer of the metadata log.
     pub quorum: Quorum,
@@ -50,7 +51,8 @@ pub struct KRaftPlane {
 }
 
 /// Which of a broker's replicas apply metadata changes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum ActiveReplicas {
     None,
     /// Only the replicas that follow another broker.

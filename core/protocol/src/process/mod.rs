@@ -26,10 +26,11 @@ use crate::zookeeper::{ZooKeeperDisk, ZooKeeperServer};
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The state that survives a process crash.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Disk {
     /// The metadata log and the quorum state.
     pub quorum: QuorumDisk,
@@ -59,7 +60,8 @@ impl Disk {
 const CONTROLLER_SHUTDOWN_TIMEOUT: Span = Span::secs(5);
 
 /// A dedicated controller.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Controller {
     /// Voter or observer of the metadata quorum.
     pub quorum: Quorum,
@@ -70,7 +72,8 @@ pub struct Controller {
 }
 
 /// A simulated process of any kind.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Process {
     /// See [`Broker`].
     Broker(Box<Broker>),

@@ -10,10 +10,11 @@
 
 use crate::node::Input;
 use alloc::collections::VecDeque;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The controller's event queue.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ControllerThread {
     /// The queued events. The first is being processed.
     queue: VecDeque<Input>,

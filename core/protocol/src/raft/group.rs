@@ -10,10 +10,11 @@ use crate::quorum::majority;
 use crate::time::{Span, Time};
 use crate::wire::{AppendEntriesRequest, RaftMessage};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A group's configuration, shared by all of its members.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftOptions {
     /// The inclusive range from which each election timeout is drawn at random.
     pub election: (Span, Span),
@@ -59,7 +60,8 @@ impl Default for RaftOptions {
 }
 
 /// A member's role in its epoch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum RaftRole {
     /// Waits for a leader.
     Follower,
@@ -72,7 +74,8 @@ pub enum RaftRole {
 }
 
 /// The volatile state of one group member. Durable state is in its [`RaftStorage`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftGroup {
     pub(super) me: NodeId,
     pub(super) members: NodeList,

@@ -15,10 +15,11 @@ use crate::record::Entry;
 use crate::time::{Span, Time};
 use crate::wire::{AppendEntriesResponse, AppendOutcome, RaftMessage};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// State held only by the leader.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftLeader {
     /// One entry per follower.
     pub progress: Vec<Progress>,
@@ -29,7 +30,8 @@ pub struct RaftLeader {
 }
 
 /// What a leader knows of one follower.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Progress {
     /// The follower's id.
     pub id: NodeId,

@@ -7,7 +7,7 @@ use crate::log::Log;
 use crate::node::Loss;
 use crate::record::{Entry, Record};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A record type that a Raft log can hold.
 pub trait RaftRecord: Clone {
@@ -80,7 +80,8 @@ pub trait RaftStorage<R: RaftRecord> {
 }
 
 /// A log together with the epoch and vote.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftDisk<R> {
     /// Raft's `currentTerm`.
     pub epoch: LeaderEpoch,

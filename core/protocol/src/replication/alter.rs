@@ -23,7 +23,7 @@ use crate::wire::{
     AlterPartitionRequest, AlterPartitionResponse, ErrorCode, IsrAnswer, IsrProposal, Message,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The backoff before retrying after a request-level error.
 pub const RETRY_BACKOFF: Span = Span::millis(50);
@@ -31,7 +31,8 @@ pub const RETRY_BACKOFF: Span = Span::millis(50);
 pub const REQUEST_TIMEOUT: Span = Span::millis(30_000);
 
 /// The ISR proposals that are queued or in flight.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionManager {
     pub(super) items: ShortMap<TopicPartition, Item>,
     in_flight: Option<(NodeId, Correlation)>,
@@ -41,7 +42,8 @@ pub struct AlterPartitionManager {
 }
 
 /// One partition's proposal.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Item {
     /// The pending state that the proposal was made for.
     pub(super) state: IsrState,

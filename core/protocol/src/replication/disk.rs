@@ -22,10 +22,11 @@ use crate::time::Time;
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// All logs of a broker.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaDisk {
     /// One log per hosted replica.
     pub replicas: BTreeMap<TopicPartition, ReplicaLog>,
@@ -35,7 +36,8 @@ pub struct ReplicaDisk {
 }
 
 /// One directory in `log.dirs`, on a disk of its own.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogDir {
     /// The capacity in bytes, if it is limited.
     pub size: Option<u64>,
@@ -48,7 +50,8 @@ pub struct LogDir {
 }
 
 /// One replica's log and its associated files.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaLog {
     /// The records.
     pub log: Log<Record>,
@@ -70,7 +73,8 @@ pub struct ReplicaLog {
 }
 
 /// A disk write fault.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum DiskFault {
     /// No fault.
     #[default]

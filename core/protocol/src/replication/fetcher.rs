@@ -18,10 +18,11 @@ use crate::wire::{
     ErrorCode, FetchPartition, FetchRequest, Fetcher as FetcherKind, ListOffsetsRequest, Message, OffsetSpec,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// One fetcher thread.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Fetcher {
     /// The partitions that it fetches, including delayed ones, sorted.
     partitions: Vec<TopicPartition>,
@@ -34,7 +35,8 @@ pub struct Fetcher {
 }
 
 /// The response that a fetcher is waiting for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Busy {
     /// A Fetch response.
     Fetch(Correlation),

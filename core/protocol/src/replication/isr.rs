@@ -11,10 +11,11 @@ use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use crate::metadata::image::Image;
 use crate::switches::Features;
 use crate::time::{Span, Time};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The committed ISR and any pending change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum IsrState {
     /// No change is in flight.
     Committed {

@@ -21,10 +21,11 @@ use crate::time::Time;
 use crate::wire::{ErrorCode, IsrAnswer};
 use crate::znode::PartitionState;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A state znode that a leader wants to write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrWrite {
     /// The partition.
     pub partition: TopicPartition,

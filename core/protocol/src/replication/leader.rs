@@ -8,10 +8,11 @@ use super::isr::IsrState;
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use crate::time::{Span, Time};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A leader's own state.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderState {
     /// `leaderEpochStartOffset`: the log end offset when this epoch began. A replica must reach it to join the ISR.
     pub epoch_start: Offset,
@@ -24,7 +25,8 @@ pub struct LeaderState {
 }
 
 /// The leader's view of one follower (`ReplicaState`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FollowerState {
     /// The follower.
     pub id: NodeId,

@@ -23,10 +23,11 @@ use crate::node::{Out, Outcome, Timer};
 use crate::note::Note;
 use crate::time::Span;
 use crate::wire::ErrorCode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A DeleteRecords that waits for the followers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedDelete {
     /// The call to answer.
     pub call: CallId,

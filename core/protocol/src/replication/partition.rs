@@ -11,10 +11,11 @@ use crate::id::{LeaderEpoch, NodeId, NodeList, Offset, PartitionEpoch};
 use crate::record::PartitionRegistration;
 use crate::switches::Features;
 use crate::time::Time;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// One hosted partition.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Partition {
     /// The leader epoch of the latest applied registration.
     pub leader_epoch: LeaderEpoch,
@@ -29,7 +30,8 @@ pub struct Partition {
 }
 
 /// A replica's role.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Role {
     /// Accepts produced records and serves fetches.
     Leader(LeaderState),
@@ -38,7 +40,8 @@ pub enum Role {
 }
 
 /// State held only by a follower (`PartitionFetchState`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Following {
     /// The leader; `None` while the partition has none.
     pub leader: Option<NodeId>,
@@ -49,7 +52,8 @@ pub struct Following {
 }
 
 /// A follower partition's fetch state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum FetchState {
     /// Not in any fetcher, because there is no leader or the broker is shutting down.
     Idle,

@@ -17,13 +17,14 @@ use crate::short::ShortMap;
 use crate::time::{Span, Time};
 use crate::wire::ErrorCode;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `ProducerStateEntry.NUM_BATCHES_TO_RETAIN`: how many requests an idempotent producer may have in flight.
 pub const BATCHES_TO_RETAIN: usize = 5;
 
 /// The producers of one partition, as one replica knows them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerStateManager {
     producers: ShortMap<ProducerId, ProducerStateEntry>,
     /// The log end offset of the latest snapshot. A snapshot holds one batch per producer, so after a reload only each
@@ -34,7 +35,8 @@ pub struct ProducerStateManager {
 }
 
 /// The state of one producer id.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerStateEntry {
     /// Its latest epoch.
     pub epoch: ProducerEpoch,
@@ -46,14 +48,16 @@ pub struct ProducerStateEntry {
 }
 
 /// The last batches of one epoch, oldest first. Stored inline because every append updates it; unused slots are empty.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct LastBatches {
     places: [BatchMetadata; BATCHES_TO_RETAIN],
     used: u8,
 }
 
 /// One appended batch.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BatchMetadata {
     /// Sequence number of its last record.
     pub last_sequence: Sequence,

@@ -8,13 +8,14 @@ use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::time::Time;
 use crate::wire::{ErrorCode, FetchRequest, ProduceResult};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::replication::Waiting;
 
 /// A container of waiting requests of one kind.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Purgatory<T> {
     slots: Vec<Option<T>>,
 }
@@ -74,7 +75,8 @@ impl<T> Purgatory<T> {
 }
 
 /// A fetch that is waiting for more records.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedFetch {
     /// The fetching node.
     pub from: NodeId,
@@ -87,7 +89,8 @@ pub struct DelayedFetch {
 }
 
 /// A produce with acks=all that waits for the high watermark.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedProduce {
     /// The producer.
     pub from: NodeId,
@@ -98,7 +101,8 @@ pub struct DelayedProduce {
 }
 
 /// One batch of a waiting produce.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedBatch {
     /// The result, which is final once `required` is `None`.
     pub result: ProduceResult,
@@ -107,7 +111,8 @@ pub struct DelayedBatch {
 }
 
 /// The state of a coordinator's record that waits for the high watermark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum CommitStatus {
     /// Waiting for this high watermark.
     For(Offset),

@@ -14,7 +14,7 @@ use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::{FetchedPartition, Fetcher};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `replication.quota.window.size.seconds`.
 const WINDOW: Span = Span::secs(1);
@@ -22,7 +22,8 @@ const WINDOW: Span = Span::secs(1);
 const WINDOWS: u64 = 11;
 
 /// Recent throughput: the start time and the bytes of each window (`SimpleRate`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct WindowedRate(Vec<(Time, u64)>);
 
 impl WindowedRate {
@@ -43,7 +44,8 @@ impl WindowedRate {
 }
 
 /// A broker's throttle state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Throttle {
     now: Time,
     sent: WindowedRate,

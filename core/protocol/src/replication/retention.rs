@@ -34,7 +34,7 @@ use crate::sizes::BATCH_HEADER_BYTES;
 use crate::time::{Span, Time, Timestamp};
 use alloc::sync::Arc;
 use core::ops::Range;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `log.initial.task.delay.ms`.
 const INITIAL_TASK_DELAY: Span = Span::secs(30);
@@ -42,7 +42,8 @@ const INITIAL_TASK_DELAY: Span = Span::secs(30);
 const LARGE_CLOCK_DIFFERENCE: Span = Span::secs(24 * 3600);
 
 /// The log maintenance tasks that a broker has started. Each starts only once a config needs it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Housekeeping {
     retention: bool,
     cleaner: bool,

@@ -29,10 +29,11 @@ use crate::wire::{
 };
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The transactions of one replica's log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transactions {
     /// The first offset of each open transaction (`currentTxnFirstOffset`).
     open: ShortMap<ProducerId, Offset>,
@@ -43,7 +44,8 @@ pub struct Transactions {
 }
 
 /// A transaction that has ended (`CompletedTxn`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndedTransaction {
     /// The producer id.
     pub producer_id: ProducerId,
@@ -56,7 +58,8 @@ pub struct EndedTransaction {
 }
 
 /// The last control record of a producer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LastMarker {
     /// The offset of the marker.
     pub offset: Offset,
@@ -65,7 +68,8 @@ pub struct LastMarker {
 }
 
 /// The outcome of a record's transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TransactionFate {
     /// The transaction has no committed marker yet.
     Open,
@@ -181,7 +185,8 @@ impl ReplicaLog {
 }
 
 /// Control records that wait for the high watermark.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedMarkers {
     to: NodeId,
     correlation: Correlation,

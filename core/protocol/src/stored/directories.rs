@@ -4,7 +4,7 @@
 //! had been replaced and which of its directories holds the replica, which keeps metadata records small.
 
 use crate::id::{DirectoryId, NODE_LIST_CAPACITY, NodeId, NodeList};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The maximum number of log directories of a broker.
 pub const MAX_LOG_DIRS: u8 = 8;
@@ -12,7 +12,8 @@ pub const MAX_LOG_DIRS: u8 = 8;
 const GENERATIONS: u8 = u8::MAX / MAX_LOG_DIRS + 1;
 
 /// A log directory: its index in `log.dirs`, and the index of the broker's successive disks, modulo 32.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DiskNumber(u8);
 
 impl DiskNumber {
@@ -40,7 +41,8 @@ impl From<DirectoryId> for DiskNumber {
 }
 
 /// A set of indexes in a broker's `log.dirs`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogDirSet(u8);
 
 impl LogDirSet {
@@ -71,7 +73,8 @@ impl LogDirSet {
 }
 
 /// One disk per replica, in the order of a replica list. By default every replica is on its broker's first disk.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Directories([DiskNumber; NODE_LIST_CAPACITY as usize]);
 
 impl Directories {

@@ -5,16 +5,18 @@
 
 use crate::id::{LeaderEpoch, Offset};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Epochs and their start offsets, in ascending order.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderEpochCache {
     entries: Vec<EpochEntry>,
 }
 
 /// One entry in the cache.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEntry {
     /// The epoch.
     pub epoch: LeaderEpoch,
@@ -23,7 +25,8 @@ pub struct EpochEntry {
 }
 
 /// An epoch and the (exclusive) offset where it ends in some log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEnd {
     /// The largest epoch that is at most the requested one.
     pub epoch: LeaderEpoch,

@@ -12,7 +12,7 @@ use crate::record::Entry;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The number of entries in a chunk if each takes one offset.
 const CHUNK: u64 = 64;
@@ -20,7 +20,8 @@ const CHUNK: u64 = 64;
 const MAX_SPARE_ENTRIES: usize = 16;
 
 /// A log of entries with body `R`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Log<R> {
     /// Contiguous and never empty. The first chunk may begin before `start`.
     chunks: Vec<Arc<Chunk<R>>>,
@@ -31,7 +32,8 @@ pub struct Log<R> {
 }
 
 /// Consecutive entries.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Chunk<R> {
     base: Offset,
     entries: Vec<Entry<R>>,

@@ -14,13 +14,14 @@ use crate::record::TopicConfig;
 use crate::segments::RollParams;
 use crate::time::Span;
 use alloc::string::{String, ToString};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The number of topic-level log settings.
 const COUNT: usize = 13;
 
 /// A topic's log config overrides. Unset values fall back to the broker defaults.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogOverrides([Option<u32>; COUNT]);
 
 impl LogOverrides {

@@ -14,13 +14,14 @@ use crate::id::{
 use crate::sequence::{BatchHeader, ProducerId, ProducerIdAndEpoch, Sequence};
 use crate::time::Timestamp;
 use crate::voters::VoterSet;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::stored::Marks;
 
 /// A log entry: a record and the epoch of the leader that wrote it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Entry<R> {
     /// Epoch of the leader that appended it first.
     pub epoch: LeaderEpoch,
@@ -29,7 +30,8 @@ pub struct Entry<R> {
 }
 
 /// A record of a data partition, or a series of records that differ only in their serial and sequence numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Record {
     /// The key; empty means none.
     pub key: Text,
@@ -57,6 +59,7 @@ pub struct Record {
     pub payload: Text,
 }
 
+#[cfg(feature = "deserialize")]
 const fn one() -> u32 {
     1
 }
@@ -66,7 +69,8 @@ const fn is_one(count: &u32) -> bool {
 }
 
 /// A record's attribute flags.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RecordAttributes(u8);
 
 impl RecordAttributes {
@@ -171,7 +175,8 @@ impl Record {
 }
 
 /// Whether a partition's leader was elected with data known to be complete (KIP-704).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum LeaderRecoveryState {
     /// Normal.
     #[default]
@@ -182,7 +187,8 @@ pub enum LeaderRecoveryState {
 
 /// A topic-level setting that can change while the cluster runs. Sizes and durations are packed into 32 bits; see
 /// [`crate::config::unpack_long`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TopicConfig {
     /// `min.insync.replicas`; the value is a count.
     MinInsyncReplicas,
@@ -218,7 +224,8 @@ pub enum TopicConfig {
 
 /// A record of the metadata log (`metadata/src/main/resources/common/metadata/*.json`), or one of the
 /// quorum's own control records in the same log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MetadataRecord {
     /// Control record: the first record of every epoch (`LeaderChangeMessage`).
     LeaderChange {
@@ -358,7 +365,8 @@ impl MetadataRecord {
 }
 
 /// The controller's state for a partition (`PartitionRegistration`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionRegistration {
     /// Assigned replicas; the first is the preferred leader.
     pub replicas: NodeList,
@@ -428,7 +436,8 @@ impl PartitionRegistration {
 }
 
 /// The optional fields of a `PartitionChangeRecord`; `None` leaves the field as it is.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionChange {
     /// New ISR.
     pub isr: Option<NodeList>,

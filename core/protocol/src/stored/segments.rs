@@ -17,10 +17,11 @@ use crate::record::Record;
 use crate::time::{Span, Time, Timestamp};
 use alloc::vec;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// One file of a log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Segment {
     /// Its first offset, which is also its file name.
     pub base: Offset,
@@ -33,7 +34,8 @@ pub struct Segment {
 }
 
 /// A summary of the records in a segment.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Contents {
     /// The size of the file.
     pub bytes: u64,
@@ -68,7 +70,8 @@ impl Segment {
 }
 
 /// The segments of one replica.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Segments {
     list: Vec<Segment>,
     gaps: Gaps,

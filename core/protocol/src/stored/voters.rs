@@ -10,10 +10,11 @@
 
 use crate::id::{Address, DirectoryId, NODE_LIST_CAPACITY, NodeId, NodeList, ReplicaKey};
 use core::fmt;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// One member of the voter set (`VoterSet.VoterNode`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Voter {
     /// The replica's id and directory id.
     pub key: ReplicaKey,
@@ -22,7 +23,8 @@ pub struct Voter {
 }
 
 /// At most [`NODE_LIST_CAPACITY`] voters, sorted by id.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterSet {
     ids: NodeList,
     directories: [DirectoryId; NODE_LIST_CAPACITY as usize],

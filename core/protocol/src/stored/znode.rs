@@ -12,15 +12,17 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A ZooKeeper session's 64-bit id; 0 means none.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SessionId(pub u64);
 
 /// A ZooKeeper transaction id: a position in the ensemble's total order of writes. A broker's epoch is the zxid that
 /// created its znode (KIP-380).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Zxid(pub u64);
 
 impl fmt::Display for SessionId {
@@ -36,7 +38,8 @@ impl fmt::Display for Zxid {
 }
 
 /// The path of a znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Path {
     /// `/controller`: ephemeral; identifies the controller.
     Controller,
@@ -187,7 +190,8 @@ impl fmt::Display for Path {
 
 /// A partition's leader and ISR, as stored in its `state` znode. The znode's version is the partition epoch
 /// ("zkVersion").
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionState {
     /// The leader; `None` is -1.
     pub leader: Option<NodeId>,
@@ -202,7 +206,8 @@ pub struct PartitionState {
 }
 
 /// Replicas of one partition (`PartitionReplicaAssignment`, `ReplicaAssignment`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaAssignment {
     /// All replicas, with the preferred leader first. During a reassignment this includes the ones being added and
     /// removed.
@@ -214,7 +219,8 @@ pub struct ReplicaAssignment {
 }
 
 /// The content of a topic's znode.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicAssignment {
     /// The topic name, which is part of the path in a real ensemble.
     pub name: Text,
@@ -223,7 +229,8 @@ pub struct TopicAssignment {
 }
 
 /// What a znode holds.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Data {
     /// Nothing.
     #[default]
@@ -259,7 +266,8 @@ pub enum Data {
 }
 
 /// A znode's metadata (`Stat`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Stat {
     /// The transaction that created it.
     pub czxid: Zxid,
@@ -276,7 +284,8 @@ pub struct Stat {
 }
 
 /// The kind of znode to create (`CreateMode`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum CreateMode {
     /// The znode exists until it is deleted.
     #[default]
@@ -289,7 +298,8 @@ pub enum CreateMode {
 
 /// An operation that changes or checks the tree (`Op`). A version of `None` is ZooKeeper's -1, which matches any
 /// version.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Op {
     /// Creates a znode.
     Create(Path, Data, CreateMode),
@@ -311,7 +321,8 @@ impl Op {
 }
 
 /// A ZooKeeper error code (`KeeperException.Code`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ZooKeeperError {
     /// There is no such znode.
     NoNode,
@@ -350,7 +361,8 @@ impl fmt::Display for ZooKeeperError {
 impl core::error::Error for ZooKeeperError {}
 
 /// The type of a watch event (`Watcher.Event.EventType`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum EventType {
     /// The znode was created.
     NodeCreated,

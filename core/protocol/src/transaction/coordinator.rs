@@ -27,7 +27,7 @@ use crate::time::{Span, Time};
 use crate::wire::{Envelope, ErrorCode, InitProducerIdResponse, Message, TransactionMessage};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The simulated time that a new coordinator takes to load the log.
 const LOAD_TIME: Span = Span::millis(10);
@@ -35,7 +35,8 @@ const LOAD_TIME: Span = Span::millis(10);
 pub(super) const RETRY_BACKOFF: Span = Span::millis(100);
 
 /// One broker's coordinator, and its partition leaders' verification requests to other coordinators.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionCoordinator {
     /// The loaded state, by `__transaction_state` partition.
     pub shards: ShortMap<TopicPartition, Shard>,
@@ -50,7 +51,8 @@ pub struct TransactionCoordinator {
 }
 
 /// The transactional ids of one partition that this broker leads.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Shard {
     /// The leader epoch: `CoordinatorEpoch`.
     pub epoch: LeaderEpoch,
@@ -63,7 +65,8 @@ pub struct Shard {
 }
 
 /// One transactional id.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transaction {
     /// The committed state.
     pub metadata: TransactionMetadata,
@@ -78,7 +81,8 @@ pub struct Transaction {
 }
 
 /// A state that is waiting to commit (`pendingState`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Pending {
     /// The state.
     pub next: TransactionMetadata,
@@ -90,7 +94,8 @@ pub struct Pending {
 }
 
 /// What happens once a state is committed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum OnCommit {
     /// Nothing; no request is waiting.
     Nothing,

@@ -12,13 +12,14 @@ use crate::short::ShortMap;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, Message, TransactionMessage, WriteTxnMarkersRequest};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `request.timeout.ms` of a broker.
 pub(super) const REQUEST_TIMEOUT: Span = Span::secs(30);
 
 /// An outstanding marker request to a leader.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MarkersInFlight {
     leader: NodeId,
     correlation: Correlation,

@@ -11,10 +11,11 @@ use crate::sequence::{ProducerEpoch, ProducerId, ProducerIdAndEpoch};
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::ErrorCode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The state of a transaction (`TransactionState`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[allow(missing_docs, reason = "the names are Kafka's own")]
 pub enum TransactionState {
     #[default]
@@ -69,7 +70,8 @@ impl TransactionState {
 }
 
 /// The state of one transactional id.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionMetadata {
     /// The id and epoch of its producer.
     pub producer: ProducerIdAndEpoch,

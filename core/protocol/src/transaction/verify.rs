@@ -26,7 +26,7 @@ use crate::wire::{
     ProduceResult, TransactionMessage, TxnOffsetCommitRequest,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `add.partitions.to.txn.retry.backoff.ms`: in version 2 a leader asks again while the producer's last transaction is
 /// still being completed.
@@ -35,7 +35,8 @@ const RETRY_BACKOFF: Span = Span::millis(20);
 const RETRY_TIMEOUT: Span = Span::millis(100);
 
 /// A produce request that is waiting for verification, or is queued behind one that is.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeldProduce {
     envelope: Envelope,
     /// The coordinator and correlation id of the verification request, once sent.

@@ -24,10 +24,11 @@ use crate::wire::{ErrorCode, ZkReply, ZkRequest};
 use crate::znode::{CreateMode, Data, Op, Path, ReplicaAssignment, TopicAssignment, ZooKeeperError};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A topic to create.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct NewTopic {
     name: Text,
     partitions: u16,
@@ -40,7 +41,8 @@ struct NewTopic {
 }
 
 /// The current stage of a task.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Stage {
     /// Listing brokers and topics.
     List(NewTopic),
@@ -64,7 +66,8 @@ enum Stage {
     Grow,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Task {
     tag: u32,
     call: CallId,
@@ -72,7 +75,8 @@ struct Task {
 }
 
 /// The admin operations in progress.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Administrator {
     tasks: Vec<Task>,
 }

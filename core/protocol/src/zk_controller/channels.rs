@@ -14,7 +14,7 @@ use crate::wire::{ControlMessage, Message};
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `RequestSendThread.backoff`.
 const BACKOFF: Span = Span::millis(100);
@@ -23,7 +23,8 @@ const BACKOFF: Span = Span::millis(100);
 const SOCKET_TIMEOUT: Span = Span::secs(30);
 
 /// One broker's request queue. Only the first request can be in flight.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Channel {
     queue: VecDeque<ControlMessage>,
     /// The correlation id of the in-flight request, or `None` during a backoff.
@@ -31,7 +32,8 @@ struct Channel {
 }
 
 /// The controller's channels, one per broker.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerChannelManager {
     channels: ShortMap<NodeId, Channel>,
     /// The last correlation id. It is never reset, so a response on a closed channel matches no request.

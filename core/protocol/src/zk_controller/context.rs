@@ -16,10 +16,11 @@ use crate::wire::PartitionInfo;
 use crate::znode::{PartitionState, ReplicaAssignment};
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A broker whose znode exists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LiveBroker {
     /// The id of the transaction that created the broker's znode.
     pub epoch: BrokerEpoch,
@@ -28,7 +29,8 @@ pub struct LiveBroker {
 }
 
 /// A partition's state in the partition state machine.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum PartitionStatus {
     /// The partition is unknown or has been deleted.
     #[default]
@@ -42,7 +44,8 @@ pub enum PartitionStatus {
 }
 
 /// The contents of a partition's znode, as last read or written by the controller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Leadership {
     /// The znode's data.
     pub state: PartitionState,
@@ -51,7 +54,8 @@ pub struct Leadership {
 }
 
 /// The controller's view of one partition.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControlledPartition {
     /// The replica assignment.
     pub assignment: ReplicaAssignment,
@@ -68,7 +72,8 @@ pub struct ControlledPartition {
 }
 
 /// The controller's cached view of brokers, topics and partitions.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerContext {
     /// The epoch this controller was elected in, or 0 before its election.
     pub epoch: u32,

@@ -17,10 +17,11 @@ use crate::note::Note;
 use crate::short::ShortSet;
 use crate::znode::{Op, Path};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The progress of a topic deletion.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deletion {
     /// Replicas that have been asked to delete their log (`ReplicaDeletionStarted`).
     asked: ShortSet<(TopicPartition, NodeId)>,

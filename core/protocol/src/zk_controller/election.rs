@@ -10,10 +10,11 @@ use crate::note::LeaderChoice;
 use crate::record::LeaderRecoveryState;
 use crate::switches::Features;
 use crate::znode::PartitionState;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The reason for an election, which determines the candidates (`PartitionLeaderElectionStrategy`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Strategy {
     /// The leader is offline. `allow_unclean` overrides the topic's config.
     OfflinePartition {
@@ -29,7 +30,8 @@ pub enum Strategy {
 }
 
 /// The result of an election for one partition (`ElectionResult`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Elected {
     /// The state to write to the znode.
     pub state: PartitionState,

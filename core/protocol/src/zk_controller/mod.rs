@@ -56,11 +56,12 @@ use crate::zookeeper::client::{self, ClientEvent, ZooKeeperClient};
 use admin::Administrator;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use thread::{Asker, Event, EventThread, Io};
 
 /// The controller hosted in one broker, whether or not it is active.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct KafkaController {
     me: NodeId,
     settings: Arc<Settings>,

@@ -21,7 +21,7 @@ use crate::wire::{
 use crate::znode::{PartitionState, Path, ReplicaAssignment, ZooKeeperError};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The responses to one batch of requests.
 pub(super) type Answers = Vec<Result<ZkReply, ZooKeeperError>>;
@@ -40,7 +40,8 @@ pub(super) struct Io<'a> {
 }
 
 /// A caller waiting for the controller's response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Asker {
     ControlledShutdown(NodeId, Correlation),
     AlterPartition(NodeId, Correlation),
@@ -49,7 +50,8 @@ pub(super) enum Asker {
 }
 
 /// An event for the thread to handle (`ControllerEvent`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Event {
     ControllerChange,
     Reelect,
@@ -91,7 +93,8 @@ impl Event {
 }
 
 /// The target state of a partition transition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum PartitionTarget {
     New,
     Online(Strategy),
@@ -99,7 +102,8 @@ pub(super) enum PartitionTarget {
 }
 
 /// The target state of a replica transition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum ReplicaTarget {
     New,
     Online,
@@ -109,7 +113,8 @@ pub(super) enum ReplicaTarget {
 }
 
 /// One step of an event.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Step {
     // Controller election.
     MaybeResign,
@@ -167,21 +172,24 @@ pub(super) enum Step {
 }
 
 /// A partition's state as read from its znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Read {
     pub partition: TopicPartition,
     pub known: Leadership,
 }
 
 /// An election result that is being written to a partition's znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Written {
     pub read: Read,
     pub elected: Elected,
 }
 
 /// The continuation to run when ZooKeeper responds.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Continuation {
     // Controller election.
     MaybeResign,
@@ -220,7 +228,8 @@ pub(super) enum Continuation {
 }
 
 /// A batch of requests that is in flight, or whose responses the thread is processing.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Waiting {
     tag: u32,
     then: Continuation,
@@ -231,7 +240,8 @@ struct Waiting {
 }
 
 /// The event queue and the state of the current event.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct EventThread {
     pub queue: VecDeque<Event>,
     /// The remaining steps, as a stack: the last one runs next.

@@ -25,7 +25,7 @@ use crate::wire::{Envelope, Message, WatchKind, ZkReply, ZkRequest, ZooKeeperMes
 use crate::znode::{EventType, Path, SessionId, ZooKeeperError, Zxid};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::zookeeper::Asker;
@@ -36,7 +36,8 @@ const RECONNECT_PAUSE: Span = Span::secs(1);
 const ROUND_PAUSE: Span = Span::secs(1);
 
 /// The caller that a request is sent for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Caller {
     /// The broker.
     Broker,
@@ -45,7 +46,8 @@ pub enum Caller {
 }
 
 /// An event that the client reports to its owner.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ClientEvent {
     /// A member has accepted the session.
     Connected {
@@ -67,7 +69,8 @@ pub enum ClientEvent {
     Closed,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Connection {
     /// The client has not started or has been closed.
     None,
@@ -80,7 +83,8 @@ enum Connection {
 }
 
 /// A broker's ZooKeeper client.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperClient {
     /// The ensemble members, in the order they are tried.
     members: NodeList,

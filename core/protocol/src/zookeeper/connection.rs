@@ -8,13 +8,14 @@ use crate::wire::{WatchKind, ZkReply, ZkRequest};
 use crate::znode::{Path, SessionId, ZooKeeperError, Zxid};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The result of a request.
 pub(super) type Answer = Result<ZkReply, ZooKeeperError>;
 
 /// One item in a client's queue.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Item {
     /// A ping, whose response shows that the member is alive.
     Ping,
@@ -27,7 +28,8 @@ pub(super) enum Item {
 }
 
 /// Requests that arrived in one message.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Batch {
     pub(super) requests: Vec<ZkRequest>,
     /// The number of requests that are answered or in progress.
@@ -68,7 +70,8 @@ impl Batch {
 }
 
 /// The state of one client connection on a member.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Connection {
     pub(super) stream: Stream,
     /// The session, or 0 until the ensemble has confirmed it.

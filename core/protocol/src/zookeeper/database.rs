@@ -15,10 +15,11 @@ use crate::wire::Proposal;
 use crate::znode::{SessionId, ZooKeeperError, Zxid};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The replicated state of a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Session {
     /// The client that owns the session.
     pub client: NodeId,
@@ -27,7 +28,8 @@ pub struct Session {
 }
 
 /// A member's copy of the znode tree and the sessions.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Database {
     /// The znodes. Shared between snapshots of a run until one of them changes.
     tree: Arc<Tree>,

@@ -9,11 +9,12 @@ use crate::wire::{WatchKind, ZkReply, ZkRequest};
 use crate::znode::{EventType, Path, ZooKeeperError};
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 type Answer = Result<ZkReply, ZooKeeperError>;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct PendingCall {
     tag: u32,
     requests: Vec<ZkRequest>,
@@ -23,7 +24,8 @@ struct PendingCall {
 }
 
 /// The broker's and the controller's request queues, served alternately.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct PendingRequests {
     broker: VecDeque<PendingCall>,
     controller: VecDeque<PendingCall>,
@@ -139,7 +141,8 @@ impl PendingRequests {
 }
 
 /// A client's watches, which it registers again when it reconnects.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct WatchSet {
     watches: BTreeSet<(Path, WatchKind)>,
 }

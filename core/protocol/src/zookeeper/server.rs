@@ -35,7 +35,7 @@ use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `syncLimit` of 5 ticks: how long a leader and its followers may go without hearing from each other.
 const SYNC_LIMIT: Span = Span(TICK.0 * 5);
@@ -47,7 +47,8 @@ const ELECTION: (Span, Span) = (Span::millis(200), Span::millis(400));
 const MAX_TXNS_PER_MESSAGE: u32 = 1000;
 
 /// A member's role in the ensemble.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum ServerState {
     /// The member has not applied the first entry of a current leader.
     Looking,
@@ -58,7 +59,8 @@ pub(super) enum ServerState {
 }
 
 /// One member of a ZooKeeper ensemble.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperServer {
     /// This member's id.
     pub me: NodeId,

@@ -13,7 +13,7 @@ use crate::short::{ShortMap, ShortSet};
 use crate::time::{Span, Time};
 use crate::znode::SessionId;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `tickTime`, 3000 ms. Kafka's `zookeeper.properties` does not set it, so `ZooKeeperServer.DEFAULT_TICK_TIME` applies.
 pub const TICK: Span = Span::secs(3);
@@ -24,7 +24,8 @@ pub fn negotiated(asked: Span) -> Span {
 }
 
 /// The leader's state for one session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Tracked {
     /// The negotiated session timeout.
     pub timeout: Span,
@@ -37,7 +38,8 @@ pub struct Tracked {
 }
 
 /// Tracks the live sessions in expiry buckets.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SessionTracker {
     sessions: ShortMap<SessionId, Tracked>,
     buckets: ShortMap<Time, ShortSet<SessionId>>,

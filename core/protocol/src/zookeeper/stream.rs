@@ -11,14 +11,15 @@ use crate::node::Out;
 use crate::short::ShortMap;
 use crate::wire::{Message, ZooKeeperMessage};
 use alloc::boxed::Box;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The number of low bits of a correlation id that hold the sequence number. The rest identify the connection.
 const BITS: u32 = 16;
 const MASK: u32 = (1 << BITS) - 1;
 
 /// One end of a connection.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Stream {
     number: u32,
     sent: u32,

@@ -20,7 +20,7 @@ use crate::znode::{
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::zookeeper::Written;
@@ -37,7 +37,8 @@ const ROOTS: [Path; 7] = [
 ];
 
 /// One znode.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Znode {
     /// The znode's data.
     pub data: Data,
@@ -50,7 +51,8 @@ pub struct Znode {
 }
 
 /// A transaction's change to one znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Change {
     /// The path of the znode.
     pub path: Path,
@@ -66,7 +68,8 @@ pub struct Change {
 pub type WriteResult = Result<Vec<(Path, Stat)>, (u32, ZooKeeperError)>;
 
 /// All znodes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Tree {
     nodes: BTreeMap<Path, Znode>,
     ephemerals: ShortMap<SessionId, ShortSet<Path>>,

@@ -11,13 +11,14 @@ use crate::wire::WatchKind;
 use crate::znode::{EventType, Path, Zxid};
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A triggered watch: the client, the path and the event type.
 pub type Fired = (NodeId, Path, EventType);
 
 /// The data and child watches on one member.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct WatchManager {
     /// Watches on a znode's data, including znodes that do not exist yet.
     data: BTreeMap<Path, ShortSet<NodeId>>,

@@ -12,10 +12,11 @@ use crate::node::Out;
 use crate::time::{Span, Time};
 use crate::wire::{Proposal, Txn, ZooKeeperMessage};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// An item in the work queue.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Work {
     /// An item from a client.
     Client {

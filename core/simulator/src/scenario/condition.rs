@@ -17,14 +17,16 @@ use kraftscope_protocol::note::{self, Note};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::time::Span;
 use kraftscope_protocol::transaction::TransactionState;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A conjunction of clauses.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Condition(Vec<Clause>);
 
 /// A comparison operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Compare {
     /// `=`
     Equal,
@@ -40,7 +42,8 @@ pub enum Compare {
     Below,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Clause {
     Leader(TopicPartition, Compare, Option<NodeId>),
     IsrIs(TopicPartition, Compare, NodeList),

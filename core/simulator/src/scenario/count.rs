@@ -5,10 +5,11 @@ use crate::sim::Sim;
 use kraftscope_protocol::id::{NodeId, Text, TopicPartition};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::replication::ReplicaLog;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A numeric quantity of a cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Count {
     /// High watermark of a partition at its leader.
     HighWatermark(TopicPartition),

@@ -33,14 +33,15 @@ use core::fmt;
 use kraftscope_protocol::id::{NodeId, StepId, Text};
 use kraftscope_protocol::time::Span;
 use moment::ScriptPosition;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use words::Names;
 
 #[allow(deprecated)]
 pub use crate::deprecated::scenario::MOST_TEXT;
 
 /// An error in a scenario.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ScenarioError {
     /// The line number, starting at 1, or 0 if the error applies to the whole text.
     pub line: u32,
@@ -61,7 +62,8 @@ impl fmt::Display for ScenarioError {
 impl core::error::Error for ScenarioError {}
 
 /// One line of a script.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Line {
     /// Runs for this much virtual time.
     Run(Span),
@@ -84,7 +86,8 @@ pub enum Line {
 }
 
 /// A genesis and a script.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Scenario {
     /// The initial configuration of the cluster.
     pub genesis: Genesis,

@@ -5,13 +5,14 @@ use alloc::string::String;
 use core::fmt;
 use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::time::{Span, Time};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::scenario::Place;
 
 /// A moment between two events.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Moment {
     /// The virtual time.
     pub time: Time,
@@ -27,7 +28,8 @@ impl fmt::Display for Moment {
 }
 
 /// A position in a run, as written in a scenario.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ScriptPosition {
     /// A moment, such as `12500ms+3`.
     Moment(Moment),

@@ -6,13 +6,14 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::sim::Promises;
 
 /// The acknowledged serial numbers of each producer, as ascending ranges.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AckedRecords(Vec<(NodeId, Vec<(u32, u32)>)>);
 
 impl AckedRecords {

@@ -12,10 +12,11 @@ use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::TopicConfig;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The progress of setup.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Setup {
     /// Some running brokers are still fenced.
     #[default]

@@ -11,7 +11,7 @@
 use super::World;
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::time::{Span, Time};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::world::{FASTEST, RIGHT};
@@ -22,7 +22,8 @@ pub const NORMAL_CLOCK_PERCENT: u32 = 100;
 pub const MAX_CLOCK_PERCENT: u32 = 1000;
 
 /// A clock that is or was inaccurate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Clock {
     /// The virtual time at which it started running at its current speed.
     pub since: Time,

@@ -25,7 +25,7 @@ use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Span;
 use kraftscope_protocol::transaction::{self, TRANSACTIONS_TOPIC};
 use kraftscope_protocol::voters::VoterSet;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::world::{
@@ -46,7 +46,8 @@ pub const MAX_CLIENTS: u16 = 100;
 pub const MAX_TOPICS: u16 = 1000;
 
 /// A topic that is created as soon as all brokers are unfenced.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicSpec {
     /// Its name.
     pub name: Text,
@@ -66,7 +67,8 @@ pub struct TopicSpec {
 }
 
 /// The initial configuration of a run.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Genesis {
     /// The seed for all randomness.
     pub seed: u64,
@@ -110,7 +112,8 @@ pub struct Genesis {
 }
 
 /// An invalid genesis. The message names the field and how to fix it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GenesisError(pub String);
 
 impl fmt::Display for GenesisError {

@@ -11,7 +11,7 @@ use kraftscope_protocol::directories::MAX_LOG_DIRS;
 use kraftscope_protocol::id::{NodeId, NodeKind, Text};
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Span;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The longest time per record or per request.
 const MAX_TIME: Span = Span::secs(3600);
@@ -20,7 +20,8 @@ const DYNAMIC_BROKER_KEYS: [&str; 2] =
     ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
 
 /// A limit of one node. Sizes are in bytes, speeds in bytes per second and times in microseconds; 0 means none.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Limit {
     /// A broker's network speed, in each direction.
     Bandwidth,
@@ -133,7 +134,8 @@ impl Limit {
 }
 
 /// The limits and the own settings of the nodes that have any.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct NodeConfigs {
     limits: ShortMap<NodeId, [u64; LIMITS.len()]>,
     settings: Vec<(NodeId, Text, Text)>,

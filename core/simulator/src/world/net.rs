@@ -8,10 +8,11 @@ use core::ops::RangeInclusive;
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Span;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A one-way link between two nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Link {
     /// The sender.
     pub from: NodeId,
@@ -26,7 +27,8 @@ impl fmt::Display for Link {
 }
 
 /// Named one-way latencies.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Latency {
     /// Exactly 1 ms, for benchmarks and handwritten cases.
     Fixed,
@@ -86,7 +88,8 @@ impl Latency {
 }
 
 /// The faults on a one-way link.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LinkState {
     /// Whether the link is cut.
     pub cut: bool,
@@ -97,7 +100,8 @@ pub struct LinkState {
 }
 
 /// The network conditions.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Net {
     /// The latency of each hop.
     pub latency: Latency,

@@ -8,10 +8,11 @@ use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A message between two nodes, or a notification that a connection broke.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Parcel {
     /// A message.
     Message(Correlation, Message),
@@ -20,7 +21,8 @@ pub enum Parcel {
 }
 
 /// A packet in flight.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InFlight {
     /// The sender.
     pub from: NodeId,
@@ -37,7 +39,8 @@ pub struct InFlight {
 }
 
 /// An armed timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Armed {
     /// The kind of timer.
     pub timer: Timer,

@@ -8,7 +8,7 @@ use kraftscope_protocol::node::Outcome;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Api;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A summary of a delivered message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -45,7 +45,8 @@ pub struct Step {
 }
 
 /// The reason why an action is not currently allowed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum NotEnabled {
     /// No such message is in flight.
     NoSuchPacket,

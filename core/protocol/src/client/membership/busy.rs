@@ -14,10 +14,11 @@ use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{ConsumerGroupHeartbeatRequest, GroupMessage, LeaveGroupRequest, MemberEpoch, Message};
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A period in which the application processes records without polling.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Work {
     /// The end of the period; zero while the application is polling.
     pub until: Time,

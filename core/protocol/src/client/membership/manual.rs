@@ -15,13 +15,14 @@ use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{CommittedEpochs, ErrorCode};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `default.api.timeout.ms`.
 const API_TIMEOUT: Span = Span::secs(60);
 
 /// A commit that has neither succeeded nor failed yet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ManualCommit {
     call: CallId,
     offset: (TopicPartition, Offset),

@@ -32,10 +32,11 @@ use crate::wire::{ErrorCode, GroupMessage, Message};
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A member's progress in joining its group.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Phase {
     /// The member needs to join or rejoin.
     #[default]
@@ -49,7 +50,8 @@ pub enum Phase {
 }
 
 /// The kind of an in-flight group request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum GroupRequest {
     Find,
     Join,
@@ -63,7 +65,8 @@ enum GroupRequest {
 }
 
 /// A consumer's state as a group member.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Membership {
     /// `group.id`.
     pub group: Text,

@@ -37,13 +37,14 @@ use crate::wire::{
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `ADD_PARTITIONS_RETRY_BACKOFF_MS`: a short backoff, because the previous transaction is about to complete.
 const ADD_PARTITIONS_BACKOFF: Span = Span::millis(20);
 
 /// The configuration of a transactional producer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionalSpec {
     /// `transactional.id`.
     pub id: Text,
@@ -52,7 +53,8 @@ pub struct TransactionalSpec {
 }
 
 /// The state of a transactional producer (`TransactionManager.State`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Phase {
     /// The producer has no id yet, or needs a new epoch.
     #[default]
@@ -72,7 +74,8 @@ pub enum Phase {
 }
 
 /// The transaction state of one producer.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transactional {
     /// The `transactional.id` and the commit policy.
     pub spec: TransactionalSpec,

@@ -13,10 +13,11 @@ pub use table::{KEYS, Note};
 pub use value::Value;
 
 use crate::mode::{MetadataPlane, Mode, ReplicationPlane};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The timeline's lanes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Lane {
     /// Quorum and partition elections.
     Elections,

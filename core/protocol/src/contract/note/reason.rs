@@ -1,9 +1,10 @@
 //! The reason codes used in notes.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Why a vote was rejected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum VoteRefusal {
     /// The candidate's epoch is older (`FENCED_LEADER_EPOCH`).
     OldEpoch,
@@ -26,7 +27,8 @@ pub enum VoteRefusal {
 }
 
 /// Why a leader of the metadata quorum resigned.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ResignReason {
     /// No majority fetched within the check-quorum timeout.
     CheckQuorum,
@@ -41,7 +43,8 @@ pub enum ResignReason {
 }
 
 /// Why a replica of the metadata log halted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum HaltReason {
     /// A fetched snapshot does not extend past the log that it should replace.
     SnapshotBehindLog,
@@ -54,7 +57,8 @@ pub enum HaltReason {
 }
 
 /// Why a partition's registration changed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ChangeReason {
     /// A broker was fenced.
     Fenced,
@@ -85,7 +89,8 @@ pub enum ChangeReason {
 }
 
 /// How a partition's leader was chosen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum LeaderChoice {
     /// The first replica in the assignment.
     Preferred,

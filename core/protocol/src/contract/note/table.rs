@@ -17,7 +17,7 @@ use crate::wire::ErrorCode;
 use crate::znode::{EventType, Path, SessionId, ZooKeeperError};
 use alloc::vec;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 macro_rules! notes {
     ($(
@@ -26,7 +26,8 @@ macro_rules! notes {
         $lane:ident $weight:ident $source:literal $(zookeeper $zookeeper:literal)? $(groups $groups:literal)?;
     )*) => {
         /// An event that a step can report.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         #[serde(tag = "note")]
         pub enum Note {
             $($(#[$doc])* $name $({ $($field: $type),* })?,)*

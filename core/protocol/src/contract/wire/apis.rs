@@ -94,7 +94,8 @@ macro_rules! apis {
         $($(#[$doc:meta])* $api:ident: $request:ident($asked:ty), $response:ident($answered:ty);)*
     ) => {
         $(#[$about])*
-        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum $family {
             $(
                 $(#[$doc])*

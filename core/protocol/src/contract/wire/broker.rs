@@ -5,10 +5,11 @@ use crate::config::Rack;
 use crate::directories::LogDirSet;
 use crate::id::{BrokerEpoch, DirectoryId, Incarnation, NodeId, Offset, TopicPartition};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The `BrokerRegistration` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistrationRequest {
     /// The broker that is registering.
     pub broker: NodeId,
@@ -23,7 +24,8 @@ pub struct BrokerRegistrationRequest {
 }
 
 /// The `BrokerRegistration` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistrationResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -32,7 +34,8 @@ pub struct BrokerRegistrationResponse {
 }
 
 /// The `BrokerHeartbeat` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerHeartbeatRequest {
     /// The sending broker.
     pub broker: NodeId,
@@ -50,7 +53,8 @@ pub struct BrokerHeartbeatRequest {
 }
 
 /// The `BrokerHeartbeat` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerHeartbeatResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -63,7 +67,8 @@ pub struct BrokerHeartbeatResponse {
 }
 
 /// The `AssignReplicasToDirs` request (KIP-858). The response is an error code.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AssignReplicasToDirsRequest {
     /// The broker that hosts the replicas.
     pub broker: NodeId,

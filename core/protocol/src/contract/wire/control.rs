@@ -8,10 +8,11 @@ use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, PartitionEpoch, Text, TopicId,
 use crate::znode::{PartitionState, ReplicaAssignment};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The sender and epochs included in every controller request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerStamp {
     /// The sending controller.
     pub controller: NodeId,
@@ -22,7 +23,8 @@ pub struct ControllerStamp {
 }
 
 /// A partition's state, as sent by the controller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionInfo {
     /// The partition.
     pub partition: TopicPartition,
@@ -37,7 +39,8 @@ pub struct PartitionInfo {
 }
 
 /// `LeaderAndIsr`: tells a broker which partitions to lead and which to follow.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderAndIsrRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -48,7 +51,8 @@ pub struct LeaderAndIsrRequest {
 }
 
 /// `UpdateMetadata`: the metadata that a broker should serve to clients.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct UpdateMetadataRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -64,7 +68,8 @@ pub struct UpdateMetadataRequest {
 }
 
 /// `StopReplica`: tells a broker to stop replicating partitions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct StopReplicaRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -73,7 +78,8 @@ pub struct StopReplicaRequest {
 }
 
 /// `ControlledShutdown`: a broker asks to shut down.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControlledShutdownRequest {
     /// The broker that is shutting down.
     pub broker: NodeId,
@@ -82,7 +88,8 @@ pub struct ControlledShutdownRequest {
 }
 
 /// A message between a broker and the controller in ZooKeeper mode.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ControlMessage {
     /// See [`LeaderAndIsrRequest`].
     LeaderAndIsrRequest(LeaderAndIsrRequest),

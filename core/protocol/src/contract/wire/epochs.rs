@@ -6,10 +6,11 @@
 use super::{ErrorCode, Fetcher};
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The `OffsetForLeaderEpoch` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderEpochRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -18,7 +19,8 @@ pub struct OffsetForLeaderEpochRequest {
 }
 
 /// One partition of an `OffsetForLeaderEpoch` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -29,14 +31,16 @@ pub struct OffsetForLeaderPartition {
 }
 
 /// The `OffsetForLeaderEpoch` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderEpochResponse {
     /// One result per requested partition.
     pub partitions: Vec<EpochEndAnswer>,
 }
 
 /// One partition of an `OffsetForLeaderEpoch` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEndAnswer {
     /// The partition.
     pub partition: TopicPartition,

@@ -14,7 +14,7 @@ use crate::sequence::ProducerIdAndEpoch;
 use crate::short::ShortMap;
 use crate::time::Span;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 apis! {
     /// A consumer group message.
@@ -43,7 +43,8 @@ apis! {
 }
 
 /// How the coordinator assigns partitions (`group.consumer.assignors`, `group.remote.assignor`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ServerAssignor {
     /// `UniformAssignor`: spreads partitions evenly while moving as few as possible.
     #[default]
@@ -66,7 +67,8 @@ impl ServerAssignor {
 }
 
 /// The metadata that a classic member sends to the group leader (`ConsumerProtocolSubscription`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Subscription {
     /// `Topics`.
     pub topics: Vec<TopicId>,
@@ -77,7 +79,8 @@ pub struct Subscription {
 }
 
 /// The `FindCoordinator` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FindCoordinatorResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -86,7 +89,8 @@ pub struct FindCoordinatorResponse {
 }
 
 /// The `JoinGroup` request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct JoinGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -105,7 +109,8 @@ pub struct JoinGroupRequest {
 }
 
 /// The `JoinGroup` response.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct JoinGroupResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -122,7 +127,8 @@ pub struct JoinGroupResponse {
 }
 
 /// The `SyncGroup` request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SyncGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -137,7 +143,8 @@ pub struct SyncGroupRequest {
 }
 
 /// The `SyncGroup` response.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SyncGroupResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -146,7 +153,8 @@ pub struct SyncGroupResponse {
 }
 
 /// The `Heartbeat` request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeartbeatRequest {
     /// `GroupId`.
     pub group: Text,
@@ -159,7 +167,8 @@ pub struct HeartbeatRequest {
 }
 
 /// The `LeaveGroup` request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaveGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -170,7 +179,8 @@ pub struct LeaveGroupRequest {
 }
 
 /// The member epoch of a KIP-848 group, as sent on the wire.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MemberEpoch {
     /// 0 to join, otherwise the epoch assigned to the member.
     At(u32),
@@ -181,7 +191,8 @@ pub enum MemberEpoch {
 }
 
 /// The `ConsumerGroupHeartbeat` request. `None` fields are unchanged since the previous heartbeat.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroupHeartbeatRequest {
     /// `GroupId`.
     pub group: Text,
@@ -202,7 +213,8 @@ pub struct ConsumerGroupHeartbeatRequest {
 }
 
 /// The `ConsumerGroupHeartbeat` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroupHeartbeatResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -221,14 +233,16 @@ pub type CommittedEpochs = ShortMap<TopicPartition, LeaderEpoch>;
 
 /// Identifies the metadata string of a committed offset. The coordinator never reads the string, so only the server for
 /// real clients stores it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataId(pub u32);
 
 /// The metadata that was committed with an offset, by partition.
 pub type CommittedMetadata = ShortMap<TopicPartition, MetadataId>;
 
 /// The `OffsetCommit` request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetCommitRequest {
     /// `GroupId`.
     pub group: Text,
@@ -249,7 +263,8 @@ pub struct OffsetCommitRequest {
 }
 
 /// The `TxnOffsetCommit` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TxnOffsetCommitRequest {
     /// The fields shared with `OffsetCommit`.
     pub commit: OffsetCommitRequest,
@@ -262,7 +277,8 @@ pub struct TxnOffsetCommitRequest {
 }
 
 /// The `OffsetFetch` request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetFetchRequest {
     /// `GroupId`.
     pub group: Text,
@@ -273,7 +289,8 @@ pub struct OffsetFetchRequest {
 }
 
 /// The `OffsetFetch` response.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetFetchResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -287,7 +304,8 @@ pub struct OffsetFetchResponse {
 }
 
 /// The `OffsetDelete` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetDeleteRequest {
     /// `GroupId`.
     pub group: Text,
@@ -296,7 +314,8 @@ pub struct OffsetDeleteRequest {
 }
 
 /// The `OffsetDelete` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetDeleteResponse {
     /// The error code for the whole request, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -306,8 +325,13 @@ pub struct OffsetDeleteResponse {
 
 /// Serializes a map as a list of pairs. Actions contain requests, and JSON cannot have partitions as keys.
 mod pairs {
-    use super::{Rare, ShortMap, TopicPartition, Vec};
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+    use super::{ShortMap, TopicPartition};
+    use serde::{Serialize, Serializer};
+    #[cfg(feature = "deserialize")]
+    use {
+        super::{Rare, Vec},
+        serde::{Deserialize, Deserializer},
+    };
 
     type Map<V> = ShortMap<TopicPartition, V>;
 
@@ -315,12 +339,14 @@ mod pairs {
         to.collect_seq(map.iter())
     }
 
+    #[cfg(feature = "deserialize")]
     pub(super) fn deserialize<'de, V: Deserialize<'de>, D: Deserializer<'de>>(
         from: D,
     ) -> Result<Map<V>, D::Error> {
         Ok(Vec::<(TopicPartition, V)>::deserialize(from)?.into_iter().collect())
     }
 
+    #[cfg(feature = "deserialize")]
     pub(super) fn deserialize_rare<'de, V: Deserialize<'de>, D: Deserializer<'de>>(
         from: D,
     ) -> Result<Rare<Map<V>>, D::Error> {

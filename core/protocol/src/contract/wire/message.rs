@@ -8,7 +8,8 @@ use crate::id::NodeKind;
 use crate::node::Subsystem;
 
 /// The category of a message. The UI shows each family in its own colour.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Family {
     /// Metadata quorum elections.
     Raft,
@@ -34,7 +35,8 @@ macro_rules! messages {
         $($(#[$boxed_doc:meta])* $boxed_family:ident: $boxed:ident($inside:ty) to $hears:ident;)*
     ) => {
         /// A message on the simulated network.
-        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum Message {
             $(
                 $(#[$doc])*

@@ -53,13 +53,14 @@ use crate::record::{Entry, LeaderRecoveryState, Record, RecordAttributes};
 use crate::time::{Span, Timestamp};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::contract::{EpochAsked, Stable};
 
 /// A message with its sender and recipient. The sender of a request chooses `correlation`, and the response echoes it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Envelope {
     /// The sender.
     pub from: NodeId,
@@ -72,7 +73,8 @@ pub struct Envelope {
 }
 
 /// The data returned by a fetch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fetched<R> {
     /// The entries starting at the fetch offset; may be empty.
     Records(Vec<Entry<R>>),
@@ -81,7 +83,8 @@ pub enum Fetched<R> {
 }
 
 /// The `AlterPartition` v3 request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionRequest {
     /// The leader that sends the request.
     pub broker: NodeId,
@@ -92,7 +95,8 @@ pub struct AlterPartitionRequest {
 }
 
 /// One partition of an `AlterPartition` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrProposal {
     /// The partition.
     pub partition: TopicPartition,
@@ -107,7 +111,8 @@ pub struct IsrProposal {
 }
 
 /// The `AlterPartition` v3 response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionResponse {
     /// The top-level error.
     pub error: ErrorCode,
@@ -116,7 +121,8 @@ pub struct AlterPartitionResponse {
 }
 
 /// One partition of an `AlterPartition` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrAnswer {
     /// The partition.
     pub partition: TopicPartition,
@@ -135,7 +141,8 @@ pub struct IsrAnswer {
 }
 
 /// The kind of sender of a fetch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fetcher {
     /// A follower: `ReplicaState{replicaId, replicaEpoch}`; epoch `None` is -1.
     Replica(NodeId, Option<BrokerEpoch>),
@@ -146,7 +153,8 @@ pub enum Fetcher {
 }
 
 /// The `Fetch` request for data partitions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -172,7 +180,8 @@ impl FetchRequest {
 }
 
 /// One partition of a `Fetch` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -189,14 +198,16 @@ pub struct FetchPartition {
 }
 
 /// The `Fetch` response for data partitions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchResponse {
     /// One result per requested partition.
     pub partitions: Vec<FetchedPartition>,
 }
 
 /// One partition of a `Fetch` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchedPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -226,7 +237,8 @@ impl FetchedPartition {
 }
 
 /// The current leader, as known to the responding broker (KIP-951).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderHint {
     /// The leader.
     pub leader: NodeId,
@@ -235,7 +247,8 @@ pub struct LeaderHint {
 }
 
 /// The `Produce` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceRequest {
     /// `Acks`: which replicas must have the batches before the leader responds.
     pub acks: Acks,
@@ -250,7 +263,8 @@ pub struct ProduceRequest {
 }
 
 /// One partition's batch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceBatch {
     /// The partition.
     pub partition: TopicPartition,
@@ -260,14 +274,16 @@ pub struct ProduceBatch {
 }
 
 /// The `Produce` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceResponse {
     /// One result per batch.
     pub results: Vec<ProduceResult>,
 }
 
 /// The result for one batch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceResult {
     /// The partition.
     pub partition: TopicPartition,
@@ -282,7 +298,8 @@ pub struct ProduceResult {
 }
 
 /// The `Metadata` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataResponse {
     /// The live (unfenced) brokers.
     pub brokers: NodeVec,
@@ -293,7 +310,8 @@ pub struct MetadataResponse {
 }
 
 /// One partition as clients see it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionMetadata {
     /// The partition.
     pub partition: TopicPartition,
@@ -304,7 +322,8 @@ pub struct PartitionMetadata {
 }
 
 /// Selects an offset in a log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum OffsetSpec {
     /// `EARLIEST`: the log start offset.
     Earliest,
@@ -317,7 +336,8 @@ pub enum OffsetSpec {
 }
 
 /// The `ListOffsets` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ListOffsetsRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -330,7 +350,8 @@ pub struct ListOffsetsRequest {
 }
 
 /// The `ListOffsets` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ListOffsetsResponse {
     /// The partition.
     pub partition: TopicPartition,

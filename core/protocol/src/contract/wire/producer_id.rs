@@ -3,10 +3,11 @@
 use super::ErrorCode;
 use crate::id::{BrokerEpoch, NodeId};
 use crate::sequence::{ProducerId, ProducerIdAndEpoch};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The `InitProducerId` response. An idempotent producer's request has no fields.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitProducerIdResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -15,7 +16,8 @@ pub struct InitProducerIdResponse {
 }
 
 /// The `AllocateProducerIds` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AllocateProducerIdsRequest {
     /// The broker that needs ids.
     pub broker: NodeId,
@@ -24,7 +26,8 @@ pub struct AllocateProducerIdsRequest {
 }
 
 /// The `AllocateProducerIds` response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AllocateProducerIdsResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,

@@ -6,10 +6,11 @@ use crate::record::MetadataRecord;
 use crate::time::Span;
 use crate::voters::Voter;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The `Vote` v2 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoteRequest {
     /// `ReplicaEpoch`: the current epoch for a pre-vote, or the next epoch for a vote.
     pub replica_epoch: LeaderEpoch,
@@ -26,7 +27,8 @@ pub struct VoteRequest {
 }
 
 /// The `Vote` v2 response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoteResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -39,7 +41,8 @@ pub struct VoteResponse {
 }
 
 /// The `BeginQuorumEpoch` v1 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BeginQuorumEpochRequest {
     /// The new leader.
     pub leader: NodeId,
@@ -50,7 +53,8 @@ pub struct BeginQuorumEpochRequest {
 }
 
 /// The `EndQuorumEpoch` v1 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndQuorumEpochRequest {
     /// The leader that is stepping down.
     pub leader: NodeId,
@@ -61,7 +65,8 @@ pub struct EndQuorumEpochRequest {
 }
 
 /// The response to `BeginQuorumEpoch` and `EndQuorumEpoch`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -72,7 +77,8 @@ pub struct QuorumResponse {
 }
 
 /// The `Fetch` request for `__cluster_metadata-0`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataFetchRequest {
     /// `ReplicaId`, `ReplicaDirectoryId`.
     pub replica: ReplicaKey,
@@ -89,7 +95,8 @@ pub struct MetadataFetchRequest {
 }
 
 /// The `Fetch` response for `__cluster_metadata-0`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataFetchResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -106,7 +113,8 @@ pub struct MetadataFetchResponse {
 }
 
 /// The `FetchSnapshot` request (KIP-630).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchSnapshotRequest {
     /// `ReplicaId`, `ReplicaDirectoryId`.
     pub replica: ReplicaKey,
@@ -121,7 +129,8 @@ pub struct FetchSnapshotRequest {
 }
 
 /// The `FetchSnapshot` response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchSnapshotResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -140,7 +149,8 @@ pub struct FetchSnapshotResponse {
 }
 
 /// The `AddRaftVoter` v1 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddRaftVoterRequest {
     /// `VoterId`, `VoterDirectoryId`, `Listeners`: the voter to add.
     pub voter: Voter,
@@ -149,14 +159,16 @@ pub struct AddRaftVoterRequest {
 }
 
 /// The `RemoveRaftVoter` v0 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RemoveRaftVoterRequest {
     /// `VoterId`, `VoterDirectoryId`: the voter to remove.
     pub voter: ReplicaKey,
 }
 
 /// The `UpdateRaftVoter` v0 request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct UpdateRaftVoterRequest {
     /// `CurrentLeaderEpoch`: the sender's epoch.
     pub current_leader_epoch: LeaderEpoch,
@@ -165,14 +177,16 @@ pub struct UpdateRaftVoterRequest {
 }
 
 /// The response to `AddRaftVoter` and `RemoveRaftVoter`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftVoterResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
 }
 
 /// The `ApiVersions` response, reduced to the fields that a leader needs from a new voter.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ApiVersionsResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,

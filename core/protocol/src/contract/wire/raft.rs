@@ -6,10 +6,11 @@ use super::Api;
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::record::{Entry, Record};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A message between the replicas of a Raft group. Raft's term is called the epoch here.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum RaftMessage<R> {
     /// RequestVote.
     RequestVote {
@@ -38,7 +39,8 @@ pub enum RaftMessage<R> {
 }
 
 /// An AppendEntries request. Without entries, it serves as a heartbeat.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AppendEntriesRequest<R> {
     /// The leader's epoch.
     pub epoch: LeaderEpoch,
@@ -55,7 +57,8 @@ pub struct AppendEntriesRequest<R> {
 }
 
 /// The response to AppendEntries.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AppendEntriesResponse {
     /// The follower's epoch.
     pub epoch: LeaderEpoch,
@@ -66,7 +69,8 @@ pub struct AppendEntriesResponse {
 }
 
 /// The result of an AppendEntries request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum AppendOutcome {
     /// The logs match up to this offset (exclusive).
     Matched(Offset),
@@ -82,7 +86,8 @@ pub enum AppendOutcome {
 }
 
 /// A message within one partition's Raft group (kafkaraft).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionRaftMessage {
     /// The partition.
     pub partition: TopicPartition,
@@ -91,7 +96,8 @@ pub struct PartitionRaftMessage {
 }
 
 /// The payload of a message between a partition's replicas.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum PartitionRaftBody {
     /// A Raft protocol message.
     Raft(RaftMessage<Record>),

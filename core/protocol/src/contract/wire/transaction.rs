@@ -9,7 +9,7 @@ use crate::rare::Rare;
 use crate::sequence::{ProducerId, ProducerIdAndEpoch};
 use crate::time::Span;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 apis! {
     /// A transaction message.
@@ -31,7 +31,8 @@ apis! {
 }
 
 /// The `InitProducerId` request with a transactional id.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitTransactionsRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -42,7 +43,8 @@ pub struct InitTransactionsRequest {
 }
 
 /// The `AddPartitionsToTxn` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddPartitionsToTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -55,7 +57,8 @@ pub struct AddPartitionsToTxnRequest {
 }
 
 /// The `AddOffsetsToTxn` request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddOffsetsToTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -66,7 +69,8 @@ pub struct AddOffsetsToTxnRequest {
 }
 
 /// The `EndTxn` request. The response carries the producer id and epoch for the next transaction (version 5, KIP-890).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -80,7 +84,8 @@ pub struct EndTxnRequest {
 }
 
 /// The `WriteTxnMarkers` request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct WriteTxnMarkersRequest {
     /// `ProducerId` and `ProducerEpoch`.
     pub producer: ProducerIdAndEpoch,
@@ -95,7 +100,8 @@ pub struct WriteTxnMarkersRequest {
 }
 
 /// The transaction fields of a `Fetch` response, for consumers with `isolation.level=read_committed`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchedTransactions {
     /// `LastStableOffset`: no open transaction has a record below this offset.
     pub last_stable_offset: Option<Offset>,
@@ -104,7 +110,8 @@ pub struct FetchedTransactions {
 }
 
 /// One entry of `AbortedTransactions`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AbortedTransaction {
     /// `FirstOffset`: the offset of the transaction's first record.
     pub first_offset: Offset,

@@ -22,13 +22,14 @@ use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, Strategy, Subscription};
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// How long a new member may wait in its first JoinGroup (`classicGroupNewMemberJoinTimeoutMs`).
 const NEW_MEMBER_JOIN_TIMEOUT: Span = Span::secs(300);
 
 /// The state of a group (`ClassicGroupState`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum State {
     /// No members.
     #[default]
@@ -54,7 +55,8 @@ impl State {
 }
 
 /// The timing of a join phase.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Preparing {
     /// When the phase is next checked.
     pub deadline: Time,
@@ -63,7 +65,8 @@ pub struct Preparing {
 }
 
 /// The time an empty group waits for its first members (`group.initial.rebalance.delay.ms`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitialDelay {
     /// The length of the current wait.
     pub delay: Span,
@@ -74,7 +77,8 @@ pub struct InitialDelay {
 }
 
 /// The response that a member is waiting for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Awaiting {
     /// A JoinGroup response.
     Join(Requester),
@@ -83,7 +87,8 @@ pub enum Awaiting {
 }
 
 /// A member (`ClassicGroupMember`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Member {
     /// The `group.instance.id` of a static member.
     pub instance: Option<Text>,
@@ -106,7 +111,8 @@ pub struct Member {
 }
 
 /// A group of the classic protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ClassicGroup {
     /// The group id.
     pub id: Text,

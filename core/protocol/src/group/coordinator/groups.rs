@@ -22,10 +22,11 @@ use crate::wire::{
     CommittedEpochs, CommittedMetadata, ErrorCode, MetadataId, ServerAssignor, Strategy, Subscription,
 };
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A group's membership, by protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Members {
     /// No member has joined; the group only stores offsets.
     #[default]
@@ -37,7 +38,8 @@ pub enum Members {
 }
 
 /// A group's members and offsets.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Group {
     /// The membership.
     pub members: Members,
@@ -61,7 +63,8 @@ pub struct Group {
 }
 
 /// An assignment that is waiting to commit (the `appendFuture` in `classicGroupSyncToClassicGroup`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Storing {
     /// The generation that it belongs to.
     generation: u32,
@@ -72,7 +75,8 @@ pub(super) struct Storing {
 }
 
 /// A part of a group that is written as a unit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Section {
     /// A classic group, or the epochs of a KIP-848 group.
     Whole,

@@ -43,7 +43,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 pub use crate::replication::cleaner::OFFSETS_TOPIC;
 
@@ -57,7 +57,8 @@ pub const MAX_OFFSETS_PARTITIONS: u32 = 50;
 const LOAD_TIME: Span = Span::millis(10);
 
 /// The groups of one partition that this broker leads.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Shard {
     /// The leader epoch.
     pub epoch: LeaderEpoch,
@@ -76,7 +77,8 @@ pub struct Shard {
 const ANSWERED: Time = Time(u64::MAX);
 
 /// A deferred response (`DeferredEvent`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deferred {
     /// The high watermark that it waits for.
     pub required: Offset,
@@ -91,7 +93,8 @@ pub struct Deferred {
 }
 
 /// The coordinator of one broker.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GroupCoordinator {
     me: NodeId,
     settings: Arc<Settings>,

@@ -23,10 +23,11 @@ use crate::znode::{Data, Path, ZooKeeperError};
 use crate::zookeeper::Tree;
 use alloc::vec;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Tracks which topic configs and notifications have been read.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct TopicConfigs {
     /// The topics whose configs have been read.
     known: ShortSet<TopicId>,

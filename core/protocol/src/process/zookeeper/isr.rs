@@ -17,7 +17,7 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The interval between checks for changes to publish.
 const CHECK_INTERVAL: Span = Span::millis(2500);
@@ -27,7 +27,8 @@ const QUIET_PERIOD: Span = Span::millis(5000);
 const MAX_PUBLISH_DELAY: Span = Span::millis(60_000);
 
 /// The ISR changes that have been written but not yet published.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct IsrChanges {
     partitions: BTreeSet<TopicPartition>,
     booted: Time,

@@ -33,11 +33,12 @@ use alloc::vec::Vec;
 use configs::TopicConfigs;
 use isr::IsrChanges;
 use pending::PendingRequest;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use shutdown::ControlledShutdown;
 
 /// A broker's link to ZooKeeper.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperPlane {
     me: NodeId,
     settings: Arc<Settings>,

@@ -14,13 +14,14 @@ use crate::znode::ZooKeeperError;
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The result of one ZooKeeper request.
 pub(super) type ZkResult = Result<ZkReply, ZooKeeperError>;
 
 /// The purpose of a pending ZooKeeper request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum PendingRequest {
     /// Create the broker's znode.
     Registration,

@@ -22,7 +22,7 @@ use crate::znode::{Data, Path};
 use crate::zookeeper::client::ClientEvent;
 use alloc::boxed::Box;
 use alloc::vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// `controlled.shutdown.max.retries`: the total number of attempts.
 const MAX_RETRIES: u32 = 3;
@@ -30,7 +30,8 @@ const MAX_RETRIES: u32 = 3;
 const RETRY_BACKOFF: Span = Span::millis(5000);
 
 /// The progress of a controlled shutdown.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ControlledShutdown {
     tries: u32,
     /// The in-flight request, if any.

@@ -26,13 +26,14 @@ use crate::short::ShortMap;
 use crate::time::Time;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 #[allow(deprecated)]
 pub use crate::deprecated::replication::Question;
 
 /// The groups of one broker.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftReplicas {
     options: RaftOptions,
     read_mode: ReadMode,
@@ -50,7 +51,8 @@ pub struct RaftReplicas {
 }
 
 /// The owner of a deadline.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Due {
     /// A group's election timeout or heartbeat.
     Group(TopicPartition),

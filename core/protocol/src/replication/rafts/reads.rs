@@ -22,10 +22,11 @@ use crate::wire::{
 };
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A consumer request that a deposed leader could answer incorrectly.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ReadRequest {
     /// A request for records.
     Fetch(FetchRequest),
@@ -58,7 +59,8 @@ impl ReadRequest {
 }
 
 /// A pending consumer read.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftRead {
     /// The consumer.
     pub from: NodeId,
@@ -80,7 +82,8 @@ pub struct RaftRead {
 }
 
 /// The response to a consumer for one partition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReadAnswer {
     /// The partition.
     pub partition: TopicPartition,

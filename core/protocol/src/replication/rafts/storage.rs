@@ -9,10 +9,11 @@ use crate::raft::RaftStorage;
 use crate::record::{Entry, Record};
 use crate::time::Time;
 use alloc::vec::Vec;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Epoch and vote of a replica in its group.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftVote {
     /// Raft's `currentTerm`.
     pub epoch: LeaderEpoch,

@@ -12,10 +12,11 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, PacketId, Text};
 use kraftscope_protocol::node::{Command, Loss, Timer};
 use kraftscope_protocol::time::Span;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Something that happens to the world.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Action {
     /// The message arrives now.
     Deliver(PacketId),
@@ -69,7 +70,8 @@ pub enum Action {
 }
 
 /// A change to the network conditions, clocks, fault rates, or the limits and settings of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Change {
     /// Selects a latency preset.
     Latency(Latency),
@@ -92,7 +94,8 @@ pub enum Change {
 }
 
 /// A kind of random fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Rate {
     /// Lost messages per million (F11).
     Loss,
