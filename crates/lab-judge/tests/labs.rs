@@ -1,10 +1,12 @@
 //! Judges lists of wrong and right rules, and mechanical mutations of Kafka's rule, in every lab.
 //!
 //! `rules/NAME.txt` has one rule per line, after `wrong`, `right`, or `harmless` for a mutant that is right too.
-//! In `rules/readers.txt`, each line starts with the lab's name.
+//! In `rules/readers.txt`, each line starts with the lab's name. Only a full run judges every rule.
 
 use kraftscope_core::history::History;
+use kraftscope_core::rule::{Point, Program};
 use kraftscope_labs::{Brief, NAMES, Verdict, brief, judge, passes};
+use test_support::sample;
 
 fn listed(name: &str, kind: &str) -> Vec<String> {
     let path = format!("{}/tests/rules/{name}.txt", env!("CARGO_MANIFEST_DIR"));
@@ -48,13 +50,13 @@ fn check(name: &str) {
     let (wrong, right, harmless) = (listed(name, "wrong"), listed(name, "right"), listed(name, "harmless"));
     assert!(wrong.len() >= 8 && right.len() >= 3 && wrong.contains(&lab.start.to_owned()));
     let mut errors = Vec::new();
-    for rule in right.iter().map(String::as_str).chain([lab.solution]) {
+    for rule in sample(&right, 1).into_iter().map(String::as_str).chain([lab.solution]) {
         let verdict = verdict(name, rule);
         if !verdict.passed {
             errors.push(format!("refuted: {rule}\n  {verdict:?}"));
         }
     }
-    for rule in &wrong {
+    for rule in sample(&wrong, 4) {
         let Some(found) = verdict(name, rule).counterexample else {
             errors.push(format!("passed: {rule}"));
             continue;
@@ -71,17 +73,20 @@ fn check(name: &str) {
         }
     }
     for (kind, is_right) in [("wrong", false), ("right", true)] {
-        let rules = listed("readers", &format!("{name} {kind}")).into_iter();
+        let rules = sample(listed("readers", &format!("{name} {kind}")), 2).into_iter();
         errors.extend(
             rules.filter(|rule| passes(name, rule) != Ok(is_right)).map(|rule| format!("{kind}: {rule}")),
         );
     }
     // Mutants that do not type-check are rejected before they run.
-    let judged: Vec<(String, Verdict)> = mutants(&lab)
-        .into_iter()
-        .filter_map(|rule| Some((rule.clone(), judge(name, &rule, "en").ok()?)))
-        .collect();
-    let survivors: Vec<String> = judged.iter().filter(|it| it.1.passed).map(|it| it.0.clone()).collect();
+    let point = Point::ALL.into_iter().find(|point| point.name() == name).expect("a lab");
+    let mutants: Vec<String> =
+        mutants(&lab).into_iter().filter(|rule| Program::parse(point, rule).is_ok()).collect();
+    errors.extend(
+        harmless.iter().filter(|rule| !mutants.contains(rule)).map(|rule| format!("no mutant: {rule}")),
+    );
+    let judged = sample(mutants, 5);
+    let survivors: Vec<&String> = judged.iter().filter(|rule| verdict(name, rule).passed).collect();
     println!(
         "{name}: {} wrong, {} right, {} mutants, {} harmless",
         wrong.len(),
@@ -93,7 +98,10 @@ fn check(name: &str) {
         survivors.iter().filter(|rule| !harmless.contains(rule)).map(|rule| format!("survived: {rule}")),
     );
     errors.extend(
-        harmless.iter().filter(|rule| !survivors.contains(rule)).map(|rule| format!("killed: {rule}")),
+        harmless
+            .iter()
+            .filter(|rule| judged.contains(rule) && !survivors.contains(rule))
+            .map(|rule| format!("killed: {rule}")),
     );
     assert!(judged.len() >= 5 && errors.is_empty(), "{}", errors.join("\n"));
 }

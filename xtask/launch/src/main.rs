@@ -17,13 +17,15 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   serve [--port N] [--no-open] [--release]   build the page, serve it locally and rebuild on change
   dist                                       build dist/: files for a static host, and a single-file build whose
                                              share links point to the public URL in KRAFTSCOPE_URL
-  package                                    build the npm package and the crates in target/package/
+  package [--verify]                         build the npm package and the crates in target/package/; --verify then
+                                             installs the command from those crates outside the clone, and runs it
   page FILE                                  write only the single-file build
-  test [--strict] [--native | --tidy | --clients | --browser [FILTER] | --dist [FILTER]]
+  test [--full] [--strict] [--native | --tidy | --clients | --browser [FILTER] | --dist [FILTER]]
                                              run all checks and tests, or one suite. --clients runs kcat, kafka-python
                                              and Kafka's Java client and tools against a simulated cluster; --dist
-                                             builds and smoke-tests dist/. With CI=true, nothing is skipped and dist/
-                                             is included; --strict also disables retries of failed browser cases
+                                             builds and smoke-tests dist/. --full runs long sweeps whole instead of a
+                                             sample, and includes dist/. CI=true implies --full and lets nothing be
+                                             skipped; --strict also disables retries of failed browser cases
   mutants [FILTER] [--minutes N] [--fuzz-only] [--json]
                                              remove guards from the core one at a time and check that a test fails
   tidy                                       check the project rules that the compiler cannot

@@ -4,7 +4,7 @@ use crate::summary::{JobTime, Summary};
 use std::io::{BufRead, BufReader, Write, pipe};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// One command in a lane.
 #[derive(Debug)]
@@ -12,12 +12,20 @@ pub(crate) struct Job {
     pub(crate) title: &'static str,
     pub(crate) command: Command,
     after: Option<&'static str>,
+    /// The expected time at most, in a fresh clone on two cores that it shares with the other lanes.
+    budget: Duration,
     drives_browsers: bool,
 }
 
 impl Job {
-    pub(crate) fn new(title: &'static str, command: Command) -> Self {
-        Self { title, command, after: None, drives_browsers: false }
+    pub(crate) fn new(title: &'static str, budget_seconds: u64, command: Command) -> Self {
+        Self {
+            title,
+            command,
+            after: None,
+            budget: Duration::from_secs(budget_seconds),
+            drives_browsers: false,
+        }
     }
 
     /// Makes this job wait for a job in another lane.
@@ -93,7 +101,7 @@ impl<W: Write> Run<W> {
             if state.summary.error.is_some() {
                 return;
             }
-            let Job { title, drives_browsers, .. } = job;
+            let Job { title, budget, drives_browsers, .. } = job;
             state.browser_jobs += usize::from(drives_browsers);
             drop(state);
             let (number, start) = (self.screen.begin(title), self.started.elapsed());
@@ -109,7 +117,7 @@ impl<W: Write> Run<W> {
                 self.screen.forget(number);
             } else {
                 let (end, passed) = (self.started.elapsed(), error.is_none());
-                state.summary.jobs.push(JobTime { title, start, end, passed });
+                state.summary.jobs.push(JobTime { title, start, end, budget, passed });
                 match error {
                     Some(error) => self.fail(&mut state, number, error),
                     None => self.screen.end(number),
@@ -183,18 +191,21 @@ mod tests {
 
     #[test]
     fn a_job_waits_for_another_lane_and_its_totals_end_the_summary() {
-        let second = Job::new("second", program("--list")).after("first").drives_browsers();
-        let summary = run(vec![vec![second], vec![Job::new("first", program("--list"))]], sink());
+        let second = Job::new("second", 60, program("--list")).after("first").drives_browsers();
+        let summary = run(vec![vec![second], vec![Job::new("first", 60, program("--list"))]], sink());
         assert_eq!((outcomes(&summary), &summary.error), (vec![("first", true), ("second", true)], &None));
         assert!(summary.jobs[0].end <= summary.jobs[1].start, "{summary:?}");
-        assert!(summary.text().ends_with(" tests, 0 benchmarks"), "{summary:?}");
+        assert!(summary.text(Duration::MAX).ends_with(" tests, 0 benchmarks"), "{summary:?}");
     }
 
     #[test]
     fn a_job_that_fails_ends_the_run_and_is_named() {
         let lanes = vec![
-            vec![Job::new("never", program("--list")).after("wrong")],
-            vec![Job::new("wrong", program("--no-such-flag")), Job::new("never either", program("--list"))],
+            vec![Job::new("never", 60, program("--list")).after("wrong")],
+            vec![
+                Job::new("wrong", 60, program("--no-such-flag")),
+                Job::new("never either", 60, program("--list")),
+            ],
         ];
         let summary = run(lanes, sink());
         assert_eq!(outcomes(&summary), [("wrong", false)]);
@@ -207,11 +218,11 @@ mod tests {
         let job = |title, script| {
             let mut shell = Command::new("sh");
             shell.args(["-c", script]);
-            Job::new(title, shell)
+            Job::new(title, 60, shell)
         };
         let clients = job("clients", "echo 'skipped: kcat: missing' >&2; echo more");
         let browser = job("browser", "echo 'flaky: dock::opens'; exit 1").drives_browsers();
-        let text = run(vec![vec![clients, browser]], sink()).text();
+        let text = run(vec![vec![clients, browser]], sink()).text(Duration::MAX);
         assert!(text.ends_with("\n\nflaky: dock::opens\nskipped: kcat: missing"), "{text}");
     }
 }

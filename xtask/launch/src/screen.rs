@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_part_is_shown_as_it_goes_and_the_next_when_it_is_over() {
+    fn output_of_the_first_job_is_streamed_and_the_next_follows_when_it_ends() {
         let screen = Screen::new(Vec::new());
         let (a, b, c) = (screen.begin("a"), screen.begin("b"), screen.begin("c"));
         screen.say(b, b"b1\n");
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_that_fails_is_shown_before_its_turn_and_hides_no_other() {
+    fn a_failed_job_is_shown_early_without_hiding_other_output() {
         let screen = Screen::new(Vec::new());
         let (a, b, c) = (screen.begin("a"), screen.begin("b"), screen.begin("c"));
         screen.say(b, b"wrong\n");

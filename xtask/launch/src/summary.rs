@@ -1,4 +1,6 @@
-//! The last lines of `cargo xtask test`: the time of each job, then everything that was flaky or skipped.
+//! The last lines of `cargo xtask test`: the time and budget of each job, then everything that was flaky or skipped.
+//!
+//! A job over its budget is marked but does not fail, because its time also depends on the machine's load.
 use launch::{FLAKY, SKIPPED};
 use std::time::Duration;
 
@@ -21,6 +23,7 @@ pub(crate) struct JobTime {
     pub(crate) title: &'static str,
     pub(crate) start: Duration,
     pub(crate) end: Duration,
+    pub(crate) budget: Duration,
     pub(crate) passed: bool,
 }
 
@@ -32,20 +35,27 @@ impl Summary {
         }
     }
 
-    pub(crate) fn text(&self) -> String {
-        let mut lines = vec![format!("{:<28}{:>8}{:>8}", "== summary", "start", "time")];
-        for JobTime { title, start, end, passed } in &self.jobs {
+    /// `budget` is for the whole run.
+    pub(crate) fn text(&self, budget: Duration) -> String {
+        let mut lines = vec![format!("{:<28}{:>8}{:>8}{:>8}", "== summary", "start", "time", "budget")];
+        for JobTime { title, start, end, budget, passed } in &self.jobs {
             let mark = if *passed { "" } else { "  FAILED" };
-            lines.push(format!("{title:<28}{:>8}{:>8}{mark}", clock(*start), clock(*end - *start)));
+            lines.push(format!("{title:<28}{:>8}{}{mark}", clock(*start), against(*end - *start, *budget)));
         }
         let total = self.jobs.iter().map(|job| job.end).max().unwrap_or_default();
-        lines.push(format!("{:<36}{:>8}\n", "total", clock(total)));
+        lines.push(format!("{:<36}{}\n", "total", against(total, budget)));
         let mut remarks = self.remarks.clone();
         remarks.sort();
         lines.extend(remarks);
         lines.extend(self.totals.iter().cloned());
         lines.join("\n").trim_end().into()
     }
+}
+
+/// The columns for a time and its budget.
+fn against(time: Duration, budget: Duration) -> String {
+    let mark = if time.as_secs() > budget.as_secs() { "  over budget" } else { "" };
+    format!("{:>8}{:>8}{mark}", clock(time), clock(budget))
 }
 
 /// Minutes and seconds.
@@ -58,11 +68,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_summary_ends_with_what_was_flaky_or_skipped() {
+    fn the_summary_compares_times_with_budgets_and_lists_flaky_and_skipped_checks() {
         let job = |title, start, end, passed| JobTime {
             title,
             start: Duration::from_secs(start),
             end: Duration::from_secs(end),
+            budget: Duration::from_secs(600),
             passed,
         };
         let mut summary = Summary {
@@ -74,15 +85,15 @@ mod tests {
             summary.scan(line);
         }
         let expected = [
-            "== summary                     start    time",
-            "clippy                          0:05    1:05  FAILED",
-            "browser tests                   1:00   11:05",
-            "total                                  12:05",
+            "== summary                     start    time  budget",
+            "clippy                          0:05    1:05   10:00  FAILED",
+            "browser tests                   1:00   11:05   10:00  over budget",
+            "total                                  12:05   20:00",
             "",
             "flaky: dock::opens",
             "skipped: WebKit: no driver",
             "browser: 2 passed, 0 failed, 3 skipped",
         ];
-        assert_eq!(summary.text(), expected.join("\n"));
+        assert_eq!(summary.text(Duration::from_secs(1200)), expected.join("\n"));
     }
 }

@@ -8,6 +8,7 @@ use crate::cargo::{self, cargo, program};
 use crate::plan::{self, Job};
 use crate::tools::{self, Tool};
 use std::process::Command;
+use std::time::Duration;
 
 /// The job that builds the programs that other jobs run.
 const TOOLS: &str = "build the tools";
@@ -15,11 +16,12 @@ const TOOLS: &str = "build the tools";
 const CLIENTS: &str = "install Kafka clients";
 /// The job that writes `dist/`.
 const DIST: &str = "build dist";
-/// The CPU-seconds that the whole suite takes in a fresh clone.
-const FIRST_RUN_SECONDS: u64 = 3000;
-/// The reason that a local run skips `dist`.
-const NO_DIST: &str =
-    "dist, its size limit and its smoke cases: they run in CI, with --strict and with --dist";
+/// The budget of a default run after `cargo xtask serve`, in seconds on two idle cores.
+const BUDGET_SECONDS: u64 = 20 * 60;
+/// The budget of a full run in a fresh clone.
+const FULL_BUDGET_SECONDS: u64 = 50 * 60;
+/// What a default run leaves out.
+const NOT_FULL: &str = "dist, and all but a sample of each long sweep: `cargo xtask test --full` runs them";
 
 /// The parts of the suite that can be run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,28 +43,31 @@ struct Options<'a> {
     strict: bool,
     /// Nothing may be skipped. `--strict` implies it.
     ci: bool,
+    /// Long sweeps are not sampled, and `dist` is included. `ci` implies it.
+    full: bool,
 }
 
 pub(crate) fn run(args: &[String]) -> Result<(), String> {
-    let options = Options::parse(args, launch::is_ci())?;
+    let options = Options::parse(args, launch::is_ci(), launch::is_full())?;
     if options.suite == Suite::Tidy {
         return Tool::of("tidy", &[]).map_or(Ok(()), |tool| tool.build_and_run(&["tidy".into()]));
     }
     cargo::ensure_target()?;
+    let budget = options.seconds(BUDGET_SECONDS, FULL_BUDGET_SECONDS);
     if options.suite == Suite::All {
-        tools::say("running every check", FIRST_RUN_SECONDS);
+        tools::say("running every check", 2 * budget);
     }
     let mut summary = plan::run(options.lanes(), std::io::stdout());
-    if options.suite == Suite::All && !options.builds_dist() {
-        summary.scan(&format!("{}{NO_DIST}", launch::SKIPPED));
+    if options.suite == Suite::All && !options.full {
+        summary.scan(&format!("{}{NOT_FULL}", launch::SKIPPED));
     }
-    println!("\n{}", summary.text());
+    println!("\n{}", summary.text(Duration::from_secs(budget)));
     summary.error.map_or(Ok(()), Err)
 }
 
 impl<'a> Options<'a> {
-    fn parse(args: &'a [String], ci: bool) -> Result<Self, String> {
-        let mut options = Self { suite: Suite::All, filter: "", strict: false, ci };
+    fn parse(args: &'a [String], ci: bool, full: bool) -> Result<Self, String> {
+        let mut options = Self { suite: Suite::All, filter: "", strict: false, ci, full: full || ci };
         let command = args.iter().position(|arg| arg == "test");
         for (_, arg) in args.iter().enumerate().filter(|(at, _)| Some(*at) != command) {
             let suite = match arg.as_str() {
@@ -72,7 +77,11 @@ impl<'a> Options<'a> {
                 "--browser" => Suite::Browser,
                 "--dist" => Suite::Dist,
                 "--strict" => {
-                    (options.strict, options.ci) = (true, true);
+                    (options.strict, options.ci, options.full) = (true, true, true);
+                    continue;
+                }
+                "--full" => {
+                    options.full = true;
                     continue;
                 }
                 filter if !filter.starts_with("--") && options.filter.is_empty() => {
@@ -91,22 +100,27 @@ impl<'a> Options<'a> {
 
     /// The release build takes too long for every local run.
     fn builds_dist(&self) -> bool {
-        self.suite == Suite::Dist || self.suite == Suite::All && self.ci
+        self.suite == Suite::Dist || self.suite == Suite::All && self.full
+    }
+
+    /// Picks the budget that applies to this run.
+    fn seconds(&self, default: u64, full: u64) -> u64 {
+        if self.full { full } else { default }
     }
 
     fn lanes(&self) -> Vec<Vec<Job>> {
-        let page = || Job::new("build the page", cargo::build_page("wasm-dev"));
-        let browser = || self.browser("browser tests", &["test", self.filter]);
-        let clients = || Job::new(CLIENTS, xtask("clients")).after(TOOLS);
+        let page = || Job::new("build the page", 600, cargo::build_page("wasm-dev"));
+        let browser = || self.browser("browser tests", self.seconds(960, 1800), &["test", self.filter]);
+        let clients = || Job::new(CLIENTS, 120, xtask("clients")).after(TOOLS);
         let mut lanes = match self.suite {
             // Browsers may have to be installed, and only one apt-get can run at a time.
             Suite::All => vec![self.native(), vec![page(), browser().after(CLIENTS)], vec![clients()]],
             Suite::Native => vec![self.native(), vec![clients()]],
             Suite::Tidy => Vec::new(),
             Suite::Clients => {
-                let tools = Job::new(TOOLS, cargo(&["build", "--workspace", "--bin", "xtask"]));
+                let tools = Job::new(TOOLS, 120, cargo(&["build", "--workspace", "--bin", "xtask"]));
                 let tests = cargo(&["test", "--workspace", "--test", "stock", "--", "--nocapture"]);
-                vec![vec![tools, clients(), Job::new("stock clients", tests)]]
+                vec![vec![tools, clients(), Job::new("stock clients", 480, tests)]]
             }
             Suite::Browser => vec![vec![self.tools()], vec![page(), browser().after(TOOLS)]],
             Suite::Dist => vec![vec![self.tools()], Vec::new()],
@@ -115,13 +129,12 @@ impl<'a> Options<'a> {
             let mut dist = cargo::built("xtask-dist");
             dist.arg("dist");
             let filter = if self.suite == Suite::Dist { self.filter } else { "" };
-            lanes[0].push(Job::new(DIST, dist));
-            lanes[1].push(self.browser("smoke tests of dist", &["test", "--dist", filter]).after(DIST));
+            lanes[0].push(Job::new(DIST, 600, dist));
+            lanes[1].push(self.browser("smoke tests of dist", 180, &["test", "--dist", filter]).after(DIST));
         }
-        if self.ci {
-            for job in lanes.iter_mut().flatten() {
-                job.command.env("CI", "true");
-            }
+        for job in lanes.iter_mut().flatten() {
+            job.command.envs(self.ci.then_some(("CI", "true")));
+            job.command.envs(self.full.then_some((launch::FULL_VAR, "true")));
         }
         lanes
     }
@@ -129,13 +142,22 @@ impl<'a> Options<'a> {
     /// The jobs that need no browser.
     fn native(&self) -> Vec<Job> {
         vec![
-            Job::new("formatting", cargo(&["fmt", "--all", "--check"])),
+            Job::new("formatting", 20, cargo(&["fmt", "--all", "--check"])),
             self.tools(),
-            Job::new("tidy", xtask("tidy")),
-            Job::new("JavaScript types", xtask("scripts")),
-            Job::new("clippy", cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
-            Job::new("build the native tests", cargo(&["test", "--workspace", "--no-run"])),
-            Job::new("native tests", cargo(&["test", "--workspace", "--", "--quiet"])).after(CLIENTS),
+            Job::new("tidy", 20, xtask("tidy")),
+            Job::new("JavaScript types", 30, xtask("scripts")),
+            Job::new(
+                "clippy",
+                300,
+                cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]),
+            ),
+            Job::new("build the native tests", 420, cargo(&["test", "--workspace", "--no-run"])),
+            Job::new(
+                "native tests",
+                self.seconds(240, 600),
+                cargo(&["test", "--workspace", "--no-fail-fast", "--", "--quiet"]),
+            )
+            .after(CLIENTS),
         ]
     }
 
@@ -145,14 +167,14 @@ impl<'a> Options<'a> {
         if self.builds_dist() {
             build.args(["--bin", "xtask-dist"]);
         }
-        Job::new(TOOLS, build)
+        Job::new(TOOLS, 300, build)
     }
 
-    fn browser(&self, title: &'static str, args: &[&str]) -> Job {
+    fn browser(&self, title: &'static str, budget_seconds: u64, args: &[&str]) -> Job {
         let mut browser = cargo::built("xtask-browser");
         browser.args(args).args(self.strict.then_some("--strict"));
         browser.env("KRAFTSCOPE_CLI", program("kraftscope"));
-        Job::new(title, browser).drives_browsers()
+        Job::new(title, budget_seconds, browser).drives_browsers()
     }
 }
 
@@ -168,7 +190,7 @@ mod tests {
 
     fn jobs(line: &str, ci: bool) -> Result<Vec<Job>, String> {
         let args: Vec<String> = line.split(' ').map(String::from).collect();
-        Ok(Options::parse(&args, ci)?.lanes().into_iter().flatten().collect())
+        Ok(Options::parse(&args, ci, false)?.lanes().into_iter().flatten().collect())
     }
 
     fn titles_with(argument: &str, line: &str, ci: bool) -> Vec<&'static str> {
@@ -177,8 +199,10 @@ mod tests {
     }
 
     #[test]
-    fn dist_is_built_and_tested_in_ci_with_strict_and_on_request() {
-        for (line, ci) in [("test", true), ("test --strict", false), ("test --dist", false)] {
+    fn dist_is_built_and_tested_in_a_full_run_and_on_request() {
+        for (line, ci) in
+            [("test", true), ("test --strict", false), ("test --full", false), ("test --dist", false)]
+        {
             assert_eq!(titles_with("dist", line, ci), [DIST], "{line}");
             assert_eq!(titles_with("--dist", line, ci), ["smoke tests of dist"], "{line}");
         }
@@ -198,10 +222,19 @@ mod tests {
     }
 
     #[test]
+    fn a_full_run_which_ci_implies_is_passed_to_every_job() {
+        let is_full = |job: &Job| job.command.get_envs().any(|(name, _)| name == launch::FULL_VAR);
+        for (line, ci) in [("test --full", false), ("test --browser --full", false), ("test", true)] {
+            assert!(jobs(line, ci).unwrap().iter().all(is_full), "{line}");
+        }
+        assert!(!jobs("test", false).unwrap().iter().any(is_full));
+    }
+
+    #[test]
     fn a_filter_reaches_the_browser_even_if_it_is_the_word_test() {
         assert_eq!(titles_with("offline", "test --browser offline", false), ["browser tests"]);
         let args = ["test", "--browser", "test"].map(String::from);
-        assert_eq!(Options::parse(&args, false).unwrap().filter, "test");
+        assert_eq!(Options::parse(&args, false, false).unwrap().filter, "test");
     }
 
     #[test]

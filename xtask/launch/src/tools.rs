@@ -39,11 +39,17 @@ impl Tool {
             Some(profile) if !has_program || !cargo::has_page(profile) => self.build_with_page(profile)?,
             None if !has_program => {
                 say("compiling the tool for this command", TOOL);
-                cargo::run(&mut cargo(&["build", "--package", self.package]))?;
+                cargo::run(&mut self.build())?;
             }
             Some(_) | None => {}
         }
-        become_program(cargo(&["run", "--quiet", "--package", self.package, "--"]).args(args))
+        cargo::run(self.build().arg("--quiet"))?;
+        become_program(cargo::built(self.package).args(args))
+    }
+
+    /// Selects the whole workspace, as the tests do, so that they share the compiled dependencies.
+    fn build(&self) -> Command {
+        cargo(&["build", "--workspace", "--bin", self.package])
     }
 
     /// Compiles the page in the foreground and the tool in the background, because neither saturates the CPU alone.
@@ -52,8 +58,7 @@ impl Tool {
         let page = if profile == "wasm-release" { SMALL_PAGE } else { PAGE };
         say("compiling the page and its build tool", page + TOOL);
         cargo::ensure_target()?;
-        let mut beside = cargo(&["build", "--quiet", "--package", self.package]);
-        let beside = beside.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+        let beside = self.build().stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
         let page = cargo::run(&mut cargo::build_page(profile));
         if let Ok(beside) = beside {
             finish(beside, page.is_ok());
@@ -89,11 +94,11 @@ pub(crate) fn say(what: &str, seconds: u64) {
 #[cfg(unix)]
 fn become_program(command: &mut Command) -> Result<(), String> {
     use std::os::unix::process::CommandExt;
-    Err(format!("cannot start cargo: {}", command.exec()))
+    Err(format!("cannot start the tool: {}", command.exec()))
 }
 
 #[cfg(not(unix))]
 fn become_program(command: &mut Command) -> Result<(), String> {
-    let status = command.status().map_err(|error| format!("cannot start cargo: {error}"))?;
+    let status = command.status().map_err(|error| format!("cannot start the tool: {error}"))?;
     std::process::exit(status.code().unwrap_or(1))
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 fn failovers(mode: Mode) {
     let (mut counts, mut long) = (BTreeMap::new(), String::new());
-    for seed in 1..=100 {
+    for seed in test_support::sample(1..=100, 10) {
         let mut history = cluster(mode, seed, &SMALL.replace("0ms", "500ms"));
         let view = history.sim().view(0);
         let broker = view.brokers.iter().find(|it| it.controller_epoch.is_some()).map(|it| it.id);

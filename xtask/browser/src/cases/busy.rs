@@ -3,9 +3,9 @@ use super::{Case, Page};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the palette carries out all that was typed", run: obeys },
-    Case { name: "letters behind the slash go to the palette, and harm no broker", run: takes_letters },
-    Case { name: "every arrow key counts", run: counts_arrows },
+    Case { name: "the palette runs everything that was typed", run: obeys },
+    Case { name: "keys typed after the slash go to the palette and trigger no shortcut", run: takes_letters },
+    Case { name: "no arrow key press is lost", run: counts_arrows },
 ];
 
 /// Makes every render appear slow, so that Yew yields until its timer fires, and holds back all timers.

@@ -3,10 +3,10 @@ use super::{Case, Page, SCENE_SHAPES, View};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the lesson picker leads to the list, and a click to a run that stands still", run: picks },
+    Case { name: "the lesson picker leads to the list, and a click opens a paused run", run: picks },
     Case { name: "a link opens the list, and another one a run", run: links },
     Case { name: "a reload keeps the claim open at its moment", run: reloads },
-    Case { name: "on a phone the claim leaves the partition in sight", run: on_a_phone },
+    Case { name: "on a phone the claim keeps the partition visible", run: on_a_phone },
 ];
 
 const LOOK: &str = "document.querySelector('[data-testid=look]')?.innerText ?? ''";

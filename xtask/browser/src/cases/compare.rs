@@ -5,12 +5,12 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "the header opens three modes side by side, and closes them", run: opens },
-    Case { name: "a deed is done in every pane, and can be taken back", run: does },
-    Case { name: "what has no meaning in a pane is said there", run: leaves_out },
-    Case { name: "a mode can be left out and taken in again", run: chooses_modes },
+    Case { name: "an action applies to every pane and can be undone", run: does },
+    Case { name: "a pane reports an action that does not apply to it", run: leaves_out },
+    Case { name: "a mode can be removed and added again", run: chooses_modes },
     Case { name: "releases are compared on the script of KIP-101", run: compares_releases },
     Case { name: "a setting is compared with the values that are typed", run: compares_settings },
-    Case { name: "a pane can be looked at alone, and all of them again", run: looks_at_one },
+    Case { name: "a pane can be maximised and restored", run: looks_at_one },
     Case { name: "every script of the list is played", run: plays_scripts },
     Case { name: "the panes follow one clock", run: follows },
     Case { name: "a link opens the comparison again", run: links },

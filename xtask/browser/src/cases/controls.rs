@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 pub(super) const CASES: &[Case] = &[
     Case { name: "the page opens on a healthy cluster that moves by itself", run: opens_moving },
     Case { name: "the play button plays and pauses", run: plays },
-    Case { name: "buttons step forth and back", run: steps },
+    Case { name: "buttons step forward and back", run: steps },
     Case { name: "a finger steps on a phone", run: steps_by_touch },
     Case { name: "the language changes at once and stays after a reload", run: keeps_language },
     Case { name: "the colours change at once and stay after a reload", run: keeps_theme },

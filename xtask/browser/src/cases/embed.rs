@@ -7,12 +7,12 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a page has clusters with a run each, and one module for all", run: embeds },
-    Case { name: "an element tells steps and goals, and says what it cannot show", run: tells },
+    Case { name: "embedded clusters have separate runs and share one module", run: embeds },
+    Case { name: "an element reports steps, goals and errors", run: tells },
     Case { name: "an element offers scenes and beats", run: offers_beats },
     Case { name: "an embedded lesson has its scene and text with any controls", run: embeds_a_lesson },
     Case { name: "a link to a run carries its scene", run: links_a_scene },
-    Case { name: "a frame from the disk has the picture and no more", run: embeds_from_disk },
+    Case { name: "an embedded local file shows only the picture", run: embeds_from_disk },
     Case { name: "the command line opens the page with a run", run: opens },
 ];
 

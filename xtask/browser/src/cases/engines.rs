@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 pub(super) const CASES: &[Case] = &[
     Case { name: "a lesson is taken to its end", run: takes_a_lesson },
     Case { name: "a challenge is solved by hand", run: solves_a_challenge },
-    Case { name: "links open a run and a card at their place", run: follows_links },
+    Case { name: "links open a run and a card at the right position", run: follows_links },
 ];
 
 /// Whether the lesson picker has no lesson selected.

@@ -5,10 +5,10 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a group is set up in the form, in either protocol", run: sets_up },
-    Case { name: "the stage says who owns what, the generation and the coordinator", run: shows_shares },
-    Case { name: "a member that is closed leaves, and the rebalance is seen", run: closes },
-    Case { name: "a click on a group tells about it", run: inspects },
-    Case { name: "a message of a group says what it is for", run: explains },
+    Case { name: "the stage shows the assignment, the generation and the coordinator", run: shows_shares },
+    Case { name: "a closed member leaves, and the rebalance is shown", run: closes },
+    Case { name: "a click on a group shows its details", run: inspects },
+    Case { name: "a group's message explains its purpose", run: explains },
 ];
 
 const GROUP: &str = "\

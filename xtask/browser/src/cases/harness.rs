@@ -9,7 +9,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "keys arrive with their modifiers", run: presses },
     Case { name: "typed text lands in the field", run: types },
     Case { name: "a mouse and a finger drag along points", run: drags },
-    Case { name: "a view has the size, colours, motion and language asked for", run: looks },
+    Case { name: "a view has the requested size, theme, motion and language", run: looks },
     Case { name: "an error on the console fails a case", run: notices_errors },
 ];
 

@@ -1,6 +1,6 @@
 //! Homework: a list of items is set, worked through, handed in, and graded into a gradebook.
 use super::tasks::{appears, made, value};
-use super::{Case, Page, View, access, labs, lessons, links, scenes, taking, trouble};
+use super::{Case, Page, View, accessibility, export, labs, lessons, links, scenes, storage};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -180,7 +180,7 @@ fn fills(page: &mut Page) -> Result<()> {
         ("Grades.csv", CANVAS),
     ];
     let files: Result<Vec<_>> =
-        files.iter().map(|(name, text)| trouble::file(name, text.as_bytes())).collect();
+        files.iter().map(|(name, text)| storage::file(name, text.as_bytes())).collect();
     page.drop_files(&files?)?;
     shows(page, "gradebook", "Schmidt, Anna submitted as “Someone Else”")?;
     shows(page, "gradebook", "“Benny” could not be matched")?;
@@ -193,9 +193,9 @@ fn fills(page: &mut Page) -> Result<()> {
     page.reload()?;
     page.run("kraftscopeLater('answers.check', { given: [] })", &[])?;
     shows(page, "gradebook-count", "2 of 3")?;
-    taking::catch(page)?;
+    export::catch(page)?;
     page.click("gradebook-save")?;
-    let (name, bytes) = taking::caught(page)?;
+    let (name, bytes) = export::caught(page)?;
     let expected = CANVAS.replace("4.00,,", "4.00,11,").replace("12,A,,,", "12,A,,2,");
     let sheet = String::from_utf8(bytes)?;
     ensure!(name == "Grades-graded.csv" && sheet == expected, "{name}: {sheet}");
@@ -213,10 +213,10 @@ fn asks(page: &mut Page) -> Result<()> {
         state == json!([3, true]) && value(page, "gradebook-max")?.is_empty(),
         "rows, and no saving: {state}"
     );
-    taking::catch(page)?;
+    export::catch(page)?;
     page.type_into("gradebook-max", "100")?;
     page.click("gradebook-save")?;
-    let sheet = String::from_utf8(taking::caught(page)?.1)?;
+    let sheet = String::from_utf8(export::caught(page)?.1)?;
     ensure!(sheet.contains("anna@example.com,90.48,") && sheet.contains("wei@example.com,23.81,"), "{sheet}");
     shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")
 }
@@ -268,7 +268,7 @@ fn accessible(page: &mut Page) -> Result<()> {
         ("grades", grade),
         ("replies", "(await find('answers-score')).click()".to_owned()),
     ];
-    access::look_at(
+    accessibility::look_at(
         page,
         &fragment(),
         &screens.map(|(name, way)| (name, format!("{find} {way}"))),

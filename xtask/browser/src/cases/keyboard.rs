@@ -4,14 +4,14 @@ use anyhow::{Result, bail, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "space plays and pauses", run: plays },
-    Case { name: "the arrows step forth and back", run: steps },
+    Case { name: "the arrow keys step forward and back", run: steps },
     Case { name: "a presenter's remote steps", run: remote_steps },
     Case { name: "k stops the selected broker and r starts it again", run: kills },
-    Case { name: "the tab key reaches the controls and the focus is seen", run: focus_is_seen },
+    Case { name: "the tab key reaches the controls and the focus is visible", run: focus_is_seen },
     Case { name: "a question is answered, and the next card read, by keys alone", run: answers },
     Case { name: "the goal of a lesson is reached by keys alone", run: reaches_a_goal },
     Case { name: "a challenge is solved by keys alone", run: solves },
-    Case { name: "a screen reader says each beat, among them a new leader", run: speaks },
+    Case { name: "each beat is announced to screen readers, including a new leader", run: speaks },
 ];
 
 fn plays(page: &mut Page) -> Result<()> {

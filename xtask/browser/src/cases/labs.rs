@@ -1,6 +1,6 @@
 //! Labs: the list, the editor, verdicts, counterexamples on the stage, links and reloads.
 use super::oncall::{FIND, appears, type_keys};
-use super::{Case, Page, View, access};
+use super::{Case, Page, View, accessibility};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -300,7 +300,7 @@ fn accessible(page: &mut Page) -> Result<()> {
         ("passed", format!("{} (await find('lab-check')).click(); await find('lab-next')", write(RIGHT))),
         ("syntax", format!("{} (await find('lab-tab-syntax')).click()", write("0"))),
     ];
-    access::look_at(
+    accessibility::look_at(
         page,
         "#labs",
         &screens.map(|(name, way)| (name, format!("{FIND} {way}"))),

@@ -4,9 +4,9 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a sign says what it is, to a pointer and to the keyboard", run: explains_signs },
-    Case { name: "the plain picture leaves out what the full one has", run: changes_depth },
-    Case { name: "what a run has led to becomes a challenge with a link", run: makes_a_challenge },
+    Case { name: "a badge has a tooltip for the pointer and the keyboard", run: explains_signs },
+    Case { name: "the simple view omits the details of the full view", run: changes_depth },
+    Case { name: "the result of a run becomes a challenge with a link", run: makes_a_challenge },
 ];
 
 fn explains_signs(page: &mut Page) -> Result<()> {

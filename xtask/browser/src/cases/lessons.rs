@@ -8,15 +8,16 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "every lesson can be taken to its end by its buttons", run: can_be_taken },
     Case { name: "a prediction is judged after the run and not before", run: judges_late },
     Case { name: "the text of every card fits its strip without scrolling", run: has_room },
-    Case { name: "one's own run waits while a lesson is shown, and is there again", run: keeps_the_run },
+    Case { name: "the user's run is restored after a lesson", run: keeps_the_run },
     Case { name: "a challenge is solved by acting, and leads to the next", run: solves_a_challenge },
-    Case { name: "the list of lessons says what is done and opens them", run: lists_the_course },
+    Case { name: "the list of lessons shows progress and opens lessons", run: lists_the_course },
     Case { name: "a reload keeps the lesson open at its step", run: reloads },
 ];
 
 /// An upper bound on the clicks needed for any lesson.
 const MAX_PRESSES: usize = 120;
 
+/// The lessons to take: all of them in a full run.
 fn names() -> Result<Vec<String>> {
     let chapters = shell::root().join("tutorials/chapters");
     let mut names = Vec::new();
@@ -25,7 +26,7 @@ fn names() -> Result<Vec<String>> {
     }
     names.sort();
     ensure!(!names.is_empty(), "there is no lesson");
-    Ok(names)
+    Ok(launch::sample(names, 3))
 }
 
 fn can_be_taken(page: &mut Page) -> Result<()> {

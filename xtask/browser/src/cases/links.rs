@@ -10,11 +10,11 @@ use std::io::Write;
 pub(super) const CASES: &[Case] = &[
     Case { name: "a share link brings back the same moment", run: shares },
     Case { name: "a reload loses nothing", run: reloads },
-    Case { name: "a reload right after an act loses nothing either", run: reloads_at_once },
+    Case { name: "a reload right after an action loses nothing either", run: reloads_at_once },
     Case { name: "a hostile link shows a message and a page that works", run: survives_hostile_links },
-    Case { name: "a card has a link, and the back button turns it back", run: links_to_cards },
-    Case { name: "a link that means nothing keeps one's run", run: keeps_ones_run },
-    Case { name: "a page from a disk links to where it is published", run: links_from_a_disk },
+    Case { name: "a card has a link, and the back button returns to the previous card", run: links_to_cards },
+    Case { name: "an invalid link keeps the user's run", run: keeps_ones_run },
+    Case { name: "a local file links to the published page", run: links_from_a_disk },
 ];
 
 fn shares(page: &mut Page) -> Result<()> {

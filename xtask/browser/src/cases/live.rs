@@ -9,10 +9,13 @@ use std::time::Duration;
 
 pub(super) const CASES: &[Case] = &[
     Case {
-        name: "a client that asks stands on the stage, and waits while the cluster is held still",
+        name: "a connected client appears on the stage, and waits while the cluster is paused",
         run: holds,
     },
-    Case { name: "who looks back looks alone, and who acts there has a run of one's own", run: looks_back },
+    Case {
+        name: "rewinding affects only one tab, and acting in the past starts a separate run",
+        run: looks_back,
+    },
 ];
 
 const CLUSTER: &str = "brokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n";

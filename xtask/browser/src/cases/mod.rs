@@ -16,53 +16,56 @@
 //! standard WebDriver features. If one of those browsers cannot be installed, its cases fail in CI and are skipped
 //! elsewhere.
 //!
+//! A case that loops over all lessons, incidents or similar takes them from [`launch::sample`], so that only a full run
+//! visits every one.
+//!
 //! A case also fails if anything is logged to `console.error` or the page panics, unless it calls
 //! [`Page::expect_console_errors`]. A failed attempt leaves a screenshot and a transcript in `target/browser/`. See
 //! [`verdict`] for the retry policy.
-mod access;
-mod acting;
+mod accessibility;
+mod actions;
 mod busy;
+mod charts;
 mod claims;
 mod compare;
 mod controls;
 mod dock;
 mod embed;
 mod engines;
-mod figures;
+mod export;
 mod groups;
-mod handle;
 mod harness;
 mod homework;
-mod hunt;
+mod import;
 mod journey;
 mod keyboard;
 mod labs;
 mod learning;
 mod lessons;
-mod life;
 mod links;
 mod live;
+mod logs;
 mod modes;
 mod offline;
 mod oncall;
-mod own;
 mod picture;
 mod plans;
 mod present;
-mod reading;
+mod readability;
 mod runner;
 mod scenes;
 mod scorm;
+mod script_api;
+mod search;
 mod size;
 mod smoke;
-mod taking;
+mod storage;
 mod tasks;
 mod texts;
-mod trouble;
 mod verdict;
 
-pub(crate) use handle::compare_with_native;
 pub(crate) use runner::run;
+pub(crate) use script_api::compare_with_native;
 
 use crate::page::{Page, View};
 use anyhow::Result;
@@ -76,24 +79,36 @@ pub(crate) struct Case {
     run: fn(&mut Page) -> Result<()>,
 }
 
+/// The text of a script in an npm package. If the package cannot be installed, reports the check as skipped, which is an
+/// error in CI, and returns `None`.
+fn npm_script(folder: &str, package: &str, file: &str) -> Result<Option<String>> {
+    match xtask::install::npm(folder, package, file) {
+        Ok(path) => xtask::shell::read(&path).map(Some),
+        Err(why) => {
+            let skipped = launch::skip(&format!("a case that needs {package}"), &format!("{why:#}"));
+            skipped.map(|()| None).map_err(anyhow::Error::msg)
+        }
+    }
+}
+
 /// The modules in this directory, in execution order.
 const AREAS: &[(&str, &[Case])] = &[
     ("harness", harness::CASES),
     ("smoke", smoke::CASES),
     ("texts", texts::CASES),
     ("picture", picture::CASES),
-    ("handle", handle::CASES),
+    ("script_api", script_api::CASES),
     ("links", links::CASES),
-    ("trouble", trouble::CASES),
+    ("storage", storage::CASES),
     ("embed", embed::CASES),
     ("offline", offline::CASES),
     ("keyboard", keyboard::CASES),
     ("busy", busy::CASES),
     ("controls", controls::CASES),
     ("dock", dock::CASES),
-    ("figures", figures::CASES),
-    ("hunt", hunt::CASES),
-    ("acting", acting::CASES),
+    ("charts", charts::CASES),
+    ("search", search::CASES),
+    ("actions", actions::CASES),
     ("groups", groups::CASES),
     ("journey", journey::CASES),
     ("size", size::CASES),
@@ -106,18 +121,18 @@ const AREAS: &[(&str, &[Case])] = &[
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),
-    ("life", life::CASES),
+    ("logs", logs::CASES),
     ("claims", claims::CASES),
-    ("reading", reading::CASES),
-    ("taking", taking::CASES),
+    ("readability", readability::CASES),
+    ("export", export::CASES),
     ("present", present::CASES),
     ("plans", plans::CASES),
     ("scorm", scorm::CASES),
-    ("access", access::CASES),
-    ("own", own::CASES),
+    ("accessibility", accessibility::CASES),
+    ("import", import::CASES),
     ("live", live::CASES),
 ];
 
 /// The areas that also run on `dist/`. They cover what the release build or its packaging could break: loading, the
 /// simulator's results, the search worker, the service worker and the SCORM package.
-const DIST_AREAS: [&str; 5] = ["smoke", "handle", "hunt", "offline", "scorm"];
+const DIST_AREAS: [&str; 5] = ["smoke", "script_api", "search", "offline", "scorm"];

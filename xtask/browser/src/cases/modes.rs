@@ -4,17 +4,20 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "each mode begins the same cluster anew, with the same seed", run: changes },
+    Case { name: "each mode restarts the same cluster with the same seed", run: changes },
     Case { name: "the list of releases and the form fit the mode", run: fits },
-    Case { name: "an action without a meaning in the mode is named", run: names_what_is_lost },
+    Case { name: "an action that does not apply to the mode is reported", run: names_what_is_lost },
     Case { name: "the mode changes from the palette, and on a phone from a list", run: other_ways },
-    Case { name: "the tree says who is the controller, and a znode tells about itself", run: shows_tree },
-    Case { name: "a session that ends by the menu takes the broker's znode with it", run: ends_session },
+    Case {
+        name: "the znode tree shows the controller, and a click shows a znode's details",
+        run: shows_tree,
+    },
+    Case { name: "expiring a session from the menu deletes the broker's znode", run: ends_session },
     Case { name: "a member of the ensemble crashes and starts again by keys", run: loses_member },
-    Case { name: "a controller that is cut off wears the badge of a zombie", run: shows_zombie },
-    Case { name: "a row is a Raft group that says it has no ISR", run: shows_group },
+    Case { name: "a controller that is cut off gets a zombie badge", run: shows_zombie },
+    Case { name: "a row shows a Raft group without an ISR", run: shows_group },
     Case { name: "a Raft group elects another leader without the controller", run: elects },
-    Case { name: "the search for a counterexample takes a mode", run: searches },
+    Case { name: "the counterexample search uses the selected mode", run: searches },
 ];
 
 fn enter(page: &Page, mode: &str, view: &str) -> Result<()> {

@@ -1,5 +1,5 @@
 //! On call: the list of incidents, a shift, its debrief, and an incident set as a task.
-use super::{Case, Page, View, access};
+use super::{Case, Page, View, accessibility};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -191,7 +191,7 @@ fn accessible(page: &mut Page) -> Result<()> {
             "(await find('oncall-give-up')).click(); (await find('oncall-give-up-yes')).click(); await find('oncall-debrief')",
         ),
     ];
-    access::look_at(
+    accessibility::look_at(
         page,
         "#incidents",
         &screens.map(|(name, way)| (name, format!("{FIND} {way}"))),
@@ -212,7 +212,7 @@ fn solutions(page: &mut Page) -> Result<()> {
     let all = page.run("return kraftscopeLater('engine.incidents', 'en')", &[])?;
     let names: Vec<_> = all.as_array().into_iter().flatten().map(|entry| entry[0].clone()).collect();
     ensure!(names.len() == 12, "{names:?}");
-    for name in names {
+    for name in launch::sample(names, 2) {
         page.run(SOLVE, std::slice::from_ref(&name))?;
         page.wait_long_until("window.outcome")?;
         let outcome = page.js_text("window.outcome")?;

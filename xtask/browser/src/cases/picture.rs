@@ -5,13 +5,13 @@ use crate::shell;
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the first picture is the opening cluster as it is drawn now", run: is_of_today },
-    Case { name: "nothing jumps when the page takes the place of its picture", run: stays_in_place },
+    Case { name: "the placeholder picture is up to date", run: is_of_today },
+    Case { name: "the layout does not shift when the page replaces its placeholder", run: stays_in_place },
 ];
 
 fn is_of_today(page: &mut Page) -> Result<()> {
     let kept = shell::read(&shell::root().join(picture::FILE))?;
-    ensure!(picture::draw(page)? == kept, "{} is of another day: run `cargo xtask picture`", picture::FILE);
+    ensure!(picture::draw(page)? == kept, "{} is out of date: run `cargo xtask picture`", picture::FILE);
     Ok(())
 }
 

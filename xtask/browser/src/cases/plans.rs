@@ -1,9 +1,9 @@
 //! Teaching plans: prepared in one dialog, and taught with a remote.
-use super::{Case, Page, View, access};
+use super::{Case, Page, View, accessibility};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a remote alone gives the 45-minute class, up to the homework's code", run: teaches },
+    Case { name: "a remote alone presents the 45-minute class, up to the homework's code", run: teaches },
     Case { name: "a plan is edited, shared as a link and taught with its new topic", run: edits },
     Case { name: "a class continues after Escape and after a reload, and keeps its clock", run: continues },
     Case { name: "the remote and the speaker window keep working in an incident", run: passes_an_incident },
@@ -186,5 +186,5 @@ fn is_accessible(page: &mut Page) -> Result<()> {
         ("the notes", click("[data-testid=plan-step-homework] > summary", ".plan-from")),
         ("the homework", click(".plan-from", ".plan-code canvas")),
     ];
-    access::look_at(page, "#plans", &screens, View::default())
+    accessibility::look_at(page, "#plans", &screens, View::default())
 }

@@ -4,11 +4,11 @@ use anyhow::{Context, Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a remote alone walks a lesson, and all of it can be read", run: walks },
-    Case { name: "the class votes, and the speaker's window keeps step", run: votes },
-    Case { name: "a run of one's own is large, and leaving brings the page back", run: shows_a_run },
-    Case { name: "a challenge keeps its task, and a refused window is said", run: keeps_the_task },
+    Case { name: "the class votes, and the speaker window stays in sync", run: votes },
+    Case { name: "the user's run is presented large, and leaving restores the page", run: shows_a_run },
+    Case { name: "a challenge keeps its task, and a blocked window is reported", run: keeps_the_task },
     Case {
-        name: "of a cluster too wide for a class a part is shown, and that is said",
+        name: "a cluster that is too wide to present is shown in part, with a notice",
         run: tells_of_the_rest,
     },
 ];

@@ -82,6 +82,7 @@ fn select(filter: &str, dist: bool) -> (Vec<NamedCase>, Vec<EngineCases>) {
     }
     let elsewhere = ENGINES.iter().map(|engine| {
         let cases = named("engines", engines::CASES, &format!(", in {}", engine.name));
+        let cases = if filter.is_empty() { launch::sample(cases, 1) } else { cases };
         EngineCases { engine, cases, installed: OnceLock::new() }
     });
     let in_chromium = AREAS.iter().flat_map(|(area, cases)| named(area, cases, ""));

@@ -6,11 +6,14 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "the first screen shows a failover and leads to the course and the sandbox", run: greets },
     Case { name: "the first screen and every stop of a lesson have at most ten controls", run: is_quiet },
-    Case { name: "a record is seen travelling, in type of at least 16 pixels", run: moves },
+    Case { name: "a record's motion is visible, in type of at least 16 pixels", run: moves },
     Case { name: "with reduced motion a beat shows only its last frame", run: holds_still },
     Case { name: "a click zooms into a scene, a link carries it, and escape zooms out", run: zooms },
     Case { name: "a script steps through a controller failover by beats", run: steps_by_script },
-    Case { name: "a name in a caption lights its process, and a process offers its menu", run: links_words },
+    Case {
+        name: "a name in a caption highlights its process, and a process offers its menu",
+        run: links_words,
+    },
     Case { name: "a lesson survives the sandbox's tools and another mode", run: keeps_the_lesson },
     Case { name: "keys and values stay text in a scene", run: escapes },
     Case { name: "high-watermark flags stay on their logs when the overview is resized", run: keeps_flags },

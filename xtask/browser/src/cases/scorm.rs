@@ -1,8 +1,7 @@
 //! SCORM packages: exported with one click, and run in a frame of a course system that behaves like Moodle.
 use super::tasks::{appears, made};
-use super::{Case, Page, taking};
+use super::{Case, Page, export};
 use crate::host::Host;
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
@@ -38,9 +37,9 @@ fn unzip(mut bytes: &[u8]) -> Result<Vec<(String, String)>> {
 
 /// Clicks the export button, checks the manifest, and returns the page that it names.
 fn export(page: &Page, title: &str) -> Result<String> {
-    taking::catch(page)?;
+    export::catch(page)?;
     page.click("scorm-export")?;
-    let mut files = unzip(&taking::caught(page)?.1)?.into_iter();
+    let mut files = unzip(&export::caught(page)?.1)?.into_iter();
     let ((first, manifest), (second, html)) = files.next().zip(files.next()).context("two files")?;
     let read = "const xml = new DOMParser().parseFromString(arguments[0], 'text/xml'); \
         return [xml.querySelector('item > title').textContent, xml.querySelector('resource').getAttribute('href')]";
@@ -51,13 +50,8 @@ fn export(page: &Page, title: &str) -> Result<String> {
 
 /// The package's page for [`TASK`] and the runtime's script. `None` if the runtime cannot be installed.
 fn package(page: &mut Page) -> Result<Option<[String; 2]>> {
-    let runtime = match xtask::install::npm("scorm", RUNTIME, "scorm-again/dist/scorm12.js") {
-        Ok(path) => shell::read(&path)?,
-        Err(why) => {
-            return launch::skip("a SCORM case", &format!("{why:#}"))
-                .map(|()| None)
-                .map_err(anyhow::Error::msg);
-        }
+    let Some(runtime) = super::npm_script("scorm", RUNTIME, "scorm-again/dist/scorm12.js")? else {
+        return Ok(None);
     };
     page.run("return kraftscopeLater('task.edit', { base: '', given: [arguments[0]] })", &[json!(TASK)])?;
     made(page)?;

@@ -4,15 +4,15 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "long work says how far it is, is stopped, and goes on", run: stops },
-    Case { name: "only the progress is rendered during long work", run: renders_progress },
-    Case { name: "a cluster of twenty brokers is a list of what is in trouble", run: lists },
+    Case { name: "a long job shows progress, and can be stopped and resumed", run: stops },
+    Case { name: "only the progress is rendered during a long job", run: renders_progress },
+    Case { name: "a cluster of twenty brokers lists the unhealthy items", run: lists },
     Case {
         name: "brokers have their own ids, combined roles, and start as slowly as Java",
         run: starts_slowly,
     },
     Case { name: "a topic gets a partition from its menu, and is deleted", run: deletes_topic },
-    Case { name: "an empty group is set back from its menu, and deleted", run: deletes_group },
+    Case { name: "an empty group's offsets are reset from its menu, and deleted", run: deletes_group },
     Case { name: "a link that mail would cut off recommends the file", run: warns_of_link },
 ];
 

@@ -4,10 +4,16 @@ use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "the page starts with no error on the console", run: starts },
-    Case { name: "the single file starts from a disk", run: single_file_starts },
-    Case { name: "every address in the page is relative, so any folder of a host will do", run: is_relative },
-    Case { name: "a first visit loads nothing that is not weighed as such", run: loads_what_is_weighed },
-    Case { name: "a module that does not arrive is told in both languages", run: tells_of_a_missing_module },
+    Case { name: "the single file starts from disk", run: single_file_starts },
+    Case { name: "every URL is relative, so the page works in any folder", run: is_relative },
+    Case {
+        name: "a first visit loads only files that count towards the size limit",
+        run: loads_what_is_weighed,
+    },
+    Case {
+        name: "a module that fails to load is reported in both languages",
+        run: tells_of_a_missing_module,
+    },
 ];
 
 /// The loading message disappears once the page is running.

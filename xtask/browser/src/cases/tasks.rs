@@ -5,8 +5,8 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a lecturer sets a task, students answer, and the answers are checked", run: goes_round },
-    Case { name: "a task is set of an open challenge and of one's own run", run: sets_what_is_open },
-    Case { name: "questions are taken from a lesson, and what is wrong is told", run: asks },
+    Case { name: "a task is created from an open challenge and from the user's run", run: sets_what_is_open },
+    Case { name: "questions are taken from a lesson, and errors are reported", run: asks },
     Case { name: "answers from elsewhere need the task's link", run: learns_the_task },
 ];
 

@@ -5,11 +5,14 @@ use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the first load has the words of one language and no lesson", run: loads_little },
+    Case { name: "the first load has one language file and no lesson", run: loads_little },
     Case { name: "a Chinese browser reads Chinese and fetches no English", run: speaks_chinese },
-    Case { name: "a lesson that does not arrive is told and comes when it is tried again", run: tries_again },
-    Case { name: "words that do not arrive are told in both languages", run: tells_without_words },
-    Case { name: "the single file has its lessons, claims and languages with it", run: single_file_has_all },
+    Case { name: "a lesson that fails to load is reported, and a retry loads it", run: tries_again },
+    Case {
+        name: "a language file that fails to load is reported in both languages",
+        run: tells_without_words,
+    },
+    Case { name: "the single file includes the lessons, claims and languages", run: single_file_has_all },
 ];
 
 /// The texts fetched so far, without their directory.

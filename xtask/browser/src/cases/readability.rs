@@ -4,22 +4,19 @@ use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "nothing scrolls sideways on a phone, a projector or a laptop", run: no_sideways_scrolling },
-    Case { name: "the page speaks the language that the browser asks for", run: speaks_chinese },
+    Case { name: "the page uses the browser's language", run: speaks_chinese },
     Case { name: "no key of a language file is shown in place of words", run: no_bare_keys },
     Case { name: "every control has a name for a screen reader", run: controls_have_names },
-    Case { name: "text stands out from its ground in light and dark", run: contrast },
-    Case { name: "reduced motion draws no flight", run: reduced_motion },
-    Case { name: "no word of the stage stands on another", run: words_keep_apart },
+    Case { name: "text has enough contrast in both themes", run: contrast },
+    Case { name: "reduced motion draws no messages in flight", run: reduced_motion },
+    Case { name: "no labels overlap on the stage", run: words_keep_apart },
+    Case { name: "on a phone a lesson keeps its partition visible", run: lesson_on_a_phone },
     Case {
-        name: "on a phone a lesson leaves the partition in sight that it speaks of",
-        run: lesson_on_a_phone,
-    },
-    Case {
-        name: "no button is too small for its words, on a projector in large type neither",
+        name: "every button fits its label, also in large type on a projector",
         run: buttons_hold_their_words,
     },
-    Case { name: "the panels are as wide as their words, however long", run: panels_hold_their_words },
-    Case { name: "four times as large, a lesson is one page that scrolls", run: scrolls_when_large },
+    Case { name: "panels fit their text, however long", run: panels_hold_their_words },
+    Case { name: "at 400% zoom, a lesson is one scrolling page", run: scrolls_when_large },
 ];
 
 /// The text nodes on which a contrast check is possible: (text, ratio, needed).

@@ -5,14 +5,14 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case {
-        name: "segments, gaps and tombstones are seen, and a key is deleted from its record",
+        name: "segments, gaps and tombstones are shown, and a key is deleted from its record",
         run: compacts,
     },
     Case {
-        name: "a transaction is begun and committed from the menu, and its mark says how it stands",
+        name: "a transaction is started and committed from the menu, and its marker shows its state",
         run: commits,
     },
-    Case { name: "a topic is compacted and a producer has transactions by form", run: sets_up },
+    Case { name: "the form enables compaction and transactions", run: sets_up },
 ];
 
 const COMPACTED: &str = "controllers 1\nbrokers 3\n\

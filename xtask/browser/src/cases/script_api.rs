@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "steps forth and back pass through the same states", run: steps_back },
+    Case { name: "steps forward and back pass through the same states", run: steps_back },
     Case { name: "a seek lands where the steps led", run: seeks },
     Case { name: "WebAssembly and native code compute the same cluster", run: same_as_native },
     Case { name: "an action that is not possible is refused with a reason", run: refuses },
@@ -74,7 +74,7 @@ fn cli() -> std::process::Command {
 
 fn same_verdicts(page: &mut Page) -> Result<()> {
     let names = page.run("return kraftscopeLater('judge.names')", &[])?;
-    for name in serde_json::from_value::<Vec<String>>(names)? {
+    for name in launch::sample(serde_json::from_value::<Vec<String>>(names)?, 2) {
         let brief = page.run("return kraftscopeLater('judge.brief', arguments[0], 'en')", &[json!(name)])?;
         for rule in ["start", "solution"].map(|field| brief[field].as_str().unwrap_or_default()) {
             let judge = "return kraftscopeLater('judge.judge', arguments[0], arguments[1], 'en')";

@@ -7,21 +7,24 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a picture stands alone as SVG, with its words and what flies", run: takes_pictures },
+    Case {
+        name: "an exported SVG is self-contained, with its text and messages in flight",
+        run: takes_pictures,
+    },
     Case { name: "a picture shows the scene, with its caption or in black and white", run: takes_scenes },
-    Case { name: "the messages over time are a picture, too", run: takes_messages },
-    Case { name: "the single file has what makes pictures with it", run: takes_from_one_file },
+    Case { name: "the space-time diagram can be exported", run: takes_messages },
+    Case { name: "the single file can export pictures", run: takes_from_one_file },
     Case { name: "events are saved as tables, all or those that the list shows", run: takes_events },
-    Case { name: "what was done is saved as commands of Kafka's own tools", run: takes_commands },
+    Case { name: "actions are saved as commands for Kafka's own tools", run: takes_commands },
     Case { name: "the questions of a lesson are saved for people and course systems", run: takes_questions },
     Case {
-        name: "a lesson is edited beside the stage, and told what is wrong at its line",
+        name: "a lesson is edited beside the stage, and errors are reported at their lines",
         run: edits_a_lesson,
     },
     Case { name: "the editor finds a half-renamed topic and renames it everywhere", run: renames_a_topic },
     Case { name: "closing a busy consumer says why nothing happens", run: closes_a_busy_consumer },
-    Case { name: "a link opens a lesson of one's own, and one's run waits", run: links_a_lesson },
-    Case { name: "on paper everything stays where it belongs", run: prints },
+    Case { name: "a link opens a custom lesson and keeps the user's run", run: links_a_lesson },
+    Case { name: "the printed page keeps its layout", run: prints },
     Case { name: "a film is recorded until it is stopped", run: films },
     Case { name: "a film has the scene and all of a card's text, also in Present", run: films_a_lesson },
 ];

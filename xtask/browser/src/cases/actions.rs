@@ -3,18 +3,18 @@ use super::{Case, Page};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the menu of a broker crashes it and control z takes that back", run: crashes_and_undoes },
-    Case { name: "a click on a broker tells about it and why", run: inspects },
-    Case { name: "the palette carries out a line of scenario text", run: obeys_the_palette },
+    Case { name: "a broker's menu crashes it, and Ctrl+Z undoes the crash", run: crashes_and_undoes },
+    Case { name: "a click on a broker shows its state and explains it", run: inspects },
+    Case { name: "the palette runs a line of scenario text", run: obeys_the_palette },
     Case { name: "the palette finds a command by a few letters", run: finds_by_letters },
     Case { name: "time runs until a condition holds", run: runs_until },
-    Case { name: "escape closes what lies over the page", run: escape_closes },
+    Case { name: "Escape closes dialogs", run: escape_closes },
     Case { name: "a message in flight can be dropped from the list", run: drops_from_the_list },
     Case { name: "acting in the past forks and the old branch is kept", run: forks },
-    Case { name: "another shape of the cluster is built on request", run: reshapes },
-    Case { name: "a spare controller gets its vote from its menu", run: gives_a_vote },
+    Case { name: "the setup form builds a different cluster", run: reshapes },
+    Case { name: "a spare controller becomes a voter from its menu", run: gives_a_vote },
     Case { name: "a partition gets a replica from its menu and moves by a line of text", run: reassigns },
-    Case { name: "presenting shows the stage and little else", run: presents },
+    Case { name: "Present hides most controls", run: presents },
 ];
 
 /// The heading of the broker's column, above its replicas.

@@ -4,10 +4,10 @@ use anyhow::Result;
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "what was typed in becomes that cluster, and what may go next is told", run: brings },
-    Case { name: "what is pasted on the page becomes a cluster, and keeps its secrets", run: pastes },
-    Case { name: "Kafka's own tools follow the run, and wait where nobody can answer", run: describes },
-    Case { name: "what was done stands there as commands, with what the tools said", run: commands },
+    Case { name: "typed tool output becomes a cluster with restart advice", run: brings },
+    Case { name: "pasted text becomes a cluster without exposing its secrets", run: pastes },
+    Case { name: "Kafka's own tools follow the run, and time out if no broker can respond", run: describes },
+    Case { name: "actions are listed as commands with the tools' output", run: commands },
 ];
 
 const DOWN: &str = "Topic: carts\tTopicId: a\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n\

@@ -7,15 +7,15 @@ use serde_json::json;
 use std::path::PathBuf;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "two tabs keep their own runs, and what was learned in both", run: has_two_tabs },
-    Case { name: "a browser without room is told of once", run: has_no_room },
-    Case { name: "a browser that keeps nothing is told of once", run: keeps_nothing },
-    Case { name: "a reload comes back to an open challenge and task", run: reloads_what_is_open },
-    Case { name: "a reload comes back to what is being written", run: reloads_drafts },
-    Case { name: "the back button leads from a link to one's own run", run: goes_back },
-    Case { name: "a link opens whatever a mail did to it, or is said to be cut", run: mends_links },
-    Case { name: "a file that is dropped or chosen opens where it belongs", run: opens_files },
-    Case { name: "files that the page does not take never make it go away", run: refuses_files },
+    Case { name: "two tabs keep separate runs and share lesson progress", run: has_two_tabs },
+    Case { name: "full storage is reported once", run: has_no_room },
+    Case { name: "disabled storage is reported once", run: keeps_nothing },
+    Case { name: "a reload restores an open challenge and task", run: reloads_what_is_open },
+    Case { name: "a reload restores a draft", run: reloads_drafts },
+    Case { name: "the back button returns from a link to the user's run", run: goes_back },
+    Case { name: "a link that mail has altered opens, or is reported as truncated", run: mends_links },
+    Case { name: "a file that is dropped or chosen opens in the right view", run: opens_files },
+    Case { name: "dropping an unsupported file never navigates away", run: refuses_files },
 ];
 
 const DIGEST: &str = "kraftscope.digest()";

@@ -5,9 +5,9 @@ use serde_json::json;
 use std::time::{Duration, Instant};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "an old protocol is refuted, and the run that does it plays", run: finds },
+    Case { name: "an old protocol is refuted, and the counterexample plays", run: finds },
     Case { name: "the single file searches as well", run: finds_in_single_file },
-    Case { name: "what is asked is what is searched, and stop ends it", run: asks },
+    Case { name: "the search uses the form's values and can be stopped", run: asks },
 ];
 
 const STAGE: &str = "document.querySelector('[data-testid=hunt]').dataset.stage";

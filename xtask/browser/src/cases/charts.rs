@@ -6,11 +6,11 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a click on a message in space-time goes to its event", run: clicks_message },
-    Case { name: "arrow keys go through space-time and say where they are", run: walks },
+    Case { name: "arrow keys move through the space-time diagram and announce the position", run: walks },
     Case { name: "lanes show the chosen partition, and routine traffic when asked", run: lanes },
     Case { name: "metrics that changed are shown, and all when asked", run: plots },
     Case { name: "a click on a plot and arrow keys go to a moment", run: seeks_by_plot },
-    Case { name: "a finger goes to a message on a phone", run: touches },
+    Case { name: "a tap selects a message on a phone", run: touches },
 ];
 
 /// Opens a diagram of a paused run in which a broker crashed.

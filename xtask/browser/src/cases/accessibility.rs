@@ -1,17 +1,18 @@
 //! Accessibility checks with axe-core: WCAG 2.2 level AA on every screen, in both themes and both languages.
-use super::{Case, Page, View};
+use super::{Case, Page, View, npm_script};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "axe finds nothing on the page at work", run: at_work },
+    Case { name: "axe finds nothing in the sandbox", run: at_work },
     Case { name: "axe finds nothing in lessons and challenges", run: in_lessons },
-    Case { name: "axe finds nothing in what opens over the page", run: over_the_page },
+    Case { name: "axe finds nothing in dialogs", run: over_the_page },
     Case { name: "axe finds nothing in the lower panel", run: in_the_dock },
     Case { name: "axe finds nothing on a phone", run: on_a_phone },
 ];
 
-const AXE: &str = include_str!("../../axe/axe.min.js");
+/// Pinned, because each version adds rules.
+const AXE: &str = "axe-core@4.14.1";
 
 /// Returns one line per violation: the rule, the count and the first elements. Colour rules are checked in both themes,
 /// all others once. The stage's colours have a separate case.
@@ -37,13 +38,14 @@ const FAILOVER: &str =
 const ANSWER: &str = "const answer = () => document.querySelector('[data-testid=answer-0]'); \
     while (!answer()) await new Promise(requestAnimationFrame); answer().click()";
 
-/// Visits each screen in both languages and collects the violations in both themes.
+/// Visits each screen and collects the violations in both themes. A full run does so in both languages.
 pub(super) fn look_at(page: &mut Page, query: &str, screens: &[Screen], view: View) -> Result<()> {
+    let Some(axe) = npm_script("axe", AXE, "axe-core/axe.min.js")? else { return Ok(()) };
     let mut all = Vec::new();
-    for language in ["en", "zh-CN"] {
+    for language in launch::sample(["en", "zh-CN"], 1) {
         page.look(View { language, ..view })?;
         page.open(query)?;
-        page.run(&format!("{AXE}; window.axe = axe"), &[])?;
+        page.run(&format!("{axe}; window.axe = axe"), &[])?;
         for (name, way) in screens {
             page.run(&format!("return (async () => {{ const k = kraftscope; {way} }})()"), &[])?;
             for dark in [false, true] {
