@@ -20,6 +20,24 @@ jobs:
       - uses: actions/checkout@v4
       - run: rustup toolchain install
       - run: cargo xtask mutants
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install
+      - run: cargo xtask package --verify
+      - run: cargo doc --workspace --no-deps
+        env:
+          RUSTDOCFLAGS: -D warnings
+  zoo:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install
+      - name: Search for every historical bug, including those that are too slow for the tests
+        run: cargo run --release --package kraftscope-cli -- zoo
   fuzz:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

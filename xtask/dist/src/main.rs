@@ -3,6 +3,7 @@
 //! `KRAFTSCOPE_URL` is the URL where the page will be published; share links from the single file point there. The
 //! build fails if a first visit loads more than [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
 mod package;
+mod verify;
 
 use anyhow::{Context, Result, ensure};
 use std::io::Write;
@@ -23,13 +24,15 @@ fn main() {
 fn run() -> Result<()> {
     let mut args = shell::Args::from_env();
     let command = args.word();
+    let verifies = command.as_deref() == Some("package") && args.flag("--verify");
     args.finish()?;
     let mut parts = Parts::build(Profile::Release)?;
     if let Some(address) = std::env::var("KRAFTSCOPE_URL").ok().filter(|address| !address.is_empty()) {
         parts.publish_at(address).context("KRAFTSCOPE_URL")?;
     }
     if command.as_deref() == Some("package") {
-        return package::run(&parts);
+        let folder = package::run(&parts)?;
+        return if verifies { verify::run(&folder) } else { Ok(()) };
     }
     let (site, single) = (parts.hosted_folder()?, parts.single_file()?);
     let dist = shell::root().join("dist");

@@ -1,14 +1,15 @@
 //! `cargo xtask package`: builds the npm package and the crates, with the page included.
 use anyhow::{Context, Result};
 use page_server::Site;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use tar::{Builder, Header};
 use xtask::{Parts, shell};
 
 /// The path of the page in the packaged CLI crate.
 const PAGE: &str = "cli/page/kraftscope.html";
 
-pub(crate) fn run(parts: &Parts) -> Result<()> {
+/// Returns the folder with the packages.
+pub(crate) fn run(parts: &Parts) -> Result<PathBuf> {
     let files = parts.package()?;
     let folder = shell::target_dir()?.join("package");
     let open = folder.join("npm");
@@ -23,12 +24,12 @@ pub(crate) fn run(parts: &Parts) -> Result<()> {
     let npm = folder.join(format!("kraftscope-{version}.tgz"));
     shell::write(&npm, &packed)?;
     shell::write(&shell::root().join(PAGE), parts.single_file()?)?;
-    // Skip verification: the tests have already compiled the same files.
+    // Cargo would compile every crate on its own; `--verify` compiles them once, as a user does.
     shell::run(shell::cargo().args(["package", "--workspace", "--no-verify", "--allow-dirty", "--quiet"]))?;
     let command_line = folder.join(format!("kraftscope-cli-{version}.crate"));
     println!("{} ({} bytes; unpacked in {})", npm.display(), packed.len(), open.display());
     println!("{} ({} bytes) and its dependencies", command_line.display(), size(&command_line)?);
-    Ok(())
+    Ok(folder)
 }
 
 fn size(path: &Path) -> Result<u64> {
