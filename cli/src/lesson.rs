@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 /// they are shown, questions that the run has already answered, and goals that are reached immediately or never. The
 /// exit status is 1 if there are any problems. For a challenge, it checks that the solutions work. For an incident, it
 /// checks that doing nothing fails, that the mistake does harm and that the solution works. A lesson can have at most 1 MB.
-/// See CONTRIBUTING.md for how to write them.
+/// See docs/authoring.md for how to write them.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// Lessons, challenges or incidents; a lesson named zh.md, or with `.zh.` in its name, is read as Chinese

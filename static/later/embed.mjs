@@ -1,6 +1,6 @@
 /**
  * Embedded mode: a link to the full page, and messages to and from the embedding page. The messages are documented in
- * docs/hosting.md.
+ * docs/embedding.md.
  *
  * Messages are exchanged only with the origin given in the URL (`origin=`).
  */

@@ -11,7 +11,7 @@
 //! ```
 //!
 //! A chapter consists of prose, executable scenario blocks, Predict cards and goals; a test runs every chapter in both
-//! languages. CONTRIBUTING.md explains how to write one.
+//! languages. docs/authoring.md explains how to write one.
 //!
 //! The crate also contains the claims: common statements about Kafka, each with a verdict and runs that demonstrate it.
 //!

@@ -26,7 +26,7 @@ struct Output {
     /// Prints JSON
     #[arg(long)]
     json: bool,
-    /// Prints a Markdown table, as in docs/comparing-modes.md
+    /// Prints a Markdown table
     #[arg(long)]
     markdown: bool,
 }

@@ -29,6 +29,7 @@ The first letter of a code gives the area:
 | C | Guarantees to clients |
 | G | Consumer groups |
 | T | Transactions |
+| M | Disks and log directories |
 | R | Per-partition Raft groups (`mode kafkaraft`) |
 | Z | ZooKeeper |
 | V | Liveness: recovery after all faults are healed |
