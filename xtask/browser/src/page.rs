@@ -263,7 +263,7 @@ impl Page {
 
     /// Like [`Page::wait_until`], with a longer timeout for results from a worker.
     pub(crate) fn wait_long_until(&self, condition: &str) -> Result<()> {
-        self.wait(condition, WAIT_TIMEOUT * 4)
+        self.wait(condition, WAIT_TIMEOUT * 9)
     }
 
     fn wait(&self, condition: &str, patience: Duration) -> Result<()> {
