@@ -31,7 +31,7 @@ pub(super) fn live(props: &LiveProps) -> Html {
     };
     let is_elsewhere = matches!(live_status, LiveStatus::Past | LiveStatus::Detached | LiveStatus::Ended);
     html! {
-        <div class="live" data-testid="live" data-live_status={name} role="status">
+        <div class="live" data-testid="live" data-standing={name} role="status">
             <span>{ t(*lang, &format!("live.{name}"), &[("servers", servers.to_string())]) }</span>
             if is_elsewhere {
                 <button class="button small" data-testid="live-now" onclick={send.on_click(LiveMsg::Join)}>{ tr(*lang, "live.now") }</button>

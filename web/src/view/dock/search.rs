@@ -27,7 +27,7 @@ pub(super) struct SearchProps {
 pub(super) fn search_panel(props: &SearchProps) -> Html {
     let SearchProps { lang, search, send } = props;
     html! {
-        <div class="hu" data-testid="hunt" data-status={status_name(&search.status)}>
+        <div class="hu" data-testid="hunt" data-stage={status_name(&search.status)}>
             <div class="hu-ask">
                 <div class="hu-line">{ question(*lang, search, send) }</div>
                 <div class="hu-line hu-faults" role="group" aria-label={tr(*lang, "hunt.faults")}>
