@@ -47,7 +47,7 @@ fn is_keyword_character(character: char) -> bool {
 /// single lower-case word.
 fn parser_keywords() -> BTreeSet<String> {
     // Verbs that are recognized only to suggest the right one, and words that appear only in output.
-    const NOT_KEYWORDS: &str = "stop kill restart wait sleep empty \
+    const NOT_KEYWORDS: &str = "deserialize stop kill restart wait sleep empty \
         no-controllers no-zookeeper no-quorum groups-elect not-played not-now \
         key limit offset partition strategy timeout";
     let folders =
