@@ -77,7 +77,7 @@ remarks! {
     Wrong same_id(id, first, second);
     Wrong not_a_voter(id);
     Wrong voter_without_role(id);
-    Wrong no_zookeeper_mode(message);
+    Wrong no_zookeeper_mode(stated);
     Wrong too_few_brokers(topic, factor, brokers);
     Wrong min_isr_above(names);
     Wrong internal_factor(key, factor, brokers);
@@ -107,7 +107,7 @@ remarks! {
     Assumed added_clients();
     Assumed added_producer();
     Assumed release(release);
-    Assumed near_release(message, release);
+    Assumed near_release(stated, release);
     Assumed controllers(n);
     Assumed zookeepers(n);
     Assumed controller_numbers(nodes);
