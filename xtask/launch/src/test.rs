@@ -129,7 +129,9 @@ impl<'a> Options<'a> {
             let mut dist = cargo::built("xtask-dist");
             dist.arg("dist");
             let filter = if self.suite == Suite::Dist { self.filter } else { "" };
-            lanes[0].push(Job::new(DIST, 600, dist));
+            // Link-time optimisation uses few cores, so it should not be the last job left.
+            let before_native_tests = lanes[0].len() - usize::from(self.suite == Suite::All);
+            lanes[0].insert(before_native_tests, Job::new(DIST, 600, dist));
             lanes[1].push(self.browser("smoke tests of dist", 180, &["test", "--dist", filter]).after(DIST));
         }
         for job in lanes.iter_mut().flatten() {

@@ -14,3 +14,5 @@ mod differences;
 mod kafka;
 #[path = "../common/records.rs"]
 mod records;
+#[path = "../common/replay.rs"]
+mod replay;

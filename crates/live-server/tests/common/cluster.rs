@@ -1,9 +1,6 @@
 //! Starts clusters for tests.
 
-#[path = "replay.rs"]
-mod replay;
-
-pub(crate) use replay::assert_replays;
+pub(crate) use crate::replay::assert_replays;
 
 use kraftscope_live::{Live, Notification};
 use std::sync::mpsc::{Receiver, channel};

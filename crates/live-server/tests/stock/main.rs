@@ -7,6 +7,8 @@ mod clients;
 #[path = "../common/cluster.rs"]
 mod cluster;
 mod program;
+#[path = "../common/replay.rs"]
+mod replay;
 mod tools;
 
 use kraftscope_live::Live;

@@ -58,8 +58,7 @@ fn found(program: Command, asked: &str, name: &str) -> Option<Command> {
 /// Fails the test in CI. Elsewhere prints a line that `cargo xtask test` repeats in its summary.
 fn skip(program: &str) {
     let reason = format!("{program} is missing; `cargo xtask clients` installs it");
-    let ci = std::env::var("CI").unwrap_or_default().to_lowercase();
-    assert!(["", "0", "false"].contains(&ci.as_str()), "tests cannot be skipped in CI: {reason}");
+    assert!(!test_support::is_ci(), "tests cannot be skipped in CI: {reason}");
     // Tests run in parallel, so write the whole line at once, bypassing output capture.
     let line = format!("\nskipped: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));
     std::io::stderr().write_all(line.as_bytes()).expect("standard error is open");

@@ -68,7 +68,7 @@ fn survives_hostile_links(page: &mut Page) -> Result<()> {
         packed(b"seed 1\n----\nrun 99999999999999999999s\n"),
         packed(b"seed 1\n----\nuntil acked >= 1000000000\n"),
     ];
-    for fragment in hostile {
+    for fragment in launch::sample(hostile, 3) {
         page.open(&format!("#{fragment}"))?;
         let shown: String = fragment.chars().take(60).collect();
         page.wait_until("[...document.querySelectorAll('[role=alert]')].some((e) => e.innerText.trim())")

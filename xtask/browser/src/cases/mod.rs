@@ -133,6 +133,10 @@ const AREAS: &[(&str, &[Case])] = &[
     ("live", live::CASES),
 ];
 
+/// Sweeps that consist of whole cases: the text that their names share, and how many of them a default run keeps. They
+/// repeat a check on every screen, or repeat a feature in the single file, which is slow to open.
+const SWEEPS: [(&str, usize); 3] = [("scorm::", 1), ("the single file", 2), ("axe finds", 3)];
+
 /// The areas that also run on `dist/`. They cover what the release build or its packaging could break: loading, the
 /// simulator's results, the search worker, the service worker and the SCORM package.
 const DIST_AREAS: [&str; 5] = ["smoke", "script_api", "search", "offline", "scorm"];

@@ -24,7 +24,7 @@ const CONTRAST: &str = include_str!("contrast.js");
 
 fn no_sideways_scrolling(page: &mut Page) -> Result<()> {
     let laptop = View::default();
-    for view in [
+    let views = [
         View::phone(),
         View { language: "zh-CN", ..View::phone() },
         View { width: 760, height: 900, ..laptop },
@@ -37,7 +37,8 @@ fn no_sideways_scrolling(page: &mut Page) -> Result<()> {
         laptop,
         View { width: 320, height: 568, ..View::phone() },
         View { width: 3840, height: 2160, ..laptop },
-    ] {
+    ];
+    for view in launch::sample(views, 4) {
         page.look(view)?;
         page.open("")?;
         let width = page.js_number("document.documentElement.scrollWidth")?;
@@ -146,7 +147,7 @@ const CROWDED: [&str; 7] = [
 fn words_keep_apart(page: &mut Page) -> Result<()> {
     for view in [View::phone(), View { width: 1024, height: 768, ..View::default() }, View::default()] {
         page.look(view)?;
-        for moment in CROWDED {
+        for moment in launch::sample(CROWDED, 2) {
             page.open("?new")?;
             page.run(&format!("const k = kraftscope; k.pause(); {moment}"), &[])?;
             page.wait_for_paint()?;

@@ -1,6 +1,6 @@
 //! Runs the cases in a few browsers in parallel.
 use super::verdict::{Tally, Verdict};
-use super::{AREAS, Case, DIST_AREAS, engines};
+use super::{AREAS, Case, DIST_AREAS, SWEEPS, engines};
 use crate::engine::{ENGINES, Engine};
 use crate::page::Page;
 use crate::shell;
@@ -85,8 +85,16 @@ fn select(filter: &str, dist: bool) -> (Vec<NamedCase>, Vec<EngineCases>) {
         let cases = if filter.is_empty() { launch::sample(cases, 1) } else { cases };
         EngineCases { engine, cases, installed: OnceLock::new() }
     });
-    let in_chromium = AREAS.iter().flat_map(|(area, cases)| named(area, cases, ""));
-    (in_chromium.collect(), elsewhere.filter(|engine| !engine.cases.is_empty()).collect())
+    let mut in_chromium: Vec<NamedCase> =
+        AREAS.iter().flat_map(|(area, cases)| named(area, cases, "")).collect();
+    if filter.is_empty() {
+        for (shared, count) in SWEEPS {
+            let sweep = in_chromium.iter().map(|(name, _)| name.clone()).filter(|name| name.contains(shared));
+            let kept = launch::sample(sweep, count);
+            in_chromium.retain(|(name, _)| !name.contains(shared) || kept.contains(name));
+        }
+    }
+    (in_chromium, elsewhere.filter(|engine| !engine.cases.is_empty()).collect())
 }
 
 /// The items that no other thread has taken yet.

@@ -1,13 +1,8 @@
 //! Committed offsets with real clients: metadata, leader epochs and OffsetDelete.
 
-#[path = "common/client.rs"]
-mod client;
-#[path = "common/coordinator.rs"]
-mod coordinator;
-
+use crate::client::{Client, assert_replays, named, start, topic, wait_for, word};
+use crate::coordinator::coordinator;
 use bytes::{BufMut, BytesMut};
-use client::{Client, assert_replays, named, start, topic, wait_for, word};
-use coordinator::coordinator;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::offset_commit_request::{
     OffsetCommitRequestPartition, OffsetCommitRequestTopic,

@@ -2,14 +2,9 @@
 //!
 //! Source: ConsumerGroupHeartbeatRequestTest, ConsumerGroupDescribeRequestTest, OffsetCommitRequestTest, KIP-345.
 
-#[path = "common/client.rs"]
-mod client;
-#[path = "common/coordinator.rs"]
-mod coordinator;
-
+use crate::client::{Client, assert_replays, named, start, topic, wait_for, word};
+use crate::coordinator::coordinator;
 use bytes::Bytes;
-use client::{Client, assert_replays, named, start, topic, wait_for, word};
-use coordinator::coordinator;
 use kafka_protocol::messages::consumer_group_heartbeat_request::TopicPartitions;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::offset_commit_request::{

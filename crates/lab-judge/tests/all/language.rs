@@ -16,7 +16,7 @@ fn value(rule: &str) -> String {
 /// Each expected value is what Node.js prints for the expression on the lab's example.
 #[test]
 fn expressions_mean_what_they_mean_in_javascript() {
-    for line in include_str!("rules/javascript.txt").lines() {
+    for line in include_str!("../rules/javascript.txt").lines() {
         let (expected, rule) = line.split_once(' ').expect("a value and an expression");
         assert_eq!(value(rule), expected, "{rule}");
     }
@@ -118,7 +118,7 @@ fn the_parser_and_the_evaluator_survive_fuzzing() {
         "0.00000000000000000000001",
     ];
     let samples =
-        include_str!("rules/javascript.txt").lines().filter_map(|line| Some(line.split_once(' ')?.1));
+        include_str!("../rules/javascript.txt").lines().filter_map(|line| Some(line.split_once(' ')?.1));
     let corpus: Vec<&str> =
         samples.chain(NAMES.map(|name| brief(name, "en").expect("a lab").solution)).collect();
     let (mut rng, mut values) = (Rng::new(1), 0);

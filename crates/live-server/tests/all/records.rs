@@ -2,11 +2,8 @@
 //!
 //! Source: the responses of Kafka 4.4.0 to the same requests; `LogValidator`, `MemoryRecords.filterTo`.
 
-#[path = "common/client.rs"]
-mod client;
-
+use crate::client::{Client, assert_replays, named, start, topic, wait_for, word};
 use bytes::{Bytes, BytesMut};
-use client::{Client, assert_replays, named, start, topic, wait_for, word};
 use flate2::{Compression as Level, read::GzDecoder, write::GzEncoder};
 use kafka_protocol::messages::describe_configs_request::DescribeConfigsResource;
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};

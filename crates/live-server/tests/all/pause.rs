@@ -1,9 +1,6 @@
 //! Pausing a cluster, and reproducing its run exactly as an observer.
 
-#[path = "common/cluster.rs"]
-mod cluster;
-
-use cluster::{QUICK, assert_replays, live};
+use crate::cluster::{QUICK, assert_replays, live};
 use kraftscope_core::history::History;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_live::Cursor;

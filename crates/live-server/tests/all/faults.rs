@@ -1,17 +1,11 @@
 //! Faults that name a real client by its `client.id`.
 
-#[allow(dead_code, reason = "the other tests use the rest")]
-#[path = "common/client.rs"]
-mod client;
-#[path = "common/records.rs"]
-mod records;
-
-use client::{Client, assert_replays, named, start};
+use crate::batches::{NO_PRODUCER, batch};
+use crate::client::{Client, assert_replays, named, start};
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::{ApiKey, ProduceRequest, ProduceResponse};
 use kraftscope_core::history::History;
 use kraftscope_live::{Live, Output, Reply};
-use records::{NO_PRODUCER, batch};
 use std::net::SocketAddr;
 use std::thread;
 

@@ -1,6 +1,5 @@
 //! Checks complete tool output against the layouts of `TopicCommand`, `MetadataQuorumCommand` and
 //! `ConsumerGroupCommand`, including tabs and trailing spaces. Synthetic ids and timestamps are masked as `x` and `9`.
-#![allow(missing_docs, reason = "this is a test")]
 
 use kraftscope_core::history::History;
 use kraftscope_core::sim::Sim;

@@ -3,14 +3,9 @@
 //!
 //! Source: TransactionsTest (testBasicTransactions, testSendOffsetsWithGroupId, testFencingOnSend), KIP-98, KIP-447.
 
-#[path = "common/client.rs"]
-mod client;
-#[path = "common/coordinator.rs"]
-mod coordinator;
-
+use crate::client::{Client, assert_replays, named, start, topic, wait_for, word};
+use crate::coordinator::coordinator;
 use bytes::{Bytes, BytesMut};
-use client::{Client, assert_replays, named, start, topic, wait_for, word};
-use coordinator::coordinator;
 use kafka_protocol::messages::add_partitions_to_txn_request::AddPartitionsToTxnTopic;
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
 use kafka_protocol::messages::offset_fetch_request::{OffsetFetchRequestGroup, OffsetFetchRequestTopics};

@@ -1,6 +1,5 @@
 //! Imports cluster descriptions and checks the resulting runs. The inputs use the layouts of the real tools:
 //! `TopicCommand`, `MetadataQuorumCommand`, `ConsumerGroupCommand`, `ReassignPartitionsCommand`, `ConfigCommand`.
-#![allow(missing_docs, reason = "this is a test")]
 
 mod deployments;
 mod output;

@@ -1,12 +1,6 @@
 //! Admin requests whose answers depend on the scenario or on faults, which `answers` cannot record.
 
-#[path = "common/client.rs"]
-#[allow(dead_code, reason = "this test uses only part of the client")]
-mod client;
-#[path = "common/records.rs"]
-mod records;
-
-use client::{Client, assert_replays, named, start, topic, wait_for, word};
+use crate::client::{Client, assert_replays, named, start, topic, wait_for, word};
 use kafka_protocol::messages::alter_configs_request::{AlterConfigsResource, AlterableConfig};
 use kafka_protocol::messages::create_topics_request::{CreatableTopic, CreatableTopicConfig};
 use kafka_protocol::messages::delete_records_request::{DeleteRecordsPartition, DeleteRecordsTopic};
@@ -126,8 +120,8 @@ fn delete_records_times_out_while_a_live_follower_is_cut_off() {
     let (live, addresses) = start("brokers 2\ntopic orders partitions 1 replicas 2 first-broker 1\n");
     topic(&addresses, "orders");
     let mut client = Client::to(addresses[0], "admin");
-    let data =
-        PartitionProduceData::default().with_records(Some(records::batch(records::NO_PRODUCER, &["a", "b"])));
+    let data = PartitionProduceData::default()
+        .with_records(Some(crate::batches::batch(crate::batches::NO_PRODUCER, &["a", "b"])));
     let data = TopicProduceData::default().with_name(named("orders")).with_partition_data(vec![data]);
     let request = ProduceRequest::default().with_acks(-1).with_timeout_ms(20_000).with_topic_data(vec![data]);
     let answer: ProduceResponse = client.ask(ApiKey::Produce, 8, &request);

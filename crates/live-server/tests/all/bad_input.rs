@@ -4,13 +4,9 @@
 //! affect other clients, use unbounded memory or break replay. Set `KRAFTSCOPE_CLUSTERS` to test more than one cluster
 //! and `KRAFTSCOPE_SEED` to change the seed.
 
-#[path = "common/cluster.rs"]
-mod cluster;
-#[path = "common/timeouts.rs"]
-mod timeouts;
-
+use crate::cluster::{QUICK, assert_replays, live};
+use crate::timeouts::wait_for;
 use bytes::Bytes;
-use cluster::{QUICK, assert_replays, live};
 use kafka_protocol::messages::api_versions_response::ApiVersion;
 use kafka_protocol::messages::{ApiKey, ApiVersionsResponse};
 use kafka_protocol::protocol::Decodable;
@@ -22,7 +18,6 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
-use timeouts::wait_for;
 
 /// The number of clients per cluster. Each sends up to 12 requests.
 const CLIENTS_PER_CLUSTER: usize = 600;

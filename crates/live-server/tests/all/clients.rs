@@ -1,14 +1,9 @@
 //! Uses a minimal client over loopback to check responses, fetched records and session replay.
 
-#[path = "common/cluster.rs"]
-mod cluster;
-#[path = "common/records.rs"]
-mod records;
-#[path = "common/timeouts.rs"]
-mod timeouts;
-
+use crate::batches::{NO_PRODUCER, batch};
+use crate::cluster::{QUICK, assert_replays, live};
+use crate::timeouts::{TIMEOUT, wait_for};
 use bytes::{Buf, Bytes, BytesMut};
-use cluster::{QUICK, assert_replays, live};
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
@@ -22,11 +17,9 @@ use kafka_protocol::messages::*;
 use kafka_protocol::protocol::{Decodable, Encodable, StrBytes};
 use kafka_protocol::records::RecordBatchDecoder;
 use kraftscope_live::Notification;
-use records::{NO_PRODUCER, batch};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
-use timeouts::{TIMEOUT, wait_for};
 
 struct Client(TcpStream);
 

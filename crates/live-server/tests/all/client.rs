@@ -1,13 +1,9 @@
 //! A minimal test client that supports every version the protocol library can encode.
 
-#[path = "replay.rs"]
-mod replay;
-#[path = "timeouts.rs"]
-mod timeouts;
+pub(crate) use crate::replay::assert_replays;
+pub(crate) use crate::timeouts::wait_for;
 
-pub(crate) use replay::assert_replays;
-pub(crate) use timeouts::wait_for;
-
+use crate::timeouts::TIMEOUT;
 use bytes::{Buf, Bytes, BytesMut};
 use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
 use kafka_protocol::messages::{ApiKey, MetadataRequest, MetadataResponse, TopicName};
@@ -16,7 +12,6 @@ use kraftscope_live::Live;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
-use timeouts::TIMEOUT;
 
 /// Starts this cluster on free ports.
 pub(crate) fn start(text: &str) -> (Live, Vec<SocketAddr>) {

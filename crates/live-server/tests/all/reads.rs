@@ -2,11 +2,8 @@
 //!
 //! Source: FetchRequestTest, DelayedFetchTest, OffsetsForLeaderEpochRequestTest; KIP-516, KIP-320.
 
-#[path = "common/client.rs"]
-mod client;
-
+use crate::client::{Client, assert_replays, named, start, topic, wait_for};
 use bytes::{Bytes, BytesMut};
-use client::{Client, assert_replays, named, start, topic, wait_for};
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
 use kafka_protocol::messages::metadata_response::MetadataResponseTopic;
 use kafka_protocol::messages::offset_for_leader_epoch_request::{

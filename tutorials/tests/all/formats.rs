@@ -20,9 +20,9 @@ fn a_bom_crlf_and_trailing_spaces_are_ignored() {
         CHAPTERS.iter().for_each(|chapter| assert_reads_like_clean(chapter.source(language), Lesson::read));
     }
     assert_reads_like_clean("# A\n\n## B\n\n```scenario\nfly away\n```\n", Lesson::read);
-    assert_reads_like_clean(include_str!("../levels/en.md"), read_challenges);
-    assert_reads_like_clean(include_str!("../claims/en.md"), read_claims);
-    assert_reads_like_clean(include_str!("../glossary/en.md"), read_glossary);
+    assert_reads_like_clean(include_str!("../../levels/en.md"), read_challenges);
+    assert_reads_like_clean(include_str!("../../claims/en.md"), read_claims);
+    assert_reads_like_clean(include_str!("../../glossary/en.md"), read_glossary);
 }
 
 #[test]

@@ -1,0 +1,10 @@
+//! Tests that run the `kraftscope` command.
+//!
+//! They share one binary, which compiles faster than many.
+
+mod advise;
+mod calls;
+mod grade;
+mod lab;
+mod live;
+mod oncall;

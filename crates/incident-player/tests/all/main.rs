@@ -1,0 +1,6 @@
+//! Tests of the incidents and their terminal.
+//!
+//! They share one binary, which compiles faster than many.
+
+mod incidents;
+mod terminal;

@@ -1,0 +1,10 @@
+//! Tests of the lessons, challenges and claims.
+//!
+//! They share one binary, which compiles faster than many.
+
+mod archives;
+mod chapters;
+mod claims;
+mod formats;
+mod levels;
+mod questions;
