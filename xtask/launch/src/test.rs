@@ -143,16 +143,15 @@ impl<'a> Options<'a> {
 
     /// The jobs that need no browser.
     fn native(&self) -> Vec<Job> {
+        let mut clippy = cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
+        // Recording incremental state slows a first run down, and unchanged crates are skipped without it.
+        clippy.env("CARGO_INCREMENTAL", "0");
         vec![
             Job::new("formatting", 20, cargo(&["fmt", "--all", "--check"])),
             self.tools(),
             Job::new("tidy", 20, xtask("tidy")),
             Job::new("JavaScript types", 30, xtask("scripts")),
-            Job::new(
-                "clippy",
-                300,
-                cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]),
-            ),
+            Job::new("clippy", 300, clippy),
             Job::new("build the native tests", 420, cargo(&["test", "--workspace", "--no-run"])),
             Job::new(
                 "native tests",
