@@ -1,9 +1,9 @@
 //! Classifies the notes of an event for a subject as beats, details or irrelevant.
 
-use super::{Cargo, Fact, Kind, Part, Position, Pulse, Subject};
+use super::{Fact, Kind, Part, Position, Subject};
 use crate::view::{ClusterView, PartitionView, ReplicaRole};
 use crate::world::action::Action;
-use crate::world::step::{Delivered, Step};
+use crate::world::step::Step;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeKind, TopicId, TopicPartition};
 use kraftscope_protocol::mode::ReplicationPlane;
@@ -78,46 +78,6 @@ impl Classifier {
         }
     }
 
-    /// Whether routine messages of this process are part of the subject.
-    fn involves(&self, node: NodeId) -> bool {
-        match self.subject {
-            Subject::Cluster => true,
-            Subject::Quorum if self.view.ensemble.is_some() => !is_client(node),
-            Subject::Quorum => node.kind() == NodeKind::Controller,
-            Subject::Partition(_) if node.kind() != NodeKind::Broker => true,
-            Subject::Partition(own) | Subject::Voters(own) => {
-                self.row(own).is_some_and(|row| row.replicas.contains(node))
-            }
-            Subject::Log(_) | Subject::Logs => false,
-            Subject::Group(group) => {
-                self.view.consumers.iter().any(|it| it.id == node && it.group == Some(group))
-                    || self.view.groups.iter().any(|it| it.coordinator == node && it.group == group)
-            }
-        }
-    }
-
-    /// The routine message that this event delivered or blocked, if the subject's scene shows it.
-    pub(super) fn pulse(&self, step: &Step) -> Option<Pulse> {
-        let (Delivered { from, api, request }, to) = (step.delivered?, step.node?);
-        let cargo = match (step.notes.first(), Api::from_name(api)?, self.subject) {
-            (Some(Note::MessageBlocked { .. }), ..) => Cargo::Blocked,
-            (Some(Note::ConnectionRefused { .. } | Note::MessageDropped { .. }), ..) => return None,
-            _ if !request => return None,
-            (_, Api::BrokerHeartbeat | Api::ZkPing, _) if from.kind() == NodeKind::Broker => Cargo::Heartbeat,
-            (_, Api::Heartbeat | Api::ConsumerGroupHeartbeat, Subject::Group(_) | Subject::Cluster) => {
-                Cargo::Heartbeat
-            }
-            (None, Api::AppendEntries, Subject::Partition(_) | Subject::Voters(_) | Subject::Cluster) => {
-                Cargo::Heartbeat
-            }
-            (None, Api::Fetch, Subject::Quorum | Subject::Cluster) if from.kind() == NodeKind::Controller => {
-                Cargo::Fetch
-            }
-            _ => return None,
-        };
-        (self.involves(from) && self.involves(to)).then_some(Pulse { time: step.time, from, to, cargo, api })
-    }
-
     /// Whether these records come from a producer. A transactional write is appended only after its coordinator has
     /// verified it, so the delivered message is not necessarily the Produce request.
     fn is_write(&self, step: &Step, partition: TopicPartition) -> bool {
@@ -187,7 +147,7 @@ impl Classifier {
         }
     }
 
-    fn row(&self, partition: TopicPartition) -> Option<&PartitionView> {
+    pub(super) fn row(&self, partition: TopicPartition) -> Option<&PartitionView> {
         self.view.partitions.iter().find(|row| row.partition == partition)
     }
 
@@ -393,7 +353,7 @@ fn partition_of(note: &Note) -> Option<TopicPartition> {
         .find_map(|(_, value)| if let Value::Partition(partition) = value { Some(partition) } else { None })
 }
 
-const fn is_client(node: NodeId) -> bool {
+pub(super) const fn is_client(node: NodeId) -> bool {
     matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)
 }
 

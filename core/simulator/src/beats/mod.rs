@@ -10,6 +10,7 @@
 mod classify;
 mod countdown;
 mod kind;
+mod pulse;
 mod search;
 mod subject;
 

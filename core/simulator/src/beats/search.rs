@@ -256,9 +256,7 @@ impl Search {
         let room = MAX_PARTS.saturating_sub(self.beat.parts.len());
         let is_first = self.beat.main().next().is_none();
         self.beat.parts.extend(parts.into_iter().take(if is_first { usize::MAX } else { room }));
-        if self.classifier.subject != Subject::Cluster {
-            self.after = Some(Box::new(self.sim.clone()));
-        }
+        self.after = Some(Box::new(self.sim.clone()));
     }
 
     /// Ends the search, which has examined events up to `reached`.
