@@ -1,6 +1,5 @@
 /** Copies the stage and its caption onto a canvas, one frame at a time. */
 import { pageStyle, shownText, wrap, write } from './caption.mjs';
-import { file, shapes } from './drawing.mjs';
 import { image } from './picture.mjs';
 
 /** The caption's margin and minimum font size, in CSS pixels. */
@@ -17,23 +16,9 @@ async function decode(svg) {
   return decoded;
 }
 
-/** The overview's grid, without the animation layer. @param {Element} svg @param {string} ground */
-function gridImage(svg, ground) {
-  const [width, height] = ['width', 'height'].map((name) => Number(svg.getAttribute(name)));
-  // Finish fade-ins immediately.
-  svg.getAnimations({ subtree: true }).forEach((one) => {
-    if (one instanceof CSSAnimation && one.animationName === 'st-in') one.finish();
-  });
-  return decode(file({ width, height, title: '', ground }, [shapes(svg)]));
-}
-
 export class Camera {
   canvas = document.createElement('canvas');
   #pen = /** @type {CanvasRenderingContext2D} */ (this.canvas.getContext('2d'));
-  /** The overview's grid as it was last drawn. @type {{ svg: Element, image: HTMLImageElement } | undefined} */
-  #grid;
-  #watch = new MutationObserver(() => { this.#isGridStale = true; });
-  #isGridStale = true;
   /** The scene as it was last drawn. @type {{ markup: string, image: HTMLImageElement } | undefined} */
   #scene;
   /** A style rule for each colour class that scenes have used, in the current theme. @type {Map<string, string>} */
@@ -56,39 +41,24 @@ export class Camera {
     const style = pageStyle();
     if (style.paper !== this.#paper) {
       this.#rules.clear();
-      [this.#paper, this.#isGridStale] = [style.paper, true];
+      this.#paper = style.paper;
     }
-    const [grid, scene, moving] = ['.st-svg', '.sc-svg[width]', '.st-canvas'].map((css) => document.querySelector(`.stage ${css}`));
-    const box = (grid?.parentElement ?? scene?.parentElement)?.getBoundingClientRect();
-    const [gridAt, sceneAt] = [grid, scene].map((svg) => svg?.getBoundingClientRect());
-    const text = shownText();
-    const [gridLayer, sceneLayer] = await Promise.all([grid && this.#gridLayer(grid), scene && this.#sceneLayer(scene, style.family)]);
+    const scene = document.querySelector('.stage .sc-svg[width]');
+    const [box, text] = [scene?.getBoundingClientRect(), shownText()];
+    const layer = scene && await this.#sceneLayer(scene, style.family);
 
     const [pen, { width, height, scale }] = [this.#pen, this.#frame];
     pen.resetTransform();
     pen.fillStyle = style.paper;
     pen.fillRect(0, 0, this.canvas.width, this.canvas.height);
     pen.scale(scale, scale);
-    if (box?.width && box.height) {
+    if (layer && box?.width && box.height) {
       // The stage changes its size when a panel opens or Present starts.
       const fit = Math.min(width / box.width, height / box.height);
-      pen.save();
-      pen.translate((width - box.width * fit) / 2, (height - box.height * fit) / 2);
-      pen.scale(fit, fit);
-      pen.beginPath();
-      pen.rect(0, 0, box.width, box.height);
-      pen.clip();
-      if (gridLayer && gridAt) pen.drawImage(gridLayer, gridAt.x - box.x, gridAt.y - box.y);
-      if (moving instanceof HTMLCanvasElement && moving.width > 0) pen.drawImage(moving, 0, 0, box.width, box.height);
-      if (sceneLayer && sceneAt) pen.drawImage(sceneLayer, sceneAt.x - box.x, sceneAt.y - box.y);
-      pen.restore();
+      const [wide, high] = [box.width * fit, box.height * fit];
+      pen.drawImage(layer, (width - wide) / 2, (height - high) / 2, wide, high);
     }
     this.#caption(text, style);
-  }
-
-  /** Stops watching the page. */
-  close() {
-    this.#watch.disconnect();
   }
 
   /**
@@ -104,19 +74,6 @@ export class Camera {
       wrapped = wrap(this.#pen, text, type);
     }
     write(this.#pen, wrapped.lines, { x: MARGIN, y: height + MARGIN / 2, ...style });
-  }
-
-  /** @param {Element} svg */
-  async #gridLayer(svg) {
-    if (svg !== this.#grid?.svg) {
-      this.#watch.disconnect();
-      this.#watch.observe(svg, { subtree: true, childList: true, attributes: true, characterData: true });
-    } else if (!this.#isGridStale) {
-      return this.#grid.image;
-    }
-    this.#isGridStale = false;
-    this.#grid = { svg, image: await gridImage(svg, this.#paper) };
-    return this.#grid.image;
   }
 
   /**

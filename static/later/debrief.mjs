@@ -8,7 +8,7 @@ import { button, make } from './window.mjs';
 /** @typedef {import('./engine.mjs').Screen} Screen */
 /** @typedef {import('./window.mjs').Say} Say */
 /**
- * @typedef {{ show: (moment: Moment) => void, branch: (seconds: number) => void, again: () => void, list: () => void,
+ * @typedef {{ show: (moment: Moment, caption: string) => void, branch: (seconds: number) => void, again: () => void, list: () => void,
  *   next?: () => void }} Actions
  */
 
@@ -46,12 +46,15 @@ function verdict({ outcome, elapsed, damage, exceeded, weakened = [] }, title, s
   return element;
 }
 
-/** A button that shows a moment on the stage. @param {Moment} moment @param {Actions} actions @param {Say} say */
-function momentButton(moment, actions, say) {
+/**
+ * A button that shows a moment on the stage.
+ * @param {Moment} moment @param {string} caption what the story says about it @param {Actions} actions @param {Say} say
+ */
+function momentButton(moment, caption, actions, say) {
   const element = button('oncall-moment', say('oncall.moment', { time: moment.clock }), () => {
     element.closest('.oc-debrief')?.querySelector('[aria-current]')?.removeAttribute('aria-current');
     element.ariaCurrent = 'true';
-    actions.show(moment);
+    actions.show(moment, caption);
   }, 'small oc-moment');
   return element;
 }
@@ -64,7 +67,7 @@ function story(chapters, actions, say) {
     if (heading || sections.length === 0) sections.push(section(heading ?? say('oncall.debrief')));
     const parent = sections[sections.length - 1];
     const prose = make('div', { className: 'oc-prose', innerHTML: html });
-    if (moment) parent.append(make('div', { className: 'oc-step' }, momentButton(moment, actions, say), prose));
+    if (moment) parent.append(make('div', { className: 'oc-step' }, momentButton(moment, prose.textContent.trim(), actions, say), prose));
     else if (html) parent.append(prose);
     parent.append(...links.map(([textContent, href]) => make('a', { href, textContent, target: '_blank', rel: 'noopener noreferrer' })));
   }
@@ -83,7 +86,7 @@ function decisions(debrief, actions, say) {
   const steps = debrief.decisions.map(({ command, at, damage, moment }) => make(
     'li',
     { className: 'oc-step', id: 'oncall-decision' },
-    make('div', { className: 'row' }, momentButton(moment, actions, say), button('oncall-branch-decision', say('oncall.branch.decision'), () => actions.branch(at), 'small')),
+    make('div', { className: 'row' }, momentButton(moment, '', actions, say), button('oncall-branch-decision', say('oncall.branch.decision'), () => actions.branch(at), 'small')),
     commands([command]),
     make('p', { className: 'note', textContent: say('oncall.after', { damage: damageLine(damage, say) }) }),
   ));

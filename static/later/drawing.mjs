@@ -15,30 +15,22 @@ const INHERITED = {
 /** Attributes to drop: those only the live page needs, and those the computed style replaces. */
 const IDLE = /^(aria-|data-|on|role$|tabindex$|class$|style$|transform$|font-size$|text-anchor$)/;
 /** Elements that only the live page needs. */
-const LEFT = '.st-halo, .st-handle, .sc-target, title';
+const LEFT = '.sc-target, title';
 
 /** Font names that other programs recognise; the page's own list starts with browser-only keywords. */
-export const FONTS = "'Segoe UI', 'Helvetica Neue', Arial, 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
+export const FONTS = "Inter, 'Segoe UI', 'Helvetica Neue', Arial, 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
 
-/**
- * `grey` is for elements that are greyed out on the page; `mono` is black and white.
- * @typedef {'colour' | 'grey' | 'mono'} Tone
- */
-
-/** The grey of the same lightness. @param {string} hex */
-const grey = (hex) => `#${Math.round(lightness(hex) * 255).toString(16).padStart(2, '0').repeat(3)}`;
+/** `mono` is black and white. @typedef {'colour' | 'mono'} Tone */
 
 /** The id of the pattern that a paint refers to. @param {string} value */
 const patternId = (value) => value.match(/^url\("?#([\w-]+)"?\)/)?.[1];
 
 /** A fill or a stroke. @param {string} value @param {Tone} tone @param {'text' | 'fill' | 'stroke'} use */
 function paint(value, tone, use) {
-  const pattern = patternId(value);
-  if (pattern) return { colour: `url(#${pattern}-${tone})`, alpha: 1 };
   const { colour, alpha } = plain(value);
   if (alpha === 0) return { colour: 'none', alpha: 1 };
   if (tone === 'colour' || !colour.startsWith('#')) return { colour, alpha };
-  return { colour: tone === 'grey' ? grey(colour) : monochrome(colour, use), alpha };
+  return { colour: monochrome(colour, use), alpha };
 }
 
 /**
@@ -70,10 +62,7 @@ function hatching(box, fill, tone) {
     const points = [upper(from), ...corner(right, top), upper(to), lower(to), ...corner(left, bottom), lower(from)];
     way += `M${points.map((point) => point.map(short).join(' ')).join('L')}Z`;
   }
-  const ground = pattern.querySelector('rect');
-  const [paper, ink] = tone === 'mono' ? ['#ffffff', '#000000']
-    : [ground && paint(getComputedStyle(ground).fill, tone, 'fill').colour, paint(style.stroke, tone, 'stroke').colour];
-  return { ground: ground && paper ? paper : 'none', stripes: { d: way, fill: ink, stroke: 'none' } };
+  return { d: way, fill: tone === 'mono' ? '#000000' : paint(style.stroke, tone, 'stroke').colour, stroke: 'none' };
 }
 
 /** @param {CSSStyleDeclaration} css @param {Tone} tone @param {boolean} isText @returns {Style} */
@@ -86,7 +75,7 @@ function styleOf(css, tone, isText) {
     stroke: stroke.colour, 'stroke-opacity': short(stroke.alpha * Number(of('stroke-opacity'))),
     'stroke-width': pixels('stroke-width'), 'stroke-dasharray': pixels('stroke-dasharray'),
     'stroke-linecap': of('stroke-linecap'), 'stroke-linejoin': of('stroke-linejoin'), 'paint-order': of('paint-order'),
-    'font-family': of('font-family').includes('mono') ? "Menlo, Consolas, 'Courier New', monospace" : FONTS,
+    'font-family': FONTS,
     'font-size': pixels('font-size'), 'font-weight': of('font-weight'), 'letter-spacing': pixels('letter-spacing'),
     'text-anchor': of('text-anchor'),
   };
@@ -102,18 +91,17 @@ const isUnseen = (shape, style) => shape.localName !== 'text' && shape.localName
 
 /**
  * The markup of an element and its descendants.
- * @param {Element} element @param {Style} above the style around it @param {Tone} outerTone
+ * @param {Element} element @param {Style} above the style around it @param {Tone} tone
  * @returns {string}
  */
-function markup(element, above, outerTone) {
+function markup(element, above, tone) {
   if (element.matches(LEFT)) return '';
   const css = getComputedStyle(element);
-  const tone = outerTone === 'colour' && css.filter.includes('grayscale') ? 'grey' : outerTone;
   if (css.display === 'none' || css.opacity === '0') return '';
   const isText = element.localName === 'text' || element.localName === 'tspan';
   const style = styleOf(css, tone, isText);
   const hatched = hatching(element, css.fill, tone);
-  if (hatched) style.fill = hatched.ground;
+  if (hatched) style.fill = 'none';
   if (tone === 'mono' && element.localName === 'text' && style.fill === '#000000' && isOnHatching(element)) {
     Object.assign(style, { stroke: '#ffffff', 'stroke-width': '5', 'stroke-linejoin': 'round', 'paint-order': 'stroke' });
   }
@@ -123,16 +111,15 @@ function markup(element, above, outerTone) {
     // Tinted boxes without a stroke get an outline; a record's outline is black.
     Object.assign(style, { stroke: element.matches('[class^=f-r]') ? '#000000' : '#bbbbbb', 'stroke-width': '1.5' });
   }
-  if (element.localName !== 'g' && !hatched && isUnseen(element, style) && !element.closest('defs')) return '';
+  if (element.localName !== 'g' && !hatched && isUnseen(element, style)) return '';
   const own = [...element.attributes].filter(({ name }) => !IDLE.test(name)).map(({ name, value }) => [name, value]);
   const changed = Object.entries(style).filter(([name, value]) => value !== above[/** @type {keyof Style} */ (name)]);
   const all = { ...Object.fromEntries(own), ...Object.fromEntries(changed) };
   // Faint shapes are lost in photocopies.
   const isOpaque = css.opacity === '1' || (tone === 'mono' && (isText || element.localName === 'g') && Number(css.opacity) > 0.2);
   all.opacity = isOpaque ? '' : css.opacity;
-  const moved = element.getAttribute('transform') ?? (element instanceof SVGElement && element.style.transform ? css.transform : '');
+  const moved = element.getAttribute('transform');
   if (moved) all.transform = moved;
-  if (all.id) all.id += `-${tone}`;
   if (element.localName === 'text' && !element.firstElementChild) {
     all.textLength = short(/** @type {SVGTextElement} */ (element).getComputedTextLength());
     all.lengthAdjust = 'spacingAndGlyphs';
@@ -147,22 +134,18 @@ function markup(element, above, outerTone) {
     // Draw the outline first, then the text: not every program supports `paint-order`.
     return tag({ ...all, 'paint-order': '', fill: style.stroke }) + tag({ ...all, 'paint-order': '', stroke: 'none' });
   }
-  return tag(all) + (hatched ? `<path${attributes({ ...hatched.stripes, opacity: all.opacity })}/>` : '');
+  return tag(all) + (hatched ? `<path${attributes({ ...hatched, opacity: all.opacity })}/>` : '');
 }
 
 /**
- * The shapes of an SVG of the page, in CSS pixels, with the patterns that they use.
+ * The shapes of an SVG of the page, in CSS pixels.
  * @param {Element} svg @param {boolean} isMono in black and white
  */
 export function shapes(svg, isMono = false) {
-  const patterns = [...svg.querySelectorAll('defs > *')];
   const rest = [...svg.children].filter((child) => child.localName !== 'defs');
   const drawn = rest.map((child) => markup(child, INHERITED, isMono ? 'mono' : 'colour')).join('\n');
-  const used = /** @type {Tone[]} */ (['colour', 'grey', 'mono']).flatMap((tone) =>
-    patterns.filter(({ id }) => drawn.includes(`(#${id}-${tone})`)).map((pattern) => markup(pattern, INHERITED, tone)));
   const scale = Number(svg.getAttribute('width')) / Number(svg.getAttribute('viewBox')?.split(' ')[2]) || 1;
-  const scaled = Math.abs(scale - 1) < 0.001 ? drawn : `<g transform="scale(${scale.toFixed(4)})">${drawn}</g>`;
-  return `${used.length > 0 ? `<defs>${used.join('\n')}</defs>\n` : ''}${scaled}`;
+  return Math.abs(scale - 1) < 0.001 ? drawn : `<g transform="scale(${scale.toFixed(4)})">${drawn}</g>`;
 }
 
 /**

@@ -13,7 +13,7 @@ import { Connection } from './connection.mjs';
  *   healthy_for: number | null, hold: number, times: number[], charts: Chart[], logs: string[], entries: Entry[] }} Screen
  */
 /** @typedef {{ downtime: number, lost: number, skipped: number, duplicated: number, failed: number }} Damage */
-/** @typedef {{ clock: string, event: number, scene: string }} Moment */
+/** @typedef {{ clock: string, event: number, scene: string, applications: [number, string][] }} Moment */
 /** @typedef {{ heading: string | null, html: string, links: [string, string][], moment: Moment | null }} Chapter */
 /** @typedef {{ command: string, at: number, damage: Damage, moment: Moment }} Decision */
 /**

@@ -61,7 +61,6 @@ export async function record(page) {
     await new Promise((done) => { setTimeout(done, Math.max(1000 / RATE - took, took / 2)); });
   }
   await ended;
-  camera.close();
   panel.remove();
   globalThis.kraftscope.pause();
   return save(`kraftscope.${form[1]}`, new Blob(parts, { type: form[0].split(';')[0] }));

@@ -165,7 +165,10 @@ class Visit {
     this.homework?.record(`incident ${this.name}`, { shift: [this.progress.seed, this.progress.commands], solved: outcome === 'solved' });
     /** @type {import('./debrief.mjs').Actions} */
     const actions = {
-      show: ({ event, scene }) => page.tell('moment', `${event} ${scene}`),
+      show: ({ event, scene, applications }, caption) => {
+        page.tell('applications', JSON.stringify(applications));
+        page.tell('moment', `${event} ${scene}\n${caption}`);
+      },
       branch: (seconds) => this.busy('oncall.loading', async () => {
         this.restart({ seed: this.progress.seed, commands: await engine.branch(this.attempt, seconds), branched: true, ended: false });
       }),

@@ -11,11 +11,11 @@ import { begin, save } from './save.mjs';
 
 /**
  * What the page draws. `show` puts the current scene into an element, at the last frame of the current beat; with a `place`
- * it shows that card of the lesson (from 0) after that many of its beats. `paint` draws a frame, with the overview's canvas
- * going to `pen`, and `end` removes the scene. `figure` draws the messages over time.
+ * it shows that card of the lesson (from 0) after that many of its beats. `paint` draws a frame, and
+ * `end` removes the scene. `figure` draws the messages over time.
  * @typedef {{
  *   show: (host: Element, place?: [card: number, beats: number]) => boolean,
- *   paint: (pen: Pen) => void,
+ *   paint: () => void,
  *   end: () => void,
  *   figure: (pen: Pen, size: [number, number]) => void,
  * }} Studio
@@ -76,25 +76,20 @@ export async function stage(studio, request) {
   document.body.append(host);
   try {
     if (!studio.show(host, place)) throw new Error(title);
-    // A scene draws nothing until its element has been measured. The overview has a scene as its overlay.
+    // A scene draws nothing until its element has been measured.
     for (let tries = 0; !host.querySelector('.sc-svg[width]') && tries < 60; tries += 1) {
       await frame();
-      studio.paint(new Pen(FONTS));
+      studio.paint();
     }
-    host.getAnimations({ subtree: true }).forEach((animation) => animation.finish());
-    const [grid, scene] = ['.st-svg', '.sc-svg'].map((css) => host.querySelector(css));
-    const base = grid ?? scene;
-    if (!base?.hasAttribute('width')) throw new Error(title);
+    const scene = host.querySelector('.sc-svg[width]');
+    if (!scene) throw new Error(title);
     return coloured(theme, () => {
       // Switching the theme starts colour transitions.
       host.getAnimations({ subtree: true }).forEach((animation) => animation.finish());
-      const isMono = theme === 'mono';
-      const [pen, textPen] = [new Pen(FONTS, isMono), new Pen(FONTS, isMono)];
-      studio.paint(pen);
-      const [wide, high] = [Math.max(width, Number(base.getAttribute('width'))), Math.max(height, Number(base.getAttribute('height')))];
-      write(textPen, caption.lines, { x: MARGIN, y: high + MARGIN / 2, ...pageStyle() });
-      const layers = [grid && shapes(grid, isMono), ...pen.shapes, scene && shapes(scene, isMono), ...textPen.shapes];
-      return file({ width: wide, height: high + caption.height, title, ground: ground ?? paper(theme) }, layers.map((layer) => layer ?? ''));
+      const pen = new Pen(FONTS, theme === 'mono');
+      write(pen, caption.lines, { x: MARGIN, y: height + MARGIN / 2, ...pageStyle() });
+      const about = { width, height: height + caption.height, title, ground: ground ?? paper(theme) };
+      return file(about, [shapes(scene, theme === 'mono'), ...pen.shapes]);
     });
   } finally {
     studio.end();
@@ -123,11 +118,17 @@ async function asked(page, { picture, size, theme = '', caption: wanted }) {
   return picture === 'messages' ? figure(page.studio, request) : stage(page.studio, request);
 }
 
+/** The rule that defines the bundled typeface. @type {string | undefined} */
+let typeface;
+
 /** Loads an SVG as an image, using the page's fonts. @param {string} svg */
 export async function image(svg) {
   const own = getComputedStyle(document.documentElement).getPropertyValue('--font').replaceAll('"', "'");
+  // An image cannot use the page's typeface unless it has a copy.
+  typeface ??= [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]).find((rule) => rule instanceof CSSFontFaceRule)?.cssText;
+  const markup = svg.replaceAll(escaped(FONTS), escaped(own)).replace(/<\/svg>\s*$/, () => `<style>${typeface ?? ''}</style></svg>`);
   const element = new Image();
-  element.src = URL.createObjectURL(new Blob([svg.replaceAll(escaped(FONTS), escaped(own))], { type: 'image/svg+xml' }));
+  element.src = URL.createObjectURL(new Blob([markup], { type: 'image/svg+xml' }));
   await element.decode();
   return element;
 }

@@ -7,6 +7,7 @@ use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::scenario::{Condition, Line, play_line};
@@ -137,6 +138,12 @@ impl Lesson {
         read_scene(staged.map_or(&[], |step| &step.staging), names)
     }
 
+    /// The variant of the cluster that this card shows beside its own, if its `scene` block has a `compare` line.
+    pub fn compared(&self, step: usize) -> Option<Variant> {
+        let staged = self.steps.iter().take(step + 1).rfind(|step| !step.staging.is_empty())?;
+        staged.staging.iter().rfind(|line| line.starts_with(COMPARE)).and_then(|line| read_variant(line).ok())
+    }
+
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.
     pub fn breaks_a_promise(&self) -> bool {
         let lines = self.steps.iter().flat_map(|step| &step.script);
@@ -186,12 +193,28 @@ fn read_scene(lines: &[String], names: &Names) -> ParsedScene {
     Ok(scene)
 }
 
+/// The start of the line of a `scene` block that shows another cluster beside the card's own.
+const COMPARE: &str = "compare ";
+
+fn read_variant(line: &str) -> Result<Variant, String> {
+    match Dimension::parse(line).map(|it| it.variants()).as_deref() {
+        Some([variant]) => Ok(variant.clone()),
+        _ => Err(format!(
+            "'{line}' must name one other cluster: write 'compare modes zookeeper', 'compare releases 3.9' or \
+             'compare set acks 1'"
+        )),
+    }
+}
+
 /// Applies one line of a `scene` block to the subject and the hidden signs.
 pub(crate) fn read_scene_line(
     line: &str,
     names: &Names,
     (subject, hidden): &mut (Subject, Vec<Sign>),
 ) -> Result<(), String> {
+    if line.starts_with(COMPARE) {
+        return read_variant(line).map(drop);
+    }
     let Some(words) = line.strip_prefix("hide ") else {
         *subject = Subject::parse(line, names)?;
         return Ok(());

@@ -15,7 +15,7 @@ use std::fmt;
 pub struct Address {
     /// The target.
     pub place: Place,
-    /// The scene, such as `partition:orders-0`. `None` means the overview.
+    /// The scene, such as `partition:orders-0`. `None` means the Cluster scene.
     pub scene: Option<String>,
     /// The language. `None` keeps the current one.
     pub lang: Option<Lang>,

@@ -25,7 +25,6 @@ pub use kraftscope_words as i18n;
 pub mod conditions;
 pub mod select;
 
-pub mod layout;
 pub mod marks;
 pub mod player;
 
@@ -46,7 +45,6 @@ pub mod menu;
 
 pub mod platform;
 
-pub mod canvas;
 pub mod router;
 
 pub mod startup;

@@ -7,6 +7,7 @@ mod card;
 mod limits;
 mod links;
 mod producer;
+mod rack;
 
 pub use card::of_card;
 
@@ -86,6 +87,7 @@ pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<It
         Selection::Timer(node, timer) => of_timer(node, timer),
         Selection::Flight(packet) => of_flight(packet),
         Selection::Group(name) => of_group(name, view, words),
+        Selection::Rack(rack) => rack::items(rack, view),
         Selection::Znode(path) => of_znode(path, view, words),
         Selection::Link { from, to } => links::between(from, to, view),
         Selection::Partition(partition) => {

@@ -29,7 +29,7 @@ const SLICES: u64 = 16;
 pub struct Shot {
     /// The beat.
     pub beat: Rc<Beat>,
-    /// The cluster before and after it. `None` for a wait and in the overview, which show the cluster at the cursor.
+    /// The cluster before and after it. `None` for a wait, which shows the cluster at the cursor.
     pub ends: Option<Rc<(Snapshot, Snapshot)>>,
     /// The progress of the animation, from 0 to 1.
     pub progress: f64,
@@ -56,7 +56,7 @@ pub fn caption(
     beat: &Beat,
 ) -> Caption {
     // The size of the stage does not affect a caption.
-    let stage = Stage { words: *words, subject, room: (0.0, 0.0), hidden };
+    let stage = Stage { hidden, ..Stage::new(*words, subject, (0.0, 0.0)) };
     kraftscope_words::caption::under_rule(words, beat, rule).unwrap_or_else(|| stage.caption(beat))
 }
 
@@ -166,8 +166,7 @@ impl Reel {
     /// Shows the intervention that was just made as a beat. `before` is the cluster without it.
     pub fn show_action(&mut self, session: &Session, before: Sim) {
         let (history, subject) = (session.history(), self.subject);
-        let ends = (subject != Subject::Cluster)
-            .then(|| (Snapshot::of(&before, subject), session.snapshot(subject)));
+        let ends = Some((Snapshot::of(&before, subject), session.snapshot(subject)));
         let stretch = Stretch { until: Some(Position::of(history)), workload: false };
         if let Progress::Found(beat, _) =
             Search::new(before, session.now(), subject, stretch).advance(history, u64::MAX)
@@ -177,7 +176,8 @@ impl Reel {
         }
     }
 
-    fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
+    /// Shows a beat that starts at the cursor.
+    pub fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
         match self.shot.take() {
             Some(last) if last.beat.to == beat.from => self.trail.push(last.beat),
             _ => self.trail.clear(),
@@ -212,7 +212,7 @@ impl Reel {
             session.seek(floor.unwrap_or_default().event);
             return session.now();
         };
-        let before = (!beat.is_lapse() && subject != Subject::Cluster).then(|| {
+        let before = (!beat.is_lapse()).then(|| {
             session.seek(beat.from.event);
             session.snapshot(subject)
         });

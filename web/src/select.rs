@@ -7,6 +7,7 @@ use kraftscope_core::journey::Track;
 use kraftscope_core::node::Timer;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::znode::Path;
+use kraftscope_scenes::Hit;
 
 /// A selectable part of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +41,8 @@ pub enum Selection {
     },
     /// A consumer group.
     Group(Text),
+    /// A rack of brokers.
+    Rack(char),
     /// A znode in ZooKeeper's tree.
     Znode(Path),
     /// A message in flight.
@@ -55,7 +58,40 @@ pub enum Selection {
     },
 }
 
+impl From<Hit> for Selection {
+    fn from(hit: Hit) -> Selection {
+        match hit {
+            Hit::Node(node) => Selection::Node(node),
+            Hit::Partition(partition) => Selection::Partition(partition),
+            Hit::Replica(partition, broker) => Selection::Replica { partition, broker },
+            Hit::Record(partition, broker, offset) => Selection::Record { partition, broker, offset },
+            Hit::Group(group) => Selection::Group(group),
+            Hit::Link(from, to) => Selection::Link { from, to },
+            Hit::Rack(rack) => Selection::Rack(rack),
+            Hit::Znode(path) => Selection::Znode(path),
+            Hit::Flight(packet) => Selection::Flight(packet),
+            Hit::Timer(node, timer) => Selection::Timer(node, timer),
+        }
+    }
+}
+
 impl Selection {
+    /// What represents it in a scene.
+    pub const fn hit(self) -> Hit {
+        match self {
+            Selection::Node(node) | Selection::MetadataRecord { controller: node, .. } => Hit::Node(node),
+            Selection::Partition(partition) => Hit::Partition(partition),
+            Selection::Replica { partition, broker } => Hit::Replica(partition, broker),
+            Selection::Record { partition, broker, offset } => Hit::Record(partition, broker, offset),
+            Selection::Group(group) => Hit::Group(group),
+            Selection::Link { from, to } => Hit::Link(from, to),
+            Selection::Rack(rack) => Hit::Rack(rack),
+            Selection::Znode(path) => Hit::Znode(path),
+            Selection::Flight(packet) => Hit::Flight(packet),
+            Selection::Timer(node, timer) => Hit::Timer(node, timer),
+        }
+    }
+
     /// The process that the selection belongs to, if any.
     pub const fn node(self) -> Option<NodeId> {
         match self {
@@ -63,9 +99,11 @@ impl Selection {
             Selection::Replica { broker, .. } | Selection::Record { broker, .. } => Some(broker),
             Selection::MetadataRecord { controller, .. } => Some(controller),
             Selection::Link { from, .. } => Some(from),
-            Selection::Partition(_) | Selection::Group(_) | Selection::Flight(_) | Selection::Znode(_) => {
-                None
-            }
+            Selection::Partition(_)
+            | Selection::Group(_)
+            | Selection::Rack(_)
+            | Selection::Flight(_)
+            | Selection::Znode(_) => None,
         }
     }
 
@@ -78,6 +116,7 @@ impl Selection {
             Selection::Node(_)
             | Selection::MetadataRecord { .. }
             | Selection::Group(_)
+            | Selection::Rack(_)
             | Selection::Flight(_)
             | Selection::Znode(_)
             | Selection::Timer(..)

@@ -5,6 +5,7 @@ use crate::damage::{Damage, Harm};
 use crate::incident::{Incident, fill};
 use crate::logs::clock;
 use crate::metrics::METRICS;
+use crate::metrics::name_of;
 use crate::shift::{Entry, HOLD, Outcome, Shift};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::task::ReplayedShift;
@@ -114,6 +115,8 @@ pub struct Moment {
     event: u64,
     micros: u64,
     scene: String,
+    /// The id and the name of each client.
+    applications: Vec<(u16, String)>,
 }
 
 /// A command that changed the cluster.
@@ -187,11 +190,14 @@ impl Shift {
     /// The debrief, once the incident has ended.
     pub fn debrief(&self) -> Option<Debrief> {
         let (outcome, alerted) = (self.outcome()?, self.alerted?);
+        let apps = &self.incident.apps;
+        let clients = apps.iter().flat_map(|app| &app.nodes);
         let moment = |event: u64, time: Time, scene: &str| Moment {
             clock: clock(time),
             event,
             micros: time.0,
             scene: scene.to_owned(),
+            applications: clients.clone().map(|node| (node.0, name_of(apps, *node))).collect(),
         };
         let story = self.incident.story.iter().map(|passage| {
             let text = fill(&passage.prose, &self.variables);

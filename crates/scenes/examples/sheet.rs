@@ -8,13 +8,16 @@
 
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::History;
-use kraftscope_scenes::{Snapshot, Stage, svg};
+use kraftscope_scenes::{Snapshot, Stage, Viewer, lag_history, svg};
 use kraftscope_tutorials::{Lesson, Sign, html, html_line, html_text};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
-const STYLE: [&str; 2] =
-    [include_str!("../../../static/css/tokens.css"), include_str!("../../../static/css/scene.css")];
+const STYLE: [&str; 3] = [
+    include_str!("../../../static/css/font.css"),
+    include_str!("../../../static/css/tokens.css"),
+    include_str!("../../../static/css/scene.css"),
+];
 
 struct Sheet {
     room: (f64, f64),
@@ -39,7 +42,7 @@ fn main() -> Result<(), String> {
     let mut sheet = Sheet { room, lang, frames, blind: args.iter().any(|arg| arg == "--blind"), beats: 0 };
     println!("<!doctype html><meta charset=utf-8><html lang={}><style>{}", lang.tag(), STYLE.concat());
     println!(
-        "body {{ font: 20px system-ui, sans-serif; margin: 8px; background: var(--paper); color: var(--ink) }}"
+        "body {{ font: 20px Inter, system-ui, sans-serif; margin: 8px; background: var(--paper); color: var(--ink) }}"
     );
     println!(
         "section {{ min-width: 0 }} h2, h3, p {{ margin: 4px 0 }} div {{ display: flex; gap: 8px }} svg {{ flex: 1; min-width: 0; height: auto; border: 1px solid }}</style>"
@@ -81,6 +84,7 @@ impl Sheet {
                 subject,
                 room: self.room,
                 hidden: &hidden,
+                viewer: Viewer::default(),
             };
             let still = svg::document(&stage.still(&Snapshot::of(history.sim(), subject), history.now()));
             println!(
@@ -98,13 +102,17 @@ impl Sheet {
     /// The beats from the cursor to `end`.
     fn stretch(&mut self, history: &mut History, (subject, hidden): (Subject, &[Sign]), end: Position) {
         let names = history.names();
+        let start = Position::of(history);
+        history.seek(end.event);
+        let lag = if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
         let stage = Stage {
             words: Words { lang: self.lang, mode: history.genesis().mode, topics: &names },
             subject,
             room: self.room,
             hidden,
+            viewer: Viewer { lag: &lag, ..Viewer::default() },
         };
-        for beat in beats::between(history, subject, (Position::of(history), end), false) {
+        for beat in beats::between(history, subject, (start, end), false) {
             self.beats += 1;
             let said = stage.caption(&beat);
             let text = if self.blind {

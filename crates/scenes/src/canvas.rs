@@ -1,7 +1,8 @@
 //! A picture under construction, with the places that messages travel between.
 
 use crate::Stage;
-use crate::geometry::{Curve, Point, Rect};
+use crate::cluster::Grid;
+use crate::geometry::{Point, Rect};
 use crate::machine::Machine;
 use crate::picture::{Hit, Item, Layer, Picture, Shape, Target};
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
@@ -23,6 +24,8 @@ const NARROW: f64 = 384.0;
 pub const WIDE: f64 = 1020.0;
 /// The maximum width that is used, in units.
 const WIDEST: f64 = 1400.0;
+/// Below this height in CSS pixels, a pane leaves out the controller and the clients.
+const BARE_BELOW: f64 = 420.0;
 /// The height that is kept free for a countdown.
 const COUNTDOWN: f64 = 62.0;
 
@@ -38,6 +41,8 @@ pub(crate) struct Scene<'a, 'v> {
     /// The processes that take part in the beat.
     pub(crate) cast: &'v [NodeId],
     pub(crate) answers: &'v [Answer],
+    /// The partition that the beat is about.
+    pub(crate) partition: Option<TopicPartition>,
 }
 
 /// A ballot that is seen reaching its candidate in one beat, and is counted by the candidate in the next.
@@ -50,7 +55,12 @@ pub(crate) struct Answer {
 
 impl Scene<'_, '_> {
     pub(crate) fn is_narrow(&self) -> bool {
-        self.stage.room.0 < NARROW_BELOW
+        self.stage.room.0 < if self.stage.viewer.is_pane { WIDE } else { NARROW_BELOW }
+    }
+
+    /// Whether the scene is in a pane that has room for the replicas only.
+    pub(crate) fn is_bare(&self) -> bool {
+        self.stage.viewer.is_pane && self.is_narrow() && self.stage.room.1 < BARE_BELOW
     }
 
     pub(crate) fn shows(&self, sign: Sign) -> bool {
@@ -133,6 +143,8 @@ pub(crate) struct Canvas<'a> {
     pub(crate) ensemble: Option<Rect>,
     /// The lane of each partition, where a lane is not a broker.
     pub(crate) lanes: Vec<(TopicPartition, Rect)>,
+    /// On a phone, the x of the free channels left and right of the lanes.
+    pub(crate) channels: Option<(f64, f64)>,
     /// The processes that are drawn as cut off from all others.
     pub(crate) isolated: Vec<NodeId>,
     /// The brokers whose bandwidth is limited.
@@ -144,6 +156,8 @@ pub(crate) struct Canvas<'a> {
     pub(crate) rings: Vec<(NodeId, Point, f64)>,
     /// Where the log cleaner is drawn.
     pub(crate) cleaner: Option<Rect>,
+    /// The lanes of the Cluster scene, which replace the free routes of a close-up.
+    pub(crate) grid: Option<Grid>,
 }
 
 impl<'a> Canvas<'a> {
@@ -158,15 +172,22 @@ impl<'a> Canvas<'a> {
         let width = picture.width.min(WIDEST) - 2.0 * if narrow { 8.0 } else { MARGIN };
         let area =
             Rect::new((picture.width - width) / 2.0, margin + (picture.height - needed) / 2.0, width, height);
+        Canvas::blank(scene, picture, area)
+    }
+
+    /// A canvas for this empty picture, of which the scene fills `area`.
+    pub(crate) fn blank(scene: &Scene<'a, '_>, picture: Picture, area: Rect) -> Canvas<'a> {
         Canvas {
             stage: scene.stage,
             picture,
             area,
-            narrow,
+            narrow: scene.is_narrow(),
+            grid: None,
             anchors: Vec::new(),
             control: None,
             ensemble: None,
             lanes: Vec::new(),
+            channels: None,
             isolated: Vec::new(),
             bottlenecks: scene
                 .machines
@@ -181,8 +202,20 @@ impl<'a> Canvas<'a> {
         }
     }
 
+    /// Whether any lane has gauges.
+    pub(crate) fn has_gauges(&self) -> bool {
+        self.picture.items.iter().any(|item| item.key.starts_with("strip"))
+    }
+
+    pub(crate) fn grid_mut(&mut self) -> &mut Grid {
+        self.grid.get_or_insert_default()
+    }
+
     /// The strip below the scene.
     pub(crate) fn countdown_area(&self) -> Rect {
+        if let Some(grid) = &self.grid {
+            return grid.strip;
+        }
         let width = self.area.w.min(640.0);
         Rect::new(
             self.area.middle().x - width / 2.0,
@@ -206,7 +239,7 @@ impl<'a> Canvas<'a> {
     pub(crate) fn annotate(&mut self, key: String, owner: Option<NodeId>, text: Shape) {
         let area = text.text_area().unwrap_or_default();
         if !self.picture.items.iter().flat_map(Item::texts).any(|(_, other)| other.overlaps(&area)) {
-            self.add(key, Layer::Record, owner, vec![text]);
+            self.add(key, Layer::Note, owner, vec![text]);
         }
     }
 
@@ -236,9 +269,10 @@ impl<'a> Canvas<'a> {
         self.tell(key, &[("n", n.to_string())])
     }
 
-    /// `Broker 1`.
+    /// `Broker 1`, or the name of a client's application.
     pub(crate) fn name(&self, node: NodeId) -> String {
-        capital(&self.stage.words.node(node))
+        let application = self.stage.viewer.applications.iter().find(|(client, _)| *client == node);
+        application.map_or_else(|| capital(&self.stage.words.node(node)), |(_, name)| name.clone())
     }
 
     /// The anchor of this very process.
@@ -261,81 +295,6 @@ impl<'a> Canvas<'a> {
         let mut slots =
             self.slots.iter().copied().filter(|slot| slot.partition == partition && slot.offset == offset);
         let has_own = self.slots.iter().any(|slot| slot.partition == partition && slot.broker == broker);
-        slots.find(|slot| slot.broker == broker || !has_own)
-    }
-
-    /// The way from one process to another.
-    pub(crate) fn route(&self, from: NodeId, to: NodeId) -> Option<Curve> {
-        let (a, b) = (self.find(from)?, self.find(to)?);
-        (a.area != b.area).then(|| route(a, b))
-    }
-}
-
-fn route(a: Anchor, b: Anchor) -> Curve {
-    let (p, q) = (a.area.middle(), b.area.middle());
-    match (a.port, b.port) {
-        (Port::Circle, Port::Circle) => {
-            // Each direction bends to its own right, so a request and its response do not overlap.
-            let length = p.distance(q).max(1.0);
-            let (dx, dy) = ((p.y - q.y) / length * 30.0, (q.x - p.x) / length * 30.0);
-            let rim = |centre: Point, area: Rect, towards: Point| {
-                centre.towards(towards, (area.w / 2.0 + 8.0) / centre.distance(towards))
-            };
-            let middle = p.towards(q, 0.5).by(dx, dy);
-            Curve::bent(rim(p, a.area, middle), rim(q, b.area, middle), dx * 0.7, dy * 0.7)
-        }
-        (Port::Row(x), Port::Row(_)) => {
-            let down = q.y > p.y;
-            let (start, end) = if down {
-                (a.area.bottom() - 12.0, b.area.y + 10.0)
-            } else {
-                (a.area.y + 12.0, b.area.bottom() - 10.0)
-            };
-            let is_far = (end - start).abs() > a.area.h;
-            let x = x + if is_far { 12.0 } else { -14.0 };
-            Curve::bent(Point::new(x, start), Point::new(x, end), if is_far { 10.0 } else { 0.0 }, 0.0)
-        }
-        // A message between cards in one row passes below the cards between them.
-        (Port::Card, Port::Card)
-            if (p.y - q.y).abs() < 1.0 && p.distance(q) > 1.5 * a.area.w.max(b.area.w) =>
-        {
-            Curve::bent(a.area.at(0.5, 1.0), b.area.at(0.5, 1.0), 0.0, 40.0)
-        }
-        _ if a.area.right() <= b.area.x => Curve::level(a.area.at(1.0, 0.5), b.area.at(0.0, 0.5)),
-        _ if b.area.right() <= a.area.x => Curve::level(a.area.at(0.0, 0.5), b.area.at(1.0, 0.5)),
-        // A message between cards in one column passes beside the column.
-        (Port::Card, Port::Card)
-            if (a.area.x - b.area.x).abs() < 1.0 && (a.area.w - b.area.w).abs() < 1.0 =>
-        {
-            Curve::bent(a.area.at(1.0, 0.5), b.area.at(1.0, 0.5), 44.0, 0.0)
-        }
-        _ => {
-            let (top, bottom) = if p.y < q.y { (a, b) } else { (b, a) };
-            let x = |own: Anchor, other: Anchor| match own.port {
-                Port::Row(_) => other
-                    .area
-                    .middle()
-                    .x
-                    .clamp(own.area.x + 20.0, (own.area.right() - 20.0).max(own.area.x + 20.0)),
-                _ => own.area.middle().x,
-            };
-            // From a card above their left edge, the way to the lanes runs along that edge and not over their records.
-            let is_at_edge = matches!(bottom.port, Port::Row(_)) && (top.area.x - bottom.area.x).abs() < 10.0;
-            let down = if is_at_edge {
-                Curve::bent(
-                    top.area.at(0.0, 1.0).by(14.0, 0.0),
-                    bottom.area.at(0.0, 0.0).by(8.0, 6.0),
-                    -6.0,
-                    0.0,
-                )
-            } else {
-                let ends = (
-                    Point::new(x(top, bottom), top.area.bottom()),
-                    Point::new(x(bottom, top), bottom.area.y),
-                );
-                Curve::bent(ends.0, ends.1, 14.0, 0.0)
-            };
-            if p.y < q.y { down } else { down.reversed() }
-        }
+        slots.find(|slot| slot.broker == broker || (!has_own && self.grid.is_none()))
     }
 }

@@ -58,7 +58,7 @@ pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Optio
         Shape::rect(track, 3.5, Paint::Panel).edged(paint, 1.0),
         Shape::rect(Rect { w: track.w * progress, ..track }, 3.5, paint),
     ];
-    canvas.add(format!("{GAUGE_KEY} {id}"), Layer::Marker, Some(id), shapes);
+    canvas.add(format!("{GAUGE_KEY} {id}"), Layer::Front, Some(id), shapes);
 }
 
 /// A producer's card.

@@ -28,8 +28,8 @@ const BLOCKS: [u64; 8] = [10, 40, 100, 250, 600, 1500, 4000, 10_000];
 const LONG_QUEUE: usize = 4;
 /// The percentage from which a disk is nearly full.
 const NEARLY_FULL: u64 = 80;
-/// The least and the greatest width of a gauge with its text.
-const WIDTHS: (f64, f64) = (114.0, 380.0);
+/// The greatest width of a gauge with its text.
+const WIDEST: f64 = 380.0;
 
 /// The space that a text leaves before the next gauge, unless it is the shortest.
 const GAP: f64 = 8.0;
@@ -45,13 +45,15 @@ enum Dial {
 
 /// One resource of a broker.
 #[derive(Clone, Debug)]
-struct Gauge {
-    /// Identifies it in the next picture.
-    key: String,
+pub(crate) struct Gauge {
+    /// Its name, which also identifies it in the next picture.
+    pub(crate) key: String,
     dial: Dial,
-    paint: Paint,
-    /// From the most informative text to the shortest.
-    texts: [String; 4],
+    pub(crate) paint: Paint,
+    /// Its name and value, from the most informative text to the shortest.
+    pub(crate) texts: [String; 3],
+    /// The same without its name.
+    pub(crate) values: [String; 3],
     /// Whether it concerns the partition on the stage. Another log directory does not.
     is_relevant: bool,
 }
@@ -66,12 +68,33 @@ impl Gauge {
     ) -> Gauge {
         let named =
             |label: &str| canvas.tell("named", &[("node", name.clone()), ("label", label.to_owned())]);
-        let whole = if detail.is_empty() { named(&state) } else { named(&format!("{state} · {detail}")) };
-        Gauge { texts: [whole, named(&state), state, brief], key: name, dial, paint, is_relevant: true }
+        let whole = if detail.is_empty() { state.clone() } else { format!("{state} · {detail}") };
+        let values = [whole, state, brief];
+        Gauge {
+            texts: values.each_ref().map(|it| named(it)),
+            values,
+            key: name,
+            dial,
+            paint,
+            is_relevant: true,
+        }
+    }
+
+    fn dial_width(&self, width: f64) -> f64 {
+        width.max(170.0) * if matches!(self.dial, Dial::Bar(..)) { 0.22 } else { 0.3 }
+    }
+
+    /// The room for its text if it is this wide.
+    fn room(&self, width: f64) -> f64 {
+        width - self.dial_width(width) - 11.0
+    }
+
+    fn urgency(&self) -> (bool, bool, bool) {
+        (self.paint == Paint::Bad, self.paint == Paint::Lead, self.is_relevant)
     }
 
     /// Its dial in `area`. The number of shapes never changes, so that a bar fills and a queue grows smoothly.
-    fn dial(&self, area: Rect) -> Vec<Shape> {
+    pub(crate) fn dial(&self, area: Rect) -> Vec<Shape> {
         let shown = |is_shown: bool| f64::from(u8::from(is_shown));
         match self.dial {
             Dial::Bar(fraction, is_crossed) => vec![
@@ -169,16 +192,16 @@ fn recovery(canvas: &Canvas<'_>, machine: &Machine, speed: u64, now: Time) -> Ga
     Gauge::new(canvas, name, (Dial::Bar(done, false), Paint::Lead), [percent.clone(), left, percent])
 }
 
-/// The gauges of a broker, for the scene of one of its partitions.
+/// The gauges of a broker, for the scene of one of its partitions or of all.
 fn of(
     scene: &Scene<'_, '_>,
     canvas: &Canvas<'_>,
-    (partition, broker): (TopicPartition, NodeId),
+    (partition, broker): (Option<TopicPartition>, NodeId),
 ) -> Vec<Gauge> {
     let Some(machine) = scene.machine(broker) else { return Vec::new() };
     let mut gauges = Vec::new();
     for (index, dir) in machine.directories.iter().enumerate() {
-        let is_relevant = dir.partitions.contains(&partition);
+        let is_relevant = partition.is_none_or(|it| dir.partitions.contains(&it));
         gauges.push(Gauge { is_relevant, ..directory(canvas, machine, (index, dir)) });
     }
     for (resource, idle_at) in QUEUES.into_iter().zip(machine.idle_at) {
@@ -192,8 +215,17 @@ fn of(
     gauges
 }
 
+/// The gauge of a broker that is nearest to its limit.
+pub(crate) fn most_urgent(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: NodeId) -> Option<Gauge> {
+    of(scene, canvas, (None, broker)).into_iter().rev().max_by_key(Gauge::urgency)
+}
+
 /// A broker's gauges in words, for a screen reader. Empty if it has none.
-pub(crate) fn describe(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, log: (TopicPartition, NodeId)) -> String {
+pub(crate) fn describe(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    log: (Option<TopicPartition>, NodeId),
+) -> String {
     let texts: Vec<String> = of(scene, canvas, log).iter().map(|gauge| gauge.texts[0].clone()).collect();
     texts.join(", ")
 }
@@ -214,33 +246,40 @@ pub(crate) fn ailment(
     }
 }
 
-/// Draws a broker's gauges side by side in `area`. If they do not all fit, those that show a problem are kept.
+/// The shortest wording of an [`ailment`].
+pub(crate) fn brief(canvas: &Canvas<'_>, ailment: String) -> String {
+    if ailment == canvas.say("replica-offline") { canvas.say("row.offline.short") } else { ailment }
+}
+
+/// Draws a broker's gauges side by side in `area`. Each has its name and a whole value, and if they do not all
+/// fit, those that show a problem are kept.
 pub(crate) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     log: (TopicPartition, NodeId),
     area: Rect,
 ) {
-    let mut gauges = of(scene, canvas, log);
-    let urgency = |gauge: &Gauge| (gauge.paint == Paint::Bad, gauge.paint == Paint::Lead, gauge.is_relevant);
-    while gauges.len() > ((area.w / WIDTHS.0) as usize).max(1) {
-        let least = (0..gauges.len()).rev().min_by_key(|&place| urgency(&gauges[place]));
+    let mut gauges = of(scene, canvas, (Some(log.0), log.1));
+    let fits = |gauge: &Gauge, count: usize| {
+        width_of(&gauge.texts[2], TEXT) <= gauge.room(area.w / count as f64) - GAP
+    };
+    while gauges.len() > 1 && !gauges.iter().all(|gauge| fits(gauge, gauges.len())) {
+        let least = (0..gauges.len()).rev().min_by_key(|&place| gauges[place].urgency());
         gauges.remove(least.unwrap_or(0));
     }
     if gauges.is_empty() {
         return;
     }
     let (key, owner) = (format!("{}-{} {}", log.0.topic.0, log.0.partition, log.1), Some(log.1));
-    // The strip is opaque, so that the high watermark passes behind its text.
-    canvas.add(format!("strip {key}"), Layer::Marker, owner, vec![Shape::rect(area, 7.0, Paint::Bed)]);
-    let width = (area.w / gauges.len() as f64).min(WIDTHS.1);
+    // The strip is opaque, so that records and the high watermark pass behind its text.
+    canvas.add(format!("strip {key}"), Layer::Front, owner, vec![Shape::rect(area, 7.0, Paint::Bed)]);
+    let width = (area.w / gauges.len() as f64).min(WIDEST);
     for (place, gauge) in gauges.iter().enumerate() {
         let x = area.x + place as f64 * width + 5.0;
-        let share = if matches!(gauge.dial, Dial::Bar(..)) { 0.22 } else { 0.3 };
-        let dial = Rect::new(x, area.middle().y - 7.0, (width * share).max(170.0 * share), 14.0);
-        let room = width - dial.w - 11.0;
+        let (dial, room) =
+            (Rect::new(x, area.middle().y - 7.0, gauge.dial_width(width), 14.0), gauge.room(width));
         let text =
-            gauge.texts.iter().find(|text| width_of(text, TEXT) <= room - GAP).unwrap_or(&gauge.texts[3]);
+            gauge.texts.iter().find(|text| width_of(text, TEXT) <= room - GAP).unwrap_or(&gauge.texts[2]);
         let ink = match gauge.paint {
             Paint::Bad => Paint::Bad,
             _ if gauge.is_relevant => Paint::Ink,
@@ -248,6 +287,6 @@ pub(crate) fn draw(
         };
         let mut shapes = gauge.dial(dial);
         shapes.push(Shape::text(dial.at(1.0, 0.5).by(5.0, 0.0), text, TEXT, ink).fitted(room));
-        canvas.add(format!("{GAUGE_KEY} {key} {}", gauge.key), Layer::Marker, owner, shapes);
+        canvas.add(format!("{GAUGE_KEY} {key} {}", gauge.key), Layer::Front, owner, shapes);
     }
 }

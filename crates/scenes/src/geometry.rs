@@ -90,6 +90,21 @@ impl Rect {
         Rect::new(centre.x - w / 2.0, centre.y - h / 2.0, w, h)
     }
 
+    /// The rectangle with these opposite corners.
+    pub fn spanning(a: Point, b: Point) -> Rect {
+        Rect::new(a.x.min(b.x), a.y.min(b.y), (a.x - b.x).abs(), (a.y - b.y).abs())
+    }
+
+    /// Whether all of `other` lies in it.
+    pub fn encloses(&self, other: &Rect) -> bool {
+        self.contains(other.at(0.0, 0.0)) && self.contains(other.at(1.0, 1.0))
+    }
+
+    /// The point in it that is nearest to `to`.
+    pub fn nearest(&self, to: Point) -> Point {
+        Point::new(to.x.max(self.x).min(self.right()), to.y.max(self.y).min(self.bottom()))
+    }
+
     /// The point at these fractions of its width and height.
     pub fn at(&self, across: f64, down: f64) -> Point {
         Point::new(self.x + self.w * across, self.y + self.h * down)
@@ -104,9 +119,23 @@ impl Point {
     }
 }
 
-/// A cubic Bézier curve: start, two control points, end.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Curve(pub [Point; 4]);
+/// The most points of a [`Curve::Bends`].
+const MAX_POINTS: usize = 6;
+
+/// A way from one point to another.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Curve {
+    /// A cubic Bézier curve: start, two control points, end.
+    Smooth([Point; 4]),
+    /// Straight legs through these points. A shorter way repeats its last point.
+    Bends([Point; MAX_POINTS]),
+}
+
+impl Default for Curve {
+    fn default() -> Curve {
+        Curve::Smooth([Point::default(); 4])
+    }
+}
 
 impl Curve {
     /// A straight line.
@@ -116,33 +145,104 @@ impl Curve {
 
     /// A curve whose middle is pulled aside by about three quarters of (`dx`, `dy`).
     pub fn bent(from: Point, to: Point, dx: f64, dy: f64) -> Curve {
-        Curve([from, from.towards(to, 0.25).by(dx, dy), from.towards(to, 0.75).by(dx, dy), to])
+        Curve::Smooth([from, from.towards(to, 0.25).by(dx, dy), from.towards(to, 0.75).by(dx, dy), to])
     }
 
     /// An S that leaves and arrives horizontally.
     pub fn level(from: Point, to: Point) -> Curve {
         let x = f64::midpoint(from.x, to.x);
-        Curve([from, Point::new(x, from.y), Point::new(x, to.y), to])
+        Curve::Smooth([from, Point::new(x, from.y), Point::new(x, to.y), to])
+    }
+
+    /// Straight legs through at most six points.
+    pub fn bends(points: &[Point]) -> Curve {
+        let last = points.last().copied().unwrap_or_default();
+        Curve::Bends(std::array::from_fn(|place| points.get(place).copied().unwrap_or(last)))
+    }
+
+    /// Its straight legs. A smooth curve is approximated.
+    pub fn legs(&self) -> impl Iterator<Item = (Point, Point)> + use<> {
+        let points = match *self {
+            Curve::Smooth(_) => std::array::from_fn(|place| self.at(place as f64 / (MAX_POINTS - 1) as f64)),
+            Curve::Bends(points) => points,
+        };
+        let legs = (1..MAX_POINTS).map(move |place| (points[place - 1], points[place]));
+        // A way of no length still has a place.
+        legs.enumerate()
+            .filter(move |(place, (a, b))| a != b || (*place == 0 && points == [*a; MAX_POINTS]))
+            .map(|(_, leg)| leg)
+    }
+
+    /// The length of its legs.
+    pub fn length(&self) -> f64 {
+        self.legs().map(|(a, b)| a.distance(b)).sum()
+    }
+
+    /// Its last point.
+    pub const fn end(&self) -> Point {
+        match *self {
+            Curve::Smooth([.., end]) | Curve::Bends([.., end]) => end,
+        }
+    }
+
+    /// The direction in which it ends, in degrees.
+    pub fn heading(&self) -> f64 {
+        let (near, tip) = match self {
+            Curve::Smooth(_) => (self.at(0.9), self.end()),
+            Curve::Bends(_) => self.legs().last().unwrap_or_default(),
+        };
+        (tip.y - near.y).atan2(tip.x - near.x).to_degrees()
     }
 
     /// The point at `t`, from 0 to 1.
     pub fn at(&self, t: f64) -> Point {
-        self.until(t).0[3]
+        self.until(t).end()
     }
 
     /// The part from its start to `t`.
     #[must_use]
     pub fn until(&self, t: f64) -> Curve {
-        let [a, b, c, d] = self.0;
-        let (ab, bc, cd) = (a.towards(b, t), b.towards(c, t), c.towards(d, t));
-        let (abc, bcd) = (ab.towards(bc, t), bc.towards(cd, t));
-        Curve([a, ab, abc, abc.towards(bcd, t)])
+        match *self {
+            Curve::Smooth([a, b, c, d]) => {
+                let (ab, bc, cd) = (a.towards(b, t), b.towards(c, t), c.towards(d, t));
+                let (abc, bcd) = (ab.towards(bc, t), bc.towards(cd, t));
+                Curve::Smooth([a, ab, abc, abc.towards(bcd, t)])
+            }
+            Curve::Bends(_) if t >= 1.0 => *self,
+            Curve::Bends(mut points) => {
+                let mut left = self.length() * t;
+                for place in 1..MAX_POINTS {
+                    let (from, length) = (points[place - 1], points[place - 1].distance(points[place]));
+                    if length > left {
+                        points[place] = from.towards(points[place], left / length);
+                    }
+                    left = (left - length).max(0.0);
+                }
+                Curve::Bends(points)
+            }
+        }
     }
 
     /// The same curve in the other direction.
     #[must_use]
     pub fn reversed(mut self) -> Curve {
-        self.0.reverse();
+        match &mut self {
+            Curve::Smooth(points) => points.reverse(),
+            Curve::Bends(points) => points.reverse(),
+        }
         self
+    }
+
+    /// The curve at `t` of its change into `other`.
+    pub(crate) fn towards(self, other: Curve, t: f64) -> Curve {
+        match (self, other) {
+            (Curve::Smooth(a), Curve::Smooth(b)) => {
+                Curve::Smooth(std::array::from_fn(|n| a[n].towards(b[n], t)))
+            }
+            (Curve::Bends(a), Curve::Bends(b)) => {
+                Curve::Bends(std::array::from_fn(|n| a[n].towards(b[n], t)))
+            }
+            _ => other,
+        }
     }
 }

@@ -4,11 +4,12 @@ use crate::canvas::{Anchor, Canvas, Port, Scene, Slot, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::text::{fit, fit_number, fit_partition, width_of};
-use crate::{clients, lanes, parts};
+use crate::{clients, lag, lanes, parts};
 use kraftscope_core::client::membership::Phase;
 use kraftscope_core::id::{Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ConsumerView, GroupMemberView, GroupView, Health, PartitionView};
+use kraftscope_tutorials::Sign;
 
 const MAX_ROWS: usize = 6;
 const MAX_MEMBERS: usize = 5;
@@ -33,19 +34,32 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
     phases(&mut canvas, group, &consumers);
     producer(scene, &mut canvas);
     members(scene, &mut canvas, (name, group), &consumers, (panel, heading));
-    let room = Rect { w: area.w - width - if canvas.narrow { 24.0 } else { 200.0 }, ..area };
+    let has_curve = !canvas.narrow && scene.shows(Sign::HighWatermark) && !scene.stage.viewer.lag.is_empty();
+    let curve =
+        Rect { w: if area.w < 1150.0 { 180.0 } else { 270.0 }, h: 200.0, y: area.middle().y - 100.0, ..area };
+    let (left, gap) = match (canvas.narrow, has_curve) {
+        (true, _) => (0.0, 24.0),
+        (false, true) => (curve.w + 26.0, 110.0),
+        (false, false) => (0.0, 200.0),
+    };
+    let room = Rect { x: area.x + left, w: area.w - width - left - gap, ..area };
+    let mut total = 0;
     let top = area.middle().y - rows.len() as f64 * ROW / 2.0;
     for (place, row) in rows.into_iter().enumerate() {
         let owner = consumers
             .iter()
             .find(|it| it.membership.as_ref().is_some_and(|own| own.owned.contains(&row.partition)));
-        let port = partition(
+        let (port, lag) = partition(
             scene,
             &mut canvas,
             (row, group, owner.copied()),
             Rect { y: top + place as f64 * ROW, h: ROW, ..room },
         );
         assignment(scene, &mut canvas, (row.partition, group, owner.copied()), port);
+        total += lag;
+    }
+    if has_curve {
+        lag::draw(&mut canvas, curve, scene.time, total);
     }
     canvas
 }
@@ -162,10 +176,8 @@ fn members(
         ],
     );
     if let Some(group) = group {
-        let area = match canvas.narrow {
-            true => Rect::new(frame.right() - 60.0, frame.y + 8.0, 40.0, heading - 22.0),
-            false => Rect::new(frame.right() - 14.0, frame.y + 36.0, 2.0, 2.0),
-        };
+        let (x, y) = if canvas.narrow { (8.0, heading - 8.0) } else { (14.0, 36.0) };
+        let area = Rect::new(frame.right() - x, frame.y + y, 2.0, 2.0);
         canvas.anchors.push(Anchor { node: group.coordinator, area, port: Port::Card });
     }
     for (place, consumer) in inside.iter().chain(&outside).enumerate() {
@@ -178,7 +190,7 @@ fn members(
             Rect::new(
                 panel.x + pad,
                 y,
-                panel.w - 2.0 * pad - if canvas.narrow { 0.0 } else { 36.0 },
+                panel.w - 2.0 * pad - if canvas.narrow { 12.0 } else { 36.0 },
                 MEMBER - 14.0,
             ),
         );
@@ -195,14 +207,18 @@ fn draw_member(
     let own = consumer.membership.as_ref();
     let owned = own.map_or(0, |own| own.owned.len());
     let holdup = clients::holdup(scene, canvas, (consumer.id, consumer.health));
-    let trouble = parts::ailment(canvas, consumer.health).or(holdup.as_ref().map(|it| it.line.clone()));
+    let (health, ailment) = parts::condition(canvas, Some(consumer.id), consumer.health);
+    let trouble = ailment.or(holdup.as_ref().map(|it| it.line.clone()));
     let (text, paint) = trouble.unwrap_or_else(|| match (consumer.busy_since, own.map(|own| own.phase)) {
         (Some(_), _) => (canvas.say("member.busy"), Paint::Bad),
         _ if known.is_none() => (canvas.say("member.outside"), Paint::Quiet),
         (_, Some(Phase::Joining | Phase::Syncing)) => (canvas.say("member.waiting"), Paint::Lead),
-        _ => (canvas.count("member.reading", owned), if owned > 0 { Paint::Consumer } else { Paint::Quiet }),
+        _ => (
+            canvas.count(if canvas.narrow { "member.reading.short" } else { "member.reading" }, owned),
+            if owned > 0 { Paint::Consumer } else { Paint::Quiet },
+        ),
     });
-    let read = canvas.count("has-read", consumer.consumed);
+    let read = canvas.count("has-read", fit_number(&consumer.consumed.to_string(), area.w - 70.0, TEXT));
     canvas.anchor(consumer.id, area, Port::Row(area.right() - 24.0), &[&text, &read]);
     let left = known.map(|known| {
         let left = |expires: Time| expires.since(scene.time).0 as f64 / known.session_timeout.0.max(1) as f64;
@@ -213,7 +229,7 @@ fn draw_member(
         Shape::text(area.at(0.0, 0.5).by(x, dy), text, size, paint).fitted(area.w - x)
     };
     let mut shapes = vec![
-        parts::body(area, consumer.health),
+        parts::body(area, health),
         line(&canvas.name(consumer.id), -22.0, if canvas.narrow { TEXT } else { 19.0 }, Paint::Ink).bold(),
         line(&text, 2.0, TEXT, paint),
         line(&read, 23.0, TEXT, Paint::Quiet),
@@ -223,22 +239,22 @@ fn draw_member(
     } else {
         (area.at(0.0, 0.5).by(36.0, 0.0), 22.0)
     };
-    shapes.extend(parts::vitals(canvas, (consumer.id, consumer.health), ring, left));
-    canvas.add(format!("member {}", consumer.id), Layer::Body, Some(consumer.id), shapes);
+    shapes.extend(parts::vitals(canvas, (consumer.id, health), ring, left));
+    canvas.add(format!("member {}", consumer.id), Layer::Front, Some(consumer.id), shapes);
     clients::bar(canvas, consumer.id, area, holdup.as_ref());
 }
 
-/// One partition. Returns where its line to a member starts.
+/// One partition. Returns where its line to a member starts, and its lag.
 fn partition(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     (row, group, owner): (&PartitionView, Option<&GroupView>, Option<&ConsumerView>),
     area: Rect,
-) -> Point {
+) -> (Point, u64) {
     let (id, name) = (row.partition, canvas.stage.words.partition(row.partition));
     let size = if canvas.narrow { TEXT } else { 18.0 };
     let title =
-        Shape::text(area.at(0.0, 0.0).by(0.0, 14.0), fit_partition(&name, 150.0, size), size, Paint::Ink)
+        Shape::text(area.at(0.0, 0.0).by(0.0, 11.0), fit_partition(&name, 150.0, size), size, Paint::Ink)
             .bold();
     canvas.target(Hit::Partition(id), title.text_area().unwrap_or_default().grow(5.0), name.clone());
     let beside =
@@ -246,14 +262,14 @@ fn partition(
     canvas.add(format!("title {name}"), Layer::Body, None, vec![title]);
     if !is_read(scene, owner) {
         let idle = Shape::text(beside, canvas.say("not-read"), TEXT, Paint::Bad)
-            .fitted(area.right() + 24.0 - beside.x);
-        canvas.add(format!("idle {name}"), Layer::Body, None, vec![idle]);
+            .fitted(area.right() + 2.0 - beside.x);
+        canvas.add(format!("idle {name}"), Layer::Note, None, vec![idle]);
     }
     let pitch = if canvas.narrow { 38.0 } else { 54.0 };
     let count = ((area.w / pitch) as u64).clamp(2, u64::from(crate::CELLS));
     let port = Point::new(area.x + count as f64 * pitch + 2.0, area.y + 49.0);
     canvas.lanes.push((id, Rect::new(area.x - 3.0, area.y + 26.0, port.x - area.x - 2.0, 46.0)));
-    let Some(copy) = row.shown() else { return port };
+    let Some(copy) = row.shown() else { return (port, 0) };
     let framed = scene
         .framing
         .partitions
@@ -273,21 +289,44 @@ fn partition(
     for offset in (first..first + count).map(Offset) {
         let cell = Rect::new(edge(offset), area.y + 28.0, pitch - 6.0, 42.0);
         canvas.slots.push(Slot { partition: id, broker: copy.broker, offset, area: cell });
-        let shapes = if (copy.log.start..copy.log.end).contains(&offset) {
-            let (fill, ink) =
-                if offset < read { (Paint::Bed, Paint::Quiet) } else { (Paint::Record(0), Paint::Ink) };
-            let number = fit_number(&offset.to_string(), cell.w + 1.0, TEXT);
-            let is_bold = offset >= read && width_of(&number, TEXT) * BOLD <= cell.w + 1.0;
-            let number = Shape::text(cell.middle(), number, TEXT, ink).centred();
-            vec![Shape::rect(cell, 7.0, fill), if is_bold { number.bold() } else { number }]
-        } else {
-            vec![Shape::rect(cell, 7.0, Paint::None).edged(Paint::Line, 1.0).dashed()]
-        };
+        let shapes =
+            record(cell, offset, (copy.log.start..copy.log.end).contains(&offset).then_some(offset < read));
         canvas.add(format!("record {name} {offset}"), Layer::Record, Some(copy.broker), shapes);
     }
     let (from, end) = (committed.unwrap_or(read), lanes::high_watermark(row));
-    progress(canvas, &name, area, (committed, end.0.saturating_sub(from.0)), (edge(from), edge(end)));
-    port
+    let lag = if scene.shows(Sign::HighWatermark) { end.0.saturating_sub(from.0) } else { 0 };
+    let area = Rect { w: port.x - area.x, ..area };
+    progress(canvas, &name, area, (committed, lag), (edge(from), edge(end)));
+    if scene.shows(Sign::HighWatermark) {
+        high_watermark(canvas, &name, area, edge(end) - 3.0);
+    }
+    (port, lag)
+}
+
+/// The place of an offset. `is_read` is `None` if it has no record. One that was read is paler, but not grey: grey is dead.
+fn record(cell: Rect, offset: Offset, is_read: Option<bool>) -> Vec<Shape> {
+    let Some(is_read) = is_read else {
+        return vec![Shape::rect(cell, 7.0, Paint::None).edged(Paint::Line, 1.0).dashed()];
+    };
+    let number = fit_number(&offset.to_string(), cell.w + 1.0, TEXT);
+    let is_bold = !is_read && width_of(&number, TEXT) * BOLD <= cell.w + 1.0;
+    let number =
+        Shape::text(cell.middle(), number, TEXT, if is_read { Paint::Quiet } else { Paint::Ink }).centred();
+    let ground = Shape::rect(cell, 7.0, Paint::Record(0)).faded(if is_read { 0.4 } else { 1.0 });
+    vec![ground, if is_bold { number.bold() } else { number }]
+}
+
+/// The line at `x` that lag is counted up to, with its name if there is room.
+fn high_watermark(canvas: &mut Canvas<'_>, name: &str, area: Rect, x: f64) {
+    let line = Curve::line(Point::new(x, area.y + 22.0), Point::new(x, area.y + 73.0));
+    canvas.add(format!("hw {name}"), Layer::Record, None, vec![Shape::curve(line, Paint::Ink, 3.0)]);
+    let text = canvas.say("hw.name");
+    let at = Point::new(
+        (x - width_of(&text, TEXT) / 2.0).min(area.right() - width_of(&text, TEXT)),
+        area.y + 11.0,
+    );
+    // The place is part of the key, so that the name does not slide over the title.
+    canvas.annotate(format!("hw name {name} {x}"), None, Shape::text(at, text, TEXT, Paint::Quiet));
 }
 
 /// The committed offset, and the lag from there to the high watermark. `from` and `to` are their places.
@@ -300,24 +339,20 @@ fn progress(
 ) {
     let label = |text: String, paint| Shape::text(Point::default(), text, TEXT, paint).bold();
     let width = |text: &Shape| text.text_area().map_or(0.0, |area| area.w);
-    let place = |text: Shape, x: f64| text.moved_to(Point::new(x, area.y + 90.0));
+    let place = |text: Shape, x: f64, y: f64| text.moved_to(Point::new(x, area.y + y));
     let lagging = label(canvas.count("lag", lag), Paint::Bad);
-    let last = area.right() + 20.0 - width(&lagging);
+    let last = area.right() - width(&lagging);
     let mut free = area.x;
     if let Some(committed) = committed {
-        let (whole, room) =
-            (label(canvas.count("committed-at", committed), Paint::Consumer), last - area.x - 6.0);
-        let text = match committed.0 >= 100 && width(&whole) > room {
-            true => label(
-                format!("✓ {}", fit_number(&committed.to_string(), room / BOLD - 22.0, TEXT)),
-                Paint::Consumer,
-            ),
-            false => whole.fitted(room),
-        };
-        let x = ((from - 8.0).min(last - 6.0) - width(&text)).max(area.x);
-        free = x + width(&text) + 6.0;
+        let whole = label(canvas.count("committed-at", committed), Paint::Consumer);
+        let brief = || label(canvas.count("committed-at.brief", committed), Paint::Consumer).fitted(area.w);
+        let text = if width(&whole) <= area.w { whole } else { brief() };
+        // A phone has no room for both in one line.
+        let (end, y) = if canvas.narrow { (area.right(), 105.0) } else { (last - 6.0, 88.0) };
+        let x = ((from - 8.0).min(end) - width(&text)).max(area.x);
+        free = if canvas.narrow { free } else { x + width(&text) + 6.0 };
         let line = Curve::line(Point::new(from - 3.0, area.y + 25.0), Point::new(from - 3.0, area.y + 79.0));
-        let shapes = vec![Shape::curve(line, Paint::Consumer, 3.5), place(text, x)];
+        let shapes = vec![Shape::curve(line, Paint::Consumer, 3.5), place(text, x, y)];
         canvas.add(format!("committed {name}"), Layer::Marker, None, shapes);
     }
     if lag > 0 {
@@ -325,7 +360,7 @@ fn progress(
         let bracket = [(left, right), (left, left.by(0.0, -5.0)), (right, right.by(0.0, -5.0))];
         let mut shapes = bracket.map(|(a, b)| Shape::curve(Curve::line(a, b), Paint::Bad, 2.0)).to_vec();
         let x = ((from + to - width(&lagging)) / 2.0).min(last).max(free);
-        shapes.push(place(lagging, x));
+        shapes.push(place(lagging, x, 88.0));
         canvas.add(format!("lag {name}"), Layer::Marker, None, shapes);
     }
 }

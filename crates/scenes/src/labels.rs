@@ -1,16 +1,19 @@
 //! Finds places for labels at which they cover no text.
 
 use crate::canvas::{NARROW_BELOW, TEXT};
-use crate::geometry::{Point, Rect};
-use crate::parts::{PILL, pill_width};
-use crate::picture::{BOLD, COUNTDOWN_KEY, Form, GAUGE_KEY, Item, Layer, Picture};
-use crate::text::fit;
+use crate::geometry::{Curve, Point, Rect};
+use crate::parts::{PILL, pill, pill_width};
+use crate::picture::{COUNTDOWN_KEY, Form, GAUGE_KEY, Hit, Item, Layer, Picture, Shape};
+use crate::script::{Flight, Mark};
+use crate::text::wrap_bold;
 
 /// How many square units of a record a label may cover to stay at the next better place.
 const PREFERENCE: f64 = 30.0;
 /// The distance between the places that are tried when none nearby is free.
 const GRID: (f64, f64) = (16.0, 8.0);
 
+/// A label that is farther than this from its subject gets a line to it.
+const FAR: f64 = 16.0;
 /// The width of the part of a lane that has its name.
 const HEAD: f64 = 200.0;
 
@@ -22,6 +25,8 @@ pub(crate) struct Space {
     taken: Vec<Rect>,
     /// Records, which it should not cover.
     records: Vec<Rect>,
+    /// The place and the name of each process.
+    names: Vec<(Rect, String)>,
     /// Whether any lane has gauges.
     has_gauges: bool,
 }
@@ -32,6 +37,9 @@ impl Space {
             size: (picture.width, picture.height),
             taken: Vec::new(),
             records: Vec::new(),
+            names: (picture.targets.iter().filter(|it| matches!(it.hit, Hit::Node(_))))
+                .map(|it| (it.area, it.label.split(", ").next().unwrap_or_default().to_owned()))
+                .collect(),
             has_gauges: false,
         };
         picture.items.iter().for_each(|item| space.add(item));
@@ -41,10 +49,13 @@ impl Space {
     pub(crate) fn add(&mut self, item: &Item) {
         self.has_gauges |= item.key.starts_with("strip");
         self.taken.extend(item.texts().map(|(_, area)| area.grow(1.0)));
+        let is_card = item.layer == Layer::Front && !item.key.starts_with("strip");
         for shape in item.shapes.iter().filter(|shape| shape.opacity > 0.0) {
             match shape.form {
                 Form::Icon(_, at, scale, _) => self.reserve(Rect::around(at, 22.0 * scale, 18.0 * scale)),
-                Form::Box(area, _) if item.key == COUNTDOWN_KEY || item.key.starts_with(GAUGE_KEY) => {
+                Form::Box(area, _)
+                    if item.key == COUNTDOWN_KEY || item.key.starts_with(GAUGE_KEY) || is_card =>
+                {
                     self.reserve(area)
                 }
                 Form::Box(area, _)
@@ -59,12 +70,23 @@ impl Space {
         }
     }
 
+    /// Reserves the way of each marker that slides from its place in `from` to its place in `to`.
+    pub(crate) fn reserve_slides(&mut self, from: &Picture, to: &Picture) {
+        for item in to.items.iter().filter(|it| it.layer >= Layer::Marker) {
+            let old = from.items.iter().filter(|it| it.key == item.key).flat_map(Item::texts);
+            for ((_, a), (_, b)) in old.zip(item.texts()).filter(|((_, a), (_, b))| a.y == b.y && a.x != b.x)
+            {
+                self.reserve(Rect { x: a.x.min(b.x), w: (a.x - b.x).abs() + a.w.max(b.w), ..a });
+            }
+        }
+    }
+
     pub(crate) fn reserve(&mut self, area: Rect) {
         self.taken.push(area);
     }
 
     /// Places for a label of `area`. On a phone, gauges leave a lane no free end, so the line with its name is best.
-    pub(crate) fn beside(&self, area: Rect, text: &str) -> Vec<Point> {
+    fn beside(&self, area: Rect, text: &str) -> Vec<Point> {
         let mut places = beside(area, text);
         if self.has_gauges && self.size.0 < NARROW_BELOW && area.w >= 1.5 * HEAD {
             places.insert(0, area.at(1.0, 0.0).by(-pill_width(text) / 2.0 - 4.0, PILL / 2.0));
@@ -72,9 +94,65 @@ impl Space {
         places
     }
 
-    /// A label, shortened to the width of the picture.
-    pub(crate) fn fit(&self, text: &str) -> String {
-        fit(text, (self.size.0 - 24.0) / BOLD, TEXT)
+    /// The label of a message, on its way or beside it.
+    pub(crate) fn label_flight(&mut self, place: usize, flight: &Flight, carries: bool) -> Option<Item> {
+        let (text, way) =
+            (Some(&flight.label).filter(|it| !it.is_empty())?, flight.way.until(flight.reach()));
+        let (from, to) = (way.at(0.0), way.end());
+        // A label must not hide a record, a short arrow, or one in a channel.
+        let is_short =
+            (from.x - to.x).abs() < pill_width(text) * 0.8 + 40.0 && (from.y - to.y).abs() < 2.8 * PILL;
+        let is_free = !is_short && !carries && matches!(way, Curve::Smooth(_));
+        let on = [0.55, 0.65, 0.45, 0.75, 0.35].into_iter().filter(|_| is_free).map(|along| way.at(along));
+        // Along a channel it stays next to its sender, and not to a lane that it passes.
+        let near = way.at(if matches!(way, Curve::Bends(_)) { 0.0 } else { 0.5 });
+        let places: Vec<Point> = on.chain(around(Rect::around(near, 14.0, 14.0), text)).collect();
+        let shapes = pill(self.settle(text, &places, true)?, text, flight.tone, flight.filled);
+        Some(Item {
+            title: flight.api,
+            ..Item::new(format!("flight {place} label"), Layer::Label, None, shapes)
+        })
+    }
+
+    /// The labels of these marks, each at a free place.
+    pub(crate) fn label_marks(&mut self, marks: &[Mark], name: &str) -> Vec<Item> {
+        let mut items = Vec::new();
+        for (place, mark) in marks.iter().enumerate().filter(|(_, mark)| !mark.label.is_empty()) {
+            // A label that repeats another is left out of a crowded picture.
+            let is_first = marks[..place].iter().all(|other| other.label != mark.label);
+            for (line, label) in wrap_bold(&mark.label, self.size.0 - 28.0, TEXT).iter().enumerate() {
+                let near = self.settle(label, &self.beside(mark.near, label), false);
+                // Far from its subject a label needs the subject's name more than a line.
+                let owner = self.names.iter().find(|(area, _)| *area == mark.near).filter(|_| near.is_none());
+                let named = owner
+                    .map(|(_, name)| format!("{name}: {label}"))
+                    .filter(|it| pill_width(it) < self.size.0 - 8.0);
+                let places = if named.is_some() {
+                    vec![Point::new(self.size.0 / 2.0, self.size.1 - 30.0)]
+                } else {
+                    self.beside(mark.near, label)
+                };
+                let label = named.as_ref().unwrap_or(label);
+                let Some(at) = near.or_else(|| is_first.then(|| self.settle(label, &places, true)).flatten())
+                else {
+                    continue;
+                };
+                let end = mark.near.nearest(at);
+                let start = Rect::around(at, pill_width(label) - PILL, PILL).nearest(end);
+                if start.distance(end) > FAR && mark.near.w > 0.0 && line == 0 && named.is_none() {
+                    let line = Shape::curve(Curve::line(start, end), mark.tone, 2.0);
+                    items.push(Item::new(format!("{name} {place} line"), Layer::Trail, None, vec![line]));
+                }
+                let shapes = pill(at, label, mark.tone, true);
+                items.push(Item::new(
+                    format!("{name} {place} {line} label"),
+                    Layer::Label,
+                    mark.mover(),
+                    shapes,
+                ));
+            }
+        }
+        items
     }
 
     /// Reserves the best of these places for a label and returns its centre. If none is free, a label that is `needed`

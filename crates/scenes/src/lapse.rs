@@ -19,11 +19,25 @@ const TRAVEL: f64 = 0.2;
 const GLOW: f64 = 0.14;
 
 /// Routine messages of one kind between two places.
-struct Route {
-    way: Curve,
-    first: Pulse,
+pub(crate) struct Route {
+    pub(crate) way: Curve,
+    pub(crate) first: Pulse,
     /// The progress at which each arrives.
     arrivals: Vec<f64>,
+}
+
+impl Route {
+    /// How far along its way a message is, if one is travelling. The last frame shows one halfway.
+    pub(crate) fn along(&self, progress: f64) -> Option<f64> {
+        let mut positions = self.arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL);
+        if progress >= 1.0 { Some(0.5) } else { positions.find(|it| (0.0..1.0).contains(it)) }
+    }
+
+    /// How much of the glow after an arrival has passed, while there is one.
+    pub(crate) fn since_arrival(&self, progress: f64) -> Option<f64> {
+        let mut ages = self.arrivals.iter().map(|at| (progress - at) / GLOW);
+        ages.find(|it| (0.0..1.0).contains(it) && progress < 1.0)
+    }
 }
 
 impl Stage<'_> {
@@ -38,7 +52,7 @@ impl Stage<'_> {
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let now = time_at(beat, progress);
-    parts::countdown(canvas, beat.countdown, now);
+    crate::countdown::draw(canvas, beat.countdown, now);
     let (mut space, mut named) = (Space::of(&canvas.picture), Vec::new());
     // A timer can start in the middle of a wait, and until then only the clock moves.
     if beat.countdown.is_none_or(|it| now <= it.since && it.timeout != Timeout::Cleaner) {
@@ -47,26 +61,24 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
             canvas.add("later", Layer::Label, None, parts::pill(centre, &passed, Paint::Quiet, false));
         }
     }
-    for (place, Route { way, first, arrivals }) in routes(canvas, beat).into_iter().enumerate() {
+    for (place, route) in routes(beat, |pulse| way_of(canvas, pulse)).into_iter().enumerate() {
+        let Route { way, first, .. } = route;
         let (icon, tone, text) = look(canvas, first);
         let is_blocked = first.cargo == Cargo::Blocked;
         if !is_blocked {
             canvas.add(format!("route {place}"), Layer::Wire, None, wire(canvas, first, way, tone));
         }
-        let flying =
-            arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL).find(|it| (0.0..1.0).contains(it));
-        let point = |along: f64| way.at(if is_blocked { along * 0.36 } else { along });
-        if let Some(along) = if progress >= 1.0 { Some(0.5) } else { flying } {
+        let point = |along: f64| way.at(if is_blocked { 0.1 + along * 0.26 } else { along });
+        if let Some(along) = route.along(progress) {
             canvas.add(
                 format!("pulse {place}"),
                 Layer::Cargo,
                 None,
-                vec![Shape::icon(icon, point(along), 1.2, tone)],
+                vec![Shape::icon(icon, point(along), if canvas.narrow { 0.75 } else { 1.2 }, tone)],
             );
         }
-        if first.cargo == Cargo::Heartbeat && progress < 1.0 {
-            let since = arrivals.iter().map(|at| (progress - at) / GLOW).find(|it| (0.0..1.0).contains(it));
-            since.into_iter().for_each(|since| refill(canvas, first.from, since));
+        if let Some(since) = route.since_arrival(progress).filter(|_| first.cargo == Cargo::Heartbeat) {
+            refill(canvas, first.from, since);
         }
         // Heartbeats are labelled where they can be told apart: at the sender in a group, and else where they meet.
         let labelled = match (first.cargo, canvas.stage.subject, first.to.kind()) {
@@ -87,6 +99,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
             named.push(text);
         }
     }
+    canvas.picture.make_way();
 }
 
 /// The line that routine messages follow. For records, it is a pipe that narrows towards a broker whose bandwidth is
@@ -102,7 +115,7 @@ fn wire(canvas: &Canvas<'_>, pulse: Pulse, way: Curve, tone: Paint) -> Vec<Shape
 }
 
 /// The icon, colour and label of a routine message.
-fn look(canvas: &Canvas<'_>, pulse: Pulse) -> (&'static str, Paint, String) {
+pub(crate) fn look(canvas: &Canvas<'_>, pulse: Pulse) -> (&'static str, Paint, String) {
     let api = if pulse.cargo == Cargo::Heartbeat { Api::Heartbeat.name() } else { pulse.api };
     let (icon, tone, key) = parts::payload(api, pulse.from.kind() == NodeKind::Producer);
     match pulse.cargo {
@@ -113,29 +126,33 @@ fn look(canvas: &Canvas<'_>, pulse: Pulse) -> (&'static str, Paint, String) {
 }
 
 /// A ripple around the session ring of a process whose heartbeat has just arrived. `since` runs from 0 to 1.
-fn refill(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
+pub(crate) fn refill(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
     let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
     let shapes = vec![
-        Shape::arc(centre, radius, 1.0, Paint::Ok, radius * 0.36).faded(1.0 - since * since),
-        Shape::arc(centre, radius * (1.25 + 0.4 * since), 1.0, Paint::Ok, 2.5).faded(1.0 - since),
+        Shape::arc(centre, radius, 1.0, Paint::Heart, radius * 0.36).faded(1.0 - since * since),
+        Shape::arc(centre, radius * (1.15 + 0.2 * since), 1.0, Paint::Heart, 2.0).faded(1.0 - since),
     ];
-    canvas.add(format!("refill {node}"), Layer::Marker, Some(node), shapes);
+    canvas.add(format!("refill {node}"), Layer::Front, Some(node), shapes);
 }
 
-fn routes(canvas: &Canvas<'_>, beat: &Beat) -> Vec<Route> {
+/// The way of a routine message in a close-up, if the scene shows it.
+fn way_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Curve> {
+    match pulse.cargo {
+        _ if !canvas.stage.shows_pulse(pulse) => None,
+        // In the Group scene the coordinator's anchor is its name, which records do not come from.
+        Cargo::Records if matches!(canvas.stage.subject, Subject::Group(_)) => None,
+        Cargo::Blocked => crate::links::way(canvas, pulse.from.min(pulse.to), pulse.from.max(pulse.to))
+            .map(|way| if pulse.from < pulse.to { way } else { way.reversed() }),
+        _ => canvas.route(pulse.from, pulse.to),
+    }
+}
+
+/// Groups the routine messages of a beat by the way that `way_of` gives them.
+pub(crate) fn routes(beat: &Beat, way_of: impl Fn(&Pulse) -> Option<Curve>) -> Vec<Route> {
     let length = beat.to.time.since(beat.from.time).0.max(1) as f64;
-    // In the Group scene the coordinator's anchor is its name, which records do not come from.
-    let is_group = matches!(canvas.stage.subject, Subject::Group(_));
-    let fits =
-        |pulse: &&Pulse| canvas.stage.shows_pulse(pulse) && !(is_group && pulse.cargo == Cargo::Records);
     let mut routes: Vec<Route> = Vec::new();
-    for pulse in beat.pulses.iter().filter(fits) {
-        let way = match pulse.cargo {
-            Cargo::Blocked => crate::links::way(canvas, pulse.from.min(pulse.to), pulse.from.max(pulse.to))
-                .map(|way| if pulse.from < pulse.to { way } else { way.reversed() }),
-            _ => canvas.route(pulse.from, pulse.to),
-        };
-        let Some(way) = way else { continue };
+    for pulse in &beat.pulses {
+        let Some(way) = way_of(pulse) else { continue };
         let arrives = pulse.time.since(beat.from.time).0 as f64 / length;
         match routes.iter_mut().find(|route| (route.way, route.first.cargo) == (way, pulse.cargo)) {
             Some(route) if route.arrivals.last().is_some_and(|last| arrives - last < TRAVEL) => {}

@@ -1,4 +1,4 @@
-//! The close-up scenes: Partition, Quorum, Log and Group.
+//! The scenes: the whole Cluster, and the close-ups Partition, Quorum, Log and Group.
 //!
 //! Start with a [`Stage`], which says what to draw and for whom, and the [`Picture`] that it returns.
 //!
@@ -9,7 +9,7 @@
 //!
 //! let history = History::from_text("controllers 3\nbrokers 3\n----\nuntil ready").expect("a valid scenario");
 //! let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-//! let stage = Stage { words, subject: Subject::Quorum, room: (1366.0, 520.0), hidden: &[] };
+//! let stage = Stage::new(words, Subject::Quorum, (1366.0, 520.0));
 //! let picture = stage.still(&Snapshot::of(history.sim(), stage.subject), history.now());
 //! assert!(svg::document(&picture).contains("Controller 1"));
 //! ```
@@ -28,12 +28,16 @@ pub mod svg;
 
 mod canvas;
 mod clients;
+mod countdown;
 mod gauges;
 mod links;
 mod machine;
 mod parts;
 
+mod cluster;
 mod group;
+mod journey;
+mod lag;
 mod lanes;
 mod log;
 mod quorum;
@@ -42,23 +46,27 @@ mod zookeeper;
 mod labels;
 mod lapse;
 mod motion;
+mod routes;
 mod script;
 mod timing;
 
 pub use canvas::{NARROW_BELOW, WIDE};
+pub use journey::thumbnail;
+pub use lag::lag_history;
 pub use machine::Machine;
-pub use motion::{Take, overlay};
+pub use motion::Take;
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use timing::{hold_millis, motion_millis, time_at};
 
 use canvas::{Answer, Canvas};
 use kraftscope_core::beats::{self, Beat, Countdown, Kind, Part, Subject, Timeout};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
 use kraftscope_tutorials::Sign;
+use kraftscope_words::capital;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 use std::rc::Rc;
@@ -113,13 +121,83 @@ pub struct Stage<'a> {
     pub room: (f64, f64),
     /// What a lesson has not introduced yet.
     pub hidden: &'a [Sign],
+    /// What the scene needs to know about the page.
+    pub viewer: Viewer<'a>,
 }
 
-impl Stage<'_> {
+/// The state of the page that shows a scene.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Viewer<'a> {
+    /// The selection, which is kept on screen.
+    pub selected: Option<Hit>,
+    /// Whether to show high watermarks, timers and internal partitions.
+    pub details: bool,
+    /// Whether the run is paused, so that messages in flight can be labelled.
+    pub is_paused: bool,
+    /// The latest notable note, which the page explains between beats. Its partition is kept on screen while paused.
+    pub note: Option<Note>,
+    /// The latest replies to real clients.
+    pub replies: &'a [Reply],
+    /// The names that clients have instead of their numbers.
+    pub applications: &'a [(NodeId, String)],
+    /// The [`lag_history`] of the Group scene's group. Without it, the scene has no curve.
+    pub lag: &'a [(Time, u64)],
+    /// Whether the scene is one of several that are compared.
+    pub is_pane: bool,
+}
+
+impl Viewer<'_> {
+    /// A text with each client's number replaced by the name of its application.
+    pub fn rename(&self, words: &Words<'_>, text: &str) -> String {
+        let names = self.applications.iter().flat_map(|(client, name)| {
+            let number = words.node(*client);
+            [(capital(&number), name), (number, name)]
+        });
+        names.fold(text.to_owned(), |text, (number, name)| {
+            let mut pieces = text.split(&number);
+            let first = pieces.next().unwrap_or_default().to_owned();
+            // `consumer 1` is not the start of `consumer 12`.
+            pieces.fold(first, |done, rest| {
+                done + if rest.starts_with(|c: char| c.is_ascii_digit()) { &number } else { name } + rest
+            })
+        })
+    }
+}
+
+/// A real client's latest request and its outcome.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Reply {
+    /// The process that represents the client.
+    pub client: NodeId,
+    /// The request and its outcome in words.
+    pub text: String,
+    /// Whether the request failed.
+    pub is_error: bool,
+}
+
+/// What a beat asks of the layout.
+#[derive(Clone, Copy, Debug, Default)]
+struct Cues<'c> {
+    /// The processes to prefer.
+    cast: &'c [NodeId],
+    /// The ballots that tallies count although the cluster does not yet.
+    answers: &'c [Answer],
+    /// The partition to highlight.
+    partition: Option<TopicPartition>,
+}
+
+impl<'a> Stage<'a> {
+    /// A stage that hides nothing and has no selection.
+    pub fn new(words: Words<'a>, subject: Subject, room: (f64, f64)) -> Stage<'a> {
+        Stage { words, subject, room, hidden: &[], viewer: Viewer::default() }
+    }
+
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
-        let mut canvas = self.lay_out(snapshot, &snapshot.view, time, (&[], &[]));
-        parts::countdown(&mut canvas, snapshot.overdue(time), time);
+        let partition = self.viewer.note.filter(|_| self.viewer.is_paused).and_then(script::partition_in);
+        let mut canvas = self.lay_out(snapshot, &snapshot.view, time, Cues { partition, ..Cues::default() });
+        cluster::traffic::flights(&mut canvas, &snapshot.view, time);
+        countdown::draw(&mut canvas, snapshot.overdue(time), time);
         canvas.picture
     }
 
@@ -137,27 +215,24 @@ impl Stage<'_> {
         caption::of(&self.words, &Beat { pulses, parts, ..beat.clone() })
     }
 
-    /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`; `cast` are the processes to prefer,
-    /// and `answers` the ballots that tallies count although `shown` does not.
-    fn lay_out(
-        &self,
-        shown: &Snapshot,
-        framing: &ClusterView,
-        time: Time,
-        (cast, answers): (&[NodeId], &[Answer]),
-    ) -> Canvas<'_> {
-        let (view, machines) = (&*shown.view, shown.machines.as_slice());
-        let scene = canvas::Scene { stage: self, view, machines, framing, time, cast, answers };
+    /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
+    fn lay_out(&self, shown: &Snapshot, framing: &ClusterView, time: Time, cues: Cues<'_>) -> Canvas<'_> {
+        let (view, machines, Cues { cast, answers, partition }) =
+            (&*shown.view, shown.machines.as_slice(), cues);
+        let scene = canvas::Scene { stage: self, view, machines, framing, time, cast, answers, partition };
         let mut canvas = match self.subject {
             _ if !self.subject.exists(view) => parts::absent(&scene),
-            Subject::Cluster | Subject::Partition(_) | Subject::Logs => lanes::draw(&scene),
+            Subject::Cluster => cluster::draw(&scene),
+            Subject::Partition(_) | Subject::Logs => lanes::draw(&scene),
             Subject::Quorum if view.ensemble.is_some() => zookeeper::draw(&scene),
             Subject::Quorum | Subject::Voters(_) => quorum::draw(&scene),
             Subject::Log(partition) => log::draw(&scene, partition),
             Subject::Group(group) => group::draw(&scene, group),
         };
         clients::unreadable_records(&scene, &mut canvas);
-        links::draw(&mut canvas, view);
+        if canvas.grid.is_none() {
+            links::draw(&mut canvas, view);
+        }
         canvas
     }
 }

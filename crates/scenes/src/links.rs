@@ -7,8 +7,13 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::ClusterView;
 
-/// A line with a slash through it. A cross between two numbers would read as a product.
-const BREAK: &str = "M-11-1.5H-4V1.5H-11ZM4-1.5H11V1.5H4ZM2-9 5-8-2 9-5 8Z";
+/// A gap in a line with a cross in it.
+pub(crate) fn cut_sign(at: Point) -> Vec<Shape> {
+    vec![
+        Shape::rect(Rect::around(at, 20.0, 20.0), 10.0, Paint::Bad),
+        Shape::icon(CROSS, at, 0.65, Paint::Panel),
+    ]
+}
 
 /// Whether messages from `from` cannot reach `to`.
 pub(crate) fn is_cut(view: &ClusterView, from: NodeId, to: NodeId) -> bool {
@@ -23,20 +28,14 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView) {
         let (a, b) = (link.from.min(link.to), link.from.max(link.to));
         let Some(way) = way(canvas, a, b).filter(|way| !drawn.contains(way)) else { continue };
         drawn.push(way);
-        let middle = Point { x: way.at(0.5).x.min(canvas.picture.width - 30.0), ..way.at(0.5) };
-        // The line between two lanes can pass a third, so its sign names both ends.
-        let is_lane = |node| canvas.own(node).is_some_and(|it| matches!(it.port, Port::Row(_)));
-        let is_named = is_lane(a) && is_lane(b) && a.kind() == b.kind();
-        let disc = Rect::around(middle, if is_named { 58.0 } else { 24.0 }, 24.0);
-        let mut shapes = vec![
-            Shape::curve(way, Paint::Bad, 2.5).dashed(),
-            Shape::rect(disc, 12.0, Paint::Bad),
-            Shape::icon(if is_named { BREAK } else { CROSS }, middle, 0.8, Paint::Panel),
-        ];
-        let name = |(node, dx): (NodeId, f64)| {
-            Shape::text(middle.by(dx, 0.0), node.number().to_string(), TEXT, Paint::Panel).bold().centred()
-        };
-        shapes.extend([(a, -17.0), (b, 17.0)].into_iter().filter(|_| is_named).map(name));
+        let places = [0.5, 0.4, 0.6, 0.3, 0.7]
+            .map(|along| way.at(along))
+            .map(|at| Point { x: at.x.max(11.0).min(canvas.picture.width - 11.0), ..at });
+        let middle = places.into_iter().find(|at| canvas.picture.is_clear(*at)).unwrap_or(places[0]);
+        let disc = Rect::around(middle, 24.0, 24.0);
+        let dot = |at: Point| Shape::rect(Rect::around(at, 10.0, 10.0), 5.0, Paint::Bad);
+        let mut shapes = vec![Shape::curve(way, Paint::Bad, 2.5).dashed(), dot(way.at(0.0)), dot(way.end())];
+        shapes.extend(cut_sign(middle));
         canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
         let label = canvas.tell("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
         canvas.target(Hit::Link(a, b), disc.grow(4.0), label);
@@ -45,6 +44,9 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView) {
 
 /// Where the link between two visible processes is drawn.
 pub(crate) fn way(canvas: &Canvas<'_>, a: NodeId, b: NodeId) -> Option<Curve> {
+    if canvas.grid.is_some() {
+        return canvas.route(a, b);
+    }
     // One card represents all ZooKeeper servers, so it shows a broker's links to any of them.
     let end = |node: NodeId, other: NodeId| match (node.kind(), other.kind()) {
         (NodeKind::ZooKeeper, NodeKind::Broker) => canvas.find(node),
@@ -79,7 +81,7 @@ fn isolation(canvas: &mut Canvas<'_>, view: &ClusterView) {
             continue;
         }
         canvas.isolated.push(node);
-        let disc = Rect::around(anchor.area.at(0.0, 0.0).by(-2.0, 2.0), 24.0, 24.0);
+        let disc = Rect::around(anchor.area.at(0.0, 0.0).by(-9.0, 14.0), 24.0, 24.0);
         let shapes = vec![
             Shape::rect(anchor.area.grow(5.0), 16.0, Paint::None).edged(Paint::Bad, 3.0).dashed(),
             Shape::rect(disc, 12.0, Paint::Bad),

@@ -146,7 +146,7 @@ fn cleaner(canvas: &mut Canvas<'_>, grid: Grid, dirty: Offset) {
     let mut shapes = vec![stem.faded(f64::from(u8::from(!canvas.narrow)))];
     shapes.extend(parts::pill(centre, &text, Paint::Bad, false));
     canvas.cleaner = Some(Rect::around(centre, 2.0 * half, parts::PILL).grow(-1.5));
-    canvas.add("cleaner", Layer::Marker, None, shapes);
+    canvas.add("cleaner", Layer::Note, None, shapes);
 }
 
 fn heading(
@@ -182,7 +182,7 @@ fn heading(
     .fitted(room);
     let height = (grid.lines - 1) as f64 * grid.pitch.1 + grid.cell.1;
     let log = Rect::new(area.x, grid.origin.y - 28.0, area.w, height + 56.0);
-    let limits = gauges::describe(scene, canvas, replica);
+    let limits = gauges::describe(scene, canvas, (Some(replica.0), replica.1));
     canvas.anchor(copy.broker, log, Port::Row(log.x + 40.0), &[&text, &limits]);
     canvas.target(
         Hit::Partition(row.partition),
@@ -231,7 +231,7 @@ fn size_and_age(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, cell
         line(age, area.at(0.5, 0.0).by(0.0, 13.0), if is_future { Paint::Bad } else { Paint::Ink }),
         line(size, area.at(0.5, 1.0).by(0.0, -13.0), Paint::Ink),
     ];
-    canvas.add(format!("size {}", cell.offset), Layer::Record, None, shapes);
+    canvas.add(format!("size {}", cell.offset), Layer::Note, None, shapes);
 }
 
 /// A frame around the records of a segment, in as many pieces as it has lines.
@@ -284,12 +284,9 @@ fn draw_segment(
             TEXT,
             ink,
         );
-        canvas.add(
-            format!("segment {} {piece}", segment.base),
-            Layer::Ground,
-            None,
-            vec![Shape::rect(frame, 12.0, Paint::Panel).edged(edge, 1.5), label],
-        );
+        let key = format!("segment {} {piece}", segment.base);
+        canvas.add(format!("{key} name"), Layer::Note, None, vec![label]);
+        canvas.add(key, Layer::Ground, None, vec![Shape::rect(frame, 12.0, Paint::Panel).edged(edge, 1.5)]);
     }
 }
 
@@ -320,9 +317,9 @@ fn records(
                 size_and_age(scene, canvas, area, cell);
             }
         } else if offset < log.start {
-            let gone =
-                Shape::text(area.middle(), fit(&canvas.say("deleted"), area.w, TEXT), TEXT, Paint::Quiet)
-                    .centred();
+            let text = Some(canvas.say("deleted")).filter(|it| width_of(it, TEXT) <= area.w);
+            let gone = Shape::text(area.middle(), text.unwrap_or_else(|| "✕".to_owned()), TEXT, Paint::Quiet)
+                .centred();
             canvas.add(format!("deleted {offset}"), Layer::Record, None, vec![outline.dotted(), gone]);
         } else if offset == log.end {
             canvas.add("end", Layer::Record, Some(broker), vec![outline.dashed()]);
@@ -333,7 +330,7 @@ fn records(
             .iter()
             .filter(|it| scene.shows(Sign::Readers) && it.positions.contains(&(partition, offset)))
         {
-            parts::reader_mark(canvas, consumer.id, partition, area.at(0.0, 0.0).by(10.0, -4.0));
+            parts::reader_mark(canvas, consumer.id, (partition, offset), area.at(0.0, 0.0).by(-1.0, -8.0));
         }
     }
     if let Some(area) =
@@ -373,7 +370,7 @@ fn reader_table(canvas: &mut Canvas<'_>, log: &LogView, area: Rect) {
     kraftscope_core::sort::by_key(&mut latest, |cell| key(cell));
     let title =
         Shape::text(area.at(0.0, 0.0).by(2.0, 10.0), title, TEXT, Paint::Ink).bold().fitted(area.w + 12.0);
-    canvas.add("table", Layer::Body, None, vec![title]);
+    canvas.add("table", Layer::Note, None, vec![title]);
     let narrow: Vec<Rect> =
         parts::row(Rect::new(area.x, area.y + 21.0, area.w, 26.0), latest.len(), 130.0).collect();
     for (place, cell) in latest.into_iter().enumerate() {
@@ -384,7 +381,7 @@ fn reader_table(canvas: &mut Canvas<'_>, log: &LogView, area: Rect) {
         };
         let chip = Rect { w: (line.w * 0.4).min(90.0), ..line };
         let (value, ink) = if cell.tombstone {
-            (canvas.say("deleted"), Paint::Quiet)
+            (if line.w < 140.0 { "∅".to_owned() } else { canvas.say("deleted") }, Paint::Quiet)
         } else {
             (cell.value.to_string(), Paint::Ink)
         };
@@ -404,6 +401,6 @@ fn reader_table(canvas: &mut Canvas<'_>, log: &LogView, area: Rect) {
             ),
             Shape::text(line.at(1.0, 0.5).by(-8.0, 0.0), offset, TEXT, Paint::Quiet).aligned(1.0),
         ];
-        canvas.add(format!("table {}", key(cell)), Layer::Body, None, shapes);
+        canvas.add(format!("table {}", key(cell)), Layer::Front, None, shapes);
     }
 }

@@ -41,7 +41,7 @@ pub struct Machine {
 impl Machine {
     /// The machines that have a limit, a disk fault or a record that they cannot read, if this scene shows them.
     pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
-        if matches!(subject, Subject::Cluster | Subject::Quorum | Subject::Voters(_)) {
+        if matches!(subject, Subject::Quorum | Subject::Voters(_)) {
             return Vec::new();
         }
         sim.world().slots.iter().filter_map(|slot| Machine::of(sim, slot)).collect()
@@ -71,12 +71,14 @@ impl Machine {
             Some((Time(end.0.saturating_sub(takes.0)), end))
         });
         let batch = consumer.filter(|it| it.pace.record_time > Span::ZERO && it.work.until > now);
+        // A picture can be drawn for an earlier time, at which an end of `now` would look like a wait.
+        let end = |wait: Span| if wait == Span::ZERO { Time::ZERO } else { now + wait };
         Some(Machine {
             node,
             limits,
             directories: directories.collect(),
-            idle_at: waits.map(|wait| now + wait),
-            throttled_until: now + throttle,
+            idle_at: waits.map(end),
+            throttled_until: end(throttle),
             task: recovery.or(batch.map(|it| (it.work.since, it.work.until))),
             stuck_at: consumer.and_then(|it| unreadable_record(world, it)),
         })

@@ -1,14 +1,14 @@
 //! The frames of a beat.
 
-use crate::canvas::{Anchor, Answer, Canvas, Port, Scene};
+use crate::canvas::Answer;
 use crate::geometry::{Curve, Point, Rect};
-use crate::labels::{Space, around};
-use crate::parts::{self, ARROW, CROSS, PILL};
-use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
+use crate::labels::Space;
+use crate::parts::ARROW;
+use crate::picture::{CROWN_KEY, Form, Hit, Item, Layer, MOVE, PASSED, Picture, Shape};
 use crate::script::{self, Flight, Mark, Script, Writer};
 use crate::timing::{ease, time_at, within};
-use crate::{Snapshot, Stage, lapse, links};
-use kraftscope_core::beats::{Beat, Fact, Kind};
+use crate::{Cues, Snapshot, Stage, cluster, lapse, links};
+use kraftscope_core::beats::{Beat, Fact, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
@@ -20,12 +20,10 @@ use kraftscope_words::caption::{Ballot, distinct};
 const SCROLL: (f64, f64) = (0.0, 0.14);
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
-/// The part of its way on which a label appears, so that it does not hide its sender.
-const EMERGE: (f64, f64) = (0.05, 0.45);
-/// How far a label rises while it appears.
-const RISE: f64 = 12.0;
-/// A label that is farther than this from its subject gets a line to it.
-const FAR: f64 = 30.0;
+/// The part of a beat that a label takes to appear.
+const APPEAR: f64 = 0.1;
+/// How far the crown steps aside, so that it passes no name on its way to another lane.
+const CROWN_DETOUR: f64 = 100.0;
 
 /// A beat that is ready to be drawn at any progress.
 #[derive(Clone, Debug)]
@@ -35,12 +33,14 @@ pub struct Take {
     /// The last of these with the beat's ballots counted, if it has any.
     counted: Option<Picture>,
     script: Script,
-    /// Where each flight's label comes to rest: how far along its way, and how far beside it.
-    parks: Vec<(f64, Point)>,
+    /// Whether this is a scene in which lanes or members change their order.
+    reorders: bool,
     /// The marks, in their places.
     marks: Vec<Item>,
     /// The same for the marks that are shown before the change.
     warnings: Vec<Item>,
+    /// The labels of messages and of the Cluster scene, each with the progress at which it appears.
+    labels: Vec<(f64, Item)>,
 }
 
 fn cast(beat: &Beat) -> Vec<NodeId> {
@@ -72,31 +72,43 @@ impl Stage<'_> {
     /// Prepares a beat in which something happens.
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
         let cast = cast(beat);
+        let partition = beat
+            .main()
+            .chain(beat.parts.iter().filter(|part| part.kind.is_some()))
+            .find_map(script::partition_of);
+        let cues = Cues { cast: &cast, answers: &[], partition };
         let [decisive, cast_now] = answers(beat, &after.view);
         // Only a timer that this beat ends is drawn, because any other would distract from the beat.
         let ended = before.overdue(beat.from.time).filter(|it| !after.countdowns.contains(it));
         let draw = |framing: &Snapshot| {
-            let mut canvas = self.lay_out(before, &framing.view, beat.from.time, (&cast, &decisive));
-            // On a phone the labels of the beat need the countdown's place.
-            let countdown = ended.filter(|_| !canvas.narrow);
-            parts::countdown(&mut canvas, countdown, beat.from.time);
+            let mut canvas =
+                self.lay_out(before, &framing.view, beat.from.time, Cues { answers: &decisive, ..cues });
+            // On a phone and in the Cluster scene, the labels of the beat need the countdown's place.
+            let countdown = ended.filter(|_| !canvas.narrow && canvas.grid.is_none());
+            crate::countdown::draw(&mut canvas, countdown, beat.from.time);
             canvas
         };
         // A log that is cut short stays scrolled as it was, so that the records that go can be seen.
         let framing = if matches!(beat.kind, Kind::Truncate | Kind::Crash) { before } else { after };
-        let last = |answers| self.lay_out(after, &framing.view, beat.to.time, (&cast, answers));
+        let last = |answers| self.lay_out(after, &framing.view, beat.to.time, Cues { answers, ..cues });
         let (first, start, end) = (draw(before), draw(framing), last(&[]));
-        let script = Writer {
+        let mut script = Writer {
             beat,
             start: &start,
             end: &end,
             before: &before.view,
             after: &after.view,
+            partition: None,
             script: Script::default(),
         }
         .write();
-        let counted = (!cast_now.is_empty()).then(|| last(&cast_now).picture);
-        Take { counted, ..Take::new([first.picture, start.picture, end.picture], script) }
+        script.marks.iter_mut().for_each(|mark| mark.label = self.viewer.rename(&self.words, &mark.label));
+        let labels = cluster::labels::place(&mut script, [&start, &end]);
+        let counted = (!cast_now.is_empty() && end.grid.is_none()).then(|| last(&cast_now).picture);
+        Take {
+            reorders: matches!(self.subject, Subject::Partition(_) | Subject::Group(_)),
+            ..Take::new([first.picture, start.picture, end.picture], counted, script, labels)
+        }
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
@@ -129,65 +141,13 @@ impl Stage<'_> {
     /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
     pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
         let time = time_at(beat, progress);
-        let mut canvas = self.lay_out(now, &now.view, time, (&cast(beat), &[]));
-        lapse::draw(&mut canvas, beat, progress);
+        let mut canvas = self.lay_out(now, &now.view, time, Cues { cast: &cast(beat), ..Cues::default() });
+        match canvas.grid {
+            Some(_) => cluster::traffic::lapse(&mut canvas, &now.view, beat, progress),
+            None => lapse::draw(&mut canvas, beat, progress),
+        }
         canvas.picture
     }
-}
-
-/// The messages and the countdown of a beat, to lie over the overview. `places` says where the processes are, in CSS
-/// pixels.
-pub fn overlay(
-    stage: &Stage<'_>,
-    beat: &Beat,
-    view: &ClusterView,
-    places: &[(NodeId, Rect)],
-    progress: f64,
-) -> Picture {
-    let mut canvas = Canvas::new(
-        &Scene { stage, view, machines: &[], framing: view, time: beat.to.time, cast: &[], answers: &[] },
-        0.0,
-    );
-    let (width, height) = stage.room;
-    canvas.picture = Picture { width, height, scale: 1.0, ..Picture::default() };
-    canvas.area = Rect::new(8.0, 0.0, width - 16.0, height - 80.0);
-    canvas.anchors = places.iter().map(|&(node, area)| Anchor { node, area, port: Port::Card }).collect();
-    if beat.is_lapse() {
-        if beat.countdown.is_some() {
-            let panel =
-                Shape::rect(canvas.countdown_area().grow(5.0), 10.0, Paint::Panel).edged(Paint::Line, 1.5);
-            canvas.add("panel", Layer::Body, None, vec![panel]);
-        }
-        lapse::draw(&mut canvas, beat, progress);
-        return canvas.picture;
-    }
-    let script =
-        Writer { beat, start: &canvas, end: &canvas, before: view, after: view, script: Script::default() }
-            .write();
-    Take::new([(); 3].map(|()| canvas.picture.clone()), script).frame(progress)
-}
-
-/// The items of these marks, with each label at a free place.
-fn place(marks: &[Mark], name: &str, space: &mut Space) -> Vec<Item> {
-    let mut items = Vec::new();
-    for (place, mark) in marks.iter().enumerate().filter(|(_, mark)| !mark.label.is_empty()) {
-        let label = space.fit(&mark.label);
-        // A label that repeats another is left out of a crowded picture.
-        let is_first = marks[..place].iter().all(|other| other.label != mark.label);
-        let Some(at) = space.settle(&label, &space.beside(mark.near, &label), is_first) else { continue };
-        let nearest = |area: Rect, to: Point| {
-            Point::new(to.x.clamp(area.x, area.right()), to.y.clamp(area.y, area.bottom()))
-        };
-        let end = nearest(mark.near, at);
-        let start = nearest(Rect::around(at, parts::pill_width(&label) - PILL, PILL), end);
-        if start.distance(end) > FAR && mark.near.w > 0.0 {
-            let line = Shape::curve(Curve::line(start, end), mark.tone, 2.0);
-            items.push(Item::new(format!("{name} {place} line"), Layer::Trail, mark.mover(), vec![line]));
-        }
-        let pill = parts::pill(at, &label, mark.tone, true);
-        items.push(Item::new(format!("{name} {place} label"), Layer::Label, mark.mover(), pill));
-    }
-    items
 }
 
 /// What these marks draw besides their labels.
@@ -198,38 +158,22 @@ fn frames(marks: &[Mark], name: &str) -> Vec<Item> {
     marks.iter().enumerate().filter(|(_, mark)| !mark.shapes.is_empty()).map(item).collect()
 }
 
-/// Where a flight's label comes to rest.
-fn park(flight: &mut Flight, space: &mut Space) -> (f64, Point) {
-    let (reach, width) = (flight.reach(), parts::pill_width(&flight.label));
-    let (from, to) = (flight.way.at(0.0), flight.way.at(reach));
-    // A message that passes a lane keeps its label next to the sender.
-    let passes_lane = flight.passes_lane();
-    let rest = if passes_lane { 0.17 } else { 0.55 * reach };
-    let on = flight.way.at(rest);
-    if flight.label.is_empty() {
-        return (rest, Point::default());
-    }
-    let mut places = [0.55, 0.65, 0.45, 0.75, 0.35].map(|along| flight.way.at(along * reach)).to_vec();
-    if passes_lane {
-        places = around(Rect::around(on, 14.0, 14.0), &flight.label);
-        places.insert(0, on.by(width / 2.0 + 10.0, 0.0));
-    }
-    // A label must not hide a short arrow.
-    if (from.x - to.x).abs() < width * 0.8 + 40.0 && (from.y - to.y).abs() < 2.8 * PILL {
-        places.clear();
-    }
-    places.extend(around(Rect::around(flight.way.at(0.5 * reach), 14.0, 14.0), &flight.label));
-    let at = space.settle(&flight.label, &places, true).unwrap_or_else(|| {
-        flight.label.clear();
-        on
-    });
-    (rest, Point::new(at.x - on.x, at.y - on.y))
+/// A free way, shortened until its arrowhead is on no text.
+fn clear_of_text(way: Curve, picture: &Picture) -> Curve {
+    let mut ends =
+        (16..=40).rev().map(|step| f64::from(step) / 40.0).filter(|_| matches!(way, Curve::Smooth(_)));
+    ends.find(|end| picture.is_clear(way.at(*end))).map_or(way, |end| way.until(end))
 }
 
 impl Take {
-    fn new(mut stills: [Picture; 3], mut script: Script) -> Take {
+    fn new(
+        mut stills: [Picture; 3],
+        counted: Option<Picture>,
+        mut script: Script,
+        mut labels: Vec<(f64, Item)>,
+    ) -> Take {
         let is_covered = |item: &Item| {
-            item.layer == Layer::Record
+            [Layer::Record, Layer::Note].contains(&item.layer)
                 && item
                     .texts()
                     .any(|(_, text)| script.covered.iter().any(|area| area.grow(-3.0).overlaps(&text)))
@@ -237,19 +181,27 @@ impl Take {
         stills[2].items.retain(|item| !is_covered(item));
         let mut space = Space::of(&stills[2]);
         let mut marks = frames(&script.marks, "mark");
-        marks.iter().for_each(|mark| space.add(mark));
+        // A label is there while the picture changes, so it has to fit both states.
+        let others = stills[1].items.iter().chain(counted.iter().flat_map(|it| &it.items));
+        others.chain(&marks).for_each(|item| space.add(item));
+        space.reserve_slides(&stills[1], &stills[2]);
         for flight in &mut script.flights {
-            flight.label = space.fit(&flight.label);
+            flight.way = clear_of_text(flight.way, &stills[2]);
             space.reserve(Rect::around(flight.way.at(flight.reach().min(0.97)), 18.0, 18.0));
+            let legs = flight.way.legs().filter(|_| matches!(flight.way, Curve::Bends(_)));
+            legs.for_each(|(a, b)| space.reserve(Rect::spanning(a, b).grow(4.0)));
             if flight.lost {
                 space.reserve(Rect::around(flight.way.at(flight.reach() / 2.0), 26.0, 22.0));
             }
         }
-        let parks = script.flights.iter_mut().map(|flight| park(flight, &mut space)).collect();
-        marks.extend(place(&script.marks, "mark", &mut space));
+        let (flights, carries) = (script.flights.iter().enumerate(), !script.parcels.is_empty());
+        labels.extend(
+            flights.filter_map(|(place, it)| Some((it.span.0, space.label_flight(place, it, carries)?))),
+        );
+        marks.extend(space.label_marks(&script.marks, "mark"));
         let mut warnings = frames(&script.warnings, "warning");
-        warnings.extend(place(&script.warnings, "warning", &mut Space::of(&stills[1])));
-        Take { stills, counted: None, script, parks, marks, warnings }
+        warnings.extend(space.label_marks(&script.warnings, "warning"));
+        Take { stills, counted, script, reorders: false, marks, warnings, labels }
     }
 
     /// The picture at `progress`, from 0 to 1. The last one is a complete still of the beat.
@@ -263,15 +215,9 @@ impl Take {
         } else {
             first.towards(start, ease(within(progress, SCROLL)))
         };
-        for (place, (flight, park)) in self.script.flights.iter().zip(&self.parks).enumerate() {
-            if progress > flight.span.0 {
-                draw_flight(
-                    &mut picture,
-                    (place, flight, *park),
-                    ease(within(progress, flight.span)),
-                    changed,
-                );
-            }
+        self.lift(&mut picture, changed);
+        for (place, flight) in self.script.flights.iter().enumerate().filter(|(_, it)| progress > it.span.0) {
+            draw_flight(&mut picture, (place, flight), ease(within(progress, flight.span)), changed);
         }
         for (place, parcel) in
             self.script.parcels.iter().enumerate().filter(|(_, parcel)| progress > parcel.span.0)
@@ -280,84 +226,100 @@ impl Take {
             let shift = parcel.way.at(ease(within(progress, parcel.span)));
             picture.items.push(Item { shift, ..item.faded(1.0 - within(changed, (0.5, 1.0))) });
         }
+        picture.make_way();
         let warned = within(progress, SCROLL) * (1.0 - within(changed, (0.0, 0.5)));
-        let rising = |item: &Item, from: f64, to: f64| {
-            let rise = RISE * (1.0 - within(progress, (from, to))).powi(2);
-            Item {
-                shift: Point::new(0.0, if item.layer == Layer::Label { rise } else { 0.0 }),
-                ..item.clone()
-            }
-        };
         let warnings = self.warnings.iter().filter(|_| warned > 0.0);
-        picture.items.extend(warnings.map(|it| rising(it, 0.0, self.script.change.0).faded(warned)));
+        picture.items.extend(warnings.map(|it| it.clone().faded(warned)));
         let marked = within(progress, self.script.reveal);
         let marks = self.marks.iter().filter(|_| marked > 0.0);
-        picture.items.extend(marks.map(|it| rising(it, self.script.reveal.0, 1.0).faded(marked)));
-        self.lift(&mut picture, changed);
+        picture.items.extend(marks.map(|it| self.follow(it.clone(), changed).faded(marked)));
+        let labels = self.labels.iter().filter(|(since, _)| progress > *since);
+        picture.items.extend(
+            labels.map(|(since, it)| it.clone().faded(within(progress, (*since, (since + APPEAR).min(1.0))))),
+        );
         picture
     }
 
-    /// A process that changes its place passes above the others, and its marks move with it.
+    /// A mark at the place where its process is.
+    fn follow(&self, mark: Item, changed: f64) -> Item {
+        let mut movers = self.script.marks.iter().filter_map(|mark| mark.follows);
+        let by = movers.find(|(node, _)| mark.owner == Some(*node)).map(|(_, by)| by).unwrap_or_default();
+        // A label waits until its lane has arrived.
+        let opacity =
+            if by.y != 0.0 && mark.layer == Layer::Label { within(changed, (MOVE.1, 1.0)) } else { 1.0 };
+        let shift = if mark.layer == Layer::Label { Point::default() } else { by };
+        Item { shift: shift.towards(Point::default(), within(changed, MOVE)), ..mark.faded(opacity) }
+    }
+
+    /// Makes way for what changes its lane: the crown goes around the names, and what a lane passes over fades.
     fn lift(&self, picture: &mut Picture, changed: f64) {
-        for item in picture.items.iter_mut().filter(|_| changed < 1.0) {
-            let mut movers = self.script.marks.iter().filter_map(|mark| mark.follows);
-            let Some((_, by)) = movers.find(|(node, _)| item.owner == Some(*node)) else { continue };
-            if item.key.starts_with("mark") {
-                item.shift = item.shift.by(by.x * (1.0 - changed), by.y * (1.0 - changed));
-            }
-            if changed > 0.0 && item.layer >= Layer::Body {
-                item.layer = item.layer.max(Layer::Cargo);
+        let aside = (changed / MOVE.0).min((1.0 - changed) / (1.0 - MOVE.1)).min(1.0);
+        if aside <= 0.0 || !self.reorders {
+            return;
+        }
+        let [_, start, end] = &self.stills;
+        let crown = |it: &Picture| it.items.iter().find(|it| it.key == CROWN_KEY).map(|it| it.owner);
+        let is_handed_over = crown(start).zip(crown(end)).is_some_and(|(a, b)| a != b);
+        let moves = end.targets.iter().filter_map(|to| {
+            let (Hit::Node(node), from) = (to.hit, start.targets.iter().find(|it| it.hit == to.hit)?) else {
+                return None;
+            };
+            let is_marked = self.script.marks.iter().any(|mark| mark.mover() == Some(node));
+            let swept = Rect {
+                y: from.area.y.min(to.area.y),
+                h: to.area.h + (to.area.y - from.area.y).abs(),
+                ..to.area
+            };
+            (from.area.y != to.area.y).then_some(((is_marked, (to.area.y - from.area.y).abs()), node, swept))
+        });
+        // The lane that stays visible is the one that the beat is about, or else the one that goes farthest.
+        let mover = moves.reduce(|best, it| if it.0 > best.0 { it } else { best });
+        for item in &mut picture.items {
+            let is_under = |swept: Rect, shape: &Shape| match shape.form {
+                Form::Icon(_, at, ..) => swept.contains(at),
+                _ => shape.text_area().is_some_and(|text| text.overlaps(&swept)),
+            };
+            let is_passed = |swept: Rect| item.shapes.iter().any(|shape| is_under(swept, shape));
+            match mover {
+                _ if item.key == CROWN_KEY && is_handed_over => item.shift.x -= CROWN_DETOUR * ease(aside),
+                Some((_, node, _)) if item.owner == Some(node) => item.layer = item.layer.max(Layer::Cargo),
+                Some((_, _, swept)) if is_passed(swept) => item.opacity *= 1.0 - (1.0 - PASSED) * aside,
+                _ => {}
             }
         }
     }
 }
 
-fn draw_flight(
-    picture: &mut Picture,
-    (place, flight, (rest, aside)): (usize, &Flight, (f64, Point)),
-    along: f64,
-    changed: f64,
-) {
+fn draw_flight(picture: &mut Picture, (place, flight): (usize, &Flight), along: f64, changed: f64) {
     let way = flight.way.until(along * flight.reach());
+    // The arrowhead is left out while it would lie inside its sender or pass over a text.
+    let has_head = along >= 1.0
+        || (way.length() > 12.0 && (matches!(way, Curve::Bends(_)) || picture.is_clear(way.end())));
     let mut add = |part: &str, layer, shift, opacity, shapes| {
         let item = Item::new(format!("flight {place} {part}"), layer, None, shapes);
         picture.items.push(Item { shift, opacity, title: flight.api, ..item });
     };
-    let (near, tip) = (way.at(0.9), way.0[3]);
-    let head = if flight.lost && along >= 1.0 {
-        Shape::icon(CROSS, tip, 1.3, Paint::Bad)
-    } else {
-        Shape::new(
-            Form::Icon(ARROW, tip, 1.0, (tip.y - near.y).atan2(tip.x - near.x).to_degrees()),
+    let tip = way.end();
+    // A lane is a solid line, which tells it from the dotted lanes of heartbeats.
+    let is_lane = matches!(way, Curve::Bends(_));
+    let trail = Shape::curve(way, flight.tone, if is_lane { 2.0 } else { 3.0 });
+    let mut shapes = vec![if is_lane { trail } else { trail.dotted() }];
+    if flight.lost && along >= 1.0 {
+        shapes.extend(links::cut_sign(tip));
+    } else if has_head {
+        shapes.push(Shape::new(
+            Form::Icon(ARROW, tip, if is_lane { 0.7 } else { 1.0 }, way.heading()),
             flight.tone,
-        )
-    };
-    add(
-        "trail",
-        Layer::Trail,
-        Point::default(),
-        1.0,
-        vec![Shape::curve(way, flight.tone, 3.0).dotted(), head],
-    );
+        ));
+    }
+    add("trail", Layer::Trail, Point::default(), 1.0, shapes);
     if let Some(token) = &flight.token {
         // What was lost stays in sight, just before the place where it was stopped.
         let (at, gone) =
             if flight.lost { (way.at(0.5), 0.0) } else { (tip, within(changed.min(along), (0.9, 1.0))) };
+        // In a lane, it stays clear of the names at both ends.
+        let margin = (12.0 / flight.way.length().max(1.0)).min(0.5);
+        let at = if is_lane && !flight.lost { flight.way.at(along.clamp(margin, 1.0 - margin)) } else { at };
         add("token", Layer::Cargo, at, 1.0 - gone, vec![token.clone()]);
-    }
-    if !flight.label.is_empty() {
-        let shift = flight.way.at(rest * along).by(aside.x, aside.y);
-        let half = parts::pill_width(&flight.label) / 2.0;
-        let shift = Point::new(
-            shift.x.min(picture.width - half).max(half),
-            shift.y.min(picture.height - PILL / 2.0).max(PILL / 2.0),
-        );
-        let item = Item::new(
-            format!("flight {place} label"),
-            Layer::Label,
-            None,
-            parts::pill(Point::default(), &flight.label, flight.tone, flight.filled),
-        );
-        picture.items.push(Item { shift, title: flight.api, ..item.faded(within(along, EMERGE)) });
     }
 }

@@ -2,17 +2,16 @@
 
 use crate::canvas::{Canvas, Port, Scene, TEXT};
 use crate::geometry::{Point, Rect};
-use crate::picture::{BOLD, COUNTDOWN_KEY, Hit, Layer, Paint, Shape};
-use crate::text::{fit, fit_number, width_of};
-use kraftscope_core::beats::{Countdown, Subject, Timeout};
+use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
+use crate::text::{bold_width_of, fit, fit_number, width_of};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::client::transactional::Phase;
-use kraftscope_core::id::{NodeId, NodeKind, Text, TopicPartition};
-use kraftscope_core::time::{Span, Time};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
+use kraftscope_core::time::Time;
 use kraftscope_core::view::{
     BrokerView, CellView, ClusterView, ConsumerView, Health, ProducerView, TransactionFate,
 };
 use kraftscope_core::wire::Api;
-use kraftscope_words::caption::rounded;
 use kraftscope_words::words::Word;
 
 pub(crate) const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
@@ -23,8 +22,8 @@ pub(crate) const ARROW: &str = "M2 0-11-7-8 0-11 7Z";
 
 /// A card with two lines of writing.
 pub(crate) const RECORD: &str = "M-11-8H11V8H-11ZM-7-4V-2H7V-4ZM-7 2V4H3V2Z";
-const TICK: &str = "M-10 1-7-3-3 2 7-9 10-6-3 9Z";
-const BALLOT: &str = "M-9-10H9V10H-9ZM-6 1-2 6 6-4 4-6-2 2-4-1Z";
+pub(crate) const TICK: &str = "M-10 1-7-3-3 2 7-9 10-6-3 9Z";
+pub(crate) const BALLOT: &str = "M-9-10H9V10H-9ZM-6 1-2 6 6-4 4-6-2 2-4-1Z";
 const ENVELOPE: &str = "M-11-8H11L0 1ZM-11-5 0 4 11-5V8H-11Z";
 
 /// How a message of this API looks: its icon, its colour and the key of its name.
@@ -41,12 +40,21 @@ pub(crate) fn payload(api: &str, request: bool) -> (&'static str, Paint, &'stati
     }
 }
 
+/// Whether a message of this API passes between the replicas and clients of one partition.
+pub(crate) fn is_about_records(api: &str) -> bool {
+    use Api::{AppendEntries, Fetch, OffsetForLeaderEpoch, Produce, RequestVote, Vote};
+    matches!(
+        Api::from_name(api),
+        Some(Produce | Fetch | AppendEntries | OffsetForLeaderEpoch | Vote | RequestVote)
+    )
+}
+
 /// The height of a pill.
 pub(crate) const PILL: f64 = 28.0;
 
 /// The width of a pill with this text.
 pub(crate) fn pill_width(text: &str) -> f64 {
-    width_of(text, TEXT) * BOLD + 18.0
+    bold_width_of(text, TEXT) + 20.0
 }
 
 /// A rounded label around `centre`.
@@ -83,6 +91,19 @@ pub(crate) fn ailment(canvas: &Canvas<'_>, health: Health) -> Option<(String, Pa
         Health::Up => None,
         Health::Paused => Some((canvas.say("frozen"), Paint::Quiet)),
         Health::Down => Some((canvas.say("down"), Paint::Bad)),
+    }
+}
+
+/// How a process is drawn, and what ails it. In an incident, an application that is not running is idle, not broken.
+pub(crate) fn condition(
+    canvas: &Canvas<'_>,
+    node: Option<NodeId>,
+    health: Health,
+) -> (Health, Option<(String, Paint)>) {
+    let is_application = canvas.stage.viewer.applications.iter().any(|(client, _)| Some(*client) == node);
+    match health {
+        Health::Down if is_application => (Health::Paused, Some((canvas.say("not-running"), Paint::Quiet))),
+        _ => (health, ailment(canvas, health)),
     }
 }
 
@@ -170,6 +191,9 @@ pub(crate) fn record_lines(canvas: &Canvas<'_>, cell: &CellView) -> (String, Str
 
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
+    if canvas.grid.is_some() {
+        return crate::cluster::record(area, cell, look);
+    }
     let (mut first, mut second) = record_lines(canvas, cell);
     let key = cell.record.map(|record| record.key).unwrap_or_default();
     let (mut fill, mut ink) = (
@@ -204,8 +228,8 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         Some(TransactionFate::Aborted) => second = canvas.say("aborted"),
         _ => {}
     }
-    // A flat record has room for one line, and its value says more than its key.
-    if area.h < 34.0 && !second.is_empty() {
+    // If there is room for one line only, the value says more than the key.
+    if (area.h < 34.0 || (!canvas.by_key && width_of(&first, TEXT) > area.w)) && !second.is_empty() {
         first = std::mem::take(&mut second);
     }
     let [first, second] = [first, second].map(|text| fit_number(&text, area.w - 2.0, TEXT));
@@ -241,8 +265,13 @@ pub(crate) fn stored(
         "record {}-{} {broker} {} {}",
         partition.topic.0, partition.partition, cell.offset, cell.epoch
     );
-    let (shapes, (first, second)) = (record(canvas, area, cell, look), record_lines(canvas, cell));
-    canvas.add(key, Layer::Record, Some(broker), shapes);
+    canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
+    canvas.target(Hit::Record(partition, broker, cell.offset), area, record_label(canvas, cell, look));
+}
+
+/// A record in words.
+pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> String {
+    let (first, second) = record_lines(canvas, cell);
     let state = if cell.removed {
         "removed"
     } else if look.committed {
@@ -250,8 +279,7 @@ pub(crate) fn stored(
     } else {
         "uncommitted"
     };
-    let label = format!("{}: {first} {second}, {}", canvas.count("offset-n", cell.offset), canvas.say(state));
-    canvas.target(Hit::Record(partition, broker, cell.offset), area, label);
+    format!("{}: {first} {second}, {}", canvas.count("offset-n", cell.offset), canvas.say(state))
 }
 
 /// A card with a title and as many of these lines as fit.
@@ -263,8 +291,8 @@ pub(crate) fn card(
     title: (String, Paint),
     lines: &[(String, Paint)],
 ) {
-    let mut lines: Vec<(String, Paint)> =
-        ailment(canvas, health).into_iter().chain(lines.iter().cloned()).collect();
+    let (health, ailment) = condition(canvas, node, health);
+    let mut lines: Vec<(String, Paint)> = ailment.into_iter().chain(lines.iter().cloned()).collect();
     let facts: Vec<&str> = lines.iter().map(|(text, _)| text.as_str()).collect();
     if let Some(node) = node {
         canvas.anchor(node, area, Port::Card, &facts);
@@ -274,13 +302,25 @@ pub(crate) fn card(
     lines.truncate(((area.h - top - 12.0) / 20.0).max(0.0) as usize);
     let title =
         Shape::text(area.at(0.0, 0.0).by(pad, top), title.0, size, title.1).bold().fitted(area.w - pad);
-    canvas.add(key, Layer::Body, node, vec![body(area, health), title]);
+    canvas.add(key, Layer::Front, node, vec![body(area, health), title]);
     for (place, (text, paint)) in lines.iter().enumerate() {
         let at =
             area.at(0.0, 0.0).by(pad, top + if canvas.narrow { 20.0 } else { 22.0 } + 20.0 * place as f64);
         let line = Shape::text(at, fit(text, area.w - pad - 2.0, TEXT), TEXT, *paint);
-        canvas.add(format!("{key} {place}"), Layer::Record, node, vec![line]);
+        canvas.add(format!("{key} {place}"), Layer::Front, node, vec![line]);
     }
+}
+
+/// The state of a producer's transaction.
+pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Option<(String, Paint)> {
+    let (key, paint) = match producer.transaction.as_ref()?.phase {
+        Phase::InTransaction => ("transaction.open", Paint::Lead),
+        Phase::Committing => ("transaction.committing", Paint::Ok),
+        Phase::Aborting => ("transaction.aborting", Paint::Bad),
+        Phase::AbortableError | Phase::FatalError => ("transaction.failed", Paint::Bad),
+        Phase::Initializing | Phase::Ready => ("transaction.none", Paint::Quiet),
+    };
+    Some((canvas.say(key), paint))
 }
 
 /// A producer. The `first` lines come before its own.
@@ -292,17 +332,7 @@ pub(crate) fn producer(
     mut first: Vec<(String, Paint)>,
 ) {
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
-    let mut lines = Vec::new();
-    if let Some(transaction) = &producer.transaction {
-        let (key, paint) = match transaction.phase {
-            Phase::InTransaction => ("transaction.open", Paint::Lead),
-            Phase::Committing => ("transaction.committing", Paint::Ok),
-            Phase::Aborting => ("transaction.aborting", Paint::Bad),
-            Phase::AbortableError | Phase::FatalError => ("transaction.failed", Paint::Bad),
-            Phase::Initializing | Phase::Ready => ("transaction.none", Paint::Quiet),
-        };
-        lines.push((canvas.say(key), paint));
-    }
+    let mut lines = Vec::from_iter(transaction(canvas, producer));
     lines.extend((waiting > 0).then(|| (canvas.count("waiting", waiting), Paint::Producer)));
     lines.extend((producer.failed > 0).then(|| (canvas.count("failed", producer.failed), Paint::Bad)));
     let is_brief = area.w < 160.0 || producer.acknowledged >= 1000;
@@ -343,7 +373,7 @@ pub(crate) fn consumer(
     lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
     let position = consumer.positions.iter().find(|(partition, _)| Some(*partition) == of);
     lines.extend(position.map(|(_, offset)| {
-        let key = if offset.0 < 1000 { "next-offset" } else { "next-offset.brief" };
+        let key = if offset.0 < 100 { "next-offset" } else { "next-offset.brief" };
         (canvas.count(key, offset), Paint::Consumer)
     }));
     lines.extend(consumer.reads_committed.then(|| ("read_committed".to_owned(), Paint::Quiet)));
@@ -351,63 +381,28 @@ pub(crate) fn consumer(
     card(canvas, &consumer.id.to_string(), (Some(consumer.id), consumer.health), area, title, &lines);
 }
 
-/// A small triangle that points at the next offset that a consumer will read.
-pub(crate) fn reader_mark(canvas: &mut Canvas<'_>, consumer: NodeId, partition: TopicPartition, tip: Point) {
-    let key = format!("reader {consumer} {}-{}", partition.topic.0, partition.partition);
-    canvas.add(
-        key,
-        Layer::Marker,
-        Some(consumer),
-        vec![Shape::icon("M0 0-8-11H8Z", tip, 1.0, Paint::Consumer)],
-    );
+/// A small triangle around `at`, in front of the next offset that a consumer will read.
+pub(crate) fn reader_mark(
+    canvas: &mut Canvas<'_>,
+    consumer: NodeId,
+    (partition, offset): (TopicPartition, Offset),
+    at: Point,
+) {
+    // The offset is part of the key, because a triangle that slid along the ruler would cover its numbers.
+    let key = format!("reader {consumer} {}-{} {offset}", partition.topic.0, partition.partition);
+    let mark = Shape::icon("M0 11-11-9H11Z", at, 0.6, Paint::Consumer).edged(Paint::Panel, 1.0);
+    canvas.add(key, Layer::Front, Some(consumer), vec![mark]);
 }
 
-/// The timer that everything is waiting for: a bar that fills up to its limit, with its setting.
-pub(crate) fn countdown(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: Time) {
-    let Some(countdown) = countdown else { return };
-    let (area, words) = (canvas.countdown_area(), canvas.stage.words);
-    let span = |span: Span| match span.0 {
-        _ if countdown.limit < Span::secs(1) && span < Span::secs(1) => format!("{} ms", span.0 / 1000),
-        ..120_000_000 => format!("{:.1} s", span.0 as f64 / 1e6),
-        micros => format!("{} min {} s", micros / 60_000_000, micros / 1_000_000 % 60),
-    };
-    // The cleaner wakes up periodically, and a wait can span several of its rounds.
-    let elapsed = match (countdown.timeout, countdown.limit.0.max(1)) {
-        (Timeout::Cleaner, round) if now < countdown.since => {
-            Span(round - countdown.since.since(now).0 % round)
-        }
-        _ => now.since(countdown.since),
-    };
-    let args = [("node", canvas.name(countdown.node)), ("elapsed", span(elapsed))];
-    let title = canvas.tell(&format!("timer.{}", countdown.timeout.name()), &args);
-    let limit = canvas.count("limit", words.span(rounded(countdown.limit)));
-    let paint = if countdown.is_trouble() { Paint::Bad } else { Paint::Blue };
-    let bar = Rect::new(area.x, area.y + 24.0, area.w - width_of(&limit, TEXT) * BOLD - 8.0, 14.0);
-    let used = bar.w * (1.0 - remaining(Time::ZERO, Time(countdown.limit.0), Time(elapsed.0)));
-    let title =
-        Shape::text(area.at(0.0, 0.0).by(0.0, 10.0), title, if canvas.narrow { TEXT } else { 18.0 }, paint);
-    let shapes = vec![
-        if canvas.narrow { title } else { title.bold() }.fitted(area.w),
-        Shape::rect(bar, 7.0, Paint::Bed).edged(Paint::Line, 1.0),
-        Shape::rect(Rect { w: used, ..bar }, 7.0, paint),
-        Shape::text(bar.at(0.0, 1.0).by(0.0, 13.0), countdown.timeout.setting(), TEXT, Paint::Quiet),
-        Shape::text(Point::new(area.right(), bar.middle().y), limit, TEXT, Paint::Ink).bold().aligned(1.0),
-    ];
-    canvas.add(COUNTDOWN_KEY, Layer::Marker, None, shapes);
-    if let Some(anchor) = canvas.own(countdown.node).filter(|_| countdown.is_trouble()) {
-        canvas.add(
-            format!("waited for {}", countdown.node),
-            Layer::Marker,
-            Some(countdown.node),
-            vec![halo(anchor.area, anchor.port, Paint::Bad)],
-        );
-    }
+/// An opaque plate over the first `width` units of a lane, which records enter and leave the lane behind.
+pub(crate) fn head(lane: Rect, width: f64, health: Health) -> Shape {
+    body(Rect { w: width, ..lane }.grow(-2.0), health).edged(Paint::None, 0.0)
 }
 
 /// A frame that draws the eye to a process.
 pub(crate) fn halo(area: Rect, port: Port, paint: Paint) -> Shape {
-    let (gap, radius) = if port == Port::Circle { (9.0, area.w) } else { (2.0, 14.0) };
-    Shape::rect(area.grow(gap), radius, Paint::None).edged(paint, 3.0)
+    let (gap, radius) = if port == Port::Circle { (9.0, area.w) } else { (0.5, (area.h / 3.0).min(12.0)) };
+    Shape::rect(area.grow(gap), radius, Paint::None).edged(paint, 3.5)
 }
 
 /// The scene of something that does not exist yet, or not any more.

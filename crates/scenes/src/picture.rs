@@ -1,16 +1,29 @@
 //! A picture as plain data, and the blend of two pictures.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::text::{fit, width_of};
-use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
+use crate::text::{bold_width_of, fit, fit_bold, width_of};
+use crate::timing::within;
+use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
+use kraftscope_core::node::Timer;
+use kraftscope_core::znode::Path;
 
 /// The key of the countdown's item.
 pub(crate) const COUNTDOWN_KEY: &str = "countdown";
+/// The key of the crown that moves from one lane to another.
+pub(crate) const CROWN_KEY: &str = "crown";
 /// The prefix of the key of every gauge's item.
 pub(crate) const GAUGE_KEY: &str = "gauge";
 
-/// Bold type is this much wider in the widest of the common system fonts.
-pub(crate) const BOLD: f64 = 1.16;
+/// Bold words are at most this much wider than regular ones.
+pub(crate) const BOLD: f64 = 1.1;
+
+/// The parts of a change in which things fade out, move and fade in. They hardly overlap, so texts do not meet.
+const FADE_OUT: (f64, f64) = (0.0, 0.4);
+pub(crate) const MOVE: (f64, f64) = (0.2, 0.8);
+const FADE_IN: (f64, f64) = (0.6, 1.0);
+
+/// The opacity of what something is passing over.
+pub(crate) const PASSED: f64 = 0.15;
 
 /// A colour, by its meaning. `static/css/scene.css` has a class for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,6 +43,8 @@ pub enum Paint {
     BadBed,
     Lead,
     LeadBed,
+    /// Areas that are too small for the dark colour of a warning in words.
+    Amber,
     Blue,
     Heart,
     Producer,
@@ -51,6 +66,19 @@ pub enum Form {
     Curve(Curve),
     /// An SVG path around the origin, with its position, scale and rotation in degrees.
     Icon(&'static str, Point, f64, f64),
+    /// A run of small squares in a grid that is filled line by line.
+    Squares {
+        /// The top left corner of the grid.
+        corner: Point,
+        /// The distance from one square to the next.
+        pitch: f64,
+        /// The squares in a line.
+        columns: u32,
+        /// The place of the first square in the grid.
+        first: u32,
+        /// The number of squares.
+        count: u32,
+    },
     /// A line of text.
     Text {
         /// The point at half its height that `align` refers to.
@@ -89,9 +117,13 @@ pub enum Layer {
     Wire,
     Body,
     Record,
+    /// Small print around the records, which fades while something passes over it.
+    Note,
     Marker,
     Trail,
     Cargo,
+    /// Cards and names, which travelling records and messages pass behind.
+    Front,
     Label,
 }
 
@@ -121,12 +153,44 @@ pub enum Hit {
     Node(NodeId),
     /// A partition.
     Partition(TopicPartition),
+    /// A partition's replica on one broker.
+    Replica(TopicPartition, NodeId),
     /// A record on one broker.
     Record(TopicPartition, NodeId, Offset),
     /// A consumer group.
     Group(Text),
     /// The link between two processes.
     Link(NodeId, NodeId),
+    /// A rack.
+    Rack(char),
+    /// A znode.
+    Znode(Path),
+    /// A message in flight.
+    Flight(PacketId),
+    /// A running timer.
+    Timer(NodeId, Timer),
+}
+
+impl Hit {
+    /// The process that it is or belongs to.
+    pub const fn node(self) -> Option<NodeId> {
+        match self {
+            Hit::Node(node) | Hit::Replica(_, node) | Hit::Record(_, node, _) | Hit::Timer(node, _) => {
+                Some(node)
+            }
+            _ => None,
+        }
+    }
+
+    /// The partition that it is or belongs to.
+    pub const fn partition(self) -> Option<TopicPartition> {
+        match self {
+            Hit::Partition(partition) | Hit::Replica(partition, _) | Hit::Record(partition, ..) => {
+                Some(partition)
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Where something can be clicked.
@@ -136,7 +200,7 @@ pub struct Target {
     pub hit: Hit,
     /// Where it is.
     pub area: Rect,
-    /// What a screen reader says.
+    /// What a screen reader says. Empty for one of many small things, which only a pointer can reach.
     pub label: String,
 }
 
@@ -206,7 +270,7 @@ impl Shape {
     /// The same text, shortened to this width.
     pub(crate) fn fitted(mut self, room: f64) -> Shape {
         if let Form::Text { text, size, bold, .. } = &mut self.form {
-            *text = fit(text, room / if *bold { BOLD } else { 1.0 }, *size);
+            *text = if *bold { fit_bold(text, room, *size) } else { fit(text, room, *size) };
         }
         self
     }
@@ -238,7 +302,7 @@ impl Shape {
     /// The area that its letters cover, if it is text.
     pub fn text_area(&self) -> Option<Rect> {
         let Form::Text { at, text, size, bold, align } = &self.form else { return None };
-        let width = width_of(text, *size) * if *bold { BOLD } else { 1.0 };
+        let width = if *bold { bold_width_of(text, *size) } else { width_of(text, *size) };
         (!text.is_empty()).then(|| Rect::new(at.x - width * align, at.y - size * 0.5, width, *size))
     }
 
@@ -254,9 +318,7 @@ impl Shape {
             (Form::Arc(at, _, fraction), Form::Arc(a, _, from), Form::Arc(b, _, to)) => {
                 (*at, *fraction) = (a.towards(*b, t), mix(*from, *to))
             }
-            (Form::Curve(curve), Form::Curve(a), Form::Curve(b)) => {
-                curve.0 = [0, 1, 2, 3].map(|n| a.0[n].towards(b.0[n], t))
-            }
+            (Form::Curve(curve), Form::Curve(a), Form::Curve(b)) => *curve = a.towards(*b, t),
             (Form::Icon(_, at, ..), Form::Icon(_, a, ..), Form::Icon(_, b, ..))
             | (Form::Text { at, .. }, Form::Text { at: a, .. }, Form::Text { at: b, .. }) => {
                 *at = a.towards(*b, t)
@@ -299,33 +361,43 @@ impl Picture {
         }
         let mut items = Vec::with_capacity(other.items.len() + 8);
         let mut matched = vec![false; self.items.len()];
+        let (gone, t, new) = (within(t, FADE_OUT), within(t, MOVE), within(t, FADE_IN));
+        // What goes may be outside a picture that has another size.
+        let gone = if self.width == other.width { gone } else { 1.0 };
+        // Both pictures list their items in nearly the same order, so the search starts after the last match.
+        let mut start = 0;
         for next in &other.items {
-            let same = |item: &Item| item.key == next.key && item.shapes.len() == next.shapes.len();
-            let Some(place) = self.items.iter().position(same) else {
-                items.push(next.clone().faded(t));
+            let same = |place: &usize| {
+                self.items[*place].key == next.key && self.items[*place].shapes.len() == next.shapes.len()
+            };
+            let Some(place) = (start..self.items.len()).chain(0..start).find(same) else {
+                items.push(next.clone().faded(new));
                 continue;
             };
-            matched[place] = true;
+            (matched[place], start) = (true, place + 1);
             let last = &self.items[place];
             let shapes = last.shapes.iter().zip(&next.shapes).map(|(a, b)| a.towards(b, t)).collect();
             let (shift, opacity) =
                 (last.shift.towards(next.shift, t), last.opacity + (next.opacity - last.opacity) * t);
             items.push(Item { key: next.key.clone(), shift, opacity, shapes, ..*next });
         }
-        let gone = self.items.iter().zip(matched).filter(|(_, matched)| !matched);
-        items.extend(gone.map(|(item, _)| item.clone().faded(1.0 - t)));
+        let unmatched = self.items.iter().zip(matched).filter(|(_, matched)| !matched);
+        items.extend(unmatched.map(|(item, _)| item.clone().faded(1.0 - gone)));
         Picture { items, targets: other.targets.clone(), ..*other }
     }
 
-    /// The picture at `t` of a zoom, in which each process comes from its place in the overview. `origin` gives that
-    /// place in CSS pixels.
+    /// The picture at `t` of a zoom, in which each process comes from its place in the scene `before`.
     #[must_use]
-    pub fn zoomed_in(mut self, origin: impl Fn(NodeId) -> Option<Point>, t: f64) -> Picture {
+    pub fn zoomed_from(mut self, before: &Picture, t: f64) -> Picture {
+        let origin = |node| {
+            let at = before.targets.iter().find(|target| target.hit == Hit::Node(node))?.area.at(0.2, 0.5);
+            Some(Point::new(at.x * before.scale, at.y * before.scale))
+        };
         let left = 1.0 - crate::timing::ease(t);
         for item in &mut self.items {
             let target =
                 item.owner.and_then(|node| self.targets.iter().find(|target| target.hit == Hit::Node(node)));
-            match target.zip(item.owner.and_then(&origin)) {
+            match target.zip(item.owner.and_then(origin)) {
                 Some((target, from)) => {
                     let to = target.area.at(0.2, 0.5);
                     item.shift = item
@@ -336,6 +408,57 @@ impl Picture {
             }
         }
         self
+    }
+
+    /// Whether an arrowhead or a sign at this point is on no text.
+    pub(crate) fn is_clear(&self, at: Point) -> bool {
+        self.items.iter().flat_map(Item::texts).all(|(_, text)| !text.overlaps(&Rect::around(at, 24.0, 24.0)))
+    }
+
+    /// Fades the small print that a record or a message is passing over.
+    pub(crate) fn make_way(&mut self) {
+        let moving = self
+            .items
+            .iter()
+            .filter(|it| [Layer::Trail, Layer::Cargo].contains(&it.layer) && !it.key.starts_with("mark"));
+        let covers: Vec<Rect> = moving
+            .filter(|item| item.opacity > 0.0)
+            .flat_map(|item| {
+                item.shapes.iter().filter_map(|shape| match shape.form {
+                    Form::Box(area, _) => {
+                        Some(Rect::around(area.middle().by(item.shift.x, item.shift.y), area.w, area.h))
+                    }
+                    Form::Icon(_, at, scale, _) => {
+                        Some(Rect::around(at.by(item.shift.x, item.shift.y), 22.0 * scale, 22.0 * scale))
+                    }
+                    _ => None,
+                })
+            })
+            .collect();
+        for note in self.items.iter_mut().filter(|item| item.layer == Layer::Note) {
+            if note.texts().any(|(_, text)| covers.iter().any(|cover| cover.overlaps(&text))) {
+                note.opacity *= PASSED;
+            }
+        }
+    }
+
+    /// Frames the selected thing, if it is in the picture.
+    pub fn select(&mut self, hit: Hit) {
+        let frames = self.targets.iter().filter(|target| target.hit == hit);
+        let frame = |target: &Target| {
+            Shape::rect(target.area.grow(2.0), (target.area.h / 4.0).min(13.0), Paint::None)
+                .edged(Paint::Blue, 2.5)
+        };
+        self.items.push(Item::new("selection", Layer::Marker, None, frames.map(frame).collect()));
+    }
+
+    /// How much of it shows a problem: the number of its red shapes.
+    pub fn alarms(&self) -> usize {
+        self.items
+            .iter()
+            .flat_map(|item| &item.shapes)
+            .filter(|it| it.fill == Paint::Bad && it.opacity > 0.0)
+            .count()
     }
 
     /// The items in the order in which they are painted.

@@ -100,7 +100,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let (narrow, many) = (scene.is_narrow(), voters.len() > 3);
     let extra = voters.len().saturating_sub(5) as f64 * if narrow { 110.0 } else { 70.0 };
     let (height, radius) = match (narrow, many) {
-        (true, true) => (500.0, 56.0),
+        (true, true) => (450.0, 58.0),
         (true, false) => (400.0, 60.0),
         (false, true) => (428.0, 62.0),
         (false, false) => (428.0, 80.0),
@@ -128,26 +128,11 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     for (voter, centre) in voters.iter().zip(centres) {
         let area = Rect::around(centre, 2.0 * radius, 2.0 * radius);
         circle(scene, &mut canvas, voter, area, voter.epoch < newest);
-        let is_top = (centre.x - middle).abs() < 2.0 && centre.y < canvas.area.middle().y;
-        let beside =
-            |width: f64| if centre.x < middle - 1.0 { area.x - 18.0 - width } else { area.right() + 18.0 };
-        let (log, votes) = match (narrow, is_top) {
-            (true, true) => (
-                Point::new(area.right() + 12.0, centre.y - 14.0),
-                Point::new(area.x - 120.0, centre.y - 36.0),
-            ),
-            (true, false) => (
-                Point::new(centre.x - 54.0, area.bottom() + 10.0),
-                Point::new(centre.x - 54.0, area.y - 66.0),
-            ),
-            (false, true) => (
-                Point::new(area.right() + 18.0, centre.y - 50.0),
-                Point::new(area.x - 188.0, centre.y - 66.0),
-            ),
-            (false, false) => {
-                (Point::new(beside(186.0), centre.y + 14.0), Point::new(beside(170.0), centre.y - 76.0))
-            }
-        };
+        let (log, votes) = corners(&canvas, area, middle);
+        if narrow && many {
+            compact(scene, &mut canvas, voter, area, &ballots(scene, voter, &voters));
+            continue;
+        }
         if scene.shows(Sign::MetadataLog) {
             draw_log(&mut canvas, voter, log, end);
         }
@@ -155,6 +140,28 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     }
     phases(scene, &mut canvas, &voters, newest);
     canvas
+}
+
+/// The top left corners of the log and the tally of the voter in `area`. `middle` is the x of the ring's centre.
+fn corners(canvas: &Canvas<'_>, area: Rect, middle: f64) -> (Point, Point) {
+    let centre = area.middle();
+    let is_top = (centre.x - middle).abs() < 2.0 && centre.y < canvas.area.middle().y;
+    let beside =
+        |width: f64| if centre.x < middle - 1.0 { area.x - 18.0 - width } else { area.right() + 18.0 };
+    match (canvas.narrow, is_top) {
+        (true, true) => {
+            (Point::new(area.right() + 12.0, centre.y - 14.0), Point::new(area.x - 120.0, centre.y - 36.0))
+        }
+        (true, false) => {
+            (Point::new(centre.x - 54.0, area.bottom() + 10.0), Point::new(centre.x - 54.0, area.y - 66.0))
+        }
+        (false, true) => {
+            (Point::new(area.right() + 18.0, centre.y - 50.0), Point::new(area.x - 188.0, centre.y - 66.0))
+        }
+        (false, false) => {
+            (Point::new(beside(186.0), centre.y + 14.0), Point::new(beside(170.0), centre.y - 76.0))
+        }
+    }
 }
 
 /// The centres of the voters, clockwise. With three, the first is at the bottom left.
@@ -239,12 +246,11 @@ fn circle(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, are
     ];
     canvas.add(format!("voter {id}"), Layer::Body, Some(id), shapes);
     if leads {
-        let crown = Shape::icon(
-            CROWN,
-            centre.by(0.0, -radius - 21.0),
-            1.9,
-            if is_up && !is_stale { Paint::Lead } else { Paint::Faint },
-        );
+        // A phone has the tally or another voter's log above the ring.
+        let (above, scale) = if canvas.narrow { (3.0, 1.2) } else { (21.0, 1.9) };
+        let paint = if is_up && !is_stale { Paint::Lead } else { Paint::Faint };
+        let crown =
+            Shape::icon(CROWN, centre.by(0.0, -radius - above), scale, paint).edged(Paint::Paper, 1.0);
         canvas.add(format!("crown {id}"), Layer::Marker, Some(id), vec![crown]);
     }
 }
@@ -282,7 +288,7 @@ fn draw_log(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, end: u64)
     let key =
         if canvas.narrow || canvas.stage.subject != Subject::Quorum { "log-length" } else { "metadata-log" };
     let label = Shape::text(corner.by(0.0, 42.0), canvas.count(key, voter.log.end), TEXT, Paint::Quiet);
-    canvas.add(format!("log {}", voter.id), Layer::Record, Some(voter.id), vec![label]);
+    canvas.add(format!("log {}", voter.id), Layer::Note, Some(voter.id), vec![label]);
 }
 
 /// Each voter's answer to a candidate: first the yeses, its own before the others, and last the noes.
@@ -311,12 +317,56 @@ fn ballots(
     all
 }
 
+/// Whether a voter's tally is shown: while it collects votes, and until it has used its win.
+fn is_counting(voter: &Voter<'_>) -> bool {
+    let has_won = voter.role == QuorumRole::Leader && !voter.active;
+    voter.health == Health::Up
+        && (has_won || matches!(voter.role, QuorumRole::Candidate | QuorumRole::Prospective))
+}
+
+/// A phone has no room around more than three voters, so the tally is a row of dots inside the ring, and the log is
+/// only its length.
+fn compact(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    voter: &Voter<'_>,
+    area: Rect,
+    ballots: &[(NodeId, Option<bool>)],
+) {
+    if scene.shows(Sign::MetadataLog) {
+        let text =
+            Shape::text(Point::default(), canvas.count("log-length", voter.log.end), TEXT, Paint::Quiet);
+        let text = match area.middle() {
+            at if at.y > canvas.area.middle().y + 40.0 => {
+                text.moved_to(area.at(0.5, 1.0).by(0.0, 20.0)).centred()
+            }
+            at if at.x < canvas.area.middle().x - 2.0 => text.moved_to(area.at(0.0, 0.0).by(-4.0, -24.0)),
+            at if at.x > canvas.area.middle().x + 2.0 => {
+                text.moved_to(area.at(1.0, 0.0).by(4.0, -24.0)).aligned(1.0)
+            }
+            _ => text.moved_to(area.at(1.0, 0.1).by(6.0, 0.0)),
+        };
+        canvas.add(format!("log {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
+    }
+    if is_counting(voter) {
+        let pitch = (60.0 / ballots.len() as f64).min(13.0);
+        let left = area.middle().by(-pitch * ballots.len() as f64 / 2.0, area.h * 0.32);
+        let dot = |(place, (_, answer)): (usize, &(NodeId, Option<bool>))| {
+            let dot = Rect::around(left.by((place as f64 + 0.5) * pitch, 0.0), pitch - 4.0, pitch - 4.0);
+            let paint = answer.map_or(Paint::None, |is_yes| if is_yes { Paint::Ok } else { Paint::Bad });
+            Shape::rect(dot, pitch, paint).edged(if answer.is_none() { Paint::Faint } else { paint }, 1.0)
+        };
+        let majority = left.by((ballots.len() / 2 + 1) as f64 * pitch, 0.0);
+        let line = Shape::curve(Curve::line(majority.by(0.0, -6.0), majority.by(0.0, 6.0)), Paint::Ink, 1.5);
+        let shapes = ballots.iter().enumerate().map(dot).chain([line]).collect();
+        canvas.add(format!("tally {}", voter.id), Layer::Marker, Some(voter.id), shapes);
+    }
+}
+
 /// The votes of a candidate, with a line behind the vote that makes a majority.
 fn tally(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, ballots: &[(NodeId, Option<bool>)]) {
     let (voters, yes) = (ballots.len(), ballots.iter().filter(|it| it.1 == Some(true)).count());
-    let is_counting = matches!(voter.role, QuorumRole::Candidate | QuorumRole::Prospective);
-    let has_won = voter.role == QuorumRole::Leader && !voter.active;
-    if voter.health != Health::Up || !(is_counting || has_won) {
+    if !is_counting(voter) {
         return;
     }
     let needed = voters / 2 + 1;
@@ -340,20 +390,17 @@ fn tally(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, ballots: &[(
         Shape::text(area.at(0.5, 0.0).by(0.0, 15.0), fit(&title, area.w - 2.0, TEXT), TEXT, Paint::Ink)
             .centred(),
     ];
-    for (place, (id, answer)) in ballots.iter().enumerate() {
+    for (place, (_, answer)) in ballots.iter().enumerate() {
         let cell = Rect::around(
             Point::new(left + (place as f64 + 0.5) * pitch, area.y + 27.0 + side / 2.0),
             side,
             side,
         );
-        let number = if side >= 34.0 { format!("✓{}", id.number()) } else { "✓".to_owned() };
         let (ground, sign, ink) = match (*answer == Some(true), *answer == Some(false)) {
-            (true, _) if voter.role == QuorumRole::Prospective => (
-                Shape::rect(cell, 6.0, Paint::OkBed).edged(Paint::Ok, 1.5).dashed(),
-                number.as_str(),
-                Paint::Ok,
-            ),
-            (true, _) => (Shape::rect(cell, 6.0, Paint::Ok), number.as_str(), Paint::Panel),
+            (true, _) if voter.role == QuorumRole::Prospective => {
+                (Shape::rect(cell, 6.0, Paint::OkBed).edged(Paint::Ok, 1.5).dashed(), "✓", Paint::Ok)
+            }
+            (true, _) => (Shape::rect(cell, 6.0, Paint::Ok), "✓", Paint::Panel),
             (false, true) => (Shape::rect(cell, 6.0, Paint::BadBed).edged(Paint::Bad, 1.5), "✕", Paint::Bad),
             (false, false) => {
                 (Shape::rect(cell, 6.0, Paint::None).edged(Paint::Faint, 1.5).dashed(), "", Paint::Quiet)
@@ -363,7 +410,7 @@ fn tally(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, ballots: &[(
     }
     let top = Point::new(left + needed as f64 * pitch, area.y + 25.0);
     shapes.push(Shape::curve(Curve::line(top, top.by(0.0, side + 4.0)), Paint::Ink, 3.0));
-    canvas.add(format!("tally {}", voter.id), Layer::Body, Some(voter.id), shapes);
+    canvas.add(format!("tally {}", voter.id), Layer::Front, Some(voter.id), shapes);
 }
 
 /// The steps of an election, with the current one marked.

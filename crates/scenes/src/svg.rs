@@ -1,6 +1,6 @@
 //! Writes pictures as SVG markup. All text is escaped here, and nowhere else.
 
-use crate::geometry::Point;
+use crate::geometry::{Curve, Point};
 use crate::picture::{Form, Item, Paint, Picture, Shape};
 use kraftscope_tutorials::html_text;
 use std::fmt::Write;
@@ -64,9 +64,10 @@ fn write_shape(out: &mut String, shape: &Shape) {
                 (pair(at.by(0.0, -radius)), pair(at.by(radius * sin, -radius * cos)), short(*radius));
             write!(out, "<path d=\"M{start}A{r} {r} 0 {} 1 {end}\"", u8::from(*fraction > 0.5))
         }
-        Form::Curve(curve) => {
-            let [a, b, c, d] = curve.0.map(pair);
-            write!(out, "<path d=\"M{a}C{b} {c} {d}\"")
+        Form::Curve(curve) => write!(out, "<path d=\"{}\"", path(curve)),
+        Form::Squares { count: 0, .. } => return,
+        &Form::Squares { corner, pitch, columns, first, count } => {
+            write!(out, "<path d=\"{}\"", squares(corner, pitch, columns, first..first + count))
         }
         Form::Icon(path, at, scale, turn) => write!(
             out,
@@ -102,6 +103,31 @@ fn write_shape(out: &mut String, shape: &Shape) {
     };
 }
 
+/// The path data of a curve. Bends are rounded.
+fn path(curve: &Curve) -> String {
+    const RADIUS: f64 = 8.0;
+    if let Curve::Smooth(points) = curve {
+        let [a, b, c, d] = points.map(pair);
+        return format!("M{a}C{b} {c} {d}");
+    }
+    let mut data = format!("M{}", pair(curve.at(0.0)));
+    for ((from, bend), (_, to)) in curve.legs().zip(curve.legs().skip(1)) {
+        let near = |other: Point| pair(bend.towards(other, (RADIUS / bend.distance(other)).min(0.5)));
+        let _ = write!(data, "L{}Q{} {}", near(from), pair(bend), near(to));
+    }
+    format!("{data}L{}", pair(curve.end()))
+}
+
+/// The path data of these places in a grid of squares.
+fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>) -> String {
+    let side = short(pitch - (pitch * 0.16).clamp(0.5, 3.0));
+    let square = |place: u32| {
+        let at = corner.by(f64::from(place % columns) * pitch, f64::from(place / columns) * pitch);
+        format!("M{}h{side}v{side}h-{side}z", pair(at))
+    };
+    places.map(square).collect()
+}
+
 /// A number with at most one decimal. Integers print much faster than floats.
 fn short(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
@@ -130,6 +156,7 @@ const fn name(paint: Paint) -> &'static str {
         Paint::BadBed => "bad-bed",
         Paint::Lead => "lead",
         Paint::LeadBed => "lead-bed",
+        Paint::Amber => "amber",
         Paint::Blue => "blue",
         Paint::Heart => "heart",
         Paint::Producer => "producer",

@@ -4,7 +4,7 @@ use crate::canvas::{Canvas, Port, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::text::fit;
+use crate::text::{fit, width_of};
 use kraftscope_core::view::{BrokerView, Health, QuorumRole, ZnodeView};
 use kraftscope_core::znode::{Data, Path};
 
@@ -58,7 +58,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
                 Shape::rect(entry, 7.0, Paint::Record(0)),
                 Shape::text(entry.middle(), path, TEXT, Paint::Ink).centred(),
             ];
-            canvas.add(format!("znode {id}"), Layer::Record, Some(id), shapes);
+            canvas.add(format!("znode {id}"), Layer::Front, Some(id), shapes);
             canvas.add(
                 format!("session {id}"),
                 Layer::Wire,
@@ -94,9 +94,8 @@ fn servers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, panel: Rect) {
         } else {
             canvas.count("server", server.id.number())
         };
-        let text =
-            Shape::text(area.middle(), fit(&format!("{name}: {state}"), area.w - 4.0, TEXT), TEXT, paint)
-                .centred();
+        let text = Some(format!("{name}: {state}")).filter(|it| width_of(it, TEXT) <= area.w - 4.0);
+        let text = Shape::text(area.middle(), text.unwrap_or(name), TEXT, paint).centred();
         canvas.target(Hit::Node(server.id), area, format!("{}, {state}", canvas.name(server.id)));
         canvas.add(
             format!("server {}", server.id),
@@ -140,7 +139,9 @@ fn draw_broker(
 ) {
     let (role, paint) =
         parts::ailment(canvas, broker.health).unwrap_or_else(|| match broker.controller_epoch {
-            Some(_) if is_stale => (canvas.say("stale-controller"), Paint::Bad),
+            Some(_) if is_stale => {
+                (canvas.say(if area.w < 130.0 { "stale" } else { "stale-controller" }), Paint::Bad)
+            }
             Some(_) => (canvas.say("controller"), Paint::Lead),
             None if watches => (canvas.say("watching"), Paint::Quiet),
             None => (String::new(), Paint::Quiet),

@@ -31,7 +31,11 @@ pub fn happened(words: &Words<'_>, action: &Action) -> Option<String> {
 pub fn label(words: &Words<'_>, action: &Action) -> String {
     let (name, args) = parts(words, action);
     let key = format!("scene.did.{name}");
-    if crate::has(words.lang, &key) { t(words.lang, &key, &args) } else { did(words, action) }
+    if crate::has(words.lang, &key) {
+        t(words.lang, &key, &args)
+    } else {
+        happened(words, action).unwrap_or_else(|| did(words, action))
+    }
 }
 
 fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) {
@@ -162,7 +166,8 @@ fn command_parts(words: &Words<'_>, at: NodeId, command: &Command) -> (&'static 
         }
         Command::Reassign { partition, target } => {
             args.push(("partition", words.partition(partition)));
-            args.push(("brokers", target.map(|target| words.nodes(&target)).unwrap_or_default()));
+            let brokers: Vec<NodeId> = target.iter().flat_map(|it| it.iter()).collect();
+            args.push(("brokers", words.list(&brokers)));
             if target.is_some() { "reassign" } else { "cancel-reassignment" }
         }
         Command::Append(count) => {

@@ -5,35 +5,20 @@
 use crate::i18n::tr;
 use crate::model::export::Still;
 use crate::model::{Model, RunMsg};
-use crate::platform::frame::{self, Frames, Tick};
+use crate::platform::frame::{Frames, Tick};
 use crate::platform::js::{define, set};
 use crate::platform::later::{self, Canvas2d};
-use crate::platform::{clock, dom};
-use crate::same::Same;
-use crate::select::Selection;
 use crate::store::Store;
-use crate::view::closeup::{Closeup, CloseupProps};
-use crate::view::dock;
-use crate::view::stage::{Stage, StageProps, excerpt, is_large};
+use crate::view::scene::{Scene, SceneProps};
+use crate::view::{dock, staging};
 use js_sys::{Array, Object};
-use kraftscope_core::beats::Subject;
+use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::CardRun;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
-use yew::{Callback, Renderer};
-
-/// Switches the stage to its print style whenever the browser prints, and back afterwards.
-pub(super) fn on_print(store: &Rc<Store>) {
-    let store = Rc::clone(store);
-    frame::on_print(move |printed| {
-        // Paper is white.
-        dom::set_root("data-theme", "light");
-        store.frames.show(&Tick { printed, playing: false, ..store.tick(clock()) });
-        store.apply_appearance();
-    });
-}
+use yew::{AppHandle, Callback, Renderer};
 
 /// Runs the export with this name, such as `picture.png`.
 pub(super) fn export(store: &Rc<Store>, work: &str) {
@@ -77,7 +62,7 @@ pub(super) fn export(store: &Rc<Store>, work: &str) {
 
 /// A stage in a hidden element.
 struct HiddenStage {
-    destroy: Box<dyn FnOnce()>,
+    scene: AppHandle<Scene>,
     frames: Frames,
     tick: Tick,
 }
@@ -85,46 +70,19 @@ struct HiddenStage {
 impl HiddenStage {
     fn show(model: &Model, still: Still, host: Element) -> HiddenStage {
         let Still { subject, hidden, names, now, time, shot } = still;
-        let (frames, lang, on) = (Frames::default(), model.lang, Callback::noop());
-        let mut view = now.view;
-        let destroy: Box<dyn FnOnce()> = if subject == Subject::Cluster {
-            if is_large(&view) {
-                // Show the part that is selected or has a problem, or else the first brokers.
-                let first = view.brokers.first().map(|broker| Selection::Node(broker.id));
-                view = excerpt(&view, model.selected).or_else(|| excerpt(&view, first)).map_or(view, Rc::new);
-            }
-            let props = yew::props!(StageProps {
-                view: Same(Rc::clone(&view)),
-                frames: frames.clone(),
-                plain: model.plain && model.activity().lesson().is_none(),
-                names: Some(names),
-                sessions: model.activity().challenge().is_some(),
-                guests: model.live().map(|live| Rc::clone(&live.guests)).unwrap_or_default(),
-                paused: true,
-                exported: true,
-                lang,
-                on,
-            });
-            let app = Renderer::<Stage>::with_root_and_props(host, props).render();
-            Box::new(|| app.destroy())
+        let frames = Frames::default();
+        let shown = staging::scene(model, frames.clone(), Callback::noop());
+        // The picture of another card has another history.
+        let lag = if (subject, time) == (shown.subject, model.player.time()) {
+            shown.lag.clone()
         } else {
-            let props = yew::props!(CloseupProps { subject, hidden, names, lang, frames: frames.clone() });
-            let app = Renderer::<Closeup>::with_root_and_props(host, props).render();
-            Box::new(|| app.destroy())
+            Vec::new()
         };
-        let tick = Tick {
-            time,
-            view,
-            shot,
-            countdowns: now.countdowns,
-            machines: now.machines,
-            playing: false,
-            reduced_motion: false,
-            wall: 0.0,
-            pen: None,
-            printed: false,
-        };
-        HiddenStage { destroy, frames, tick }
+        let props = SceneProps { subject, hidden, names, lag, presenting: false, selected: None, ..shown };
+        let Snapshot { view, countdowns, machines } = now;
+        let tick =
+            Tick { time, view, shot, countdowns, machines, playing: false, reduced_motion: false, wall: 0.0 };
+        HiddenStage { scene: Renderer::<Scene>::with_root_and_props(host, props).render(), frames, tick }
     }
 }
 
@@ -154,15 +112,15 @@ fn studio(store: &Rc<Store>) -> Object {
         JsValue::TRUE
     });
     let kept = Rc::clone(&unseen);
-    define(&studio, "paint", move |pen, _| {
+    define(&studio, "paint", move |_, _| {
         if let Some(unseen) = &*kept.borrow() {
-            unseen.frames.show(&Tick { pen: Some(pen.unchecked_into()), ..unseen.tick.clone() });
+            unseen.frames.show(&unseen.tick);
         }
         JsValue::UNDEFINED
     });
     define(&studio, "end", move |_, _| {
         if let Some(unseen) = unseen.take() {
-            (unseen.destroy)();
+            unseen.scene.destroy();
         }
         JsValue::UNDEFINED
     });

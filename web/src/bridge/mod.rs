@@ -15,5 +15,4 @@ pub const EFFECTS: Bridge = Bridge { export: export::export, pick_files: files::
 /// Installs `window.kraftscope` and the print handler.
 pub fn install(store: &Rc<Store>) {
     handle::install(store);
-    export::on_print(store);
 }

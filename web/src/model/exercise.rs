@@ -11,7 +11,7 @@ use crate::i18n::actions;
 use crate::i18n::caption::{Caption, Phrase};
 use crate::session::Session;
 use kraftscope_core::beats::{Beat, Fact, Subject};
-use kraftscope_core::id::StepId;
+use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::sim::genesis::Genesis;
 
 /// Messages for incidents and labs.
@@ -27,6 +27,8 @@ pub enum ExerciseMsg {
     End(StepId),
     /// Show this moment as soon as the run is loaded.
     Moment(Moment),
+    /// Call the clients of the recording by the names of their applications.
+    Applications(Vec<(NodeId, String)>),
     /// Create a link to the open lab with this rule.
     Share(String),
     /// Make the recording the user's own run.
@@ -67,6 +69,10 @@ impl ExerciseMsg {
                 let event = if event == "start" { None } else { Some(StepId(event.parse().ok()?)) };
                 ExerciseMsg::Moment(Moment { event, scene: scene.to_owned(), caption: caption.to_owned() })
             }
+            "applications" => {
+                let all: Vec<(u16, String)> = serde_json::from_str(&text).ok()?;
+                ExerciseMsg::Applications(all.into_iter().map(|(id, name)| (NodeId(id), name)).collect())
+            }
             "share" => ExerciseMsg::Share(text),
             "explore" => ExerciseMsg::Explore,
             "leave" => ExerciseMsg::Leave,
@@ -86,11 +92,13 @@ pub struct ExerciseState {
     moment: Option<Moment>,
     /// The event at which playback ends. Only a lab has one.
     end: Option<StepId>,
+    /// The names of the recording's clients.
+    pub applications: Vec<(NodeId, String)>,
 }
 
 impl ExerciseState {
     fn new(place: Place, covered: bool) -> ExerciseState {
-        ExerciseState { place, covered, moment: None, end: None }
+        ExerciseState { place, covered, moment: None, end: None, applications: Vec::new() }
     }
 
     /// Whether this is a lab or the list of labs.
@@ -132,6 +140,7 @@ impl Model {
                     self.show_moment();
                 }
             }
+            (ExerciseMsg::Applications(names), Some(exercise)) => exercise.applications = names,
             (ExerciseMsg::Moment(_), _) => {}
             (ExerciseMsg::Share(rule), Some(exercise)) => {
                 if let Place::Lab(name, _) = exercise.address() {
@@ -196,11 +205,16 @@ impl Model {
             if moment.event.is_none() {
                 self.rewind(end);
             }
+            self.follow();
+            if !is_lab {
+                self.show_cause();
+            }
             if let Some(exercise) = self.activity.exercise_mut() {
                 exercise.moment = Some(Moment { event: Some(self.session.event()), ..moment });
             }
+        } else {
+            self.follow();
         }
-        self.follow();
     }
 
     /// Seeks to the end of the cluster's startup. Seeks to the first event instead if the cluster is not ready by `end`,
@@ -217,7 +231,8 @@ impl Model {
     pub fn moment_caption(&self) -> Option<Caption> {
         let moment = self.activity.exercise()?.moment.as_ref()?;
         let (text, why) = moment.caption.split_once('\n').unwrap_or((&moment.caption, ""));
-        (moment.event == Some(self.session.event())).then(|| plain(text.to_owned(), why.to_owned()))
+        (moment.event == Some(self.session.event()) && !text.is_empty())
+            .then(|| plain(text.to_owned(), why.to_owned()))
     }
 
     /// Whether a lab's playback has reached its end.
@@ -352,6 +367,18 @@ mod tests {
         assert_eq!((model.place(), model.session.event()), (None, StepId(800)));
         model.update(RunMsg::Swap.into());
         assert_eq!(model.text(), Model::opening(Lang::English, Theme::Auto).text());
+    }
+
+    #[test]
+    fn a_moment_before_a_fault_shows_its_beat_and_keeps_the_names_of_applications() {
+        let setup = RUN.replace("----", "producer topics orders interval 0ms\n----");
+        let event = crate::session::Session::load(&setup).expect("a run").event();
+        let mut model = on_call();
+        tell(&mut model, "applications", &format!(r#"[[{}, "checkout"]]"#, NodeId::producer(1).0));
+        tell(&mut model, "reveal", &format!("{setup}crash producer-1\nrun 5s\n"));
+        tell(&mut model, "moment", &format!("{event} cluster"));
+        model.work(|| true);
+        assert_eq!(model.caption().map(|it| it.sentence()).as_deref(), Some("checkout crashes."));
     }
 
     #[test]

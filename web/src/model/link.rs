@@ -64,7 +64,7 @@ impl Model {
         Some(Place::Claim(self.activity.claim()?.shown()?.name.clone()))
     }
 
-    /// The scene's name in a link. `None` for the overview, or if the name has characters that a link cannot contain.
+    /// The scene's name in a link. `None` for the Cluster scene, or if the name has characters that a link cannot contain.
     pub fn scene_name(&self) -> Option<String> {
         let name = self.subject().show(&self.session.names()).replacen(' ', ":", 1);
         let is_plain = name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-:".contains(letter));

@@ -11,6 +11,7 @@ pub mod activity;
 pub mod assets;
 pub mod authoring;
 mod beats;
+mod cause;
 pub mod challenge;
 pub mod claims;
 pub mod compare;
@@ -69,6 +70,7 @@ use job::Job;
 use journey::Followed;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::StepId;
+use kraftscope_core::id::TopicPartition;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
 use mode::Origin;
@@ -89,6 +91,8 @@ pub struct Model {
     suspended: Vec<Suspended>,
     /// The run of the current activity.
     pub session: Session,
+    /// The cluster that a lesson card shows beside its own.
+    beside: Option<compare::Beside>,
     /// The previous run.
     previous: Option<Session>,
     /// The user's own run, after a link or an abandoned activity has replaced it.
@@ -97,7 +101,7 @@ pub struct Model {
     pub player: Player,
     /// The scene and its beats.
     pub reel: Reel,
-    /// The scene was opened from the overview, so it zooms in.
+    /// The scene was opened from the Cluster scene, so it zooms in.
     pub zoomed: bool,
     /// The size of one step.
     pub step: StepSize,
@@ -181,6 +185,7 @@ impl Model {
             player: Player::default(),
             reel: Reel::default(),
             zoomed: false,
+            beside: None,
             step: StepSize::Beat,
             lang,
             theme,
@@ -230,11 +235,36 @@ impl Model {
         model
     }
 
-    /// Shows the welcome screen: the first partition of the running cluster, with almost no controls.
+    /// Shows the welcome screen: a cluster with one partition, and almost no controls.
     pub fn show_welcome(&mut self) {
-        let first = self.session.view().partitions.first().map(|row| row.partition);
-        self.reel.subject = first.map_or(Subject::Cluster, Subject::Partition);
+        let mut genesis = Genesis::default();
+        genesis.topics.truncate(1);
+        genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
+        genesis.producers.iter_mut().for_each(|producer| producer.topics.truncate(1));
+        genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
+        self.open_genesis(genesis);
+        self.reel.subject = Subject::Partition(TopicPartition::default());
         self.welcome = true;
+    }
+
+    /// Whether the welcome screen is shown and the user has done nothing to its cluster, which is then not worth keeping.
+    pub fn is_untouched_welcome(&self) -> bool {
+        self.welcome && self.session.interventions().is_empty()
+    }
+
+    /// Replaces an untouched welcome screen's cluster with the sandbox's, which has more to explore.
+    fn forget_welcome(&mut self) {
+        if self.is_untouched_welcome() {
+            self.open_genesis(Genesis::default());
+        }
+    }
+
+    fn open_genesis(&mut self, genesis: Genesis) {
+        if let Ok(session) = Session::opening(genesis) {
+            self.session = session;
+            self.reel.clear();
+            self.player.jump(self.session.now());
+        }
     }
 
     /// Whether the page uses the quiet shell, the minimal interface of the welcome screen and lessons.

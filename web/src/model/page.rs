@@ -276,6 +276,7 @@ impl Model {
 
     fn toggle_tools(&mut self) {
         self.overlay = None;
+        self.forget_welcome();
         if std::mem::take(&mut self.welcome) {
             self.show_scene(Subject::Cluster);
         } else {

@@ -114,7 +114,10 @@ impl Model {
             }
         }
         if !self.player.playing && self.job.is_none() {
-            self.align(self.session.now());
+            // During a beat, each pane has its own place.
+            if self.reel.shot().is_none() {
+                self.align(self.session.now());
+            }
         }
         if self.player.playing { Vec::new() } else { vec![Effect::Save] }
     }

@@ -3,7 +3,6 @@
 //! The page registers one callback that advances time, and the stage subscribes to draw each frame. The duration of
 //! each frame's callbacks is measured for the frame statistics in the JavaScript API.
 
-use super::later::Canvas2d;
 use super::{clock, panic, window};
 use crate::reel::Shot;
 use kraftscope_core::beats::Countdown;
@@ -25,9 +24,9 @@ pub struct Tick {
     pub view: Rc<ClusterView>,
     /// The beat on the screen.
     pub shot: Option<Shot>,
-    /// The timers that a close-up scene is waiting for.
+    /// The timers that the scene is waiting for.
     pub countdowns: Vec<Countdown>,
-    /// The machines whose limits a close-up scene shows.
+    /// The machines whose limits the scene shows.
     pub machines: Vec<Machine>,
     /// Whether the run is playing.
     pub playing: bool,
@@ -35,22 +34,6 @@ pub struct Tick {
     pub reduced_motion: bool,
     /// Milliseconds since the page was opened.
     pub wall: f64,
-    /// For an export: draw this one frame on this context instead.
-    pub pen: Option<Canvas2d>,
-    /// The page is being printed, so the whole stage is drawn at print resolution, including the parts out of view.
-    pub printed: bool,
-}
-
-/// Calls `changed` with `true` before printing and with `false` afterwards.
-pub fn on_print(changed: impl Fn(bool) + 'static) {
-    let Some(window) = window() else { return };
-    let changed = Rc::new(changed);
-    for (event, printed) in [("beforeprint", true), ("afterprint", false)] {
-        let changed = Rc::clone(&changed);
-        let listen = Closure::<dyn Fn()>::new(move || changed(printed));
-        let _ = window.add_event_listener_with_callback(event, listen.as_ref().unchecked_ref());
-        listen.forget();
-    }
 }
 
 type Subscriber = Rc<dyn Fn(&Tick)>;

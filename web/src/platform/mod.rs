@@ -6,13 +6,14 @@
 pub mod colour;
 pub mod dom;
 pub mod files;
+pub mod focus;
 pub mod frame;
 pub mod js;
 pub mod keyboard;
 pub mod later;
-pub mod marks;
 pub mod panic;
 pub mod paper;
+pub mod size;
 pub mod speaker;
 pub mod storage;
 pub mod svg;

@@ -75,8 +75,8 @@ impl Screen {
         Some(Screen { root, shapes, buttons, items: Vec::new(), targets: Vec::new(), size: None })
     }
 
-    /// Shows a picture. Its targets become buttons if it is `interactive`.
-    pub fn show(&mut self, picture: &Picture, interactive: bool) {
+    /// Shows a picture. Its targets become buttons. Returns whether a button was added or removed.
+    pub fn show(&mut self, picture: &Picture) -> bool {
         let Picture { width, height, scale, .. } = *picture;
         if self.size.replace([width, height, scale]) != Some([width, height, scale]) {
             set(&self.root, "width", &format!("{:.0}", width * scale));
@@ -84,13 +84,9 @@ impl Screen {
             set(&self.root, "viewBox", &format!("0 0 {width:.1} {height:.1}"));
         }
         self.show_items(picture.painted());
-        self.show_targets(
-            picture
-                .targets
-                .iter()
-                .filter(|target| interactive && !matches!(target.hit, Hit::Record(..)))
-                .collect(),
-        );
+        let buttons =
+            picture.targets.iter().filter(|it| !it.label.is_empty() && !matches!(it.hit, Hit::Record(..)));
+        self.show_targets(buttons.collect())
     }
 
     /// An item keeps its element for as long as its key is in the picture.
@@ -116,7 +112,11 @@ impl Screen {
     }
 
     /// A button keeps its element for as long as its target exists, so it keeps the keyboard focus.
-    fn show_targets(&mut self, targets: Vec<&Target>) {
+    fn show_targets(&mut self, targets: Vec<&Target>) -> bool {
+        if self.targets.iter().map(|(_, known)| known).eq(targets.iter().copied()) {
+            return false;
+        }
+        let (before, mut is_added) = (self.targets.len(), false);
         self.targets.retain(|(element, known)| {
             let stays = targets.iter().any(|target| target.hit == known.hit);
             if !stays {
@@ -135,7 +135,8 @@ impl Screen {
                     *known = (*target).clone();
                 }
                 None => {
-                    let Some(element) = append(&self.buttons, "rect") else { return };
+                    let Some(element) = append(&self.buttons, "rect") else { continue };
+                    is_added = true;
                     for (name, value) in
                         [("class", "sc-target"), ("role", "button"), ("tabindex", "0"), ("rx", "12")]
                     {
@@ -149,6 +150,7 @@ impl Screen {
                 }
             }
         }
+        is_added || self.targets.len() != before
     }
 
     /// The target whose button received this event, and the button's centre in window coordinates.
@@ -157,6 +159,11 @@ impl Screen {
         let (element, target) = self.targets.iter().find(|(element, _)| *element == source)?;
         let area = element.get_bounding_client_rect();
         Some((target.hit, area.x() + area.width() / 2.0, area.y() + area.height() / 2.0))
+    }
+
+    /// Removes every button, so that the next picture's start afresh.
+    pub fn clear_targets(&mut self) {
+        self.show_targets(Vec::new());
     }
 
     /// The element's top left corner in window coordinates.

@@ -5,6 +5,7 @@
 
 mod jobs;
 mod saving;
+mod ticks;
 
 use crate::address::{Address, Place};
 use crate::announcer::Announcer;
@@ -15,14 +16,13 @@ use crate::model::job::SYNC_SLICES;
 use crate::model::{
     Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, SearchMsg, Tab, TaskMsg, TextMsg, Theme,
 };
-use crate::platform::frame::{FrameTimes, Frames, Tick};
+use crate::platform::frame::{FrameTimes, Frames};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::worker::Worker;
 use crate::platform::{self, clock, dom, files, keyboard, later, storage, texts};
 use crate::router::{self, Router};
 use crate::startup::{self, DEPTH, MAKING, Opening, SESSION, is_fresh, is_live, is_plain, room};
 use crate::worker::search::SearchReport;
-use kraftscope_core::beats::Subject;
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
@@ -460,38 +460,5 @@ impl Store {
     /// The current screen reader announcement.
     pub fn announcement(&self) -> AttrValue {
         self.announcement.borrow().clone()
-    }
-
-    /// The input for drawing the current frame.
-    pub fn tick(&self, wall: f64) -> Tick {
-        let model = self.model.borrow();
-        let scene = (model.subject() != Subject::Cluster).then(|| model.session.snapshot(model.subject()));
-        let (countdowns, machines) = scene.map(|it| (it.countdowns, it.machines)).unwrap_or_default();
-        Tick {
-            time: model.player.time(),
-            view: model.session.view().0,
-            shot: model.reel.shot().cloned(),
-            countdowns,
-            machines,
-            playing: model.player.moves() || model.reel.stepping,
-            reduced_motion: dom::prefers_reduced_motion(),
-            wall,
-            pen: None,
-            printed: false,
-        }
-    }
-
-    /// Lets each pane of a comparison draw its own cluster.
-    fn show_panes(&self, tick: &Tick) {
-        for (number, frames) in self.panes.iter().enumerate() {
-            let view = {
-                let model = self.model.borrow();
-                let Some(compare) = model.activity().comparison() else { return };
-                compare.panes.get(number).map(|_| model.pane_session(number).view().0)
-            };
-            if let Some(view) = view {
-                frames.show(&Tick { view, shot: None, ..tick.clone() });
-            }
-        }
     }
 }

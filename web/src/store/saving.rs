@@ -26,6 +26,7 @@ impl Store {
         if !self.has_unsaved_changes.get()
             || wall < self.next_save_time.get()
             || self.model.borrow().live().is_some()
+            || self.model.borrow().is_untouched_welcome()
         {
             return;
         }
@@ -59,7 +60,7 @@ impl Store {
 
     /// Saves any unsaved state when the page unloads.
     pub(super) fn save_on_leave(&self) {
-        if self.model.borrow().live().is_some() {
+        if self.model.borrow().live().is_some() || self.model.borrow().is_untouched_welcome() {
             return drop(self.speaker.take());
         }
         let (_, (here, _)) = self.save_state();

@@ -85,7 +85,7 @@ struct CachedFigures {
 pub struct App {
     send: Dispatcher,
     /// The callbacks for the stages of a comparison.
-    asks: Rc<Vec<Callback<Ask>>>,
+    asks: Vec<Callback<Ask>>,
     counted: RefCell<CachedFigures>,
     ask: Callback<Ask>,
     reasons: RefCell<Reasons>,
@@ -107,7 +107,7 @@ impl Component for App {
             let send = send.clone();
             Callback::from(move |ask| send.now(CompareMsg::Ask(number, ask)))
         };
-        let asks = Rc::new((0..MAX_PANES).map(pane).collect());
+        let asks = (0..MAX_PANES).map(pane).collect();
         App { send, asks, counted: RefCell::default(), ask, reasons: RefCell::default() }
     }
 
@@ -229,7 +229,7 @@ impl App {
     }
 
     fn stage(&self, model: &Model) -> Html {
-        staging::stage(model, &self.send.store().frames, &self.ask)
+        staging::stage(model, [&self.send.store().frames, &self.send.store().panes[0]], &self.ask)
     }
 
     fn lesson(&self, model: &Model) -> Html {
@@ -314,16 +314,10 @@ impl App {
 
     fn comparison(&self, model: &Model) -> Html {
         let figures = Same(self.counted(model));
-        let Some(look) = compare::of(model, figures) else { return Html::default() };
-        memo(
-            comparison,
-            ComparisonProps {
-                lang: model.lang,
-                state: look,
-                asks: Rc::clone(&self.asks),
-                send: self.send.clone(),
-            },
-        )
+        let Some(look) = compare::of(model, figures, &self.send.store().panes, &self.asks) else {
+            return Html::default();
+        };
+        memo(comparison, ComparisonProps { lang: model.lang, state: look, send: self.send.clone() })
     }
 
     /// The panes' statistics. During playback they are updated a few times a second. Counting lost records scans every
@@ -386,7 +380,7 @@ impl App {
             finished: session.next_due().is_none() && !session.follows(),
             live: session.follows(),
             reached: model.player.reached(),
-            scenes: model.activity().comparison().is_none().then(|| PickerProps::of(model, &self.send)),
+            scenes: PickerProps::of(model, &self.send),
             can_undo: !session.is_fed() && !session.interventions().is_empty(),
             send: self.send.clone(),
         };
@@ -451,7 +445,7 @@ fn cut_off(session: &Session, event: StepId) -> Option<Action> {
 /// The text for the cursor position: the beat's caption, or else the latest notable event, plus the current event if it
 /// is routine.
 pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
-    if let Some(caption) = model.caption() {
+    if let Some(caption) = model.caption().or_else(|| model.moment_caption()) {
         return Narration {
             sentence: caption.sentence(),
             why: caption.why.clone(),

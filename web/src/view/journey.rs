@@ -2,7 +2,6 @@
 
 use super::memo::memo;
 use super::props::Dispatcher;
-use super::stage::sketch;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, capital, sentence, t, tr};
 use crate::model::{Model, PageMsg, TimeMsg};
@@ -142,4 +141,10 @@ pub fn waiting(journey: &Journey, words: &Words<'_>, wait: &Wait) -> String {
         ("partition", words.partition(journey.track.partition)),
     ];
     capital(&words.tell(&format!("journey.wait.{}", wait.key), &args))
+}
+
+/// The small picture of one stage. The line next to it says the same in words.
+fn sketch(journey: &Journey, picture: Picture) -> Html {
+    let markup = kraftscope_scenes::svg::document(&kraftscope_scenes::thumbnail(journey, picture));
+    Html::from_html_unchecked(markup.replacen("<svg ", "<svg aria-hidden=\"true\" ", 1).into())
 }

@@ -3,7 +3,8 @@
 
 pub mod app;
 pub mod caption;
-pub mod closeup;
+#[cfg(test)]
+mod colours;
 pub mod compare;
 pub mod dock;
 mod exercise;
@@ -25,7 +26,7 @@ pub mod present;
 pub mod props;
 pub mod prose;
 pub mod right;
+pub mod scene;
 pub mod selection_bar;
-pub mod stage;
 pub mod staging;
 pub mod transport;

@@ -7,7 +7,7 @@ use crate::model::{Model, PageMsg};
 use kraftscope_core::beats::Subject;
 use yew::prelude::*;
 
-/// The maximum number of partitions listed. The others are reachable from the overview.
+/// The maximum number of partitions listed. The others are reachable from the Cluster scene.
 const MAX_PARTITIONS: usize = 12;
 
 /// Props of [`picker`].

@@ -47,6 +47,7 @@ pub(super) fn name_of(target: Selection, model: &Model, words: &Words<'_>) -> St
             format!("{} · {}", words.node(node), kraftscope_core::scenario::words::show_timer(timer))
         }
         Selection::Link { from, to } => format!("{} ↔ {}", words.node(from), words.node(to)),
+        Selection::Rack(rack) => words.tell("scene.cluster.rack", &[("n", rack.to_string())]),
         Selection::Znode(path) => path.to_string(),
         Selection::Group(name) => crate::i18n::t(words.lang, "stage.group", &[("group", name.to_string())]),
         Selection::Flight(packet) => {

@@ -1,92 +1,70 @@
-//! What the stage shows: a close-up scene, the overview, or a part of a large cluster.
+//! The stage, which shows the model's scene.
 
-use super::closeup::{Closeup, CloseupProps};
-use super::stage::{Stage, StageProps, excerpt, is_large, large};
+use super::scene::{Scene, SceneProps};
 use crate::i18n::{t, tr};
 use crate::model::Model;
 use crate::platform::frame::Frames;
-use crate::same::Same;
-use crate::select::{Ask, Selection};
+use crate::select::Ask;
+use crate::session::Session;
 use kraftscope_core::beats::Subject;
-use std::rc::Rc;
+use kraftscope_scenes::{Reply, lag_history};
 use yew::prelude::*;
 
-/// How many brokers fit side by side at projector font sizes.
-const PROJECTED_COLUMNS: usize = 6;
-
-/// The stage.
-pub fn stage(model: &Model, frames: &Frames, ask: &Callback<Ask>) -> Html {
-    if let Some(scene) = closeup(model, frames.clone(), ask.clone()) {
-        return html! { <section class="stage" aria-label={tr(model.lang, "stage.label")} data-testid="stage"><Closeup ..scene /></section> };
-    }
-    let view = model.session.view();
-    let part = overview(model, frames.clone(), ask.clone());
-    if is_large(&view) && !model.present {
-        return html! {
-            <section class={classes!("stage", part.is_some().then_some("has-part"))} aria-label={tr(model.lang, "stage.label")} data-testid="stage">
-                { for part.map(|part| html! {
-                    <div class="stage-part" data-testid="large-part"><Stage ..part /></div>
-                }) }
-                { large(model.lang, &view, &model.session.names(), model.selected, ask.clone()) }
+/// The stage. The second frame loop draws the cluster that a lesson card shows beside its own.
+pub fn stage(model: &Model, [frames, second]: [&Frames; 2], ask: &Callback<Ask>) -> Html {
+    let (own, label) = (scene(model, frames.clone(), ask.clone()), tr(model.lang, "stage.label"));
+    let Some(beside) = model.beside() else {
+        return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own /></section> };
+    };
+    let own = SceneProps { is_pane: true, ..own };
+    let other = SceneProps { frames: second.clone(), on: Callback::noop(), selected: None, ..own.clone() };
+    let titles = beside.titles(model.lang, model.session.genesis());
+    let panes = [(own, &model.session), (other, &beside.session)].into_iter().zip(titles).enumerate();
+    let pane = |(number, ((scene, session), title)): (usize, ((SceneProps, &Session), String))| {
+        let messages = t(model.lang, "compare.messages", &[("n", beside.messages(session).to_string())]);
+        html! {
+            <section key={number} class="cmp-pane" data-focused={(number == 0).to_string()} aria-label={title.clone()} data-testid={format!("pane-{number}")}>
+                <div class="cmp-head">
+                    <b>{ title }</b>
+                    if scene.subject == Subject::Cluster { <b class="cmp-count">{ messages }</b> }
+                </div>
+                // The second cluster only illustrates the card's text, and takes no clicks.
+                <div class="cmp-stage" inert={number > 0}><Scene ..scene /></div>
             </section>
-        };
-    }
-    // In Present mode, say so when only part of the cluster is shown.
-    let shown = part.as_ref().map_or(0, |part| part.view.brokers.len());
-    let args = [("n", shown.to_string()), ("of", view.brokers.len().to_string())];
-    html! {
-        <section class="stage" aria-label={tr(model.lang, "stage.label")} data-testid="stage">
-            { for part.map(|part| html! { <Stage ..part /> }) }
-            if shown < view.brokers.len() { <p class="stage-part-note" data-testid="part-of">{ t(model.lang, "present.part", &args) }</p> }
-        </section>
-    }
+        }
+    };
+    html! { <section class="stage cmp-pair" aria-label={label} data-testid="stage">{ for panes.map(pane) }</section> }
 }
 
-/// The close-up scene, unless the overview is shown.
-pub fn closeup(model: &Model, frames: Frames, on: Callback<Ask>) -> Option<CloseupProps> {
-    let subject = Some(model.subject()).filter(|subject| *subject != Subject::Cluster)?;
-    let hidden = model.hidden();
-    let (names, places) = (model.session.names(), Rc::default());
-    Some(CloseupProps {
-        subject,
-        hidden,
-        names,
+/// The scene that the model shows.
+pub fn scene(model: &Model, frames: Frames, on: Callback<Ask>) -> SceneProps {
+    let guests =
+        model.live().filter(|_| model.session.is_fed()).into_iter().flat_map(|live| live.guests.iter());
+    let replies =
+        guests.map(|guest| Reply { client: guest.seat(), text: guest.says.clone(), is_error: guest.bad });
+    SceneProps {
+        subject: model.subject(),
+        hidden: model.hidden(),
+        names: model.session.names(),
         lang: model.lang,
         frames,
         zoomed: model.zoomed,
         presenting: model.present,
-        places,
-        on,
-    })
-}
-
-/// The overview. For a large cluster it shows only the selected or unhealthy part, and nothing if there is none.
-pub fn overview(model: &Model, frames: Frames, on: Callback<Ask>) -> Option<StageProps> {
-    let whole = model.session.view();
-    let is_part = is_large(&whole) || (model.present && whole.brokers.len() > PROJECTED_COLUMNS);
-    let view = if is_part {
-        // Present mode shows an excerpt even when the cluster is healthy.
-        let first = whole.brokers.first().filter(|_| model.present).map(|broker| Selection::Node(broker.id));
-        excerpt(&whole, model.selected).or_else(|| excerpt(&whole, first)).map(Same::new)?
-    } else {
-        whole
-    };
-    Some(StageProps {
-        view,
-        frames,
         selected: model.selected,
-        plain: model.plain && model.activity().lesson().is_none(),
-        names: Some(model.session.names()),
-        sessions: model.activity().challenge().is_some(),
-        guests: model
-            .live()
-            .filter(|_| model.session.is_fed())
-            .map(|live| Rc::clone(&live.guests))
-            .unwrap_or_default(),
-        paused: !(model.player.playing || model.reel.stepping),
-        presenting: model.present,
-        exported: false,
-        lang: model.lang,
+        details: !model.plain && model.activity().lesson().is_none(),
+        note: (model.reel.shot().is_none()
+            && model.activity().lesson().is_none()
+            && model.activity().exercise().is_none())
+        .then(|| model.session.latest_notable())
+        .flatten()
+        .map(|(_, _, note)| note),
+        replies: replies.collect(),
+        applications: model.applications().to_vec(),
+        lag: match model.subject() {
+            Subject::Group(group) => lag_history(model.session.history(), group),
+            _ => Vec::new(),
+        },
+        is_pane: false,
         on,
-    })
+    }
 }

@@ -32,7 +32,7 @@ pub struct TransportProps {
     /// Whether there is something to undo.
     pub can_undo: bool,
     /// The scene picker; `None` in compare mode.
-    pub scenes: Option<PickerProps>,
+    pub scenes: PickerProps,
     pub send: Dispatcher,
 }
 
@@ -79,7 +79,7 @@ pub fn transport(props: &TransportProps) -> Html {
                 { steps(lang, step, &send) }
                 { paces(lang, pace, live, &send) }
             }
-            { for scenes.as_ref().filter(|_| room != WidthClass::Narrow).map(picker) }
+            if room != WidthClass::Narrow { { picker(&scenes) } }
             <div class="where">
                 <Clock send={send.clone()} />
                 { for reached.map(|factor| {

@@ -72,21 +72,25 @@ fn scenes(page: &mut Page) -> Result<Value> {
     const RUN: &str = "controllers 3\nbrokers 3\ntopic orders partitions 3 replicas 3 first-broker 1\n\
         producer topics orders interval 400ms keys 6\nconsumer topics orders group shop\nconsumer topics orders group shop\n\
         ----\nuntil ready\nrun 20s\n";
+    const LARGE: &str = "controllers 3\nbrokers 64\ntopic orders partitions 1000 replicas 3\n\
+        producer topics orders interval 400ms keys 6\n----\nuntil ready\nrun 2s\n";
     let mut report = serde_json::Map::new();
-    for (scene, victim) in [
-        ("partition orders-0", "'broker-1'"),
-        ("quorum", "'controller-' + (k.view().controllers.find((it) => it.active).id - 100)"),
-        ("log orders-0", "'broker-1'"),
-        ("group shop", "'consumer-2'"),
-        ("cluster", "'broker-1'"),
+    for (run, scene, victim) in [
+        (RUN, "partition orders-0", "'broker-1'"),
+        (RUN, "quorum", "'controller-' + (k.view().controllers.find((it) => it.active).id - 100)"),
+        (RUN, "log orders-0", "'broker-1'"),
+        (RUN, "group shop", "'consumer-2'"),
+        (RUN, "cluster", "'broker-1'"),
+        (LARGE, "cluster", "'broker-1'"),
     ] {
         page.open("")?;
         let begin = format!(
             "const k = kraftscope; k.load(arguments[0]); k.scene(arguments[1]); k.act('crash ' + {victim})"
         );
-        page.run(&begin, &[json!(RUN), json!(scene)])?;
+        page.run(&begin, &[json!(run), json!(scene)])?;
         page.wait_for_paint()?;
-        report.insert(scene.to_owned(), played(page, SCENE_FRAMES)?);
+        let name = if run == LARGE { "64 brokers, 1000 partitions" } else { scene };
+        report.insert(name.to_owned(), played(page, SCENE_FRAMES)?);
     }
     Ok(report.into())
 }

@@ -332,6 +332,11 @@ impl Page {
         self.session.right_click(self.middle_of_css(css)?)
     }
 
+    /// Clicks whatever is on top at the centre of the first element that matches the selector.
+    pub(crate) fn click_over_css(&self, css: &str) -> Result<()> {
+        self.drag(Pointer::Mouse, &[self.middle_of_css(css)?])
+    }
+
     /// The centre of the element with this `data-testid`, in viewport CSS pixels.
     pub(crate) fn middle_of(&self, id: &str) -> Result<(i64, i64)> {
         self.middle_of_css(&test_id(id))
@@ -449,6 +454,11 @@ impl Page {
             ask("window.kraftscope ? kraftscope.text() : 'no handle'"),
         )
     }
+}
+
+/// The selector for the thing in the scene whose description starts with this text.
+pub(crate) fn thing(description: &str) -> String {
+    format!(".sc-target[aria-label^={}]", json!(description))
 }
 
 /// Whether the error means that an element was removed after it was found.

@@ -116,7 +116,7 @@ const HELP: &str = "const wait = (ms) => new Promise((done) => setTimeout(done, 
         + `send producer-1 orders-0 - 3\nrun 1s\nsend producer-1 orders-0\n${script}\n`);
       k.pause();
       await wait(300);
-      const cell = [...document.querySelector('.st-card .st-log').querySelectorAll('.st-cell text')].at(-1);
+      const cell = [...document.querySelectorAll('.sc-svg [data-node=broker-1] > rect.f-r0')].at(-1);
       const { x, y } = cell.getBoundingClientRect();
       cell.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, clientX: x + 3, clientY: y + 3 }));
       await wait(300);

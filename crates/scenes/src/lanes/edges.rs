@@ -12,6 +12,12 @@ use kraftscope_tutorials::Sign;
 /// Draws the controller and the clients around the lanes, and returns the area between them.
 pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&PartitionView>) -> Rect {
     let (area, view) = (canvas.area, scene.view);
+    if canvas.narrow {
+        canvas.channels = Some((area.x + 1.0, area.right() - 1.0));
+    }
+    if scene.is_bare() {
+        return Rect { x: area.x + 14.0, w: area.w - 28.0, ..area };
+    }
     let has_control = row.is_some() && scene.shows(Sign::Controller);
     let producers = scene.pick(view.producers.iter(), |it| it.id, 3);
     let consumers = scene.pick(view.consumers.iter(), |it| it.id, if canvas.narrow { 3 } else { 4 });
@@ -24,7 +30,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
             control,
             top.collect(),
             parts::row(bottom, consumers.len(), 184.0).collect(),
-            Rect { x: area.x + 6.0, w: area.w - 12.0, ..area },
+            Rect { x: area.x + 14.0, w: area.w - 28.0, ..area },
         )
     } else {
         let above = if has_control && view.ensemble.is_some() { ensemble(canvas, view) } else { 0.0 };
@@ -90,7 +96,8 @@ fn zookeeper_controller(
             ("ZooKeeper".to_owned(), (canvas.say("no-majority"), Paint::Bad))
         }
         Some(id) if canvas.narrow => {
-            ("ZooKeeper".to_owned(), (canvas.count("controller-is", id.number()), Paint::Quiet))
+            let key = if area.w < 150.0 { "controller-is.short" } else { "controller-is" };
+            ("ZooKeeper".to_owned(), (canvas.count(key, id.number()), Paint::Quiet))
         }
         Some(id) => {
             (canvas.say("controller.title"), (canvas.count("on", canvas.stage.words.node(id)), Paint::Ink))
@@ -108,7 +115,8 @@ fn controller(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, row: &
     canvas.control = Some(area);
     let leader = row
         .leader
-        .map_or_else(|| canvas.say("no-leader"), |leader| canvas.count("leader-is", words.node(leader)));
+        .map(|leader| if area.w < 150.0 { leader.number().to_string() } else { words.node(leader) })
+        .map_or_else(|| canvas.say("no-leader"), |leader| canvas.count("leader-is", leader));
     let mut lines = Vec::new();
     if view.mode.replication() == ReplicationPlane::Isr {
         lines.push((leader, if row.leader.is_some() { Paint::Quiet } else { Paint::Bad }));

@@ -24,8 +24,9 @@ pub(super) fn draw(
         let (window, name) =
             (Window::new(area, sizes, log.start, log.end), canvas.stage.words.partition(row.partition));
         let replica = (row.partition, copy.broker);
-        let home = gauges::ailment(scene, canvas, replica, copy.health)
-            .map(|(text, paint)| (format!("{} {text}", canvas.name(copy.broker)), paint));
+        let home = gauges::ailment(scene, canvas, replica, copy.health).map(|(text, paint)| {
+            (format!("{} {}", canvas.name(copy.broker), gauges::brief(canvas, text)), paint)
+        });
         let home = home.or_else(|| {
             scene
                 .shows(Sign::Brokers)
@@ -42,23 +43,25 @@ pub(super) fn draw(
             )
         };
         canvas.lanes.push((row.partition, area));
-        let limits = gauges::describe(scene, canvas, replica);
+        let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
         canvas.anchor(copy.broker, area, Port::Row(area.x + 130.0), &[&name, &home, &limits]);
-        let title = Shape::text(named, fit_partition(&name, 136.0 / BOLD, 18.0), 18.0, Paint::Ink).bold();
+        let title = Shape::text(named, fit_partition(&name, 136.0, 18.0), 18.0, Paint::Ink).bold();
         canvas.target(
             Hit::Partition(row.partition),
             title.text_area().unwrap_or_default().grow(3.0),
             name.clone(),
         );
+        let health = scene.health(row.partition, copy);
+        canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(area, health)]);
         let shapes = vec![
-            parts::body(area, scene.health(row.partition, copy)),
+            parts::head(area, sizes.head(), health),
             title,
             Shape::text(below, fit(&home, 134.0, TEXT), TEXT, paint),
         ];
-        canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), shapes);
+        canvas.add(format!("head {name}"), Layer::Front, Some(copy.broker), shapes);
         ruler(canvas, &name, window, area.y - 11.0, place == 0 && !canvas.narrow);
         records(scene, canvas, (row, copy), area, (sizes, window));
-        readers(scene, canvas, row, window, area.y + 4.0);
+        readers(scene, canvas, row, window, area.y - 11.0);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
             let x = window.edge(stable) - CELL_GAP / 2.0;
             let line = Shape::curve(

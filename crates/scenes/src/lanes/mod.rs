@@ -4,6 +4,8 @@ mod edges;
 mod logs;
 mod replicas;
 
+pub(crate) use replicas::crowned;
+
 use crate::canvas::{Canvas, Scene, Slot, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::parts::{self, Look};
@@ -43,7 +45,14 @@ impl Sizes {
     fn of(scene: &Scene<'_, '_>, lanes: usize, are_replicas: bool) -> Sizes {
         if scene.is_narrow() {
             let (top, gap) = if are_replicas { (122.0, 6.0) } else { (76.0, 36.0) };
-            let bottom = if scene.view.consumers.is_empty() { 8.0 } else { 58.0 };
+            let top = if scene.is_bare() { 44.0 } else { top };
+            let bottom = if scene.view.consumers.is_empty() || scene.is_bare() {
+                8.0
+            } else if are_replicas {
+                58.0
+            } else {
+                66.0
+            };
             return Sizes {
                 top,
                 lane: 68.0,
@@ -79,6 +88,11 @@ impl Sizes {
             cell: (self.cell.0, height),
             ..self
         }
+    }
+
+    /// The width of the part of a lane that is left of its records. A phone has the name above them.
+    fn head(self) -> f64 {
+        (self.inset.0 - 9.0).max(4.0)
     }
 
     /// The strip of a lane that has its gauges, below its records.
@@ -149,7 +163,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     }
     let stack = count as f64 * (sizes.lane + sizes.gap) - sizes.gap
         + if single.is_some() { sizes.outside } else { 0.0 };
-    let height = (sizes.top + stack + sizes.bottom).max(300.0);
+    let height = (sizes.top + stack + sizes.bottom).max(if scene.is_bare() { 0.0 } else { 300.0 });
     let mut canvas = Canvas::new(scene, height);
     canvas.by_key = single.is_none();
     let middle = edges::draw(scene, &mut canvas, single.copied());
@@ -173,30 +187,26 @@ fn ruler(canvas: &mut Canvas<'_>, key: &str, window: Window, y: f64, named: bool
         let number = fit_number(&offset.to_string(), (window.pitch - CELL_GAP) / BOLD, TEXT);
         canvas.add(
             format!("offset {key} {offset}"),
-            Layer::Body,
+            Layer::Note,
             None,
             vec![Shape::text(at, number, TEXT, Paint::Quiet).centred()],
         );
     }
     if named {
-        let name = Shape::text(Point::new(window.x - 12.0, y), canvas.say("offset"), TEXT, Paint::Quiet)
+        let name = Shape::text(Point::new(window.x - 14.0, y), canvas.say("offset"), TEXT, Paint::Quiet)
             .aligned(1.0);
         canvas.annotate(format!("offset {key}"), None, name);
     }
 }
 
+/// A triangle on the ruler at `y`, in front of the next offset that each consumer will read.
 fn readers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, window: Window, y: f64) {
     for consumer in scene.view.consumers.iter().filter(|_| scene.shows(Sign::Readers)) {
-        if let Some((_, offset)) =
-            consumer.positions.iter().find(|(partition, _)| *partition == row.partition)
-        {
-            parts::reader_mark(
-                canvas,
-                consumer.id,
-                row.partition,
-                Point::new(window.edge(*offset) + 8.0, y - 6.0),
-            );
-        }
+        let Some((partition, offset)) = consumer.positions.iter().find(|it| it.0 == row.partition) else {
+            continue;
+        };
+        let at = Point::new(window.edge(*offset) - CELL_GAP / 2.0, y + 2.0);
+        parts::reader_mark(canvas, consumer.id, (*partition, *offset), at);
     }
 }
 
@@ -256,7 +266,7 @@ fn records(
         let at = Point::new(window.x + 8.0, lane.y + sizes.inset.1 + sizes.cell.1 / 2.0);
         canvas.add(
             format!("behind {name}"),
-            Layer::Record,
+            Layer::Note,
             Some(broker),
             vec![Shape::text(at, canvas.count("behind", copy.log.end), TEXT, Paint::Bad)],
         );

@@ -5,7 +5,7 @@ use crate::canvas::{Canvas, Port, Scene, TEXT};
 use crate::gauges;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
-use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
+use crate::picture::{BOLD, CROWN_KEY, Hit, Layer, Paint, Shape};
 use crate::text::{fit_partition, width_of};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::ReplicationPlane;
@@ -50,7 +50,10 @@ pub(super) fn draw(
         records(scene, canvas, (row, copy), lane(place), (sizes, window));
         own_high_watermark(scene, canvas, (row, copy), lane(place), window);
     }
-    if scene.shows(Sign::HighWatermark) && row.copies.iter().any(|copy| copy.health != Health::Down) {
+    if scene.shows(Sign::HighWatermark)
+        && !scene.is_bare()
+        && row.copies.iter().any(|copy| copy.health != Health::Down)
+    {
         let key = if scene.view.mode.replication() == ReplicationPlane::Isr { "hw" } else { "commit-index" };
         let (x, text) =
             (window.edge(high_watermark(row)) - CELL_GAP / 2.0, canvas.count(key, high_watermark(row)));
@@ -73,12 +76,12 @@ pub(super) fn draw(
                 .faded(f64::from(u8::from(place < inside.len())))
         }));
         shapes.extend(parts::pill(centre, &text, Paint::Ink, true));
-        canvas.add("hw", Layer::Marker, None, shapes);
+        canvas.add("hw", Layer::Front, None, shapes);
     }
     for (place, copy) in inside.iter().chain(&outside).enumerate() {
         gauges::draw(scene, canvas, (row.partition, copy.broker), sizes.strip(lane(place), canvas.narrow));
     }
-    readers(scene, canvas, row, window, y + if canvas.narrow { 13.0 } else { 20.0 });
+    readers(scene, canvas, row, window, y);
 }
 
 /// A follower's own high watermark, in the releases in which it decides where the follower truncates.
@@ -113,7 +116,7 @@ fn own_high_watermark(
 
 /// Writes the partition's name above the `first` lane, whose ruler is at `y`, and returns its area.
 fn title(canvas: &mut Canvas<'_>, row: &PartitionView, first: Rect, y: f64) -> Rect {
-    let name = fit_partition(&canvas.stage.words.partition(row.partition), 118.0, 20.0);
+    let name = fit_partition(&canvas.stage.words.partition(row.partition), 130.0, 20.0);
     let title = if canvas.narrow {
         Shape::text(Point::new(first.right() - 4.0, first.y - 12.0), name.clone(), TEXT, Paint::Ink)
             .aligned(1.0)
@@ -153,7 +156,7 @@ fn enclosure(canvas: &mut Canvas<'_>, row: &PartitionView, lanes: Rect, heading:
 }
 
 /// The leader: once it knows of its role, or until it is replaced if it is down.
-fn crowned(row: &PartitionView) -> Option<NodeId> {
+pub(crate) fn crowned(row: &PartitionView) -> Option<NodeId> {
     let believers = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader && copy.is_true_leader);
     believers.map(|copy| copy.broker).next().or_else(|| {
         row.copies
@@ -207,7 +210,7 @@ fn broker(
     let key = if row.elr.contains(id) && scene.shows(Sign::Elr) { "eligible" } else { "outside" };
     let place = if is_outside { canvas.say(key) } else { String::new() };
     let (health, limits) =
-        (scene.health(row.partition, copy), gauges::describe(scene, canvas, (row.partition, id)));
+        (scene.health(row.partition, copy), gauges::describe(scene, canvas, (Some(row.partition), id)));
     let facts = [text.clone(), place.clone(), canvas.count("log-end", copy.log.end), limits];
     let port = Port::Row(area.x + if canvas.narrow { area.w - 30.0 } else { sizes.inset.0 - 26.0 });
     canvas.anchor(id, area, port, &facts.each_ref().map(String::as_str));
@@ -228,21 +231,29 @@ fn broker(
     };
     let body = parts::body(area, health);
     let below_crown = below.by(if leads || believes { 27.0 } else { 0.0 }, 0.0);
+    let body = if is_outside { body.edged(Paint::Bad, 1.5).dashed() } else { body };
+    canvas.add(format!("lane {id}"), Layer::Body, owner, vec![body]);
+    // The epoch is the first thing to go if the status is too long.
+    let room = right - below_crown.x;
+    let brief = gauges::brief(canvas, text.clone());
+    let text =
+        if width_of(&text, TEXT) <= room { &text } else { brief.split(" · ").next().unwrap_or(&text) };
     let mut shapes = vec![
-        if is_outside { body.edged(Paint::Bad, 1.5).dashed() } else { body },
+        parts::head(area, sizes.head(), health),
         Shape::text(named, name, size, Paint::Ink).bold(),
-        Shape::text(below_crown, text, TEXT, paint).fitted(right - below_crown.x),
+        Shape::text(below_crown, text, TEXT, paint).fitted(room),
     ];
     let left = parts::session_left(scene, id).filter(|_| scene.shows(Sign::Sessions));
     shapes.extend(parts::vitals(canvas, (id, copy.health), ring, left));
-    canvas.add(format!("lane {id}"), Layer::Body, owner, shapes);
+    canvas.add(format!("head {id}"), Layer::Front, owner, shapes);
     if leads || believes {
         let paint = if leads && health == Health::Up { Paint::Lead } else { Paint::Faint };
-        let key = if leads { "crown".to_owned() } else { format!("crown {id}") };
-        canvas.add(key, Layer::Marker, owner, vec![Shape::icon(CROWN, below.by(11.0, 0.0), 1.0, paint)]);
+        // On a phone there is no room for the crown to pass the names on its way to the next leader.
+        let key = if leads && !canvas.narrow { CROWN_KEY.to_owned() } else { format!("crown {id}") };
+        canvas.add(key, Layer::Front, owner, vec![Shape::icon(CROWN, below.by(11.0, 0.0), 1.0, paint)]);
     }
     if is_outside && !canvas.narrow {
-        let tag = Shape::text(area.at(0.0, 0.0).by(4.0, -11.0), place, TEXT, Paint::Bad);
+        let tag = Shape::text(area.at(0.0, 0.0).by(16.0, -13.0), place, TEXT, Paint::Bad);
         canvas.add(format!("outside {id}"), Layer::Body, owner, vec![tag]);
     }
 }

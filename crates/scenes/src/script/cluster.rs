@@ -28,7 +28,8 @@ impl Writer<'_> {
         // If the receiver changes its place, it does so first.
         let stays = self.start.route(ends.0, ends.1) == self.end.route(ends.0, ends.1);
         let Some(way) = self.end.route(ends.0, ends.1) else { return false };
-        let token = Some(Shape::icon(icon, Point::default(), 1.5, tone));
+        let token =
+            Some(Shape::icon(icon, Point::default(), if self.end.grid.is_some() { 0.85 } else { 1.5 }, tone));
         self.fly(Flight {
             way,
             span: if stays { INCOMING } else { OUTGOING },
@@ -37,6 +38,7 @@ impl Writer<'_> {
             tone,
             filled: true,
             lost: false,
+            ends: Some(ends),
             api,
         });
         true
@@ -89,7 +91,11 @@ impl Writer<'_> {
             Note::PartitionLeaderless { .. } if self.beat.kind == Kind::Leader => {}
             Note::PartitionLeaderless { partition, .. } => {
                 let label = self.end.count("leaderless", self.end.stage.words.partition(partition));
-                match self.end.control.filter(|_| self.beat.kind == Kind::Leaderless) {
+                match self
+                    .end
+                    .control
+                    .filter(|_| self.beat.kind == Kind::Leaderless && self.end.grid.is_none())
+                {
                     Some(card) => self.mark_area(card, label, Paint::Bad),
                     None => self.notice(label, Paint::Bad),
                 }
@@ -129,6 +135,8 @@ impl Writer<'_> {
         ];
         let is_stale = node.kind() == NodeKind::Broker && parts::controller_broker(self.after) != Some(node);
         let label = self.end.tell("decides", &args);
+        // A broker decides as the controller, not as a replica.
+        self.partition = None;
         match self.end.control.filter(|_| node.kind() == NodeKind::Broker && !is_stale) {
             Some(card) => self.mark_area(card, label, Paint::Lead),
             None => self.mark(node, &label, if is_stale { Paint::Bad } else { Paint::Lead }),
@@ -269,6 +277,7 @@ impl Writer<'_> {
                         tone: Paint::Consumer,
                         filled: true,
                         lost: false,
+                        ends: None,
                         api: Api::OffsetCommit.name(),
                     });
                 } else {
@@ -286,7 +295,8 @@ impl Writer<'_> {
     fn hand_over(&mut self, partition: TopicPartition, member: NodeId, is_assigned: bool) {
         let (key, tone) = if is_assigned { ("assigned", Paint::Consumer) } else { ("revoked", Paint::Bad) };
         let label = self.end.count(key, self.end.stage.words.partition(partition));
-        let slot = self.start.slots.iter().rfind(|slot| slot.partition == partition);
+        let slot =
+            self.start.slots.iter().rfind(|slot| slot.partition == partition && self.start.grid.is_none());
         match slot.zip(self.start.own(member)).filter(|_| member.kind() == NodeKind::Consumer) {
             Some((slot, anchor)) => {
                 let way = Curve::level(slot.area.at(1.0, 0.5).by(8.0, 0.0), anchor.area.at(0.0, 0.5));
@@ -299,6 +309,7 @@ impl Writer<'_> {
                     tone,
                     filled: true,
                     lost: false,
+                    ends: None,
                     api: "",
                 });
             }

@@ -6,10 +6,12 @@ use crate::geometry::Rect;
 use crate::parts;
 use crate::picture::{Paint, Shape};
 use kraftscope_core::beats::{Fact, Kind, Part};
+use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::view::LinkView;
 use kraftscope_words::{actions, caption};
 
 /// The most labels below the scene for links and for violated invariants.
@@ -28,7 +30,14 @@ impl Writer<'_> {
             (_, Action::Isolate(node), _) => self.mark(node, &self.say("isolated"), Paint::Bad),
             (_, Action::Rejoin(node), _) => self.mark(node, &self.say("reconnected"), Paint::Ok),
             (_, Action::HealAll, _) => {
-                for link in self.before.links.iter().filter(|link| link.cut || link.loss > 0) {
+                // The Cluster scene draws an isolated process as one cut, and not as a cut to each of the others.
+                let isolated =
+                    self.start.grid.iter().flat_map(|_| &self.start.isolated).copied().collect::<Vec<_>>();
+                isolated.iter().for_each(|node| self.mark(*node, &self.say("reconnected"), Paint::Ok));
+                let is_drawn =
+                    |link: &&LinkView| !isolated.contains(&link.from) && !isolated.contains(&link.to);
+                for link in self.before.links.iter().filter(|link| link.cut || link.loss > 0).filter(is_drawn)
+                {
                     self.link(link.from, link.to, false);
                 }
                 if self.script.marks.is_empty() {
@@ -54,20 +63,23 @@ impl Writer<'_> {
         }
     }
 
-    /// Whether there is room for another notice.
-    fn has_room(&self) -> bool {
-        self.script.marks.iter().filter(|mark| mark.near.w == 0.0).count() < MAX_NOTICES
-    }
-
     /// Marks a link that is cut or restored. Returns whether it is on the stage.
     fn link(&mut self, from: NodeId, to: NodeId, is_cut: bool) -> bool {
         let (label, tone) =
             if is_cut { (self.say("cut"), Paint::Bad) } else { (self.say("healed"), Paint::Ok) };
         let Some(way) = crate::links::way(self.end, from.min(to), from.max(to)) else { return false };
+        if self.end.grid.is_some() && self.script.marks.len() >= MAX_NOTICES {
+            return true;
+        }
         let label =
             if self.script.marks.iter().any(|mark| mark.label == label) { String::new() } else { label };
         let shapes = if is_cut { Vec::new() } else { vec![Shape::curve(way, Paint::Ok, 3.0)] };
-        self.point_at(Rect::around(way.at(0.5), 52.0, 26.0), label, tone, shapes);
+        self.point_at(
+            Rect::around(way.at(0.5), if self.end.grid.is_some() { 22.0 } else { 52.0 }, 22.0),
+            label,
+            tone,
+            shapes,
+        );
         true
     }
 
@@ -112,11 +124,11 @@ impl Writer<'_> {
                 let is_cut = matches!(note, Note::LinkCut { .. });
                 let is_marked =
                     acted(&|it| matches!(it, Action::Isolate(_) | Action::Rejoin(_) | Action::HealAll));
-                if !is_marked && !self.link(from, to, is_cut) && self.has_room() {
-                    let ends = [("a", self.end.name(from.min(to))), ("b", self.end.name(from.max(to)))];
-                    let (key, tone) =
-                        if is_cut { ("cut.between", Paint::Bad) } else { ("healed.between", Paint::Ok) };
-                    self.notice(self.end.tell(key, &ends), tone);
+                if !is_marked && !self.link(from, to, is_cut) {
+                    let (key, tone) = if is_cut { ("cut", Paint::Bad) } else { ("healed", Paint::Ok) };
+                    [from.min(to), from.max(to)]
+                        .into_iter()
+                        .for_each(|end| self.absent(end, &self.say(key), tone));
                 }
                 return true;
             }
@@ -154,10 +166,20 @@ impl Writer<'_> {
         }
     }
 
-    /// Names the invariant, next to the record that it is about if that is on the stage.
+    /// Says what harm was done, next to the record that it is about if that is on the stage.
     fn violation(&mut self, note: Note) {
-        let Note::InvariantBroken { partition, node, offset, .. } = note else { return };
-        let label = caption::label(&self.end.stage.words, &note).unwrap_or_default();
+        let Note::InvariantBroken { invariant, partition, node, offset } = note else { return };
+        let is_loss = [InvariantId::C1, InvariantId::S11].iter().any(|it| *it as u8 == invariant);
+        let rows = self.before.partitions.iter().filter(|row| is_loss && Some(row.partition) == partition);
+        let mut cells = rows.flat_map(|row| &row.copies).flat_map(|copy| &copy.log.cells);
+        let lost = cells.find(|cell| Some(cell.offset) == offset && cell.ever_committed).map(|cell| {
+            let (first, second) = parts::record_lines(self.end, cell);
+            if second.is_empty() { first } else { second }
+        });
+        let label = match lost.filter(|name| !name.is_empty()) {
+            Some(name) => self.end.count("gone", name),
+            None => caption::label(&self.end.stage.words, &note).unwrap_or_default(),
+        };
         let said = self.script.marks.iter().filter(|mark| mark.label.starts_with('⚠'));
         if said.clone().count() >= MAX_NOTICES || said.clone().any(|mark| mark.label == label) {
             return;

@@ -5,6 +5,7 @@ use super::{Flight, INCOMING, Mark, Writer, cell};
 use crate::geometry::{Curve, Rect};
 use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
+use crate::routes::are_neighbours;
 use kraftscope_core::beats::Part;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::Note;
@@ -81,6 +82,20 @@ impl Writer<'_> {
             _ => return,
         };
         self.message((log.1, via.from), REQUEST, question, (Paint::Blue, false), via.api);
+        let lanes = self.start.own(log.1).zip(self.start.own(via.from));
+        let is_direct = self.start.grid.is_none()
+            && !self.start.narrow
+            && lanes.is_some_and(|(a, b)| are_neighbours(a.area, b.area));
+        if !is_direct {
+            let label = self.end.count(answer, from);
+            return self.tell(
+                (via.from, log.1),
+                (RESPONSE.0, INCOMING.1),
+                label,
+                (Paint::Blue, true),
+                via.api,
+            );
+        }
         let slots = self.start.slot(log.0, log.1, from).zip(self.start.slot(log.0, via.from, from));
         if let Some((own, leader)) = slots.filter(|(own, leader)| own.area != leader.area) {
             let side = if leader.area.y < own.area.y { 0.0 } else { 1.0 };

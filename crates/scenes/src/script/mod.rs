@@ -13,11 +13,11 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::links;
 use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
-use kraftscope_core::beats::{Beat, Fact, Kind};
+use kraftscope_core::beats::{Beat, Fact, Kind, Part};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
-use kraftscope_core::note::Note;
+use kraftscope_core::note::{Note, Value};
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView};
-use kraftscope_words::caption;
+use kraftscope_words::{capital, caption};
 
 /// When a message travels that causes the change, and one that the change causes.
 const INCOMING: (f64, f64) = (0.08, 0.68);
@@ -42,24 +42,16 @@ pub(crate) struct Flight {
     pub(crate) filled: bool,
     /// Whether it is stopped halfway.
     pub(crate) lost: bool,
+    /// Its sender and receiver, if its label should name one of them where lanes are long.
+    pub(crate) ends: Option<(NodeId, NodeId)>,
     /// Kafka's name for it.
     pub(crate) api: &'static str,
 }
 
 impl Flight {
-    /// Whether it goes straight up or down past a lane.
-    pub(crate) fn passes_lane(&self) -> bool {
-        let (from, to) = (self.way.at(0.0), self.way.at(1.0));
-        (from.x - to.x).abs() < 4.0 && (from.y - to.y).abs() > 3.5 * parts::PILL
-    }
-
-    /// The fraction of its way that it covers. A lost message does not stop on a lane that it only passes.
+    /// The fraction of its way that it covers.
     pub(crate) fn reach(&self) -> f64 {
-        match (self.lost, self.passes_lane()) {
-            (false, _) => 1.0,
-            (true, false) => 0.5,
-            (true, true) => 0.2,
-        }
+        if self.lost { 0.5 } else { 1.0 }
     }
 }
 
@@ -102,6 +94,8 @@ pub(crate) struct Script {
     pub(crate) reveal: (f64, f64),
     /// Marks on the picture before the change, which go with it.
     pub(crate) warnings: Vec<Mark>,
+    /// What happened to processes that are not on the stage, with the processes that it happened to.
+    absent: Vec<(String, Paint, Vec<NodeId>)>,
     /// The places of records that marks draw over.
     pub(crate) covered: Vec<Rect>,
 }
@@ -118,7 +112,20 @@ pub(crate) struct Writer<'w> {
     pub(crate) end: &'w Canvas<'w>,
     pub(crate) before: &'w ClusterView,
     pub(crate) after: &'w ClusterView,
+    /// The partition of the fact that is being drawn.
+    pub(crate) partition: Option<TopicPartition>,
     pub(crate) script: Script,
+}
+
+/// The partition that a fact is about.
+pub(crate) fn partition_of(part: &Part) -> Option<TopicPartition> {
+    partition_in(part.note()?)
+}
+
+/// The partition that a note is about.
+pub(crate) fn partition_in(note: Note) -> Option<TopicPartition> {
+    let partition = |(_, value)| if let Value::Partition(partition) = value { Some(partition) } else { None };
+    note.fields().into_iter().find_map(partition)
 }
 
 fn cell(view: &ClusterView, partition: TopicPartition, broker: NodeId, offset: Offset) -> Option<&CellView> {
@@ -131,6 +138,7 @@ impl<'w> Writer<'w> {
         let beat = self.beat;
         // Every fact of a beat is drawn, also one that another outranks in the caption.
         for part in beat.parts.iter().filter(|part| part.kind.is_some()) {
+            self.partition = partition_of(part);
             match part.fact {
                 Fact::Action(action) => self.action(part, action),
                 Fact::Note(note) => {
@@ -146,6 +154,17 @@ impl<'w> Writer<'w> {
                     }
                 }
             }
+        }
+        for (label, tone, nodes) in std::mem::take(&mut self.script.absent) {
+            let mut nodes = caption::distinct(nodes);
+            kraftscope_core::sort::by_key(&mut nodes, |it| *it);
+            let names = capital(&self.end.stage.words.list(&nodes));
+            // The Cluster scene shows each of many processes anyway.
+            let is_named = self.end.grid.is_none() || nodes.len() <= 3;
+            self.notice(
+                if is_named { self.end.tell("named", &[("node", names), ("label", label)]) } else { label },
+                tone,
+            );
         }
         let flights = &self.script.flights;
         let incoming = flights.iter().filter(|flight| !is_outgoing(flight.span)).map(|flight| flight.span.1);
@@ -206,10 +225,20 @@ impl<'w> Writer<'w> {
         if self.script.flights.iter().any(|other| other.way == flight.way && other.span == flight.span) {
             return;
         }
-        if self.script.flights.iter().filter(is_near).any(|other| other.label == flight.label) {
+        if self.end.grid.is_none()
+            && self.script.flights.iter().filter(is_near).any(|other| other.label == flight.label)
+        {
             flight.label.clear();
         }
         self.script.flights.push(flight);
+    }
+
+    /// The way of a message. In the Cluster scene, one about records travels along the row of its partition.
+    fn route(&self, canvas: &Canvas<'_>, (from, to): (NodeId, NodeId), api: &str) -> Option<Curve> {
+        match &canvas.grid {
+            Some(grid) => grid.route((from, to), self.partition.filter(|_| parts::is_about_records(api))),
+            None => canvas.route(from, to),
+        }
     }
 
     /// A labelled message between two processes.
@@ -222,12 +251,21 @@ impl<'w> Writer<'w> {
         api: &'static str,
     ) -> bool {
         let canvas = if is_outgoing(span) { self.end } else { self.start };
-        let Some(way) = canvas.route(from, to) else { return false };
+        let Some(way) = self.route(canvas, (from, to), api) else { return false };
         let controllers = self.after.controllers.iter().map(|it| (it.id, it.health));
         let mut all = controllers.chain(self.after.brokers.iter().map(|it| (it.id, it.health)));
         let is_down = canvas.own(to).is_some() && all.any(|it| it == (to, Health::Down));
         let lost = (links::is_cut(self.after, from, to) || is_down) && is_outgoing(span);
-        self.fly(Flight { way, span, token: None, label, tone, filled, lost, api });
+        // A message that leaves its row no longer shows which partition it is about.
+        let partition = self.partition.filter(|_| canvas.grid.is_some() && !parts::is_about_records(api));
+        let name = partition
+            .map(|it| canvas.stage.words.partition(it))
+            .filter(|name| !label.is_empty() && !label.contains(name));
+        let label = name.map_or_else(
+            || label.clone(),
+            |name| canvas.tell("cluster.about", &[("label", label.clone()), ("partition", name)]),
+        );
+        self.fly(Flight { way, span, token: None, label, tone, filled, lost, ends: Some((from, to)), api });
         true
     }
 
@@ -251,14 +289,30 @@ impl<'w> Writer<'w> {
         self.point_at(Rect::around(at, 0.0, 0.0), label, tone, Vec::new());
     }
 
+    /// Adds a process to the one notice that names all those off the stage that this label applies to.
+    fn absent(&mut self, node: NodeId, label: &str, tone: Paint) {
+        match self.script.absent.iter_mut().find(|(known, ..)| known == label) {
+            Some((.., nodes)) => nodes.push(node),
+            None if label.is_empty() => {}
+            None => self.script.absent.push((label.to_owned(), tone, vec![node])),
+        }
+    }
+
     /// Frames a process and labels it. The label names it unless it has a place of its own.
     fn mark(&mut self, node: NodeId, label: &str, tone: Paint) {
+        let replica =
+            self.end.grid.as_ref().zip(self.partition).and_then(|(grid, it)| grid.replica(it, node));
+        if let Some(cell) = replica {
+            return self.mark_area(cell, label.to_owned(), tone);
+        }
         // A coordinator is only the point at which heartbeats arrive.
         let has_body = |anchor: &Anchor| anchor.area.h > 10.0;
         let is_own = self.end.own(node).filter(has_body).is_some() || label.is_empty();
         let named = || self.end.tell("named", &[("node", self.end.name(node)), ("label", label.to_owned())]);
+        let Some(anchor) = self.end.find(node).filter(has_body) else {
+            return self.absent(node, label, tone);
+        };
         let label = if is_own { label.to_owned() } else { named() };
-        let Some(anchor) = self.end.find(node).filter(has_body) else { return self.notice(label, tone) };
         let shapes = vec![parts::halo(anchor.area, anchor.port, tone)];
         let is_lane = matches!(anchor.port, Port::Row(_));
         let same = |mark: &&mut Mark| is_lane && mark.shapes == shapes && !mark.label.is_empty();
@@ -272,7 +326,8 @@ impl<'w> Writer<'w> {
         self.point_at(anchor.area, label, tone, shapes);
         let moved = self.start.own(node).map(|start| Point::new(0.0, start.area.y - anchor.area.y));
         if let Some(mark) = self.script.marks.get_mut(count) {
-            mark.follows = moved.filter(|by| by.y.abs() > 1.0).map(|by| (node, by));
+            mark.follows =
+                moved.filter(|by| by.y.abs() > 1.0 && self.end.grid.is_none()).map(|by| (node, by));
         }
     }
 
@@ -344,23 +399,38 @@ impl<'w> Writer<'w> {
         way: impl Fn(Offset, Rect) -> Option<Curve>,
     ) -> Option<Curve> {
         let mut last = None;
-        for offset in (from.0.max(to.0.saturating_sub(MAX_RECORDS))..to.0).map(Offset) {
+        // A lane has room for one record.
+        let most = if self.start.grid.is_some() { 1 } else { MAX_RECORDS };
+        for offset in (from.0.max(to.0.saturating_sub(most))..to.0).map(Offset) {
             let Some(slot) = self.start.slot(log.0, log.1, offset) else { continue };
             let cell = cell(self.after, log.0, log.1, offset).filter(|cell| !cell.removed);
             let Some((cell, way)) = cell.zip(way(offset, slot.area)) else { continue };
             let look =
                 Look { committed: cell.ever_committed && self.beat.kind != Kind::Append, ..Look::default() };
-            let shapes = parts::record(
-                self.start,
-                Rect::around(Point::default(), slot.area.w.max(56.0), slot.area.h),
-                cell,
-                look,
-            );
+            let tone = match self.beat.kind {
+                Kind::Append => Paint::Producer,
+                Kind::Read => Paint::Consumer,
+                _ => Paint::Blue,
+            };
+            let whole = Rect::around(Point::default(), slot.area.w.max(56.0), slot.area.h);
+            let shapes = match (&self.start.grid, way) {
+                (Some(grid), _) => {
+                    parts::record(self.start, crate::cluster::parcel(grid, slot.area), cell, look)
+                }
+                // A channel is too narrow for a record's text.
+                (None, Curve::Bends(_)) => {
+                    vec![Shape::icon(parts::RECORD, Point::default(), 0.75, tone)]
+                }
+                (None, Curve::Smooth(_)) => parts::record(self.start, whole, cell, look),
+            };
+            // Copies for several followers leave along one lane, one after the other.
+            let late =
+                if self.start.grid.is_some() { self.script.parcels.len().min(3) as f64 * 0.09 } else { 0.0 };
             let early = (to.0 - 1 - offset.0) as f64 * 0.03;
             self.script.parcels.push(Parcel {
                 way,
                 shapes,
-                span: (span.0 + 0.06 - early.min(0.06), span.1 - early),
+                span: (span.0 + 0.06 + late - early.min(0.06), span.1 - early),
             });
             last = Some(way);
         }

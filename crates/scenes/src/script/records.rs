@@ -2,9 +2,11 @@
 
 use super::{Flight, INCOMING, Writer, cell};
 use crate::canvas::{Canvas, Port};
+use crate::cluster::Grid;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts;
 use crate::picture::{Paint, Shape};
+use crate::routes::are_neighbours;
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;
@@ -20,18 +22,31 @@ pub(super) const REQUEST: (f64, f64) = (0.02, 0.3);
 pub(super) const RESPONSE: (f64, f64) = (0.26, 0.76);
 
 /// The way of a record from a client to its place in a log. It enters a lane from the end that faces the client.
-fn over(canvas: &Canvas<'_>, client: NodeId, slot: Rect) -> Option<Curve> {
+fn over(canvas: &Canvas<'_>, client: NodeId, (partition, slot): (TopicPartition, Rect)) -> Option<Curve> {
+    if let Some(grid) = &canvas.grid {
+        return grid.delivery(client, partition, slot);
+    }
     let (card, to) = (canvas.own(client)?.area, slot.middle());
+    if let Some(&(_, lane)) = canvas.lanes.iter().find(|it| it.0 == partition)
+        && matches!(canvas.stage.subject, Subject::Group(_))
+    {
+        // The rows are full of numbers, so a record passes to the right of them.
+        let (x, from) = (lane.right() + 17.0, card.at(f64::from(u8::from(card.x < lane.right())), 0.5));
+        return Some(Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]));
+    }
+    if canvas.channels.is_some() {
+        return canvas.via_channel(card, lane_at(canvas, to)?, Some(to));
+    }
     if !canvas.narrow && matches!(canvas.stage.subject, Subject::Log(_)) {
         // It arrives from below, so that it passes no other record.
         let from = card.at(0.5, 0.0);
-        return Some(Curve([from, from.by(0.0, -70.0), Point::new(to.x, from.y + 40.0), to]));
+        return Some(Curve::Smooth([from, from.by(0.0, -70.0), Point::new(to.x, from.y + 40.0), to]));
     }
     if canvas.narrow {
         return Some(Curve::line(card.at(0.5, f64::from(u8::from(card.y < to.y))), to));
     }
     let (from, side) = if card.x < to.x { (card.at(1.0, 0.5), 1.0) } else { (card.at(0.0, 0.5), -1.0) };
-    Some(Curve([
+    Some(Curve::Smooth([
         from,
         Point::new(from.x + side * 50.0, to.y + (to.y - from.y) * 0.25),
         Point::new(from.x + side * 90.0, to.y),
@@ -39,11 +54,16 @@ fn over(canvas: &Canvas<'_>, client: NodeId, slot: Rect) -> Option<Curve> {
     ]))
 }
 
+/// The lane that contains a point.
+fn lane_at(canvas: &Canvas<'_>, point: Point) -> Option<Rect> {
+    canvas.anchors.iter().map(|anchor| anchor.area).find(|area| area.contains(point))
+}
+
 /// The part of a record's way that lies outside the records at its ends.
 fn outside(way: Curve, (start, end): (f64, f64)) -> Curve {
     let trim = |way: Curve, by: f64| {
         let t =
-            (1..=40).rev().map(|step| f64::from(step) / 40.0).find(|t| way.at(*t).distance(way.0[3]) >= by);
+            (1..=40).rev().map(|step| f64::from(step) / 40.0).find(|t| way.at(*t).distance(way.end()) >= by);
         way.until(t.unwrap_or(0.05))
     };
     trim(trim(way, end).reversed(), start).reversed()
@@ -59,6 +79,7 @@ impl Writer<'_> {
             tone,
             filled: true,
             lost: false,
+            ends: None,
             api,
         }
     }
@@ -72,9 +93,20 @@ impl Writer<'_> {
     ) -> Option<Curve> {
         let canvas = self.start;
         match canvas.stage.subject {
-            Subject::Cluster => canvas.route(client, broker),
-            Subject::Partition(_) if !canvas.narrow || carried.is_none() => canvas.route(client, broker),
-            Subject::Logs if !canvas.narrow => {
+            Subject::Cluster => match carried {
+                Some(way) => canvas.grid.as_ref()?.delivery_arrow(client, partition, way.end()),
+                None => self.route(canvas, (client, broker), PRODUCE),
+            },
+            Subject::Partition(_) => canvas.route(client, broker),
+            Subject::Group(_) => {
+                let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;
+                over(canvas, client, (partition, Rect::around(lane.at(1.0, 0.5), 0.0, 0.0)))
+            }
+            Subject::Logs if canvas.narrow => {
+                let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;
+                canvas.via_channel(canvas.own(client)?.area, lane, None)
+            }
+            Subject::Logs => {
                 let lane = canvas.anchors.iter().find(|anchor| matches!(anchor.port, Port::Row(_)))?.area;
                 let card = canvas.own(client)?.area;
                 let y = canvas.slots.iter().find(|slot| slot.partition == partition)?.area.middle().y;
@@ -158,8 +190,13 @@ impl Writer<'_> {
     /// A request or a response with the icon of its API.
     fn send(&mut self, (from, to): (NodeId, NodeId), flight: Flight, request: bool) {
         let (icon, paint, _) = parts::payload(flight.api, request);
-        let token = Some(Shape::icon(icon, Point::default(), 1.3, paint));
-        match self.start.route(from, to) {
+        let token = Some(Shape::icon(
+            icon,
+            Point::default(),
+            if self.end.grid.is_some() || self.end.narrow { 0.8 } else { 1.3 },
+            paint,
+        ));
+        match self.route(self.start, (from, to), flight.api) {
             Some(way) => self.fly(Flight { way, token, ..flight }),
             None => self.mark(from, &flight.label, flight.tone),
         }
@@ -177,8 +214,9 @@ impl Writer<'_> {
             return self.mark(log.1, &label, Paint::Producer);
         }
         let from_above = |slot: Rect| Curve::bent(slot.middle().by(60.0, -46.0), slot.middle(), 0.0, -14.0);
-        let carried = self
-            .carry(log, range, INCOMING, |_, slot| over(start, producer, slot).or(Some(from_above(slot))));
+        let carried = self.carry(log, range, INCOMING, |_, slot| {
+            over(start, producer, (log.0, slot)).or_else(|| start.grid.is_none().then(|| from_above(slot)))
+        });
         let arrow = self.arrow(producer, log, carried).filter(|_| start.own(producer).is_some());
         let label = match arrow {
             Some(way) => {
@@ -191,7 +229,10 @@ impl Writer<'_> {
         let is_said = self.script.marks.iter().any(|mark| mark.label == label);
         let label = if is_said { String::new() } else { label };
         if !self.mark_records(log, range, label.clone(), Paint::Producer, false) && !label.is_empty() {
-            self.notice(label, Paint::Producer);
+            match start.grid {
+                Some(_) => self.mark(log.1, &label, Paint::Producer),
+                None => self.notice(label, Paint::Producer),
+            }
         }
     }
 
@@ -227,7 +268,7 @@ impl Writer<'_> {
         let is_skipped = |it: &CellView| is_strict && it.transaction == Some(TransactionFate::Aborted);
         let carried = self.carry(log, (from, to), INCOMING, |offset, slot| {
             record(offset).filter(|it| !is_skipped(it))?;
-            over(start, consumer, slot).map(Curve::reversed)
+            over(start, consumer, (log.0, slot)).map(Curve::reversed)
         });
         match self.arrow(consumer, log, carried.map(Curve::reversed)) {
             Some(way) => {
@@ -259,6 +300,9 @@ impl Writer<'_> {
         leader: NodeId,
     ) {
         let (start, is_pushed) = (self.start, part.via.is_some_and(|via| via.request));
+        if let Some(grid) = &start.grid {
+            return self.copy_along_row(grid, (leader, log), range, is_pushed);
+        }
         if !is_pushed {
             self.message((log.1, leader), REQUEST, self.say("fetch"), (Paint::Blue, false), FETCH);
         }
@@ -269,16 +313,54 @@ impl Writer<'_> {
         };
         let way = |offset, slot: Rect| {
             let from = start.slot(log.0, leader, offset)?.area.middle();
-            Some(Curve::bent(
-                from,
-                slot.middle(),
-                if (slot.middle().y - from.y).abs() > slot.h * 3.2 { slot.w * 1.1 } else { 0.0 },
-                0.0,
-            ))
+            let to = slot.middle();
+            Some(match start.channels {
+                Some((left, right)) => {
+                    let x = if from.y < to.y { right } else { left };
+                    Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])
+                }
+                None => Curve::line(from, to),
+            })
         };
-        match self.carry(log, range, flight.span, way) {
+        // The arrow goes with the record only if nothing is between the two logs.
+        let lanes = start.own(leader).zip(start.own(log.1));
+        let is_direct = !start.narrow
+            && lanes.is_some_and(|(a, b)| are_neighbours(a.area, b.area))
+            && !start.has_gauges();
+        match self.carry(log, range, flight.span, way).filter(|_| is_direct) {
             Some(way) => self.fly(Flight { way: outside(way, (28.0, 30.0)), ..flight }),
             None => self.tell((leader, log.1), flight.span, flight.label, (Paint::Blue, true), flight.api),
+        }
+        self.mark_records(log, range, String::new(), Paint::Blue, false);
+    }
+
+    /// In the Cluster scene a request and its response would share a gutter, so one arrow stands for both.
+    fn copy_along_row(
+        &mut self,
+        grid: &Grid,
+        (leader, log): (NodeId, (TopicPartition, NodeId)),
+        range: (Offset, Offset),
+        is_pushed: bool,
+    ) {
+        let start = self.start;
+        let (key, api) =
+            if is_pushed { ("pushed", Api::AppendEntries.name()) } else { ("cluster.copied", FETCH) };
+        let flight = self.flight(key, Paint::Blue, INCOMING, api);
+        let ways = |offset, to: Rect| {
+            grid.copy(log.0, start.slot(log.0, leader, offset)?.area.middle(), to.middle())
+        };
+        let last = Offset(range.1.0.saturating_sub(1));
+        self.carry(log, range, INCOMING, |offset, slot| ways(offset, slot).map(|[record, _]| record));
+        match start.slot(log.0, log.1, last).and_then(|slot| ways(last, slot.area)) {
+            Some([_, way]) => self.fly(Flight { way, ..flight }),
+            None if self.message(
+                (leader, log.1),
+                INCOMING,
+                flight.label.clone(),
+                (Paint::Blue, true),
+                api,
+            ) => {}
+            None => self.mark(log.1, &flight.label, Paint::Blue),
         }
         self.mark_records(log, range, String::new(), Paint::Blue, false);
     }

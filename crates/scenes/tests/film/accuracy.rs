@@ -7,7 +7,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Curve;
-use kraftscope_scenes::{Form, Hit, Picture, Stage, Target};
+use kraftscope_scenes::{Form, Hit, Picture, Stage, Target, Viewer};
+use kraftscope_tutorials::Chapter;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -22,8 +23,13 @@ fn tell(mode: Mode, genesis: &str, scene: &str, script: &str) -> String {
 fn frame(history: &mut History, scene: &str, beat: &Beat, progress: f64) -> Picture {
     let names = history.names();
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
-    let stage =
-        Stage { words, subject: Subject::parse(scene, &names).expect("a scene"), room: DESKTOP, hidden: &[] };
+    let stage = Stage {
+        words,
+        subject: Subject::parse(scene, &names).expect("a scene"),
+        room: DESKTOP,
+        hidden: &[],
+        viewer: Viewer::default(),
+    };
     stage.sample(history, beat, [progress].into_iter()).remove(0)
 }
 
@@ -152,7 +158,11 @@ fn a_violation_is_explained_by_its_cause() {
     );
     let beats = story(&mut history, PARTITION, "crash broker-1; run 12s");
     let text = told(&history, &beats);
-    assert!(text.contains("to its own high watermark") && text.contains("This violates"), "{text}");
+    assert!(
+        text.contains("to its own high watermark")
+            && text.contains("As a result, a committed record is deleted"),
+        "{text}"
+    );
     assert!(says(&frame(&mut history, PARTITION, &beats[0], 1.0), "own high watermark 1"));
 }
 
@@ -184,4 +194,36 @@ fn a_timer_is_drawn_only_in_beats_that_wait_for_it() {
         let last = frame(&mut history, PARTITION, &beat, 1.0);
         assert_eq!(says(&last, "limit"), beat.kind == Kind::Wait, "{:?}", beat.kind);
     }
+}
+
+#[test]
+fn the_lag_curve_rises_while_a_consumer_is_paused_and_ends_at_the_lag_that_kafka_reports() {
+    let genesis = "topic orders partitions 2 replicas 3; producer topics orders interval 500ms; \
+        consumer topics orders group billing";
+    let mut history = cluster(Mode::KRaft, 1, genesis);
+    let Ok(Subject::Group(group)) = Subject::parse("group billing", &history.names()) else {
+        panic!("no group")
+    };
+    play(&mut history, "run 12s; pause consumer-1; run 20s");
+    let last = |history: &History| kraftscope_scenes::lag_history(history, group).last().map_or(0, |it| it.1);
+    let lag = last(&history);
+    assert!(lag >= 38, "{lag}");
+    play(&mut history, &format!("expect lag billing = {lag}; resume consumer-1; run 12s"));
+    let lag = last(&history);
+    assert!(lag <= 12, "{lag}");
+    play(&mut history, &format!("expect lag billing = {lag}"));
+}
+
+#[test]
+fn a_lost_record_is_named() {
+    let lesson = Chapter::named("05-acknowledged-and-lost").unwrap().lesson(Lang::English).unwrap();
+    let mut said = String::new();
+    for card in 1..4 {
+        let mut run = lesson.card_run(card).unwrap();
+        for beat in run.beats.iter().filter(|beat| beat.kind == Kind::Violation) {
+            let picture = frame(&mut run.history, PARTITION, beat, 1.0);
+            said.extend(texts(&picture).into_iter().map(|(text, _)| format!("{text}\n")));
+        }
+    }
+    assert!(said.contains("“rice” was acknowledged and is gone") && !said.contains("violated"), "{said}");
 }

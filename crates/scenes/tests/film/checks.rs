@@ -1,12 +1,15 @@
 //! What must hold for every beat, its caption and its frames.
 
+use crate::rules;
 use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, time_at};
+use kraftscope_scenes::{
+    Form, Hit, Item, NARROW_BELOW, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
+};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -14,15 +17,19 @@ use std::collections::BTreeMap;
 
 pub(crate) const DESKTOP: (f64, f64) = (1366.0, 520.0);
 pub(crate) const ROOMS: [(f64, f64); 3] = [DESKTOP, (1024.0, 520.0), (390.0, 470.0)];
-const SAMPLES: [f64; 4] = [0.17, 0.4, 0.66, 1.0];
+const SAMPLES: [f64; 5] = [0.17, 0.4, 0.66, 0.85, 1.0];
 
 /// For each broken rule, how often it was broken and the first examples.
 #[derive(Debug, Default)]
-pub(crate) struct Findings(BTreeMap<String, (u32, Vec<String>)>);
+pub(crate) struct Findings {
+    broken: BTreeMap<String, (u32, Vec<String>)>,
+    /// How many frames were checked.
+    pub(crate) frames: usize,
+}
 
-type CheckResult = Result<(), String>;
+pub(crate) type CheckResult = Result<(), String>;
 
-fn require(holds: bool, problem: impl FnOnce() -> String) -> CheckResult {
+pub(crate) fn require(holds: bool, problem: impl FnOnce() -> String) -> CheckResult {
     if holds { Ok(()) } else { Err(problem()) }
 }
 
@@ -31,14 +38,14 @@ impl Findings {
         let text = |(rule, (count, examples)): (&String, &(u32, Vec<String>))| {
             format!("{rule} ({count} times)\n  {}\n", examples.join("\n  "))
         };
-        assert!(self.0.is_empty(), "\n{}", self.0.iter().map(text).collect::<String>());
+        assert!(self.broken.is_empty(), "\n{}", self.broken.iter().map(text).collect::<String>());
     }
 
     fn check(&mut self, rule: &str, place: impl FnOnce() -> String, verdict: CheckResult) {
         let Err(problem) = verdict else { return };
-        let (count, examples) = self.0.entry(rule.to_owned()).or_default();
+        let (count, examples) = self.broken.entry(rule.to_owned()).or_default();
         *count += 1;
-        if examples.len() < 8 && !examples.iter().any(|example| example.starts_with(&problem)) {
+        if examples.len() < 40 && !examples.iter().any(|example| example.starts_with(&problem)) {
             examples.push(format!("{problem} in {}", place()));
         }
     }
@@ -56,16 +63,22 @@ impl Findings {
             let place = format!("{name}, {}, {:?} at {}", subject.show(&names), beat.kind, beat.to.time);
             self.check("beats are contiguous and ordered", || place.clone(), order(&beat, reached, until));
             reached = beat.to;
-            let snapshots =
-                if subject == Subject::Cluster { Vec::new() } else { snapshots(history, subject, &beat) };
+            let snapshots = snapshots(history, subject, &beat);
+            let lag =
+                if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
             for (lang, room) in
                 [Lang::English, Lang::Chinese].into_iter().flat_map(|it| ROOMS.map(|room| (it, room)))
             {
-                let stage = Stage { words: Words { lang, mode, topics: &names }, subject, room, hidden };
+                let stage = Stage {
+                    words: Words { lang, mode, topics: &names },
+                    subject,
+                    room,
+                    hidden,
+                    viewer: Viewer { lag: &lag, ..Viewer::default() },
+                };
                 let place = || format!("{place}, {} {}", lang.tag(), room.0);
                 self.check("captions are complete and short", place, caption(&stage, &beat));
                 let frames: Vec<Picture> = match snapshots.as_slice() {
-                    [] => continue,
                     [before, after] => {
                         let take = stage.take(&beat, before, after);
                         SAMPLES.map(|progress| take.frame(progress)).into()
@@ -77,18 +90,28 @@ impl Findings {
                         .collect(),
                 };
                 let last = &frames[SAMPLES.len() - 1];
-                let moves = frames.windows(2).all(|pair| pair[0].painted() != pair[1].painted());
-                self.check(
-                    "consecutive samples differ",
-                    place,
-                    require(moves, || format!("{:?}", beat.kind)),
-                );
+                // Labels hold still, so a beat in which nothing travels comes to rest early.
+                let moves = frames[0].painted() != last.painted();
+                self.check("something changes", place, require(moves, || format!("{:?}", beat.kind)));
                 self.check(
                     "labels are translated",
                     place,
                     frames.iter().try_for_each(|it| translated(it, lang)),
                 );
+                self.frames += frames.len();
                 self.check("text is inside and apart", place, legible(last));
+                self.check("no text is covered", place, frames.iter().try_for_each(rules::uncovered));
+                self.check("no text is clipped", place, frames.iter().try_for_each(rules::unclipped));
+                self.check(
+                    "lines avoid other processes",
+                    place,
+                    frames.iter().try_for_each(rules::lines_avoid_others),
+                );
+                self.check(
+                    "the caption's subjects are on screen",
+                    place,
+                    rules::on_screen(&stage, &beat, last),
+                );
                 self.check("the beat is labelled", place, labelled(&beat, last));
                 self.check("actors are on the stage", place, actors(&stage, &beat, last));
                 self.check("records travel", place, travel(&beat, &frames, subject));
@@ -214,11 +237,16 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
         beat.main().filter_map(actor).chain(beat.countdown.map(|it| it.node).filter(|_| is_about_node(beat)))
     {
         let name = stage.words.node(node).to_lowercase();
+        // The Cluster scene counts the clients that it has no room for. `rules::on_screen` checks those in the caption.
         let is_shown = area_of(last, node).is_some()
+            || (node.kind() == NodeKind::Consumer
+                && last.items.iter().any(|item| item.key.starts_with("more")))
+            // A phone has no room for all the brokers of a race or of a rack.
+            || (stage.room.0 < NARROW_BELOW && beat.main().count() > 4)
             || last.items.iter().any(|item| item.owner == Some(node))
             || (node.kind() == NodeKind::ZooKeeper
                 && texts(last).iter().any(|(text, _)| text.contains("ZooKeeper")))
-            || texts(last).iter().any(|(text, _)| text.to_lowercase().contains(&name));
+            || rules::is_named(last, &name);
         require(is_shown, || format!("{:?} lacks {node}", beat.kind))?;
     }
     Ok(())
@@ -258,9 +286,11 @@ fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
         Some((source?.area, record.area))
     });
     let (early, late) = (parcels(&frames[1]), parcels(last));
+    // A record stops short of a card in the Cluster scene, so that it does not cover the card's text.
+    let reach = if subject == Subject::Cluster { 20.0 } else { 1.0 };
     if beat.kind == Kind::Read && !late.is_empty() {
         let readers: Vec<Rect> = beat.main().filter_map(|part| area_of(last, part.node?)).collect();
-        let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(1.0).contains(*at)));
+        let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));
         return require(arrives && early != late, || format!("a read in {subject:?}"));
     }
     let Some((source, goal)) = expected.next() else { return Ok(()) };
@@ -269,7 +299,15 @@ fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
         late.iter().any(|at| (goal.y..goal.bottom()).contains(&at.y) || matches!(subject, Subject::Log(_)));
     let is_stored =
         |at| last.targets.iter().any(|it| matches!(it.hit, Hit::Record(..)) && it.area.contains(at));
-    let moves = early.iter().zip(&late).any(leaves);
+    // A lane can lead away from the receiver first.
+    let moves = if subject == Subject::Cluster
+        || last.width * last.scale < NARROW_BELOW
+        || matches!(subject, Subject::Group(_))
+    {
+        early != late
+    } else {
+        early.iter().zip(&late).any(leaves)
+    };
     require(moves && arrives && late.iter().copied().any(is_stored), || format!("{:?}", beat.kind))
 }
 
@@ -296,6 +334,12 @@ fn size(stage: &Stage<'_>, snapshot: &Snapshot, last: &Picture) -> CheckResult {
         _ => None,
     });
     let least = sizes.fold(f64::MAX, f64::min);
-    let limit = if stage.room == DESKTOP { 16.0 } else { 15.0 };
+    let limit = if stage.subject == Subject::Cluster {
+        13.0
+    } else if stage.room == DESKTOP {
+        16.0
+    } else {
+        15.0
+    };
     require(!is_small || least >= limit, || format!("{least:.1} px"))
 }

@@ -2,7 +2,9 @@
 
 mod accuracy;
 mod checks;
+mod cluster;
 mod limits;
+mod rules;
 mod runs;
 mod search;
 mod stories;

@@ -6,6 +6,7 @@
 
 mod election;
 mod faults;
+mod harm;
 mod machines;
 mod notes;
 mod records;
@@ -99,7 +100,7 @@ pub fn label(words: &Words<'_>, note: &Note) -> Option<String> {
     has(words.lang, &key).then(|| t(words.lang, &key, &arguments(words, note)))
 }
 
-/// The fields of a note as text, plus the invariant's `name` and `statement` for a violation.
+/// The fields of a note as text, plus the invariant's `name`, `statement` and `harm` for a violation.
 fn arguments(words: &Words<'_>, note: &Note) -> Vec<(&'static str, String)> {
     let mut args = sentence::said(words, note).args;
     if let Note::InvariantBroken { invariant, .. } = *note
@@ -108,6 +109,8 @@ fn arguments(words: &Words<'_>, note: &Note) -> Vec<(&'static str, String)> {
         args.extend(
             ["name", "statement"].map(|part| (part, tr(words.lang, &format!("check.{}.{part}", row.id)))),
         );
+        let key = format!("harm.{}", harm::of(invariant).unwrap_or("other"));
+        args.push(("harm", t(words.lang, &key, &args)));
     }
     args
 }

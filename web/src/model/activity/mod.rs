@@ -124,6 +124,7 @@ impl Model {
     pub(super) fn enter(&mut self, activity: Activity, session: Session) {
         // Interrupting a script would leave its card in an intermediate state.
         self.skip();
+        self.forget_welcome();
         let mut shown = Some(StoredRun::of(mem::replace(&mut self.session, session)));
         while self.is_replaced_by(&activity)
             && let Some(below) = self.pop()

@@ -4,13 +4,15 @@
 mod tests;
 
 use super::Model;
-use crate::i18n::caption::Caption;
+use crate::i18n::caption::{Caption, Phrase};
+use crate::i18n::t;
 use crate::player::Pace;
 use crate::reel::{self, Next, Reel};
 use crate::select::Selection;
 use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
-use kraftscope_core::id::{NodeKind, StepId};
+use kraftscope_core::id::{NodeId, NodeKind, StepId};
 use kraftscope_core::view::ClusterView;
+use kraftscope_scenes::Viewer;
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
@@ -20,13 +22,11 @@ const SLICES_AT_ONCE: u32 = 320;
 const MAX_SKIPPED_BEATS: u32 = 200;
 /// How many times the page around a scene is redrawn during a wait, when nearly every frame has new events.
 const DRAWINGS_PER_WAIT: f64 = 16.0;
-/// How often the overview is drawn during any beat. It is part of the page and costs most of a frame to draw.
-const OVERVIEWS_PER_BEAT: f64 = 3.0;
 
 impl Model {
-    /// The scene that is drawn. A comparison always shows overviews.
-    pub fn subject(&self) -> Subject {
-        if self.activity.comparison().is_some() { Subject::Cluster } else { self.reel.subject }
+    /// The scene that is drawn. In a comparison, every pane shows it.
+    pub const fn subject(&self) -> Subject {
+        self.reel.subject
     }
 
     /// The caption of the beat on the screen.
@@ -38,7 +38,21 @@ impl Model {
     pub fn caption_of(&self, beat: &Beat) -> Caption {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
-        self.recording_caption(beat, &caption).unwrap_or(caption)
+        let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
+        let viewer = Viewer { applications: self.applications(), ..Viewer::default() };
+        for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
+            *text = self.words(|words| viewer.rename(words, text));
+        }
+        if let Some(compare) = self.activity.comparison() {
+            let text = t(self.lang, "compare.caption", &[("pane", compare.title(self.lang, compare.focus))]);
+            caption.phrases.insert(0, Phrase { text, strong: true, node: None });
+        }
+        caption
+    }
+
+    /// The names that clients have instead of their numbers.
+    pub fn applications(&self) -> &[(NodeId, String)] {
+        self.activity.exercise().map_or(&[], |exercise| &exercise.applications)
     }
 
     /// The indicators that the open lesson hides.
@@ -49,7 +63,7 @@ impl Model {
     /// Shows another scene at the same cursor.
     pub fn show_scene(&mut self, subject: Subject) {
         if subject != self.reel.subject {
-            self.zoomed = self.reel.subject == Subject::Cluster;
+            self.zoomed = [self.reel.subject, subject].contains(&Subject::Cluster);
             self.reel.subject = subject;
             self.reel.clear();
         }
@@ -67,7 +81,7 @@ impl Model {
         Ok(())
     }
 
-    /// The scene that opens when `target` is clicked in the overview. A replica needs a second click, because the first
+    /// The scene that opens when `target` is clicked in the Cluster scene. A replica needs a second click, because the first
     /// one shows it in the inspector.
     pub(super) fn scene_of(&self, target: Selection) -> Option<Subject> {
         let view = self.session.view();
@@ -132,24 +146,23 @@ impl Model {
     /// Whether the beat player, rather than the clock, is driving the run.
     pub fn plays_beats(&self) -> bool {
         let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
-        self.reel.stepping || (self.player.playing && by_choice && self.activity.comparison().is_none())
+        self.reel.stepping || (self.player.playing && by_choice)
     }
 
     /// Advances by `wall` milliseconds. Returns whether the page must be redrawn.
     pub(super) fn pass_beats(&mut self, wall: f64, go_on: impl Fn() -> bool) -> bool {
         let wall = Reel::scaled(wall, if let Pace::Beats(speed) = self.player.pace { speed } else { 1.0 });
         let was_playing = self.player.playing;
-        let is_overview = self.subject() == Subject::Cluster;
-        let drawings = if is_overview { OVERVIEWS_PER_BEAT } else { DRAWINGS_PER_WAIT };
         let part_of_beat = |reel: &Reel| {
             reel.shot()
-                .filter(|shot| is_overview || shot.beat.is_lapse())
-                .map(|shot| (shot.progress * drawings) as u32)
+                .filter(|shot| shot.beat.is_lapse())
+                .map(|shot| (shot.progress * DRAWINGS_PER_WAIT) as u32)
         };
         let (before, part) = (self.session.event(), part_of_beat(&self.reel));
         let changed = match self.reel.advance(&mut self.session, wall, &go_on) {
             Some(time) => {
                 self.player.jump(time);
+                self.advance_panes();
                 let has_news = if part.is_some() {
                     part != part_of_beat(&self.reel)
                 } else {
@@ -167,6 +180,9 @@ impl Model {
     }
 
     fn start_beat(&mut self, go_on: impl FnMut() -> bool) -> Next {
+        if self.activity.comparison().is_some() {
+            return self.start_shared_beat();
+        }
         let (time, stretch) = (self.position().time, self.stretch());
         let next = self.reel.next(&self.session, time, stretch, go_on);
         if next == Next::End {
@@ -185,6 +201,7 @@ impl Model {
     pub fn finish_beat(&mut self) {
         if let Some(time) = self.reel.finish(&mut self.session) {
             self.player.jump(time);
+            self.advance_panes();
         }
         self.check_goal();
     }
@@ -203,8 +220,6 @@ impl Model {
         self.player.playing = false;
         if was_paused && self.reel.is_moving() {
             self.reel.stepping = true;
-        } else if self.activity.comparison().is_some() {
-            self.jump_beat();
         } else {
             self.finish_beat();
             let mut left = SLICES_AT_ONCE;
@@ -240,6 +255,9 @@ impl Model {
     pub(super) fn previous_beat(&mut self) {
         self.player.playing = false;
         let until = self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.from);
+        if self.activity.comparison().is_some() {
+            return self.show_shared_beat_before(until.time);
+        }
         self.show_beat_before(until);
     }
 
@@ -252,7 +270,7 @@ impl Model {
     }
 }
 
-/// The close-up that shows everything relevant in this cluster, or the overview if there is none.
+/// The close-up that shows everything relevant in this cluster, or the Cluster scene if there is none.
 fn whole(view: &ClusterView) -> Subject {
     let rows: Vec<_> = Subject::Logs.partitions(view).collect();
     match (rows.as_slice(), view.consumers.iter().find_map(|consumer| consumer.group)) {

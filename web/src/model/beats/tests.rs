@@ -61,6 +61,21 @@ fn the_first_failover_takes_at_most_ten_seconds_whenever_the_leader_is_crashed()
 }
 
 #[test]
+fn the_first_screen_has_one_partition_and_is_kept_only_if_the_user_has_touched_it() {
+    for (line, partitions) in [(None, 4), (Some("crash broker-1"), 1)] {
+        let mut model = first_screen();
+        let view = model.session.view();
+        assert_eq!(
+            (view.partitions.len(), view.partitions[0].copies[0].log.hw.map(|it| it.0)),
+            (1, Some(view.producers[0].acknowledged.into()))
+        );
+        line.into_iter().for_each(|line| act(&mut model, line));
+        model.say(crate::model::PageMsg::ToggleTools);
+        assert_eq!(model.session.view().partitions.len(), partitions);
+    }
+}
+
+#[test]
 fn the_picture_never_freezes_for_two_seconds_during_playback() {
     for mode in Mode::ALL {
         for scene in ["cluster", "partition orders-0", "quorum", "log orders-0"] {

@@ -7,23 +7,32 @@
 //! Invariants: each step of the script happens at the same time in all panes, and a wait ends only when it has ended in
 //! all of them.
 
+mod beats;
+mod beside;
 mod link;
+mod outages;
 mod pane;
 mod script;
 mod staging;
 
+pub use beside::Beside;
+pub use outages::{Outage, outages};
 pub use pane::{MAX_PANES, Pane, SkippedLine};
 pub use script::{SCRIPTS, Script};
 pub use staging::Staging;
 
 use super::job::Job;
 use super::{Activity, Effect, Model, Notice, PageMsg};
-use crate::select::Ask;
+use crate::i18n::{Lang, tr};
+use crate::select::{Ask, Selection};
 use crate::session::Session;
-use kraftscope_core::compare::Dimension;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::config::{ConfigError, Settings, Value, find};
+use kraftscope_core::id::TopicPartition;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
+use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use staging::ViewOptions;
 
@@ -85,7 +94,24 @@ pub struct Compare {
     pub alone: bool,
 }
 
+/// How a variant differs from the others.
+fn title(lang: Lang, variant: &Variant, base: &Genesis) -> String {
+    let name = variant.name(base);
+    match variant.mode {
+        Some(mode) => {
+            let release = name.strip_prefix(mode.name()).unwrap_or_default();
+            format!("{}{release}", tr(lang, &format!("mode.{}", mode.name())))
+        }
+        None => name.replace('=', " = "),
+    }
+}
+
 impl Compare {
+    /// The title of a pane, which says how it differs from the others.
+    pub fn title(&self, lang: Lang, pane: usize) -> String {
+        self.panes.get(pane).map(|pane| title(lang, &pane.variant, &self.script.base)).unwrap_or_default()
+    }
+
     /// A pane's session. `None` for the focused pane, whose session the model owns.
     pub fn session(&self, pane: usize) -> Option<&Session> {
         self.panes.get(pane)?.session.as_ref()
@@ -152,7 +178,15 @@ impl Model {
             Ok(mut panes) => {
                 let Some(first) = panes.first_mut().and_then(|pane| pane.session.take()) else { return };
                 let compare = Compare { difference, name, script, panes, focus: 0, alone: false };
+                // Panes are narrow, so a comparison starts with one partition. A later change keeps the scene.
+                let subject = match self.activity.comparison() {
+                    Some(_) => self.subject(),
+                    None => {
+                        Subject::Partition(self.selected.and_then(Selection::partition).unwrap_or_default())
+                    }
+                };
                 self.enter(Activity::Compare(Box::new(compare)), first);
+                self.reel.subject = subject;
                 self.begin_job(Job::Stage(Staging::new(options)));
             }
             Err(what) => self.tell(Notice::refusal(what)),
@@ -178,16 +212,25 @@ impl Model {
     }
 
     fn focus_pane(&mut self, pane: usize) {
+        if self.swap_pane(pane) {
+            self.reset_view();
+        }
+    }
+
+    /// Makes a pane's session the page's. Returns whether it was another before.
+    fn swap_pane(&mut self, pane: usize) -> bool {
         let Some(compare) = self.activity.comparison_mut().filter(|compare| compare.focus != pane) else {
-            return;
+            return false;
         };
-        let Some(next) = compare.panes.get_mut(pane).and_then(|pane| pane.session.take()) else { return };
+        let Some(next) = compare.panes.get_mut(pane).and_then(|pane| pane.session.take()) else {
+            return false;
+        };
         let old = std::mem::replace(&mut self.session, next);
         if let Some(left) = compare.panes.get_mut(compare.focus) {
             left.session = Some(old);
         }
         compare.focus = pane;
-        self.reset_view();
+        true
     }
 
     /// Seeks every pane to `time`. Does nothing outside a comparison.
@@ -259,7 +302,10 @@ impl Model {
         let Some(compare) = self.activity.comparison() else { return };
         let (script, difference) = match script::find(&name) {
             Some(text) => match Script::of_text(text) {
-                Ok(found) => {
+                Ok(mut found) => {
+                    // The panes show the first partition, so its leader must not be the ZooKeeper controller, which
+                    // a script that crashes only a leader would spare.
+                    found.base.topics.iter_mut().for_each(|topic| _ = topic.first_broker.get_or_insert(2));
                     let asked = Dimension::of_text(text).unwrap_or_else(|| compare.difference.clone());
                     (found, asked)
                 }
@@ -270,6 +316,7 @@ impl Model {
                 compare.difference.clone(),
             ),
         };
+        self.reel.subject = Subject::Partition(TopicPartition::default());
         self.compare(name, script, difference, ViewOptions { play: true, ..ViewOptions::default() });
     }
 

@@ -29,6 +29,8 @@ pub struct Pane {
     pub session: Option<Session>,
     /// The lines that did not apply in this pane.
     pub skipped: Vec<SkippedLine>,
+    /// What it does during the focused pane's beat.
+    pub(super) cue: Option<super::beats::Cue>,
 }
 
 /// Creates a pane for each variant, without running the script.
@@ -36,7 +38,7 @@ pub(super) fn all(script: &Script, difference: &Dimension) -> Result<Vec<Pane>, 
     let variants = difference.variants().into_iter().take(MAX_PANES);
     let pane = |variant: Variant| {
         let session = Session::measured(variant.of(&script.base)?)?;
-        Ok(Pane { variant, session: Some(session), skipped: Vec::new() })
+        Ok(Pane { variant, session: Some(session), skipped: Vec::new(), cue: None })
     };
     variants.map(pane).collect()
 }

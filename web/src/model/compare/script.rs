@@ -61,9 +61,14 @@ pub(super) fn find(name: &str) -> Option<&'static str> {
 impl Script {
     /// Builds a script from the displayed run's cluster and its actions up to the cursor.
     pub fn of_run(session: &Session) -> Script {
+        Script::of_actions(session, session.now())
+    }
+
+    /// The same with the actions up to `until`.
+    pub(super) fn of_actions(session: &Session, until: Time) -> Script {
         let mut before = Time::ZERO;
         let mut steps = Vec::new();
-        for done in session.interventions().iter().filter(|done| done.time <= session.now()) {
+        for done in session.interventions().iter().filter(|done| done.time <= until) {
             let in_one_run = matches!(
                 done.action,
                 Action::Deliver(_) | Action::Drop(_) | Action::Duplicate(_) | Action::Delay(..)

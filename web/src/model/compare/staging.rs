@@ -4,6 +4,7 @@ use super::pane::{SkippedLine, act};
 use super::{Compare, Model};
 use crate::model::Notice;
 use crate::session::{MAX_STEP_EVENTS, Session};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Inapplicable;
 use kraftscope_core::time::Time;
 
@@ -130,6 +131,9 @@ impl Model {
         self.focus_pane(options.focus);
         if let Some(compare) = self.activity.comparison_mut() {
             compare.alone = options.alone;
+        }
+        if !self.subject().exists(&self.session.view()) {
+            self.reel.subject = Subject::Cluster;
         }
         self.follow();
         self.player.jump(time);

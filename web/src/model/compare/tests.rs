@@ -1,6 +1,7 @@
 use super::*;
 use crate::i18n::Lang;
-use crate::model::{ActMsg, RunMsg, Theme, TimeMsg};
+use crate::model::{ActMsg, LessonMsg, RunMsg, Theme, TimeMsg};
+use kraftscope_core::beats::Kind;
 
 fn comparing(difference: Dimension) -> Model {
     let mut model = Model::opening(Lang::English, Theme::Auto);
@@ -131,4 +132,88 @@ fn every_setting_can_be_compared_with_another_value() {
         assert_ne!(values[0], values[1], "{}", setting.key);
         assert!(values.iter().all(|value| setting.parse(value).is_ok()), "{}: {values:?}", setting.key);
     }
+}
+
+/// The three modes at the start of a built-in script.
+fn scripted(name: &str) -> Model {
+    let mut model = comparing(Dimension::Modes(Mode::ALL.to_vec()));
+    model.update(CompareMsg::Script(name.to_owned()).into());
+    model.catch_up();
+    model
+}
+
+#[test]
+fn stepping_shows_the_beats_of_all_panes_in_time_order() {
+    let mut model = scripted("leader-crash");
+    assert_eq!(model.subject(), Subject::Partition(TopicPartition::default()));
+    let (mut elections, mut time) = (Vec::new(), Time::ZERO);
+    for _ in 0..24 {
+        model.next_beat();
+        model.complete_step();
+        assert!(model.player.time() >= time);
+        time = model.player.time();
+        let (beat, compare) =
+            (&model.reel.shot().expect("a beat").beat, model.activity.comparison().expect("open"));
+        let mode = compare.panes[compare.focus].variant.mode;
+        if matches!(beat.kind, Kind::Leader | Kind::Elected) && !elections.contains(&mode) {
+            elections.push(mode);
+            let title = compare.title(Lang::English, compare.focus);
+            assert!(model.caption().is_some_and(|it| it.sentence().starts_with(&title)));
+        }
+    }
+    assert_eq!(elections, [Mode::KafkaRaft, Mode::KRaft, Mode::ZooKeeper].map(Some));
+}
+
+#[test]
+fn a_leader_crash_blocks_the_producer_for_about_as_long_as_each_mode_takes_to_notice() {
+    let mut model = scripted("leader-crash");
+    let end = model.activity.comparison().expect("open").script.end();
+    model.seek_all(end);
+    model.catch_up();
+    let longest = |pane: usize| {
+        let all = outages(model.pane_session(pane).history(), end);
+        all.iter().map(|it| it.to.expect("it is over").since(it.from).0 / 1_000_000).max().unwrap_or(0)
+    };
+    let seconds = [0, 1, 2].map(longest);
+    assert!(matches!(seconds, [12..=21, 7..=10, 0..=3]), "{seconds:?}");
+}
+
+/// A lesson at the end of a card that compares, and the cluster beside it.
+fn compared(lesson: &str, card: usize) -> Model {
+    let mut model = Model::opening(Lang::English, Theme::Auto);
+    for msg in [LessonMsg::OpenAt(lesson.to_owned(), card - 1), LessonMsg::Answer(0), LessonMsg::Run] {
+        model.say(msg);
+        model.follow_beside();
+    }
+    model.say(LessonMsg::Skip);
+    model.follow_beside();
+    model
+}
+
+#[test]
+fn lessons_show_their_claims_in_the_cluster_beside_their_own() {
+    for (lesson, card, own, other) in [
+        (
+            "zookeeper-to-kraft",
+            4,
+            "leader orders-0 = broker-2",
+            "leader orders-0 = broker-1 and down broker-1",
+        ),
+        ("why-not-raft", 2, "acked < 5", "acked = 5"),
+        ("why-not-raft", 4, "acked = 5", "acked = 3 and down broker-3 and down broker-4"),
+    ] {
+        let model = compared(lesson, card);
+        let beside = model.beside().expect("the card compares");
+        assert!(
+            model.session.holds(own) && beside.session.holds(other),
+            "{lesson} {card}:\n{}",
+            beside.session.text()
+        );
+    }
+    let model = compared("why-not-raft", 6);
+    let beside = model.beside().expect("the card compares");
+    assert_eq!(beside.titles(Lang::English, model.session.genesis()), ["KRaft", "kafkaraft"]);
+    let counts = [&model.session, &beside.session].map(|it| beside.messages(it));
+    assert!(counts[0] > 0 && counts[1] > 3 * counts[0], "{counts:?}");
+    assert!(compared("why-not-raft", 5).beside().is_none());
 }

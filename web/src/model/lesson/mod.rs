@@ -16,6 +16,7 @@ pub use state::{LessonState, PartProgress, Progress};
 
 use super::activity::StoredRun;
 use super::claims::ClaimState;
+use super::compare::Beside;
 use super::{Activity, Effect, Model, Notice, Overlay, RunMsg};
 use crate::i18n::Lang;
 use crate::session::Session;
@@ -351,6 +352,8 @@ impl Model {
             .scene(lesson_state.step, &self.session.names())
             .unwrap_or((Subject::Cluster, Vec::new()));
         lesson_state.hidden = Rc::new(hidden);
+        let (variant, start) = (lesson_state.lesson.compared(lesson_state.step), lesson_state.start.time);
+        self.beside = variant.and_then(|variant| Beside::of(&self.session, variant, start, subject));
         self.show_scene(subject);
         self.zoomed = false;
     }

@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn a_leaderless_period_has_a_width_proportional_to_its_duration() {
         let leaderless_course = vec![(Time(5 * SECOND), 2), (Time(10 * SECOND), 0)];
-        let course = TimeSeries { leaderless: leaderless_course, acknowledged: Vec::new(), partitions: 4 };
+        let course = TimeSeries { leaderless: leaderless_course, partitions: 4, ..TimeSeries::default() };
         assert_eq!(leaderless(&course, Time(0), Time(20 * SECOND)), "M60.0 0V21.0H120.0V0z");
         assert_eq!(leaderless(&course, Time(11 * SECOND), Time(31 * SECOND)), "");
     }

@@ -1,6 +1,7 @@
 //! Statistics for every pane up to the current time.
 
 use crate::model::Model;
+use crate::model::compare::{Outage, outages};
 use kraftscope_core::compare::{Figure, Summary, lost};
 use kraftscope_core::time::{Span, Time};
 
@@ -37,6 +38,8 @@ pub struct TimeSeries {
     pub acknowledged: Vec<u32>,
     /// The total number of partitions.
     pub partitions: u32,
+    /// The periods in which its producers could not write.
+    pub outages: Vec<Outage>,
 }
 
 /// The charts' minimum time range.
@@ -59,6 +62,7 @@ pub fn figures(model: &Model, exact: bool, before: &Figures) -> Figures {
             leaderless: until(now, meter.leaders.course()),
             acknowledged: meter.answers.per_second.clone(),
             partitions: meter.leaders.partitions(),
+            outages: outages(model.pane_session(number).history(), now),
         });
     }
     let cells = |figure: Figure| summaries.iter().map(|summary: &Summary| figure.of(summary)).collect();

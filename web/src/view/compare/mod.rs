@@ -1,7 +1,8 @@
-//! Compare mode: the setup, the panes and the statistics table.
+//! Compare mode: the setup, the panes, whether each can write, and the measurements.
 //!
 //! Everything here is rendered from a [`CompareView`], which the root builds from the model.
 
+mod bars;
 mod chart;
 mod figures;
 mod pane;
@@ -13,16 +14,18 @@ pub use pane::PaneView;
 
 use super::memo::{keyed, memo};
 use super::props::Dispatcher;
-use crate::i18n::words::Words;
-use crate::i18n::{Lang, sentence, t, tr};
+use super::scene::SceneProps;
+use super::staging;
+use crate::i18n::{Lang, t, tr};
 use crate::model::compare::{Pane, SkippedLine};
 use crate::model::{CompareMsg, Model};
+use crate::platform::frame::Frames;
 use crate::same::Same;
 use crate::select::{Ask, Selection};
-use kraftscope_core::compare::{Dimension, Inapplicable, Variant};
+use bars::{BarsProps, bars};
+use kraftscope_core::compare::{Dimension, Inapplicable};
 use pane::{PaneProps, pane};
 use setup::{SetupProps, setup};
-use std::rc::Rc;
 use table::{TableProps, table};
 use yew::prelude::*;
 
@@ -43,16 +46,20 @@ pub struct CompareView {
     pub partition: String,
     /// The statistics.
     pub figures: Same<Figures>,
-    /// The selection in the focused pane.
-    pub selected: Option<Selection>,
-    /// Whether playback is paused.
-    pub paused: bool,
 }
 
 /// Builds the view state from the model; `None` outside compare mode.
-pub fn of(model: &Model, figures: Same<Figures>) -> Option<CompareView> {
+pub fn of(
+    model: &Model,
+    figures: Same<Figures>,
+    frames: &[Frames],
+    asks: &[Callback<Ask>],
+) -> Option<CompareView> {
     let compare = model.activity().comparison()?;
-    let panes = compare.panes.iter().enumerate().map(|(number, pane)| look_of(model, number, pane)).collect();
+    let scenes =
+        frames.iter().zip(asks).map(|(frames, on)| staging::scene(model, frames.clone(), on.clone()));
+    let panes = compare.panes.iter().zip(scenes).enumerate();
+    let panes = panes.map(|(number, (pane, scene))| look_of(model, number, pane, scene)).collect();
     let partition = model.selected.and_then(Selection::partition).unwrap_or_default();
     Some(CompareView {
         difference: compare.difference.clone(),
@@ -62,41 +69,29 @@ pub fn of(model: &Model, figures: Same<Figures>) -> Option<CompareView> {
         panes,
         partition: model.session.names().show(partition),
         figures,
-        selected: model.selected,
-        paused: !model.player.playing,
     })
 }
 
-fn look_of(model: &Model, number: usize, pane: &Pane) -> PaneView {
-    let session = model.pane_session(number);
-    let names = session.names();
-    let words = Words { lang: model.lang, mode: session.genesis().mode, topics: &names };
-    let latest = session.latest_notable().map(|(_, node, note)| sentence::note(&words, node, &note));
+fn look_of(model: &Model, number: usize, pane: &Pane, scene: SceneProps) -> PaneView {
+    let (session, compare) = (model.pane_session(number), model.activity().comparison());
     let shown = pane.skipped.iter().filter(|skipped| skipped.at <= model.player.time());
+    let selected = model.selected.filter(|_| compare.is_some_and(|it| it.focus == number));
     PaneView {
-        title: title(
-            model.lang,
-            &pane.variant,
-            &model
-                .activity()
-                .comparison()
-                .map_or_else(String::new, |compare| pane.variant.name(&compare.script.base)),
-        ),
-        view: session.view(),
-        names: session.names(),
-        sentence: latest.unwrap_or_default(),
+        title: compare.map(|it| it.title(model.lang, number)).unwrap_or_default(),
+        subtitle: pane
+            .variant
+            .mode
+            .map(|mode| tr(model.lang, &format!("compare.how.{}", mode.name())))
+            .unwrap_or_default(),
+        scene: SceneProps {
+            names: session.names(),
+            selected,
+            note: None,
+            zoomed: false,
+            is_pane: true,
+            ..scene
+        },
         skipped: shown.map(|skipped| without(model.lang, skipped)).collect(),
-    }
-}
-
-/// A variant's display title. `name` is its name in scenario text.
-fn title(lang: Lang, variant: &Variant, name: &str) -> String {
-    match variant.mode {
-        Some(mode) => {
-            let release = name.strip_prefix(mode.name()).unwrap_or_default();
-            format!("{}{release}", tr(lang, &format!("mode.{}", mode.name())))
-        }
-        None => name.replace('=', " = "),
     }
 }
 
@@ -114,15 +109,13 @@ fn without(lang: Lang, skipped: &SkippedLine) -> String {
 pub struct ComparisonProps {
     pub lang: Lang,
     pub state: CompareView,
-    /// The callback for each pane's stage.
-    pub asks: Rc<Vec<Callback<Ask>>>,
     pub send: Dispatcher,
 }
 
 /// The whole comparison, which replaces the stage and panels.
 pub fn comparison(props: &ComparisonProps) -> Html {
-    let ComparisonProps { lang, state, asks, send } = props.clone();
-    let titles = state.panes.iter().map(|pane| pane.title.clone()).collect();
+    let ComparisonProps { lang, state, send } = props.clone();
+    let titles: Vec<String> = state.panes.iter().map(|pane| pane.title.clone()).collect();
     let shown = state.panes.iter().enumerate().filter(|(number, _)| !state.alone || *number == state.focus);
     html! {
         <section class="compare" aria-label={tr(lang, "compare.title")} data-testid="comparison">
@@ -135,13 +128,14 @@ pub fn comparison(props: &ComparisonProps) -> Html {
                     state: look_of_pane.clone(),
                     focused: number == state.focus,
                     alone: state.alone,
-                    selected: state.selected.filter(|_| number == state.focus),
-                    paused: state.paused,
-                    on: asks.get(number).cloned().unwrap_or_default(),
                     send: send.clone(),
                 })) }
             </div>
-            { memo(table, TableProps { lang, titles, figures: state.figures.clone() }) }
+            { memo(bars, BarsProps { lang, titles: titles.clone(), figures: state.figures.clone() }) }
+            <details class="cmp-more">
+                <summary data-testid="compare-measurements">{ tr(lang, "compare.measurements") }</summary>
+                { memo(table, TableProps { lang, titles, figures: state.figures.clone() }) }
+            </details>
         </section>
     }
 }

@@ -1,14 +1,9 @@
-//! One variant: its name, its cluster, its latest event, and the actions that did not apply to it.
+//! One variant: its name, its scene, and the actions that did not apply to it.
 
 use super::super::props::Dispatcher;
-use super::super::stage::{Stage, is_large, large};
+use super::super::scene::{Scene, SceneProps};
 use crate::i18n::{Lang, t, tr};
 use crate::model::CompareMsg;
-use crate::same::Same;
-use crate::select::{Ask, Selection};
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::view::ClusterView;
-use std::rc::Rc;
 use yew::prelude::*;
 
 /// The view state of a pane.
@@ -16,12 +11,10 @@ use yew::prelude::*;
 pub struct PaneView {
     /// The title, which says how this variant differs.
     pub title: String,
-    /// Its cluster.
-    pub view: Same<ClusterView>,
-    /// The names of its topics.
-    pub names: Rc<Names>,
-    /// The latest notable event.
-    pub sentence: String,
+    /// Who detects a failure in its mode, if modes are compared.
+    pub subtitle: String,
+    /// Its scene.
+    pub scene: SceneProps,
     /// The actions that did not apply, and why.
     pub skipped: Vec<String>,
 }
@@ -34,33 +27,23 @@ pub(super) struct PaneProps {
     pub(super) focused: bool,
     /// Whether this is the only pane drawn.
     pub(super) alone: bool,
-    pub(super) selected: Option<Selection>,
-    pub(super) paused: bool,
-    pub(super) on: Callback<Ask>,
     pub(super) send: Dispatcher,
 }
 
 pub(super) fn pane(props: &PaneProps) -> Html {
-    let PaneProps { lang, number, state, focused, alone, selected, paused, on, send } = props.clone();
-    let frames = send.store().panes.get(number).cloned().unwrap_or_default();
+    let PaneProps { lang, number, state, focused, alone, send } = props.clone();
     let skipped = state.skipped.len();
     html! {
         <section class="cmp-pane" data-focused={focused.to_string()} aria-label={state.title.clone()} data-testid={format!("pane-{number}")}>
             <div class="cmp-head">
                 <button class="button small" data-testid={format!("pane-focus-{number}")} aria-pressed={focused.to_string()}
                     title={tr(lang, "compare.focus")} onclick={send.on_click(CompareMsg::Focus(number))}>{ state.title.clone() }</button>
-                <span class="note cmp-said" title={state.sentence.clone()} data-testid={format!("pane-said-{number}")}>{ state.sentence.clone() }</span>
+                <span class="note cmp-how">{ state.subtitle.clone() }</span>
                 <button class="button quiet small" data-testid={format!("pane-alone-{number}")} aria-pressed={alone.to_string()}
                     title={tr(lang, if alone { "compare.all.what" } else { "compare.alone.what" })}
                     onclick={send.on_click(CompareMsg::Alone(number))}>{ tr(lang, if alone { "compare.all" } else { "compare.alone" }) }</button>
             </div>
-            <div class="cmp-stage">
-                if is_large(&state.view) {
-                    { large(lang, &state.view, &state.names, selected, on) }
-                } else {
-                    <Stage view={state.view.clone()} {frames} {selected} {paused} {lang} {on} />
-                }
-            </div>
+            <div class="cmp-stage"><Scene ..state.scene.clone() /></div>
             if let Some(last) = state.skipped.last() {
                 <p class="warning cmp-without" data-testid={format!("pane-without-{number}")} title={state.skipped.join("\n")}>
                     { last.clone() }

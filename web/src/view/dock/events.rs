@@ -2,13 +2,13 @@
 //! rendered, so the cost does not depend on the length of the run.
 
 use super::state::EventsView;
-use crate::canvas::SizeWatch;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, actions, sentence, t, tr};
 use crate::marks::lane_name;
 use crate::model::TimeMsg;
 use crate::model::filter::Row;
 use crate::platform::dom;
+use crate::platform::size::SizeWatch;
 use crate::session::Session;
 use crate::view::props::Dispatcher;
 use kraftscope_core::explain;

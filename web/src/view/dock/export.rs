@@ -3,11 +3,11 @@
 use super::axis;
 use super::figure;
 use super::state::end_time;
-use crate::layout::width_of;
 use crate::marks::Scale;
 use crate::model::{Model, Tab};
 use crate::platform::later::Canvas2d;
 use crate::platform::paper::{FONT_SIZE, Paper};
+use kraftscope_scenes::text::width_of;
 
 /// The outer margin, in CSS pixels.
 const MARGIN: f64 = 16.0;

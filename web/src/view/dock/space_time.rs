@@ -6,7 +6,6 @@
 
 use super::figure::{Figure, HitInfo, Name, sentence_of};
 use crate::i18n::{actions, capital, t, tr};
-use crate::layout::width_of;
 use crate::marks::Scale;
 use crate::model::{Model, TimeMsg};
 use crate::platform::paper::{FONT_SIZE, LocalPoint, Paper};
@@ -15,6 +14,7 @@ use crate::trace::flow::{Fate, Flow, FlowItem, Weight};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::metrics::node_state::{Change, NodeState, NodeStates};
 use kraftscope_core::time::Time;
+use kraftscope_scenes::text::width_of;
 
 /// The hit radius for messages, in pixels.
 const REACH: f64 = 7.0;
@@ -306,9 +306,8 @@ fn standing(model: &Model, now: &NodeState) -> String {
     let lang = model.lang;
     let mut words = Vec::new();
     let states = [(!now.up, "down"), (now.paused, "paused"), (now.up && now.fenced, "fenced")];
-    words.extend(
-        states.iter().filter(|(is, _)| *is).map(|(_, name)| tr(lang, &format!("large.state.{name}"))),
-    );
+    words
+        .extend(states.iter().filter(|(is, _)| *is).map(|(_, name)| tr(lang, &format!("dock.state.{name}"))));
     for (key, epoch) in [("dock.space-time.leads", now.leads), ("dock.space-time.acts", now.acts)] {
         words.extend(epoch.map(|epoch| t(lang, key, &[("n", epoch.to_string())])));
     }

@@ -24,6 +24,7 @@ pub(super) fn kind(ctx: &InspectorContext<'_>, selected: Selection) -> String {
         }
         Selection::MetadataRecord { .. } => "kind.metadata",
         Selection::Group(_) => "kind.group",
+        Selection::Rack(_) => "kind.rack",
         Selection::Znode(_) => "kind.znode",
         Selection::Flight(_) => "kind.flight",
         Selection::Timer(..) => "kind.timer",
@@ -47,6 +48,7 @@ pub(super) fn title(ctx: &InspectorContext<'_>, selected: Selection) -> String {
             on(format!("{log} {offset}"), controller)
         }
         Selection::Group(name) => name.to_string(),
+        Selection::Rack(rack) => words.tell("scene.cluster.rack", &[("n", rack.to_string())]),
         Selection::Znode(path) => path.to_string(),
         Selection::Flight(packet) => {
             let flight = ctx.view.flights.iter().find(|flight| flight.id == packet);

@@ -27,9 +27,12 @@ use crate::why::WhyLink;
 use facts::{Fact, Tone};
 use kraftscope_core::config::Settings;
 use kraftscope_core::scenario::words::Names;
-use kraftscope_core::view::ClusterView;
+use kraftscope_core::view::{CellView, ClusterView};
 use std::rc::Rc;
 use yew::prelude::*;
+
+/// How many entries of a server's log can be selected.
+const LOG_ENTRIES: usize = 8;
 
 /// What the inspector shows.
 #[derive(Clone, Debug, PartialEq)]
@@ -94,8 +97,33 @@ pub fn inspector(props: &InspectorProps) -> Html {
             { section(&ctx, "timers", &timers) }
             { memo(why, WhyProps { lang: props.lang, links: Rc::clone(&props.why), on: props.on.clone() }) }
             { actions(&ctx, props, menu::items(selected, &props.view, &words)) }
+            { log_entries(&ctx, props, selected) }
             { section(&ctx, "settings", &settings) }
         </div>
+    }
+}
+
+/// A button for each of the latest entries in the log of a controller or a ZooKeeper server.
+fn log_entries(ctx: &InspectorContext<'_>, props: &InspectorProps, selected: Selection) -> Html {
+    let Some((controller, log)) = selected.node().and_then(|node| Some((node, ctx.view.log_of(node)?)))
+    else {
+        return Html::default();
+    };
+    let button = |cell: &CellView| {
+        let (on, entry) = (props.on.clone(), Selection::MetadataRecord { controller, offset: cell.offset });
+        html! {
+            <li key={cell.offset.0}>
+                <button type="button" class="button inspector-do" data-testid="log-entry" onclick={move |_| on.emit(Ask::Select(Some(entry)))}>
+                    { format!("{} {}", cell.offset, cell.metadata.unwrap_or_default()) }
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <section>
+            <h3 class="caps">{ ctx.say("pick.metadata") }</h3>
+            <ul class="inspector-actions">{ for log.cells.iter().rev().take(LOG_ENTRIES).map(button) }</ul>
+        </section>
     }
 }
 
@@ -117,6 +145,7 @@ fn facts_of(ctx: &InspectorContext<'_>, selected: Selection) -> Vec<Fact> {
         Selection::Record { partition, broker, offset } => replica::record(ctx, partition, broker, offset),
         Selection::MetadataRecord { controller, offset } => process::metadata_record(ctx, controller, offset),
         Selection::Group(name) => group::group(ctx, name),
+        Selection::Rack(rack) => process::rack(ctx, rack),
         Selection::Znode(path) => ensemble::znode(ctx, path),
         Selection::Flight(packet) => process::flight(ctx, packet),
         Selection::Timer(node, timer) => timers::one(ctx, node, timer),

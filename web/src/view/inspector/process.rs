@@ -27,6 +27,16 @@ pub(super) fn node(ctx: &InspectorContext<'_>, node: NodeId) -> Vec<Fact> {
     .unwrap_or_default()
 }
 
+/// Facts about a rack.
+pub(super) fn rack(ctx: &InspectorContext<'_>, rack: char) -> Vec<Fact> {
+    let brokers: Vec<&BrokerView> =
+        ctx.view.brokers.iter().filter(|broker| broker.rack == Some(rack)).collect();
+    let numbers: Vec<String> = brokers.iter().map(|broker| broker.id.number().to_string()).collect();
+    let running = brokers.iter().filter(|broker| broker.health == Health::Up).count();
+    let tone = if running == brokers.len() { Tone::Good } else { Tone::Bad };
+    Facts::new(ctx).add("rack.brokers", numbers.join(", ")).tone("rack.running", running, tone).done()
+}
+
 pub(super) fn health(facts: &mut Facts<'_>, ctx: &InspectorContext<'_>, health: Health) {
     let tone = if health == Health::Up { Tone::Good } else { Tone::Bad };
     facts.tone("health", ctx.say(&format!("health.{}", health.key())), tone);

@@ -92,7 +92,7 @@ pub(super) const fn keys(selected: Selection, mode: Mode) -> &'static [&'static 
         Selection::Partition(_) | Selection::Replica { .. } | Selection::Record { .. } => PARTITION,
         Selection::Group(_) => GROUP,
         Selection::Znode(_) => ENSEMBLE,
-        Selection::Flight(_) | Selection::Link { .. } => &[],
+        Selection::Rack(_) | Selection::Flight(_) | Selection::Link { .. } => &[],
     }
 }
 

@@ -25,7 +25,7 @@ const RUN_AXE: &str = "
       const headings = { 'empty-heading': { enabled: true }, 'page-has-heading-one': { enabled: true } };
       const others = { ...level, rules: { ...headings, 'color-contrast': { enabled: false } } };
       const colours = { ...level, runOnly: { type: 'rule', values: ['color-contrast'] } };
-      return [...(isDark ? [] : lines(await axe.run(document, others))), ...lines(await axe.run({ exclude: [['.st-svg'], ['.sc-svg']] }, colours))];
+      return [...(isDark ? [] : lines(await axe.run(document, others))), ...lines(await axe.run({ exclude: [['.sc-svg']] }, colours))];
     })()";
 
 /// A screen's name and the script that navigates to it from the previous screen.

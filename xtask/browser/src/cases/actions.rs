@@ -1,5 +1,5 @@
 //! Injecting faults and asking why: menus, the palette, conditions, lists and branches.
-use super::{Case, Page};
+use super::{Case, Page, thing};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
@@ -14,11 +14,11 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the setup form builds a different cluster", run: reshapes },
     Case { name: "a spare controller becomes a voter from its menu", run: gives_a_vote },
     Case { name: "a partition gets a replica from its menu and moves by a line of text", run: reassigns },
+    Case { name: "a message in flight is picked in the picture and dropped", run: drops_from_the_picture },
+    Case { name: "a controller's timer is picked in the picture and fired", run: fires_a_timer },
+    Case { name: "a rack is crashed from its menu", run: crashes_a_rack },
     Case { name: "Present hides most controls", run: presents },
 ];
-
-/// The heading of the broker's column, above its replicas.
-const BROKER_2: &str = "[data-testid=stage] g:has(> [aria-label^='Broker 2']) > text";
 
 fn ready(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.until('acked >= 5')", &[])?;
@@ -27,7 +27,7 @@ fn ready(page: &mut Page) -> Result<()> {
 
 fn crashes_and_undoes(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.right_click_css(BROKER_2)?;
+    page.right_click_css(&thing("Broker 2"))?;
     page.click("do-crash")?;
     page.wait_until("kraftscope.text().includes('crash broker-2')")?;
     page.wait_until("kraftscope.view().brokers.find((b) => b.id === 2).health !== 'Up'")?;
@@ -38,7 +38,7 @@ fn crashes_and_undoes(page: &mut Page) -> Result<()> {
 
 fn inspects(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.click_css(BROKER_2)?;
+    page.click_css(&thing("Broker 2"))?;
     page.wait_until("document.querySelector('[data-testid=inspector]')?.innerText.includes('roker 2')")?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 != broker-1')", &[])?;
     page.wait_until("document.querySelector('[data-testid=sentence]').innerText.length > 20")?;
@@ -101,6 +101,41 @@ fn drops_from_the_list(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
+fn drops_from_the_picture(page: &mut Page) -> Result<()> {
+    ready(page)?;
+    page.run("do kraftscope.step(); while (!kraftscope.view().flights.some((it) => it.api === 'Produce' && it.request))", &[])?;
+    page.wait_for_paint()?;
+    page.right_click_css(&thing("Produce from producer 1"))?;
+    page.click("do-drop")?;
+    page.wait_until("kraftscope.text().includes('drop Produce request producer-1')")
+}
+
+fn fires_a_timer(page: &mut Page) -> Result<()> {
+    ready(page)?;
+    page.right_click_css(&thing("Timer "))?;
+    page.click("do-fire")?;
+    page.wait_until("/\\bfire controller-\\d/.test(kraftscope.text())")?;
+    page.right_click_css(&thing("Controller 1"))?;
+    page.press(&["Escape"])?;
+    if !page.sees("inspector")? {
+        page.click("toggle-right")?;
+    }
+    page.click("log-entry")?;
+    page.wait_until("document.querySelector('.inspector-title').innerText.includes('__cluster_metadata')")
+}
+
+fn crashes_a_rack(page: &mut Page) -> Result<()> {
+    let text = "brokers 6\\nset broker.rack a,b,c,a,b,c\\ntopic orders partitions 2 replicas 3\\n----\\nuntil ready\\n";
+    page.run(&format!("kraftscope.load('{text}'); kraftscope.pause()"), &[])?;
+    page.wait_for_paint()?;
+    page.right_click_css(&thing("Rack b"))?;
+    page.click("do-crash-rack")?;
+    page.wait_until(
+        "kraftscope.view().brokers.filter((it) => it.health === 'Down').map((it) => it.id).join() === '2,5'",
+    )?;
+    page.wait_until("document.querySelector('.sc-svg').textContent.includes('Rack b: down')")
+}
+
 fn forks(page: &mut Page) -> Result<()> {
     ready(page)?;
     page.run(
@@ -138,7 +173,7 @@ fn gives_a_vote(page: &mut Page) -> Result<()> {
     page.run(&format!("kraftscope.load('{text}'); kraftscope.pause()"), &[])?;
     page.wait_for_paint()?;
     page.wait_until("kraftscope.view().controllers[3].role === 'Observer'")?;
-    page.right_click_css("[data-testid=stage] g:has(> [aria-label^='Controller 4']) > text")?;
+    page.right_click_css(&thing("Controller 4"))?;
     page.click("do-add-voter")?;
     page.wait_until("kraftscope.text().includes('add-voter controller-4')")?;
     page.run("kraftscope.until('note VotersCommitted')", &[])?;
@@ -152,7 +187,7 @@ fn reassigns(page: &mut Page) -> Result<()> {
                 first-broker 1\\nproducer topics orders interval 400ms\\n----\\nuntil ready\\n";
     page.run(&format!("kraftscope.load('{text}'); kraftscope.pause()"), &[])?;
     page.wait_for_paint()?;
-    page.right_click_css("[data-testid=stage] .st-row text")?;
+    page.right_click_css(&thing("Partition orders-0"))?;
     page.click("do-replica-add")?;
     page.wait_until("kraftscope.text().includes('reassign orders-0 1,2,3,4')")?;
     page.wait_until("kraftscope.view().partitions[0].adding.length === 1")?;

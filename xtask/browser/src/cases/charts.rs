@@ -83,7 +83,7 @@ fn lanes(page: &mut Page) -> Result<()> {
     open(page, "space-time")?;
     let before = page.text_of("figure-of")?;
     ensure!(before.contains("orders-"), "the lanes show `{before}`");
-    page.click_css("[data-testid=stage] .st-row:has(> [aria-label*='payments-0']) text")?;
+    page.click_css(&super::thing("Partition payments-0"))?;
     page.wait_until("document.querySelector('[data-testid=figure-of]').textContent.includes('payments-0')")?;
     let drawn = "document.querySelector('.tl-canvas').toDataURL()";
     page.wait_for_paint()?;

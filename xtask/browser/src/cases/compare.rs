@@ -13,6 +13,8 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a pane can be maximised and restored", run: looks_at_one },
     Case { name: "every script of the list is played", run: plays_scripts },
     Case { name: "the panes follow one clock", run: follows },
+    Case { name: "the bars say how long each mode blocks the producer", run: shows_outages },
+    Case { name: "a lesson card shows a second cluster beside its own", run: in_a_lesson },
     Case { name: "a link opens the comparison again", run: links },
     Case { name: "a phone shows the panes below each other", run: fits_a_phone },
 ];
@@ -26,7 +28,8 @@ fn choose(page: &Page, field: &str, value: &str) -> Result<()> {
 fn open_it(page: &Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
     page.click("compare")?;
-    page.wait_until("document.querySelector('[data-testid=pane-2]')")
+    page.wait_until("document.querySelector('[data-testid=pane-2]')")?;
+    page.click("compare-measurements")
 }
 
 /// The text of a table cell.
@@ -146,6 +149,29 @@ fn follows(page: &mut Page) -> Result<()> {
     page.wait_until(
         "document.querySelector('[data-testid=pane-focus-1]').getAttribute('aria-pressed') === 'true'",
     )
+}
+
+fn shows_outages(page: &mut Page) -> Result<()> {
+    open_it(page)?;
+    choose(page, "compare-script", "leader-crash")?;
+    page.run("kraftscope.pause()", &[])?;
+    page.wait_until("document.querySelectorAll('.cmp-stage [data-scene=\"partition orders-0\"] .sc-svg[width]').length === 3")?;
+    page.press(&["End"])?;
+    let seconds = "[0, 1, 2].map((n) => +document.querySelector(`[data-testid=can-write-${n}]`).textContent.match(/again after ([\\d.]+) s/)?.[1])";
+    page.wait_until(&format!("(([zookeeper, kraft, raft]) => zookeeper > kraft && kraft > raft)({seconds})"))
+}
+
+fn in_a_lesson(page: &mut Page) -> Result<()> {
+    page.open("#lesson=11-zookeeper-to-kraft&card=4")?;
+    page.click("lesson-run")?;
+    page.click("lesson-skip")?;
+    let leader = |pane: u32| {
+        format!("document.querySelector('[data-testid=pane-{pane}] [aria-label*=\", leader,\"]')")
+    };
+    page.wait_until(&format!("{}?.getAttribute('aria-label').startsWith('Broker 2')", leader(0)))?;
+    let is_waiting =
+        "document.querySelector('[data-testid=pane-1]').textContent.includes('zookeeper.session.timeout.ms')";
+    page.wait_until(&format!("!{} && {is_waiting}", leader(1)))
 }
 
 fn links(page: &mut Page) -> Result<()> {

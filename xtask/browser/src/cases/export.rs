@@ -122,9 +122,8 @@ fn takes_scenes(page: &mut Page) -> Result<()> {
         ensure!(read[0] == 0 && read[3] == false, "{read}");
         Ok((read[1].as_str().unwrap_or_default().to_owned(), svg))
     };
-    let label = page.run("return new Promise((done) => setTimeout(() => done(document.querySelector('.is-overlay text').textContent), 300))", &[])?;
-    let (overview, _) = words(&[("caption", "without")])?;
-    ensure!(overview.contains(label.as_str().context("no overlay")?), "no {label} among {overview}");
+    let (cluster, _) = words(&[("caption", "without")])?;
+    ensure!(cluster.contains("fenced by the controller"), "the beat's label is not among {cluster}");
     page.run("kraftscope.scene('partition orders-0'); kraftscope.beat()", &[])?;
     let caption = page.js_text("kraftscope.at().beat.text")?;
     let (wrapped, _) = words(&[("size", "phone")])?;
@@ -288,19 +287,12 @@ fn links_a_lesson(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-/// The misalignment between the stage's SVG and the canvas above it. In print, both must have the same size.
-const APART: &str = "(() => { const [svg, canvas] = ['.st-svg', '.st-canvas'].map((css) => \
-    document.querySelector('.stage ' + css).getBoundingClientRect()); \
-    return Math.max(...['left', 'top', 'width', 'height'].map((side) => Math.abs(svg[side] - canvas[side]))); })()";
-
 fn prints(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
     page.print_media(true)?;
     page.look(View { width: 718, height: 1000, ..View::default() })?;
-    page.run("dispatchEvent(new Event('beforeprint'))", &[])?;
-    let apart = page.js_number(APART)?;
-    ensure!(apart < 1.0, "what moves is {apart} pixels off");
-    page.run("dispatchEvent(new Event('afterprint'))", &[])?;
+    let width = page.js_number("document.querySelector('.stage .sc-svg').getBoundingClientRect().width")?;
+    ensure!((600.0..=718.0).contains(&width), "the cluster is {width} pixels wide on paper");
     page.print_media(false)?;
     page.look(View::default())?;
     catch(page)?;
@@ -352,7 +344,6 @@ const SHOOT: &str = "return (async () => {
     const [pen, lines] = [camera.canvas.getContext('2d'), []];
     pen.fillText = (text, x, y) => lines.push([text, x + pen.measureText(text).width <= 600 && y < camera.canvas.height]);
     await camera.shoot();
-    camera.close();
     const colours = new Set(new Uint32Array(pen.getImageData(0, 0, 600, 300).data.buffer)).size;
     return [lines.map(([text]) => text).join(' '), lines.every(([, fits]) => fits), colours];
   })()";

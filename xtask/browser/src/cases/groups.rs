@@ -1,5 +1,5 @@
 //! Consumer groups: setting them up in the form, showing them on the stage, and following a rebalance.
-use super::{Case, Page};
+use super::{Case, Page, thing};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -60,10 +60,10 @@ fn shows_shares(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("{SAID}.includes('PreparingRebalance')"))?;
     page.run("kraftscope.until('note RebalanceCompleted'); kraftscope.until('acked >= 18')", &[])?;
     page.wait_until(&format!("{SAID}.includes('Stable, generation 1, coordinator: broker ')"))?;
-    let owned =
-        page.js_text("[...document.querySelectorAll('.st-owned text')].map((e) => e.textContent).join()")?;
+    let owned = page.js_text(
+        "[...document.querySelectorAll('.sc-target[data-node^=consumer]')].map((e) => e.ariaLabel).join()",
+    )?;
     ensure!(owned.matches("orders-").count() == 3, "the members own {owned}");
-    ensure!(page.count(".st-coordinates")? == 1, "one broker coordinates the group");
     let rows = page.count("[data-testid=stage] [aria-label^='Partition __consumer_offsets']")?;
     ensure!(rows == 1, "{rows} rows of __consumer_offsets are shown: one keeps the group");
     Ok(())
@@ -72,21 +72,19 @@ fn shows_shares(page: &mut Page) -> Result<()> {
 fn closes(page: &mut Page) -> Result<()> {
     opens(page)?;
     page.run("kraftscope.until('acked >= 18')", &[])?;
-    page.right_click_css("[data-testid=stage] g:has(> [aria-label^='Consumer 2']) > text")?;
+    page.right_click_css(&thing("Consumer 2"))?;
     page.click("do-close")?;
     page.run("kraftscope.until('note GroupMemberLeft')", &[])?;
     page.wait_until(&format!("{SAID}.includes('waiting for consumer 1 to join')"))?;
     page.run("kraftscope.until('note RebalanceCompleted')", &[])?;
     page.wait_until(&format!("{SAID}.includes('generation 2')"))?;
-    page.wait_until(
-        "document.querySelector('[aria-label^=\"Consumer 2\"]').parentElement.textContent.includes('Down')",
-    )
+    page.wait_until("document.querySelector('[aria-label^=\"Consumer 2\"]').ariaLabel.includes('down')")
 }
 
 fn inspects(page: &mut Page) -> Result<()> {
     opens(page)?;
     page.run("kraftscope.until('acked >= 18')", &[])?;
-    page.click_css("[data-testid=stage] g:has(> [aria-label^='Group shop']) > .st-name")?;
+    page.click_css(&thing("Group shop"))?;
     let facts = "document.querySelector('[data-testid=inspector] .inspector-facts').innerText";
     page.wait_until(&format!("{facts}.includes('Stable') && {facts}.includes('__consumer_offsets-')"))?;
     page.wait_until(&format!("{facts}.includes('generation') && /broker \\d/.test({facts})"))

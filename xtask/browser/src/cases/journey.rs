@@ -13,7 +13,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the strip fits on a phone and works by keyboard", run: fits_on_a_phone },
 ];
 
-const RECORD: &str = "[data-testid=stage] .st-card .st-cell text";
+const RECORD: &str = "[data-testid=stage] [data-node=broker-1] > rect.f-r0";
 const READ: &str = "document.querySelector('[data-picture=Read]')?.dataset.happened === 'true'";
 
 /// Loads one partition with one fully replicated and consumed record.
@@ -27,7 +27,7 @@ fn ready(page: &mut Page) -> Result<()> {
 
 fn sends_and_follows(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.right_click_css("[data-testid=stage] g:has(> [aria-label^='Producer 1']) > text")?;
+    page.right_click_css(&super::thing("Producer 1"))?;
     page.click("do-send-follow")?;
     page.wait_until(READ)?;
     let strip = page.text_of("journey")?;
@@ -53,7 +53,7 @@ fn follows_from_the_menu(page: &mut Page) -> Result<()> {
 
 fn follows_from_elsewhere(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.click_css(RECORD)?;
+    page.click_over_css(RECORD)?;
     page.click_css("[data-testid=inspector] .inspector-do")?;
     page.wait_until(READ)?;
     page.click("journey-close")?;

@@ -1,23 +1,28 @@
 //! Help for first-time visitors, and user-made challenges.
-use super::{Case, Page};
+use super::{Case, Page, thing};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a badge has a tooltip for the pointer and the keyboard", run: explains_signs },
+    Case {
+        name: "a thing in the cluster has a tooltip for the pointer and the keyboard",
+        run: explains_signs,
+    },
     Case { name: "the simple view omits the details of the full view", run: changes_depth },
     Case { name: "the result of a run becomes a challenge with a link", run: makes_a_challenge },
 ];
 
 fn explains_signs(page: &mut Page) -> Result<()> {
-    const TIP: &str = "document.querySelector('[data-testid=sign-tip]')?.textContent";
+    const TIP: &str = "document.querySelector('[data-testid=scene-tip]')?.textContent";
     page.run("kraftscope.pause()", &[])?;
-    let point = "document.querySelector('.st-crown').dispatchEvent(new PointerEvent('pointerover', { bubbles: true }))";
-    page.run(point, &[])?;
-    page.wait_until(&format!("{TIP}?.includes('leader')"))?;
-    let stops = "document.querySelectorAll('.st-scroll .st-thing[tabindex=\"0\"]').length";
+    page.wait_for_paint()?;
+    let point = "const thing = document.querySelector(arguments[0]), { x, y } = thing.getBoundingClientRect();
+        thing.dispatchEvent(new PointerEvent('pointermove', { bubbles: true, pointerType: 'mouse', clientX: x + 9, clientY: y + 9 }))";
+    page.run(point, &[json!(thing("orders-0 on broker 1"))])?;
+    page.wait_until(&format!("{TIP}?.includes('Leader, in ISR')"))?;
+    let stops = "document.querySelectorAll('.sc-target[tabindex=\"0\"]').length";
     ensure!(page.js_number(stops)? == 1.0, "the tab key stops more than once in the picture");
-    page.run("document.querySelector('.st-scroll .st-thing[tabindex=\"0\"]').focus()", &[])?;
+    page.run("document.querySelector('.sc-target[tabindex=\"0\"]').focus()", &[])?;
     let focused = "document.activeElement.getAttribute('aria-label')";
     let before = page.js_text(focused)?;
     page.press(&["ArrowDown"])?;
@@ -27,13 +32,15 @@ fn explains_signs(page: &mut Page) -> Result<()> {
 }
 
 fn changes_depth(page: &mut Page) -> Result<()> {
-    ensure!(page.count(".st-flag")? > 0, "the full picture has no flags");
+    let timers = format!("document.querySelectorAll({}).length", json!(thing("Timer ")));
+    page.wait_until(&format!("{timers} > 0"))?;
     page.click("depth")?;
-    page.wait_until("document.querySelectorAll('.st-flag').length === 0")?;
+    page.wait_until(&format!("{timers} === 0"))?;
     page.reload()?;
-    ensure!(page.count(".st-flag")? == 0, "the plain picture is forgotten by a reload");
+    page.wait_until("document.querySelector('.sc-target')")?;
+    ensure!(page.js_number(&timers)? == 0.0, "the plain picture is forgotten by a reload");
     page.click("depth")?;
-    page.wait_until("document.querySelectorAll('.st-flag').length > 0")
+    page.wait_until(&format!("{timers} > 0"))
 }
 
 fn makes_a_challenge(page: &mut Page) -> Result<()> {

@@ -78,7 +78,7 @@ fn holds(page: &mut Page) -> Result<()> {
     let mut client = Client::connect(page)?;
     client.ask()?;
     client.hears_at_last()?;
-    page.wait_until("document.querySelector('.st-client')?.textContent.includes('shop')")?;
+    page.wait_until("document.querySelector('.sc-svg')?.textContent.includes('shop')")?;
     if !page.sees("panel-clients")? {
         page.click("tab-clients")?;
     }

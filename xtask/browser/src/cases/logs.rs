@@ -1,5 +1,5 @@
 //! Record lifetime and transactions: how the stage shows them, and the actions available.
-use super::{Case, Page};
+use super::{Case, Page, thing};
 use anyhow::Result;
 use serde_json::json;
 
@@ -26,6 +26,8 @@ const TRANSACTION: &str = "controllers 1\nbrokers 3\ntopic orders partitions 1 r
     consumer topics orders isolation.level read_committed\nset auto.offset.reset earliest\n----\n\
     until ready and running producer-1\nrun 1s\n";
 
+const TEXTS: &str = "[...document.querySelectorAll('.sc-svg text')].map((text) => text.textContent)";
+
 fn load(page: &Page, scenario: &str) -> Result<()> {
     page.run("kraftscope.load(arguments[0]); kraftscope.pause()", &[json!(scenario)])?;
     page.wait_for_paint()
@@ -33,26 +35,28 @@ fn load(page: &Page, scenario: &str) -> Result<()> {
 
 fn compacts(page: &mut Page) -> Result<()> {
     load(page, COMPACTED)?;
-    page.wait_until("document.querySelectorAll('.st-segment').length >= 6")?;
-    page.wait_until("document.querySelectorAll('.st-cell.is-removed').length === 6")?;
-    page.right_click_css(".st-card .st-cell:not(.is-removed)")?;
+    page.wait_until("document.querySelectorAll('.sc-svg rect[stroke-dasharray=\"1 7\"]').length === 6")?;
+    page.right_click_css(".sc-svg [data-node=broker-1] > rect.f-r0")?;
     page.click("do-tombstone")?;
     page.run("kraftscope.until('leo users-0 broker-1 = 6')", &[])?;
-    page.wait_until("document.querySelector('.st-tombstone')")
+    page.wait_until(&format!("{TEXTS}.includes('∅')"))?;
+    page.select("scene-picker", "log users-0")?;
+    page.wait_until(&format!("{TEXTS}.filter((text) => text.startsWith('closed')).length >= 2"))
 }
 
 fn commits(page: &mut Page) -> Result<()> {
     load(page, TRANSACTION)?;
-    let client = ".st-client";
-    page.right_click_css(client)?;
+    let client = thing("Producer 1");
+    page.right_click_css(&client)?;
     page.click("do-begin")?;
     page.run("kraftscope.act('send producer-1 orders-0 - 2'); kraftscope.until('hw orders-0 = 2')", &[])?;
-    page.wait_until("document.querySelector('.st-fate-word.is-warn')?.textContent === 'open'")?;
-    page.right_click_css(client)?;
+    page.wait_until(&format!(
+        "{TEXTS}.includes('in a transaction') && document.querySelector('.sc-svg .f-lead-bed')"
+    ))?;
+    page.right_click_css(&client)?;
     page.click("do-commit")?;
-    page.run("kraftscope.until('consumed = 2')", &[])?;
-    page.wait_until("document.querySelector('.st-fate-word.is-ok')?.textContent === 'committed'")?;
-    page.wait_until("document.querySelector('.st-marker')")
+    page.run("kraftscope.until('consumed = 2'); kraftscope.until('time >= 2s')", &[])?;
+    page.wait_until("document.querySelectorAll('.sc-svg [data-node] > rect.f-ok').length === 3 && !document.querySelector('.sc-svg .f-lead-bed')")
 }
 
 fn sets_up(page: &mut Page) -> Result<()> {

@@ -67,7 +67,7 @@ mod verdict;
 pub(crate) use runner::run;
 pub(crate) use script_api::compare_with_native;
 
-use crate::page::{Page, View};
+use crate::page::{Page, View, thing};
 use anyhow::Result;
 
 /// Everything that a close-up scene draws. Unlike the scene's own box, its bounding box includes any overflow.

@@ -1,5 +1,5 @@
 //! The three modes: the header control, ZooKeeper's tree and sessions, and Raft groups.
-use super::{Case, Page, View};
+use super::{Case, Page, View, thing};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -27,7 +27,12 @@ fn enter(page: &Page, mode: &str, view: &str) -> Result<()> {
     ))?;
     let told = page.js_number("(kraftscope.pause(), kraftscope.until('acked >= 5'))")?;
     ensure!(told > 0.0, "in {mode} mode five records are never acknowledged");
-    Ok(())
+    page.wait_for_paint()
+}
+
+/// The condition that the scene has this text.
+fn shows(text: &str) -> String {
+    format!("document.querySelector('.sc-svg').textContent.includes({})", json!(text))
 }
 
 fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
@@ -94,12 +99,11 @@ fn other_ways(page: &mut Page) -> Result<()> {
 
 fn shows_tree(page: &mut Page) -> Result<()> {
     enter(page, "zookeeper", "ZooKeeper")?;
-    let branch = "document.querySelector('[data-testid=\"znode-/controller\"]')";
-    page.wait_until(&format!("/Broker \\d/.test({branch}.textContent)"))?;
-    let ids = page.js_text("document.querySelector('[data-testid=\"znode-/brokers/ids\"]').textContent")?;
-    ensure!(ids.contains("3/3"), "/brokers/ids says {ids}");
-    ensure!(page.count(".st-controls")? == 1, "one broker wears the controller's badge");
-    page.run(&format!("{branch}.querySelector('.st-thing').focus()"), &[])?;
+    page.wait_until(&shows("/controller: broker "))?;
+    page.wait_until(&shows("/brokers/ids: 3/3"))?;
+    let controllers = page.count(".sc-target[data-node^=broker][aria-label*=': controller']")?;
+    ensure!(controllers == 1, "{controllers} brokers are marked as the controller");
+    page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("/controller"))])?;
     page.press(&["Enter"])?;
     let facts = "document.querySelector('[data-testid=inspector]').innerText";
     page.wait_until(&format!("{facts}.includes('/controller') && {facts}.includes('ephemeral')"))?;
@@ -112,9 +116,7 @@ fn ends_session(page: &mut Page) -> Result<()> {
     page.click("do-expire-session")?;
     page.press(&["u"])?;
     page.click("until-session-expired")?;
-    page.wait_until(
-        "document.querySelector('[data-testid=\"znode-/brokers/ids\"] .st-zsession.is-out')?.textContent === '3'",
-    )
+    page.wait_until(&shows("/brokers/ids: 2/3"))
 }
 
 fn loses_member(page: &mut Page) -> Result<()> {
@@ -133,7 +135,8 @@ fn shows_zombie(page: &mut Page) -> Result<()> {
          kraftscope.act(`isolate broker-${office}`); kraftscope.until('note SessionExpired')",
         &[],
     )?;
-    page.wait_until("document.querySelector('.st-controls.is-bad')")
+    page.run("kraftscope.until('note ControllerElected')", &[])?;
+    page.wait_until(&shows("stale controller"))
 }
 
 fn shows_group(page: &mut Page) -> Result<()> {
@@ -142,7 +145,7 @@ fn shows_group(page: &mut Page) -> Result<()> {
         "document.querySelector('[data-testid=stage] [aria-label^=\"Partition orders-0\"], [data-testid=stage] [aria-label^=\"orders-0\"]').getAttribute('aria-label')",
     )?;
     ensure!(said.contains("Raft group") && said.contains("no ISR"), "the row is told as {said}");
-    page.run("document.querySelector('[data-testid=stage] .st-row .st-thing').focus()", &[])?;
+    page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("Partition orders-0"))])?;
     page.press(&["Enter"])?;
     let facts = "document.querySelector('[data-testid=inspector]').innerText";
     page.wait_until(&format!("{facts}.includes('a Raft group has no ISR') && {facts}.includes('2 of 3')"))
@@ -155,7 +158,9 @@ fn elects(page: &mut Page) -> Result<()> {
          kraftscope.until('note RaftElectionStarted')",
         &[],
     )?;
-    page.wait_until("document.querySelector('.st-card.is-raft-asking')")?;
+    page.wait_until(
+        "document.querySelector('.sc-target:is([aria-label*=Prospective], [aria-label*=Candidate])')",
+    )?;
     page.press(&["u"])?;
     page.click("until-new-leader")?;
     page.wait_until("kraftscope.view().partitions.some((p) => p.leader_epoch > 1)")

@@ -7,14 +7,11 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the class votes, and the speaker window stays in sync", run: votes },
     Case { name: "the user's run is presented large, and leaving restores the page", run: shows_a_run },
     Case { name: "a challenge keeps its task, and a blocked window is reported", run: keeps_the_task },
-    Case {
-        name: "a cluster that is too wide to present is shown in part, with a notice",
-        run: tells_of_the_rest,
-    },
+    Case { name: "every broker of a large cluster is on the projector", run: shows_every_broker },
 ];
 
-/// The smallest font sizes in the overview, a close-up scene and the strip, in pixels.
-const SMALLEST: &str = "[['.st-svg text'], ['.sc:not(.is-overlay) text'], ['.strip-stop[data-shown=true] :is(p, span, li), .strip-words > p']].map(([css]) => Math.min(99,
+/// The smallest font sizes in the scene and the strip, in pixels.
+const SMALLEST: &str = "[['.sc text'], ['.strip-stop[data-shown=true] :is(p, span, li), .strip-words > p']].map(([css]) => Math.min(99,
     ...[...document.querySelectorAll(css)].filter((e) => e.checkVisibility() && e.textContent.trim() && !e.closest('kbd'))
       .map((e) => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1))))";
 const STOP: &str = "document.querySelector('[data-testid=strip]')?.dataset.stop";
@@ -32,12 +29,9 @@ fn is_readable(page: &Page) -> Result<()> {
     let sizes = page.js(SMALLEST)?;
     // The browser rounds an SVG's box, which changes its scale by a few parts in 100,000.
     let size = |place: usize| (sizes[place].as_f64().unwrap_or_default() * 100.0).round() / 100.0;
-    let [picture, scene, words] = [0, 1, 2].map(size);
-    ensure!(
-        picture >= 20.0 && scene >= 20.0 && words >= 28.0,
-        "type of {picture} px in the overview, {scene} px in the scene, {words} px in the strip"
-    );
-    let cut = "const s = document.querySelector('.strip'), t = document.querySelector('.st-scroll, .sc'); \
+    let [scene, words] = [0, 1].map(size);
+    ensure!(scene >= 20.0 && words >= 28.0, "type of {scene} px in the scene, {words} px in the strip");
+    let cut = "const s = document.querySelector('.strip'), t = document.querySelector('.sc'); \
         return s.getBoundingClientRect().bottom > innerHeight + 1 || s.scrollWidth > s.clientWidth + 1 || t.scrollHeight > t.clientHeight + 1";
     ensure!(page.run(cut, &[])? == false, "something is cut off");
     let covered = "const top = document.querySelector('.strip').getBoundingClientRect().top; \
@@ -138,9 +132,9 @@ fn keeps_the_task(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelector('[data-testid=notice][data-bad=true]')?.checkVisibility()")
 }
 
-fn tells_of_the_rest(page: &mut Page) -> Result<()> {
+fn shows_every_broker(page: &mut Page) -> Result<()> {
     projector(page, (1024, 768))?;
     page.run("kraftscope.load('brokers 9\\ntopic orders partitions 9 replicas 3\\n')", &[])?;
     page.press(&["f"])?;
-    page.wait_until("document.querySelector('[data-testid=part-of]')?.innerText.includes('of 9 brokers')")
+    page.wait_until("document.querySelectorAll('.lecture .sc-target[data-node^=broker]').length === 9")
 }

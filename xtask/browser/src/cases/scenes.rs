@@ -1,7 +1,11 @@
 //! Close-up scenes, beats, and the minimal UI around them.
-use super::{Case, Page, View};
+use super::{Case, Page, View, thing};
 use anyhow::{Result, ensure};
 use serde_json::json;
+
+// Depending on the scenes crate would make every browser command compile the core natively.
+#[path = "../../../../crates/scenes/src/text/widths.rs"]
+mod widths;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "the first screen shows a failover and leads to the course and the sandbox", run: greets },
@@ -16,7 +20,7 @@ pub(super) const CASES: &[Case] = &[
     },
     Case { name: "a lesson survives the sandbox's tools and another mode", run: keeps_the_lesson },
     Case { name: "keys and values stay text in a scene", run: escapes },
-    Case { name: "high-watermark flags stay on their logs when the overview is resized", run: keeps_flags },
+    Case { name: "text is as wide in the browser as the layout takes it to be", run: measures_text },
 ];
 
 const SCENE: &str = "document.querySelector('[data-testid=scene]')?.dataset.scene";
@@ -115,11 +119,11 @@ fn holds_still(page: &mut Page) -> Result<()> {
 
 fn zooms(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
-    page.click_css(".st-row .st-partition")?;
+    page.click_css(&thing("Partition orders-0"))?;
     page.wait_until(&format!("{SCENE} === 'partition orders-0'"))?;
     let link = page.js_text("kraftscope.share()")?;
     page.press(&["Escape"])?;
-    page.wait_until(&format!("!{SCENE} && document.querySelector('.st-cards')"))?;
+    page.wait_until(&format!("{SCENE} === 'cluster'"))?;
     page.select("scene-picker", "quorum")?;
     page.wait_until(&format!("{SCENE} === 'quorum'"))?;
     page.reset()?;
@@ -183,25 +187,27 @@ fn escapes(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-fn keeps_flags(page: &mut Page) -> Result<()> {
-    const TOPS: &str = "[...document.querySelectorAll('.st-flag')].map((flag) => Math.round(flag.getBoundingClientRect().top)).join()";
-    page.run("kraftscope.pause()", &[])?;
-    if page.js_text("document.querySelector('[data-testid=depth]').ariaPressed")? == "false" {
-        page.click("depth")?;
+/// The native tests find covered text by the widths in `kraftscope_scenes::text`, which hold only for the bundled font.
+fn measures_text(page: &mut Page) -> Result<()> {
+    const TEXTS: &str = "[...document.querySelectorAll('.sc-svg text')].filter((text) => text.textContent).map((text) =>
+        [text.textContent, +text.getAttribute('font-size'), text.hasAttribute('font-weight'), text.getComputedTextLength()])";
+    for language in ["en", "zh-CN"] {
+        page.look(View { language, ..laptop() })?;
+        page.open("?new")?;
+        page.run(
+            "kraftscope.pause(); kraftscope.act('crash broker-1'); kraftscope.beat(); kraftscope.beat()",
+            &[],
+        )?;
+        page.wait_for_paint()?;
+        let texts: Vec<(String, f64, bool, f64)> = serde_json::from_value(page.js(TEXTS)?)?;
+        ensure!(texts.len() > 20, "the scene has only {texts:?}");
+        for (text, size, is_bold, drawn) in texts {
+            let known =
+                |c: char| widths::WIDTHS.iter().find(|it| it.0 == c).map(|it| it.1[usize::from(is_bold)]);
+            let expected: f64 =
+                text.chars().map(|c| f64::from(known(c).unwrap_or(1000)) * size / 1000.0).sum();
+            ensure!((drawn - expected).abs() <= 1.0, "'{text}' is {drawn} wide instead of {expected}");
+        }
     }
-    page.wait_until("document.querySelector('.st-flag')")?;
-    let before = page.js_text(TOPS)?;
-    // Slow down transitions, so that any that start have not yet moved the flags when they are measured.
-    page.run(
-        "document.querySelectorAll('.st-flag').forEach((flag) => { flag.style.transitionDuration = '1000s'; });
-         document.querySelector('.stage').style.marginBottom = '90px'",
-        &[],
-    )?;
-    page.wait_until(&format!("{TOPS} !== '{before}'"))?;
-    page.wait_for_paint()?;
-    let shown = page.js_text(TOPS)?;
-    page.run("document.querySelectorAll('.st-flag').forEach((flag) => flag.getAnimations().forEach((it) => it.finish()))", &[])?;
-    let settled = page.js_text(TOPS)?;
-    ensure!(shown == settled, "the flags are at {shown} and belong at {settled}");
     Ok(())
 }

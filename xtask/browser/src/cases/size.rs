@@ -1,12 +1,12 @@
 //! Realistically large clusters and long runs, and the form and menus that create them.
-use super::{Case, Page};
+use super::{Case, Page, thing};
 use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a long job shows progress, and can be stopped and resumed", run: stops },
     Case { name: "only the progress is rendered during a long job", run: renders_progress },
-    Case { name: "a cluster of twenty brokers lists the unhealthy items", run: lists },
+    Case { name: "a cluster of twenty brokers counts and names its unhealthy partitions", run: lists },
     Case {
         name: "brokers have their own ids, combined roles, and start as slowly as Java",
         run: starts_slowly,
@@ -68,12 +68,12 @@ fn lists(page: &mut Page) -> Result<()> {
     let text = "brokers 20\\ntopic orders partitions 40 replicas 3 min.insync.replicas 2 first-broker 1\\n\
                 producer topics orders interval 400ms\\n----\\nuntil ready\\nrun 1s\\n";
     page.run(&format!("kraftscope.load('{text}'); kraftscope.pause()"), &[])?;
-    page.wait_until("document.querySelector('[data-testid=large-calm]')")?;
-    page.right_click_css("[data-testid=large] section:nth-of-type(2) [data-testid=large-node]")?;
+    page.wait_until("document.querySelector('.sc-svg').textContent.includes('40 healthy')")?;
+    page.right_click_css(&thing("Broker 1:"))?;
     page.click("do-crash")?;
     page.run("kraftscope.until('leader orders-0 != broker-1')", &[])?;
-    page.wait_until("!document.querySelector('[data-testid=large-calm]')")?;
-    page.click("large-partition")?;
+    page.wait_until("document.querySelector('.sc-svg').textContent.includes('6 under-replicated')")?;
+    page.click_css(&thing("Partition orders-"))?;
     page.wait_until("document.querySelector('[data-testid=inspector]')?.innerText.includes('orders-')")
 }
 
@@ -98,7 +98,7 @@ fn starts_slowly(page: &mut Page) -> Result<()> {
     let text = page.js_text("kraftscope.text()")?;
     ensure!(text.contains("brokers 1001-1003") && text.contains("start-time 6s"), "the run is now:\n{text}");
     page.run("kraftscope.pause(); kraftscope.until('acked >= 2')", &[])?;
-    let broker = "[data-testid=stage] g:has(> [aria-label^='Broker 1002']) > text";
+    let broker = &thing("Broker 1002");
     page.right_click_css(broker)?;
     page.click("do-crash")?;
     page.wait_until("kraftscope.view().controllers[1].health === 'Down'")?;
@@ -117,26 +117,24 @@ fn deletes_topic(page: &mut Page) -> Result<()> {
     let of =
         |topic: &str| format!("kraftscope.view().partitions.filter((p) => p.topic === '{topic}').length");
     page.wait_for_paint()?;
-    page.right_click_css("[data-testid=stage] .st-row:has(> [aria-label*='payments-0']) text")?;
+    page.right_click_css(&thing("Partition payments-0"))?;
     page.click("do-add-partition")?;
     page.run("kraftscope.until('acked >= 8')", &[])?;
     page.wait_until(&format!("{} === 2", of("payments")))?;
     // By then the list of reasons is empty.
     page.run("kraftscope.until('time >= 400s')", &[])?;
-    page.right_click_css("[data-testid=stage] .st-row:has(> [aria-label*='payments-0']) text")?;
+    page.right_click_css(&thing("Partition payments-0"))?;
     page.click("do-delete-topic")?;
     page.run("kraftscope.until('time >= 401s')", &[])?;
     page.wait_until(&format!("{} === 0", of("payments")))?;
-    page.wait_until(
-        "!document.querySelector(\"[data-testid=stage] .st-row:has(> [aria-label*='payments-0'])\")",
-    )
+    page.wait_until("!document.querySelector(\"[data-testid=stage] [aria-label*='payments-0']\")")
 }
 
 fn deletes_group(page: &mut Page) -> Result<()> {
     let text = "topic orders partitions 1 replicas 3\\nproducer topics orders interval 400ms\\n\
                 consumer topics orders group shop\\n----\\nuntil ready\\nrun 10s\\nshutdown consumer-1\\nrun 2s\\n";
     page.run(&format!("kraftscope.load('{text}'); kraftscope.pause()"), &[])?;
-    let group = "[data-testid=stage] g:has(> [aria-label^='Group shop']) > .st-name";
+    let group = &thing("Group shop");
     page.wait_until("kraftscope.view().groups[0]?.members.length === 0")?;
     page.wait_for_paint()?;
     page.right_click_css(group)?;

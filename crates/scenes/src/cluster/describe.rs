@@ -1,0 +1,233 @@
+//! What a screen reader says about each thing in the scene. The page also shows it as a tooltip.
+
+use super::Phrase;
+use crate::canvas::Canvas;
+use crate::parts;
+use kraftscope_core::id::{NodeList, Offset, Text};
+use kraftscope_core::scenario::words::show_timer;
+use kraftscope_core::view::{
+    BrokerView, ClusterView, ConsumerView, ControllerView, EnsembleView, FlightView, GroupMemberView,
+    GroupView, Health, LogView, PartitionView, ProducerView, ReplicaRole, ReplicaView, TimerView,
+    ZooKeeperView,
+};
+use kraftscope_core::znode::Path;
+use kraftscope_words::keys::Key;
+use kraftscope_words::t;
+use kraftscope_words::words::Word;
+
+/// The text under `stage.KEY`.
+fn text(canvas: &Canvas<'_>, key: &str, args: &[(&str, String)]) -> String {
+    t(canvas.stage.words.lang, &format!("stage.{key}"), args)
+}
+
+fn named(canvas: &Canvas<'_>, kind: &str, value: impl Key) -> String {
+    text(canvas, &format!("{kind}.{}", value.key()), &[])
+}
+
+fn join<'t>(parts: impl IntoIterator<Item = &'t str>) -> String {
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("; ")
+}
+
+fn numbers(canvas: &Canvas<'_>, nodes: &NodeList) -> String {
+    if nodes.is_empty() { text(canvas, "nobody", &[]) } else { canvas.stage.words.nodes(nodes) }
+}
+
+fn offsets(canvas: &Canvas<'_>, log: &LogView) -> [(&'static str, String); 2] {
+    let hw = log.hw.map_or_else(|| text(canvas, "unknown", &[]), |hw: Offset| hw.to_string());
+    [("end", log.end.to_string()), ("hw", hw)]
+}
+
+pub(super) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String {
+    let [end, hw] = offsets(canvas, &server.log);
+    let (health, role) = (named(canvas, "health", server.health), named(canvas, "role", server.role));
+    let args = [
+        ("n", server.id.number().to_string()),
+        ("health", health),
+        ("role", role),
+        ("epoch", server.epoch.to_string()),
+        end,
+        hw,
+    ];
+    let active = if server.active { text(canvas, "active", &[]) } else { String::new() };
+    let votes =
+        [("granted", numbers(canvas, &server.granted)), ("refused", numbers(canvas, &server.refused))];
+    let votes = if server.granted.is_empty() { String::new() } else { text(canvas, "say.votes", &votes) };
+    join([text(canvas, "say.controller", &args).as_str(), &active, &votes])
+}
+
+pub(super) fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> String {
+    let [end, hw] = offsets(canvas, &server.log);
+    let (health, role) = (named(canvas, "health", server.health), named(canvas, "role", server.role));
+    let args = [
+        ("n", server.id.number().to_string()),
+        ("health", health),
+        ("role", role),
+        ("epoch", server.epoch.to_string()),
+        end,
+        hw,
+    ];
+    text(canvas, "say.zookeeper", &args)
+}
+
+pub(super) fn broker(canvas: &Canvas<'_>, broker: &BrokerView, facts: &[&str]) -> String {
+    canvas.tell("named", &[("node", canvas.name(broker.id)), ("label", join(facts.iter().copied()))])
+}
+
+pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) -> String {
+    let leader = row.leader.map_or_else(|| text(canvas, "nobody", &[]), |id| id.number().to_string());
+    let args = [
+        ("name", canvas.stage.words.partition(row.partition)),
+        ("leader", leader),
+        ("epoch", row.leader_epoch.to_string()),
+        ("isr", numbers(canvas, &row.isr)),
+        ("replicas", numbers(canvas, &row.replicas)),
+    ];
+    let is_raft = canvas.stage.words.mode.replication() == kraftscope_core::mode::ReplicationPlane::Raft;
+    let proposed = row.copies.iter().find_map(|copy| copy.pending_isr);
+    let proposed = proposed.map(|it| text(canvas, "say.asked", &[("isr", numbers(canvas, &it.proposed))]));
+    let key = if is_raft { "say.raft.partition" } else { "say.partition" };
+    join([text(canvas, key, &args).as_str(), status, proposed.as_deref().unwrap_or("")])
+}
+
+pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaView) -> String {
+    let [end, hw] = offsets(canvas, &copy.log);
+    let (role, membership) = match &copy.raft {
+        Some(raft) => (named(canvas, "role", raft.role), canvas.count("epoch", raft.epoch)),
+        None => {
+            let is_elected =
+                copy.is_true_leader && copy.role != ReplicaRole::Leader && copy.health != Health::Down;
+            let role =
+                if is_elected { text(canvas, "role.named", &[]) } else { named(canvas, "role", copy.role) };
+            (role, text(canvas, if copy.in_isr { "isr.in" } else { "isr.out" }, &[]))
+        }
+    };
+    let name = canvas.stage.words.partition(row.partition);
+    let args = [
+        ("name", name),
+        ("n", copy.broker.number().to_string()),
+        ("role", role),
+        ("isr", membership),
+        end,
+        hw,
+    ];
+    let ailment = parts::ailment(canvas, copy.health).map(|(text, _)| text);
+    let divergence =
+        copy.log.diverges_at.map(|at| text(canvas, "say.diverges", &[("offset", at.to_string())]));
+    join([
+        text(canvas, "say.replica", &args).as_str(),
+        ailment.as_deref().unwrap_or(""),
+        divergence.as_deref().unwrap_or(""),
+    ])
+}
+
+fn client(canvas: &Canvas<'_>, name: String, lines: &[Phrase], rest: &[String]) -> String {
+    let facts = join(lines.iter().map(Phrase::whole).chain(rest.iter().map(String::as_str)));
+    canvas.tell("named", &[("node", name), ("label", facts)])
+}
+
+pub(super) fn producer(canvas: &Canvas<'_>, producer: &ProducerView, lines: &[Phrase]) -> String {
+    client(
+        canvas,
+        canvas.name(producer.id),
+        lines,
+        &[format!("acks={}", producer.acks.word(&canvas.stage.words))],
+    )
+}
+
+pub(super) fn consumer(canvas: &Canvas<'_>, consumer: &ConsumerView, lines: &[Phrase]) -> String {
+    let membership = consumer.membership.iter().map(|own| {
+        let owned: Vec<String> =
+            own.owned.iter().take(12).map(|it| canvas.stage.words.partition(*it)).collect();
+        let args = [
+            ("group", own.group.to_string()),
+            ("phase", named(canvas, "group.phase", own.phase)),
+            ("epoch", own.epoch.to_string()),
+            ("owned", if owned.is_empty() { text(canvas, "group.nothing", &[]) } else { owned.join(", ") }),
+        ];
+        text(canvas, "say.member", &args)
+    });
+    client(canvas, canvas.name(consumer.id), lines, &membership.collect::<Vec<_>>())
+}
+
+/// A group as its current coordinator sees it.
+pub(super) fn coordinated(view: &ClusterView, name: Text) -> Option<&GroupView> {
+    let leads = |group: &GroupView| {
+        view.partitions
+            .iter()
+            .any(|it| it.partition == group.partition && it.leader == Some(group.coordinator))
+    };
+    view.groups.iter().find(|group| group.group == name && leads(group))
+}
+
+pub(super) fn group(canvas: &Canvas<'_>, view: &ClusterView, name: Text) -> String {
+    let facts = coordinated(view, name).map_or_else(
+        || text(canvas, "group.homeless", &[]),
+        |group| {
+            let key = if group.protocol == "classic" { "group.generation" } else { "group.epoch" };
+            let epoch = text(canvas, key, &[("n", group.epoch.to_string())]);
+            let coordinator =
+                text(canvas, "group.coordinator", &[("n", group.coordinator.number().to_string())]);
+            [group.state.to_owned(), epoch, coordinator]
+                .into_iter()
+                .chain(waits_for(canvas, group))
+                .collect::<Vec<_>>()
+                .join(", ")
+        },
+    );
+    canvas.tell("named", &[("node", canvas.count("group", name)), ("label", facts)])
+}
+
+/// What a rebalance is waiting for.
+fn waits_for(canvas: &Canvas<'_>, group: &GroupView) -> Option<String> {
+    let waiting = |key: &str, is_late: &dyn Fn(&GroupMemberView) -> bool| {
+        let name = |it: &GroupMemberView| {
+            it.node().map_or_else(|| it.member.to_string(), |node| canvas.stage.words.node(node))
+        };
+        let late: Vec<String> = group.members.iter().filter(|it| is_late(it)).map(name).collect();
+        let args = [("members", late.join(", ")), ("n", group.epoch.to_string())];
+        (!late.is_empty()).then(|| text(canvas, &format!("group.waits.{key}"), &args))
+    };
+    match (group.state, group.protocol) {
+        ("PreparingRebalance", _) => {
+            waiting("join", &|it| it.state != "joins").or_else(|| Some(text(canvas, "group.waits.more", &[])))
+        }
+        ("CompletingRebalance", _) => waiting("share", &|it| it.leader && it.state != "syncs")
+            .or_else(|| Some(text(canvas, "group.waits.log", &[]))),
+        (_, "consumer") => waiting("revoke", &|it| it.state == "UNREVOKED_PARTITIONS")
+            .or_else(|| waiting("release", &|it| it.state == "UNRELEASED_PARTITIONS"))
+            .or_else(|| waiting("epoch", &|it| it.epoch != Some(group.epoch))),
+        _ => None,
+    }
+}
+
+pub(super) fn znode(canvas: &Canvas<'_>, ensemble: &EnsembleView, path: Path, value: &str) -> String {
+    match ensemble.znode(path) {
+        Some(znode) => {
+            let args = [
+                ("path", path.to_string()),
+                ("holds", value.to_owned()),
+                ("version", znode.stat.version.to_string()),
+            ];
+            text(canvas, "say.znode", &args)
+        }
+        None => text(canvas, "say.znode.gone", &[("path", path.to_string())]),
+    }
+}
+
+pub(super) fn timer(canvas: &Canvas<'_>, timer: &TimerView) -> String {
+    canvas.tell(
+        "cluster.timer",
+        &[("name", show_timer(timer.timer)), ("node", canvas.stage.words.node(timer.node))],
+    )
+}
+
+pub(super) fn flight(canvas: &Canvas<'_>, flight: &FlightView) -> String {
+    let words = canvas.stage.words;
+    let name =
+        if flight.request { flight.api.to_owned() } else { canvas.count("cluster.response", flight.api) };
+    let route = canvas.tell(
+        "cluster.message",
+        &[("name", name), ("a", words.node(flight.from)), ("b", words.node(flight.to))],
+    );
+    join([route.as_str(), &flight.summary])
+}

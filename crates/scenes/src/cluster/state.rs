@@ -1,0 +1,198 @@
+//! What the scene says about the cluster, worked out once for each picture.
+
+use crate::canvas::Scene;
+use crate::picture::{Hit, Paint};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::config::Acks;
+use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::sort;
+use kraftscope_core::view::{BrokerView, ClusterView, Health, PartitionView, ReplicaRole, ReplicaView};
+
+/// Whether a partition takes writes, from the worst case to the best.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Condition {
+    /// Writes fail.
+    Unwritable,
+    /// Writes are appended, but a member of the ISR does not fetch them.
+    Waiting,
+    /// Writes succeed with fewer replicas than the partition has.
+    Degraded,
+    Healthy,
+}
+
+impl Condition {
+    pub(super) const ALL: [Condition; 4] =
+        [Condition::Healthy, Condition::Degraded, Condition::Waiting, Condition::Unwritable];
+
+    pub(super) const fn paint(self) -> Paint {
+        match self {
+            Condition::Unwritable => Paint::Bad,
+            Condition::Waiting | Condition::Degraded => Paint::Lead,
+            Condition::Healthy => Paint::Ok,
+        }
+    }
+}
+
+/// A partition and how it is.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Row<'v> {
+    pub(super) view: &'v PartitionView,
+    pub(super) condition: Condition,
+    /// The key of its status, under `scene.row.`.
+    pub(super) status: &'static str,
+    /// How many of its replicas are in the ISR, or in kafkaraft mode are reachable.
+    pub(super) sound: u32,
+}
+
+/// The cluster as the scene shows it.
+#[derive(Debug)]
+pub(super) struct State<'s, 'a, 'v> {
+    pub(super) scene: &'s Scene<'a, 'v>,
+    pub(super) view: &'v ClusterView,
+    pub(super) rows: Vec<Row<'v>>,
+    /// The brokers of each rack. Brokers without a rack form one group.
+    pub(super) racks: Vec<(Option<char>, Vec<&'v BrokerView>)>,
+    /// The directed links that deliver nothing, in order.
+    cuts: Vec<(NodeId, NodeId)>,
+    /// The processes that are cut off from every server that they talk to.
+    pub(super) isolated: Vec<NodeId>,
+}
+
+impl<'s, 'a, 'v> State<'s, 'a, 'v> {
+    pub(super) fn of(scene: &'s Scene<'a, 'v>) -> Self {
+        let view = scene.view;
+        let dead = view.links.iter().filter(|link| link.cut || link.loss >= 1_000_000);
+        let mut cuts: Vec<(NodeId, NodeId)> = dead.map(|link| (link.from, link.to)).collect();
+        sort::by_key(&mut cuts, |ends| *ends);
+        let mut racks: Vec<(Option<char>, Vec<&BrokerView>)> = Vec::new();
+        for broker in &view.brokers {
+            match racks.iter_mut().find(|(rack, _)| *rack == broker.rack) {
+                Some((_, brokers)) => brokers.push(broker),
+                None => racks.push((broker.rack, vec![broker])),
+            }
+        }
+        sort::by_key(&mut racks, |(rack, _)| (rack.is_none(), *rack));
+        let mut state = State { scene, view, rows: Vec::new(), racks, cuts, isolated: Vec::new() };
+        state.isolated = state.find_isolated();
+        state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
+        state
+    }
+
+    /// The partitions of the user's topics and, with details, the internal ones that store a group or a transaction.
+    fn partitions(&self, view: &'v ClusterView) -> impl Iterator<Item = &'v PartitionView> + use<'v> {
+        let groups = view.groups.iter().map(|group| group.partition);
+        let used = groups.chain(view.transactions.iter().map(|transaction| transaction.partition));
+        let used: Vec<TopicPartition> = used.filter(|_| self.has_details()).collect();
+        let internal = view.partitions.iter().filter(move |row| used.contains(&row.partition));
+        Subject::Cluster.partitions(view).chain(internal)
+    }
+
+    pub(super) fn has_details(&self) -> bool {
+        self.scene.stage.viewer.details
+    }
+
+    pub(super) fn is_raft(&self) -> bool {
+        self.view.mode.replication() == ReplicationPlane::Raft
+    }
+
+    pub(super) fn has_racks(&self) -> bool {
+        self.racks.iter().any(|(rack, _)| rack.is_some())
+    }
+
+    /// Whether the link between the two is cut in either direction.
+    pub(super) fn is_cut(&self, a: NodeId, b: NodeId) -> bool {
+        self.cuts.binary_search(&(a, b)).is_ok() || self.cuts.binary_search(&(b, a)).is_ok()
+    }
+
+    pub(super) fn is_isolated(&self, node: NodeId) -> bool {
+        self.isolated.contains(&node)
+    }
+
+    /// The controllers or ZooKeeper servers.
+    pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + Clone + use<'v> {
+        let view = self.view;
+        view.controllers.iter().map(|it| it.id).chain(view.zookeepers.iter().map(|it| it.id))
+    }
+
+    fn find_isolated(&self) -> Vec<NodeId> {
+        let brokers = self.view.brokers.iter().map(|it| it.id);
+        let is_alone = |node: &NodeId| {
+            let servers = self.servers().filter(|_| !super::grid::is_client(*node));
+            let mut others = brokers.clone().chain(servers).filter(|other| other != node);
+            others.all(|other| self.is_cut(*node, other))
+        };
+        let mut senders: Vec<NodeId> = self.cuts.iter().map(|(from, _)| *from).collect();
+        senders.dedup();
+        senders.into_iter().filter(is_alone).collect()
+    }
+
+    /// Whether this broker's heartbeats cannot reach the control plane.
+    pub(super) fn is_cut_from_control(&self, broker: NodeId) -> bool {
+        match self.view.controllers.iter().filter(|it| it.active).max_by_key(|it| it.epoch) {
+            Some(active) => self.is_cut(broker, active.id),
+            None => !self.cuts.is_empty() && self.servers().all(|server| self.is_cut(broker, server)),
+        }
+    }
+
+    fn assess(&self, row: &'v PartitionView) -> Row<'v> {
+        let health = |copy: &ReplicaView| self.scene.health(row.partition, copy);
+        let leader = row.copies.iter().find(|copy| Some(copy.broker) == row.leader);
+        let is_reached = |copy: &&ReplicaView| {
+            health(copy) == Health::Up
+                && !self.is_isolated(copy.broker)
+                && leader.is_none_or(|it| self.is_isolated(it.broker) || !self.is_cut(it.broker, copy.broker))
+        };
+        let reached = row.copies.iter().filter(is_reached);
+        let sound = if self.is_raft() { reached.clone().count() as u32 } else { row.isr.len() };
+        let producers = &self.view.producers;
+        let needs_isr = producers.is_empty() || producers.iter().any(|it| it.acks == Acks::All);
+        let is_stale = |it: &ReplicaView| it.role == ReplicaRole::Leader && Some(it.broker) != row.leader;
+        let has_stale_leader = row.copies.iter().any(|it| is_stale(it) && health(it) == Health::Up);
+        let (condition, status) = match leader {
+            _ if self.is_raft() && 2 * sound <= row.replicas.len() => (Condition::Unwritable, "no-majority"),
+            None if self.is_raft() => (Condition::Unwritable, "electing"),
+            None => (Condition::Unwritable, "offline"),
+            Some(it) if health(it) == Health::Down => (Condition::Unwritable, "leader-down"),
+            Some(it) if health(it) == Health::Paused => (Condition::Unwritable, "leader-frozen"),
+            Some(it) if self.is_isolated(it.broker) => (Condition::Unwritable, "leader-cut-off"),
+            Some(it) if self.is_raft() && it.role != ReplicaRole::Leader => {
+                (Condition::Unwritable, "electing")
+            }
+            Some(it) if it.role != ReplicaRole::Leader => (Condition::Waiting, "handover"),
+            _ if self.is_raft() && has_stale_leader => (Condition::Degraded, "stale-leader"),
+            _ if self.is_raft() && sound < row.replicas.len() => (Condition::Degraded, "reachable"),
+            _ if self.is_raft() => (Condition::Healthy, "reachable"),
+            _ if sound < row.min_isr && needs_isr => (Condition::Unwritable, "too-few"),
+            Some(it) if (reached.filter(|copy| copy.in_isr).count() as u32) < sound => {
+                let has_uncommitted = it.log.hw.is_some_and(|hw| hw < it.log.end);
+                (Condition::Waiting, if has_uncommitted { "commit-waits" } else { "replica-silent" })
+            }
+            _ if has_stale_leader => (Condition::Degraded, "stale-leader"),
+            _ if sound < row.replicas.len() => (Condition::Degraded, "in-sync"),
+            _ => (Condition::Healthy, "in-sync"),
+        };
+        Row { view: row, condition, status, sound }
+    }
+
+    /// The row of the beat, or else the selected row.
+    pub(super) fn highlighted(&self) -> Option<&Row<'v>> {
+        let selected = self.scene.stage.viewer.selected.and_then(Hit::partition);
+        let find = |partition| self.rows.iter().find(|row| row.view.partition == partition);
+        self.scene.partition.and_then(find).or_else(|| selected.and_then(find))
+    }
+
+    /// The row that shows its records if only one can: the highlighted row, or else the first that lacks a replica.
+    ///
+    /// The choice must not depend on anything that a beat changes, so it is made for the view that frames the beat.
+    pub(super) fn open(&self) -> Option<&Row<'v>> {
+        let worst = || {
+            let framing = self.scene.framing;
+            let lacks = |row: &PartitionView| row.copies.iter().filter(|it| it.health != Health::Up).count();
+            let rank = |row: &&PartitionView| (row.leader.is_some(), row.accepts_acks_all, lacks(row) == 0);
+            let worst = self.partitions(framing).min_by_key(rank)?;
+            self.rows.iter().find(|row| row.view.partition == worst.partition)
+        };
+        self.highlighted().or_else(worst).or(self.rows.first())
+    }
+}

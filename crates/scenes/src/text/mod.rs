@@ -1,0 +1,85 @@
+//! How wide text is in the bundled typeface, and how to shorten it.
+//!
+//! The typeface has no kerning, so a text is exactly as wide as its characters. Any other character, such as a Chinese
+//! one, comes from a system font and is taken to be one em wide.
+
+mod widths;
+
+/// The width of regular text of this size.
+pub fn width_of(text: &str, size: f64) -> f64 {
+    measure(text, size, false)
+}
+
+/// The width of bold text of this size.
+pub fn bold_width_of(text: &str, size: f64) -> f64 {
+    measure(text, size, true)
+}
+
+fn measure(text: &str, size: f64, is_bold: bool) -> f64 {
+    text.chars().map(|c| advance(c, is_bold)).sum::<f64>() * size
+}
+
+/// Regular `text`, shortened with an ellipsis to fit into `room`.
+pub fn fit(text: &str, room: f64, size: f64) -> String {
+    shorten(text, room, size, false)
+}
+
+/// The same for bold text.
+pub fn fit_bold(text: &str, room: f64, size: f64) -> String {
+    shorten(text, room, size, true)
+}
+
+fn shorten(text: &str, room: f64, size: f64, is_bold: bool) -> String {
+    if measure(text, size, is_bold) <= room {
+        return text.to_owned();
+    }
+    let mut left = room - advance('…', is_bold) * size;
+    let fits = |c: &char| {
+        left -= advance(*c, is_bold) * size;
+        left >= 0.0
+    };
+    let kept: String = text.chars().take_while(fits).collect();
+    if kept.is_empty() { kept } else { format!("{}…", kept.trim_end()) }
+}
+
+/// A number that is too wide for `room` keeps its last digits, which distinguish it from its neighbours. It may have a
+/// one-letter prefix. Other text is unchanged.
+pub fn fit_number(text: &str, room: f64, size: f64) -> String {
+    let is_number = text.is_ascii() && text.len() > 3 && text.bytes().skip(1).all(|it| it.is_ascii_digit());
+    if !is_number || width_of(text, size) <= room {
+        return text.to_owned();
+    }
+    let digits = ((room / size - advance('…', true)) / advance('0', true)) as usize;
+    format!("…{}", &text[text.len() - digits.clamp(1, text.len())..])
+}
+
+/// A partition's name in bold type: its number stays when its topic's name has to be shortened.
+pub fn fit_partition(name: &str, room: f64, size: f64) -> String {
+    match name.rfind('-').map(|at| name.split_at(at)) {
+        Some((topic, number)) if bold_width_of(name, size) > room => {
+            format!("{}{number}", fit_bold(topic, room - bold_width_of(number, size), size))
+        }
+        _ => fit_bold(name, room, size),
+    }
+}
+
+/// The width of one character in ems.
+fn advance(c: char, is_bold: bool) -> f64 {
+    // The table starts with all printable ASCII characters, which need no search.
+    let ascii = (' '..='~').contains(&c).then(|| c as usize - ' ' as usize);
+    let place = ascii.or_else(|| widths::WIDTHS.binary_search_by_key(&c, |(known, _)| *known).ok());
+    place.map_or(1.0, |place| f64::from(widths::WIDTHS[place].1[usize::from(is_bold)]) / 1000.0)
+}
+
+/// A bold text as one line, or as two of similar length if it is wider than `room`.
+pub(crate) fn wrap_bold(text: &str, room: f64, size: f64) -> Vec<String> {
+    if bold_width_of(text, size) <= room {
+        return vec![text.to_owned()];
+    }
+    // Chinese has no spaces, and a line may end after any of its characters.
+    let breaks =
+        text.char_indices().filter(|(_, c)| *c == ' ' || *c > '\u{2e80}').map(|(at, c)| at + c.len_utf8());
+    let longer = |at: &usize| bold_width_of(&text[..*at], size).max(bold_width_of(&text[*at..], size)) as u64;
+    let (first, second) = text.split_at(breaks.min_by_key(longer).unwrap_or(text.len()));
+    [first, second].iter().filter(|it| !it.is_empty()).map(|it| fit_bold(it.trim(), room, size)).collect()
+}

@@ -1,0 +1,141 @@
+//! The rules that keep every frame of every scene readable.
+
+use crate::checks::{CheckResult, require, texts};
+use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::id::NodeKind;
+use kraftscope_core::note::Value;
+use kraftscope_scenes::geometry::{Point, Rect};
+use kraftscope_scenes::{Form, Hit, Item, Layer, Paint, Picture, Shape, Stage};
+
+/// Something fainter than this is fading in or out, and is neither read nor in the way.
+const FAINT: f64 = 0.5;
+
+fn shifted(area: Rect, item: &Item) -> Rect {
+    Rect { x: area.x + item.shift.x, y: area.y + item.shift.y, ..area }
+}
+
+/// The visible shapes in the order in which they are painted.
+fn shapes(picture: &Picture) -> Vec<(&Item, &Shape)> {
+    let all =
+        picture.painted().into_iter().flat_map(|item| item.shapes.iter().map(move |shape| (item, shape)));
+    all.filter(|(item, shape)| item.opacity * shape.opacity > FAINT).collect()
+}
+
+/// The area in which a shape hides what is below it.
+fn cover(item: &Item, shape: &Shape) -> Option<Rect> {
+    let area = match shape.form {
+        Form::Box(area, _) if ![Paint::None, Paint::Hatch].contains(&shape.fill) => area,
+        Form::Icon(_, at, scale, 0.0) if !item.key.ends_with("trail") => {
+            Rect::around(at, 18.0 * scale, 16.0 * scale)
+        }
+        // An arrowhead lies behind its tip.
+        Form::Icon(_, at, scale, turn) => {
+            let (sin, cos) = turn.to_radians().sin_cos();
+            Rect::around(at.by(-5.0 * scale * cos, -5.0 * scale * sin), 12.0 * scale, 12.0 * scale)
+        }
+        _ => shape.text_area()?,
+    };
+    Some(shifted(area, item))
+}
+
+/// A record may move over another record, but over no other text.
+fn is_record(item: &Item) -> bool {
+    item.key.starts_with("parcel") || item.key.starts_with("record")
+}
+
+/// Every text is inside the picture, and nothing is painted over it.
+pub(crate) fn uncovered(picture: &Picture) -> CheckResult {
+    let (shapes, whole) = (shapes(picture), Rect::new(0.0, 0.0, picture.width, picture.height).grow(0.5));
+    for (place, (item, shape)) in shapes.iter().enumerate() {
+        let (Form::Text { text, .. }, Some(area)) = (&shape.form, shape.text_area()) else { continue };
+        let area = shifted(area, item);
+        require(whole.encloses(&area), || format!("'{text}' is outside"))?;
+        let is_exempt = |other: &Item| {
+            let is_image = other.key.starts_with("mark") && other.layer == Layer::Trail;
+            // A record in motion may pass behind a card or a label.
+            let is_passing = item.key.starts_with("parcel") && other.layer >= Layer::Front;
+            other.key == item.key || is_passing || (is_record(item) && (is_record(other) || is_image))
+        };
+        // Letters do not fill their line, so a shape may touch it.
+        let letters = Rect::new(area.x + 0.5, area.y + 1.5, area.w - 1.0, area.h - 3.0);
+        let above = shapes[place + 1..].iter().filter(|(other, _)| !is_exempt(other));
+        let mut covers =
+            above.filter(|(other, shape)| cover(other, shape).is_some_and(|it| it.overlaps(&letters)));
+        covers
+            .next()
+            .map_or(Ok(()), |(other, _)| Err(format!("{} is under {}: '{text}'", kind(item), kind(other))))?;
+    }
+    Ok(())
+}
+
+/// An item's key without its numbers.
+fn kind(item: &Item) -> String {
+    item.key.split(' ').filter(|word| !word.contains(char::is_numeric)).collect::<Vec<_>>().join(" ")
+}
+
+/// No text but a record's has lost its end.
+pub(crate) fn unclipped(picture: &Picture) -> CheckResult {
+    let words = picture
+        .items
+        .iter()
+        .filter(|item| !is_record(item) && item.layer != Layer::Trail)
+        .flat_map(Item::texts);
+    words
+        .map(|(text, _)| text)
+        .find(|text| text.ends_with('…'))
+        .map_or(Ok(()), |text| Err(format!("'{text}'")))
+}
+
+/// The line of a message or a link passes through no process or replica but those at its ends.
+pub(crate) fn lines_avoid_others(picture: &Picture) -> CheckResult {
+    let is_line = |item: &Item| {
+        ["flight", "cut", "route", "pulse", "message"].iter().any(|it| item.key.starts_with(it))
+    };
+    for (item, shape) in shapes(picture).into_iter().filter(|(item, _)| is_line(item)) {
+        let Form::Curve(way) = shape.form else { continue };
+        let points: Vec<Point> = (0..=60).map(|step| way.at(f64::from(step) / 60.0)).collect();
+        for target in picture.targets.iter().filter(|it| matches!(it.hit, Hit::Node(_) | Hit::Replica(..))) {
+            let is_end = [points[0], points[60]].iter().any(|end| target.area.grow(12.0).contains(*end));
+            let (body, is_circle) = (target.area.grow(-3.0), target.area.w == target.area.h);
+            let is_inside =
+                |at: &Point| body.contains(*at) && !(is_circle && at.distance(body.middle()) > body.w / 2.0);
+            let is_crossed = points.iter().any(is_inside);
+            require(is_end || !is_crossed, || {
+                format!("{} crosses a {:?}", kind(item), target.hit.node().map(|it| it.kind()))
+            })?;
+        }
+    }
+    Ok(())
+}
+
+/// Every process that the caption names is drawn or named, and so is the partition of a beat in the Cluster scene.
+pub(crate) fn on_screen(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
+    let is_written =
+        |name: &str| texts(last).iter().any(|(text, _)| text.to_lowercase().contains(&name.to_lowercase()));
+    for node in stage.caption(beat).phrases.iter().filter_map(|phrase| phrase.node) {
+        let is_drawn = last.targets.iter().any(|it| it.hit == Hit::Node(node));
+        let name =
+            if node.kind() == NodeKind::ZooKeeper { "ZooKeeper".to_owned() } else { stage.words.node(node) };
+        require(is_drawn || is_named(last, &name), || {
+            format!("'{}' lacks {node}", stage.caption(beat).sentence())
+        })?;
+    }
+    let fields = beat.main().filter_map(|part| part.note()).flat_map(|note| note.fields());
+    let mut partitions =
+        fields.filter_map(|(_, value)| if let Value::Partition(it) = value { Some(it) } else { None });
+    let name =
+        partitions.next().filter(|_| stage.subject == Subject::Cluster).map(|it| stage.words.partition(it));
+    require(name.as_ref().is_none_or(|name| name.starts_with("__") || is_written(name)), || {
+        format!("{:?} lacks {name:?}", beat.kind)
+    })
+}
+
+/// Whether a text has this name, as `broker 3` or in a list such as `brokers 1 and 3`.
+pub(crate) fn is_named(picture: &Picture, name: &str) -> bool {
+    let name = name.to_lowercase();
+    let (kind, number) = name.split_once(' ').unwrap_or((&name, ""));
+    let labels = picture.items.iter().filter(|item| item.key.ends_with("label")).flat_map(Item::texts);
+    let labels = labels.map(|(text, _)| text.to_lowercase()).collect::<Vec<_>>().join(" ");
+    texts(picture).iter().any(|(text, _)| text.to_lowercase().contains(&name))
+        || (labels.contains(kind) && labels.split(|c: char| !c.is_ascii_digit()).any(|it| it == number))
+}

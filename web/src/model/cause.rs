@@ -1,0 +1,70 @@
+//! Finds the place near a moment of a debrief at which the picture shows what the story says.
+
+use super::Model;
+use kraftscope_core::beats::{Kind, Position, Progress, Search, Stretch};
+use kraftscope_core::id::StepId;
+use kraftscope_core::time::{Span, Time};
+use kraftscope_scenes::Stage;
+
+/// A story marks its moment at the last event before a fault, which in a quiet cluster can be this much earlier.
+const FAULT_WITHIN: Span = Span::millis(600);
+/// A lasting problem, such as a queue, comes and goes with the workload. It is looked for this often in this time.
+const SAMPLES: u64 = 30;
+const SAMPLED: Span = Span::millis(1500);
+/// A room in which every scene has its full layout.
+const ROOM: (f64, f64) = (1366.0, 600.0);
+
+impl Model {
+    /// Shows the beat of a fault that follows the cursor at once. If there is none, moves the cursor to the moment soon
+    /// after it at which the scene shows the most problems.
+    pub(super) fn show_cause(&mut self) {
+        let now = self.session.now();
+        if let Some(end) = self.fault_after(now) {
+            self.session.seek(end.event);
+            return self.show_beat_before(end);
+        }
+        let (end, mut best) = (self.session.end(), (0, self.session.event()));
+        for sample in 0..SAMPLES {
+            let time = now + Span(SAMPLED.0 * sample / SAMPLES);
+            while self.session.event() < end
+                && self.session.next_due().is_some_and(|due| due <= time)
+                && self.session.roll()
+            {}
+            self.session.arrive();
+            let found: (usize, StepId) = (self.alarms(), self.session.event());
+            if found.0 > best.0 {
+                best = found;
+            }
+        }
+        self.session.seek(best.1);
+        self.follow();
+    }
+
+    /// The end of the first beat that is not routine, if an action follows `now` at once. Moves the cursor to that action.
+    fn fault_after(&mut self, now: Time) -> Option<Position> {
+        let next = self.session.interventions().iter().find(|it| it.event > self.session.event());
+        let (event, time) = next.filter(|it| it.time <= now + FAULT_WITHIN).map(|it| (it.event, it.time))?;
+        self.session.seek(StepId(event.0 - 1));
+        let history = self.session.history();
+        let (mut sim, mut from) = (history.sim().clone(), time);
+        while from <= time + FAULT_WITHIN {
+            let mut search = Search::new(sim, from, self.subject(), Stretch { until: None, workload: false });
+            let Progress::Found(beat, Some(after)) = search.advance(history, self.session.slice_events())
+            else {
+                break;
+            };
+            if beat.kind >= Kind::Other {
+                return Some(beat.to);
+            }
+            (sim, from) = (*after, beat.to.time);
+        }
+        None
+    }
+
+    fn alarms(&self) -> usize {
+        let snapshot = self.session.snapshot(self.subject());
+        self.words(|words| {
+            Stage::new(*words, self.subject(), ROOM).still(&snapshot, self.session.now()).alarms()
+        })
+    }
+}

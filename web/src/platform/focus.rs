@@ -1,0 +1,80 @@
+//! Moves the keyboard focus between the things in a scene that has only one tab stop.
+
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, HtmlElement, SvgElement};
+use yew::{KeyboardEvent, NodeRef};
+
+/// The selector for a scene's focusable elements.
+const FOCUSABLE: &str = ".sc-target";
+
+fn target(event: &Event) -> Option<Element> {
+    event.target()?.dyn_into().ok()
+}
+
+/// Whether the event's element got the focus from the keyboard.
+pub fn is_visible(event: &Event) -> bool {
+    target(event).is_some_and(|target| target.matches(":focus-visible").unwrap_or(false))
+}
+
+/// Keeps a click from focusing a thing, so that the arrow keys still move through time afterwards.
+pub fn decline(event: &Event) {
+    event.prevent_default();
+    let focused = super::window().and_then(|window| window.document()?.active_element());
+    if let Some(field) = focused.and_then(|focused| focused.dyn_into::<HtmlElement>().ok()) {
+        let _ = field.blur();
+    }
+}
+
+fn things(stage: &NodeRef) -> Vec<SvgElement> {
+    let found = stage.cast::<Element>().and_then(|stage| stage.query_selector_all(FOCUSABLE).ok());
+    let Some(found) = found else { return Vec::new() };
+    (0..found.length()).filter_map(|number| found.item(number)?.dyn_into().ok()).collect()
+}
+
+/// Gives the stage a single tab stop: the element that was focused last, or else the first one.
+pub fn keep_one_stop(stage: &NodeRef) {
+    let all = things(stage);
+    let focused = super::window().and_then(|window| window.document()?.active_element());
+    let is_focused =
+        |thing: &&SvgElement| focused.as_ref().is_some_and(|focused| thing.is_same_node(Some(focused)));
+    let is_stop = |thing: &&SvgElement| thing.tab_index() == 0;
+    let stop = all.iter().find(is_focused).or_else(|| all.iter().find(is_stop)).or_else(|| all.first());
+    for thing in &all {
+        let index = -i32::from(!stop.is_some_and(|stop| thing.is_same_node(Some(stop))));
+        if thing.tab_index() != index {
+            thing.set_tab_index(index);
+        }
+    }
+}
+
+/// Moves the focus to the nearest element in the direction of an arrow key. Returns whether the key was handled.
+pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
+    let (x, y) = match event.key().as_str() {
+        "ArrowLeft" => (-1.0, 0.0),
+        "ArrowRight" => (1.0, 0.0),
+        "ArrowUp" => (0.0, -1.0),
+        "ArrowDown" => (0.0, 1.0),
+        _ => return false,
+    };
+    let Some(from) = target(event).filter(|target| target.matches(FOCUSABLE).unwrap_or(false)) else {
+        return false;
+    };
+    let middle = |element: &Element| {
+        let area = element.get_bounding_client_rect();
+        (area.left() + area.width() / 2.0, area.top() + area.height() / 2.0)
+    };
+    let here = middle(&from);
+    // Sideways distance counts double, so that an arrow key follows its row or column.
+    let far = |thing: &SvgElement| {
+        let there = middle(thing);
+        let (dx, dy) = (there.0 - here.0, there.1 - here.1);
+        let (along, aside) = (dx * x + dy * y, (dx * y).abs() + (dy * x).abs());
+        (along > 4.0).then_some(along + 2.0 * aside)
+    };
+    let near = things(stage).into_iter().filter_map(|thing| Some((far(&thing)?, thing)));
+    if let Some((_, next)) = near.min_by(|(a, _), (b, _)| a.total_cmp(b)) {
+        let _ = next.focus();
+        keep_one_stop(stage);
+    }
+    true
+}

@@ -1,0 +1,50 @@
+//! What the scenes need to draw a frame.
+
+use super::Store;
+use crate::platform::dom;
+use crate::platform::frame::Tick;
+use kraftscope_scenes::Snapshot;
+
+impl Store {
+    /// The input for drawing the current frame.
+    pub fn tick(&self, wall: f64) -> Tick {
+        let model = self.model.borrow();
+        let Snapshot { view, countdowns, machines } = model.session.snapshot(model.subject());
+        Tick {
+            time: model.player.time(),
+            view,
+            shot: model.reel.shot().cloned(),
+            countdowns,
+            machines,
+            playing: model.player.moves() || model.reel.stepping,
+            reduced_motion: dom::prefers_reduced_motion(),
+            wall,
+        }
+    }
+
+    /// Lets each pane of a comparison or a lesson card draw its own cluster.
+    pub(super) fn show_panes(&self, tick: &Tick) {
+        self.model.borrow_mut().follow_beside();
+        let model = self.model.borrow();
+        let beside = model.beside().map(|it| (it.session.snapshot(model.subject()), it.shot(tick.time)));
+        drop(model);
+        if let Some((Snapshot { view, countdowns, machines }, shot)) = beside {
+            self.panes[0].show(&Tick { view, countdowns, machines, shot, ..*tick });
+        }
+        for (number, frames) in self.panes.iter().enumerate() {
+            let model = self.model.borrow();
+            let Some(compare) = model.activity().comparison().filter(|it| number < it.panes.len()) else {
+                return;
+            };
+            let shot = if number == compare.focus {
+                tick.shot.clone()
+            } else {
+                compare.panes[number].shot(tick.shot.as_ref())
+            };
+            let Snapshot { view, countdowns, machines } =
+                model.pane_session(number).snapshot(model.subject());
+            drop(model);
+            frames.show(&Tick { view, countdowns, machines, shot, ..*tick });
+        }
+    }
+}

@@ -1,0 +1,321 @@
+//! Shows a scene. Frames are drawn outside the virtual DOM.
+
+use crate::i18n::words::Words;
+use crate::i18n::{Lang, tr};
+use crate::platform::focus;
+use crate::platform::frame::{Frames, Tick};
+use crate::platform::size::SizeWatch;
+use crate::platform::svg::Screen;
+use crate::reel::Shot;
+use crate::select::{Ask, Selection, WindowPoint};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::note::Note;
+use kraftscope_core::scenario::words::Names;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::Time;
+use kraftscope_scenes::geometry::Point;
+use kraftscope_scenes::{Hit, NARROW_BELOW, Picture, Reply, Snapshot, Stage, Take, Target, Viewer, WIDE};
+use kraftscope_tutorials::Sign;
+use std::cell::RefCell;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// How long a zoom from one scene to another takes, in milliseconds.
+const ZOOM: f64 = 450.0;
+/// The maximum width at which a scene has its compact layout.
+const COMPACT: f64 = NARROW_BELOW - 1.0;
+/// Below this width, as beside a challenge on a small screen, the wide layout's text would be smaller than 13 px.
+const CRAMPED_BELOW: f64 = WIDE * 13.0 / 16.0;
+/// The factor by which Present mode must enlarge a scene's smallest text (16 px) for the back row to read it.
+const PROJECTED: f64 = 20.0 / 16.0;
+
+/// Props of [`Scene`].
+#[derive(Clone, Debug, PartialEq, Properties)]
+pub struct SceneProps {
+    /// The scene.
+    pub subject: Subject,
+    /// The elements that a lesson hides.
+    #[prop_or_default]
+    pub hidden: Rc<Vec<Sign>>,
+    /// The names of topics.
+    pub names: Rc<Names>,
+    /// The language.
+    pub lang: Lang,
+    /// The frame loop.
+    pub frames: Frames,
+    /// Whether a change of the scene is shown as a zoom.
+    #[prop_or_default]
+    pub zoomed: bool,
+    /// On a projector, the scene fills the available space.
+    #[prop_or_default]
+    pub presenting: bool,
+    /// The selection.
+    #[prop_or_default]
+    pub selected: Option<Selection>,
+    /// Whether the Cluster scene shows high watermarks, timers and internal partitions.
+    #[prop_or_default]
+    pub details: bool,
+    /// The note that the page explains while no beat is shown.
+    #[prop_or_default]
+    pub note: Option<Note>,
+    /// The latest replies to real clients.
+    #[prop_or_default]
+    pub replies: Vec<Reply>,
+    /// The names that clients have instead of their numbers.
+    #[prop_or_default]
+    pub applications: Vec<(NodeId, String)>,
+    /// The lag of the Group scene's group over time.
+    #[prop_or_default]
+    pub lag: Vec<(Time, u64)>,
+    /// Whether the scene is one of several that are compared.
+    #[prop_or_default]
+    pub is_pane: bool,
+    /// Receives clicks.
+    #[prop_or_default]
+    pub on: Callback<Ask>,
+}
+
+/// The factor by which a scene of this width is enlarged on a projector or in a cramped stage. The scene is laid out for an area that is
+/// smaller by that factor, and uses the compact layout if the wide one would make the text too small.
+fn enlargement(width: f64) -> f64 {
+    (width / if width >= WIDE * PROJECTED { WIDE } else { COMPACT }).max(1.0)
+}
+
+/// Everything that a picture depends on, apart from the props and the available space.
+#[derive(Debug)]
+struct Inputs {
+    now: Snapshot,
+    time: Time,
+    shot: Option<Shot>,
+    is_paused: bool,
+}
+
+impl Inputs {
+    fn is(&self, other: &Inputs) -> bool {
+        let shot = |inputs: &Inputs| {
+            inputs
+                .shot
+                .as_ref()
+                .map(|shot| (Rc::as_ptr(&shot.beat), shot.ends.as_ref().map(Rc::as_ptr), shot.progress))
+        };
+        Rc::ptr_eq(&self.now.view, &other.now.view)
+            && (self.time, self.is_paused) == (other.time, other.is_paused)
+            && shot(self) == shot(other)
+    }
+}
+
+/// State kept between frames.
+#[derive(Debug, Default)]
+struct Projector {
+    screen: Option<Screen>,
+    room: (f64, f64),
+    shown: Option<Inputs>,
+    picture: Picture,
+    take: Option<(Rc<(Snapshot, Snapshot)>, Take)>,
+    /// The scene of `picture`.
+    subject: Option<Subject>,
+    /// The last picture of the previous scene, and when the zoom from it began.
+    zoom: Option<(Picture, f64)>,
+}
+
+impl Projector {
+    fn frame(&mut self, props: &SceneProps, tick: &Tick, element: &NodeRef) {
+        let shot = tick.shot.clone().map(|shot| Shot {
+            progress: if tick.reduced_motion && !shot.beat.is_lapse() { 1.0 } else { shot.progress },
+            ..shot
+        });
+        let inputs = Inputs {
+            now: Snapshot {
+                view: Rc::clone(&tick.view),
+                countdowns: tick.countdowns.clone(),
+                machines: tick.machines.clone(),
+            },
+            time: tick.time,
+            shot,
+            is_paused: !tick.playing,
+        };
+        if self.room.0 <= 0.0
+            || self.room.1 <= 0.0
+            || self.shown.as_ref().is_some_and(|shown| shown.is(&inputs))
+        {
+            return;
+        }
+        let words = Words { lang: props.lang, mode: tick.view.mode, topics: &props.names };
+        let is_cramped = props.subject != Subject::Cluster && !props.is_pane && self.room.0 < CRAMPED_BELOW;
+        let factor = if props.presenting || is_cramped { enlargement(self.room.0) } else { 1.0 };
+        let room = (self.room.0 / factor, self.room.1 / factor);
+        let selected = props.selected.map(Selection::hit);
+        let viewer = Viewer {
+            selected,
+            details: props.details,
+            is_paused: inputs.is_paused,
+            note: props.note,
+            replies: &props.replies,
+            applications: &props.applications,
+            lag: &props.lag,
+            is_pane: props.is_pane,
+        };
+        let stage = Stage { words, subject: props.subject, room, hidden: &props.hidden, viewer };
+        if self.subject.replace(props.subject).is_some_and(|before| before != props.subject) {
+            self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
+            self.screen.iter_mut().for_each(Screen::clear_targets);
+        }
+        self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
+        self.picture.scale *= factor;
+        let is_cluster = props.subject == Subject::Cluster;
+        selected.into_iter().filter(|_| is_cluster).for_each(|hit| self.picture.select(hit));
+        self.zoom = self.zoom.take().filter(|(_, began)| tick.wall - began < ZOOM && !tick.reduced_motion);
+        if let Some((before, began)) = &self.zoom {
+            self.picture = std::mem::take(&mut self.picture).zoomed_from(before, (tick.wall - began) / ZOOM);
+        }
+        if self.screen.as_mut().is_some_and(|screen| screen.show(&self.picture)) && is_cluster {
+            focus::keep_one_stop(element);
+        }
+        self.shown = self.zoom.is_none().then_some(inputs);
+    }
+
+    fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, reduced_motion: bool) -> Picture {
+        let Some(Shot { beat, ends, progress }) = &inputs.shot else {
+            return stage.still(&inputs.now, if reduced_motion { inputs.now.view.now } else { inputs.time });
+        };
+        let progress = if reduced_motion { 1.0 } else { *progress };
+        let Some(ends) = ends else { return stage.lapse(beat, &inputs.now, progress) };
+        let known = self.take.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
+        let take = known.map_or_else(|| stage.take(beat, &ends.0, &ends.1), |(_, take)| take);
+        self.take.insert((Rc::clone(ends), take)).1.frame(progress)
+    }
+
+    /// Forces the next frame to be drawn from scratch.
+    fn forget(&mut self) {
+        (self.shown, self.take) = (None, None);
+    }
+
+    /// An event's target and position. Key presses and screen reader clicks have no position of their own.
+    fn aim(&self, event: &Event, pointer: Option<WindowPoint>) -> Option<(&Target, WindowPoint)> {
+        let screen = self.screen.as_ref()?;
+        let Some(at) = pointer else {
+            let (hit, x, y) = screen.pressed(event)?;
+            return Some((self.picture.targets.iter().find(|it| it.hit == hit)?, WindowPoint { x, y }));
+        };
+        let (x, y) = screen.corner();
+        Some((self.picture.hit(Point::new(at.x - x, at.y - y))?, at))
+    }
+
+    /// The tooltip of an event's target.
+    fn tip(&self, event: &Event, pointer: Option<WindowPoint>) -> Option<Tip> {
+        let (target, _) = self.aim(event, pointer).filter(|_| self.subject == Some(Subject::Cluster))?;
+        let ((x, y), scale) = (self.screen.as_ref()?.corner(), self.picture.scale);
+        let left = (target.area.x * scale).min(self.room.0 - TIP_WIDTH).max(0.0);
+        let style = format!("left:{:.0}px;top:{:.0}px", x + left, y + target.area.bottom() * scale + 6.0);
+        (!target.label.is_empty()).then(|| Tip { text: target.label.clone(), style })
+    }
+}
+
+/// The greatest width of a tooltip, as in the style sheet.
+const TIP_WIDTH: f64 = 300.0;
+
+/// What a thing in the Cluster scene is, in words.
+#[derive(Clone, Debug, PartialEq)]
+struct Tip {
+    text: String,
+    /// Its position in the window.
+    style: String,
+}
+
+fn spot(event: &MouseEvent) -> WindowPoint {
+    WindowPoint { x: f64::from(event.client_x()), y: f64::from(event.client_y()) }
+}
+
+/// Draws every frame into `picture`, at the size of `frame`.
+#[hook]
+fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<RefCell<Projector>> {
+    let projector = use_mut_ref(Projector::default);
+    use_effect_with((), {
+        let (frame, picture, projector) = (frame.clone(), picture.clone(), Rc::clone(&projector));
+        move |()| {
+            projector.borrow_mut().screen = Screen::of(&picture);
+            let watch = SizeWatch::of(&frame, move |width, height| {
+                let mut projector = projector.borrow_mut();
+                projector.room = (width, height);
+                projector.forget();
+            });
+            move || drop(watch)
+        }
+    });
+    use_effect_with(props.clone(), {
+        let (frame, projector) = (frame.clone(), Rc::clone(&projector));
+        move |props: &SceneProps| {
+            projector.borrow_mut().forget();
+            let own = props.clone();
+            let guard = props.frames.subscribe(move |tick| projector.borrow_mut().frame(&own, tick, &frame));
+            move || drop(guard)
+        }
+    });
+    projector
+}
+
+/// The scene; it fills its parent. The Cluster scene has too many things for a tab stop each, so it has one stop, and the
+/// arrow keys move within it.
+#[component]
+pub fn Scene(props: &SceneProps) -> Html {
+    let (frame, picture, is_cluster) = (use_node_ref(), use_node_ref(), props.subject == Subject::Cluster);
+    let projector = use_projector(props, &frame, &picture);
+    let tip = use_state_eq(|| None::<Tip>);
+    let handler = |ask: fn(Option<(Hit, WindowPoint)>) -> Option<Ask>| {
+        let (projector, on, tip) = (Rc::clone(&projector), props.on.clone(), tip.setter());
+        move |event: &Event, pointer: Option<WindowPoint>| {
+            event.prevent_default();
+            let aimed = projector.borrow().aim(event, pointer).map(|(target, at)| (target.hit, at));
+            tip.set(None);
+            ask(aimed).into_iter().for_each(|ask| on.emit(ask));
+        }
+    };
+    let choose = |aimed: Option<(Hit, _)>| {
+        Some(aimed.map_or(Ask::Select(None), |(hit, at)| Ask::Click(hit.into(), at)))
+    };
+    let (click, press) = (handler(choose), handler(choose));
+    let menu = handler(|aimed| Some(aimed.map_or(Ask::Select(None), |(hit, at)| Ask::Menu(hit.into(), at))));
+    let fire = handler(|aimed| match aimed? {
+        (Hit::Timer(node, timer), _) => Some(Ask::Act(Action::Fire(node, timer))),
+        _ => None,
+    });
+    let explainer = || {
+        let (projector, tip) = (Rc::clone(&projector), tip.setter());
+        move |event: &Event, pointer: Option<WindowPoint>, is_wanted: bool| {
+            // Removing the focused button during a frame reports the change of focus at once.
+            let found =
+                projector.try_borrow().ok().filter(|_| is_wanted).and_then(|it| it.tip(event, pointer));
+            tip.set(found);
+        }
+    };
+    let (hover, leave, focus_in, focus_out) = (explainer(), explainer(), explainer(), explainer());
+    let onkeydown = {
+        let frame = frame.clone();
+        move |event: KeyboardEvent| {
+            if event.key() == "Enter" || (event.key() == " " && !is_cluster) {
+                event.stop_propagation();
+                press(&event, None);
+            } else if is_cluster && focus::walk(&frame, &event) {
+                event.prevent_default();
+                event.stop_propagation();
+            }
+        }
+    };
+    html! {
+        <div class="sc" ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
+            onclick={move |event: MouseEvent| click(&event, (event.detail() > 0).then(|| spot(&event)))}
+            ondblclick={move |event: MouseEvent| fire(&event, Some(spot(&event)))}
+            oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
+            onmousedown={move |event: MouseEvent| if is_cluster { focus::decline(&event) }}
+            onpointermove={move |event: PointerEvent| hover(&event, Some(spot(&event)), event.pointer_type() == "mouse")}
+            onpointerleave={move |event: PointerEvent| leave(&event, None, false)}
+            onfocusin={move |event: FocusEvent| focus_in(&event, None, focus::is_visible(&event))}
+            onfocusout={move |event: FocusEvent| focus_out(&event, None, false)}>
+            <svg class="sc-svg" ref={picture} role="group" aria-label={tr(props.lang, "stage.picture")} />
+            if let Some(Tip { text, style }) = (*tip).clone().filter(|_| is_cluster) {
+                <div class="sc-tip" role="tooltip" data-testid="scene-tip" {style}>{ text }</div>
+            }
+        </div>
+    }
+}
