@@ -142,13 +142,6 @@ pub fn scroll_of(element: &NodeRef) -> (f64, f64) {
     element.cast::<web_sys::Element>().map(place).unwrap_or_default()
 }
 
-/// Sets an element's classes, bypassing the virtual DOM. For state that changes on every pointer move.
-pub fn set_class(element: &NodeRef, class: &str) {
-    if let Some(element) = element.cast::<web_sys::Element>() {
-        element.set_class_name(class);
-    }
-}
-
 /// Captures the pointer, so that this element receives its events until it is released.
 pub fn capture(element: &NodeRef, pointer: i32) {
     if let Some(element) = element.cast::<web_sys::Element>() {

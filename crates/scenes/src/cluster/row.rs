@@ -289,7 +289,7 @@ pub(crate) fn record(area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
         _ if look.diverged => edge = edge.edged(Paint::Bad, 2.5),
         _ if look.offline => (fill, ink, edge) = (Paint::Line, Paint::Quiet, edge.edged(Paint::None, 0.0)),
         // The entry that a new Raft leader appends is not a record that anybody wrote or reads.
-        _ if cell.record.is_some_and(|it| it.is_no_op()) => {
+        (None, _) if cell.record.is_some_and(|it| it.is_no_op()) => {
             (fill, ink, text) = (Paint::Bed, Paint::Quiet, "–".to_owned())
         }
         (Some(TransactionFate::Committed), _) => {

@@ -159,7 +159,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
             Some(it) if self.is_raft() && it.role != ReplicaRole::Leader => {
                 (Condition::Unwritable, "electing")
             }
-            Some(it) if it.role != ReplicaRole::Leader => (Condition::Waiting, "handover"),
+            Some(it) if it.role != ReplicaRole::Leader => (Condition::Unwritable, "handover"),
             _ if self.is_raft() && has_stale_leader => (Condition::Degraded, "stale-leader"),
             _ if self.is_raft() && sound < row.replicas.len() => (Condition::Degraded, "reachable"),
             _ if self.is_raft() => (Condition::Healthy, "reachable"),

@@ -100,7 +100,7 @@ fn other_ways(page: &mut Page) -> Result<()> {
 fn shows_tree(page: &mut Page) -> Result<()> {
     enter(page, "zookeeper", "ZooKeeper")?;
     page.wait_until(&shows("/controller: broker "))?;
-    page.wait_until(&shows("/brokers/ids: 3/3"))?;
+    page.wait_until(&shows("/brokers/ids: 3 of 3"))?;
     let controllers = page.count(".sc-target[data-node^=broker][aria-label*=': controller']")?;
     ensure!(controllers == 1, "{controllers} brokers are marked as the controller");
     page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("/controller"))])?;
@@ -116,7 +116,7 @@ fn ends_session(page: &mut Page) -> Result<()> {
     page.click("do-expire-session")?;
     page.press(&["u"])?;
     page.click("until-session-expired")?;
-    page.wait_until(&shows("/brokers/ids: 2/3"))
+    page.wait_until(&shows("/brokers/ids: 2 of 3"))
 }
 
 fn loses_member(page: &mut Page) -> Result<()> {
