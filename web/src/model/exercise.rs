@@ -374,8 +374,8 @@ mod tests {
         let setup = RUN.replace("----", "producer topics orders interval 0ms\n----");
         let event = crate::session::Session::load(&setup).expect("a run").event();
         let mut model = on_call();
-        tell(&mut model, "applications", &format!(r#"[[{}, "checkout"]]"#, NodeId::producer(1).0));
         tell(&mut model, "reveal", &format!("{setup}crash producer-1\nrun 5s\n"));
+        tell(&mut model, "applications", &format!(r#"[[{}, "checkout"]]"#, NodeId::producer(1).0));
         tell(&mut model, "moment", &format!("{event} cluster"));
         model.work(|| true);
         assert_eq!(model.caption().map(|it| it.sentence()).as_deref(), Some("checkout crashes."));
