@@ -48,7 +48,7 @@ keys! {
         NodeCreated NodeDeleted NodeDataChanged NodeChildrenChanged;
     znode::ZooKeeperError: ["word.zookeeper"]
         NoNode NodeExists BadVersion NotEmpty SessionExpired ConnectionLoss;
-    view::Health: ["inspector.health"]
+    view::Health: ["stage.health" "inspector.health"]
         Up Paused Down;
     view::QuorumRole: ["stage.role"]
         Unattached Prospective Candidate Leader Follower Resigned Observer Halted;
@@ -58,7 +58,7 @@ keys! {
         Follower Prospective Candidate Leader;
     view::BrokerPhase: ["inspector.broker-phase"]
         NotRunning Starting Recovery Running PendingControlledShutdown ShuttingDown;
-    client::membership::Phase: ["inspector.phase"]
+    client::membership::Phase: ["stage.group.phase" "inspector.phase"]
         Unjoined Joining Syncing Stable;
     client::transactional::Phase: ["inspector.phase"]
         Initializing Ready InTransaction Committing Aborting AbortableError FatalError;

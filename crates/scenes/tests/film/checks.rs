@@ -12,6 +12,7 @@ use kraftscope_scenes::{
 };
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
+use kraftscope_words::caption::distinct;
 use kraftscope_words::words::Words;
 use std::collections::BTreeMap;
 
@@ -45,7 +46,7 @@ impl Findings {
         let Err(problem) = verdict else { return };
         let (count, examples) = self.broken.entry(rule.to_owned()).or_default();
         *count += 1;
-        if examples.len() < 40 && !examples.iter().any(|example| example.starts_with(&problem)) {
+        if examples.len() < 8 && !examples.iter().any(|example| example.starts_with(&problem)) {
             examples.push(format!("{problem} in {}", place()));
         }
     }
@@ -93,6 +94,7 @@ impl Findings {
                 // Labels hold still, so a beat in which nothing travels comes to rest early.
                 let moves = frames[0].painted() != last.painted();
                 self.check("something changes", place, require(moves, || format!("{:?}", beat.kind)));
+                self.check("consecutive samples differ", place, keeps_moving(&beat, &frames, subject));
                 self.check(
                     "labels are translated",
                     place,
@@ -182,8 +184,11 @@ pub(crate) fn texts(picture: &Picture) -> Vec<(&str, Rect)> {
 }
 
 fn translated(picture: &Picture, lang: Lang) -> CheckResult {
-    let labels =
-        picture.targets.iter().map(|target| target.label.as_str()).filter(|it| it.contains("scene."));
+    let labels = picture
+        .targets
+        .iter()
+        .map(|target| target.label.as_str())
+        .filter(|it| it.contains("scene.") || it.contains("stage."));
     let is_wrong = |text: &&str| is_unfilled(text) || (lang == Lang::English && text.contains(is_han));
     let wrong = texts(picture).into_iter().map(|(text, _)| text).find(is_wrong);
     wrong.into_iter().chain(labels).next().map_or(Ok(()), |text| Err(format!("'{text}'")))
@@ -200,6 +205,14 @@ pub(crate) fn legible(picture: &Picture) -> CheckResult {
         }
     }
     Ok(())
+}
+
+/// In a close-up, a wait or a beat in which something travels is in motion until its end.
+fn keeps_moving(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
+    let travels = |item: &Item| item.key.starts_with("flight") || item.key.starts_with("parcel");
+    let is_due = subject != Subject::Cluster && (beat.is_lapse() || frames[4].items.iter().any(travels));
+    let moves = [0, 1, 2, 4].windows(2).all(|pair| frames[pair[0]].painted() != frames[pair[1]].painted());
+    require(!is_due || moves, || format!("{:?}", beat.kind))
 }
 
 /// A beat can be read without its caption only if the picture says something about it.
@@ -233,6 +246,7 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
         }
         _ => part.node,
     };
+    let brokers = distinct(beat.main().filter_map(actor).filter(|it| it.kind() == NodeKind::Broker)).len();
     for node in
         beat.main().filter_map(actor).chain(beat.countdown.map(|it| it.node).filter(|_| is_about_node(beat)))
     {
@@ -242,7 +256,7 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
             || (node.kind() == NodeKind::Consumer
                 && last.items.iter().any(|item| item.key.starts_with("more")))
             // A phone has no room for all the brokers of a race or of a rack.
-            || (stage.room.0 < NARROW_BELOW && beat.main().count() > 4)
+            || (stage.room.0 < NARROW_BELOW && brokers > 5)
             || last.items.iter().any(|item| item.owner == Some(node))
             || (node.kind() == NodeKind::ZooKeeper
                 && texts(last).iter().any(|(text, _)| text.contains("ZooKeeper")))
