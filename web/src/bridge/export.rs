@@ -71,7 +71,7 @@ impl HiddenStage {
     fn show(model: &Model, still: Still, host: Element) -> HiddenStage {
         let Still { subject, hidden, names, now, time, shot } = still;
         let frames = Frames::default();
-        let shown = staging::scene(model, frames.clone(), Callback::noop());
+        let shown = staging::scene(model, &model.session, frames.clone(), Callback::noop());
         // The picture of another card has another history.
         let lag = if (subject, time) == (shown.subject, model.player.time()) {
             shown.lag.clone()

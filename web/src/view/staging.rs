@@ -12,21 +12,26 @@ use yew::prelude::*;
 
 /// The stage. The second frame loop draws the cluster that a lesson card shows beside its own.
 pub fn stage(model: &Model, [frames, second]: [&Frames; 2], ask: &Callback<Ask>) -> Html {
-    let (own, label) = (scene(model, frames.clone(), ask.clone()), tr(model.lang, "stage.label"));
+    let (own, label) =
+        (scene(model, &model.session, frames.clone(), ask.clone()), tr(model.lang, "stage.label"));
     let Some(beside) = model.beside() else {
         return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own /></section> };
     };
     let own = SceneProps { is_pane: true, ..own };
-    let other = SceneProps { frames: second.clone(), on: Callback::noop(), selected: None, ..own.clone() };
+    let other = SceneProps {
+        is_pane: true,
+        selected: None,
+        ..scene(model, &beside.session, second.clone(), Callback::noop())
+    };
     let titles = beside.titles(model.lang, model.session.genesis());
     let panes = [(own, &model.session), (other, &beside.session)].into_iter().zip(titles).enumerate();
     let pane = |(number, ((scene, session), title)): (usize, ((SceneProps, &Session), String))| {
-        let messages = t(model.lang, "compare.messages", &[("n", beside.messages(session).to_string())]);
+        let messages = || t(model.lang, "compare.messages", &[("n", beside.messages(session).to_string())]);
         html! {
             <section key={number} class="cmp-pane" data-focused={(number == 0).to_string()} aria-label={title.clone()} data-testid={format!("pane-{number}")}>
                 <div class="cmp-head">
                     <b>{ title }</b>
-                    if scene.subject == Subject::Cluster { <b class="cmp-count">{ messages }</b> }
+                    if scene.subject == Subject::Cluster { <b class="cmp-count">{ messages() }</b> }
                 </div>
                 // The second cluster only illustrates the card's text, and takes no clicks.
                 <div class="cmp-stage" inert={number > 0}><Scene ..scene /></div>
@@ -36,8 +41,8 @@ pub fn stage(model: &Model, [frames, second]: [&Frames; 2], ask: &Callback<Ask>)
     html! { <section class="stage cmp-pair" aria-label={label} data-testid="stage">{ for panes.map(pane) }</section> }
 }
 
-/// The scene that the model shows.
-pub fn scene(model: &Model, frames: Frames, on: Callback<Ask>) -> SceneProps {
+/// The model's scene of `session`, which is the model's own or that of a pane.
+pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>) -> SceneProps {
     let guests =
         model.live().filter(|_| model.session.is_fed()).into_iter().flat_map(|live| live.guests.iter());
     let replies =
@@ -45,7 +50,7 @@ pub fn scene(model: &Model, frames: Frames, on: Callback<Ask>) -> SceneProps {
     SceneProps {
         subject: model.subject(),
         hidden: model.hidden(),
-        names: model.session.names(),
+        names: session.names(),
         lang: model.lang,
         frames,
         zoomed: model.zoomed,
@@ -61,7 +66,7 @@ pub fn scene(model: &Model, frames: Frames, on: Callback<Ask>) -> SceneProps {
         replies: replies.collect(),
         applications: model.applications().to_vec(),
         lag: match model.subject() {
-            Subject::Group(group) => lag_history(model.session.history(), group),
+            Subject::Group(group) => lag_history(session.history(), group),
             _ => Vec::new(),
         },
         is_pane: false,

@@ -56,10 +56,16 @@ pub fn of(
     asks: &[Callback<Ask>],
 ) -> Option<CompareView> {
     let compare = model.activity().comparison()?;
-    let scenes =
-        frames.iter().zip(asks).map(|(frames, on)| staging::scene(model, frames.clone(), on.clone()));
-    let panes = compare.panes.iter().zip(scenes).enumerate();
-    let panes = panes.map(|(number, (pane, scene))| look_of(model, number, pane, scene)).collect();
+    let panes = compare.panes.iter().zip(frames.iter().zip(asks)).enumerate();
+    let look = |(number, (pane, (frames, on))): (usize, (&Pane, (&Frames, &Callback<Ask>)))| {
+        look_of(
+            model,
+            number,
+            pane,
+            staging::scene(model, model.pane_session(number), frames.clone(), on.clone()),
+        )
+    };
+    let panes = panes.map(look).collect();
     let partition = model.selected.and_then(Selection::partition).unwrap_or_default();
     Some(CompareView {
         difference: compare.difference.clone(),
@@ -73,7 +79,7 @@ pub fn of(
 }
 
 fn look_of(model: &Model, number: usize, pane: &Pane, scene: SceneProps) -> PaneView {
-    let (session, compare) = (model.pane_session(number), model.activity().comparison());
+    let compare = model.activity().comparison();
     let shown = pane.skipped.iter().filter(|skipped| skipped.at <= model.player.time());
     let selected = model.selected.filter(|_| compare.is_some_and(|it| it.focus == number));
     PaneView {
@@ -83,14 +89,7 @@ fn look_of(model: &Model, number: usize, pane: &Pane, scene: SceneProps) -> Pane
             .mode
             .map(|mode| tr(model.lang, &format!("compare.how.{}", mode.name())))
             .unwrap_or_default(),
-        scene: SceneProps {
-            names: session.names(),
-            selected,
-            note: None,
-            zoomed: false,
-            is_pane: true,
-            ..scene
-        },
+        scene: SceneProps { selected, note: None, zoomed: false, is_pane: true, ..scene },
         skipped: shown.map(|skipped| without(model.lang, skipped)).collect(),
     }
 }
