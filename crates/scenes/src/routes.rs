@@ -13,11 +13,9 @@ impl Canvas<'_> {
         let (a, b) = (self.find(from)?, self.find(to)?);
         match (self.channels, a.port, b.port) {
             _ if a.area == b.area => None,
-            (Some((left, right)), Port::Row(_), Port::Row(_)) => {
-                // Each direction has a channel of its own.
-                let (x, side) = if a.area.y < b.area.y { (right, 1.0) } else { (left, 0.0) };
-                let (start, end) = (a.area.at(side, 0.6), b.area.at(side, 0.6));
-                Some(Curve::bends(&[start, Point::new(x, start.y), Point::new(x, end.y), end]))
+            (Some(_), Port::Row(_), Port::Row(_)) => {
+                let side = f64::from(u8::from(a.area.y < b.area.y));
+                self.between_lanes(a.area.at(side, 0.6), b.area.at(side, 0.6))
             }
             (Some(_), Port::Card, Port::Row(_)) => self.via_channel(a.area, b.area, None),
             (Some(_), Port::Row(_), Port::Card) => {
@@ -25,6 +23,19 @@ impl Canvas<'_> {
             }
             _ => Some(route(a, b)),
         }
+    }
+
+    /// The way between two points in the lanes of a phone: down on the right, or up on the left.
+    pub(crate) fn between_lanes(&self, from: Point, to: Point) -> Option<Curve> {
+        let (left, right) = self.channels?;
+        let x = if from.y < to.y { right } else { left };
+        Some(Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]))
+    }
+
+    /// Whether an arrow can go straight from a record of one broker to a record of the other.
+    pub(crate) fn has_direct_way(&self, a: NodeId, b: NodeId) -> bool {
+        let lanes = self.own(a).zip(self.own(b)).filter(|_| self.grid.is_none() && !self.narrow);
+        lanes.is_some_and(|(a, b)| are_neighbours(a.area, b.area))
     }
 
     /// The way from a card above or below the lanes of a phone to the end of a lane, or on to a `slot` in it.
@@ -39,7 +50,7 @@ impl Canvas<'_> {
 }
 
 /// Whether no lane fits between these two.
-pub(crate) fn are_neighbours(a: Rect, b: Rect) -> bool {
+fn are_neighbours(a: Rect, b: Rect) -> bool {
     (a.y - b.y).abs() < 2.0 * a.h
 }
 

@@ -3,7 +3,7 @@
 use super::Phrase;
 use crate::canvas::Canvas;
 use crate::parts;
-use kraftscope_core::id::{NodeList, Offset, Text};
+use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
 use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::{
     BrokerView, ClusterView, ConsumerView, ControllerView, EnsembleView, FlightView, GroupMemberView,
@@ -37,36 +37,46 @@ fn offsets(canvas: &Canvas<'_>, log: &LogView) -> [(&'static str, String); 2] {
     [("end", log.end.to_string()), ("hw", hw)]
 }
 
+/// What controllers and ZooKeeper servers have in common, in the sentence `key`.
+fn quorum_member(
+    canvas: &Canvas<'_>,
+    key: &str,
+    (id, health, role): (NodeId, Health, impl Key),
+    epoch: String,
+    log: &LogView,
+) -> String {
+    let [end, hw] = offsets(canvas, log);
+    let (health, role) = (named(canvas, "health", health), named(canvas, "role", role));
+    text(
+        canvas,
+        key,
+        &[("n", id.number().to_string()), ("health", health), ("role", role), ("epoch", epoch), end, hw],
+    )
+}
+
 pub(super) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String {
-    let [end, hw] = offsets(canvas, &server.log);
-    let (health, role) = (named(canvas, "health", server.health), named(canvas, "role", server.role));
-    let args = [
-        ("n", server.id.number().to_string()),
-        ("health", health),
-        ("role", role),
-        ("epoch", server.epoch.to_string()),
-        end,
-        hw,
-    ];
+    let state = quorum_member(
+        canvas,
+        "say.controller",
+        (server.id, server.health, server.role),
+        server.epoch.to_string(),
+        &server.log,
+    );
     let active = if server.active { text(canvas, "active", &[]) } else { String::new() };
     let votes =
         [("granted", numbers(canvas, &server.granted)), ("refused", numbers(canvas, &server.refused))];
     let votes = if server.granted.is_empty() { String::new() } else { text(canvas, "say.votes", &votes) };
-    join([text(canvas, "say.controller", &args).as_str(), &active, &votes])
+    join([state.as_str(), &active, &votes])
 }
 
 pub(super) fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> String {
-    let [end, hw] = offsets(canvas, &server.log);
-    let (health, role) = (named(canvas, "health", server.health), named(canvas, "role", server.role));
-    let args = [
-        ("n", server.id.number().to_string()),
-        ("health", health),
-        ("role", role),
-        ("epoch", server.epoch.to_string()),
-        end,
-        hw,
-    ];
-    text(canvas, "say.zookeeper", &args)
+    quorum_member(
+        canvas,
+        "say.zookeeper",
+        (server.id, server.health, server.role),
+        server.epoch.to_string(),
+        &server.log,
+    )
 }
 
 pub(super) fn broker(canvas: &Canvas<'_>, broker: &BrokerView, facts: &[&str]) -> String {

@@ -15,8 +15,9 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
     if canvas.narrow {
         canvas.channels = Some((area.x + 1.0, area.right() - 1.0));
     }
+    let between_channels = Rect { x: area.x + 14.0, w: area.w - 28.0, ..area };
     if scene.is_bare() {
-        return Rect { x: area.x + 14.0, w: area.w - 28.0, ..area };
+        return between_channels;
     }
     let has_control = row.is_some() && scene.shows(Sign::Controller);
     let producers = scene.pick(view.producers.iter(), |it| it.id, 3);
@@ -26,12 +27,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
         let mut top = parts::row(Rect { h: 48.0, ..area }, producers.len() + usize::from(has_control), 184.0);
         let bottom = Rect::new(area.x, area.bottom() - 48.0, area.w, 48.0);
         let control = if has_control { top.next() } else { None };
-        (
-            control,
-            top.collect(),
-            parts::row(bottom, consumers.len(), 184.0).collect(),
-            Rect { x: area.x + 14.0, w: area.w - 28.0, ..area },
-        )
+        (control, top.collect(), parts::row(bottom, consumers.len(), 184.0).collect(), between_channels)
     } else {
         let above = if has_control && view.ensemble.is_some() { ensemble(canvas, view) } else { 0.0 };
         let control = has_control.then(|| Rect::new(area.x, area.y + above, 184.0, 98.0));

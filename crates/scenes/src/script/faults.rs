@@ -31,8 +31,7 @@ impl Writer<'_> {
             (_, Action::Rejoin(node), _) => self.mark(node, &self.say("reconnected"), Paint::Ok),
             (_, Action::HealAll, _) => {
                 // The Cluster scene draws an isolated process as one cut, and not as a cut to each of the others.
-                let isolated =
-                    self.start.grid.iter().flat_map(|_| &self.start.isolated).copied().collect::<Vec<_>>();
+                let isolated: &[NodeId] = if self.start.grid.is_some() { &self.start.isolated } else { &[] };
                 isolated.iter().for_each(|node| self.mark(*node, &self.say("reconnected"), Paint::Ok));
                 let is_drawn =
                     |link: &&LinkView| !isolated.contains(&link.from) && !isolated.contains(&link.to);

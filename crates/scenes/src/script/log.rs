@@ -5,7 +5,6 @@ use super::{Flight, INCOMING, Mark, Writer, cell};
 use crate::geometry::{Curve, Rect};
 use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
-use crate::routes::are_neighbours;
 use kraftscope_core::beats::Part;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::Note;
@@ -82,11 +81,7 @@ impl Writer<'_> {
             _ => return,
         };
         self.message((log.1, via.from), REQUEST, question, (Paint::Blue, false), via.api);
-        let lanes = self.start.own(log.1).zip(self.start.own(via.from));
-        let is_direct = self.start.grid.is_none()
-            && !self.start.narrow
-            && lanes.is_some_and(|(a, b)| are_neighbours(a.area, b.area));
-        if !is_direct {
+        if !self.start.has_direct_way(log.1, via.from) {
             let label = self.end.count(answer, from);
             return self.tell(
                 (via.from, log.1),

@@ -6,7 +6,6 @@ use crate::cluster::Grid;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts;
 use crate::picture::{Paint, Shape};
-use crate::routes::are_neighbours;
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;
@@ -313,20 +312,10 @@ impl Writer<'_> {
         };
         let way = |offset, slot: Rect| {
             let from = start.slot(log.0, leader, offset)?.area.middle();
-            let to = slot.middle();
-            Some(match start.channels {
-                Some((left, right)) => {
-                    let x = if from.y < to.y { right } else { left };
-                    Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])
-                }
-                None => Curve::line(from, to),
-            })
+            Some(start.between_lanes(from, slot.middle()).unwrap_or_else(|| Curve::line(from, slot.middle())))
         };
         // The arrow goes with the record only if nothing is between the two logs.
-        let lanes = start.own(leader).zip(start.own(log.1));
-        let is_direct = !start.narrow
-            && lanes.is_some_and(|(a, b)| are_neighbours(a.area, b.area))
-            && !start.has_gauges();
+        let is_direct = start.has_direct_way(leader, log.1) && !start.has_gauges();
         match self.carry(log, range, flight.span, way).filter(|_| is_direct) {
             Some(way) => self.fly(Flight { way: outside(way, (28.0, 30.0)), ..flight }),
             None => self.tell((leader, log.1), flight.span, flight.label, (Paint::Blue, true), flight.api),
