@@ -134,14 +134,21 @@ impl Lesson {
     /// This card's scene and the signs hidden in it. A lesson without a `scene` block shows the whole cluster. The
     /// error identifies what could not be parsed.
     pub fn scene(&self, step: usize, names: &Names) -> Result<(Subject, Vec<Sign>), String> {
+        read_scene(self.staging(step), names)
+    }
+
+    /// The lines of the `scene` block that applies to this card.
+    fn staging(&self, step: usize) -> &[String] {
         let staged = self.steps.iter().take(step + 1).rfind(|step| !step.staging.is_empty());
-        read_scene(staged.map_or(&[], |step| &step.staging), names)
+        staged.map_or(&[], |step| &step.staging)
     }
 
     /// The variant of the cluster that this card shows beside its own, if its `scene` block has a `compare` line.
     pub fn compared(&self, step: usize) -> Option<Variant> {
-        let staged = self.steps.iter().take(step + 1).rfind(|step| !step.staging.is_empty())?;
-        staged.staging.iter().rfind(|line| line.starts_with(COMPARE)).and_then(|line| read_variant(line).ok())
+        self.staging(step)
+            .iter()
+            .rfind(|line| line.starts_with(COMPARE))
+            .and_then(|line| read_variant(line).ok())
     }
 
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.

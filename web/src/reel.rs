@@ -101,12 +101,7 @@ impl Reel {
         let shot = self.shot.as_mut().filter(|shot| shot.progress < 1.0)?;
         let progress = (shot.progress + wall / motion_millis(&shot.beat)).min(1.0);
         let time = time_at(&shot.beat, progress);
-        let is_due = |session: &Session| {
-            session.event() < shot.beat.to.event && session.next_due().is_some_and(|due| due <= time)
-        };
-        while is_due(session) && session.roll() && go_on() {}
-        session.arrive();
-        if is_due(session) {
+        if !session.roll_until(shot.beat.to.event, time, go_on) {
             return Some(session.now());
         }
         shot.progress = progress;

@@ -248,6 +248,14 @@ impl Session {
         self.next_due().is_some() && self.history.step().is_some()
     }
 
+    /// Rolls through the events up to `time` and `limit` while `go_on` allows, and arrives. Returns whether none is left.
+    pub fn roll_until(&mut self, limit: StepId, time: Time, go_on: impl Fn() -> bool) -> bool {
+        let is_due = |it: &Session| it.event() < limit && it.next_due().is_some_and(|due| due <= time);
+        while is_due(self) && self.roll() && go_on() {}
+        self.arrive();
+        !is_due(self)
+    }
+
     /// Updates the view after [`Session::roll`].
     pub fn arrive(&mut self) {
         self.settle();

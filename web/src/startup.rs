@@ -111,10 +111,8 @@ fn restore(lang: Lang, theme: Theme) -> Opening {
     let stored = storage::load(SESSION).filter(|_| !is_fresh());
     let loaded = stored.and_then(|text| Some((load(text.clone(), lang, theme).ok()?, text)));
     let Some((mut model, text)) = loaded else {
-        let mut model = Model::opening(lang, theme);
-        if is_plain() && !dom::is_embedded() {
-            model.show_welcome();
-        }
+        let is_welcome = is_plain() && !dom::is_embedded();
+        let model = if is_welcome { Model::welcoming(lang, theme) } else { Model::opening(lang, theme) };
         return Opening { model, message_before_mount: None, message_at_mount: None };
     };
     // A lesson belongs to the run that was stored with it, and the user's own run stays suspended until it ends.

@@ -26,11 +26,7 @@ impl Model {
         let (end, mut best) = (self.session.end(), (0, self.session.event()));
         for sample in 0..SAMPLES {
             let time = now + Span(SAMPLED.0 * sample / SAMPLES);
-            while self.session.event() < end
-                && self.session.next_due().is_some_and(|due| due <= time)
-                && self.session.roll()
-            {}
-            self.session.arrive();
+            self.session.roll_until(end, time, || true);
             let found: (usize, StepId) = (self.alarms(), self.session.event());
             if found.0 > best.0 {
                 best = found;

@@ -172,6 +172,11 @@ pub struct Model {
     origin: Option<Rc<Origin>>,
 }
 
+/// The opening run of a cluster that the page itself defines.
+fn built_in(genesis: Genesis) -> Session {
+    Session::opening(genesis).expect("a built-in genesis is valid")
+}
+
 impl Model {
     /// Creates a model that shows this session.
     pub fn new(session: Session, lang: Lang, theme: Theme) -> Model {
@@ -229,22 +234,26 @@ impl Model {
     /// # Panics
     /// If the default genesis is invalid, which a test in the core rules out.
     pub fn opening(lang: Lang, theme: Theme) -> Model {
-        let session = Session::opening(Genesis::default()).expect("the default genesis is valid");
-        let mut model = Model::new(session, lang, theme);
+        Model::playing(Genesis::default(), lang, theme)
+    }
+
+    fn playing(genesis: Genesis, lang: Lang, theme: Theme) -> Model {
+        let mut model = Model::new(built_in(genesis), lang, theme);
         model.player.playing = true;
         model
     }
 
-    /// Shows the welcome screen: a cluster with one partition, and almost no controls.
-    pub fn show_welcome(&mut self) {
+    /// The welcome screen: a cluster with one partition, and almost no controls.
+    pub fn welcoming(lang: Lang, theme: Theme) -> Model {
         let mut genesis = Genesis::default();
         genesis.topics.truncate(1);
         genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
         genesis.producers.iter_mut().for_each(|producer| producer.topics.truncate(1));
         genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
-        self.open_genesis(genesis);
-        self.reel.subject = Subject::Partition(TopicPartition::default());
-        self.welcome = true;
+        let mut model = Model::playing(genesis, lang, theme);
+        model.reel.subject = Subject::Partition(TopicPartition::default());
+        model.welcome = true;
+        model
     }
 
     /// Whether the welcome screen is shown and the user has done nothing to its cluster, which is then not worth keeping.
@@ -255,13 +264,7 @@ impl Model {
     /// Replaces an untouched welcome screen's cluster with the sandbox's, which has more to explore.
     fn forget_welcome(&mut self) {
         if self.is_untouched_welcome() {
-            self.open_genesis(Genesis::default());
-        }
-    }
-
-    fn open_genesis(&mut self, genesis: Genesis) {
-        if let Ok(session) = Session::opening(genesis) {
-            self.session = session;
+            self.session = built_in(Genesis::default());
             self.reel.clear();
             self.player.jump(self.session.now());
         }

@@ -17,17 +17,18 @@ impl Store {
         self.model.borrow_mut().homework = text.and_then(|text| Homework::read(&text));
     }
 
+    /// Whether the run is stored. A live cluster keeps its own, and an untouched welcome screen has none to keep.
+    fn keeps_run(&self) -> bool {
+        let model = self.model.borrow();
+        model.live().is_none() && !model.is_untouched_welcome()
+    }
+
     /// Stores new work on homework, and saves the run to storage and the URL. Saves are
     /// rate-limited, and less frequent during playback.
     pub(super) fn save_if_due(self: &Rc<Self>, wall: f64) {
         let reports = self.model.borrow_mut().take_reports();
         reports.into_iter().for_each(|report| self.perform(report));
-        // A live cluster keeps its own run.
-        if !self.has_unsaved_changes.get()
-            || wall < self.next_save_time.get()
-            || self.model.borrow().live().is_some()
-            || self.model.borrow().is_untouched_welcome()
-        {
+        if !self.has_unsaved_changes.get() || wall < self.next_save_time.get() || !self.keeps_run() {
             return;
         }
         let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
@@ -60,7 +61,7 @@ impl Store {
 
     /// Saves any unsaved state when the page unloads.
     pub(super) fn save_on_leave(&self) {
-        if self.model.borrow().live().is_some() || self.model.borrow().is_untouched_welcome() {
+        if !self.keeps_run() {
             return drop(self.speaker.take());
         }
         let (_, (here, _)) = self.save_state();

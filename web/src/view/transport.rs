@@ -31,7 +31,7 @@ pub struct TransportProps {
     pub live: bool,
     /// Whether there is something to undo.
     pub can_undo: bool,
-    /// The scene picker; `None` in compare mode.
+    /// The scene picker.
     pub scenes: PickerProps,
     pub send: Dispatcher,
 }

@@ -12,9 +12,7 @@ use kraftscope_core::mode::Mode;
 const FRAME: f64 = 16.0;
 
 fn first_screen() -> Model {
-    let mut model = Model::opening(Lang::English, Theme::Auto);
-    model.show_welcome();
-    model
+    Model::welcoming(Lang::English, Theme::Auto)
 }
 
 fn act(model: &mut Model, line: &str) {

@@ -93,11 +93,7 @@ impl Model {
             let Some((cue, session)) = cue.zip(pane.session.as_mut()) else { continue };
             let beat = cue.shot.as_ref().map_or(&lead.beat, |shot| &shot.beat);
             let time = kraftscope_scenes::time_at(beat, lead.progress);
-            while session.event() < cue.limit
-                && session.next_due().is_some_and(|due| due <= time)
-                && session.roll()
-            {}
-            session.arrive();
+            session.roll_until(cue.limit, time, || true);
         }
     }
 
