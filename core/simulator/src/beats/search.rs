@@ -4,7 +4,7 @@ use super::classify::Classifier;
 use super::{Beat, Cargo, Countdown, Fact, Kind, Part, Position, Pulse, Subject, Timeout, countdowns};
 use crate::history::History;
 use crate::sim::Sim;
-use crate::view::{ClusterView, Health};
+use crate::view::{ClusterView, Detail, Health};
 use crate::world::step::{Delivered, Step};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -87,7 +87,7 @@ impl Search {
     /// Starts a search from the state `sim`, with the clock at `time`.
     pub fn new(sim: Sim, time: Time, subject: Subject, stretch: Stretch) -> Search {
         let from = Position { event: sim.event(), time: time.max(sim.now()) };
-        let view = sim.view(0);
+        let view = outline(&sim, subject);
         let (parts, pulses) = (Vec::new(), Vec::new());
         let beat = Beat { subject, kind: Kind::Idle, from, to: from, parts, countdown: None, pulses };
         let running = countdowns(&sim, &view, subject);
@@ -116,7 +116,7 @@ impl Search {
             if let Some(until) = self.stretch.until.filter(|until| last.event >= until.event) {
                 return self.finish(history, until.max(last));
             }
-            if !self.next_event(history) {
+            if !follow(history, &mut self.sim, &mut self.step) {
                 return self.finish(history, last);
             }
             let found = if self.is_open() { self.extend(history) } else { self.open(history, last.event) };
@@ -125,14 +125,6 @@ impl Search {
             }
         }
         Progress::Pending
-    }
-
-    fn next_event(&mut self, history: &History) -> bool {
-        if self.sim.event() < history.end() {
-            history.again(&mut self.sim, &mut self.step)
-        } else {
-            self.sim.step_into(&mut self.step)
-        }
     }
 
     fn is_open(&self) -> bool {
@@ -170,7 +162,7 @@ impl Search {
         if self.is_worth_a_beat(just_before.time, countdown) {
             return Some(self.lapse(just_before, countdown));
         }
-        self.absorb(kind, parts);
+        self.absorb(history, kind, parts);
         let sender = self.step.delivered.map(|message| message.from);
         self.beat.parts.extend(self.resent.filter(|part| kind == Kind::Append && part.node == sender));
         None
@@ -182,7 +174,8 @@ impl Search {
         if time.since(self.beat.from.time) < MERGE_WINDOW {
             return None;
         }
-        let now = countdowns(&self.sim, &self.sim.view(0), self.classifier.subject);
+        let now =
+            countdowns(&self.sim, &outline(&self.sim, self.classifier.subject), self.classifier.subject);
         let is_fault = self.step.notes.iter().any(|note| note.row().lane == Some(Lane::Faults));
         let stopped = |it: &&Countdown| is_fault || self.step.node == Some(it.node);
         let known = self.running.iter().find(|it| now.contains(it) || stopped(it));
@@ -206,8 +199,8 @@ impl Search {
         }
         match kind.map(|kind| (kind, self.merged(kind, &parts))) {
             None if parts.is_empty() => {}
-            None => self.absorb(self.beat.kind, parts),
-            Some((_, Some(merged))) => self.absorb(merged, parts),
+            None => self.absorb(history, self.beat.kind, parts),
+            Some((_, Some(merged))) => self.absorb(history, merged, parts),
             Some((kind, None)) if self.workload_is_routine && kind.is_traffic() => {}
             Some((_, None)) => return Some(self.finish(history, self.beat.to)),
         }
@@ -250,20 +243,25 @@ impl Search {
         time.since(self.beat.to.time) > interval || time.since(began).0 > MAX_INTERVALS * interval.0
     }
 
-    fn absorb(&mut self, kind: Kind, parts: Vec<Part>) {
+    fn absorb(&mut self, history: &History, kind: Kind, parts: Vec<Part>) {
         self.beat.kind = kind;
         self.beat.to = Position { event: self.step.event, time: self.step.time };
         let room = MAX_PARTS.saturating_sub(self.beat.parts.len());
         let is_first = self.beat.main().next().is_none();
         self.beat.parts.extend(parts.into_iter().take(if is_first { usize::MAX } else { room }));
-        self.after = Some(Box::new(self.sim.clone()));
+        // Simulating a few events twice costs less than copying a large cluster for every fact.
+        let (after, mut step) =
+            (self.after.get_or_insert_with(|| Box::new(self.sim.clone())), Step::default());
+        while after.event() < self.sim.event() && follow(history, after, &mut step) {}
     }
 
     /// Ends the search, which has examined events up to `reached`.
     fn finish(&mut self, history: &History, reached: Position) -> Progress {
         if !self.is_open() {
             let countdown =
-                countdowns(&self.sim, &self.sim.view(0), self.classifier.subject).first().copied();
+                countdowns(&self.sim, &outline(&self.sim, self.classifier.subject), self.classifier.subject)
+                    .first()
+                    .copied();
             return if self.is_worth_a_beat(reached.time, countdown) {
                 self.lapse(reached, countdown)
             } else {
@@ -339,7 +337,7 @@ impl Search {
             return;
         }
         self.refresh_at = now + REFRESH.max(Span(now.since(self.beat.from.time).0 / 4));
-        let view = self.sim.view(0);
+        let view = outline(&self.sim, self.classifier.subject);
         self.running = countdowns(&self.sim, &view, self.classifier.subject);
         self.seen
             .retain(|old| self.running.iter().all(|new| (new.timeout, new.node) != (old.timeout, old.node)));
@@ -373,6 +371,16 @@ impl Search {
             self.beat.pulses.push(pulse);
         }
     }
+}
+
+/// The view that a search needs. Segments matter only for the retention timer of a subject that shows them.
+fn outline(sim: &Sim, subject: Subject) -> ClusterView {
+    sim.view_in(if subject == Subject::Cluster { Detail::Offsets } else { Detail::Entries(0) })
+}
+
+/// Simulates the next event of `sim`, as `history` has recorded it if it has.
+fn follow(history: &History, sim: &mut Sim, step: &mut Step) -> bool {
+    if sim.event() < history.end() { history.again(sim, step) } else { sim.step_into(step) }
 }
 
 /// Whether this fact could be the response to a pre-vote. A partition's Raft group reports only rejections.

@@ -17,15 +17,31 @@ use kraftscope_protocol::metadata::lifecycle::BrokerState;
 use kraftscope_protocol::process::{Controller, Process};
 use kraftscope_protocol::sort;
 
+/// How much of each replica's log a view has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Detail {
+    /// Only its start, end and high watermark.
+    Offsets,
+    /// Everything, with at most this many entries.
+    Entries(u32),
+}
+
 impl Sim {
     /// A view of the current state, with at most `cells` entries of each log.
     pub fn view(&self, cells: u32) -> ClusterView {
+        self.view_in(Detail::Entries(cells))
+    }
+
+    /// A view of the current state with this much of each replica's log.
+    pub(crate) fn view_in(&self, detail: Detail) -> ClusterView {
+        let cells = if let Detail::Entries(cells) = detail { cells } else { 0 };
         let world = self.world();
         let nothing = Image::default();
         let truth = world.truth().unwrap_or(&nothing);
         let ensemble = super::ensemble::ensemble(self);
         let sessions = sessions(self, ensemble.as_ref());
         let slots = |kind| world.of_kind(kind);
+        let counts = replica_counts(self, truth);
         ClusterView {
             now: self.now(),
             event: self.event(),
@@ -36,8 +52,10 @@ impl Sim {
                 .collect(),
             zookeepers: super::ensemble::members(self, cells),
             ensemble,
-            brokers: slots(NodeKind::Broker).map(|slot| broker(self, slot, truth, &sessions)).collect(),
-            partitions: partitions::all(self, truth, cells),
+            brokers: slots(NodeKind::Broker)
+                .map(|slot| broker(self, slot, truth, &sessions, counts[world.place(slot.id)]))
+                .collect(),
+            partitions: partitions::all(self, truth, detail),
             producers: slots(NodeKind::Producer).map(|slot| producer(self, slot)).collect(),
             consumers: slots(NodeKind::Consumer).map(|slot| consumer(self, slot)).collect(),
             groups: super::groups::all(self),
@@ -131,11 +149,16 @@ const fn phase(state: BrokerState) -> BrokerPhase {
     }
 }
 
-fn broker(sim: &Sim, slot: &Slot, truth: &Image, sessions: &[SessionView]) -> BrokerView {
+fn broker(
+    sim: &Sim,
+    slot: &Slot,
+    truth: &Image,
+    sessions: &[SessionView],
+    (replicas, leads): (u32, u32),
+) -> BrokerView {
     let process = slot.process.as_ref().and_then(Process::broker);
     let plane = process.and_then(|broker| broker.zookeeper());
     let registration = truth.brokers.get(&slot.id);
-    let partitions = truth.partitions.values();
     BrokerView {
         id: slot.id,
         health: slot.health,
@@ -153,14 +176,31 @@ fn broker(sim: &Sim, slot: &Slot, truth: &Image, sessions: &[SessionView]) -> Br
             .filter(|plane| plane.controller.is_active())
             .map(|plane| plane.controller.epoch()),
         metadata_offset: process.map_or(Offset(0), |broker| broker.applied()),
-        leads: match process.and_then(|broker| broker.replicas.rafts()) {
-            Some(rafts) => rafts.groups().values().filter(|group| group.is_leader()).count() as u32,
-            None => partitions.clone().filter(|partition| partition.leader == Some(slot.id)).count() as u32,
-        },
-        replicas: partitions.filter(|partition| partition.replicas.contains(slot.id)).count() as u32,
+        leads: raft_leaderships(slot).unwrap_or(leads),
+        replicas,
         session: sessions.iter().find(|session| session.broker == slot.id).copied(),
         slowed: sim.net().slow.get(&slot.id).copied().unwrap_or_default(),
     }
+}
+
+/// How many Raft groups a running broker leads, in kafkaraft mode.
+fn raft_leaderships(slot: &Slot) -> Option<u32> {
+    let rafts = slot.process.as_ref()?.broker()?.replicas.rafts()?;
+    Some(rafts.groups().values().filter(|group| group.is_leader()).count() as u32)
+}
+
+/// The number of replicas and of leaderships of each node, in the order of the slots.
+fn replica_counts(sim: &Sim, truth: &Image) -> Vec<(u32, u32)> {
+    let mut counts = alloc::vec![(0, 0); sim.world().slots.len()];
+    for partition in truth.partitions.values() {
+        for id in partition.replicas.iter() {
+            if let Some((replicas, leads)) = counts.get_mut(sim.world().place(id)) {
+                *replicas += 1;
+                *leads += u32::from(partition.leader == Some(id));
+            }
+        }
+    }
+    counts
 }
 
 fn rack(racks: Racks, id: NodeId) -> Option<char> {

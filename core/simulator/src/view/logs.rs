@@ -116,11 +116,11 @@ pub(super) fn metadata(sim: &Sim, me: NodeId, disk: &QuorumDisk, hw: Option<Offs
 }
 
 /// A replica's log. `leader` is the log of the leader according to the controller, unless this replica is the leader.
-pub(super) fn replica(
+pub(super) fn replica<'a>(
     sim: &Sim,
     (truth, partition): (&Image, TopicPartition),
     replica: &ReplicaLog,
-    leader: Option<&ReplicaLog>,
+    leader: impl FnOnce() -> Option<&'a ReplicaLog>,
     hw: Offset,
     cells: u32,
 ) -> LogView {
@@ -128,8 +128,8 @@ pub(super) fn replica(
         let record = replica.log.record(offset).unwrap_or(*entry).body;
         (Some(record), None, sim.promises().holds(record.producer, record.value))
     });
-    let (topic, committed) =
-        (partition.topic, sim.checker().and_then(|checker| checker.committed(partition)));
+    let (topic, has_cells) = (partition.topic, !view.cells.is_empty());
+    let committed = sim.checker().filter(|_| has_cells).and_then(|checker| checker.committed(partition));
     for cell in &mut view.cells {
         let known = committed.and_then(|log| log.record(cell.offset));
         cell.ever_committed =
@@ -148,10 +148,15 @@ pub(super) fn replica(
         show_segments(&mut view, replica, segments, compacts, CompactionKey::is_of_groups(truth, topic));
     }
     super::transactions::show(&mut view, replica, hw);
-    if let Some(leader) = leader {
+    if let Some(leader) = has_cells.then(leader).flatten() {
         view.diverges_at = parts_from(&view, &replica.log, &leader.log);
     }
     view
+}
+
+/// Only the offsets of a replica's log.
+pub(super) fn offsets(replica: &ReplicaLog, hw: Offset) -> LogView {
+    LogView { start: replica.log.start(), end: replica.log.end(), hw: Some(hw), ..LogView::default() }
 }
 
 /// Kafka's name for a metadata record type.

@@ -18,6 +18,7 @@ mod transactions;
 mod values;
 
 pub use crate::world::Health;
+pub(crate) use build::Detail;
 pub use ensemble::{EnsembleView, ZnodeView, ZooKeeperView, ZooSessionView};
 pub use groups::{GroupMemberView, GroupView, MembershipView, member_node};
 pub use kraftscope_protocol::replication::transactions::TransactionFate;

@@ -1,5 +1,6 @@
 //! Views of partitions and replicas.
 
+use super::build::Detail;
 use super::{FollowerView, Health, LogView, PartitionView, PendingIsrView, ReplicaRole, ReplicaView, logs};
 use crate::sim::Sim;
 use alloc::vec::Vec;
@@ -11,8 +12,8 @@ use kraftscope_protocol::quorum::majority;
 use kraftscope_protocol::record::{LeaderRecoveryState, PartitionRegistration};
 use kraftscope_protocol::replication::{FetchState, IsrState, LeaderState, Partition};
 
-pub(super) fn all(sim: &Sim, truth: &Image, cells: u32) -> Vec<PartitionView> {
-    truth.partitions.iter().map(|(&id, registration)| one(sim, truth, id, registration, cells)).collect()
+pub(super) fn all(sim: &Sim, truth: &Image, detail: Detail) -> Vec<PartitionView> {
+    truth.partitions.iter().map(|(&id, registration)| one(sim, truth, id, registration, detail)).collect()
 }
 
 fn broker(sim: &Sim, id: NodeId) -> Option<&Broker> {
@@ -24,12 +25,12 @@ fn one(
     truth: &Image,
     partition: TopicPartition,
     registration: &PartitionRegistration,
-    cells: u32,
+    detail: Detail,
 ) -> PartitionView {
     let world = sim.world();
     let settings = &world.genesis.settings;
     let raft = world.genesis.mode.replication() == ReplicationPlane::Raft;
-    let (true_leader, leader_epoch) = match world.raft_leader(partition) {
+    let (true_leader, leader_epoch) = match raft.then(|| world.raft_leader(partition)).flatten() {
         Some((leader, epoch)) => (Some(leader), epoch),
         None if raft => (None, world.raft_epoch(partition)),
         None => (registration.leader, registration.leader_epoch),
@@ -60,7 +61,7 @@ fn one(
             .replicas
             .sorted()
             .iter()
-            .map(|id| copy(sim, truth, partition, (true_leader, isr), id, cells))
+            .map(|id| copy(sim, truth, partition, (true_leader, isr), id, detail))
             .collect(),
     }
 }
@@ -71,20 +72,27 @@ fn copy(
     partition: TopicPartition,
     (true_leader, true_isr): (Option<NodeId>, NodeList),
     id: NodeId,
-    cells: u32,
+    detail: Detail,
 ) -> ReplicaView {
     let state = broker(sim, id).and_then(|broker| broker.replicas.partition(partition));
     let replica = logs::disk(sim, id).and_then(|disk| disk.replicas.get(&partition));
-    let leader_log = true_leader.filter(|&leader| leader != id).and_then(|leader| {
-        let alive = broker(sim, leader)?;
-        alive.replicas.disk.replicas.get(&partition)
-    });
+    let leader_log = || {
+        true_leader.filter(|&leader| leader != id).and_then(|leader| {
+            let alive = broker(sim, leader)?;
+            alive.replicas.disk.replicas.get(&partition)
+        })
+    };
     let leader = state.and_then(Partition::as_leader);
     let following = state.and_then(Partition::as_follower);
     let log: LogView = match replica {
         Some(replica) => {
             let hw = state.map_or(replica.checkpointed_hw, |state| state.hw);
-            logs::replica(sim, (truth, partition), replica, leader_log, hw, cells)
+            match detail {
+                Detail::Offsets => logs::offsets(replica, hw),
+                Detail::Entries(cells) => {
+                    logs::replica(sim, (truth, partition), replica, leader_log, hw, cells)
+                }
+            }
         }
         None => logs::empty(),
     };
