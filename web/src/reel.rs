@@ -60,6 +60,18 @@ pub fn caption(
     kraftscope_words::caption::under_rule(words, beat, rule).unwrap_or_else(|| stage.caption(beat))
 }
 
+/// The steps towards the next beat. In a large cluster each can take most of a frame.
+#[derive(Debug)]
+enum Preparation {
+    /// The cluster at the cursor has been copied.
+    Copied(Box<Sim>),
+    Searching(Box<Search>),
+    /// The beat and, unless it is a wait, the cluster at its end. The search is yet to be freed.
+    Found(Box<Beat>, Option<Box<Sim>>, Option<Box<Search>>),
+    /// The cluster at the beat's end has a snapshot, and is yet to be freed.
+    Viewed(Box<Beat>, Snapshot, Option<Box<Sim>>),
+}
+
 /// The player's state.
 #[derive(Debug, Default)]
 pub struct Reel {
@@ -71,7 +83,7 @@ pub struct Reel {
     /// How long the beat's last frame has been held, in milliseconds.
     held: f64,
     trail: Vec<Rc<Beat>>,
-    search: Option<Box<Search>>,
+    search: Option<Preparation>,
 }
 
 impl Reel {
@@ -135,25 +147,37 @@ impl Reel {
         mut go_on: impl FnMut() -> bool,
     ) -> Next {
         let (history, subject) = (session.history(), self.subject);
-        let mut search = self
-            .search
-            .take()
-            .unwrap_or_else(|| Box::new(Search::new(history.sim().clone(), time, subject, stretch)));
         loop {
-            match search.advance(history, (session.slice_events() / SLICES).max(1)) {
-                Progress::Pending if go_on() => {}
-                Progress::Pending => {
-                    self.search = Some(search);
-                    return Next::Searching;
+            self.search = Some(match self.search.take() {
+                None => Preparation::Copied(Box::new(history.sim().clone())),
+                Some(Preparation::Copied(sim)) => {
+                    Preparation::Searching(Box::new(Search::new(*sim, time, subject, stretch)))
                 }
-                Progress::Found(beat, after) => {
-                    self.start(
-                        *beat,
-                        after.map(|after| (session.snapshot(subject), Snapshot::of(&after, subject))),
-                    );
+                Some(Preparation::Searching(mut search)) => {
+                    let events =
+                        if session.is_large() { 1 } else { (session.slice_events() / SLICES).max(1) };
+                    match search.advance(history, events) {
+                        Progress::Pending => Preparation::Searching(search),
+                        Progress::Found(beat, after) => Preparation::Found(beat, after, Some(search)),
+                        Progress::End => return Next::End,
+                    }
+                }
+                Some(Preparation::Found(beat, after, Some(_))) => Preparation::Found(beat, after, None),
+                Some(Preparation::Found(beat, Some(after), None)) => {
+                    Preparation::Viewed(beat, Snapshot::of(&after, subject), Some(after))
+                }
+                Some(Preparation::Viewed(beat, after, Some(_))) => Preparation::Viewed(beat, after, None),
+                Some(Preparation::Found(beat, None, None)) => {
+                    self.start(*beat, None);
                     return Next::Started;
                 }
-                Progress::End => return Next::End,
+                Some(Preparation::Viewed(beat, after, None)) => {
+                    self.start(*beat, Some((session.snapshot(subject), after)));
+                    return Next::Started;
+                }
+            });
+            if !go_on() {
+                return Next::Searching;
             }
         }
     }

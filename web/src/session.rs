@@ -7,6 +7,7 @@
 mod feed;
 mod notable;
 mod plan;
+mod view;
 
 pub use feed::{Feed, FeedUpdate};
 pub use notable::weight;
@@ -16,19 +17,18 @@ use crate::conditions;
 use crate::marks::Marks;
 use crate::player::Outlook;
 use crate::same::Same;
-use kraftscope_core::beats::Subject;
 use kraftscope_core::explain;
 use kraftscope_core::history::{self, BranchInfo, History, Intervention, NoteLog, ScriptRunner, StepLog};
-use kraftscope_core::id::{StepId, Text};
+use kraftscope_core::id::StepId;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::scenario::{self, Condition, MAX_EVENTS_PER_LINE, ScenarioError};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::adapt::together;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
-use kraftscope_core::view::{ClusterView, ProducerView};
-use kraftscope_scenes::{CELLS, Snapshot};
+use kraftscope_core::view::ClusterView;
 use kraftscope_tutorials::Lesson;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// The maximum number of events that one button press may compute.
@@ -45,7 +45,9 @@ pub struct ActOutcome {
 #[derive(Debug)]
 pub struct Session {
     history: History,
-    view: Same<ClusterView>,
+    view: RefCell<Same<ClusterView>>,
+    /// Whether a beat has moved the cursor since `view` was built.
+    is_view_stale: Cell<bool>,
     names: Rc<Names>,
     marks: Marks,
     /// For each user action, the event of its last intervention and its number of interventions.
@@ -125,7 +127,8 @@ impl Session {
     pub fn of(mut history: History) -> Session {
         history.stay_small();
         let mut session = Session {
-            view: Same::new(picture(&history)),
+            view: RefCell::new(Same::new(view::picture(&history))),
+            is_view_stale: Cell::new(false),
             names: Rc::new(history.names()),
             history,
             marks: Marks::default(),
@@ -146,32 +149,6 @@ impl Session {
     /// The run as scenario text: genesis, interventions and cursor.
     pub fn text(&self) -> String {
         self.history.to_text()
-    }
-
-    /// Updates the derived state to match the cursor.
-    fn settle(&mut self) {
-        if self.view.event != self.history.event() {
-            self.refresh();
-        }
-    }
-
-    fn refresh(&mut self) {
-        self.view = Same::new(picture(&self.history));
-        let names = self.history.names();
-        if *self.names != names {
-            self.names = Rc::new(names);
-        }
-        self.marks.extend(&self.history);
-    }
-
-    /// The cluster view at the cursor.
-    pub fn view(&self) -> Same<ClusterView> {
-        self.view.clone()
-    }
-
-    /// The cluster state at the cursor that a scene needs.
-    pub fn snapshot(&self, subject: Subject) -> Snapshot {
-        Snapshot::with_view(self.history.sim(), Rc::clone(&self.view.0), subject)
     }
 
     /// Topic names.
@@ -234,7 +211,7 @@ impl Session {
     pub fn outlook(&self, air: bool) -> Outlook {
         let mut outlook = Outlook { now: self.now(), next: self.next_due(), flight: None, routine: None };
         if air {
-            for flight in self.view.flights.iter().filter(|flight| !flight.blocked) {
+            for flight in self.view.borrow().flights.iter().filter(|flight| !flight.blocked) {
                 let span = flight.deliver_at.since(flight.sent_at);
                 let shortest = if flight.routine { &mut outlook.routine } else { &mut outlook.flight };
                 *shortest = Some(shortest.map_or(span, |known| known.min(span)));
@@ -252,7 +229,10 @@ impl Session {
     pub fn roll_until(&mut self, limit: StepId, time: Time, go_on: impl Fn() -> bool) -> bool {
         let is_due = |it: &Session| it.event() < limit && it.next_due().is_some_and(|due| due <= time);
         while is_due(self) && self.roll() && go_on() {}
-        self.arrive();
+        if self.view.get_mut().event != self.history.event() {
+            self.is_view_stale.set(true);
+            self.refresh_names_and_marks();
+        }
         !is_due(self)
     }
 
@@ -478,15 +458,4 @@ impl Session {
     pub fn notes(&self, range: std::ops::Range<u64>) -> impl DoubleEndedIterator<Item = &NoteLog> + '_ {
         self.history.notes(range)
     }
-}
-
-/// The cluster view at the cursor, without the slots for real clients that have never been used.
-fn picture(history: &History) -> ClusterView {
-    let mut view = history.sim().view(CELLS);
-    let is_empty = |seat: &ProducerView| {
-        let has_no_name = seat.outside.is_some_and(|name| name == Text::EMPTY);
-        has_no_name && seat.acknowledged == 0 && seat.in_flight.is_empty()
-    };
-    view.producers.retain(|producer| !is_empty(producer));
-    view
 }

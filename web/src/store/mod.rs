@@ -407,6 +407,9 @@ impl Store {
             self.frame_times.add((self.frame_ended.get() - self.frame_began.get()).max(0.0));
         }
         self.frame_began.set(wall);
+        if self.catches_up() {
+            return;
+        }
         let passed = wall - self.frame_time.replace(wall);
         if self.job_frame(wall) {
             return self.save_if_due(wall);
@@ -436,8 +439,8 @@ impl Store {
         if changed {
             self.has_unsaved_changes.set(true);
         }
-        let is_busy =
-            clock() - wall > BUSY_FRAME && self.model().player.playing && self.model().plays_beats();
+        let is_late = clock() - wall > BUSY_FRAME || self.model().session.is_large();
+        let is_busy = is_late && self.model().player.playing && self.model().plays_beats();
         if is_deferred || ((changed || speaks) && !is_busy) {
             self.redraw();
         } else {

@@ -1,15 +1,19 @@
 //! What the scenes need to draw a frame.
 
 use super::Store;
-use crate::platform::dom;
 use crate::platform::frame::Tick;
+use crate::platform::{clock, dom};
 use kraftscope_scenes::Snapshot;
 
 impl Store {
     /// The input for drawing the current frame.
     pub fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();
-        let Snapshot { view, countdowns, machines } = model.session.snapshot(model.subject());
+        let Snapshot { view, countdowns, machines } = if model.reel.is_moving() && model.plays_beats() {
+            model.session.recent_snapshot(model.subject())
+        } else {
+            model.session.snapshot(model.subject())
+        };
         Tick {
             time: model.player.time(),
             view,
@@ -20,6 +24,21 @@ impl Store {
             reduced_motion: dom::prefers_reduced_motion(),
             wall,
         }
+    }
+
+    /// In a large cluster, a render that was put off gets two frames to itself: one to build the view, and one to draw
+    /// the page. Returns whether this is one of them.
+    pub(super) fn catches_up(&self) -> bool {
+        if !self.has_deferred_render.get() || !self.model().session.is_large() {
+            return false;
+        }
+        let was_stale = self.model().session.update_view();
+        self.frame_ended.set(clock());
+        if !was_stale {
+            self.has_deferred_render.set(false);
+            self.redraw();
+        }
+        true
     }
 
     /// Lets each pane of a comparison or a lesson card draw its own cluster.

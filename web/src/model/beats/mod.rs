@@ -166,7 +166,7 @@ impl Model {
                 let has_news = if part.is_some() {
                     part != part_of_beat(&self.reel)
                 } else {
-                    self.session.event() != before
+                    self.session.event() != before && !self.session.is_large()
                 };
                 has_news || !self.reel.is_moving()
             }

@@ -220,3 +220,30 @@ fn challenges_and_claims_open_in_the_scene_that_fits() {
     model.say(ClaimMsg::Open(String::new()));
     assert_eq!(scene(&model), "cluster");
 }
+
+#[test]
+fn a_large_cluster_shows_the_same_beats_when_each_frame_has_time_for_one_step() {
+    const RUN: &str = "brokers 4\ntopic orders partitions 210 replicas 2\n\
+        producer topics orders interval 400ms\n----\nuntil ready\n";
+    let beats = |has_time: bool| {
+        let mut model = first_screen();
+        model.say(RunMsg::Load(RUN.into()));
+        while model.job.is_some() {
+            model.work(|| true);
+        }
+        assert!(model.session.is_large());
+        model.show_scene(Subject::Cluster);
+        let next = |_| {
+            model.reel.stepping = true;
+            while model.start_beat(|| has_time) == crate::reel::Next::Searching {}
+            while model.reel.is_moving() {
+                model.pass(FRAME, || has_time);
+            }
+            let shot = model.reel.shot().unwrap().clone();
+            assert_eq!(model.session.view().event, shot.beat.to.event);
+            shot
+        };
+        (0..4).map(next).collect::<Vec<_>>()
+    };
+    assert_eq!(beats(false), beats(true));
+}
