@@ -18,6 +18,8 @@ use kraftscope_words::caption::{Ballot, distinct};
 
 /// The part of a beat in which logs scroll to make room.
 const SCROLL: (f64, f64) = (0.0, 0.14);
+/// The most partitions of a cluster whose logs are seen scrolling.
+const MAX_SCROLLED_ROWS: usize = 200;
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
 /// The part of a beat that a label takes to appear.
@@ -91,13 +93,20 @@ impl Stage<'_> {
         // A log that is cut short stays scrolled as it was, so that the records that go can be seen.
         let framing = if matches!(beat.kind, Kind::Truncate | Kind::Crash) { before } else { after };
         let last = |answers| self.lay_out(after, &framing.view, beat.to.time, Cues { answers, ..cues });
-        let (first, start, end) = (draw(before), draw(framing), last(&[]));
+        let (start, end) = (draw(framing), last(&[]));
+        // Laying out a large cluster once more is not worth one row's scrolling.
+        let first = if before.view.partitions.len() > MAX_SCROLLED_ROWS {
+            start.picture.clone()
+        } else {
+            draw(before).picture
+        };
         let mut script = Writer {
             beat,
             start: &start,
             end: &end,
             before: &before.view,
             after: &after.view,
+            machines: &before.machines,
             partition: None,
             script: Script::default(),
         }
@@ -107,7 +116,7 @@ impl Stage<'_> {
         let counted = (!cast_now.is_empty() && end.grid.is_none()).then(|| last(&cast_now).picture);
         Take {
             reorders: matches!(self.subject, Subject::Partition(_) | Subject::Group(_)),
-            ..Take::new([first.picture, start.picture, end.picture], counted, script, labels)
+            ..Take::new([first, start.picture, end.picture], counted, script, labels)
         }
     }
 

@@ -1,5 +1,6 @@
 //! A broker as the header of a column or as a tile: its session, its name, its status and its limits.
 
+use super::legend::{self, Entry};
 use super::state::State;
 use super::{LINE, NAME, Phrase, SMALL, describe, links, seconds};
 use crate::canvas::{Anchor, Canvas, Port};
@@ -33,22 +34,23 @@ fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) 
         _ if state.is_cut_from_control(broker.id) => Some(canvas.say("cluster.link.cut")),
         _ => None,
     };
-    let effect = match broker.session {
+    let silence =
+        broker.session.filter(|_| !broker.fenced).map(|it| seconds(state.scene.time.since(it.last_contact)));
+    let effect = match &silence {
         _ if broker.fenced && state.view.ensemble.is_some() => Some(canvas.say("cluster.no-session")),
         _ if broker.fenced => Some(canvas.say("fenced")),
-        Some(session) if cause.is_some() => {
-            Some(canvas.count("cluster.silent", seconds(state.scene.time.since(session.last_contact))))
-        }
+        Some(silence) if cause.is_some() => Some(canvas.count("cluster.silent", silence)),
         _ => None,
     };
     let mut texts = match (cause, effect) {
         (Some(cause), Some(effect)) => {
             let both = canvas.tell("cluster.both", &[("a", cause.clone()), ("b", effect.clone())]);
-            // The sign in the ring shows that a broker is down or frozen, but not that it is cut off.
-            if broker.health == Health::Up { vec![both, cause] } else { vec![both, effect, cause] }
+            // Without its cause, a time would seem to be that since a crash.
+            let fenced = (silence.is_none() && broker.health != Health::Up).then_some(effect);
+            [both].into_iter().chain(fenced).chain([cause]).collect()
         }
         (Some(text), None) | (None, Some(text)) => vec![text],
-        _ if broker.in_controlled_shutdown => {
+        _ if broker.in_controlled_shutdown || broker.phase == BrokerPhase::PendingControlledShutdown => {
             return Some(Phrase::new([canvas.say("cluster.stopping")], Paint::Lead));
         }
         _ if broker.slowed.0 > 0 => vec![canvas.say("slow")],
@@ -60,8 +62,7 @@ fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) 
 
 fn status(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let mut phrase = problem(state, canvas, broker).unwrap_or_else(|| {
-        let leads =
-            state.rows.iter().filter(|row| crate::lanes::crowned(row.view) == Some(broker.id)).count();
+        let leads = state.leaderships(broker.id);
         Phrase::new(
             [canvas.count("cluster.leads.long", leads), canvas.count("cluster.leads", leads)],
             Paint::Quiet,
@@ -95,6 +96,9 @@ fn body(
         Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, 2.5),
         _ => frame,
     };
+    if broker.fenced && state.view.ensemble.is_none() {
+        legend::note(canvas, Entry::Fenced);
+    }
     canvas.anchors.push(Anchor { node: broker.id, area, port: Port::Card });
     let gauges = gauges::describe(state.scene, canvas, (None, broker.id));
     canvas.target(Hit::Node(broker.id), area, describe::broker(canvas, broker, &[status.whole(), &gauges]));

@@ -20,6 +20,8 @@ pub(super) struct OpenRow {
 pub(crate) struct Grid {
     /// The strip at the bottom.
     pub(crate) strip: Rect,
+    /// The line below it, if there is room for one.
+    pub(super) legend: Option<Rect>,
     /// The greatest width of a travelling record.
     pub(super) token: f64,
     /// The control plane.
@@ -39,6 +41,8 @@ pub(crate) struct Grid {
     pub(super) buses: (f64, f64),
     /// The horizontal lane above the clients, if they are below the rows.
     pub(super) floor: Option<f64>,
+    /// The signs that the legend has to explain.
+    pub(super) signs: Vec<super::legend::Entry>,
 }
 
 pub(super) const fn is_client(node: NodeId) -> bool {
@@ -67,6 +71,11 @@ impl Grid {
 
     fn row(&self, partition: TopicPartition) -> Option<&OpenRow> {
         self.rows.iter().find(|row| row.partition == partition)
+    }
+
+    /// Whether this replica is in a row that shows its records.
+    pub(crate) fn is_open(&self, partition: TopicPartition, broker: NodeId) -> bool {
+        self.row(partition).is_some_and(|row| find(&row.cells, broker).is_some())
     }
 
     /// The cell of a replica.

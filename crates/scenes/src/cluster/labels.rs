@@ -1,6 +1,6 @@
 //! The labels of a beat.
 //!
-//! A label touches its subject, in the lanes and gutters that the layout keeps free. If there is no room, it goes into
+//! A label touches its subject or lies on its arrow, in the lanes and gutters that the layout keeps free. If there is no room, it goes into
 //! the strip at the bottom and names its subject. It never moves, so it covers nothing at any point of the beat.
 
 use super::SMALL;
@@ -10,6 +10,7 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
 use crate::script::{Flight, Mark, Script};
 use crate::text::bold_width_of;
+use crate::timing::{ease, within};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_words::capital;
 use kraftscope_words::caption::distinct;
@@ -20,6 +21,10 @@ const PAD: f64 = 8.0;
 const NEAR: f64 = 5.0;
 /// The distance between the places that are tried along an edge.
 const STEP: f64 = 14.0;
+/// The part at each end of a line that a label on it leaves visible.
+const END_OF_LEG: f64 = 16.0;
+/// The distance from a label at which a travelling record is clear of it.
+const PASSING: f64 = 14.0;
 
 /// A label around `centre`.
 pub(super) fn tag(centre: Point, text: &str, tone: Paint, is_filled: bool) -> Vec<Shape> {
@@ -39,6 +44,8 @@ fn area(centre: Point, text: &str) -> Rect {
 pub(super) struct Obstacles {
     whole: Rect,
     taken: Vec<Rect>,
+    /// Each way with the areas that it keeps free.
+    ways: Vec<(Curve, Vec<Rect>)>,
 }
 
 impl Obstacles {
@@ -53,24 +60,53 @@ impl Obstacles {
                 _ => None,
             }));
         }
-        Obstacles { whole: Rect::new(2.0, 1.0, strip.right() + strip.x - 4.0, strip.y + 2.0), taken }
+        Obstacles {
+            whole: Rect::new(2.0, 1.0, strip.right() + strip.x - 4.0, strip.y + 2.0),
+            taken,
+            ways: Vec::new(),
+        }
     }
 
     /// Keeps labels this far from a way.
     pub(super) fn add_way(&mut self, way: Curve, clearance: f64) {
-        self.taken.extend(way.legs().map(|(a, b)| Rect::spanning(a, b).grow(clearance)));
+        self.ways.push((way, way.legs().map(|(a, b)| Rect::spanning(a, b).grow(clearance)).collect()));
     }
 
     /// Takes the first of these places at which the text covers nothing.
     fn settle(&mut self, text: &str, places: impl IntoIterator<Item = Point>) -> Option<Point> {
+        self.settle_over(text, places, |_| false)
+    }
+
+    /// The same, where the text may lie on the ways that are its own.
+    fn settle_over(
+        &mut self,
+        text: &str,
+        places: impl IntoIterator<Item = Point>,
+        is_own: impl Fn(&Curve) -> bool,
+    ) -> Option<Point> {
         let size = area(Point::default(), text);
         let at = |centre: Point| Rect::around(centre, size.w, size.h);
+        let ways = self.ways.iter().filter(|(way, _)| !is_own(way)).flat_map(|(_, areas)| areas);
+        let taken = self.taken.iter().chain(ways);
         let is_free = |centre: &Point| {
-            self.whole.encloses(&at(*centre)) && !self.taken.iter().any(|it| it.overlaps(&at(*centre)))
+            self.whole.encloses(&at(*centre)) && !taken.clone().any(|it| it.overlaps(&at(*centre)))
         };
         let centre = places.into_iter().find(is_free)?;
         self.taken.push(at(centre).grow(2.0));
         Some(centre)
+    }
+
+    /// A place on a level leg of `way` that leaves both ends of the leg visible. The label may cover the ways that are
+    /// its own.
+    fn on_way(&mut self, text: &str, way: Curve, is_own: impl Fn(&Curve) -> bool) -> Option<Point> {
+        let half = area(Point::default(), text).w / 2.0 + END_OF_LEG;
+        let places = way.legs().filter(|(a, b)| (a.y - b.y).abs() < 0.5).flat_map(|(a, b)| {
+            let (spare, side) = (a.distance(b) - 2.0 * half, (b.x - a.x).signum());
+            let steps = (0..).map(|step| f64::from(step) * STEP).take_while(move |along| *along <= spare);
+            // The two directions have lanes beside the middle of a gutter.
+            steps.flat_map(move |along| [0.0, 5.0, -5.0].map(|dy| a.by(side * (half + along), dy)))
+        });
+        self.settle_over(text, places, is_own)
     }
 
     /// A place that touches `body`, as near as possible to `wanted`.
@@ -108,7 +144,9 @@ impl Obstacles {
                 );
             }
         }
-        self.settle(text, level.into_iter().chain(upright))
+        let above_start =
+            [0.0, 5.0, 10.0].map(|more| way.legs().next().map_or(way.end(), |(_, b)| b).by(0.0, -dy - more));
+        self.settle(text, level.into_iter().chain(upright).chain(above_start))
     }
 }
 
@@ -147,9 +185,9 @@ pub(crate) fn place(script: &mut Script, [start, end]: [&Canvas<'_>; 2]) -> Vec<
         obstacles.taken.push(Rect::around(way.end(), 18.0, 18.0));
     }
     let mut placer = Placer { canvas: end, obstacles, items: Vec::new(), leftovers: Vec::new() };
-    for (marks, since) in [(&mut script.marks, script.reveal.0), (&mut script.warnings, 0.0)] {
-        marks.iter_mut().for_each(|mark| placer.mark(mark, since));
-    }
+    script.marks.iter_mut().for_each(|mark| placer.mark(mark, script.reveal.0));
+    // The label of a loss says the same as its warning, and stays.
+    script.warnings.iter_mut().for_each(|mark| mark.label.clear());
     let has_parcels = !script.parcels.is_empty();
     let mut flights = script.flights.clone();
     flights.retain(|flight| !flight.label.is_empty() && !placer.at_port(flight));
@@ -157,7 +195,10 @@ pub(crate) fn place(script: &mut Script, [start, end]: [&Canvas<'_>; 2]) -> Vec<
         let alike = || flights.iter().filter(|it| it.label == flight.label);
         if flights[..place].iter().all(|it| it.label != flight.label) {
             let clearance = if has_parcels { carried.max(clearance(flight)) } else { clearance(flight) };
-            placer.flight(flight, &alike().collect::<Vec<_>>(), clearance);
+            let alike: Vec<&Flight> = alike().collect();
+            if !placer.on_lane(&alike, script) {
+                placer.flight(flight, &alike, clearance);
+            }
         }
     }
     script.flights.iter_mut().for_each(|flight| flight.label.clear());
@@ -192,8 +233,10 @@ impl Placer<'_> {
         true
     }
 
-    /// One label for all the flights that are `alike`. Lanes pass other columns, so it names the brokers that it concerns.
-    fn flight(&mut self, first: &Flight, alike: &[&Flight], clearance: f64) {
+    /// The wordings of the one label of flights that are `alike`. Lanes pass other columns, so the first one names the
+    /// brokers that it concerns.
+    fn texts(&self, alike: &[&Flight]) -> Vec<String> {
+        let first = alike[0];
         let (canvas, ends) = (self.canvas, || alike.iter().filter_map(|it| it.ends));
         let is_broker = |node: &NodeId| node.kind() == NodeKind::Broker;
         let senders =
@@ -210,10 +253,47 @@ impl Placer<'_> {
         let names = canvas.stage.words.list(&nodes);
         let args =
             [("node", if key == "named" { capital(&names) } else { names }), ("label", first.label.clone())];
-        let named = (1..=5).contains(&nodes.len()).then(|| canvas.tell(key, &args));
-        let found = named.iter().chain([&first.label]).find_map(|text| {
+        let passes_columns = alike.len() > 1 || first.way.at(0.0).x != first.way.end().x;
+        let named = (passes_columns && (1..=5).contains(&nodes.len())).then(|| canvas.tell(key, &args));
+        named.into_iter().chain([first.label.clone()]).collect()
+    }
+
+    /// Labels flights on their line, which shows who sends and who receives.
+    fn on_lane(&mut self, alike: &[&Flight], script: &Script) -> bool {
+        let first = alike[0];
+        let is_own = |way: &Curve| {
+            let is_unlabelled = |it: &Flight| it.way == *way && it.span == first.span && it.label.is_empty();
+            alike.iter().any(|it| it.way.until(it.reach()) == *way)
+                || script.flights.iter().any(is_unlabelled)
+                || script.parcels.iter().any(|it| it.way == *way)
+        };
+        let mut ways = alike.iter().filter(|it| !it.lost).map(|it| it.way);
+        let Some(at) = ways.find_map(|way| self.obstacles.on_way(&first.label, way, is_own)) else {
+            return false;
+        };
+        // It appears when whatever travels there has passed.
+        let tokens = alike.iter().filter(|it| it.token.is_some()).map(|it| (it.way, it.span));
+        let travellers = tokens.chain(script.parcels.iter().map(|it| (it.way, it.span)));
+        let near = area(at, &first.label).grow(PASSING);
+        let passed = travellers.filter_map(|(way, span)| {
+            let moments = (0..=50).map(|step| f64::from(step) / 50.0).filter(|it| *it <= span.1);
+            moments.rev().find(|progress| near.contains(way.at(ease(within(*progress, span)))))
+        });
+        self.add(
+            Some((at, at)),
+            first.label.clone(),
+            (first.tone, first.filled),
+            at,
+            passed.fold(first.span.0, f64::max),
+        );
+        true
+    }
+
+    /// Labels flights anywhere beside their way.
+    fn flight(&mut self, first: &Flight, alike: &[&Flight], clearance: f64) {
+        let found = self.texts(alike).into_iter().find_map(|text| {
             let mut ways = alike.iter().map(|it| it.way.until(it.reach()));
-            ways.find_map(|way| Some((self.obstacles.beside_way(text, way, clearance)?, text.clone(), way)))
+            ways.find_map(|way| Some((self.obstacles.beside_way(&text, way, clearance)?, text.clone(), way)))
         });
         let (at, text, way) =
             found.map_or((None, first.label.clone(), first.way), |(at, text, way)| (Some(at), text, way));

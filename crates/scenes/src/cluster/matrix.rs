@@ -4,7 +4,7 @@
 //! records. It has a place of its own there, so that the other rows hold still from one beat to the next.
 
 use super::state::{Row, State};
-use super::{Frame, NAME, broker, clients, control, rack, row};
+use super::{Frame, NAME, Phrase, broker, clients, control, rack, row};
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -144,7 +144,15 @@ impl Plan {
         let sizes = self.sizes();
         if self.is_thin {
             if let Some(open) = state.open() {
-                row::open(state, &mut canvas, open, (place(first_row), sizes), &cells(open), true);
+                row::open(
+                    state,
+                    &mut canvas,
+                    open,
+                    (place(first_row), sizes),
+                    &cells(open),
+                    state.highlighted().is_some(),
+                );
+                self.captions(&mut canvas, first_row);
             }
             for (number, thin) in state.rows.iter().enumerate() {
                 let y = first_row + sizes.height() + ABOVE_THIN + number as f64 * self.stretched(THIN);
@@ -159,6 +167,16 @@ impl Plan {
         }
         clients::draw(state, &mut canvas, (self.frame, self.clients_beside), across);
         canvas
+    }
+
+    /// Says why the open row appears twice.
+    fn captions(&self, canvas: &mut Canvas<'_>, first_row: f64) {
+        let (x, room) = (self.labels.0 + 2.0, self.labels.1 - 12.0);
+        let (open, all) = (first_row + self.sizes().gutter(), first_row + self.sizes().height() + ABOVE_THIN);
+        for (key, y) in [("cluster.detail", open - 11.0), ("cluster.all", all - 11.0)] {
+            let text = Phrase::new([canvas.say(key)], Paint::Quiet).small(Point::new(x, y), room);
+            canvas.add(key, Layer::Body, None, vec![text]);
+        }
     }
 
     /// Draws the racks and the columns with their headers, and returns the left edge of each column.

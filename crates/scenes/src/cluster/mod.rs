@@ -2,7 +2,7 @@
 //!
 //! `matrix` draws brokers as columns and partitions as rows. If that does not fit, `tiles` draws each broker as a tile
 //! with one square per replica. Both keep lanes free for messages, which `grid` routes along, and a strip at the bottom
-//! for the countdown and for labels that have no room next to their subject.
+//! for the countdown and for labels that have no room next to their subject. The `legend` is below the strip.
 
 mod broker;
 mod clients;
@@ -10,6 +10,7 @@ mod control;
 mod describe;
 mod grid;
 pub(crate) mod labels;
+mod legend;
 mod links;
 mod matrix;
 mod rack;
@@ -39,6 +40,9 @@ const LEAST_ROOM: (f64, f64) = (372.0, 380.0);
 /// The scales at which a density is tried before the next one. The last keeps text at 13 px.
 const SCALES: [f64; 3] = [1.0, 0.93, 0.87];
 
+/// The least height of a room in which tiles leave space for the legend.
+const TILES_WITH_LEGEND: f64 = 500.0;
+
 /// The sizes that every density shares.
 #[derive(Clone, Copy, Debug)]
 struct Frame {
@@ -47,14 +51,18 @@ struct Frame {
     height: f64,
     scale: f64,
     narrow: bool,
+    has_legend: bool,
 }
 
 impl Frame {
-    fn of(scene: &Scene<'_, '_>, shrink: f64) -> Frame {
+    fn of(scene: &Scene<'_, '_>, shrink: f64, wants_legend: bool) -> Frame {
         let (w, h) = scene.stage.room;
         let fitted = |(width, height): (f64, f64)| (w / width).min(h / height);
         let scale = (fitted(USUAL_ROOM).max(1.0) * shrink).min(fitted(LEAST_ROOM)).max(0.05);
-        Frame { width: w / scale, height: h / scale, scale, narrow: w / scale < NARROW_BELOW }
+        let narrow = w / scale < NARROW_BELOW;
+        // A lesson introduces its signs itself.
+        let is_plain = narrow || scene.stage.viewer.is_pane || !scene.stage.hidden.is_empty();
+        Frame { width: w / scale, height: h / scale, scale, narrow, has_legend: wants_legend && !is_plain }
     }
 
     fn margin(self) -> f64 {
@@ -69,7 +77,12 @@ impl Frame {
     /// The strip at the bottom, which has two lines on a phone.
     fn strip(self) -> Rect {
         let height = if self.narrow { 54.0 } else { 30.0 };
-        Rect::new(6.0, self.height - height, self.width - 12.0, height)
+        Rect::new(
+            6.0,
+            self.height - height - if self.has_legend { legend::HEIGHT } else { 0.0 },
+            self.width - 12.0,
+            height,
+        )
     }
 
     fn canvas<'a>(self, scene: &Scene<'a, '_>) -> Canvas<'a> {
@@ -78,20 +91,28 @@ impl Frame {
         let mut canvas = Canvas::blank(scene, picture, Rect::new(0.0, 0.0, self.width, self.strip().y));
         canvas.narrow = self.narrow;
         canvas.grid = Some(Grid::new(self.strip(), self.bus() - 4.0));
+        let line = Rect::new(14.0, self.strip().bottom(), self.width - 28.0, legend::HEIGHT);
+        canvas.grid_mut().legend = self.has_legend.then_some(line);
         canvas
     }
 }
 
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let state = State::of(scene);
-    let mut plans = [false, true].into_iter().flat_map(|is_thin| SCALES.map(|shrink| (is_thin, shrink)));
-    let plan =
-        plans.find_map(|(is_thin, shrink)| matrix::Plan::new(&state, Frame::of(scene, shrink), is_thin));
+    // The legend is left out before the rows become thin.
+    let plans = [(false, true), (false, false), (true, true), (true, false)];
+    let mut plans = plans
+        .into_iter()
+        .flat_map(|(is_thin, has_legend)| SCALES.map(|shrink| (is_thin, has_legend, shrink)));
+    let plan = plans.find_map(|(is_thin, has_legend, shrink)| {
+        matrix::Plan::new(&state, Frame::of(scene, shrink, has_legend), is_thin)
+    });
     let mut canvas = match plan {
         Some(plan) => plan.draw(&state),
-        None => tiles::draw(&state, Frame::of(scene, 1.0)),
+        None => tiles::draw(&state, Frame::of(scene, 1.0, scene.stage.room.1 >= TILES_WITH_LEGEND)),
     };
     links::draw(&state, &mut canvas);
+    legend::draw(&mut canvas);
     canvas.isolated = state.isolated;
     canvas
 }

@@ -1,6 +1,7 @@
 //! A partition's row: its name and status, and its replicas with their latest records.
 
 use super::grid::OpenRow;
+use super::legend::{self, Entry};
 use super::state::{Condition, Row, State};
 use super::{Frame, LINE, NAME, Phrase, SMALL, describe};
 use crate::canvas::{Canvas, Slot};
@@ -18,6 +19,8 @@ const ALERT: &str = "M-2.5-10H2.5L1.5 3H-1.5ZM-2 5.5H2V9.5H-2Z";
 const DOTS: &str = "M-11-2H-6V3H-11ZM-2.5-2H2.5V3H-2.5ZM6-2H11V3H6Z";
 /// The width of the sign at the start of a replica.
 const SIGN: f64 = 32.0;
+/// The opacity of the band behind the current row.
+const HIGHLIGHT: f64 = 0.5;
 const RECORD_GAP: f64 = 3.0;
 /// The height of a travelling record, which has to fit into a gutter.
 const PARCEL: f64 = 26.0;
@@ -47,6 +50,10 @@ impl Sizes {
         } else {
             Sizes { title: 0.0, gutter: between(33.0, 60.0), cell: between(38.0, 46.0), lane: 17.0 }
         }
+    }
+
+    pub(super) const fn gutter(self) -> f64 {
+        self.gutter
     }
 
     pub(super) fn height(self) -> f64 {
@@ -111,20 +118,31 @@ pub(super) fn open(
     canvas.add(format!("row {key}"), Layer::Body, None, shapes);
     canvas.target(Hit::Partition(partition), area, describe::partition(canvas, row.view, status.whole()));
     if is_highlighted {
-        let top = if canvas.narrow { area.y - 1.0 } else { line.y - sizes.gutter.min(46.0) + 2.0 };
+        let top = if canvas.narrow { area.y - 1.0 } else { line.y - (sizes.gutter - 3.0).min(36.0) };
         let pad = if canvas.narrow { 3.0 } else { 8.0 };
         let frame = Rect::new(line.x - pad, top, line.w + 2.0 * pad, line.bottom() + pad.min(6.0) - top);
-        let shapes = vec![
-            Shape::rect(frame, 12.0, Paint::Panel).faded(0.7),
-            Shape::rect(frame, 12.0, Paint::None).edged(Paint::Blue, 1.5).faded(0.45),
-        ];
-        canvas.add("highlight", Layer::Wire, None, shapes);
+        // It has no edge, which would look like one more lane.
+        canvas.add(
+            "highlight",
+            Layer::Wire,
+            None,
+            vec![Shape::rect(frame, 12.0, Paint::Record(0)).faded(HIGHLIGHT)],
+        );
     }
     let cells: Vec<(NodeId, Rect)> =
         cells.iter().map(|&(id, x)| (id, Rect { x, w: place.cell, ..line })).collect();
     for (id, area) in &cells {
         let Some(copy) = row.view.copies.iter().find(|copy| copy.broker == *id) else { continue };
-        let (_, shapes) = replica(state, row, copy, *area);
+        let ((role, icon, paint), shapes) = replica(state, row, copy, *area);
+        // Grey stands for a dead process whatever the sign.
+        if (icon, paint) != (CROWN, Paint::Quiet) {
+            let role = match (role, icon) {
+                ("row.stale", _) => "stale-leader",
+                ("row.cut-off", CROWN) => "row.leader-cut-off.short",
+                _ => role,
+            };
+            legend::note(canvas, Entry::Icon(icon, paint, role));
+        }
         canvas.add(format!("replica {key} {id}"), Layer::Body, Some(*id), shapes);
         canvas.target(Hit::Replica(partition, *id), *area, describe::replica(canvas, row.view, copy));
         records(state, canvas, (row, copy), *area);
@@ -142,29 +160,33 @@ pub(super) fn thin(
 ) {
     let (partition, key, line) = (row.view.partition, key(row), Rect { h: height, ..place.area });
     let mut name = name(canvas, row, line.at(0.0, 0.5).by(2.0, 0.0), place.label - 46.0);
-    let is_open = state.open().is_some_and(|it| it.view.partition == partition);
+    let is_open = state.highlighted().is_some_and(|it| it.view.partition == partition);
     let end = line.at(0.0, 0.5).by(place.label - 12.0, 0.0);
     let sign = match row.condition {
         Condition::Unwritable => {
             name.fill = Paint::Bad;
+            legend::note(canvas, Entry::Icon(CROSS, Paint::Bad, "legend.unwritable"));
             Shape::icon(CROSS, end.by(-8.0, 0.0), 0.7, Paint::Bad)
         }
         // The ISR still has all its members, which would look healthy as a number.
-        Condition::Waiting => Shape::icon(ALERT, end.by(-8.0, 0.0), 0.7, row.condition.paint()),
+        Condition::Waiting => {
+            legend::note(canvas, Entry::Icon(ALERT, row.condition.paint(), "row.replica-silent"));
+            Shape::icon(ALERT, end.by(-8.0, 0.0), 0.7, row.condition.paint())
+        }
         condition => {
             let count = format!("{}/{}", row.sound, row.view.replicas.len());
             Shape::text(end, count, SMALL, condition.paint()).aligned(1.0)
         }
     };
     let ground = Rect::new(line.x - 6.0, line.y - 1.5, line.w + 12.0, line.h + 3.0);
-    let ground = Shape::rect(ground, 8.0, Paint::Blue).faded(if is_open { 0.12 } else { 0.0 });
+    let ground = Shape::rect(ground, 8.0, Paint::Record(0)).faded(if is_open { HIGHLIGHT } else { 0.0 });
     canvas.add(format!("thin {key}"), Layer::Body, None, vec![ground, name, sign]);
     let label = describe::partition(canvas, row.view, status(canvas, row).whole());
     canvas.target(Hit::Partition(partition), Rect { w: place.label - 8.0, ..line }, label);
     for &(id, x) in cells {
         let Some(copy) = row.view.copies.iter().find(|copy| copy.broker == id) else { continue };
         let area = Rect { x, w: place.cell, ..line };
-        let ((role, paint), mut shapes) = replica(state, row, copy, area);
+        let ((role, _, paint), mut shapes) = replica(state, row, copy, area);
         let role = Phrase::new([canvas.say(role)], paint);
         shapes.push(role.shape(area.at(0.0, 0.5).by(SIGN - 2.0, 0.0), area.w - SIGN, SMALL, false));
         canvas.add(format!("thin {key} {id}"), Layer::Body, Some(id), shapes);
@@ -173,13 +195,13 @@ pub(super) fn thin(
     }
 }
 
-/// The key and colour of a replica's role, and its frame and sign.
+/// The key, icon and colour of a replica's role, and its frame and sign.
 fn replica(
     state: &State<'_, '_, '_>,
     row: &Row<'_>,
     copy: &ReplicaView,
     area: Rect,
-) -> ((&'static str, Paint), Vec<Shape>) {
+) -> ((&'static str, &'static str, Paint), Vec<Shape>) {
     let (health, leads) =
         (state.scene.health(row.view.partition, copy), crowned(row.view) == Some(copy.broker));
     let is_candidate = copy
@@ -211,7 +233,7 @@ fn replica(
         _ => body.edged(paint, 1.5),
     };
     let sign = Shape::icon(icon, area.at(0.0, 0.5).by(17.0, 0.0), if is_thin { 0.65 } else { 0.8 }, paint);
-    ((role, paint), vec![body, sign])
+    ((role, icon, paint), vec![body, sign])
 }
 
 /// The latest records of a replica. All replicas of a row show the same offsets in the same places.
@@ -237,6 +259,7 @@ fn records(
         canvas.slots.push(Slot { partition, broker, offset, area: slot });
         if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
             let look = look(state.scene, row.view, copy, cell);
+            explain(canvas, cell);
             let key = format!("record {key} {broker} {offset} {}", cell.epoch);
             canvas.add(key, Layer::Record, Some(broker), record(slot, cell, look));
             canvas.target(Hit::Record(partition, broker, offset), slot, record_label(canvas, cell, look));
@@ -276,10 +299,25 @@ fn records(
     }
 }
 
+/// Tells the legend how this record looks.
+fn explain(canvas: &mut Canvas<'_>, cell: &CellView) {
+    if cell.record.is_some_and(|it| it.is_no_op()) {
+        return legend::note(canvas, Entry::NoOp);
+    }
+    let later = (cell.epoch.0 > 0).then_some(Entry::Epoch(cell.epoch.0 as u8));
+    [Entry::Record, Entry::Uncommitted].into_iter().chain(later).for_each(|it| legend::note(canvas, it));
+}
+
 /// One record with its offset. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
     let (mut fill, mut ink) = (Paint::Record(cell.epoch.0 as u8), Paint::Ink);
-    let mut text = if cell.tombstone { "∅".to_owned() } else { cell.offset.to_string() };
+    // The entry that a new Raft leader appends is not a record that anybody wrote or reads.
+    let is_no_op = cell.marker.is_none() && cell.record.is_some_and(|it| it.is_no_op());
+    let mut text = match (is_no_op, cell.tombstone) {
+        (true, _) => "–".to_owned(),
+        (_, true) => "∅".to_owned(),
+        _ => cell.offset.to_string(),
+    };
     let edge = Shape::rect(area, 6.0, Paint::None);
     let mut edge = edge.edged(if look.committed { Paint::None } else { Paint::Blue }, 1.5);
     match (cell.marker, cell.transaction) {
@@ -288,10 +326,7 @@ pub(crate) fn record(area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
         }
         _ if look.diverged => edge = edge.edged(Paint::Bad, 2.5),
         _ if look.offline => (fill, ink, edge) = (Paint::Line, Paint::Quiet, edge.edged(Paint::None, 0.0)),
-        // The entry that a new Raft leader appends is not a record that anybody wrote or reads.
-        (None, _) if cell.record.is_some_and(|it| it.is_no_op()) => {
-            (fill, ink, text) = (Paint::Bed, Paint::Quiet, "–".to_owned())
-        }
+        (None, _) if is_no_op => (fill, ink) = (Paint::Bed, Paint::Quiet),
         (Some(TransactionFate::Committed), _) => {
             (fill, ink, text) = (Paint::Ok, Paint::Panel, "✓".to_owned())
         }

@@ -1,6 +1,7 @@
 //! What the scene says about the cluster, worked out once for each picture.
 
 use crate::canvas::Scene;
+use crate::lanes::crowned;
 use crate::picture::{Hit, Paint};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
@@ -55,6 +56,8 @@ pub(super) struct State<'s, 'a, 'v> {
     pub(super) racks: Vec<(Option<char>, Vec<&'v BrokerView>)>,
     /// The directed links that deliver nothing, in order.
     cuts: Vec<(NodeId, NodeId)>,
+    /// The crowned broker of each row, in order.
+    leaders: Vec<NodeId>,
     /// The processes that are cut off from every server that they talk to.
     pub(super) isolated: Vec<NodeId>,
 }
@@ -73,9 +76,12 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
             }
         }
         sort::by_key(&mut racks, |(rack, _)| (rack.is_none(), *rack));
-        let mut state = State { scene, view, rows: Vec::new(), racks, cuts, isolated: Vec::new() };
+        let mut state =
+            State { scene, view, rows: Vec::new(), racks, cuts, leaders: Vec::new(), isolated: Vec::new() };
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
+        state.leaders = state.rows.iter().filter_map(|row| crowned(row.view)).collect();
+        sort::by_key(&mut state.leaders, |id| *id);
         state
     }
 
@@ -86,6 +92,11 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
         let used: Vec<TopicPartition> = used.filter(|_| self.has_details()).collect();
         let internal = view.partitions.iter().filter(move |row| used.contains(&row.partition));
         Subject::Cluster.partitions(view).chain(internal)
+    }
+
+    /// How many rows this broker leads.
+    pub(super) fn leaderships(&self, broker: NodeId) -> usize {
+        self.leaders.partition_point(|id| *id <= broker) - self.leaders.partition_point(|id| *id < broker)
     }
 
     pub(super) fn has_details(&self) -> bool {

@@ -26,7 +26,7 @@ const fn key(condition: Condition) -> &'static str {
     }
 }
 
-pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, area: Rect) {
+pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, frame: Frame, area: Rect) {
     let count = |condition| (condition, state.rows.iter().filter(|row| row.condition == condition).count());
     let counts: Vec<(Condition, usize)> =
         Condition::ALL.map(count).into_iter().filter(|it| it.1 > 0).collect();
@@ -47,6 +47,7 @@ pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, area: Rec
     let line = Rect::new(area.x + TOTAL, area.bottom() - LINE, area.w - TOTAL, LINE);
     match counts.last().filter(|(condition, _)| *condition != Condition::Healthy) {
         Some(&(condition, count)) => names(state, canvas, (condition, count), line),
+        None if frame.has_legend => {}
         None => {
             let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet);
             canvas.add("legend", Layer::Body, None, vec![legend.small(line.at(0.0, 0.5), line.w)]);

@@ -2,6 +2,7 @@
 //!
 //! A summary of all partitions is above the tiles, and the current partition is below them with its records.
 
+use super::legend::{self, Entry};
 use super::state::{Condition, Row, State};
 use super::{Frame, LINE, Phrase, broker, clients, control, rack, row, summary};
 use crate::canvas::Canvas;
@@ -113,9 +114,13 @@ pub(super) fn draw<'a>(state: &State<'_, 'a, '_>, frame: Frame) -> Canvas<'a> {
     summary::draw(
         state,
         &mut canvas,
+        frame,
         Rect { y: band.area.bottom() + lane, h: summary::height(frame), ..whole },
     );
     racks(state, &mut canvas, area, tiling);
+    for leads in [true, false] {
+        legend::note(&mut canvas, Entry::Square { leads });
+    }
     let (left, right) = clients::margins(state, frame, are_beside);
     let rows = Rect::new(left, area.bottom() + 4.0, frame.width - left - right, sizes.height() + LINE + 4.0);
     if let Some(open) = state.open() {

@@ -111,7 +111,9 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
             shapes.insert(0, Shape::curve(*way, tone, 2.0).dotted().faded(0.5));
         }
         canvas.add(format!("pulse {place}"), Layer::Cargo, None, shapes);
-        let wants_name = !named.contains(&text) && (is_session(first) || first.cargo == Cargo::Fetch);
+        let is_explained = is_session(first) && grid.legend.is_some();
+        let wants_name =
+            !named.contains(&text) && !is_explained && (is_session(first) || first.cargo == Cargo::Fetch);
         if let Some(at) = wants_name.then(|| obstacles.beside_way(&text, *way, 10.0)).flatten() {
             let label = Shape::text(at, text.clone(), SMALL, tone).bold().centred();
             canvas.add(format!("pulse {} label", named.len()), Layer::Label, None, vec![label]);

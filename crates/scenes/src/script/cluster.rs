@@ -76,7 +76,8 @@ impl Writer<'_> {
             }
             Note::BrokerUnfenced { broker } => {
                 self.token((broker, node), (HEART, Paint::Heart), "heartbeat", Api::BrokerHeartbeat.name());
-                self.mark(broker, &self.say("admitted"), Paint::Ok);
+                let key = if self.end.grid.is_some() { "cluster.unfenced" } else { "admitted" };
+                self.mark(broker, &self.say(key), Paint::Ok);
             }
             Note::BrokerStarted { broker, .. } => self.mark(broker, &self.say("registered"), Paint::Ok),
             Note::BrokerNodeCreated { .. } => self.mark(node, &self.say("registered"), Paint::Ok),
@@ -152,15 +153,30 @@ impl Writer<'_> {
         }
     }
 
+    /// Labels the leader's replica with a message about its ISR, if the Cluster scene has room above it. Returns what is
+    /// left to write on the message.
+    fn label_at_replica(&mut self, leader: NodeId, label: String) -> String {
+        let row = self.end.grid.as_ref().zip(self.partition);
+        if !row.is_some_and(|(grid, partition)| grid.is_open(partition, leader)) {
+            return label;
+        }
+        self.mark(leader, &label, Paint::Heart);
+        String::new()
+    }
+
     fn propose(&mut self, leader: NodeId, label: String) {
+        let label = self.label_at_replica(leader, label);
         if !self.message(
             (leader, self.isr_store()),
             OUTGOING,
             label.clone(),
             (Paint::Heart, false),
             Api::AlterPartition.name(),
-        ) {
-            self.mark(leader, &self.end.count("to-controller", label), Paint::Heart);
+        ) && !label.is_empty()
+        {
+            let label =
+                if leader == self.isr_store() { label } else { self.end.count("to-controller", label) };
+            self.mark(leader, &label, Paint::Heart);
         }
     }
 
@@ -182,9 +198,12 @@ impl Writer<'_> {
             self.row(partition).and_then(|row| row.leader).filter(|_| self.beat.kind == Kind::Isr)
         {
             let label = self.end.count("isr-agreed", self.end.stage.words.nodes(&new.sorted()));
+            let label = self.label_at_replica(leader, label);
+            // On a phone a close-up has room for the label only once its lanes are in their new order.
+            let span = if self.end.narrow && self.end.grid.is_none() { OUTGOING } else { INCOMING };
             self.message(
                 (self.isr_store(), leader),
-                OUTGOING,
+                span,
                 label,
                 (Paint::Heart, true),
                 Api::AlterPartition.name(),

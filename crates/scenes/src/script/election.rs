@@ -67,10 +67,15 @@ impl Writer<'_> {
                 self.mark(node, &self.say("steps-down"), Paint::Bad);
             }
             Note::ControllerElected { .. } | Note::ControllerElectionLost { .. } => {
-                self.message((node, ZOOKEEPER), INCOMING, self.say("create"), (Paint::Blue, false), "Create");
                 let has_won = matches!(note, Note::ControllerElected { .. });
                 let (key, tone) = if has_won { ("first", Paint::Lead) } else { ("too-late", Paint::Bad) };
-                self.mark(node, &self.say(key), tone);
+                // A column has room for one label, which names both the request and its outcome.
+                let (request, outcome) = match self.end.grid {
+                    Some(_) => (String::new(), self.say(&format!("cluster.{key}"))),
+                    None => (self.say("create"), self.say(key)),
+                };
+                self.message((node, ZOOKEEPER), INCOMING, request, (Paint::Blue, false), "Create");
+                self.mark(node, &outcome, tone);
             }
             Note::ZnodeCreated { .. } if self.beat.main().count() > 1 => {}
             Note::ZnodeCreated { .. } => self.mark(node, &self.say("create"), Paint::Lead),

@@ -44,10 +44,12 @@ impl Writer<'_> {
                 }
             }
             (Some(Kind::Action), _, node) => {
-                let label = actions::label(&self.end.stage.words, &action);
+                let label = self.with_old_value(actions::label(&self.end.stage.words, &action), action);
                 match (action, node.filter(|node| self.end.own(*node).is_some())) {
                     // An administrator does this, whichever process the simulator passes it to.
-                    (Action::Call(_, Command::ResetOffsets { .. }), _) => self.notice(label, Paint::Ink),
+                    (Action::Call(_, Command::ResetOffsets { .. } | Command::ConfigureTopic { .. }), _) => {
+                        self.notice(label, Paint::Ink)
+                    }
                     (
                         Action::Call(node, _)
                         | Action::FailDisk(node, _)
@@ -60,6 +62,23 @@ impl Writer<'_> {
             }
             _ => {}
         }
+    }
+
+    /// Adds what a limit or a rate was before this action, without which a reader cannot tell whether it rose or fell.
+    fn with_old_value(&self, label: String, action: Action) -> String {
+        let old = match action {
+            Action::Configure(Change::Limit(node, limit, _)) => {
+                let old = self.machines.iter().find(|it| it.node == node).and_then(|it| it.limit(limit));
+                Some(old.map_or_else(|| self.say("unlimited"), |old| limit.show(old)))
+            }
+            Action::Call(node, Command::SetRate { .. }) => {
+                let producer = self.before.producers.iter().find(|it| it.id == node && it.interval.0 > 0);
+                producer.map(|it| self.end.stage.words.span(it.interval))
+            }
+            _ => None,
+        };
+        old.filter(|_| !self.end.narrow)
+            .map_or(label.clone(), |old| self.end.tell("was", &[("label", label), ("n", old)]))
     }
 
     /// Marks a link that is cut or restored. Returns whether it is on the stage.
@@ -116,7 +135,8 @@ impl Writer<'_> {
             {
                 (node, "checks-logs", Paint::Lead)
             }
-            Note::Started { node } | Note::Starting { node, .. } => (node, "started", Paint::Ok),
+            Note::Starting { node, .. } => (node, "starting", Paint::Ok),
+            Note::Started { node } => (node, "started", Paint::Ok),
             Note::Paused { node } => (node, "froze", Paint::Quiet),
             Note::Resumed { node } => (node, "resumed", Paint::Ok),
             Note::LinkCut { from, to } | Note::LinkHealed { from, to } => {

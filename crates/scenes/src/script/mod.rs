@@ -112,6 +112,8 @@ pub(crate) struct Writer<'w> {
     pub(crate) end: &'w Canvas<'w>,
     pub(crate) before: &'w ClusterView,
     pub(crate) after: &'w ClusterView,
+    /// The machines before the beat.
+    pub(crate) machines: &'w [crate::Machine],
     /// The partition of the fact that is being drawn.
     pub(crate) partition: Option<TopicPartition>,
     pub(crate) script: Script,

@@ -331,6 +331,11 @@ impl Writer<'_> {
         range: (Offset, Offset),
         is_pushed: bool,
     ) {
+        if is_pushed && self.beat.kind == Kind::Follow {
+            // The message that announces the leader has carried its empty entry.
+            self.mark_records(log, range, String::new(), Paint::Blue, false);
+            return;
+        }
         let start = self.start;
         let (key, api) =
             if is_pushed { ("pushed", Api::AppendEntries.name()) } else { ("cluster.copied", FETCH) };

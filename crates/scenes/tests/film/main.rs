@@ -3,6 +3,7 @@
 mod accuracy;
 mod checks;
 mod cluster;
+mod explanations;
 mod limits;
 mod rules;
 mod runs;

@@ -1,0 +1,63 @@
+//! What lets a reader follow the Cluster scene without its captions.
+
+use crate::checks::{DESKTOP, texts};
+use crate::runs::{SMALL, cluster, story};
+use kraftscope_core::beats::{Kind, Subject};
+use kraftscope_core::history::History;
+use kraftscope_core::mode::Mode;
+use kraftscope_scenes::{Form, Picture, Stage};
+use kraftscope_words::Lang;
+use kraftscope_words::words::Words;
+
+/// Plays a script and returns the last beat of this kind halfway and at its end.
+fn frames(history: &mut History, script: &str, kind: Kind) -> Vec<Picture> {
+    let beats = story(history, "cluster", script);
+    let beat =
+        beats.iter().rfind(|beat| beat.kind == kind).unwrap_or_else(|| panic!("no {kind:?} in {beats:?}"));
+    let (names, end) = (history.names(), history.event());
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
+    let frames = Stage::new(words, Subject::Cluster, DESKTOP).sample(history, beat, [0.5, 1.0].into_iter());
+    history.seek(end);
+    frames
+}
+
+fn shows(picture: &Picture, wanted: &str) -> bool {
+    texts(picture).iter().any(|(text, _)| text.contains(wanted))
+}
+
+#[test]
+fn the_legend_explains_a_sign_only_while_the_picture_has_it() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let cut = frames(&mut history, "isolate broker-1; run 1s", Kind::Cut);
+    assert!(shows(&cut[1], "leader cut off") && !shows(&cut[1], "fenced: may not lead"));
+    let elected = frames(&mut history, "run 12s", Kind::Leader);
+    assert!(shows(&elected[1], "fenced: may not lead") && !shows(&elected[1], "leader cut off"));
+}
+
+#[test]
+fn a_follower_joins_the_isr_when_the_decision_has_arrived() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let frames = frames(&mut history, "crash broker-2; run 12s; start broker-2; run 5s", Kind::Isr);
+    assert!(shows(&frames[0], "2 of 3 in sync") && shows(&frames[1], "3 of 3 in sync"));
+}
+
+#[test]
+fn a_message_has_its_label_on_its_arrow() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let last = frames(&mut history, "send producer-1 orders-0 - 1; run 1s", Kind::Replicate).remove(1);
+    let (_, label) = texts(&last).into_iter().find(|(text, _)| *text == "copied by Fetch").unwrap();
+    let arrows =
+        last.items.iter().filter(|item| item.key.starts_with("flight")).flat_map(|item| &item.shapes);
+    let mut ways =
+        arrows.filter_map(|shape| if let Form::Curve(way) = shape.form { Some(way) } else { None });
+    assert!(ways.any(|way| (0..100).any(|step| label.contains(way.at(f64::from(step) / 100.0)))));
+}
+
+#[test]
+fn a_changed_limit_shows_its_old_value() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    for (speed, label) in [("9MB/s", "9MB/s (before: no limit)"), ("1MB/s", "1MB/s (before: 9MB/s)")] {
+        let script = format!("limit broker-1 disk-speed {speed}; run 1s");
+        assert!(shows(&frames(&mut history, &script, Kind::Action)[1], label), "{label}");
+    }
+}
