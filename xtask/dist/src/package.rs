@@ -25,11 +25,25 @@ pub(crate) fn run(parts: &Parts) -> Result<PathBuf> {
     shell::write(&npm, &packed)?;
     shell::write(&shell::root().join(PAGE), parts.single_file()?)?;
     // Cargo would compile every crate on its own; `--verify` compiles them once, as a user does.
-    shell::run(shell::cargo().args(["package", "--workspace", "--no-verify", "--allow-dirty", "--quiet"]))?;
+    let mut cargo = shell::cargo();
+    cargo.args(["package", "--workspace", "--no-verify", "--allow-dirty", "--quiet"]);
+    let packaged = shell::run(cargo.args(unpublished()?.iter().flat_map(|name| ["--exclude", name])));
+    // Otherwise `cargo install --path cli` would embed this page after the sources have changed.
+    std::fs::remove_file(shell::root().join(PAGE)).with_context(|| format!("cannot remove {PAGE}"))?;
+    packaged?;
     let command_line = folder.join(format!("kraftscope-cli-{version}.crate"));
     println!("{} ({} bytes; unpacked in {})", npm.display(), packed.len(), open.display());
     println!("{} ({} bytes) and its dependencies", command_line.display(), size(&command_line)?);
     Ok(folder)
+}
+
+/// The workspace's crates with `publish = false`. Cargo would package them too, and fail on their dependencies.
+fn unpublished() -> Result<Vec<String>> {
+    let metadata = shell::output(shell::cargo().args(["metadata", "--no-deps", "--format-version", "1"]))?;
+    let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
+    let packages = metadata["packages"].as_array().context("`cargo metadata` lists no packages")?;
+    let private = packages.iter().filter(|package| package["publish"].as_array().is_some_and(Vec::is_empty));
+    Ok(private.filter_map(|package| package["name"].as_str().map(str::to_owned)).collect())
 }
 
 fn size(path: &Path) -> Result<u64> {
