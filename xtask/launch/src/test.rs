@@ -21,7 +21,7 @@ const BUDGET_SECONDS: u64 = 20 * 60;
 /// The budget of a full run in a fresh clone.
 const FULL_BUDGET_SECONDS: u64 = 50 * 60;
 /// What a default run leaves out.
-const NOT_FULL: &str = "dist, and all but a sample of each long sweep: `cargo xtask test --full` runs them";
+const NOT_FULL: &str = "dist, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 
 /// The parts of the suite that can be run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -110,7 +110,12 @@ impl<'a> Options<'a> {
 
     fn lanes(&self) -> Vec<Vec<Job>> {
         let page = || Job::new("build the page", 600, cargo::build_page("wasm-dev"));
-        let browser = || self.browser("browser tests", self.seconds(960, 1800), &["test", self.filter]);
+        let browser = || match self.suite {
+            Suite::All if !self.full && self.filter.is_empty() => {
+                self.browser("browser tests", 480, &["test", "--sample"])
+            }
+            _ => self.browser("browser tests", self.seconds(960, 1800), &["test", self.filter]),
+        };
         let clients = || Job::new(CLIENTS, 120, xtask("clients")).after(TOOLS);
         let mut lanes = match self.suite {
             // Browsers may have to be installed, and only one apt-get can run at a time.
@@ -229,6 +234,16 @@ mod tests {
             assert!(jobs(line, ci).unwrap().iter().all(is_full), "{line}");
         }
         assert!(!jobs("test", false).unwrap().iter().any(is_full));
+    }
+
+    #[test]
+    fn only_a_default_run_samples_the_browser_cases() {
+        assert_eq!(titles_with("--sample", "test", false), ["browser tests"]);
+        for (line, ci) in
+            [("test", true), ("test --full", false), ("test --browser", false), ("test dock", false)]
+        {
+            assert!(titles_with("--sample", line, ci).is_empty(), "{line}");
+        }
     }
 
     #[test]

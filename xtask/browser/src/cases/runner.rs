@@ -14,6 +14,9 @@ use xtask::Profile;
 /// Running more browsers than this only slows them all down.
 const MAX_BROWSERS: usize = 4;
 
+/// How many cases of each area a sample has.
+const SAMPLED_CASES: usize = 1;
+
 /// A case with the name by which it is selected and reported.
 type NamedCase = (String, &'static Case);
 
@@ -38,12 +41,14 @@ struct Runner {
 }
 
 /// Runs every case whose `area::name` contains the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
-/// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead.
+/// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
+/// runs only a few cases of each area.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let (strict, dist) = (args.flag("--strict"), args.flag("--dist"));
+    let (strict, dist, is_sample) = (args.flag("--strict"), args.flag("--dist"), args.flag("--sample"));
     let filter = args.word().unwrap_or_default();
     args.finish()?;
     let (in_chromium, elsewhere) = select(&filter, dist);
+    let in_chromium = if is_sample { first_of_each_area(in_chromium) } else { in_chromium };
     ensure!(!in_chromium.is_empty() || !elsewhere.is_empty(), "no browser test has `{filter}` in its name");
     let stage = if dist { Stage::of_dist()? } else { Stage::new(Profile::Dev)? };
     let runner = Runner { stage, strict, tally: Mutex::default() };
@@ -95,6 +100,13 @@ fn select(filter: &str, dist: bool) -> (Vec<NamedCase>, Vec<EngineCases>) {
         }
     }
     (in_chromium, elsewhere.filter(|engine| !engine.cases.is_empty()).collect())
+}
+
+/// The first [`SAMPLED_CASES`] of each area.
+fn first_of_each_area(cases: Vec<NamedCase>) -> Vec<NamedCase> {
+    let area = |case: &NamedCase| case.0.split("::").next().map(str::to_owned);
+    let areas = cases.chunk_by(|a, b| area(a) == area(b));
+    areas.flat_map(|cases| cases.iter().take(SAMPLED_CASES).cloned()).collect()
 }
 
 /// The items that no other thread has taken yet.
@@ -167,6 +179,15 @@ fn save_evidence(page: &Page, name: &str) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_sample_has_cases_of_every_area() {
+        let sample = first_of_each_area(select("::", false).0);
+        for (area, cases) in AREAS {
+            let count = sample.iter().filter(|(name, _)| name.starts_with(&format!("{area}::"))).count();
+            assert_eq!(count, cases.len().min(SAMPLED_CASES), "{area}");
+        }
+    }
 
     #[test]
     fn every_area_for_dist_exists() {
