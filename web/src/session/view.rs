@@ -51,7 +51,7 @@ impl Session {
         Snapshot::with_view(self.history.sim(), self.view().0, subject)
     }
 
-    /// The same for a frame of a moving beat. A large cluster keeps the view that was built last, because building one
+    /// The same for a frame while beats play. A large cluster keeps the view that was built last, because building one
     /// takes most of a frame.
     pub fn recent_snapshot(&self, subject: Subject) -> Snapshot {
         let view = if self.is_large() { self.view.borrow().clone() } else { self.view() };

@@ -9,7 +9,7 @@ impl Store {
     /// The input for drawing the current frame.
     pub fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();
-        let Snapshot { view, countdowns, machines } = if model.reel.is_moving() && model.plays_beats() {
+        let Snapshot { view, countdowns, machines } = if model.plays_beats() {
             model.session.recent_snapshot(model.subject())
         } else {
             model.session.snapshot(model.subject())
