@@ -41,8 +41,8 @@ pub(crate) struct Scene<'a, 'v> {
     /// The processes that take part in the beat.
     pub(crate) cast: &'v [NodeId],
     pub(crate) answers: &'v [Answer],
-    /// The partition that the beat is about.
-    pub(crate) partition: Option<TopicPartition>,
+    /// The partitions that the beat is about, starting with the one that its caption names.
+    pub(crate) partitions: &'v [TopicPartition],
 }
 
 /// A ballot that is seen reaching its candidate in one beat, and is counted by the candidate in the next.

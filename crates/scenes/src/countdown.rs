@@ -34,9 +34,13 @@ fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
         _ => now.since(countdown.since),
     };
     let args = [("node", canvas.name(countdown.node)), ("elapsed", span(elapsed))];
+    let is_random = matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection);
     Reading {
         title: canvas.tell(&format!("timer.{}", countdown.timeout.name()), &args),
-        limit: canvas.count("limit", canvas.stage.words.span(rounded(countdown.limit))),
+        limit: canvas.count(
+            if is_random { "limit.random" } else { "limit" },
+            canvas.stage.words.span(rounded(countdown.limit)),
+        ),
         used: 1.0 - remaining(Time::ZERO, Time(countdown.limit.0), Time(elapsed.0)),
         paint: if countdown.is_trouble() { Paint::Bad } else { Paint::Blue },
     }
@@ -46,8 +50,11 @@ fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
 pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: Time) {
     let Some(countdown) = countdown else { return };
     let (reading, setting) = (read(canvas, countdown, now), countdown.timeout.setting());
+    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
+    // Sessions are checked periodically, so one can outlast its limit.
+    let is_overdue = is_session && now > countdown.due();
     let shapes = match canvas.grid {
-        Some(_) => crate::cluster::traffic::countdown(canvas, &reading, setting),
+        Some(_) => crate::cluster::traffic::countdown(canvas, &reading, setting, is_overdue),
         None => large(canvas, reading, setting),
     };
     canvas.add(COUNTDOWN_KEY, Layer::Marker, None, shapes);

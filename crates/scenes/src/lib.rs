@@ -182,8 +182,8 @@ struct Cues<'c> {
     cast: &'c [NodeId],
     /// The ballots that tallies count although the cluster does not yet.
     answers: &'c [Answer],
-    /// The partition to highlight.
-    partition: Option<TopicPartition>,
+    /// The partitions to highlight, the most important first.
+    partitions: &'c [TopicPartition],
 }
 
 impl<'a> Stage<'a> {
@@ -195,7 +195,12 @@ impl<'a> Stage<'a> {
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
         let partition = self.viewer.note.filter(|_| self.viewer.is_paused).and_then(script::partition_in);
-        let mut canvas = self.lay_out(snapshot, &snapshot.view, time, Cues { partition, ..Cues::default() });
+        let mut canvas = self.lay_out(
+            snapshot,
+            &snapshot.view,
+            time,
+            Cues { partitions: partition.as_slice(), ..Cues::default() },
+        );
         cluster::traffic::flights(&mut canvas, &snapshot.view, time);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
         canvas.picture
@@ -217,9 +222,9 @@ impl<'a> Stage<'a> {
 
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
     fn lay_out(&self, shown: &Snapshot, framing: &ClusterView, time: Time, cues: Cues<'_>) -> Canvas<'_> {
-        let (view, machines, Cues { cast, answers, partition }) =
+        let (view, machines, Cues { cast, answers, partitions }) =
             (&*shown.view, shown.machines.as_slice(), cues);
-        let scene = canvas::Scene { stage: self, view, machines, framing, time, cast, answers, partition };
+        let scene = canvas::Scene { stage: self, view, machines, framing, time, cast, answers, partitions };
         let mut canvas = match self.subject {
             _ if !self.subject.exists(view) => parts::absent(&scene),
             Subject::Cluster => cluster::draw(&scene),

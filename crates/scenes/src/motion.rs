@@ -74,11 +74,9 @@ impl Stage<'_> {
     /// Prepares a beat in which something happens.
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
         let cast = cast(beat);
-        let partition = beat
-            .main()
-            .chain(beat.parts.iter().filter(|part| part.kind.is_some()))
-            .find_map(script::partition_of);
-        let cues = Cues { cast: &cast, answers: &[], partition };
+        let facts = beat.main().chain(beat.parts.iter().filter(|part| part.kind.is_some()));
+        let partitions: Vec<_> = facts.filter_map(script::partition_of).collect();
+        let cues = Cues { cast: &cast, answers: &[], partitions: &partitions };
         let [decisive, cast_now] = answers(beat, &after.view);
         // Only a timer that this beat ends is drawn, because any other would distract from the beat.
         let ended = before.overdue(beat.from.time).filter(|it| !after.countdowns.contains(it));

@@ -31,7 +31,12 @@ pub fn happened(words: &Words<'_>, action: &Action) -> Option<String> {
 pub fn label(words: &Words<'_>, action: &Action) -> String {
     let (name, args) = parts(words, action);
     let key = format!("scene.did.{name}");
-    if crate::has(words.lang, &key) {
+    let value = |name: &str| args.iter().find(|(known, _)| *known == name).map(|(_, value)| value.as_str());
+    let millis =
+        value("key").filter(|key| key.ends_with(".ms")).and(value("setting")).and_then(|it| it.parse().ok());
+    if let Some(millis @ 1000..) = millis {
+        format!("{} ({})", t(words.lang, &key, &args), words.span(Span::millis(millis)))
+    } else if crate::has(words.lang, &key) {
         t(words.lang, &key, &args)
     } else {
         happened(words, action).unwrap_or_else(|| did(words, action))

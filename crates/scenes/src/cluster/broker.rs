@@ -51,7 +51,10 @@ fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) 
         }
         (Some(text), None) | (None, Some(text)) => vec![text],
         _ if broker.in_controlled_shutdown || broker.phase == BrokerPhase::PendingControlledShutdown => {
-            return Some(Phrase::new([canvas.say("cluster.stopping")], Paint::Lead));
+            return Some(Phrase::new(
+                [canvas.say("cluster.stopping"), canvas.say("cluster.stopping.short")],
+                Paint::Lead,
+            ));
         }
         _ if broker.slowed.0 > 0 => vec![canvas.say("slow")],
         _ => return links::fault_of(state, canvas, broker.id),
@@ -92,12 +95,19 @@ fn body(
 ) -> Vec<Shape> {
     let frame = parts::body(area, broker.health);
     let frame = match broker.health {
-        _ if broker.fenced || state.is_isolated(broker.id) => frame.edged(Paint::Bad, 1.5).dashed(),
+        _ if broker.fenced => frame.edged(Paint::Bad, 1.5).dashed(),
+        _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, 1.5),
         Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, 2.5),
         _ => frame,
     };
-    if broker.fenced && state.view.ensemble.is_none() {
-        legend::note(canvas, Entry::Fenced);
+    if broker.fenced {
+        let key = match state.view.ensemble {
+            Some(_) => "legend.no-session",
+            // A Raft group elects its leader whatever the controller thinks.
+            None if state.is_raft() => "fenced.mark",
+            None => "legend.fenced",
+        };
+        legend::note(canvas, Entry::Dashed(key));
     }
     canvas.anchors.push(Anchor { node: broker.id, area, port: Port::Card });
     let gauges = gauges::describe(state.scene, canvas, (None, broker.id));

@@ -88,7 +88,11 @@ fn producer(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, client: &ProducerVie
             .map(|(count, key, paint)| Phrase::new([canvas.count(key, count)], paint))
             .collect();
     rest.insert(
-        if is_brief && (waiting > 1 || client.failed > 0) { rest.len() } else { 0 },
+        if is_brief && (waiting > u32::from(client.interval.0 > 0) || client.failed > 0) {
+            rest.len()
+        } else {
+            0
+        },
         Phrase::new(counts, Paint::Ok),
     );
     lines.extend(rest);

@@ -153,7 +153,14 @@ fn znodes(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, line: Rect) {
     let is_registration = |path: Path| matches!(path, Path::Broker(_));
     let registered = ensemble.znodes.iter().filter(|it| is_registration(it.path)).count();
     let count = state.view.brokers.len();
+    let is_unaware = |owner: NodeId| {
+        state.view.brokers.iter().any(|it| {
+            it.id == owner && it.health == Health::Up && !it.fenced && it.controller_epoch.is_none()
+        })
+    };
     let owner = match ensemble.controller() {
+        // The race for the znode is shown when its winner learns of it.
+        Some(owner) if is_unaware(owner) => (canvas.say("cluster.contested"), Paint::Lead),
         Some(owner) => (canvas.stage.words.node(owner), Paint::Heart),
         None => (canvas.say("vacant"), Paint::Bad),
     };

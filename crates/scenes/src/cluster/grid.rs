@@ -78,11 +78,14 @@ impl Grid {
         self.row(partition).is_some_and(|row| find(&row.cells, broker).is_some())
     }
 
-    /// The cell of a replica.
-    pub(crate) fn replica(&self, partition: TopicPartition, broker: NodeId) -> Option<Rect> {
-        let thin =
-            || self.thin_cells.iter().find(|(id, _)| *id == (partition, broker)).map(|(_, area)| *area);
-        self.row(partition).and_then(|row| find(&row.cells, broker)).or_else(thin)
+    /// The cells of a replica: the one with its records, and then the thin one.
+    pub(crate) fn replica(
+        &self,
+        partition: TopicPartition,
+        broker: NodeId,
+    ) -> impl Iterator<Item = Rect> + use<> {
+        let thin = self.thin_cells.iter().find(|(id, _)| *id == (partition, broker)).map(|(_, area)| *area);
+        self.row(partition).and_then(|row| find(&row.cells, broker)).into_iter().chain(thin)
     }
 
     /// The way of a message. One about a `partition` travels in the gutter of that row, which has to be open.

@@ -23,6 +23,8 @@ const NEAR: f64 = 5.0;
 const STEP: f64 = 14.0;
 /// The part at each end of a line that a label on it leaves visible.
 const END_OF_LEG: f64 = 16.0;
+/// The last part of a beat's flight, in which its label at the receiver appears.
+const APPROACH: f64 = 0.12;
 /// The distance from a label at which a travelling record is clear of it.
 const PASSING: f64 = 14.0;
 
@@ -176,6 +178,7 @@ pub(crate) fn place(script: &mut Script, [start, end]: [&Canvas<'_>; 2]) -> Vec<
     let cells = grid.rows.iter().filter_map(|row| Some(row.cells.first()?.1));
     let across = |cell: Rect| Rect { x: grid.band.x, w: grid.band.w, ..cell };
     obstacles.taken.extend(cells.chain(grid.thin_cells.iter().map(|(_, cell)| *cell)).map(across));
+    obstacles.taken.push(grid.band.grow(4.0));
     let carried = grid.token.min(26.0) / 2.0 + 1.0;
     script.parcels.iter().for_each(|parcel| obstacles.add_way(parcel.way, carried));
     let clearance = |flight: &Flight| if flight.token.is_some() { 12.0 } else { 4.0 };
@@ -228,7 +231,8 @@ impl Placer<'_> {
             flight.label.clone(),
             (flight.tone, flight.filled),
             *port,
-            flight.span.0,
+            // At the receiver's end, it waits for the arrow.
+            if ends[1].distance(*port) < 6.0 { flight.span.1 - APPROACH } else { flight.span.0 },
         );
         true
     }

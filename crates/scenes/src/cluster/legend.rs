@@ -18,11 +18,14 @@ const GAP: f64 = 20.0;
 pub(super) enum Entry {
     /// An icon, its colour and the key of its meaning.
     Icon(&'static str, Paint, &'static str),
-    Record,
-    Uncommitted,
+    /// A record in the colour of this leader epoch.
+    Record(u8),
+    Uncommitted(u8),
+    Watermark,
     NoOp,
-    Fenced,
-    /// A record of a later leader epoch than the first.
+    /// The frame of a broker that the control plane has excluded, and the key of its meaning.
+    Dashed(&'static str),
+    /// A record in another colour than the first.
     Epoch(u8),
     /// The square of a leader or a follower in a tile.
     Square {
@@ -33,10 +36,10 @@ pub(super) enum Entry {
 impl Entry {
     const fn key(self) -> &'static str {
         match self {
-            Entry::Icon(.., key) => key,
-            Entry::Record => "legend.record",
-            Entry::Uncommitted => "uncommitted",
-            Entry::Fenced => "legend.fenced",
+            Entry::Icon(.., key) | Entry::Dashed(key) => key,
+            Entry::Record(_) => "legend.record",
+            Entry::Uncommitted(_) => "uncommitted",
+            Entry::Watermark => "hw.name",
             Entry::NoOp => "legend.no-op",
             Entry::Epoch(_) => "legend.epoch",
             Entry::Square { leads: true } => "legend.leader-square",
@@ -44,12 +47,19 @@ impl Entry {
         }
     }
 
-    /// The signs that a reader can guess are left out first.
-    fn rank(self) -> u8 {
+    /// Its place on the line, and how readily it is left out where the line is too short.
+    fn rank(self) -> (u8, u8) {
         match self {
-            Entry::Icon(HEART, ..) | Entry::Icon(CROWN, Paint::Lead, _) | Entry::Icon(TICK, ..) => 2,
-            Entry::Epoch(_) | Entry::Icon(_, Paint::Quiet, _) => 1,
-            _ => 0,
+            Entry::Icon(HEART, ..) => (0, 3),
+            Entry::Square { .. } => (1, 0),
+            Entry::Icon(CROWN, Paint::Lead, _) => (2, 1),
+            Entry::Icon(TICK, ..) => (3, 1),
+            Entry::Record(_) => (4, 2),
+            Entry::Uncommitted(_) => (5, 4),
+            Entry::Watermark => (6, 1),
+            Entry::Epoch(_) => (6, 4),
+            Entry::NoOp => (7, 0),
+            Entry::Icon(..) | Entry::Dashed(_) => (8, 0),
         }
     }
 
@@ -58,9 +68,12 @@ impl Entry {
         let letter = |text: &str| Shape::text(at, text, SMALL, Paint::Quiet).centred();
         match self {
             Entry::Icon(icon, paint, _) => vec![Shape::icon(icon, at, 0.65, paint)],
-            Entry::Record => vec![cell(Paint::Record(0)), letter("n")],
-            Entry::Uncommitted => vec![cell(Paint::Record(0)), cell(Paint::Hatch).edged(Paint::Blue, 1.2)],
-            Entry::Fenced => vec![cell(Paint::None).edged(Paint::Bad, 1.5).dashed()],
+            Entry::Record(epoch) => vec![cell(Paint::Record(epoch)), letter("n")],
+            Entry::Watermark => vec![Shape::rect(Rect::around(at, 2.5, 17.0), 0.0, Paint::Ink)],
+            Entry::Uncommitted(epoch) => {
+                vec![cell(Paint::Record(epoch)), cell(Paint::Hatch).edged(Paint::Blue, 1.2)]
+            }
+            Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, 1.5).dashed()],
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(epoch) => vec![cell(Paint::Record(epoch))],
             Entry::Square { leads } => {
@@ -82,19 +95,30 @@ pub(super) fn note(canvas: &mut Canvas<'_>, entry: Entry) {
     }
 }
 
+/// Notes that the picture has a record of this leader epoch.
+pub(super) fn note_record(canvas: &mut Canvas<'_>, epoch: u8) {
+    note(canvas, Entry::Record(epoch));
+    note(canvas, Entry::Uncommitted(epoch));
+    if !canvas.grid_mut().signs.contains(&Entry::Record(epoch)) {
+        note(canvas, Entry::Epoch(epoch));
+    }
+}
+
 /// Explains as many of the noted signs as fit, if the layout has a line for them.
 pub(super) fn draw(canvas: &mut Canvas<'_>) {
     let Some(line) = canvas.grid_mut().legend else { return };
     note(canvas, Entry::Icon(HEART, Paint::Heart, "legend.session"));
+    note(canvas, Entry::Icon(CROWN, Paint::Lead, "leader"));
     let mut entries = std::mem::take(&mut canvas.grid_mut().signs);
     // The order does not depend on where a sign was first seen.
-    kraftscope_core::sort::by_key(&mut entries, |it| (std::cmp::Reverse(it.rank()), it.key()));
+    kraftscope_core::sort::by_key(&mut entries, |it| (it.rank().0, it.key()));
     let width = |entry: &Entry| SIGN + width_of(&canvas.say(entry.key()), SMALL) + GAP;
     while entries.iter().map(width).sum::<f64>() > line.w + GAP {
-        entries.remove(0);
+        entries.remove((0..entries.len()).max_by_key(|place| entries[*place].rank().1).unwrap_or(0));
     }
     let widths: Vec<f64> = entries.iter().map(width).collect();
-    let mut at = line.middle().by((GAP - widths.iter().sum::<f64>()) / 2.0, 0.0);
+    // The line starts at a fixed place, so that a new entry at its end moves no other.
+    let mut at = line.at(0.0, 0.5);
     for (entry, width) in entries.into_iter().zip(widths) {
         let mut shapes = entry.sign(at.by(9.0, 0.0));
         shapes.push(Shape::text(at.by(SIGN, 0.0), canvas.say(entry.key()), SMALL, Paint::Quiet));

@@ -152,7 +152,10 @@ impl Plan {
                     &cells(open),
                     state.highlighted().is_some(),
                 );
-                self.captions(&mut canvas, first_row);
+                // This says why the open row appears twice.
+                let at = Point::new(across.x + 2.0, first_row + sizes.height() + ABOVE_THIN - 11.0);
+                let title = Phrase::new([canvas.say("cluster.all")], Paint::Quiet).small(at, self.labels.1);
+                canvas.add("all rows", Layer::Body, None, vec![title]);
             }
             for (number, thin) in state.rows.iter().enumerate() {
                 let y = first_row + sizes.height() + ABOVE_THIN + number as f64 * self.stretched(THIN);
@@ -160,23 +163,13 @@ impl Plan {
             }
         } else {
             for (number, open) in state.rows.iter().enumerate() {
-                let is_lit = state.highlighted().is_some_and(|it| it.view.partition == open.view.partition);
+                let is_lit = state.is_lit(open.view.partition);
                 let place = place(first_row + number as f64 * sizes.height());
                 row::open(state, &mut canvas, open, (place, sizes), &cells(open), is_lit);
             }
         }
         clients::draw(state, &mut canvas, (self.frame, self.clients_beside), across);
         canvas
-    }
-
-    /// Says why the open row appears twice.
-    fn captions(&self, canvas: &mut Canvas<'_>, first_row: f64) {
-        let (x, room) = (self.labels.0 + 2.0, self.labels.1 - 12.0);
-        let (open, all) = (first_row + self.sizes().gutter(), first_row + self.sizes().height() + ABOVE_THIN);
-        for (key, y) in [("cluster.detail", open - 11.0), ("cluster.all", all - 11.0)] {
-            let text = Phrase::new([canvas.say(key)], Paint::Quiet).small(Point::new(x, y), room);
-            canvas.add(key, Layer::Body, None, vec![text]);
-        }
     }
 
     /// Draws the racks and the columns with their headers, and returns the left edge of each column.

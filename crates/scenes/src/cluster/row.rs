@@ -15,6 +15,8 @@ use kraftscope_core::view::{CellView, Health, RaftRoleView, ReplicaRole, Replica
 
 /// An exclamation mark.
 const ALERT: &str = "M-2.5-10H2.5L1.5 3H-1.5ZM-2 5.5H2V9.5H-2Z";
+/// A line that is broken in the middle, for a replica that is cut off.
+const BROKEN: &str = "M-12-2H-5V2H-12ZM5-2H12V2H5ZM1.5-10H5L-1.5 10H-5Z";
 /// Three dots, for a replica that waits for votes.
 const DOTS: &str = "M-11-2H-6V3H-11ZM-2.5-2H2.5V3H-2.5ZM6-2H11V3H6Z";
 /// The width of the sign at the start of a replica.
@@ -52,10 +54,6 @@ impl Sizes {
         }
     }
 
-    pub(super) const fn gutter(self) -> f64 {
-        self.gutter
-    }
-
     pub(super) fn height(self) -> f64 {
         self.title + self.gutter + self.cell
     }
@@ -77,7 +75,8 @@ fn key(row: &Row<'_>) -> String {
 
 /// How a partition is, in words.
 fn status(canvas: &Canvas<'_>, row: &Row<'_>) -> Phrase {
-    let args = [("n", row.sound.to_string()), ("of", row.view.replicas.len().to_string())];
+    let n = if row.status == "replica-silent" { row.silent } else { row.sound };
+    let args = [("n", n.to_string()), ("of", row.view.replicas.len().to_string())];
     let text = |form: &str| canvas.tell(&format!("row.{}{form}", row.status), &args);
     Phrase::new([text(""), text(".short")], row.condition.paint())
 }
@@ -123,7 +122,7 @@ pub(super) fn open(
         let frame = Rect::new(line.x - pad, top, line.w + 2.0 * pad, line.bottom() + pad.min(6.0) - top);
         // It has no edge, which would look like one more lane.
         canvas.add(
-            "highlight",
+            format!("highlight {key}"),
             Layer::Wire,
             None,
             vec![Shape::rect(frame, 12.0, Paint::Record(0)).faded(HIGHLIGHT)],
@@ -138,6 +137,7 @@ pub(super) fn open(
         if (icon, paint) != (CROWN, Paint::Quiet) {
             let role = match (role, icon) {
                 ("row.stale", _) => "stale-leader",
+                ("row.synced", _) => "legend.synced",
                 ("row.cut-off", CROWN) => "row.leader-cut-off.short",
                 _ => role,
             };
@@ -160,7 +160,7 @@ pub(super) fn thin(
 ) {
     let (partition, key, line) = (row.view.partition, key(row), Rect { h: height, ..place.area });
     let mut name = name(canvas, row, line.at(0.0, 0.5).by(2.0, 0.0), place.label - 46.0);
-    let is_open = state.highlighted().is_some_and(|it| it.view.partition == partition);
+    let is_open = state.is_lit(partition);
     let end = line.at(0.0, 0.5).by(place.label - 12.0, 0.0);
     let sign = match row.condition {
         Condition::Unwritable => {
@@ -170,7 +170,7 @@ pub(super) fn thin(
         }
         // The ISR still has all its members, which would look healthy as a number.
         Condition::Waiting => {
-            legend::note(canvas, Entry::Icon(ALERT, row.condition.paint(), "row.replica-silent"));
+            legend::note(canvas, Entry::Icon(ALERT, row.condition.paint(), "legend.silent"));
             Shape::icon(ALERT, end.by(-8.0, 0.0), 0.7, row.condition.paint())
         }
         condition => {
@@ -215,9 +215,9 @@ fn replica(
         Health::Up if leads && state.is_isolated(copy.broker) => ("row.cut-off", CROWN, Paint::Bad),
         Health::Up if leads => ("leader", CROWN, Paint::Lead),
         Health::Up if copy.role == ReplicaRole::Leader => ("row.stale", CROWN, Paint::Bad),
+        Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", BROKEN, Paint::Bad),
         Health::Up if is_candidate => ("candidate", DOTS, Paint::Blue),
         Health::Up if is_out => ("row.lagging", ALERT, Paint::Bad),
-        Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", ALERT, Paint::Bad),
         Health::Up => (if state.is_raft() { "follower" } else { "row.synced" }, TICK, Paint::Ok),
     };
     let is_thin = area.h < 34.0;
@@ -227,7 +227,7 @@ fn replica(
         if health == Health::Up { Paint::Panel } else { Paint::Bed },
     );
     let body = match paint {
-        _ if is_out => body.edged(Paint::Bad, 1.5).dashed(),
+        _ if is_out => body.edged(Paint::Bad, 1.5),
         Paint::Quiet => body.edged(Paint::Faint, 1.5),
         Paint::Lead => body.edged(paint, 2.5),
         _ => body.edged(paint, 1.5),
@@ -248,9 +248,7 @@ fn records(
         state.scene.framing.partitions.iter().find(|it| it.partition == partition).unwrap_or(row.view);
     let end = framed.copies.iter().map(|it| it.log.end.0).max().unwrap_or(0);
     let start = framed.copies.iter().map(|it| it.log.start.0).min().unwrap_or(0);
-    let width = (bold_width_of(&end.min(9999).to_string(), SMALL) + if end > 9999 { 14.0 } else { 9.0 })
-        .max(28.0)
-        .round();
+    let width = (bold_width_of(&end.min(999_999).to_string(), SMALL) + 9.0).max(28.0).round();
     let count = (((area.w - SIGN - 2.0) / (width + RECORD_GAP)) as u64).clamp(1, crate::CELLS.into());
     let first = end.saturating_sub(count).max(start.min(end));
     let edge = |offset: u64| area.x + SIGN + (offset - first) as f64 * (width + RECORD_GAP);
@@ -267,18 +265,18 @@ fn records(
     }
     // The note gives way before a record arrives in its place.
     let framed_end = framed.copies.iter().find(|it| it.broker == broker).map_or(0, |it| it.log.end.0);
-    let note = if copy.log.end.0.max(framed_end) <= first && copy.log.end.0 < end {
-        let behind = end - copy.log.end.0;
+    let own_end = copy.log.end.0.max(framed_end);
+    // A log must not claim to be behind the record that is on its way to the leader.
+    let is_behind = own_end <= first && row.view.copies.iter().any(|it| it.log.end > copy.log.end);
+    let note = if is_behind && first > 0 && copy.log.end.0 < end {
         Some(Phrase::new(
-            [canvas.count("row.behind", behind), canvas.say("row.behind.short")],
+            [canvas.count("row.behind", end - copy.log.end.0), canvas.say("row.behind.short")],
             if copy.in_isr { Paint::Lead } else { Paint::Bad },
         ))
     } else {
-        (end == start).then(|| Phrase::new([canvas.say("row.empty")], Paint::Quiet))
+        (own_end + first == 0 || end == start).then(|| Phrase::new([canvas.say("row.empty")], Paint::Quiet))
     };
-    // A log that is empty before a beat must not claim to be behind the record that is on its way to it.
-    let is_current = row.view.copies.iter().any(|it| it.log.end > copy.log.end) || end == start;
-    if let Some(note) = note.filter(|_| is_current && (first > 0 || end == 0)) {
+    if let Some(note) = note {
         let text = note.shape(area.at(0.0, 0.5).by(SIGN + 2.0, 0.0), area.w - SIGN - 6.0, SMALL, false);
         canvas.add(format!("note {key} {broker}"), Layer::Record, Some(broker), vec![text]);
     }
@@ -288,6 +286,7 @@ fn records(
         && (first..=first + count).contains(&hw)
         && end > 0
     {
+        legend::note(canvas, Entry::Watermark);
         let x = edge(hw) - RECORD_GAP / 2.0;
         let line = Curve::line(Point::new(x, area.y + 3.0), Point::new(x, area.bottom() - 3.0));
         canvas.add(
@@ -304,8 +303,7 @@ fn explain(canvas: &mut Canvas<'_>, cell: &CellView) {
     if cell.record.is_some_and(|it| it.is_no_op()) {
         return legend::note(canvas, Entry::NoOp);
     }
-    let later = (cell.epoch.0 > 0).then_some(Entry::Epoch(cell.epoch.0 as u8));
-    [Entry::Record, Entry::Uncommitted].into_iter().chain(later).for_each(|it| legend::note(canvas, it));
+    legend::note_record(canvas, cell.epoch.0 as u8);
 }
 
 /// One record with its offset. It always has the same number of shapes, so that it can turn from hatched to solid.

@@ -44,6 +44,8 @@ pub(super) struct Row<'v> {
     pub(super) status: &'static str,
     /// How many of its replicas are in the ISR, or in kafkaraft mode are reachable.
     pub(super) sound: u32,
+    /// How many members of its ISR the leader cannot reach.
+    pub(super) silent: u32,
 }
 
 /// The cluster as the scene shows it.
@@ -156,6 +158,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
         };
         let reached = row.copies.iter().filter(is_reached);
         let sound = if self.is_raft() { reached.clone().count() as u32 } else { row.isr.len() };
+        let silent = sound.saturating_sub(reached.filter(|copy| copy.in_isr).count() as u32);
         let producers = &self.view.producers;
         let needs_isr = producers.is_empty() || producers.iter().any(|it| it.acks == Acks::All);
         let is_stale = |it: &ReplicaView| it.role == ReplicaRole::Leader && Some(it.broker) != row.leader;
@@ -175,7 +178,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
             _ if self.is_raft() && sound < row.replicas.len() => (Condition::Degraded, "reachable"),
             _ if self.is_raft() => (Condition::Healthy, "reachable"),
             _ if sound < row.min_isr && needs_isr => (Condition::Unwritable, "too-few"),
-            Some(it) if (reached.filter(|copy| copy.in_isr).count() as u32) < sound => {
+            Some(it) if silent > 0 => {
                 let has_uncommitted = it.log.hw.is_some_and(|hw| hw < it.log.end);
                 (Condition::Waiting, if has_uncommitted { "commit-waits" } else { "replica-silent" })
             }
@@ -183,24 +186,35 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
             _ if sound < row.replicas.len() => (Condition::Degraded, "in-sync"),
             _ => (Condition::Healthy, "in-sync"),
         };
-        Row { view: row, condition, status, sound }
+        Row { view: row, condition, status, sound, silent }
     }
 
     /// The row of the beat, or else the selected row.
     pub(super) fn highlighted(&self) -> Option<&Row<'v>> {
         let selected = self.scene.stage.viewer.selected.and_then(Hit::partition);
         let find = |partition| self.rows.iter().find(|row| row.view.partition == partition);
-        self.scene.partition.and_then(find).or_else(|| selected.and_then(find))
+        self.scene.partitions.first().copied().and_then(find).or_else(|| selected.and_then(find))
     }
 
-    /// The row that shows its records if only one can: the highlighted row, or else the first that lacks a replica.
+    /// Whether a row is highlighted, or is another one that the beat is about.
+    pub(super) fn is_lit(&self, partition: TopicPartition) -> bool {
+        self.scene.partitions.contains(&partition)
+            || self.highlighted().is_some_and(|it| it.view.partition == partition)
+    }
+
+    /// The row that shows its records if only one can: the highlighted row, or else the worst. Among equals, it is one
+    /// that a broker of the beat leads or follows.
     ///
     /// The choice must not depend on anything that a beat changes, so it is made for the view that frames the beat.
     pub(super) fn open(&self) -> Option<&Row<'v>> {
         let worst = || {
             let framing = self.scene.framing;
             let lacks = |row: &PartitionView| row.copies.iter().filter(|it| it.health != Health::Up).count();
-            let rank = |row: &&PartitionView| (row.leader.is_some(), row.accepts_acks_all, lacks(row) == 0);
+            let in_cast = |id: NodeId| self.scene.cast.contains(&id);
+            let rank = |row: &&PartitionView| {
+                let is_bystander = (!row.leader.is_some_and(in_cast), !row.replicas.iter().any(in_cast));
+                (row.leader.is_some(), row.accepts_acks_all, lacks(row) == 0, is_bystander)
+            };
             let worst = self.partitions(framing).min_by_key(rank)?;
             self.rows.iter().find(|row| row.view.partition == worst.partition)
         };

@@ -27,8 +27,8 @@ const THIN_WITH_HEART: f64 = 124.0;
 /// The scale of a message's icon.
 const ICON: f64 = 0.8;
 
-/// The timer that everything is waiting for, in the strip.
-pub(crate) fn countdown(canvas: &Canvas<'_>, text: &Reading, setting: &str) -> Vec<Shape> {
+/// The timer that everything is waiting for, in the strip. One that `is_overdue` says why, if there is room.
+pub(crate) fn countdown(canvas: &Canvas<'_>, text: &Reading, setting: &str, is_overdue: bool) -> Vec<Shape> {
     let strip = canvas.countdown_area();
     let title = Phrase::new([text.title.clone()], text.paint);
     let (limit, setting_width) = (bold_width_of(&text.limit, SMALL), width_of(setting, SMALL));
@@ -43,12 +43,15 @@ pub(crate) fn countdown(canvas: &Canvas<'_>, text: &Reading, setting: &str) -> V
         let bar = Rect::new(x.max(strip.x) + title_width, strip.middle().y - 5.0, width, 10.0);
         (bar.at(0.0, 0.5).by(-title_width, 0.0), bar, bar.at(1.0, 0.5).by(limit + 24.0, 0.0))
     };
+    let (remark, remark_at) = (canvas.say("cluster.next-check"), setting_at.by(setting_width + 12.0, 0.0));
+    let has_remark = is_overdue && remark_at.x + width_of(&remark, SMALL) <= strip.right();
     vec![
         title.shape(start, strip.w - 4.0, SMALL, true),
         Shape::rect(bar, 4.0, Paint::Bed).edged(Paint::Line, 1.0),
         Shape::rect(Rect { w: bar.w * text.used, ..bar }, 4.0, text.paint),
         Shape::text(bar.at(1.0, 0.5).by(8.0, 0.0), text.limit.clone(), SMALL, Paint::Ink).bold(),
         Shape::text(setting_at, setting, SMALL, Paint::Quiet).fitted(strip.right() - setting_at.x),
+        Shape::text(remark_at, if has_remark { remark } else { String::new() }, SMALL, Paint::Ink),
     ]
 }
 
@@ -105,7 +108,9 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
         let (along, (icon, tone, text)) = (route.along(progress), look(canvas, *first));
         // The icon stays clear of the processes at both ends.
         let margin = (10.0 / way.length()).min(0.5);
-        let at = way.at(along.unwrap_or(0.0).clamp(margin, 1.0 - margin));
+        // Halfway between two brokers, it would seem to have stopped at a third.
+        let has_arrived = progress >= 1.0 && first.to.kind() == NodeKind::Broker;
+        let at = way.at(if has_arrived { 1.0 } else { along.unwrap_or(0.0) }.clamp(margin, 1.0 - margin));
         let mut shapes = vec![Shape::icon(icon, at, ICON, tone).faded(f64::from(u8::from(along.is_some())))];
         if first.to.kind() == NodeKind::Broker {
             shapes.insert(0, Shape::curve(*way, tone, 2.0).dotted().faded(0.5));

@@ -80,7 +80,12 @@ impl Writer<'_> {
                 self.mark(broker, &self.say(key), Paint::Ok);
             }
             Note::BrokerStarted { broker, .. } => self.mark(broker, &self.say("registered"), Paint::Ok),
-            Note::BrokerNodeCreated { .. } => self.mark(node, &self.say("registered"), Paint::Ok),
+            Note::BrokerNodeCreated { .. } => {
+                if self.end.grid.is_some() {
+                    self.message((node, ZOOKEEPER), INCOMING, String::new(), (Paint::Ok, false), "Create");
+                }
+                self.mark(node, &self.say("registered"), Paint::Ok);
+            }
             Note::IsrShrinkProposed { out, .. } => self
                 .propose(node, self.end.count("propose.shrink", self.end.stage.words.list(out.as_slice()))),
             Note::IsrExpandProposed { joining, .. } => {
@@ -109,12 +114,21 @@ impl Writer<'_> {
             Note::BecameLeader { partition, .. } => {
                 self.crown((partition, node), part.via.map_or("", |via| via.api))
             }
-            Note::BecameFollower { .. } if part.kind == Some(Kind::Resign) => {
-                self.mark(node, &self.say("steps-down"), Paint::Bad)
-            }
+            Note::BecameFollower { .. } if part.kind == Some(Kind::Resign) => self.step_down(part, node),
             _ => return false,
         }
         true
+    }
+
+    /// A leader learns that it has been replaced.
+    fn step_down(&mut self, part: &Part, node: NodeId) {
+        self.mark(node, &self.say("steps-down"), Paint::Bad);
+        let sender = part.via.map(|via| via.from).filter(|_| self.end.grid.is_some());
+        if let Some(sender) = sender.filter(|_| self.script.flights.is_empty()) {
+            // One message can depose the leader of several partitions.
+            self.partition = None;
+            self.message((sender, node), INCOMING, self.say("cluster.replaced"), (Paint::Heart, true), "");
+        }
     }
 
     /// Whether the beat has the controller's choice of an in-sync leader, which no broker has learned yet.
@@ -153,26 +167,28 @@ impl Writer<'_> {
         }
     }
 
-    /// Labels the leader's replica with a message about its ISR, if the Cluster scene has room above it. Returns what is
-    /// left to write on the message.
-    fn label_at_replica(&mut self, leader: NodeId, label: String) -> String {
+    /// Labels the leader's replica with a message about its ISR, if the Cluster scene has room above it. Returns the
+    /// label of the message itself, which is then the text under `brief`.
+    fn label_at_replica(&mut self, leader: NodeId, label: String, brief: &str) -> String {
         let row = self.end.grid.as_ref().zip(self.partition);
         if !row.is_some_and(|(grid, partition)| grid.is_open(partition, leader)) {
             return label;
         }
         self.mark(leader, &label, Paint::Heart);
-        String::new()
+        // The message needs no partition's name, because the replica has the label.
+        self.partition = None;
+        self.say(brief)
     }
 
     fn propose(&mut self, leader: NodeId, label: String) {
-        let label = self.label_at_replica(leader, label);
+        let (whole, label) = (label.clone(), self.label_at_replica(leader, label, "cluster.isr-request"));
         if !self.message(
             (leader, self.isr_store()),
             OUTGOING,
             label.clone(),
             (Paint::Heart, false),
             Api::AlterPartition.name(),
-        ) && !label.is_empty()
+        ) && label == whole
         {
             let label =
                 if leader == self.isr_store() { label } else { self.end.count("to-controller", label) };
@@ -198,9 +214,10 @@ impl Writer<'_> {
             self.row(partition).and_then(|row| row.leader).filter(|_| self.beat.kind == Kind::Isr)
         {
             let label = self.end.count("isr-agreed", self.end.stage.words.nodes(&new.sorted()));
-            let label = self.label_at_replica(leader, label);
-            // On a phone a close-up has room for the label only once its lanes are in their new order.
-            let span = if self.end.narrow && self.end.grid.is_none() { OUTGOING } else { INCOMING };
+            let label = self.label_at_replica(leader, label, "cluster.isr-approved");
+            // A close-up on a phone, or one whose leader changes its place, has room for the label only afterwards.
+            let stays = self.start.own(leader) == self.end.own(leader) && !self.end.narrow;
+            let span = if stays || self.end.grid.is_some() { INCOMING } else { OUTGOING };
             self.message(
                 (self.isr_store(), leader),
                 span,
@@ -209,6 +226,7 @@ impl Writer<'_> {
                 Api::AlterPartition.name(),
             );
         }
+        self.partition = Some(partition);
         if old.sorted() == new.sorted() {
             let label = self.end.count("isr-is", self.end.stage.words.nodes(&new.sorted()));
             return self.notice(label, Paint::Ok);

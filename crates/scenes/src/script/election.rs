@@ -59,7 +59,12 @@ impl Writer<'_> {
                         "GetData",
                     );
                 }
-                self.mark(node, &self.say("activated"), Paint::Lead);
+                // In the Cluster scene, gold is the colour of partition leaders only.
+                let tone = if self.end.grid.is_some() { Paint::Heart } else { Paint::Lead };
+                self.mark(node, &self.say("activated"), tone);
+            }
+            Note::ControllerResigned { .. } if self.end.grid.is_some() => {
+                self.mark(node, &self.say("note.ControllerMoved"), Paint::Bad);
             }
             Note::BecameResigned { .. }
             | Note::RaftLeaderResigned { .. }
@@ -67,21 +72,29 @@ impl Writer<'_> {
                 self.mark(node, &self.say("steps-down"), Paint::Bad);
             }
             Note::ControllerElected { .. } | Note::ControllerElectionLost { .. } => {
-                let has_won = matches!(note, Note::ControllerElected { .. });
-                let (key, tone) = if has_won { ("first", Paint::Lead) } else { ("too-late", Paint::Bad) };
-                // A column has room for one label, which names both the request and its outcome.
-                let (request, outcome) = match self.end.grid {
-                    Some(_) => (String::new(), self.say(&format!("cluster.{key}"))),
-                    None => (self.say("create"), self.say(key)),
-                };
-                self.message((node, ZOOKEEPER), INCOMING, request, (Paint::Blue, false), "Create");
-                self.mark(node, &outcome, tone);
+                self.race(node, matches!(note, Note::ControllerElected { .. }));
             }
             Note::ZnodeCreated { .. } if self.beat.main().count() > 1 => {}
             Note::ZnodeCreated { .. } => self.mark(node, &self.say("create"), Paint::Lead),
             _ => return false,
         }
         true
+    }
+
+    /// A broker's attempt to create `/controller`.
+    fn race(&mut self, node: NodeId, has_won: bool) {
+        let (key, tone) = if has_won { ("first", Paint::Lead) } else { ("too-late", Paint::Bad) };
+        // A column has room for one label, which names both the request and its outcome.
+        let (request, outcome, tone) = match self.end.grid {
+            Some(_) => (
+                String::new(),
+                self.say(&format!("cluster.{key}")),
+                if has_won { Paint::Heart } else { Paint::Quiet },
+            ),
+            None => (self.say("create"), self.say(key), tone),
+        };
+        self.message((node, ZOOKEEPER), INCOMING, request, (Paint::Blue, false), "Create");
+        self.mark(node, &outcome, tone);
     }
 
     /// A request to each of the other voters.

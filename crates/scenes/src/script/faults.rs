@@ -50,6 +50,16 @@ impl Writer<'_> {
                     (Action::Call(_, Command::ResetOffsets { .. } | Command::ConfigureTopic { .. }), _) => {
                         self.notice(label, Paint::Ink)
                     }
+                    (Action::Configure(Change::LinkDelay(link, by)), _)
+                        if by.0 > 0 && self.end.own(link.from).is_some() =>
+                    {
+                        let words = self.end.stage.words;
+                        let label = self
+                            .end
+                            .tell("slow-link", &[("node", words.node(link.to)), ("by", words.span(by))]);
+                        self.mark(link.from, &label, Paint::Ink);
+                        self.mark(link.to, "", Paint::Ink);
+                    }
                     (
                         Action::Call(node, _)
                         | Action::FailDisk(node, _)

@@ -25,6 +25,8 @@ const OUTGOING: (f64, f64) = (0.35, 0.95);
 /// When a question travels that the change causes, and when its answer does.
 const QUESTION: (f64, f64) = (0.12, 0.52);
 const ANSWER: (f64, f64) = (0.55, 0.95);
+/// How far a message of an isolated broker gets in the Cluster scene.
+const SHUT_IN: f64 = 48.0;
 /// The most records of one batch that are seen travelling.
 const MAX_RECORDS: u64 = 4;
 
@@ -176,6 +178,8 @@ impl<'w> Writer<'w> {
             _ if !self.script.warnings.is_empty() => ((0.55, 0.85), (0.62, 0.9)),
             at if at > 0.0 => ((at, (at + 0.3).min(1.0)), (at + 0.1, (at + 0.3).min(1.0))),
             _ if !flights.is_empty() => ((0.05, OUTGOING.0), (0.2, 0.4)),
+            // A label must not contradict the status next to it.
+            _ if self.end.grid.is_some() && self.script.covered.is_empty() => ((0.25, 0.65), (0.45, 0.7)),
             _ if self.script.covered.is_empty() => ((0.15, 0.85), (0.1, 0.4)),
             _ => ((0.3, 0.8), (0.3, 0.8)),
         };
@@ -258,6 +262,9 @@ impl<'w> Writer<'w> {
         let mut all = controllers.chain(self.after.brokers.iter().map(|it| (it.id, it.health)));
         let is_down = canvas.own(to).is_some() && all.any(|it| it == (to, Health::Down));
         let lost = (links::is_cut(self.after, from, to) || is_down) && is_outgoing(span);
+        // What an isolated broker sends gets no farther than its own column.
+        let is_shut_in = lost && canvas.grid.is_some() && canvas.isolated.contains(&from);
+        let way = if is_shut_in { way.until((2.0 * SHUT_IN / way.length()).min(1.0)) } else { way };
         // A message that leaves its row no longer shows which partition it is about.
         let partition = self.partition.filter(|_| canvas.grid.is_some() && !parts::is_about_records(api));
         let name = partition
@@ -302,10 +309,11 @@ impl<'w> Writer<'w> {
 
     /// Frames a process and labels it. The label names it unless it has a place of its own.
     fn mark(&mut self, node: NodeId, label: &str, tone: Paint) {
-        let replica =
-            self.end.grid.as_ref().zip(self.partition).and_then(|(grid, it)| grid.replica(it, node));
-        if let Some(cell) = replica {
-            return self.mark_area(cell, label.to_owned(), tone);
+        let row = self.end.grid.as_ref().zip(self.partition);
+        let mut cells = row.into_iter().flat_map(|(grid, it)| grid.replica(it, node));
+        if let Some(cell) = cells.next() {
+            self.mark_area(cell, label.to_owned(), tone);
+            return cells.for_each(|cell| self.mark_area(cell, String::new(), tone));
         }
         // A coordinator is only the point at which heartbeats arrive.
         let has_body = |anchor: &Anchor| anchor.area.h > 10.0;
@@ -315,7 +323,11 @@ impl<'w> Writer<'w> {
             return self.absent(node, label, tone);
         };
         let label = if is_own { label.to_owned() } else { named() };
-        let shapes = vec![parts::halo(anchor.area, anchor.port, tone)];
+        // The frame leaves a fenced broker's dashed edge visible.
+        let is_dashed =
+            self.end.grid.is_some() && self.after.brokers.iter().any(|it| it.id == node && it.fenced);
+        let shapes =
+            vec![parts::halo(anchor.area.grow(if is_dashed { 3.5 } else { 0.0 }), anchor.port, tone)];
         let is_lane = matches!(anchor.port, Port::Row(_));
         let same = |mark: &&mut Mark| is_lane && mark.shapes == shapes && !mark.label.is_empty();
         if let Some(mark) = self.script.marks.iter_mut().find(same).filter(|_| !self.end.narrow) {
@@ -417,7 +429,10 @@ impl<'w> Writer<'w> {
             let whole = Rect::around(Point::default(), slot.area.w.max(56.0), slot.area.h);
             let shapes = match (&self.start.grid, way) {
                 (Some(grid), _) => {
-                    parts::record(self.start, crate::cluster::parcel(grid, slot.area), cell, look)
+                    let area = crate::cluster::parcel(grid, slot.area);
+                    let mut shapes = parts::record(self.start, area, cell, look);
+                    shapes.push(Shape::rect(area, 6.0, Paint::None).edged(tone, 2.0));
+                    shapes
                 }
                 // A channel is too narrow for a record's text.
                 (None, Curve::Bends(_)) => {
@@ -425,15 +440,16 @@ impl<'w> Writer<'w> {
                 }
                 (None, Curve::Smooth(_)) => parts::record(self.start, whole, cell, look),
             };
-            // Copies for several followers leave along one lane, one after the other.
-            let late =
-                if self.start.grid.is_some() { self.script.parcels.len().min(3) as f64 * 0.09 } else { 0.0 };
             let early = (to.0 - 1 - offset.0) as f64 * 0.03;
-            self.script.parcels.push(Parcel {
-                way,
-                shapes,
-                span: (span.0 + 0.06 + late - early.min(0.06), span.1 - early),
-            });
+            let span = match self.start.grid {
+                // Copies for several followers leave along one lane, one after the other.
+                Some(_) if self.beat.kind == Kind::Replicate => {
+                    let late = self.script.parcels.len().min(2) as f64 * 0.16;
+                    (0.04 + late, 0.44 + late)
+                }
+                _ => (span.0 + 0.06 - early.min(0.06), span.1 - early),
+            };
+            self.script.parcels.push(Parcel { way, shapes, span });
             last = Some(way);
         }
         last

@@ -251,10 +251,19 @@ impl Writer<'_> {
         }
         let shows_isr =
             matches!(self.beat.subject, Subject::Partition(_)) && !self.end.stage.hidden.contains(&Sign::Isr);
+        let by_majority = matches!(part.note(), Some(Note::RaftCommitted { .. })) && self.end.grid.is_some();
+        // A new leader learns only now what its predecessor had committed.
+        let was_committed = cell(self.before, log.0, log.1, Offset(range.1.0.saturating_sub(1)))
+            .is_some_and(|it| it.ever_committed);
+        let label = self.say(match (was_committed && self.end.grid.is_some(), by_majority) {
+            (true, _) => "cluster.recommit",
+            (_, true) => "cluster.by-majority",
+            _ => "commit",
+        });
         if (is_main || holders.len() > 1 || shows_isr)
-            && !self.mark_records(log, range, self.say("commit"), Paint::Ok, false)
+            && !self.mark_records(log, range, label.clone(), Paint::Ok, false)
         {
-            self.mark(log.1, &self.say("commit"), Paint::Ok);
+            self.mark(log.1, &label, Paint::Ok);
         }
     }
 
@@ -346,7 +355,10 @@ impl Writer<'_> {
         let last = Offset(range.1.0.saturating_sub(1));
         self.carry(log, range, INCOMING, |offset, slot| ways(offset, slot).map(|[record, _]| record));
         match start.slot(log.0, log.1, last).and_then(|slot| ways(last, slot.area)) {
-            Some([_, way]) => self.fly(Flight { way, ..flight }),
+            Some([_, way]) => {
+                let span = self.script.parcels.last().map_or(flight.span, |parcel| parcel.span);
+                self.fly(Flight { way, span, ..flight });
+            }
             None if self.message(
                 (leader, log.1),
                 INCOMING,
