@@ -23,6 +23,16 @@ const WATCH: &str = "
       if (changes.length < 10) changes.push(records.every(({ target }) => document.querySelector('[data-testid=busy]')?.contains(target)));
     }).observe(document.querySelector('.app'), { subtree: true, childList: true, attributes: true, characterData: true })";
 
+/// Presses the stop button once the progress names the condition. On an idle machine, the job reaches its limit of
+/// events before a click of the driver arrives.
+const STOP_WHEN_SHOWN: &str = "
+    const timer = setInterval(() => {
+      if (!document.querySelector('[data-testid=busy]')?.innerText.includes('acked')) return;
+      clearInterval(timer);
+      document.querySelector('[data-testid=busy-stop]').click();
+      window.isStopped = true;
+    }, 10)";
+
 fn renders_progress(page: &mut Page) -> Result<()> {
     let cluster = "brokers 3\ntopic orders partitions 3 replicas 3\nproducer topics orders interval 100ms\n";
     let text = format!("{cluster}----\nuntil ready\n{}", "run 1m\n".repeat(600));
@@ -55,10 +65,9 @@ fn stops(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
     page.press(&["u"])?;
     page.type_into("until-input", "acked >= 1000000")?;
+    page.run(STOP_WHEN_SHOWN, &[])?;
     page.click("until-go")?;
-    page.wait_until("document.querySelector('[data-testid=busy]')?.innerText.includes('acked')")?;
-    page.click("busy-stop")?;
-    page.wait_until("!document.querySelector('[data-testid=busy]')")?;
+    page.wait_until("window.isStopped && !document.querySelector('[data-testid=busy]')")?;
     let stopped = page.js_number("kraftscope.view().now")?;
     page.click("notice-back")?;
     page.wait_until(&format!("kraftscope.view().now > {stopped}"))
