@@ -41,7 +41,7 @@ pub fn stage(model: &Model, [frames, second]: [&Frames; 2], ask: &Callback<Ask>)
     html! { <section class="stage cmp-pair" aria-label={label} data-testid="stage">{ for panes.map(pane) }</section> }
 }
 
-/// The model's scene of `session`, which is the model's own or that of a pane.
+/// The current scene, drawn for `session`: the main run or a pane's run.
 pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>) -> SceneProps {
     let guests =
         model.live().filter(|_| model.session.is_fed()).into_iter().flat_map(|live| live.guests.iter());

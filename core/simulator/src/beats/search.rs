@@ -127,6 +127,12 @@ impl Search {
         Progress::Pending
     }
 
+    /// The timers that are running after the latest event.
+    fn timers(&self) -> Vec<Countdown> {
+        let subject = self.classifier.subject;
+        countdowns(&self.sim, &outline(&self.sim, subject), subject)
+    }
+
     fn is_open(&self) -> bool {
         !self.beat.parts.is_empty()
     }
@@ -174,8 +180,7 @@ impl Search {
         if time.since(self.beat.from.time) < MERGE_WINDOW {
             return None;
         }
-        let now =
-            countdowns(&self.sim, &outline(&self.sim, self.classifier.subject), self.classifier.subject);
+        let now = self.timers();
         let is_fault = self.step.notes.iter().any(|note| note.row().lane == Some(Lane::Faults));
         let stopped = |it: &&Countdown| is_fault || self.step.node == Some(it.node);
         let known = self.running.iter().find(|it| now.contains(it) || stopped(it));
@@ -258,10 +263,7 @@ impl Search {
     /// Ends the search, which has examined events up to `reached`.
     fn finish(&mut self, history: &History, reached: Position) -> Progress {
         if !self.is_open() {
-            let countdown =
-                countdowns(&self.sim, &outline(&self.sim, self.classifier.subject), self.classifier.subject)
-                    .first()
-                    .copied();
+            let countdown = self.timers().first().copied();
             return if self.is_worth_a_beat(reached.time, countdown) {
                 self.lapse(reached, countdown)
             } else {
@@ -378,7 +380,7 @@ fn outline(sim: &Sim, subject: Subject) -> ClusterView {
     sim.view_in(if subject == Subject::Cluster { Detail::Offsets } else { Detail::Entries(0) })
 }
 
-/// Simulates the next event of `sim`, as `history` has recorded it if it has.
+/// Simulates the next event of `sim`, replaying it from `history` if it is recorded there.
 fn follow(history: &History, sim: &mut Sim, step: &mut Step) -> bool {
     if sim.event() < history.end() { history.again(sim, step) } else { sim.step_into(step) }
 }

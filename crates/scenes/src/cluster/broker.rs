@@ -34,19 +34,19 @@ fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) 
         _ if state.is_cut_from_control(broker.id) => Some(canvas.say("cluster.link.cut")),
         _ => None,
     };
-    let silence =
-        broker.session.filter(|_| !broker.fenced).map(|it| seconds(state.scene.time.since(it.last_contact)));
-    let effect = match &silence {
+    let effect = match broker.session {
         _ if broker.fenced && state.view.ensemble.is_some() => Some(canvas.say("cluster.no-session")),
         _ if broker.fenced => Some(canvas.say("fenced")),
-        Some(silence) if cause.is_some() => Some(canvas.count("cluster.silent", silence)),
+        Some(session) if cause.is_some() => {
+            Some(canvas.count("cluster.silent", seconds(state.scene.time.since(session.last_contact))))
+        }
         _ => None,
     };
     let mut texts = match (cause, effect) {
         (Some(cause), Some(effect)) => {
             let both = canvas.tell("cluster.both", &[("a", cause.clone()), ("b", effect.clone())]);
-            // Without its cause, a time would seem to be that since a crash.
-            let fenced = (silence.is_none() && broker.health != Health::Up).then_some(effect);
+            // "Fenced" can be shown alone, but readers mistake a lone time for the time since the crash.
+            let fenced = (broker.fenced && broker.health != Health::Up).then_some(effect);
             [both].into_iter().chain(fenced).chain([cause]).collect()
         }
         (Some(text), None) | (None, Some(text)) => vec![text],

@@ -4,7 +4,7 @@ use crate::geometry::{Curve, Point, Rect};
 use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 
 /// How far the lanes of the two directions are from the middle of a gutter.
-const SIDE: f64 = 5.0;
+pub(super) const SIDE: f64 = 5.0;
 
 /// A row that shows its records.
 #[derive(Clone, Debug)]

@@ -1,10 +1,11 @@
 //! The labels of a beat.
 //!
-//! A label touches its subject or lies on its arrow, in the lanes and gutters that the layout keeps free. If there is no room, it goes into
-//! the strip at the bottom and names its subject. It never moves, so it covers nothing at any point of the beat.
+//! A label touches its subject or lies on its arrow, in the lanes and gutters that the layout keeps free. If there
+//! is no room, it goes into the strip at the bottom and names its subject. It never moves, so it covers nothing at any
+//! point of the beat.
 
 use super::SMALL;
-use super::grid::is_client;
+use super::grid::{SIDE, is_client};
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
@@ -106,7 +107,7 @@ impl Obstacles {
             let (spare, side) = (a.distance(b) - 2.0 * half, (b.x - a.x).signum());
             let steps = (0..).map(|step| f64::from(step) * STEP).take_while(move |along| *along <= spare);
             // The two directions have lanes beside the middle of a gutter.
-            steps.flat_map(move |along| [0.0, 5.0, -5.0].map(|dy| a.by(side * (half + along), dy)))
+            steps.flat_map(move |along| [0.0, SIDE, -SIDE].map(|dy| a.by(side * (half + along), dy)))
         });
         self.settle_over(text, places, is_own)
     }

@@ -160,7 +160,7 @@ pub(super) fn thin(
 ) {
     let (partition, key, line) = (row.view.partition, key(row), Rect { h: height, ..place.area });
     let mut name = name(canvas, row, line.at(0.0, 0.5).by(2.0, 0.0), place.label - 46.0);
-    let is_open = state.is_lit(partition);
+    let is_lit = state.is_lit(partition);
     let end = line.at(0.0, 0.5).by(place.label - 12.0, 0.0);
     let sign = match row.condition {
         Condition::Unwritable => {
@@ -179,7 +179,7 @@ pub(super) fn thin(
         }
     };
     let ground = Rect::new(line.x - 6.0, line.y - 1.5, line.w + 12.0, line.h + 3.0);
-    let ground = Shape::rect(ground, 8.0, Paint::Record(0)).faded(if is_open { HIGHLIGHT } else { 0.0 });
+    let ground = Shape::rect(ground, 8.0, Paint::Record(0)).faded(if is_lit { HIGHLIGHT } else { 0.0 });
     canvas.add(format!("thin {key}"), Layer::Body, None, vec![ground, name, sign]);
     let label = describe::partition(canvas, row.view, status(canvas, row).whole());
     canvas.target(Hit::Partition(partition), Rect { w: place.label - 8.0, ..line }, label);

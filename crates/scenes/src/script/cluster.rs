@@ -167,31 +167,25 @@ impl Writer<'_> {
         }
     }
 
-    /// Labels the leader's replica with a message about its ISR, if the Cluster scene has room above it. Returns the
-    /// label of the message itself, which is then the text under `brief`.
-    fn label_at_replica(&mut self, leader: NodeId, label: String, brief: &str) -> String {
+    /// Labels the leader's replica with the content of a message about its ISR. Returns whether the scene has room there.
+    fn label_at_replica(&mut self, leader: NodeId, label: &str) -> bool {
         let row = self.end.grid.as_ref().zip(self.partition);
-        if !row.is_some_and(|(grid, partition)| grid.is_open(partition, leader)) {
-            return label;
+        let has_room = row.is_some_and(|(grid, partition)| grid.is_open(partition, leader));
+        if has_room {
+            self.mark(leader, label, Paint::Heart);
+            // The message needs no partition's name, because the replica has the label.
+            self.partition = None;
         }
-        self.mark(leader, &label, Paint::Heart);
-        // The message needs no partition's name, because the replica has the label.
-        self.partition = None;
-        self.say(brief)
+        has_room
     }
 
     fn propose(&mut self, leader: NodeId, label: String) {
-        let (whole, label) = (label.clone(), self.label_at_replica(leader, label, "cluster.isr-request"));
-        if !self.message(
-            (leader, self.isr_store()),
-            OUTGOING,
-            label.clone(),
-            (Paint::Heart, false),
-            Api::AlterPartition.name(),
-        ) && label == whole
-        {
-            let label =
-                if leader == self.isr_store() { label } else { self.end.count("to-controller", label) };
+        let (store, is_labelled) = (self.isr_store(), self.label_at_replica(leader, &label));
+        let text = if is_labelled { self.say("cluster.isr-request") } else { label.clone() };
+        let is_sent =
+            self.message((leader, store), OUTGOING, text, (Paint::Heart, false), Api::AlterPartition.name());
+        if !is_sent && !is_labelled {
+            let label = if leader == store { label } else { self.end.count("to-controller", label) };
             self.mark(leader, &label, Paint::Heart);
         }
     }
@@ -214,7 +208,8 @@ impl Writer<'_> {
             self.row(partition).and_then(|row| row.leader).filter(|_| self.beat.kind == Kind::Isr)
         {
             let label = self.end.count("isr-agreed", self.end.stage.words.nodes(&new.sorted()));
-            let label = self.label_at_replica(leader, label, "cluster.isr-approved");
+            let label =
+                if self.label_at_replica(leader, &label) { self.say("cluster.isr-approved") } else { label };
             // A close-up on a phone, or one whose leader changes its place, has room for the label only afterwards.
             let stays = self.start.own(leader) == self.end.own(leader) && !self.end.narrow;
             let span = if stays || self.end.grid.is_some() { INCOMING } else { OUTGOING };

@@ -42,7 +42,7 @@ struct Runner {
 
 /// Runs every case whose `area::name` contains the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
 /// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
-/// runs only a few cases of each area.
+/// runs only the first [`SAMPLED_CASES`] of each area.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let (strict, dist, is_sample) = (args.flag("--strict"), args.flag("--dist"), args.flag("--sample"));
     let filter = args.word().unwrap_or_default();
