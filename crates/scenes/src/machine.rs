@@ -41,10 +41,15 @@ pub struct Machine {
 impl Machine {
     /// The machines that have a limit, a disk fault or a record that they cannot read, if this scene shows them.
     pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
-        if matches!(subject, Subject::Quorum | Subject::Voters(_)) {
+        if !Machine::are_shown(subject) {
             return Vec::new();
         }
         sim.world().slots.iter().filter_map(|slot| Machine::of(sim, slot)).collect()
+    }
+
+    /// Whether the snapshots of this scene have machines.
+    pub(crate) const fn are_shown(subject: Subject) -> bool {
+        !matches!(subject, Subject::Quorum | Subject::Voters(_))
     }
 
     fn of(sim: &Sim, slot: &Slot) -> Option<Machine> {

@@ -3,6 +3,7 @@
 use super::cluster::ZOOKEEPER;
 use super::{INCOMING, Mark, Writer};
 use crate::geometry::Rect;
+use crate::machine::Machine;
 use crate::parts;
 use crate::picture::{Paint, Shape};
 use kraftscope_core::beats::{Fact, Kind, Part};
@@ -77,7 +78,7 @@ impl Writer<'_> {
     /// Adds what a limit or a rate was before this action, without which a reader cannot tell whether it rose or fell.
     fn with_old_value(&self, label: String, action: Action) -> String {
         let old = match action {
-            Action::Configure(Change::Limit(node, limit, _)) => {
+            Action::Configure(Change::Limit(node, limit, _)) if Machine::are_shown(self.beat.subject) => {
                 let old = self.machines.iter().find(|it| it.node == node).and_then(|it| it.limit(limit));
                 Some(old.map_or_else(|| self.say("unlimited"), |old| limit.show(old)))
             }

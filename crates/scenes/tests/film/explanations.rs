@@ -61,3 +61,13 @@ fn a_changed_limit_shows_its_old_value() {
         assert!(shows(&frames(&mut history, &script, Kind::Action)[1], label), "{label}");
     }
 }
+
+#[test]
+fn a_scene_that_does_not_know_the_old_limit_states_none() {
+    let mut history = cluster(Mode::KRaft, 1, &format!("{SMALL}; limit broker-1 disk-speed 9MB/s"));
+    let beats = story(&mut history, "quorum", "limit broker-1 disk-speed 1MB/s; run 1s");
+    let beat = beats.iter().find(|beat| beat.kind == Kind::Action).unwrap();
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let last = Stage::new(words, Subject::Quorum, DESKTOP).sample(&mut history, beat, [1.0].into_iter());
+    assert!(shows(&last[0], "1MB/s") && !shows(&last[0], "before"));
+}
