@@ -76,6 +76,9 @@ fn print(debrief: &Debrief) {
     };
     say!("{outcome} after {}: {}", minutes(debrief.elapsed), cost(&debrief.damage));
     debrief.weakened.iter().for_each(|it| say!("You left {} of {} weaker than it was.", it.setting, it.of));
+    for name in &debrief.stopped {
+        say!("You left {name} stopped. The incident is solved only if it is running again.");
+    }
     for decision in &debrief.decisions {
         say!(
             "[+{}] {}\n    until the next decision: {}",

@@ -34,7 +34,7 @@ pub struct Screen {
     pub now: u64,
     pub deadline: u64,
     pub goals: Vec<GoalState>,
-    /// How long all goals have been met, if they are, and how long they have to be, in seconds.
+    /// How long all goals have been met with nothing stopped, if they are, and how long they have to be, in seconds.
     pub healthy_for: Option<u64>,
     pub hold: u64,
     pub times: Vec<u64>,
@@ -43,6 +43,8 @@ pub struct Screen {
     pub logs: Vec<String>,
     pub entries: Vec<Entry>,
     pub outcome: Option<Outcome>,
+    /// The applications that the player has stopped and must start again to solve the incident.
+    pub stopped: Vec<String>,
 }
 
 /// A health goal and its current value.
@@ -80,6 +82,8 @@ pub struct Debrief {
     pub exceeded: Vec<(Harm, String, u64, u64)>,
     /// The safeguards that were left weaker than they were.
     pub weakened: Vec<crate::Safeguard>,
+    /// The applications that were running at the alert and were left stopped.
+    pub stopped: Vec<String>,
     /// The explanation of the cause and the fix.
     pub story: Vec<Chapter>,
     /// The commands that changed the cluster.
@@ -177,13 +181,14 @@ impl Shift {
             now: seconds(self.now),
             deadline: seconds(alerted + self.incident.limit),
             goals: goals.collect(),
-            healthy_for: self.healthy_since.map(|since| self.now.since(since).as_millis() / 1000),
+            healthy_for: self.held().map(|held| held.as_millis() / 1000),
             hold: HOLD.as_millis() / 1000,
             times: self.dashboard.times.iter().map(|&time| seconds(time)).collect(),
             charts: charts.filter(|chart| !chart.series.is_empty()).collect(),
             logs: self.log_sources(),
             entries: self.entries.clone(),
             outcome: self.outcome(),
+            stopped: self.stopped(),
         }
     }
 
@@ -233,6 +238,7 @@ impl Shift {
             damage: self.damage(),
             exceeded: budgets.filter(|budget| budget.2 > budget.3).collect(),
             weakened: self.weakened(),
+            stopped: self.stopped(),
             story: story.collect(),
             decisions: decisions.collect(),
             before_first: until(0),
@@ -252,6 +258,9 @@ impl Shift {
         let shift = shift.map_err(|error| error.to_string())?;
         let failure = match shift.outcome() {
             Some(Outcome::Solved) => None,
+            Some(Outcome::Costly) | None if !shift.stopped().is_empty() => {
+                Some("an application was left stopped")
+            }
             Some(Outcome::Costly) => Some("the service recovered, but at an avoidable cost"),
             Some(Outcome::TimeUp) | None => Some("the service did not recover"),
         };

@@ -19,6 +19,9 @@ use serde::Serialize;
 
 /// How long the service has to be healthy before the incident is over.
 pub(crate) const HOLD: Span = Span::secs(60);
+/// How long the goals may be met with an application stopped before the incident ends anyway. It leaves time to stop an
+/// application, fix the cause and start it again.
+pub(crate) const MAX_STOPPED_HOLD: Span = Span::secs(5 * 60);
 /// The number of events after which a shift ends, however much time is left. A normal shift has about a tenth.
 const MAX_EVENTS: u64 = 3_000_000;
 
@@ -28,7 +31,8 @@ const MAX_EVENTS: u64 = 3_000_000;
 pub enum Outcome {
     /// The service is healthy, and the damage is within the incident's budget.
     Solved,
-    /// The service is healthy, but more records were lost than necessary, or a safeguard was given up.
+    /// The service is healthy, but more records were lost than necessary, a safeguard was given up, or an application
+    /// was left stopped.
     Costly,
     /// Time ran out.
     TimeUp,
@@ -80,7 +84,10 @@ pub struct Shift {
     pub(crate) jobs: Vec<(usize, Option<Time>)>,
     /// The errors with which nodes have rejected commands since this was last cleared.
     pub(crate) refusals: Vec<ErrorCode>,
-    pub(crate) healthy_since: Option<Time>,
+    /// Since when all goals have been met.
+    healthy_since: Option<Time>,
+    /// The last sample at which the player had an application stopped.
+    last_stopped: Time,
     /// The safeguards at the alert.
     pub(crate) first_safeguards: Vec<Safeguard>,
     next_sample: Option<Time>,
@@ -109,6 +116,7 @@ impl Shift {
             jobs: vec![(0, None); incident.jobs.len()],
             refusals: Vec::new(),
             healthy_since: None,
+            last_stopped: Time::ZERO,
             first_safeguards: Vec::new(),
             next_sample: None,
             outcome: None,
@@ -288,21 +296,42 @@ impl Shift {
             self.healthy_since = None;
             self.ledger.downtime += INTERVAL.as_millis() / 1000;
         }
-        let has_held = self.healthy_since.is_some_and(|since| self.now.since(since) >= HOLD);
-        if has_held || (elapsed >= self.incident.limit && self.healthy_since.is_none()) {
-            let is_kept = |budget: &Budget| self.spent(budget) <= budget.records;
-            self.outcome = Some(
-                match (has_held, self.incident.budgets.iter().all(is_kept) && self.weakened().is_empty()) {
-                    (true, true) => Outcome::Solved,
-                    (true, false) => Outcome::Costly,
-                    (false, _) => Outcome::TimeUp,
-                },
-            );
+        if !self.stopped().is_empty() {
+            self.last_stopped = self.now;
         }
+        self.outcome = self.outcome.or(self.verdict(elapsed >= self.incident.limit));
         let due = self.incident.later.iter().filter(|(at, _)| *at <= elapsed && elapsed < *at + INTERVAL);
         for script in due.map(|(_, script)| script.clone()).collect::<Vec<_>>() {
             self.try_actions(&script);
         }
+    }
+
+    /// The outcome, if the incident ends at this sample.
+    fn verdict(&self, is_late: bool) -> Option<Outcome> {
+        let Some(since) = self.healthy_since else { return is_late.then_some(Outcome::TimeUp) };
+        let Some(held) = self.held() else {
+            let hold = if is_late { HOLD } else { MAX_STOPPED_HOLD };
+            return (self.now.since(since) >= hold).then_some(Outcome::Costly);
+        };
+        (held >= HOLD).then(|| {
+            let is_kept = |budget: &Budget| self.spent(budget) <= budget.records;
+            let is_clean = self.incident.budgets.iter().all(is_kept) && self.weakened().is_empty();
+            if is_clean { Outcome::Solved } else { Outcome::Costly }
+        })
+    }
+
+    /// How long all goals have been met with every application running, if they are.
+    ///
+    /// The time counts from the last sample with a stopped application, so that the hold can end within the minute that
+    /// `app start` takes. Stored answers that end with that command depend on this.
+    pub(crate) fn held(&self) -> Option<Span> {
+        let since = self.healthy_since.filter(|_| self.stopped().is_empty())?;
+        Some(self.now.since(since.max(self.last_stopped)))
+    }
+
+    /// The applications that were running at the alert, and that the player has stopped and not started again.
+    pub(crate) fn stopped(&self) -> Vec<String> {
+        self.workstation.stopped.intersection(&self.workstation.needed).cloned().collect()
     }
 
     /// The damage that counts against a budget.

@@ -53,14 +53,21 @@ fn app(shift: &mut Shift, args: &Args) -> Printed {
         shift.workstation.instances.get(name).map_or(&app.nodes[..], |&count| &app.nodes[..count]).to_vec();
     match (verb, rest) {
         ("status" | "describe" | "config", []) => return Ok(status(shift, &app)),
-        ("stop", []) => shift.stop(&running)?,
-        ("start", []) => shift.start_stopped(&usual)?,
-        ("restart", []) => shift.stop(&running).and_then(|()| shift.start_stopped(&usual))?,
+        ("stop" | "start" | "restart", []) => {
+            shift.set_stopped(name, verb == "stop");
+            if verb != "start" {
+                shift.stop(&running)?;
+            }
+            if verb != "stop" {
+                shift.start_stopped(&usual)?;
+            }
+        }
         ("scale", [count]) => {
             let count = count.parse::<usize>().ok().filter(|&count| count <= app.nodes.len());
             let count =
                 count.ok_or_else(|| format!("{name} can run from 0 to {} instances.", app.nodes.len()))?;
             shift.workstation.instances.insert(app.name.clone(), count.max(1));
+            shift.set_stopped(name, count == 0);
             shift.stop(&app.nodes[count..]).and_then(|()| shift.start_stopped(&app.nodes[..count]))?;
         }
         ("set", [_, ..]) => {

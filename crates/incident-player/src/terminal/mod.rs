@@ -80,6 +80,10 @@ pub(crate) struct Workstation {
     grown: BTreeSet<NodeId>,
     /// The number of instances that each application runs when it is started.
     instances: BTreeMap<String, usize>,
+    /// The applications that were running at the alert.
+    pub(crate) needed: BTreeSet<String>,
+    /// The applications that the player has stopped and not started again.
+    pub(crate) stopped: BTreeSet<String>,
     /// The number of changes that the player has made.
     pub(crate) actions: u32,
 }
@@ -92,7 +96,10 @@ impl Workstation {
             let running = app.nodes.iter().filter(|&&node| machines::is_running(shift, node)).count();
             (app.name.clone(), running.max(1))
         });
+        let apps = shift.incident.apps.iter();
+        let running = apps.filter(|app| app.nodes.iter().any(|&node| machines::is_running(shift, node)));
         Workstation {
+            needed: running.map(|app| app.name.clone()).collect(),
             files: reassign::first_files(shift),
             instances: instances.collect(),
             ..Workstation::default()
@@ -101,6 +108,15 @@ impl Workstation {
 }
 
 impl Shift {
+    /// Records whether the player wants this application to be stopped.
+    fn set_stopped(&mut self, name: &str, is_stopped: bool) {
+        if is_stopped {
+            self.workstation.stopped.insert(name.to_owned());
+        } else {
+            self.workstation.stopped.remove(name);
+        }
+    }
+
     /// Spends the time of a look, so that the output is current.
     fn look(&mut self) {
         self.pass(LOOK);

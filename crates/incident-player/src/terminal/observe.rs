@@ -89,8 +89,10 @@ impl Shift {
         let left = (self.incident.limit.as_millis() / 1000).saturating_sub(self.elapsed());
         let (now, hold, goals) =
             (clock(self.now), HOLD.as_millis() / 1000, table(["", "METRIC", "NOW", "GOAL"], rows));
+        let remind = |name: &String| format!("{name} is stopped. To solve the incident, start it again.\n");
+        let stopped: String = self.stopped().iter().map(remind).collect();
         format!(
-            "{now}, {}:{:02} left. The incident ends when all goals have been met for {hold} s.\n{goals}",
+            "{now}, {}:{:02} left. The incident ends when all goals have been met for {hold} s.\n{goals}{stopped}",
             left / 60,
             left % 60
         )

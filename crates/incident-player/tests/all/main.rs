@@ -3,4 +3,5 @@
 //! They share one binary, which compiles faster than many.
 
 mod incidents;
+mod score;
 mod terminal;

@@ -5,11 +5,11 @@ use kraftscope_core::rng::Rng;
 use kraftscope_oncall::{Incident, Outcome, Shift, builtin};
 use kraftscope_tutorials::Language;
 
-fn incident(number: &str) -> Incident {
+pub(crate) fn incident(number: &str) -> Incident {
     Incident::read(builtin(number, Language::English).expect("built in"), 1).expect("it parses")
 }
 
-fn start(number: &str) -> Shift {
+pub(crate) fn start(number: &str) -> Shift {
     Shift::start(incident(number)).expect("it starts")
 }
 

@@ -1,0 +1,61 @@
+//! What counts as a solution, and how the damage is reported.
+
+use crate::terminal::{incident, start};
+use kraftscope_oncall::{Debrief, INCIDENTS, Outcome, Shift};
+
+fn debrief(number: &str, commands: &[&str]) -> Debrief {
+    Shift::replay(incident(number), commands).expect("it starts").debrief().expect("it is over")
+}
+
+/// Every application in a full run, and the first of each incident otherwise.
+#[test]
+fn no_incident_is_solved_while_an_application_is_left_stopped() {
+    for name in INCIDENTS {
+        let list = start(name).enter("app list").output;
+        let running = list.lines().filter(|row| row.contains("(at most") && !row.contains(" 0 (at most"));
+        let apps: Vec<&str> = running.filter_map(|row| row.split(' ').next()).collect();
+        assert!(!apps.is_empty(), "{list}");
+        for app in test_support::sample(apps, 1) {
+            let (mut shift, stop) = (start(name), format!("app stop {app}"));
+            shift.enter(&stop);
+            for command in shift.solution().iter().filter(|line| **line != format!("app start {app}")) {
+                shift.enter(command);
+            }
+            shift.enter("wait 60m");
+            let debrief = shift.debrief().expect("it is over");
+            assert_ne!(debrief.outcome, Outcome::Solved, "{name}: {stop}");
+            assert_eq!(debrief.stopped, [app], "{name}");
+        }
+    }
+}
+
+#[test]
+fn scaling_to_zero_is_stopping() {
+    let commands = ["app scale checkout 0", "app set shipping max.poll.interval.ms=300000", "wait 10m"];
+    let debrief = debrief("4", &commands);
+    assert_eq!((debrief.outcome, debrief.stopped), (Outcome::Costly, vec!["checkout".to_owned()]));
+    let graded = Shift::grade("4", 1, &commands.map(str::to_owned)).expect("it replays");
+    assert_eq!(graded.failure.as_deref(), Some("an application was left stopped"));
+}
+
+#[test]
+fn an_application_may_be_stopped_until_the_cause_is_fixed() {
+    let mut shift = start("10");
+    shift.enter("app stop search");
+    assert!(shift.enter("wait 1m").output.contains("search is stopped"));
+    let screen = shift.screen();
+    assert_eq!((screen.stopped, screen.healthy_for), (vec!["search".to_owned()], None));
+    shift.enter(&shift.solution()[0]);
+    shift.enter("app start search");
+    shift.enter("wait 5m");
+    assert_eq!(shift.outcome(), Some(Outcome::Solved));
+
+    let unfixed = debrief("10", &["app stop search", "wait 2m", "app start search", "wait 60m"]);
+    assert_eq!(unfixed.outcome, Outcome::TimeUp);
+}
+
+#[test]
+fn an_application_that_was_not_running_at_the_alert_may_stay_stopped() {
+    let commands = ["app start importer", "app stop importer", "app stop fleet-agent", "wait 10m"];
+    assert_eq!(debrief("9", &commands).outcome, Outcome::Solved);
+}
