@@ -1,7 +1,9 @@
 //! `kraftscope oncall`: plays an incident in the terminal.
 
 use crate::arguments::read;
-use kraftscope_oncall::{Damage, Debrief, INCIDENTS, Incident, Outcome, Shift, builtin, is_complete};
+use kraftscope_oncall::{
+    Breakdown, Damage, Debrief, INCIDENTS, Incident, Outcome, Shift, builtin, is_complete,
+};
 use kraftscope_tutorials::Language;
 use std::io::{BufRead, stdin};
 use std::path::Path;
@@ -61,11 +63,22 @@ fn minutes(seconds: u64) -> String {
 }
 
 fn cost(damage: &Damage) -> String {
-    let Damage { downtime, lost, skipped, duplicated, failed } = *damage;
+    let Damage { down, degraded, lost, skipped, duplicated, failed, .. } = *damage;
     format!(
-        "downtime {}; records: {lost} lost, {skipped} skipped, {duplicated} duplicated, {failed} failed",
-        minutes(downtime)
+        "downtime {}, degraded {}; records: {lost} lost, {skipped} skipped, {duplicated} duplicated, {failed} failed",
+        minutes(down),
+        minutes(degraded)
     )
+}
+
+fn print_breakdown(breakdown: &Breakdown) {
+    for (name, seconds) in &breakdown.down {
+        say!("        {name} was down for {}", minutes(*seconds));
+    }
+    for it in &breakdown.records {
+        let limit = it.exceeded_limit.map(|limit| format!(", over the limit of {limit}"));
+        say!("        {} {} in {}{}", it.records, it.harm.name(), it.topic, limit.unwrap_or_default());
+    }
 }
 
 fn print(debrief: &Debrief) {
@@ -75,10 +88,18 @@ fn print(debrief: &Debrief) {
         Outcome::TimeUp => "Not solved",
     };
     say!("{outcome} after {}: {}", minutes(debrief.elapsed), cost(&debrief.damage));
+    for (harm, topic, records, allowed) in &debrief.exceeded {
+        let (initial, rest) = harm.name().split_at(1);
+        say!("{}{rest} records in {topic}: {records}. The limit was {allowed}.", initial.to_uppercase());
+    }
     debrief.weakened.iter().for_each(|it| say!("You left {} of {} weaker than it was.", it.setting, it.of));
     for name in &debrief.stopped {
         say!("You left {name} stopped. The incident is solved only if it is running again.");
     }
+    if !debrief.decisions.is_empty() {
+        say!("Before your first change: {}", cost(&debrief.before_first));
+    }
+    print_breakdown(&debrief.before_first_breakdown);
     for decision in &debrief.decisions {
         say!(
             "[+{}] {}\n    until the next decision: {}",
@@ -86,6 +107,7 @@ fn print(debrief: &Debrief) {
             decision.command,
             cost(&decision.damage)
         );
+        print_breakdown(&decision.breakdown);
     }
     for chapter in &debrief.story {
         chapter.heading.iter().for_each(|heading| say!("\n## {heading}"));

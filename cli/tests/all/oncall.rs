@@ -24,6 +24,19 @@ fn the_exit_status_says_whether_the_incident_was_solved() {
 }
 
 #[test]
+fn the_debrief_says_why_a_recovery_is_not_a_solution() {
+    let election = "kafka-leader-election --election-type unclean --all-topic-partitions\nwait 5m\n";
+    for (incident, input, reason) in [
+        ("12", election, "Lost records in payments: 450. The limit was 0."),
+        ("12", election, "450 lost in payments, over the limit of 0"),
+        ("10", "app stop search\nwait 10m\n", "You left search stopped."),
+    ] {
+        let (solved, printed) = run(&["oncall", incident], input);
+        assert!(!solved && printed.contains(reason), "{printed}");
+    }
+}
+
+#[test]
 fn lesson_checks_an_incident() {
     assert_eq!(
         run(&["lesson", "../tutorials/incidents/12-two-topics-down/zh.md", "--seeds", "1"], ""),

@@ -1,11 +1,13 @@
-//! Counts what an incident costs: records lost, skipped, duplicated or refused.
+//! Counts what an incident costs: time down or degraded, and records lost, skipped, duplicated or refused.
 
+use crate::incident::Budget;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Count;
+use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A kind of damage to records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -29,6 +31,11 @@ impl Harm {
         ("failed", Harm::Failed),
     ];
 
+    /// The name in an incident's file, such as `lost`.
+    pub const fn name(self) -> &'static str {
+        Harm::NAMES[self as usize].0
+    }
+
     pub(crate) fn parse(name: &str) -> Result<Harm, String> {
         let found = Harm::NAMES.into_iter().find(|(known, _)| *known == name).map(|(_, harm)| harm);
         found.ok_or_else(|| {
@@ -40,8 +47,12 @@ impl Harm {
 /// The damage in some period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Damage {
-    /// Seconds in which the service was not healthy.
+    /// Seconds in which the service was not healthy: the sum of `down` and `degraded`.
     pub downtime: u64,
+    /// Seconds in which some records could not be written or read at all, or an application was stopped.
+    pub down: u64,
+    /// Seconds in which a health goal was not met, but records kept flowing.
+    pub degraded: u64,
     /// Records; see [`Harm::Lost`].
     pub lost: u64,
     /// Records; see [`Harm::Skipped`].
@@ -65,6 +76,8 @@ impl Damage {
     pub(crate) const fn since(self, earlier: Damage) -> Damage {
         Damage {
             downtime: self.downtime.saturating_sub(earlier.downtime),
+            down: self.down.saturating_sub(earlier.down),
+            degraded: self.degraded.saturating_sub(earlier.degraded),
             lost: self.lost.saturating_sub(earlier.lost),
             skipped: self.skipped.saturating_sub(earlier.skipped),
             duplicated: self.duplicated.saturating_sub(earlier.duplicated),
@@ -73,11 +86,82 @@ impl Damage {
     }
 }
 
+/// What the damage of some period affected.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Breakdown {
+    /// Each topic, consumer group or application that was down, and for how many seconds.
+    pub down: Vec<(String, u64)>,
+    /// The damaged records, by kind and topic.
+    pub records: Vec<TopicDamage>,
+}
+
+/// One kind of damage to one topic in some period.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct TopicDamage {
+    /// The kind of damage.
+    pub harm: Harm,
+    /// The topic's name.
+    pub topic: String,
+    /// The number of records, which is never 0.
+    pub records: u64,
+    /// The incident's limit, if the total was above it at the end of the period. `None` means that it was acceptable.
+    pub exceeded_limit: Option<u64>,
+}
+
+/// The damage since the alert, by what it affected.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Tally {
+    down: u64,
+    degraded: u64,
+    /// The seconds that each topic, group or application has been down.
+    outages: BTreeMap<String, u64>,
+    records: BTreeMap<(Harm, TopicId), u64>,
+}
+
+impl Tally {
+    /// Adds unhealthy time, in which these topics, groups and applications were down. With none, it was degraded.
+    pub(crate) fn add_time(&mut self, seconds: u64, down: BTreeSet<String>) {
+        *if down.is_empty() { &mut self.degraded } else { &mut self.down } += seconds;
+        for name in down {
+            *self.outages.entry(name).or_default() += seconds;
+        }
+    }
+
+    pub(crate) fn in_topic(&self, harm: Harm, topic: TopicId) -> u64 {
+        self.records.get(&(harm, topic)).copied().unwrap_or(0)
+    }
+
+    pub(crate) fn total(&self) -> Damage {
+        let sum =
+            |harm| self.records.iter().filter(|((kind, _), _)| *kind == harm).map(|(_, count)| count).sum();
+        let [lost, skipped, duplicated, failed] = Harm::NAMES.map(|(_, harm)| sum(harm));
+        let (down, degraded) = (self.down, self.degraded);
+        Damage { downtime: down + degraded, down, degraded, lost, skipped, duplicated, failed }
+    }
+
+    /// What has been added since an earlier tally of the same shift.
+    pub(crate) fn since(&self, earlier: &Tally, names: &Names, budgets: &[Budget]) -> Breakdown {
+        let down = self
+            .outages
+            .iter()
+            .map(|(name, seconds)| (name.clone(), seconds - earlier.outages.get(name).copied().unwrap_or(0)));
+        let records = self.records.iter().map(|(&(harm, id), &total)| {
+            let topic = names.name(id).to_string();
+            let budget = budgets.iter().find(|it| it.harm == harm && it.topic == topic && total > it.records);
+            let records = total.saturating_sub(earlier.in_topic(harm, id));
+            TopicDamage { harm, topic, records, exceeded_limit: budget.map(|it| it.records) }
+        });
+        Breakdown {
+            down: down.filter(|(_, seconds)| *seconds > 0).collect(),
+            records: records.filter(|it| it.records > 0).collect(),
+        }
+    }
+}
+
 /// Follows a run and adds up its damage by topic.
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
-    pub(crate) downtime: u64,
-    records: BTreeMap<(Harm, TopicId), u64>,
+    pub(crate) tally: Tally,
     /// The first offset that each group has not been given yet.
     next: BTreeMap<(Text, TopicPartition), Offset>,
 }
@@ -121,7 +205,7 @@ impl Ledger {
         for key in self.next.keys().copied().collect::<Vec<_>>() {
             self.skip_to(key, Offset(Count::LogStart(key.1, None).of(sim).unwrap_or(0)));
         }
-        self.records.retain(|(harm, _), _| *harm != Harm::Lost);
+        self.tally.records.retain(|(harm, _), _| *harm != Harm::Lost);
         for (partition, lost) in sim.checker().into_iter().flat_map(|checker| checker.lost()) {
             self.add(Harm::Lost, partition.topic, u64::from(lost.record.count));
         }
@@ -136,23 +220,12 @@ impl Ledger {
 
     fn add(&mut self, harm: Harm, topic: TopicId, records: u64) {
         if records > 0 {
-            *self.records.entry((harm, topic)).or_default() += records;
+            *self.tally.records.entry((harm, topic)).or_default() += records;
         }
     }
 
     /// Forgets the damage so far, which is not the player's.
     pub(crate) fn reset(&mut self) {
-        self.records.clear();
-    }
-
-    pub(crate) fn in_topic(&self, harm: Harm, topic: TopicId) -> u64 {
-        self.records.get(&(harm, topic)).copied().unwrap_or(0)
-    }
-
-    pub(crate) fn total(&self) -> Damage {
-        let sum =
-            |harm| self.records.iter().filter(|((kind, _), _)| *kind == harm).map(|(_, count)| count).sum();
-        let [lost, skipped, duplicated, failed] = Harm::NAMES.map(|(_, harm)| sum(harm));
-        Damage { downtime: self.downtime, lost, skipped, duplicated, failed }
+        self.tally = Tally::default();
     }
 }

@@ -19,6 +19,7 @@ mod damage;
 mod incident;
 mod logs;
 mod metrics;
+mod outages;
 mod report;
 mod review;
 mod safeguards;
@@ -26,7 +27,7 @@ mod setup;
 mod shift;
 mod terminal;
 
-pub use damage::{Damage, Harm};
+pub use damage::{Breakdown, Damage, Harm, TopicDamage};
 pub use incident::Incident;
 pub use kraftscope_tutorials::incidents::{INCIDENTS, builtin};
 pub use report::{Debrief, Screen, Summary};

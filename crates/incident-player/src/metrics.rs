@@ -3,7 +3,7 @@
 use crate::damage::group_of;
 use crate::incident::App;
 use kraftscope_core::config::Acks;
-use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::Count;
@@ -121,6 +121,8 @@ pub(crate) struct Dashboard {
     /// When each unanswered batch was first sent, by producer and first record.
     unanswered: BTreeMap<(NodeId, u32), Time>,
     rebalances: BTreeMap<String, u64>,
+    /// For each partition in which a group is behind, its committed offset and the first sample that had it.
+    commits: BTreeMap<(Text, TopicPartition), (Offset, Time)>,
     /// The previous value of each cumulative counter.
     counters: BTreeMap<(Metric, String), u64>,
 }
@@ -173,11 +175,16 @@ impl Dashboard {
         found.map(|((_, name), values)| (name.as_str(), values.as_slice()))
     }
 
+    /// The earliest time since which this group has been behind in a partition without committing.
+    pub(crate) fn stalled_since(&self, group: Text) -> Option<Time> {
+        self.commits.iter().filter(|((of, _), _)| *of == group).map(|(_, &(_, since))| since).min()
+    }
+
     pub(crate) fn sample(&mut self, sim: &Sim, apps: &[App], now: Time) {
         self.times.push(now);
         let names = sim.world().names();
         self.sample_partitions(sim, &names);
-        self.sample_groups(sim, &names);
+        self.sample_groups(sim, &names, now);
         for slot in sim.world().slots.iter().filter(|slot| slot.process.is_some()) {
             match slot.id.kind() {
                 NodeKind::Broker => self.sample_broker(sim, slot, now),
@@ -240,7 +247,7 @@ impl Dashboard {
         }
     }
 
-    fn sample_groups(&mut self, sim: &Sim, names: &Names) {
+    fn sample_groups(&mut self, sim: &Sim, names: &Names, now: Time) {
         let groups: BTreeSet<_> =
             sim.world().genesis.consumer_ids().filter_map(|id| group_of(sim, id)).collect();
         for group in groups {
@@ -253,6 +260,11 @@ impl Dashboard {
                 lags.iter().map(|lag| lag.records()).sum::<u64>() as f64,
             );
             for lag in lags {
+                let key = (group, lag.partition);
+                let unchanged = self.commits.remove(&key).filter(|(offset, _)| *offset == lag.committed);
+                if lag.records() > 0 {
+                    self.commits.insert(key, unchanged.unwrap_or((lag.committed, now)));
+                }
                 self.set(
                     Metric::PartitionLag,
                     format!("{group}:{}", names.show(lag.partition)),

@@ -1,7 +1,7 @@
 //! What a front end shows: the list entry, the operator's screen and the debrief. Prose is HTML with its text escaped.
 
 use crate::builtin;
-use crate::damage::{Damage, Harm};
+use crate::damage::{Breakdown, Damage, Harm, Tally};
 use crate::incident::{Incident, fill};
 use crate::logs::clock;
 use crate::metrics::METRICS;
@@ -90,6 +90,8 @@ pub struct Debrief {
     pub decisions: Vec<Decision>,
     /// The damage before the first decision.
     pub before_first: Damage,
+    /// What that damage affected.
+    pub before_first_breakdown: Breakdown,
     /// Command lines that solve the incident.
     pub solution: Vec<String>,
     /// The whole run as scenario text, which the page can open.
@@ -132,6 +134,8 @@ pub struct Decision {
     pub at: u64,
     /// The damage from then until the next decision or the end.
     pub damage: Damage,
+    /// What that damage affected, and whether it exceeded a limit.
+    pub breakdown: Breakdown,
     /// The point just before it.
     pub moment: Moment,
 }
@@ -223,11 +227,13 @@ impl Shift {
             }
         });
         let acted: Vec<&Entry> = self.entries.iter().filter(|entry| entry.acted).collect();
-        let until = |index: usize| acted.get(index).map_or(self.damage(), |next| next.before);
+        let until = |index: usize| acted.get(index).map_or(&self.ledger.tally, |next| &next.before);
+        let breakdown = |index, from: &Tally| until(index).since(from, &self.names, &self.incident.budgets);
         let decisions = acted.iter().enumerate().map(|(index, entry)| Decision {
             command: entry.command.clone(),
             at: entry.at,
-            damage: until(index + 1).since(entry.before),
+            damage: until(index + 1).total().since(entry.before.total()),
+            breakdown: breakdown(index + 1, &entry.before),
             moment: moment(entry.event.0, alerted + Span::secs(entry.at), "cluster"),
         });
         let budgets =
@@ -241,7 +247,8 @@ impl Shift {
             stopped: self.stopped(),
             story: story.collect(),
             decisions: decisions.collect(),
-            before_first: until(0),
+            before_first: until(0).total(),
+            before_first_breakdown: breakdown(0, &Tally::default()),
             solution: self.solution(),
             run: self.history.to_text(),
         })

@@ -1,6 +1,6 @@
 //! One attempt at an incident: the cluster, the clock, and the commands that the player has entered.
 
-use crate::damage::{Damage, Ledger};
+use crate::damage::{Damage, Ledger, Tally};
 use crate::incident::{Budget, Goal, Incident};
 use crate::logs::Logs;
 use crate::metrics::{Dashboard, INTERVAL, Metric};
@@ -55,7 +55,7 @@ pub struct Entry {
     pub failed: bool,
     /// The damage before it.
     #[serde(skip)]
-    pub(crate) before: Damage,
+    pub(crate) before: Tally,
     /// The last event before it.
     #[serde(skip)]
     pub(crate) event: StepId,
@@ -156,7 +156,7 @@ impl Shift {
 
     /// Runs a command line, which takes simulated time. After the end of the incident, it is rejected.
     pub fn enter(&mut self, command: &str) -> Entry {
-        let (at, before, event) = (self.elapsed(), self.damage(), self.history.event());
+        let (at, before, event) = (self.elapsed(), self.ledger.tally.clone(), self.history.event());
         let entry = Entry { command: command.trim().to_owned(), at, before, event, ..Entry::default() };
         if self.outcome.is_some() {
             return Entry { output: "The incident is over.\n".to_owned(), failed: true, ..entry };
@@ -201,7 +201,7 @@ impl Shift {
 
     /// The damage since the alert.
     pub fn damage(&self) -> Damage {
-        self.ledger.total()
+        self.ledger.tally.total()
     }
 
     pub(crate) const fn sim(&self) -> &Sim {
@@ -294,10 +294,13 @@ impl Shift {
             self.healthy_since.get_or_insert(self.now);
         } else {
             self.healthy_since = None;
-            self.ledger.downtime += INTERVAL.as_millis() / 1000;
         }
         if !self.stopped().is_empty() {
             self.last_stopped = self.now;
+        }
+        if self.held().is_none() {
+            let down = self.down();
+            self.ledger.tally.add_time(INTERVAL.as_millis() / 1000, down);
         }
         self.outcome = self.outcome.or(self.verdict(elapsed >= self.incident.limit));
         let due = self.incident.later.iter().filter(|(at, _)| *at <= elapsed && elapsed < *at + INTERVAL);
@@ -336,7 +339,7 @@ impl Shift {
 
     /// The damage that counts against a budget.
     pub(crate) fn spent(&self, budget: &Budget) -> u64 {
-        self.names.topic(&budget.topic).map_or(0, |topic| self.ledger.in_topic(budget.harm, topic))
+        self.names.topic(&budget.topic).map_or(0, |topic| self.ledger.tally.in_topic(budget.harm, topic))
     }
 
     /// The worst current value for a goal, or the total of a partition count, and whether the goal is met. It is not met

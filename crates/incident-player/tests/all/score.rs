@@ -1,7 +1,7 @@
 //! What counts as a solution, and how the damage is reported.
 
 use crate::terminal::{incident, start};
-use kraftscope_oncall::{Debrief, INCIDENTS, Outcome, Shift};
+use kraftscope_oncall::{Debrief, Harm, INCIDENTS, Outcome, Shift};
 
 fn debrief(number: &str, commands: &[&str]) -> Debrief {
     Shift::replay(incident(number), commands).expect("it starts").debrief().expect("it is over")
@@ -58,4 +58,37 @@ fn an_application_may_be_stopped_until_the_cause_is_fixed() {
 fn an_application_that_was_not_running_at_the_alert_may_stay_stopped() {
     let commands = ["app start importer", "app stop importer", "app stop fleet-agent", "wait 10m"];
     assert_eq!(debrief("9", &commands).outcome, Outcome::Solved);
+}
+
+#[test]
+fn the_service_is_down_only_while_records_stop_flowing() {
+    let down =
+        ["", "billing", "", "shipping", "", "", "orders", "", "orders", "", "balances", "clicks payments"];
+    for (name, expected) in INCIDENTS.into_iter().zip(down) {
+        let Debrief { damage, before_first_breakdown, .. } = debrief(name, &["wait 2m", "give-up"]);
+        let found: Vec<&str> = before_first_breakdown.down.iter().map(|(name, _)| name.as_str()).collect();
+        assert_eq!(found.join(" "), expected, "{name}");
+        assert_eq!((damage.down > 0, damage.down + damage.degraded), (!expected.is_empty(), 120), "{name}");
+    }
+}
+
+#[test]
+fn replacing_a_failed_disk_causes_no_outage() {
+    let debrief = debrief("1", &[&start("1").solution()[0], "wait 10m"]);
+    for damage in [debrief.damage, debrief.decisions[0].damage] {
+        assert!(damage.down == 0 && damage.degraded > 60, "{damage:?}");
+    }
+}
+
+#[test]
+fn the_right_and_the_wrong_election_differ_in_their_own_lines() {
+    let lost = |commands: &[&str]| -> Vec<(String, Option<u64>)> {
+        let records = debrief("12", commands).decisions.remove(0).breakdown.records.into_iter();
+        records.filter(|it| it.harm == Harm::Lost).map(|it| (it.topic, it.exceeded_limit)).collect()
+    };
+    let (clicks, payments) = (("clicks".to_owned(), None), ("payments".to_owned(), Some(0)));
+    let right = "kafka-leader-election --election-type unclean --topic clicks --partition 0";
+    assert_eq!(lost(&[right, "give-up"]), std::slice::from_ref(&clicks));
+    let wrong = "kafka-leader-election --election-type unclean --all-topic-partitions";
+    assert_eq!(lost(&[wrong, "wait 2m"]), [payments, clicks]);
 }
