@@ -143,6 +143,13 @@ impl Incident {
         }
     }
 
+    /// The metric that fired the alert: the first one that its text names, or else that of the first goal.
+    pub(crate) fn alert_metric(&self) -> Option<Metric> {
+        let words = self.alert.split_whitespace().map(|word| word.trim_matches(['.', ',', ':']));
+        let mut named = words.filter_map(|word| Metric::parse(word).ok());
+        named.next().or_else(|| self.goals.first().map(|goal| goal.metric))
+    }
+
     fn add_prose(&mut self, line: &str) {
         let prose = self.story.last_mut().map_or(&mut self.brief, |passage| &mut passage.prose);
         prose.extend([line, "\n"]);

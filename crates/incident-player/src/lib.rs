@@ -21,6 +21,7 @@ mod logs;
 mod metrics;
 mod outages;
 mod report;
+mod requests;
 mod review;
 mod safeguards;
 mod setup;

@@ -2,6 +2,7 @@
 
 use crate::damage::group_of;
 use crate::incident::App;
+use crate::requests::RequestTimer;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::note::Note;
@@ -42,6 +43,8 @@ metrics! {
     "cluster" {
         UnderReplicated "UnderReplicatedPartitions" "" "kafka.server:type=ReplicaManager";
         UnderMinIsr "UnderMinIsrPartitionCount" "" "kafka.server:type=ReplicaManager";
+        IsrShrinks "IsrShrinksPerSec" "" "kafka.server:type=ReplicaManager";
+        IsrExpands "IsrExpandsPerSec" "" "kafka.server:type=ReplicaManager";
         Offline "OfflinePartitionsCount" "" "kafka.controller:type=KafkaController";
         ActiveBrokers "ActiveBrokerCount" "" "kafka.controller:type=KafkaController";
         Leaders "LeaderCount" "" "kafka.server:type=ReplicaManager";
@@ -49,6 +52,9 @@ metrics! {
         StableLag "LastStableOffsetLag" "records" "kafka.cluster:type=Partition";
     }
     "traffic" {
+        TotalTime "TotalTimeMs" "ms" "kafka.network:type=RequestMetrics,request=Produce";
+        LocalTime "LocalTimeMs" "ms" "kafka.network:type=RequestMetrics,request=Produce";
+        RemoteTime "RemoteTimeMs" "ms" "kafka.network:type=RequestMetrics,request=Produce";
         MessagesIn "MessagesInPerSec" "records/s" "kafka.server:type=BrokerTopicMetrics";
         BytesIn "BytesInPerSec" "B/s" "kafka.server:type=BrokerTopicMetrics";
         BytesOut "BytesOutPerSec" "B/s" "kafka.server:type=BrokerTopicMetrics";
@@ -117,6 +123,11 @@ pub(crate) struct Dashboard {
     pub(crate) times: Vec<Time>,
     /// One value per sample; `None` where the series was not reported.
     pub(crate) series: BTreeMap<(Metric, String), Vec<Option<f64>>>,
+    pub(crate) requests: RequestTimer,
+    /// Whether each leader's pending ISR change is a shrink or an expansion.
+    isr_proposals: BTreeMap<(NodeId, TopicPartition), Metric>,
+    /// The shrinks and expansions that each leader has completed since the last sample.
+    isr_changes: BTreeMap<(NodeId, Metric), u64>,
     clients: BTreeMap<NodeId, Activity>,
     /// When each unanswered batch was first sent, by producer and first record.
     unanswered: BTreeMap<(NodeId, u32), Time>,
@@ -152,6 +163,17 @@ impl Dashboard {
             Note::RecordsConsumed { from, to, .. } => activity.records += to.saturating_sub(from),
             Note::ClientThrottled { time, .. } => activity.throttled = activity.throttled.max(time),
             Note::RebalanceBegan { group, .. } => *self.rebalances.entry(group.to_string()).or_default() += 1,
+            Note::IsrShrinkProposed { partition, .. } => {
+                self.isr_proposals.insert((node, partition), Metric::IsrShrinks);
+            }
+            Note::IsrExpandProposed { partition, .. } => {
+                self.isr_proposals.insert((node, partition), Metric::IsrExpands);
+            }
+            Note::IsrChangeAccepted { partition, .. } => {
+                if let Some(metric) = self.isr_proposals.remove(&(node, partition)) {
+                    *self.isr_changes.entry((node, metric)).or_default() += 1;
+                }
+            }
             Note::Started { node } => self.unanswered.retain(|(producer, _), _| *producer != node),
             _ => {}
         }
@@ -202,7 +224,17 @@ impl Dashboard {
                 });
             }
         }
+        for (broker, times) in self.requests.take(now) {
+            for (metric, sum) in [
+                (Metric::TotalTime, times.local + times.remote),
+                (Metric::LocalTime, times.local),
+                (Metric::RemoteTime, times.remote),
+            ] {
+                self.set(metric, broker.to_string(), sum.0 as f64 / times.count as f64 / 1000.0);
+            }
+        }
         self.clients.clear();
+        self.isr_changes.clear();
         self.series.values_mut().for_each(|values| values.resize(self.times.len(), None));
     }
 
@@ -284,6 +316,13 @@ impl Dashboard {
             name(),
             slot.logs().dirs.iter().filter(|dir| dir.offline).count() as f64,
         );
+        for metric in [Metric::IsrShrinks, Metric::IsrExpands] {
+            self.set(
+                metric,
+                name(),
+                per_second(self.isr_changes.get(&(slot.id, metric)).copied().unwrap_or(0)),
+            );
+        }
         let load = machines.loads.get(&slot.id).cloned().unwrap_or_default();
         for (metric, total, scale) in [
             (Metric::BytesIn, load.traffic.produced, 1.0),

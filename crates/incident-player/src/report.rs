@@ -30,6 +30,8 @@ pub struct Screen {
     pub title: String,
     pub brief: String,
     pub alert: String,
+    /// The name of the chart whose metric fired the alert.
+    pub alert_metric: String,
     pub alerted: u64,
     pub now: u64,
     pub deadline: u64,
@@ -181,6 +183,7 @@ impl Shift {
             title: self.incident.title.clone(),
             brief: html(&read_prose(&self.incident.brief)),
             alert: self.incident.alert.clone(),
+            alert_metric: self.incident.alert_metric().map_or("", |it| it.definition().name).to_owned(),
             alerted: seconds(alerted),
             now: seconds(self.now),
             deadline: seconds(alerted + self.incident.limit),

@@ -7,7 +7,7 @@ use crate::metrics::{Dashboard, INTERVAL, Metric};
 use crate::safeguards::Safeguard;
 use crate::terminal::{self, Workstation};
 use kraftscope_core::history::History;
-use kraftscope_core::id::StepId;
+use kraftscope_core::id::{NodeKind, StepId};
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
@@ -257,7 +257,14 @@ impl Shift {
 
     fn observe(&mut self) {
         let (sim, event) = (self.history.sim(), self.history.event());
-        let Some(node) = self.history.step_log(event).and_then(|step| step.node) else { return };
+        let Some(step) = self.history.step_log(event) else { return };
+        let Some(node) = step.node else { return };
+        let (requests, notes) = (&mut self.dashboard.requests, self.history.notes_of(event));
+        match (node.kind(), step.cause) {
+            (NodeKind::Broker, _) => requests.on_broker(sim, (node, event), notes),
+            (NodeKind::Producer, Some(cause)) => requests.on_response(cause, notes),
+            _ => {}
+        }
         for note in self.history.notes_of(event) {
             self.dashboard.observe(sim.now(), node, note);
             self.ledger.observe(sim, node, note);

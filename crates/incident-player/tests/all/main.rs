@@ -2,6 +2,7 @@
 //!
 //! They share one binary, which compiles faster than many.
 
+mod dashboard;
 mod incidents;
 mod score;
 mod terminal;
