@@ -39,6 +39,8 @@ pub struct Incident {
     pub(crate) genesis: Vec<Line>,
     pub(crate) scenario: Vec<Line>,
     pub(crate) apps: Vec<App>,
+    /// The applications whose client metrics are not on the dashboard.
+    pub(crate) unmonitored: Vec<String>,
     pub(crate) goals: Vec<Goal>,
     pub(crate) budgets: Vec<Budget>,
     pub(crate) outages: Vec<Outage>,
@@ -90,6 +92,8 @@ pub(crate) struct Outage {
 pub(crate) struct Job {
     pub(crate) name: String,
     pub(crate) every: Span,
+    /// Whether a solution has to leave it running.
+    pub(crate) is_needed: bool,
     /// Each step's script lines, separated by `,`, and the line that it logs.
     pub(crate) steps: Vec<(String, String)>,
 }
@@ -218,9 +222,17 @@ impl Incident {
                 let (broker, until) = (NodeId::parse(broker)?, words::span(until)?);
                 self.outages.push(Outage { broker, until, reason: text.to_owned() });
             }
-            ["job", name, "every", every] => {
-                let every = words::span(every)?.max(Span::secs(10));
-                self.jobs.push(Job { name: name.to_owned(), every, steps: Vec::new() });
+            ["unmonitored", ref names @ ..] => {
+                for &name in names {
+                    if self.apps.iter().all(|app| app.name != name) {
+                        return Err(format!("'{name}' needs an 'app {name} CLIENT' line before it"));
+                    }
+                    self.unmonitored.push(name.to_owned());
+                }
+            }
+            ["job", name, "every", every, ref flag @ ..] if matches!(flag, [] | ["needed"]) => {
+                let (every, is_needed) = (words::span(every)?.max(Span::secs(10)), !flag.is_empty());
+                self.jobs.push(Job { name: name.to_owned(), every, is_needed, steps: Vec::new() });
             }
             ["step", ref script @ ..] => {
                 let job =

@@ -1,7 +1,7 @@
 //! The dashboard: metrics under the names that Kafka and its common exporters use, sampled every ten seconds.
 
 use crate::damage::group_of;
-use crate::incident::App;
+use crate::incident::{App, Incident};
 use crate::requests::RequestTimer;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
@@ -128,6 +128,8 @@ pub(crate) struct Dashboard {
     isr_proposals: BTreeMap<(NodeId, TopicPartition), Metric>,
     /// The shrinks and expansions that each leader has completed since the last sample.
     isr_changes: BTreeMap<(NodeId, Metric), u64>,
+    /// The clients that report no metrics.
+    unmonitored: BTreeSet<NodeId>,
     clients: BTreeMap<NodeId, Activity>,
     /// When each unanswered batch was first sent, by producer and first record.
     unanswered: BTreeMap<(NodeId, u32), Time>,
@@ -180,7 +182,10 @@ impl Dashboard {
     }
 
     /// Forgets what has happened so far, so that the first sample covers one interval.
-    pub(crate) fn begin(&mut self, sim: &Sim, apps: &[App]) {
+    pub(crate) fn begin(&mut self, sim: &Sim, incident: &Incident) {
+        let apps = &incident.apps;
+        let unmonitored = apps.iter().filter(|app| incident.unmonitored.contains(&app.name));
+        self.unmonitored = unmonitored.flat_map(|app| app.nodes.iter().copied()).collect();
         self.rebalances.clear();
         self.sample(sim, apps, sim.now());
         self.times.clear();
@@ -209,6 +214,7 @@ impl Dashboard {
         self.sample_groups(sim, &names, now);
         for slot in sim.world().slots.iter().filter(|slot| slot.process.is_some()) {
             match slot.id.kind() {
+                _ if self.unmonitored.contains(&slot.id) => {}
                 NodeKind::Broker => self.sample_broker(sim, slot, now),
                 NodeKind::Producer | NodeKind::Consumer => {
                     self.sample_client(slot, &name_of(apps, slot.id), now)

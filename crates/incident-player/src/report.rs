@@ -45,7 +45,7 @@ pub struct Screen {
     pub logs: Vec<String>,
     pub entries: Vec<Entry>,
     pub outcome: Option<Outcome>,
-    /// The applications that the player has stopped and must start again to solve the incident.
+    /// The applications and jobs that the player has stopped and must start again to solve the incident.
     pub stopped: Vec<String>,
 }
 
@@ -84,7 +84,7 @@ pub struct Debrief {
     pub exceeded: Vec<(Harm, String, u64, u64)>,
     /// The safeguards that were left weaker than they were.
     pub weakened: Vec<crate::Safeguard>,
-    /// The applications that were running at the alert and were left stopped.
+    /// The applications and needed jobs that were running at the alert and were left stopped.
     pub stopped: Vec<String>,
     /// The explanation of the cause and the fix.
     pub story: Vec<Chapter>,

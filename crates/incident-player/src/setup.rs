@@ -23,7 +23,8 @@ pub(crate) fn cluster(incident: &Incident) -> Result<History, LessonError> {
 }
 
 impl Shift {
-    /// Runs a line of the `scenario` block: a script line, or `dashboard`, `mark NAME` or `let NAME VALUE`.
+    /// Runs a line of the `scenario` block: a script line, or `dashboard`, `mark NAME`, `let NAME VALUE` or
+    /// `log NAME TEXT`.
     pub(crate) fn set_up(&mut self, line: &str) -> Result<(), String> {
         let line = fill(line, &self.variables);
         match line.split_whitespace().collect::<Vec<_>>()[..] {
@@ -37,6 +38,15 @@ impl Shift {
                 let value = scenario::value(&what, &self.names, self.history.sim())?;
                 self.variables
                     .push((name.to_owned(), value.ok_or_else(|| format!("'{what}' has no value yet"))?));
+            }
+            ["log", name, ref text @ ..] => {
+                if self.log_sources().iter().all(|source| source != name) {
+                    return Err(format!(
+                        "there is no log '{name}'; the logs are {}",
+                        self.log_sources().join(", ")
+                    ));
+                }
+                self.logs.write(name, self.now, &text.join(" "));
             }
             ["repeat", count, ref rest @ ..] => {
                 let (count, rest): (u16, _) = (scenario::words::number(count)?, rest.join(" "));

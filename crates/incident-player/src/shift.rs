@@ -222,7 +222,7 @@ impl Shift {
     pub(crate) fn begin_sampling(&mut self) {
         let start = Time(self.now.0.next_multiple_of(INTERVAL.0));
         self.pass(start.since(self.now));
-        self.dashboard.begin(self.history.sim(), &self.incident.apps);
+        self.dashboard.begin(self.history.sim(), &self.incident);
         self.next_sample = Some(start + INTERVAL);
     }
 
@@ -339,7 +339,7 @@ impl Shift {
         Some(self.now.since(since.max(self.last_stopped)))
     }
 
-    /// The applications that were running at the alert, and that the player has stopped and not started again.
+    /// The applications and needed jobs that were running at the alert, and that the player has stopped and not started again.
     pub(crate) fn stopped(&self) -> Vec<String> {
         self.workstation.stopped.intersection(&self.workstation.needed).cloned().collect()
     }

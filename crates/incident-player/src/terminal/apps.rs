@@ -134,6 +134,7 @@ fn control_job(shift: &mut Shift, job: usize, verb: &str) -> Printed {
             ));
         }
     }
+    shift.set_stopped(&name, shift.jobs[job].1.is_none());
     shift.workstation.actions += u32::from(verb != "status");
     Ok(format!("{name} is {}.\n", if shift.jobs[job].1.is_some() { "running" } else { "paused" }))
 }

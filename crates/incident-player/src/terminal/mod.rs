@@ -80,9 +80,9 @@ pub(crate) struct Workstation {
     grown: BTreeSet<NodeId>,
     /// The number of instances that each application runs when it is started.
     instances: BTreeMap<String, usize>,
-    /// The applications that were running at the alert.
+    /// The applications and needed jobs that were running at the alert.
     pub(crate) needed: BTreeSet<String>,
-    /// The applications that the player has stopped and not started again.
+    /// The applications and jobs that the player has stopped and not started again.
     pub(crate) stopped: BTreeSet<String>,
     /// The number of changes that the player has made.
     pub(crate) actions: u32,
@@ -98,8 +98,10 @@ impl Workstation {
         });
         let apps = shift.incident.apps.iter();
         let running = apps.filter(|app| app.nodes.iter().any(|&node| machines::is_running(shift, node)));
+        let jobs = shift.incident.jobs.iter().zip(&shift.jobs);
+        let jobs = jobs.filter(|(job, (_, due))| job.is_needed && due.is_some()).map(|(job, _)| &job.name);
         Workstation {
-            needed: running.map(|app| app.name.clone()).collect(),
+            needed: running.map(|app| &app.name).chain(jobs).cloned().collect(),
             files: reassign::first_files(shift),
             instances: instances.collect(),
             ..Workstation::default()
@@ -108,7 +110,7 @@ impl Workstation {
 }
 
 impl Shift {
-    /// Records whether the player wants this application to be stopped.
+    /// Records whether the player wants this application or job to be stopped.
     fn set_stopped(&mut self, name: &str, is_stopped: bool) {
         if is_stopped {
             self.workstation.stopped.insert(name.to_owned());

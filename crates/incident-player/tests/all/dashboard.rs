@@ -67,3 +67,23 @@ fn the_screen_names_the_metric_that_fired_the_alert() {
     ];
     assert_eq!(INCIDENTS.iter().map(|name| start(name).screen().alert_metric).collect::<Vec<_>>(), expected);
 }
+
+#[test]
+fn only_the_timestamps_tell_which_job_restarts_the_brokers() {
+    let mut shift = start("9");
+    let times = |log: String| -> Vec<String> { log.lines().map(|line| line[..25].to_owned()).collect() };
+    let started = times(shift.enter("logs broker-1 | grep 'Starting broker' | tail -n 1").output);
+    for job in ["cert-renewer", "fleet-agent", "log-pruner"] {
+        let log = shift.enter(&format!("logs {job} | grep broker-1")).output;
+        assert!(!log.is_empty() && !log.contains("restart") && !log.contains("KILL"), "{log}");
+        assert_eq!(times(log).contains(&started[0]), job == "fleet-agent", "{job}");
+    }
+}
+
+#[test]
+fn the_dashboard_does_not_name_an_unmonitored_reader() {
+    let mut shift = start("10");
+    let metrics = shift.enter("metrics").output;
+    assert!(!metrics.contains("search") && !metrics.contains("reports"), "{metrics}");
+    assert!(latest(&mut shift, "LocalTimeMs")[0] > 100.0, "{metrics}");
+}

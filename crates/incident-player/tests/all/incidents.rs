@@ -66,6 +66,8 @@ fn a_faulty_incident_is_reported() {
         ("billing <= 500", "billing <= 500000", "healthy when the alert fires"),
         ("mark stuck", "mark other", "add 'mark stuck'"),
         ("level 1", "level 9", "line 11"),
+        ("mark stuck", "log nobody INFO hello", "there is no log 'nobody'"),
+        ("level 1", "unmonitored nobody", "needs an 'app nobody"),
         ("run 150s", "run soon", "is not a duration"),
     ] {
         let found = review(&good.replace(from, to), 1).join("; ");

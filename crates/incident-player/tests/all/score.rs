@@ -92,3 +92,12 @@ fn the_right_and_the_wrong_election_differ_in_their_own_lines() {
     let wrong = "kafka-leader-election --election-type unclean --all-topic-partitions";
     assert_eq!(lost(&[wrong, "wait 2m"]), [payments, clicks]);
 }
+
+#[test]
+fn pausing_every_job_is_not_a_solution() {
+    let all = "app stop cert-renewer; app stop fleet-agent; app stop log-pruner";
+    let blunt = debrief("9", &[all, "wait 10m"]);
+    assert_eq!((blunt.outcome, blunt.stopped.join(" ")), (Outcome::Costly, "cert-renewer log-pruner".into()));
+    let resumed = debrief("9", &[all, "app start cert-renewer; app start log-pruner", "wait 10m"]);
+    assert_eq!(resumed.outcome, Outcome::Solved);
+}
