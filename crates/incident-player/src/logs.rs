@@ -93,9 +93,10 @@ fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
             names.show(partition)
         ),
         Note::IsrShrinkProposed { partition, out, isr, .. } => format!(
-            "INFO {} Shrinking ISR to {}. Out of sync replicas: {} (kafka.cluster.Partition)",
+            "INFO {} Shrinking ISR from {} to {}. Out of sync replicas: {} (kafka.cluster.Partition)",
             of(partition),
             ids(&isr),
+            ids(&isr.iter().filter(|id| !out.iter().any(|gone| gone == *id)).collect()),
             ids(&out)
         ),
         Note::IsrChangeAccepted { partition, isr, partition_epoch } => format!(

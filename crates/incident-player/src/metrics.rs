@@ -5,7 +5,7 @@ use crate::incident::{App, Incident};
 use crate::requests::RequestTimer;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
-use kraftscope_core::note::Note;
+use kraftscope_core::note::{ChangeReason, Note};
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::Count;
 use kraftscope_core::scenario::words::Names;
@@ -124,8 +124,8 @@ pub(crate) struct Dashboard {
     /// One value per sample; `None` where the series was not reported.
     pub(crate) series: BTreeMap<(Metric, String), Vec<Option<f64>>>,
     pub(crate) requests: RequestTimer,
-    /// Whether each leader's pending ISR change is a shrink or an expansion.
-    isr_proposals: BTreeMap<(NodeId, TopicPartition), Metric>,
+    /// The leader that has requested each pending ISR change.
+    isr_proposers: BTreeMap<TopicPartition, NodeId>,
     /// The shrinks and expansions that each leader has completed since the last sample.
     isr_changes: BTreeMap<(NodeId, Metric), u64>,
     /// The clients that report no metrics.
@@ -165,15 +165,14 @@ impl Dashboard {
             Note::RecordsConsumed { from, to, .. } => activity.records += to.saturating_sub(from),
             Note::ClientThrottled { time, .. } => activity.throttled = activity.throttled.max(time),
             Note::RebalanceBegan { group, .. } => *self.rebalances.entry(group.to_string()).or_default() += 1,
-            Note::IsrShrinkProposed { partition, .. } => {
-                self.isr_proposals.insert((node, partition), Metric::IsrShrinks);
+            Note::IsrShrinkProposed { partition, .. } | Note::IsrExpandProposed { partition, .. } => {
+                self.isr_proposers.insert(partition, node);
             }
-            Note::IsrExpandProposed { partition, .. } => {
-                self.isr_proposals.insert((node, partition), Metric::IsrExpands);
-            }
-            Note::IsrChangeAccepted { partition, .. } => {
-                if let Some(metric) = self.isr_proposals.remove(&(node, partition)) {
-                    *self.isr_changes.entry((node, metric)).or_default() += 1;
+            // A leader often learns the result from the metadata log first, and then ignores the response.
+            Note::IsrChanged { partition, old, new, reason: ChangeReason::AlterPartition, .. } => {
+                let metric = if new.len() < old.len() { Metric::IsrShrinks } else { Metric::IsrExpands };
+                if let Some(leader) = self.isr_proposers.remove(&partition) {
+                    *self.isr_changes.entry((leader, metric)).or_default() += 1;
                 }
             }
             Note::Started { node } => self.unanswered.retain(|(producer, _), _| *producer != node),

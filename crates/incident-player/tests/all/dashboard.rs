@@ -46,6 +46,7 @@ fn a_leader_counts_the_isr_changes_that_it_requests() {
     let source = source.replace("limit broker-{B} disk-speed 1200kB/s", "cut broker-1 broker-2");
     let mut shift = Incident::read(&source, 1).and_then(Shift::start).expect("it starts");
     assert!(sum(&mut shift, "status", "IsrShrinksPerSec") > 0.0, "a follower cannot reach its leader");
+    assert!(shift.enter("logs broker-1").output.contains("Shrinking ISR from 1,2,3 to 1,3."));
 }
 
 #[test]
