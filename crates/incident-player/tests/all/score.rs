@@ -1,6 +1,9 @@
 //! What counts as a solution, and how the damage is reported.
 
 use crate::terminal::{incident, start};
+use kraftscope_core::history::History;
+use kraftscope_core::id::StepId;
+use kraftscope_core::scenario::Condition;
 use kraftscope_oncall::{Debrief, Harm, INCIDENTS, Outcome, Shift};
 
 fn debrief(number: &str, commands: &[&str]) -> Debrief {
@@ -100,4 +103,19 @@ fn pausing_every_job_is_not_a_solution() {
     assert_eq!((blunt.outcome, blunt.stopped.join(" ")), (Outcome::Costly, "cert-renewer log-pruner".into()));
     let resumed = debrief("9", &[all, "app start cert-renewer; app start log-pruner", "wait 10m"]);
     assert_eq!(resumed.outcome, Outcome::Solved);
+}
+
+#[test]
+fn the_last_moment_of_a_debrief_shows_the_fault() {
+    for (number, condition) in
+        [("1", "isr orders-0 size = 2"), ("12", "unfenced broker-1 and leader payments-0 = none")]
+    {
+        let debrief = debrief(number, &["give-up"]);
+        let moment = debrief.story.iter().rev().find_map(|chapter| chapter.moment.as_ref());
+        let event = serde_json::to_value(moment).expect("it serializes")["event"].as_u64();
+        let mut history = History::from_text(&debrief.run).expect("the run opens");
+        history.seek(StepId(event.expect("a moment")));
+        let holds = Condition::parse(condition, &history.names()).expect("a condition");
+        assert!(history.holds(&holds), "{number}: {}", holds.found(history.sim()));
+    }
 }
