@@ -90,6 +90,28 @@ pub struct Goal {
     pub hints: Vec<Vec<Run>>,
     /// Script lines that reach the goal. The tests run them.
     pub solution: Vec<String>,
+    /// Other actions that are right, each a verb and any of the words that follow it: `crash broker-1`.
+    pub alternatives: Vec<String>,
+    /// What ends an attempt without success.
+    pub mistakes: Vec<Mistake>,
+}
+
+/// A wrong way to approach a goal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mistake {
+    /// The sentence that tells the student what went wrong.
+    pub text: Vec<Run>,
+    /// How it is recognised.
+    pub trigger: Trigger,
+}
+
+/// How a [`Mistake`] is recognised.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Trigger {
+    /// The student takes one of these actions, written like [`Goal::alternatives`].
+    Actions(Vec<String>),
+    /// This condition holds before the goal is reached.
+    State(String),
 }
 
 /// One condition of a goal.

@@ -202,7 +202,7 @@ impl Level {
 }
 
 /// Whether this line only advances time.
-fn is_waiting(line: &str) -> bool {
+pub(crate) fn is_waiting(line: &str) -> bool {
     verb(line).is_none_or(|verb| WAITING.contains(&verb))
 }
 

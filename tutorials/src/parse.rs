@@ -9,12 +9,12 @@
 //! - `holds`: conditions that are true at that moment
 //! - `predict`: a question, with answers written as `- [x] answer :: explanation`
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered
-//! - `goal`: the conditions to meet, hints, and a solution
+//! - `goal`: the conditions to meet, hints, a solution, and the other right and wrong actions
 //!
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
 //! between `<details>` and `</details>` is optional further reading.
 
-use crate::lesson::{Answer, Goal, Lesson, Part, Predict, Scene, Step};
+use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Section, Syntax};
 use crate::{prose, script};
 use std::fmt;
@@ -189,6 +189,7 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
 
 fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
     let mut goal = Goal::default();
+    let list = |text: &str| text.split(", ").map(|it| it.trim().to_owned()).collect::<Vec<_>>();
     for line in fence.entries() {
         match line.raw.split_once(": ") {
             Some(("text", rest)) => goal.text = prose::line(rest.trim_end()),
@@ -198,9 +199,19 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
             }
             Some(("hint", rest)) => goal.hints.push(prose::line(rest.trim_end())),
             Some(("solution", rest)) => goal.solution.push(rest.trim().to_string()),
+            Some(("also", rest)) => goal.alternatives.extend(list(rest)),
+            Some((key @ ("avoid" | "wrong"), rest)) if rest.contains(" :: ") => {
+                let (text, when) = rest.split_once(" :: ").unwrap_or_default();
+                let trigger = if key == "avoid" {
+                    Trigger::Actions(list(when))
+                } else {
+                    Trigger::State(when.trim().into())
+                };
+                goal.mistakes.push(Mistake { text: prose::line(text), trigger });
+            }
             _ => {
-                let message =
-                    "expected 'text: …', 'reached: text :: CONDITION', 'hint: …' or 'solution: LINE'";
+                let message = "expected 'text: …', 'reached: text :: CONDITION', 'hint: …', 'solution: LINE', \
+                    'also: ACTIONS', 'avoid: text :: ACTIONS' or 'wrong: text :: CONDITION'";
                 return Err(LessonError { line: line.number, message: message.into() });
             }
         }

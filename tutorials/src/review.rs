@@ -2,14 +2,24 @@
 //!
 //! Cards must be short, terms must not appear before the lesson that introduces them, claims must be true when they are
 //! read, questions must not be answered by the run in advance, and goals must be reachable but not already met.
+//! `goals` checks that a goal can be worked out and shows its result, `trials` that no unintended action reaches it,
+//! and `picture` that the text agrees with the scene. Captions are checked where they are written, in `ui-text`.
 //! Left out: whether everything is visible, which depends on the layout and is checked by the web app's own tests.
+
+mod goals;
+mod picture;
+#[cfg(test)]
+mod tests;
+mod trials;
 
 use crate::focus::{Thing, things};
 use crate::glossary::{Term, places};
 use crate::lesson::{Lesson, Predict, Scene, SceneTracker, Step};
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
-use crate::{CHAPTERS, Chapter, course};
+use crate::syllabus::place;
+use crate::{CHAPTERS, Chapter};
+use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::Count;
 use kraftscope_core::time::Time;
@@ -66,9 +76,13 @@ impl Step {
     }
 
     /// All text that is shown without expanding *More*.
-    fn all_runs(&self) -> Vec<&Run> {
+    pub(crate) fn all_runs(&self) -> Vec<&Run> {
         let predict = self.predict.iter().flat_map(Predict::runs);
-        let goal = self.goal.iter().flat_map(|goal| goal.text.iter().chain(goal.hints.iter().flatten()));
+        let goal = self.goal.iter().flat_map(|goal| {
+            let labels = goal.parts.iter().map(|part| &part.text);
+            let mistakes = goal.mistakes.iter().map(|mistake| &mistake.text);
+            goal.text.iter().chain(labels.chain(&goal.hints).chain(mistakes).flatten())
+        });
         runs(&self.before.text).chain(predict).chain(runs(&self.after.text)).chain(goal).collect()
     }
 }
@@ -105,7 +119,6 @@ impl Lesson {
         if !self.steps.last().is_some_and(Step::sums_up) {
             found.push("the last card must contain only a list of what was learned".to_owned());
         }
-        let place = |name: &str| course().position(|known| known.name == name);
         let own = chapter.and_then(|chapter| place(chapter.name)).unwrap_or(CHAPTERS.len());
         let mut introduced: Vec<usize> = Vec::new();
         for (number, step) in self.steps.iter().enumerate() {
@@ -120,6 +133,12 @@ impl Lesson {
                         "{card}: {count:.0} words {when} the script runs, but the limit is {limit}"
                     ));
                 }
+            }
+            if let Some(goal) = &step.goal {
+                let shown = runs(&step.before.text).chain(runs(&step.after.text)).chain(&goal.text);
+                let text: String = shown.map(Run::text).collect();
+                let problems = goal.check_instructions(&text, &self.syllabus(number, chapter, &[]));
+                found.extend(problems.iter().map(|problem| format!("{card}: {problem}")));
             }
             for run in step.all_runs() {
                 for (from, to, term) in places(run.text(), terms) {
@@ -161,9 +180,15 @@ impl Lesson {
             }
             let card = format!("card {} '{}'", number + 1, step.title);
             let names = history.names();
-            let shown = scenes.scene(&names).as_ref().ok().and_then(|(subject, _)| subject.partition());
-            let shown = shown.map(|partition| names.show(partition)).unwrap_or_default();
-            if let Err(what) = step.play(&mut history, &mut found, (&card, &shown)) {
+            let subject = scenes.scene(&names).as_ref().map(|(subject, _)| *subject).unwrap_or_default();
+            if !(step.staging.is_empty() && step.genesis.is_empty())
+                && let Some(variant) = self.compared(number)
+            {
+                found.extend(
+                    picture::check_variant(&variant, history.genesis()).map(|it| format!("{card}: {it}")),
+                );
+            }
+            if let Err(what) = step.play(&mut history, &mut found, (&card, subject)) {
                 found.push(format!("{card}: {what}"));
                 return found;
             }
@@ -185,14 +210,15 @@ impl Lesson {
 }
 
 impl Step {
-    /// Offsets in the text refer to the partition in the card's `focus`, or else to the scene's partition, `shown`.
+    /// Offsets in the text refer to the partition in the card's `focus`, or else to the scene's partition.
     fn play(
         &self,
         history: &mut History,
         found: &mut Vec<String>,
-        (card, shown): (&str, &str),
+        (card, subject): (&str, Subject),
     ) -> Result<(), String> {
-        let began = history.sim().now();
+        let (start, began) = (Position::of(history), history.sim().now());
+        let shown = subject.partition().map(|partition| history.names().show(partition)).unwrap_or_default();
         check_scene(&self.before, &format!("{} {shown}", self.before.focus), history, began, found, card)?;
         let asked = self.predict.is_some() && !self.after.holds.is_empty();
         if asked && self.after.false_claim(&Moment::of(history, began)).is_none() {
@@ -209,14 +235,11 @@ impl Step {
                 card,
             )?;
         }
-        let Some(goal) = &self.goal else { return Ok(()) };
-        if goal.is_reached(history) {
-            found.push(format!("{card}: the goal is already reached before the student does anything"));
+        let mut problems = Vec::from_iter(self.check_clock(history, subject, start));
+        if let Some(goal) = &self.goal {
+            problems.extend(goal.check_solution(history, subject)?);
         }
-        Lesson::play(history, &goal.solution)?;
-        if !goal.is_reached(history) {
-            found.push(format!("{card}: the solution does not reach the goal"));
-        }
+        found.extend(problems.iter().map(|problem| format!("{card}: {problem}")));
         Ok(())
     }
 }

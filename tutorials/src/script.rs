@@ -65,7 +65,7 @@ impl Script {
                 ("scene", _) => self.scenes.push((number, text.trim().to_owned())),
                 ("holds", _) => self.put(number, &format!("expect {}", text.trim())),
                 ("goal", Some(("solution", action))) => self.put(number, action.trim()),
-                ("goal", Some(("reached", goal))) => {
+                ("goal", Some(("reached" | "wrong", goal))) => {
                     let condition = goal.split_once(" :: ").map_or(goal, |(_, condition)| condition);
                     self.goals.push((number, condition.trim().to_owned()));
                 }

@@ -13,8 +13,10 @@ fn skeleton(step: &Step) -> String {
     let right: Vec<bool> =
         step.predict.iter().flat_map(|predict| predict.answers.iter().map(|answer| answer.right)).collect();
     let conditions = |goal: &Goal| goal.parts.iter().map(|part| part.condition.clone()).collect::<Vec<_>>();
-    let goal =
-        step.goal.as_ref().map(|goal: &Goal| (conditions(goal), goal.hints.len(), goal.solution.clone()));
+    let goal = step.goal.as_ref().map(|goal: &Goal| {
+        let triggers: Vec<_> = goal.mistakes.iter().map(|mistake| &mistake.trigger).collect();
+        format!("{:?}", (conditions(goal), goal.hints.len(), &goal.solution, &goal.alternatives, triggers))
+    });
     let scene = |scene: &Scene| format!("{:?} {:?} {}", scene.focus, scene.holds, scene.more.is_empty());
     let (before, after) = (scene(&step.before), scene(&step.after));
     format!("{} {:?} {before} {:?} {after} {right:?} {goal:?}", step.genesis, step.staging, step.script)
@@ -61,6 +63,16 @@ fn every_chapter_passes_review_in_every_language() {
         reading.into_iter().flat_map(|read| read.join().expect("no thread panicked")).collect()
     });
     assert_eq!(found, Vec::<String>::new());
+}
+
+/// The executable blocks are the same in every language, so English is enough.
+#[test]
+fn no_goal_is_reached_by_an_action_that_its_lesson_has_not_considered() {
+    let review = |chapter: &Chapter| {
+        let found = lesson(chapter, Language::English).review_other_actions(Some(chapter));
+        found.iter().map(|line| format!("{}: {line}", chapter.name)).collect::<Vec<_>>()
+    };
+    assert_eq!(CHAPTERS.iter().flat_map(review).collect::<Vec<_>>(), Vec::<String>::new());
 }
 
 #[test]

@@ -1,0 +1,112 @@
+//! Judges a student's attempt at a goal, and finds what they have to click.
+
+use crate::lesson::{Goal, Mistake, Trigger};
+use crate::level::{is_waiting, verb};
+use crate::syllabus::{action_kind, is_repair};
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, NodeKind, StepId};
+use kraftscope_core::scenario::{Condition, actions};
+
+/// The kind of thing in the picture whose menu has an action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Clickable {
+    /// A process.
+    Node(NodeKind),
+    /// The name of a consumer group.
+    Group,
+    /// The name of a partition.
+    Partition,
+    /// A partition's log on one broker.
+    Replica,
+}
+
+impl Clickable {
+    /// Where the action in this script line is found.
+    pub fn of(line: &str) -> Option<Clickable> {
+        match verb(line).filter(|_| !is_waiting(line))? {
+            "reset-offsets" | "delete-group" => Some(Clickable::Group),
+            "reassign" => Some(Clickable::Replica),
+            "add-partitions" | "elect" | "min-isr" | "unclean" => Some(Clickable::Partition),
+            _ => {
+                let node = line.split_whitespace().find_map(|word| NodeId::parse(word).ok());
+                node.map(|node| Clickable::Node(node.kind()))
+            }
+        }
+    }
+
+    /// The name used in text keys.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Clickable::Node(NodeKind::Broker) => "broker",
+            Clickable::Node(NodeKind::Controller) => "controller",
+            Clickable::Node(NodeKind::ZooKeeper) => "zookeeper-server",
+            Clickable::Node(NodeKind::Producer) => "producer",
+            Clickable::Node(NodeKind::Consumer) => "consumer",
+            Clickable::Group => "group",
+            Clickable::Partition => "partition",
+            Clickable::Replica => "replica",
+        }
+    }
+}
+
+/// Whether `line` has the verb of `pattern` and all its other words: `crash` and `crash broker-1` both match
+/// `crash broker-1 unflushed`.
+pub(crate) fn matches(pattern: &str, line: &str) -> bool {
+    verb(pattern) == verb(line)
+        && pattern.split_whitespace().all(|word| line.split_whitespace().any(|other| other == word))
+}
+
+/// The actions after the event `since` and up to the cursor, as script lines.
+pub fn actions_since(history: &History, since: StepId) -> Vec<String> {
+    let names = history.names();
+    let own = history.interventions().iter().filter(|it| since < it.event && it.event <= history.event());
+    own.map(|it| actions::show(&it.action, &names)).collect()
+}
+
+impl Goal {
+    /// The lines of the solution that are actions.
+    pub fn actions(&self) -> impl Iterator<Item = &str> {
+        self.solution.iter().map(String::as_str).filter(|line| !is_waiting(line))
+    }
+
+    /// The kinds of thing that the solution acts on, in its order.
+    pub fn clickables(&self) -> Vec<Clickable> {
+        let mut all = Vec::new();
+        for found in self.actions().filter_map(Clickable::of) {
+            if !all.contains(&found) {
+                all.push(found);
+            }
+        }
+        all
+    }
+
+    /// Whether the solution has this kind of action, on the same kind of thing.
+    pub fn needs(&self, line: &str) -> bool {
+        self.actions()
+            .any(|own| action_kind(own) == action_kind(line) && Clickable::of(own) == Clickable::of(line))
+    }
+
+    /// Whether the author expects this action: the solution needs it, or an `also:` line accepts it.
+    pub fn expects(&self, line: &str) -> bool {
+        self.needs(line) || self.alternatives.iter().any(|pattern| matches(pattern, line))
+    }
+
+    /// Whether this action is neither expected nor the repair of a fault.
+    pub fn is_detour(&self, line: &str) -> bool {
+        !self.expects(line) && !is_repair(line)
+    }
+
+    /// The index of the first mistake that applies at the cursor, after the student's `actions`. An action of the
+    /// solution is never a mistake.
+    pub fn mistake(&self, history: &History, actions: &[String]) -> Option<usize> {
+        let names = history.names();
+        self.mistakes.iter().position(|Mistake { trigger, .. }| match trigger {
+            Trigger::State(text) => Condition::parse(text, &names).is_ok_and(|it| history.holds(&it)),
+            Trigger::Actions(patterns) => actions
+                .iter()
+                .filter(|line| !self.actions().any(|own| matches(own, line)))
+                .any(|line| patterns.iter().any(|pattern| matches(pattern, line))),
+        })
+    }
+}
