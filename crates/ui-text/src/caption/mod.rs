@@ -7,11 +7,13 @@
 mod election;
 mod faults;
 mod harm;
+mod lesson;
 mod machines;
 mod notes;
 mod records;
 
 pub use election::Ballot;
+pub use lesson::{in_lesson, review_captions, without_hidden};
 
 use crate::words::{Word, Words};
 use crate::{actions, capital, fill, has, sentence, t, tr};

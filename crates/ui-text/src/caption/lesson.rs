@@ -1,0 +1,101 @@
+//! Captions in a lesson, which use only the words that the course has taught.
+//!
+//! An explanation with an untaught word is left out. A sentence with one is replaced by `beat.NAME.plain`, and
+//! [`review_captions`] reports the sentences that have no such form.
+
+use super::{Caption, Draft, Phrase, of};
+use crate::words::Words;
+use crate::{Lang, actions};
+use kraftscope_core::beats::{Beat, Fact, Kind, Part};
+use kraftscope_core::note::Note;
+use kraftscope_tutorials::{Chapter, Lesson, Sign, Syllabus, Term};
+
+/// The beat without the facts that a scene with these signs hidden does not show.
+pub fn without_hidden(beat: &Beat, hidden: &[Sign]) -> Beat {
+    let is_hidden = |part: &Part| match part.note() {
+        Some(Note::ElrChanged { .. }) => hidden.contains(&Sign::Elr),
+        Some(Note::HighWatermarkAdvanced { .. }) => beat.kind == Kind::Append && hidden.contains(&Sign::Isr),
+        _ => false,
+    };
+    Beat { parts: beat.parts.iter().copied().filter(|part| !is_hidden(part)).collect(), ..beat.clone() }
+}
+
+/// Adapts the usual `caption` of a beat to a lesson. An action that `is_scripted` is not attributed to the student.
+pub fn in_lesson(
+    words: &Words<'_>,
+    beat: &Beat,
+    mut caption: Caption,
+    syllabus: &Syllabus,
+    is_scripted: bool,
+) -> Caption {
+    let draft = || Draft { words, beat, lab: None, args: Vec::new(), named: Vec::new() };
+    if let Some(Part { fact: Fact::Action(action), node, .. }) = beat.main().next()
+        && caption.sentence() == actions::did(words, action)
+        && (is_scripted || syllabus.untaught(&caption.sentence()).is_some())
+        && let Some(text) = actions::happened(words, action)
+    {
+        caption.phrases = draft().link(vec![Phrase { text, strong: false, node: None }], node.as_slice());
+    }
+    if syllabus.untaught(&caption.sentence()).is_some() {
+        let mut draft = draft();
+        let key = draft.lapse().or_else(|| draft.fault()).or_else(|| draft.note());
+        if let Some(key) = key.map(|key| format!("{key}.plain")).filter(|key| draft.template(key).is_some()) {
+            caption = draft.finish(&key);
+        }
+    }
+    if syllabus.untaught(&caption.why).is_some() {
+        caption.why.clear();
+    }
+    caption
+}
+
+/// Lists the captions of a lesson that use a term before it is taught. `chapter` is its position in the course. A
+/// lesson that does not run has none; [`Lesson::review`] reports that.
+pub fn review_captions(
+    lesson: &Lesson,
+    chapter: Option<&Chapter>,
+    terms: &[Term],
+    lang: Lang,
+) -> Vec<String> {
+    let mut found = Vec::new();
+    let _ = lesson.for_each_card_run(|card, run| {
+        let (names, syllabus) = (run.history.names(), lesson.syllabus(card, chapter, terms));
+        let words = Words { lang, mode: run.history.genesis().mode, topics: &names };
+        for beat in run.beats.iter().map(|beat| without_hidden(beat, &run.hidden)) {
+            let sentence = in_lesson(&words, &beat, of(&words, &beat), &syllabus, true).sentence();
+            found.extend(syllabus.untaught(&sentence).map(|word| {
+                let title = &lesson.steps[card].title;
+                format!(
+                    "card {} '{title}': '{word}' is not taught yet, but a caption says: {sentence}",
+                    card + 1
+                )
+            }));
+        }
+    });
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kraftscope_tutorials::{CHAPTERS, glossary};
+
+    fn review(lesson: &Lesson, chapter: &Chapter, lang: Lang) -> Vec<String> {
+        let found = review_captions(lesson, Some(chapter), &glossary(lang).expect("a glossary"), lang);
+        found.iter().map(|line| format!("{} {line}", chapter.name)).collect()
+    }
+
+    #[test]
+    fn no_caption_of_a_built_in_lesson_uses_a_term_before_it_is_taught() {
+        let all = CHAPTERS.iter().flat_map(|chapter| Lang::WRITTEN.map(|lang| (chapter, lang)));
+        let found = all.flat_map(|(it, lang)| review(&it.lesson(lang).expect("a lesson"), it, lang));
+        assert_eq!(found.collect::<Vec<_>>(), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_caption_with_a_later_term_is_reported() {
+        let lesson = Chapter::named("22-compaction").expect("a chapter").lesson(Lang::English);
+        let found = review(&lesson.expect("a lesson"), &CHAPTERS[3], Lang::English).join("\n");
+        assert!(found.contains("'tombstone' is not taught yet"), "{found}");
+    }
+}
