@@ -232,8 +232,8 @@ fn draw_member(
         parts::body(area, health),
         line(&canvas.name(consumer.id), -22.0, if canvas.narrow { TEXT } else { 19.0 }, Paint::Ink).bold(),
         line(&text, 2.0, TEXT, paint),
-        line(&read, 23.0, TEXT, Paint::Quiet),
     ];
+    shapes.extend((consumer.health != Health::Down).then(|| line(&read, 23.0, TEXT, Paint::Quiet)));
     let ring = if canvas.narrow {
         (area.at(1.0, 0.0).by(-17.0, 17.0), 10.0)
     } else {

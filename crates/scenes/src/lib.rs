@@ -59,7 +59,7 @@ pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use timing::{hold_millis, motion_millis, time_at};
 
 use canvas::{Answer, Canvas};
-use kraftscope_core::beats::{self, Beat, Countdown, Kind, Part, Subject, Timeout};
+use kraftscope_core::beats::{self, Beat, Countdown, Subject, Timeout};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
@@ -209,15 +209,7 @@ impl<'a> Stage<'a> {
     /// The caption of a beat. Unlike [`caption::of`], it does not mention what this stage hides.
     pub fn caption(&self, beat: &Beat) -> Caption {
         let pulses = beat.pulses.iter().copied().filter(|pulse| self.shows_pulse(pulse)).collect();
-        let is_hidden = |part: &Part| match part.note() {
-            Some(Note::ElrChanged { .. }) => self.hidden.contains(&Sign::Elr),
-            Some(Note::HighWatermarkAdvanced { .. }) => {
-                beat.kind == Kind::Append && self.hidden.contains(&Sign::Isr)
-            }
-            _ => false,
-        };
-        let parts = beat.parts.iter().copied().filter(|part| !is_hidden(part)).collect();
-        caption::of(&self.words, &Beat { pulses, parts, ..beat.clone() })
+        caption::of(&self.words, &Beat { pulses, ..caption::without_hidden(beat, self.hidden) })
     }
 
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.

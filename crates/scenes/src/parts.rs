@@ -370,7 +370,10 @@ pub(crate) fn consumer(
     of: Option<TopicPartition>,
     mut lines: Vec<(String, Paint)>,
 ) {
-    lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
+    // The count is in the process's memory, so a stopped consumer has none.
+    if consumer.health != Health::Down {
+        lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
+    }
     let position = consumer.positions.iter().find(|(partition, _)| Some(*partition) == of);
     lines.extend(position.map(|(_, offset)| {
         let key = if offset.0 < 100 { "next-offset" } else { "next-offset.brief" };

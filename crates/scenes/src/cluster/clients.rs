@@ -116,7 +116,9 @@ fn consumer(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, client: &ConsumerVie
             cells.filter(|it| unread.contains(&it.offset) && it.record.is_some_and(|it| it.is_no_op()));
         Some(unread.end.0.saturating_sub(position.0 + no_ops.count() as u64))
     };
-    lines.push(Phrase::new([canvas.count("has-read", client.consumed)], Paint::Ink));
+    if client.health != Health::Down {
+        lines.push(Phrase::new([canvas.count("has-read", client.consumed)], Paint::Ink));
+    }
     lines.push(match state.rows.iter().filter_map(lag).reduce(|sum, lag| sum + lag) {
         None => Phrase::new([canvas.count("member.reading", 0)], Paint::Quiet),
         Some(0) => Phrase::new([canvas.say("cluster.no-lag")], Paint::Quiet),

@@ -10,6 +10,7 @@ use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::view::member_node;
 use kraftscope_core::wire::Api;
 use kraftscope_core::znode::Path;
+use kraftscope_tutorials::Sign;
 
 /// A placeholder for whichever ZooKeeper server a scene shows.
 pub(super) const ZOOKEEPER: NodeId = NodeId::zookeeper(1);
@@ -259,6 +260,7 @@ impl Writer<'_> {
             ("new-leader", Paint::Lead)
         };
         let label = match self.end.lanes.is_empty() {
+            _ if self.end.stage.hidden.contains(&Sign::Brokers) => self.say("partition-ready"),
             true => self.say(key),
             false => self.end.tell("named", &[("node", self.end.name(leader)), ("label", self.say(key))]),
         };

@@ -17,6 +17,7 @@ use kraftscope_core::beats::{Beat, Fact, Kind, Part};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::note::{Note, Value};
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView};
+use kraftscope_tutorials::Sign;
 use kraftscope_words::{capital, caption};
 
 /// When a message travels that causes the change, and one that the change causes.
@@ -164,7 +165,9 @@ impl<'w> Writer<'w> {
             kraftscope_core::sort::by_key(&mut nodes, |it| *it);
             let names = capital(&self.end.stage.words.list(&nodes));
             // The Cluster scene shows each of many processes anyway.
-            let is_named = self.end.grid.is_none() || nodes.len() <= 3;
+            let is_few = self.end.grid.is_none() || nodes.len() <= 3;
+            // A lesson that hides the brokers has not introduced any server yet.
+            let is_named = is_few && !self.end.stage.hidden.contains(&Sign::Brokers);
             self.notice(
                 if is_named { self.end.tell("named", &[("node", names), ("label", label)]) } else { label },
                 tone,

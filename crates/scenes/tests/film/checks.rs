@@ -109,13 +109,13 @@ impl Findings {
                     place,
                     frames.iter().try_for_each(rules::lines_avoid_others),
                 );
-                self.check(
-                    "the caption's subjects are on screen",
-                    place,
-                    rules::on_screen(&stage, &beat, last),
-                );
+                // A lesson that hides the brokers names no server, in its picture or in its captions.
+                if !hidden.contains(&Sign::Brokers) {
+                    let named = rules::on_screen(&stage, &beat, last);
+                    self.check("the caption's subjects are on screen", place, named);
+                    self.check("actors are on the stage", place, actors(&stage, &beat, last));
+                }
                 self.check("the beat is labelled", place, labelled(&beat, last));
-                self.check("actors are on the stage", place, actors(&stage, &beat, last));
                 self.check("records travel", place, travel(&beat, &frames, subject));
                 self.check("a wait shows its timer", place, timer(&beat, &frames));
                 self.check(
