@@ -3,15 +3,17 @@
 use crate::arguments::{one_of, read};
 use kraftscope_oncall::Incident;
 use kraftscope_tutorials::{CHAPTERS, Chapter, Format, Language, Lesson, Level, glossary};
+use kraftscope_words::caption::review_captions;
 use std::io::{IsTerminal, stdout};
 use std::path::{Path, PathBuf};
 
 /// Runs lessons and reports problems that would make them hard to follow
 ///
-/// Reports cards that are too long, terms used before the lesson that introduces them, statements that are false when
-/// they are shown, questions that the run has already answered, and goals that are reached immediately or never. The
-/// exit status is 1 if there are any problems. For a challenge, it checks that the solutions work. For an incident, it
-/// checks that doing nothing fails, that the mistake does harm and that the solution works. A lesson can have at most 1 MB.
+/// Reports cards that are too long, terms that a card or a caption uses before they are taught, statements that are
+/// false when they are shown, questions that the run has already answered, and goals that are reached immediately,
+/// never, or by an unintended action. The exit status is 1 if there are any problems. For a challenge, it checks that
+/// the solutions work. For an incident, it checks that doing nothing fails, that the mistake does harm and that the
+/// solution works. A lesson can have at most 1 MB.
 /// See docs/authoring.md for how to write them.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
@@ -74,7 +76,9 @@ fn review(file: &Path, seeds: u64) -> Result<Vec<String>, String> {
         Err(error) => return Ok(vec![error.to_string()]),
     };
     let terms = glossary(language(file)).map_err(|error| error.to_string())?;
-    let found = lesson.review(chapter(file), &terms);
+    let mut found = lesson.review(chapter(file), &terms);
+    found.extend(review_captions(&lesson, chapter(file), &terms, language(file)));
+    found.extend(lesson.review_other_actions(chapter(file)));
     let count = lesson.steps.len();
     say!("{}: '{}', {count} cards, about {} minutes", file.display(), lesson.title, lesson.minutes());
     Ok(found)
