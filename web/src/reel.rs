@@ -35,6 +35,24 @@ pub struct Shot {
     pub progress: f64,
 }
 
+/// The durations of a beat's three phases at normal speed, in milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Timing {
+    /// The caption is shown, and nothing moves yet.
+    pub lead: f64,
+    /// The animation.
+    pub motion: f64,
+    /// The last frame stays.
+    pub hold: f64,
+}
+
+impl Timing {
+    /// The timing outside lessons.
+    pub const fn of(beat: &Beat) -> Timing {
+        Timing { lead: 0.0, motion: motion_millis(beat), hold: hold_millis(beat) }
+    }
+}
+
 /// The result of requesting the next beat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
@@ -79,7 +97,13 @@ pub struct Reel {
     pub subject: Subject,
     /// The current beat plays to its end even though the run is paused.
     pub stepping: bool,
+    /// The timing of the current beat, if it is not [`Timing::of`].
+    pub timing: Option<Timing>,
+    /// How long the run has played since the user last did anything, in milliseconds of real time.
+    pub unattended: f64,
     shot: Option<Shot>,
+    /// How long the beat's first frame has been shown, in milliseconds.
+    led: f64,
     /// How long the beat's last frame has been held, in milliseconds.
     held: f64,
     trail: Vec<Rc<Beat>>,
@@ -111,7 +135,13 @@ impl Reel {
     /// down if `go_on` allows too little time for its events.
     pub fn advance(&mut self, session: &mut Session, wall: f64, go_on: impl Fn() -> bool) -> Option<Time> {
         let shot = self.shot.as_mut().filter(|shot| shot.progress < 1.0)?;
-        let progress = (shot.progress + wall / motion_millis(&shot.beat)).min(1.0);
+        let timing = self.timing.unwrap_or_else(|| Timing::of(&shot.beat));
+        let lead = wall.min(timing.lead - self.led).max(0.0);
+        self.led += lead;
+        if lead > 0.0 && lead >= wall {
+            return Some(shot.beat.from.time.max(session.now()));
+        }
+        let progress = (shot.progress + (wall - lead) / timing.motion).min(1.0);
         let time = time_at(&shot.beat, progress);
         if !session.roll_until(shot.beat.to.event, time, go_on) {
             return Some(session.now());
@@ -129,7 +159,9 @@ impl Reel {
     /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
     pub fn hold(&mut self, wall: f64) -> bool {
         self.held += wall;
-        self.shot.as_ref().is_none_or(|shot| self.held >= hold_millis(&shot.beat))
+        self.shot
+            .as_ref()
+            .is_none_or(|shot| self.held >= self.timing.unwrap_or_else(|| Timing::of(&shot.beat)).hold)
     }
 
     /// Skips to the last frame of the current beat and returns the time to show.
@@ -205,7 +237,13 @@ impl Reel {
             self.trail.remove(0);
         }
         self.shot = Some(Shot { beat: Rc::new(beat), ends: ends.map(Rc::new), progress: 0.0 });
-        self.held = 0.0;
+        (self.timing, self.led, self.held) = (None, 0.0, 0.0);
+    }
+
+    /// Undoes the start of a beat that has not moved yet, so that the last frame of `previous` stays on the screen.
+    pub fn take_back(&mut self, previous: Option<Shot>) {
+        self.trail.pop();
+        (self.shot, self.timing) = (previous, None);
     }
 
     /// Shows the last frame of the beat that ends at or before `until`, and returns the time to show. Beats before
@@ -225,7 +263,7 @@ impl Reel {
             };
             self.trail = beats.into_iter().map(Rc::new).collect();
         }
-        (self.search, self.stepping, self.held) = (None, false, 0.0);
+        (self.search, self.stepping, self.timing, self.held) = (None, false, None, 0.0);
         let Some(beat) = self.trail.pop() else {
             self.clear();
             session.seek(floor.unwrap_or_default().event);

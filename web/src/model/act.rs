@@ -130,6 +130,11 @@ impl Model {
 
     /// Closing a busy consumer has no visible effect yet, so a notice gives the reason.
     fn explain_delayed_close(&mut self, actions: &[Action]) {
+        // A goal that asks for this has a consumer that is busy only for a moment.
+        let goal = self.activity.lesson().and_then(|lesson_state| lesson_state.now().goal.as_ref());
+        if goal.is_some_and(|goal| actions.iter().any(|action| goal.needs(&self.session.line(action)))) {
+            return;
+        }
         let mut waiting = crate::why::unable_to_close(&self.session).into_iter();
         if let Some(node) = waiting.find(|node| actions.contains(&Action::Call(*node, Command::ShutDown))) {
             let args = vec![("node", self.words(|words| words.node(node)))];

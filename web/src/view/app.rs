@@ -244,6 +244,7 @@ impl App {
                 lang: model.lang,
                 lesson_state,
                 watching,
+                playing: model.player.playing,
                 is_homework: model.homework_item().is_some(),
                 caption: model.caption(),
                 controls,

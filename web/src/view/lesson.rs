@@ -6,8 +6,8 @@ use super::props::Dispatcher;
 use super::prose::ProseRenderer;
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t, tr};
-use crate::model::lesson::{LessonState, MAIN_BUTTON, PartProgress};
-use crate::model::{LessonMsg, Msg, TaskMsg};
+use crate::model::LessonMsg;
+use crate::model::lesson::{Attempt, Button, Buttons, LessonState, MAIN_BUTTON, PartProgress};
 use kraftscope_tutorials::{Goal, Predict, Scene};
 use yew::prelude::*;
 
@@ -20,6 +20,8 @@ pub struct LessonProps {
     pub lesson_state: LessonState,
     /// The card's script or solution has not reached its end.
     pub watching: bool,
+    /// The run moves by itself.
+    pub playing: bool,
     /// The lesson is an item of homework, so it shows no solution and ends at the list.
     pub is_homework: bool,
     /// The caption of the beat on the screen.
@@ -66,6 +68,9 @@ pub fn lesson(props: &LessonProps) -> Html {
                 <div class="teller-text" aria-live={if *watching { "off" } else { "polite" }}>
                     { words }
                     if let Some(goal) = step.goal.as_ref().filter(|_| lesson_state.is_acting()) { { target(props, goal, &renderer) } }
+                    if let Some(card) = lesson_state.skipped_goal().filter(|_| !lesson_state.has_next() && !props.is_homework) {
+                        <p class="goal-note" data-testid="task-skipped">{ t(lang, "lesson.task-skipped", &[("n", (card + 1).to_string())]) }</p>
+                    }
                 </div>
             </div>
             { turn(props) }
@@ -164,10 +169,18 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
             <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>{ " " }{ renderer.runs(&goal.text) }</p>
             if says_more { <ul class="goal-parts">{ for parts.map(part) }</ul> }
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
-            if let Some(beat_caption) = props.caption.as_ref().filter(|_| !props.watching) {
+            if let Some(text) = lesson_state.mistake() {
+                <div class="verdicts" data-testid="goal-mistake"><p data-verdict="wrong"><b>{ "✗ " }{ tr(lang, "lesson.wrong") }</b>{ " " }{ renderer.runs(text) }</p></div>
+            } else if progress.attempt == Attempt::Detour && !progress.reached {
+                <p class="goal-note" data-testid="goal-detour">
+                    { tr(lang, "lesson.detour") }{ " " }
+                    <button class="button quiet" data-testid="lesson-retry" onclick={props.send.on_click(LessonMsg::Retry)}>{ tr(lang, "lesson.retry") }</button>
+                </p>
+            }
+            if let Some(beat_caption) = props.caption.as_ref().filter(|_| !props.watching && lesson_state.mistake().is_none()) {
                 <p class="goal-note" data-testid="sentence" aria-live="off">{ super::caption::sentence(beat_caption) }</p>
-            } else if !progress.reached && hint.is_none() && !props.watching {
-                <p class="goal-note">{ tr(lang, "lesson.act") }</p>
+            } else if progress.attempt == Attempt::Untouched && !progress.reached && hint.is_none() && !props.watching {
+                <p class="goal-note" data-testid="goal-where">{ where_to_click(lang, goal) }</p>
             }
         </div>
     }
@@ -175,47 +188,29 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
 
 /// The back button and the primary forward button. The latter is always the same element, so it keeps keyboard focus.
 fn turn(props: &LessonProps) -> Html {
-    let &LessonProps { lang, ref lesson_state, watching, is_homework, ref send, .. } = props;
-    let (step, progress, say) = (lesson_state.now(), lesson_state.progress(), |key| tr(lang, key));
-    let help = step.goal.as_ref().filter(|_| lesson_state.is_acting() && !progress.reached && !watching).map(
-        |goal| {
-            if progress.hints < goal.hints.len() {
-                ("hint", say("lesson.hint"), LessonMsg::Hint)
-            } else if is_homework {
-                ("lesson-restart", say("lesson.again"), LessonMsg::Again)
-            } else {
-                ("solve", say("lesson.solve"), LessonMsg::Solve)
-            }
-        },
-    );
-    // While a goal is open, the way forward is in the picture.
-    let leads_on = !watching && help.is_none();
-    let other = help.or_else(|| {
-        (!lesson_state.has_next() && !is_homework)
-            .then(|| ("lesson-play-on", say("lesson.play-on"), LessonMsg::PlayOn))
-    });
-    let (id, text, msg) = match lesson_state.chapter.next() {
-        _ if lesson_state.open_question().is_some() => ("lesson-wait", say("lesson.next"), None),
-        _ if watching => ("lesson-skip", say("lesson.skip"), Some(LessonMsg::Skip)),
-        _ if !progress.ran && !step.script.is_empty() => {
-            ("lesson-run", say("lesson.run"), Some(LessonMsg::Run))
-        }
-        _ if lesson_state.has_next() => ("lesson-next", say("lesson.next"), Some(LessonMsg::Next)),
-        Some(next) => ("lesson-after", say("lesson.after"), Some(LessonMsg::Open(next.name.into()))),
-        None => ("lesson-leave", say("lesson.leave"), Some(LessonMsg::Open(String::new()))),
+    let &LessonProps { lang, ref lesson_state, watching, playing, is_homework, ref send, .. } = props;
+    let Buttons { others, main, is_primary } = lesson_state.buttons(watching, playing, is_homework);
+    let other = |Button { id, label, msg }| {
+        html! { <button class="button" data-testid={id} onclick={msg.map(|msg| send.on_click(msg))}>{ tr(lang, label) }</button> }
     };
-    let (id, text, msg) = match msg {
-        Some(LessonMsg::Open(_)) if is_homework => {
-            ("lesson-homework", say("homework.back"), Some(TaskMsg::List.into()))
-        }
-        msg => (id, text, msg.map(Msg::from)),
-    };
+    let is_disabled = main.msg.is_none();
     html! {
         <div class="turn">
-            <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ say("lesson.previous") }</button>
-            { other.map_or_else(Html::default, |(id, text, msg)| html! { <button class="button" data-testid={id} onclick={send.on_click(msg)}>{ text }</button> }) }
-            <button class={classes!("button", leads_on.then_some("primary"))} id={MAIN_BUTTON} data-testid={id} aria-disabled={msg.is_none().to_string()}
-                title={msg.is_none().then(|| say("lesson.answer-first"))} onclick={msg.map(|msg| send.on_click(msg))}>{ text }</button>
+            <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ tr(lang, "lesson.previous") }</button>
+            // One child whatever their number, so that the main button keeps its place among its siblings.
+            { others.into_iter().map(other).collect::<Html>() }
+            <button class={classes!("button", is_primary.then_some("primary"))} id={MAIN_BUTTON} data-testid={main.id} aria-disabled={is_disabled.to_string()}
+                title={is_disabled.then(|| tr(lang, "lesson.answer-first"))} onclick={main.msg.map(|msg| send.on_click(msg))}>{ tr(lang, main.label) }</button>
         </div>
     }
+}
+
+/// Names the kinds of thing whose menus have the actions of the solution.
+fn where_to_click(lang: Lang, goal: &Goal) -> String {
+    let names: Vec<_> =
+        goal.clickables().iter().map(|it| tr(lang, &format!("lesson.click.{}", it.name()))).collect();
+    if names.is_empty() {
+        return tr(lang, "lesson.act");
+    }
+    t(lang, "lesson.click", &[("things", names.join(&tr(lang, "lesson.click.or")))])
 }

@@ -38,6 +38,7 @@ impl Model {
     pub fn caption_of(&self, beat: &Beat) -> Caption {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
+        let caption = self.lesson_caption(beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         let viewer = Viewer { applications: self.applications(), ..Viewer::default() };
         for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
@@ -151,6 +152,11 @@ impl Model {
 
     /// Advances by `wall` milliseconds. Returns whether the page must be redrawn.
     pub(super) fn pass_beats(&mut self, wall: f64, go_on: impl Fn() -> bool) -> bool {
+        self.time_beat(false);
+        // A stretch starts with its first beat, not with the search for it.
+        if self.reel.is_moving() || self.reel.unattended > 0.0 {
+            self.reel.unattended += Reel::scaled(wall, 1.0);
+        }
         let wall = Reel::scaled(wall, if let Pace::Beats(speed) = self.player.pace { speed } else { 1.0 });
         let was_playing = self.player.playing;
         let part_of_beat = |reel: &Reel| {
@@ -170,7 +176,7 @@ impl Model {
                 };
                 has_news || !self.reel.is_moving()
             }
-            None if self.reel.is_searching() || self.reel.hold(wall) => {
+            None if self.reel.is_searching() || self.hold_beat(wall) => {
                 self.start_beat(go_on) != Next::Searching
             }
             None => false,
@@ -184,8 +190,11 @@ impl Model {
             return self.start_shared_beat();
         }
         let (time, stretch) = (self.position().time, self.stretch());
+        let previous = self.reel.shot().cloned();
         let next = self.reel.next(&self.session, time, stretch, go_on);
-        if next == Next::End {
+        if next == Next::Started {
+            self.admit_beat(previous);
+        } else if next == Next::End {
             self.reel.stepping = false;
             if let Some(until) = stretch.until.filter(|until| until.event > self.session.event()) {
                 self.session.seek(until.event);

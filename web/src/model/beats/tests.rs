@@ -168,9 +168,10 @@ fn a_summary_shows_the_cluster_as_the_student_left_it() {
     let mut model = first_screen();
     model.say(LessonMsg::OpenAt("04-isr".into(), 7));
     act(&mut model, "start broker-2");
-    play(&mut model, |model| {
-        model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached)
-    });
+    while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {
+        model.say(TimeMsg::Play);
+        play(&mut model, |model| !model.player.playing);
+    }
     model.say(LessonMsg::Next);
     assert!(model.session.holds("down broker-3") && !model.session.holds("down broker-2"));
 }

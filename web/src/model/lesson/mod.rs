@@ -5,14 +5,20 @@
 //! of the card, so the student sees the prediction play out. Returning to a card replays it. Invariant: a script runs
 //! only after its question has been answered.
 
+mod buttons;
+mod goal;
+mod pacing;
+#[cfg(test)]
+mod pacing_tests;
 mod record;
 mod state;
 #[cfg(test)]
 mod tests;
 mod time;
 
+pub use buttons::{Button, Buttons};
 pub(super) use record::record_of;
-pub use state::{LessonState, PartProgress, Progress};
+pub use state::{Attempt, LessonState, PartProgress, Progress};
 
 use super::activity::StoredRun;
 use super::claims::ClaimState;
@@ -20,8 +26,9 @@ use super::compare::Beside;
 use super::{Activity, Effect, Model, Notice, Overlay, RunMsg};
 use crate::i18n::Lang;
 use crate::session::Session;
+use goal::parts;
 use kraftscope_core::beats::{Position, Subject};
-use kraftscope_tutorials::{CHAPTERS, Chapter, Goal, Lesson, Part, Term, course, read_glossary};
+use kraftscope_tutorials::{CHAPTERS, Chapter, Lesson, Term, course, read_glossary};
 use std::rc::Rc;
 
 /// Messages for lessons.
@@ -43,6 +50,10 @@ pub enum LessonMsg {
     Previous,
     /// Restart the card.
     Again,
+    /// Go to this 0-based card.
+    Card(usize),
+    /// Start the card's goal again.
+    Retry,
     /// Show how the goal is reached.
     Solve,
     /// Show the next hint.
@@ -124,6 +135,11 @@ impl Model {
             LessonMsg::Next => self.turn_page(1),
             LessonMsg::Previous => self.turn_page(-1),
             LessonMsg::Again => self.turn_page(0),
+            LessonMsg::Card(card) => {
+                let step = self.activity.lesson().map_or(card, |lesson_state| lesson_state.step);
+                self.turn_page(card.cast_signed() - step.cast_signed());
+            }
+            LessonMsg::Retry => self.retry(),
             LessonMsg::Solve => self.solve(),
             LessonMsg::Hint => {
                 if let Some(lesson_state) = self.activity.lesson_mut() {
@@ -271,6 +287,7 @@ impl Model {
         };
         self.recall(&mut lesson_state);
         lesson_state.progress_mut().reached = state == "reached";
+        lesson_state.progress_mut().solved |= state == "reached";
         lesson_state.progress_mut().ran = state == "ran" || state == "reached";
         // Only the text of the run was stored, so the card's start is found by playing the lesson.
         if let Ok(history) = lesson_state.lesson.history(lesson_state.step) {
@@ -284,6 +301,7 @@ impl Model {
         if state == "watched" {
             self.turn_page(0);
         }
+        self.check_goal();
         Ok(())
     }
 
@@ -313,7 +331,7 @@ impl Model {
         let last = lesson_state.steps.len().saturating_sub(1);
         // The next card starts where this one ended, unless the student departed from the script.
         let straight = lesson_state.now().goal.is_none() && self.session.event() == lesson_state.ends;
-        let onward = by > 0 && straight && lesson_state.progress().ran && self.player.stop_at.is_none();
+        let onward = by == 1 && straight && lesson_state.progress().ran && self.player.stop_at.is_none();
         lesson_state.step = lesson_state.step.saturating_add_signed(by).min(last);
         // A summary shows the cluster as the student left it.
         let onward = onward || (by > 0 && lesson_state.now().sums_up() && self.player.stop_at.is_none());
@@ -332,8 +350,9 @@ impl Model {
     /// Opens the current card, paused. The run is at the card's beginning.
     fn begin_card(&mut self) {
         let Some(lesson_state) = self.activity.lesson_mut() else { return };
-        *lesson_state.progress_mut() =
-            Progress { answer: lesson_state.progress().answer, ..Progress::default() };
+        let Progress { answer, solved, .. } = *lesson_state.progress();
+        *lesson_state.progress_mut() = Progress { answer, solved, ..Progress::default() };
+        lesson_state.payoff_until = None;
         lesson_state.start = Position::of(self.session.history());
         lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
         lesson_state.look(&self.session);
@@ -352,6 +371,7 @@ impl Model {
             .scene(lesson_state.step, &self.session.names())
             .unwrap_or((Subject::Cluster, Vec::new()));
         lesson_state.hidden = Rc::new(hidden);
+        lesson_state.update_syllabus();
         let (variant, start) = (lesson_state.lesson.compared(lesson_state.step), lesson_state.start.time);
         self.beside = variant.and_then(|variant| Beside::of(&self.session, variant, start, subject));
         self.show_scene(subject);
@@ -442,36 +462,4 @@ impl Model {
         }
         self.check_goal();
     }
-
-    /// Checks whether the card's goal has been reached.
-    pub(super) fn check_goal(&mut self) {
-        let Some(lesson_state) = self.activity.lesson_mut() else { return };
-        let Some(goal) = &lesson_state.now().goal else { return };
-        let (progress, now) = (lesson_state.progress(), lesson_state.now());
-        let open = (progress.ran || now.script.is_empty()) && !progress.reached;
-        if !open || self.player.stop_at.is_some_and(|end| self.session.event() < end) {
-            return;
-        }
-        lesson_state.parts = parts(Some(goal), &self.session);
-        if lesson_state.parts.iter().all(|part| part.is_met()) {
-            lesson_state.progress_mut().reached = true;
-            // The beat that reached the goal still plays to its end.
-            self.reel.stepping = self.reel.is_moving();
-            self.player.playing = false;
-            self.report_goal();
-        }
-    }
-}
-
-/// The progress of each part of a goal.
-fn parts(goal: Option<&Goal>, session: &Session) -> Vec<PartProgress> {
-    let parts = goal.map(|goal| goal.parts.as_slice()).unwrap_or_default();
-    let far = |part: &Part| {
-        let Ok(condition) = session.condition(&part.condition) else { return PartProgress::Met(false) };
-        match condition.count(session.history().sim()) {
-            Some((now, to)) => PartProgress::Count(now, to),
-            None => PartProgress::Met(session.history().holds(&condition)),
-        }
-    };
-    parts.iter().map(far).collect()
 }

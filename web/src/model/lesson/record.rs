@@ -1,10 +1,14 @@
 //! The stored form of a student's progress in one lesson.
 //!
-//! Format 2 is one line: `NAME v2 CARD ANSWERS[ done]`. `CARD` counts from 0, and `ANSWERS` has the chosen option of each card
-//! (from 0, or `-`), separated by commas. Format 1 has no `v2` and refers to the cards and options of the earlier lessons.
+//! Format 2 is one line: `NAME v2 CARD ANSWERS[ skipped=CARDS][ done]`. `CARD` counts from 0, and `ANSWERS` has the chosen option of each card
+//! (from 0, or `-`), separated by commas. Every goal before `CARD` counts as reached unless `skipped` lists its card.
+//! Format 1 has no `v2` and refers to the cards and options of the earlier lessons.
 
 /// Marks format 2.
 const FORMAT: &str = "v2";
+
+/// Precedes the cards whose goals were skipped.
+const SKIPPED: &str = "skipped=";
 
 /// The 0-based cards whose first two options were swapped in format 2.
 const SWAPPED: [(&str, usize); 11] = [
@@ -40,6 +44,8 @@ pub(super) struct Record {
     pub card: usize,
     /// The chosen option of each card.
     pub answers: Vec<Option<usize>>,
+    /// The cards before `card` whose goals have not been reached.
+    pub skipped: Vec<usize>,
     /// The student reached the end and has not started again.
     pub done: bool,
 }
@@ -49,7 +55,12 @@ impl Record {
     pub(super) fn write(&self, name: &str) -> String {
         let answer = |answer: &Option<usize>| answer.map_or_else(|| "-".to_owned(), |a| a.to_string());
         let answers: Vec<String> = self.answers.iter().map(answer).collect();
-        format!("{name} {FORMAT} {} {}{}", self.card, answers.join(","), if self.done { " done" } else { "" })
+        let mut line = format!("{name} {FORMAT} {} {}", self.card, answers.join(","));
+        if !self.skipped.is_empty() {
+            let cards: Vec<String> = self.skipped.iter().map(usize::to_string).collect();
+            line.extend([" ", SKIPPED, &cards.join(",")]);
+        }
+        line + if self.done { " done" } else { "" }
     }
 
     /// Reads a line of either format. Damaged fields read as "not answered".
@@ -60,6 +71,10 @@ impl Record {
         let mut record = Record {
             card: fields.next().and_then(|card| card.parse().ok()).unwrap_or(0),
             answers: fields.next().unwrap_or_default().split(',').map(|answer| answer.parse().ok()).collect(),
+            skipped: fields
+                .next_if(|field| field.starts_with(SKIPPED))
+                .map(|field| field[SKIPPED.len()..].split(',').filter_map(|card| card.parse().ok()).collect())
+                .unwrap_or_default(),
             done: fields.next() == Some("done"),
         };
         if !current {
@@ -100,9 +115,17 @@ mod tests {
 
     #[test]
     fn a_progress_record_round_trips() {
-        let record = Record { card: 5, answers: vec![None, Some(2), None, None, None, Some(0)], done: true };
+        let record = Record {
+            card: 5,
+            answers: vec![None, Some(2), None, None, None, Some(0)],
+            skipped: Vec::new(),
+            done: true,
+        };
         assert_eq!(record.write("15-acks"), "15-acks v2 5 -,2,-,-,-,0 done");
         assert_eq!(Record::read(&record.write("05-acknowledged-and-lost")), record);
+        let record = Record { skipped: vec![1, 4], done: false, ..record };
+        assert_eq!(record.write("15-acks"), "15-acks v2 5 -,2,-,-,-,0 skipped=1,4");
+        assert_eq!(Record::read(&record.write("15-acks")), record);
     }
 
     #[test]

@@ -1,11 +1,15 @@
 //! The student's progress in a lesson.
 
+use super::pacing::ShownTexts;
 use super::record::Record;
 use crate::session::Session;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
-use kraftscope_tutorials::{Block, Chapter, Figure, Lesson, Moment, Predict, Scene, Sign, Step, Term};
+use kraftscope_core::time::Time;
+use kraftscope_tutorials::{
+    Block, Chapter, Figure, Lesson, Moment, Predict, Run, Scene, Sign, Step, Syllabus, Term,
+};
 use std::rc::Rc;
 
 /// The student's progress on one card.
@@ -21,6 +25,29 @@ pub struct Progress {
     pub shown: bool,
     /// The number of hints requested.
     pub hints: usize,
+    /// The goal was reached on this or an earlier visit to the card.
+    pub solved: bool,
+    /// How the student is doing on the goal.
+    pub attempt: Attempt,
+}
+
+/// How the student is doing on a goal.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Attempt {
+    /// They have not acted yet.
+    #[default]
+    Untouched,
+    /// Their latest action is one that the goal expects.
+    Started,
+    /// The goal does not need their latest action, but may still be reached.
+    Detour,
+    /// They have to start again.
+    Failed {
+        /// The index of the goal's mistake.
+        mistake: usize,
+        /// The event at which it was noticed.
+        event: StepId,
+    },
 }
 
 /// The progress of one part of a goal.
@@ -65,6 +92,12 @@ pub struct LessonState {
     pub figures_after: Rc<Vec<Figure>>,
     /// The progress of each part of the goal.
     pub parts: Vec<PartProgress>,
+    /// What the course has taught by this card.
+    pub syllabus: Rc<Syllabus>,
+    /// The sentences and explanations that the student has seen.
+    pub(super) shown_texts: Rc<ShownTexts>,
+    /// The time until which the run plays on to show the result of the goal that was just reached.
+    pub(super) payoff_until: Option<Time>,
     /// The event at which the current script ends.
     pub(super) ends: StepId,
     /// The position at which the card started.
@@ -90,6 +123,9 @@ impl LessonState {
             figures: Rc::default(),
             figures_after: Rc::default(),
             parts: Vec::new(),
+            syllabus: Rc::default(),
+            shown_texts: Rc::default(),
+            payoff_until: None,
             ends: StepId(0),
             start: Position::default(),
         })
@@ -134,6 +170,31 @@ impl LessonState {
         self.step + 1 < self.steps.len()
     }
 
+    /// The sentence that says why the attempt at the goal has failed.
+    pub fn mistake(&self) -> Option<&[Run]> {
+        let Attempt::Failed { mistake, .. } = self.progress().attempt else { return None };
+        Some(&self.now().goal.as_ref()?.mistakes.get(mistake)?.text)
+    }
+
+    /// The earlier cards whose goals have not been reached.
+    fn skipped_goals(&self) -> impl Iterator<Item = usize> {
+        (0..self.step).filter(|&card| self.lesson.steps[card].goal.is_some() && !self.steps[card].solved)
+    }
+
+    /// The first earlier card whose goal has not been reached.
+    pub fn skipped_goal(&self) -> Option<usize> {
+        self.skipped_goals().next()
+    }
+
+    /// Whether the lesson counts as done: the student is at its end and has reached every goal.
+    pub fn is_finished(&self) -> bool {
+        !self.has_next() && self.is_done() && self.skipped_goal().is_none()
+    }
+
+    pub(super) fn update_syllabus(&mut self) {
+        self.syllabus = Rc::new(self.lesson.syllabus(self.step, Some(self.chapter), &self.terms));
+    }
+
     /// Replaces the lesson's text with a translation.
     pub(super) fn translate(&mut self, text: &str, terms: Vec<Term>) {
         if let Ok(lesson) = Lesson::read(text)
@@ -141,13 +202,15 @@ impl LessonState {
         {
             self.lesson = Rc::new(lesson);
             self.terms = Rc::new(terms);
+            self.update_syllabus();
         }
     }
 
     /// The progress that the browser stores.
     pub fn record(&self) -> String {
         let answers = self.steps.iter().map(|progress| progress.answer).collect();
-        Record { card: self.step, answers, done: !self.has_next() && self.is_done() }.write(self.chapter.name)
+        let skipped = self.skipped_goals().collect();
+        Record { card: self.step, answers, skipped, done: self.is_finished() }.write(self.chapter.name)
     }
 
     /// Restores stored progress, if it fits the lesson. A finished lesson starts at its first card.
@@ -157,8 +220,9 @@ impl LessonState {
             return;
         }
         self.step = record.card.min(self.steps.len().saturating_sub(1));
-        for (progress, answer) in self.steps.iter_mut().zip(record.answers) {
+        for (card, (progress, answer)) in self.steps.iter_mut().zip(record.answers).enumerate() {
             progress.answer = answer;
+            progress.solved = card < record.card && !record.skipped.contains(&card);
         }
     }
 

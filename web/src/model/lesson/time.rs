@@ -24,6 +24,8 @@ impl Model {
 
     /// Handles a message that has a different meaning in a lesson. Returns `None` for all other messages.
     pub(in crate::model) fn time_in_lesson(&mut self, msg: &TimeMsg) -> Option<Vec<Effect>> {
+        self.reel.unattended = 0.0;
+        self.activity.lesson_mut()?.payoff_until = None;
         let lesson_state = self.activity.lesson()?;
         let (ran, ends, start) = (lesson_state.progress().ran, lesson_state.ends, lesson_state.start);
         let is_free = self.runs_freely();

@@ -7,6 +7,8 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "every lesson can be taken to its end by its buttons", run: can_be_taken },
     Case { name: "a prediction is judged after the run and not before", run: judges_late },
+    Case { name: "a paused card continues with its main button", run: continues },
+    Case { name: "a wrong action is explained, and a skipped task is not done", run: retries },
     Case { name: "the text of every card fits its strip without scrolling", run: has_room },
     Case { name: "the user's run is restored after a lesson", run: keeps_the_run },
     Case { name: "a challenge is solved by acting, and leads to the next", run: solves_a_challenge },
@@ -71,7 +73,7 @@ pub(super) fn take_and_check(page: &mut Page, check: impl Fn(&Page) -> Result<()
     bail!("{MAX_PRESSES} presses did not reach the end")
 }
 
-/// The test id of the button to press next.
+/// The test id of the button to press next. *Skip* is there whether a script is playing or has paused.
 pub(super) const NEXT: &str = "(() => {
     const find = (id, rest = '') => document.querySelector(`[data-testid=${id}]${rest}`);
     const visible = (id) => find(id)?.checkVisibility() && id;
@@ -121,6 +123,31 @@ fn judges_late(page: &mut Page) -> Result<()> {
     // Answering starts the script; one click skips to its end.
     skip(page)?;
     page.wait_until("document.querySelector('[data-verdict=right]')")
+}
+
+/// Native tests cover when a card pauses by itself, so this case does not wait for that.
+fn continues(page: &mut Page) -> Result<()> {
+    const MAIN: &str = "document.getElementById('lesson-main').dataset.testid";
+    page.open("#lesson=01-partition&card=2")?;
+    page.click("lesson-run")?;
+    page.click("play")?;
+    page.wait_until(&format!("{MAIN} === 'lesson-continue'"))?;
+    ensure!(page.sees("lesson-skip")?, "a paused card cannot be skipped");
+    page.click("lesson-continue")?;
+    page.wait_until(&format!("{MAIN} === 'lesson-skip' && document.activeElement.id === 'lesson-main'"))
+}
+
+fn retries(page: &mut Page) -> Result<()> {
+    page.open("#lesson=18-rebalance&card=7")?;
+    page.wait_until("document.querySelector('[data-testid=goal-where]')")?;
+    page.run("kraftscope.act('crash consumer-2')", &[])?;
+    page.wait_until("document.querySelector('[data-testid=goal-mistake]')")?;
+    page.click("lesson-retry")?;
+    page.wait_until("document.getElementById('lesson-main').textContent === 'Skip task'")?;
+    page.click("lesson-next")?;
+    page.wait_until("document.querySelector('[data-testid=task-skipped]')")?;
+    page.click("lesson-task")?;
+    page.wait_until("document.querySelector('[data-testid=goal][data-reached=false]')")
 }
 
 fn reloads(page: &mut Page) -> Result<()> {
