@@ -4,14 +4,17 @@
 //! stopped). The labels are in the language files under `do.<name>`.
 
 mod card;
+mod lesson;
 mod limits;
 mod links;
 mod producer;
 mod rack;
 
 pub use card::of_card;
+pub use lesson::in_lesson;
 
 use crate::i18n::words::Words;
+use crate::i18n::{Lang, has, t};
 use crate::model::{ActMsg, Msg, PageMsg};
 use crate::select::{Ask, Selection};
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
@@ -42,10 +45,12 @@ pub struct Item {
     pub ask: Option<Ask>,
     /// A message to the page, sent instead of `actions`.
     pub msg: Option<Msg>,
+    /// Whether the label is `do.<name>.plain`, which has no technical detail, if there is such a text.
+    pub is_plain: bool,
 }
 
 fn item(name: &'static str, actions: Vec<Action>) -> Item {
-    Item { name, args: Vec::new(), actions, harm: false, ask: None, msg: None }
+    Item { name, args: Vec::new(), actions, harm: false, ask: None, msg: None, is_plain: false }
 }
 
 fn ask(name: &'static str, ask: Ask) -> Item {
@@ -64,6 +69,12 @@ impl Item {
     fn with(mut self, arg: &'static str, value: impl ToString) -> Item {
         self.args.push((arg, value.to_string()));
         self
+    }
+
+    /// The item's text.
+    pub fn label(&self, lang: Lang) -> String {
+        let plain = Some(format!("do.{}.plain", self.name)).filter(|key| self.is_plain && has(lang, key));
+        t(lang, &plain.unwrap_or_else(|| format!("do.{}", self.name)), &self.args)
     }
 
     /// The message that a click on this item sends.

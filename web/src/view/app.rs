@@ -392,7 +392,8 @@ impl App {
         let Some(overlay) = model.overlay.clone() else { return Html::default() };
         let (items, subject) = match overlay {
             Overlay::Menu(target, _) => model.words(|words| {
-                let mut items = menu::items(target, &model.session.view(), words);
+                let mut items =
+                    menu::in_lesson(menu::items(target, &model.session.view(), words), target, model);
                 let fitting = model.fitting();
                 let fits = |item: &menu::Item| {
                     let does = |line: String| {

@@ -1,7 +1,7 @@
 //! The context menu for the selection: next to the pointer, or a sheet on a phone.
 
 use super::super::props::Dispatcher;
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, tr};
 use crate::menu::Item;
 use crate::model::PageMsg;
 use crate::platform::dom;
@@ -57,7 +57,7 @@ pub(super) fn Menu(props: &MenuProps) -> Html {
 }
 
 fn line(lang: Lang, number: usize, item: &Item, send: &Dispatcher) -> Html {
-    let text = t(lang, &format!("do.{}", item.name), &item.args);
+    let text = item.label(lang);
     html! {
         <li role="presentation" key={number}>
             <button role="menuitem" class="menu-item" id={(number == 0).then_some("menu-first")}
