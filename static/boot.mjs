@@ -3,8 +3,7 @@
  * The app replaces the whole body once it starts, so there is nothing to clean up.
  */
 export default function initializer() {
-  const oldBrowser =
-    typeof WebAssembly === 'undefined' || typeof WebAssembly.instantiateStreaming === 'undefined';
+  const oldBrowser = typeof WebAssembly === 'undefined' || typeof WebAssembly.instantiateStreaming === 'undefined';
   const root = document.documentElement;
   /** The supported languages; the first is the fallback. */
   const languages = ['en', 'zh', 'pt'];
@@ -29,12 +28,18 @@ export default function initializer() {
       line.textContent = text;
       boot.append(line);
     };
-    say('en', oldBrowser
-      ? 'kraftscope could not start: this browser does not support WebAssembly. Please use a newer browser.'
-      : 'kraftscope could not start. Try reloading the page. The error was:');
-    say('zh', oldBrowser
-      ? 'kraftscope 无法启动：此浏览器不支持 WebAssembly，请使用较新的浏览器。'
-      : 'kraftscope 无法启动。可以尝试重新加载；如果仍然失败，原因如下：');
+    say(
+      'en',
+      oldBrowser
+        ? 'kraftscope could not start: this browser does not support WebAssembly. Please use a newer browser.'
+        : 'kraftscope could not start. Try reloading the page. The error was:',
+    );
+    say(
+      'zh',
+      oldBrowser
+        ? 'kraftscope 无法启动：此浏览器不支持 WebAssembly，请使用较新的浏览器。'
+        : 'kraftscope 无法启动。可以尝试重新加载；如果仍然失败，原因如下：',
+    );
     const detail = document.createElement('pre');
     detail.className = 'boot-error';
     detail.textContent = String(error);
@@ -64,8 +69,9 @@ export default function initializer() {
       const { items, types } = /** @type {DragEvent} */ (event).dataTransfer ?? {};
       if (event.defaultPrevented || !items || !types?.includes('Files')) return;
       event.preventDefault();
-      if (moment === 'dragover') return void globalThis.kraftscopeLater('file.over').catch(() => {});
-      const folder = (/** @type {DataTransferItem} */ item) => [item.webkitGetAsEntry()].find((entry) => entry?.isDirectory);
+      if (moment === 'dragover') return globalThis.kraftscopeHost?.tell('dragging');
+      const folder = (/** @type {DataTransferItem} */ item) =>
+        [item.webkitGetAsEntry()].find((entry) => entry?.isDirectory);
       globalThis.kraftscope?.open([...items].map((item) => folder(item) ?? item.getAsFile()).filter(Boolean));
     });
   }
@@ -115,9 +121,10 @@ export default function initializer() {
      */
     async module(url) {
       const frame = /** @type {{ kraftscopeModule?: (url: string) => Promise<WebAssembly.Module> } | null} */ (
-        /** @type {unknown} */ (globalThis.frameElement));
+        /** @type {unknown} */ (globalThis.frameElement)
+      );
       try {
-        return await frame?.kraftscopeModule?.(url.href) ?? url;
+        return (await frame?.kraftscopeModule?.(url.href)) ?? url;
       } catch {
         return url;
       }

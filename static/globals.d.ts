@@ -9,6 +9,16 @@ declare global {
   var kraftscopeWorker: (() => string) | undefined;
   /** Loads a module from `later` and calls one of its functions. */
   var kraftscopeLater: (work: string, ...given: unknown[]) => Promise<unknown>;
+  /** How these modules reach the page: `web/src/bridge/host.rs`. */
+  var kraftscopeHost: {
+    /** Translates a key. */
+    say: (key: string) => string;
+    /**
+     * Reports an event. `warning` has the key of a course system's problem, `banner` the key of why it does not grade and
+     * its score, and `student` the name, the id and the stored work.
+     */
+    tell: (event: 'dragging' | 'newer' | 'warning' | 'banner' | 'student', given?: string[]) => void;
+  };
   /** Reports that the page cannot start. */
   var kraftscopeFailed: (error: unknown) => void;
   /** The page's handle: `web/src/bridge/handle.rs`. */
@@ -18,7 +28,16 @@ declare global {
     play: () => void;
     pause: () => void;
     playing: () => boolean;
-    at: () => { event: number; time: number; scene: string; beat: Beat | null; lesson?: string; card?: number; challenge?: string; reached?: boolean };
+    at: () => {
+      event: number;
+      time: number;
+      scene: string;
+      beat: Beat | null;
+      lesson?: string;
+      card?: number;
+      challenge?: string;
+      reached?: boolean;
+    };
     beat: (count?: number) => Beat | null;
     beatBack: (count?: number) => Beat | null;
     beats: (from?: number, to?: number) => Beat[];

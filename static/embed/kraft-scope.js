@@ -36,7 +36,9 @@
     const url = new URL(scenario, document.baseURI);
     const answer = await fetch(url).catch(() => null);
     if (answer?.ok) return pack(await answer.text());
-    const why = isDisk ? 'a file: page cannot read other files; inline the scenario text' : answer?.status ?? 'network error';
+    const why = isDisk
+      ? 'a file: page cannot read other files; inline the scenario text'
+      : (answer?.status ?? 'network error');
     throw new Error(`${url}: ${why}`);
   };
 
@@ -113,7 +115,12 @@
           if (this.#frame !== frame || !this.isConnected) return;
           this.#origin = isDisk ? 'null' : url.origin;
           // A same-origin frame reads the compiled module from this property.
-          Object.assign(frame, { kraftscopeModule: compile, loading: 'lazy', title: this.title || 'kraftscope', src: url.href });
+          Object.assign(frame, {
+            kraftscopeModule: compile,
+            loading: 'lazy',
+            title: this.title || 'kraftscope',
+            src: url.href,
+          });
           frame.allow = 'clipboard-write; fullscreen';
           this.shadowRoot?.replaceChildren(frame);
         } catch (error) {
@@ -160,7 +167,7 @@
       if (kind === 'ready') {
         const early = this.#early ?? [];
         this.#early = null;
-        early.forEach((call) => this.#post(call));
+        for (const call of early) this.#post(call);
       }
       if (kind === 'answer') {
         const waiting = this.#waiting.get(id);

@@ -45,7 +45,7 @@ export class Camera {
     }
     const scene = document.querySelector('.stage .sc-svg[width]');
     const [box, text] = [scene?.getBoundingClientRect(), shownText()];
-    const layer = scene && await this.#sceneLayer(scene, style.family);
+    const layer = scene && (await this.#sceneLayer(scene, style.family));
 
     const [pen, { width, height, scale }] = [this.#pen, this.#frame];
     pen.resetTransform();
@@ -89,7 +89,10 @@ export class Camera {
       if (shape) this.#rules.set(name, `.${name}{${property}:${getComputedStyle(shape)[property]}}`);
     }
     const common = `svg{font-family:${family};font-variant-numeric:tabular-nums;stroke-linecap:round;stroke-linejoin:round}.sc-target{display:none}`;
-    const markup = copy.replace(/<\/svg>$/, () => `<style>${common}${[...this.#rules.values()].join('')}</style></svg>`);
+    const markup = copy.replace(
+      /<\/svg>$/,
+      () => `<style>${common}${[...this.#rules.values()].join('')}</style></svg>`,
+    );
     if (markup !== this.#scene?.markup) this.#scene = { markup, image: await decode(markup) };
     return this.#scene.image;
   }

@@ -26,16 +26,22 @@ export function shownText() {
     const gap = parent.matches('kbd, .strip-verdict > b') ? ' ' : '';
     blocks.set(block, (blocks.get(block) ?? '') + walker.currentNode.textContent + gap);
   }
-  return [...blocks].map(([block, text]) => ({
-    text: (block.matches('li, .answer') ? '• ' : '') + text.replace(/\s+/g, ' ').trim(), isMinor: Boolean(block.closest(MINOR)),
-  })).filter(({ text }) => text.replace('• ', ''));
+  return [...blocks]
+    .map(([block, text]) => ({
+      text: (block.matches('li, .answer') ? '• ' : '') + text.replace(/\s+/g, ' ').trim(),
+      isMinor: Boolean(block.closest(MINOR)),
+    }))
+    .filter(({ text }) => text.replace('• ', ''));
 }
 
 /** The caption of the current beat, or the page's text if there is no beat. @returns {Paragraph[]} */
 export function beatText() {
   const { beat } = globalThis.kraftscope.at();
   if (!beat) return shownText();
-  return [{ text: beat.text, isMinor: false }, { text: beat.why, isMinor: true }].filter(({ text }) => text);
+  return [
+    { text: beat.text, isMinor: false },
+    { text: beat.why, isMinor: true },
+  ].filter(({ text }) => text);
 }
 
 /**

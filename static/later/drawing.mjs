@@ -6,9 +6,20 @@ import { attributes, escaped, lightness, monochrome, plain, short } from './pen.
 
 /** Inherited style properties and their initial values. */
 const INHERITED = {
-  fill: '#000000', 'fill-opacity': '1', stroke: 'none', 'stroke-opacity': '1', 'stroke-width': '1',
-  'stroke-dasharray': 'none', 'stroke-linecap': 'butt', 'stroke-linejoin': 'miter', 'paint-order': 'normal',
-  'font-family': '', 'font-size': '', 'font-weight': '400', 'letter-spacing': 'normal', 'text-anchor': 'start',
+  fill: '#000000',
+  'fill-opacity': '1',
+  stroke: 'none',
+  'stroke-opacity': '1',
+  'stroke-width': '1',
+  'stroke-dasharray': 'none',
+  'stroke-linecap': 'butt',
+  'stroke-linejoin': 'miter',
+  'paint-order': 'normal',
+  'font-family': '',
+  'font-size': '',
+  'font-weight': '400',
+  'letter-spacing': 'normal',
+  'text-anchor': 'start',
 };
 /** @typedef {Record<keyof typeof INHERITED, string>} Style */
 
@@ -18,7 +29,8 @@ const IDLE = /^(aria-|data-|on|role$|tabindex$|class$|style$|transform$|font-siz
 const LEFT = '.sc-target, title';
 
 /** Font names that other programs recognise; the page's own list starts with browser-only keywords. */
-export const FONTS = "Inter, 'Segoe UI', 'Helvetica Neue', Arial, 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
+export const FONTS =
+  "Inter, 'Segoe UI', 'Helvetica Neue', Arial, 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
 
 /** `mono` is black and white. @typedef {'colour' | 'mono'} Tone */
 
@@ -40,9 +52,9 @@ function paint(value, tone, use) {
  */
 function hatching(box, fill, tone) {
   const name = box.localName === 'rect' ? patternId(fill) : undefined;
-  const pattern = name && box.closest('svg')?.querySelector(`#${name}`);
-  const line = pattern && pattern.querySelector('path');
-  if (!line) return undefined;
+  const pattern = name ? box.closest('svg')?.querySelector(`#${name}`) : null;
+  const line = pattern?.querySelector('path');
+  if (!pattern || !line) return undefined;
   const [x, y, width, height] = ['x', 'y', 'width', 'height'].map((side) => Number(box.getAttribute(side)));
   // The inset keeps the stripes inside rounded corners.
   const inset = Math.max(1, Number(box.getAttribute('rx')) * 0.2);
@@ -58,7 +70,8 @@ function hatching(box, fill, tone) {
   for (let sum = first + apart * Math.floor((left + top - first) / apart); sum < right + bottom; sum += apart) {
     const [from, to] = [Math.max(sum, left + top), Math.min(sum + thick, right + bottom)];
     if (to <= from) continue;
-    const corner = (/** @type {number} */ atX, /** @type {number} */ atY) => (from < atX + atY && atX + atY < to ? [[atX, atY]] : []);
+    const corner = (/** @type {number} */ atX, /** @type {number} */ atY) =>
+      from < atX + atY && atX + atY < to ? [[atX, atY]] : [];
     const points = [upper(from), ...corner(right, top), upper(to), lower(to), ...corner(left, bottom), lower(from)];
     way += `M${points.map((point) => point.map(short).join(' ')).join('L')}Z`;
   }
@@ -69,25 +82,41 @@ function hatching(box, fill, tone) {
 function styleOf(css, tone, isText) {
   const of = (/** @type {string} */ name) => css.getPropertyValue(name);
   const pixels = (/** @type {string} */ name) => of(name).replace(/px/g, '').replace(/, /g, ' ');
-  const [fill, stroke] = [paint(of('fill'), tone, isText ? 'text' : 'fill'), paint(of('stroke'), tone, isText ? 'text' : 'stroke')];
+  const [fill, stroke] = [
+    paint(of('fill'), tone, isText ? 'text' : 'fill'),
+    paint(of('stroke'), tone, isText ? 'text' : 'stroke'),
+  ];
   return {
-    fill: fill.colour, 'fill-opacity': short(fill.alpha * Number(of('fill-opacity'))),
-    stroke: stroke.colour, 'stroke-opacity': short(stroke.alpha * Number(of('stroke-opacity'))),
-    'stroke-width': pixels('stroke-width'), 'stroke-dasharray': pixels('stroke-dasharray'),
-    'stroke-linecap': of('stroke-linecap'), 'stroke-linejoin': of('stroke-linejoin'), 'paint-order': of('paint-order'),
+    fill: fill.colour,
+    'fill-opacity': short(fill.alpha * Number(of('fill-opacity'))),
+    stroke: stroke.colour,
+    'stroke-opacity': short(stroke.alpha * Number(of('stroke-opacity'))),
+    'stroke-width': pixels('stroke-width'),
+    'stroke-dasharray': pixels('stroke-dasharray'),
+    'stroke-linecap': of('stroke-linecap'),
+    'stroke-linejoin': of('stroke-linejoin'),
+    'paint-order': of('paint-order'),
     'font-family': FONTS,
-    'font-size': pixels('font-size'), 'font-weight': of('font-weight'), 'letter-spacing': pixels('letter-spacing'),
+    'font-size': pixels('font-size'),
+    'font-weight': of('font-weight'),
+    'letter-spacing': pixels('letter-spacing'),
     'text-anchor': of('text-anchor'),
   };
 }
 
 /** Whether a text is drawn on a hatched box of its group. @param {Element} text */
-const isOnHatching = (text) => [...text.parentElement?.children ?? []]
-  .some((shape) => shape.localName === 'rect' && patternId(getComputedStyle(shape).fill));
+const isOnHatching = (text) =>
+  [...(text.parentElement?.children ?? [])].some(
+    (shape) => shape.localName === 'rect' && patternId(getComputedStyle(shape).fill),
+  );
 
 /** Whether a childless shape is invisible. @param {Element} shape @param {Style} style */
-const isUnseen = (shape, style) => shape.localName !== 'text' && shape.localName !== 'tspan'
-  && !shape.firstElementChild && style.fill === 'none' && (style.stroke === 'none' || style['stroke-width'] === '0');
+const isUnseen = (shape, style) =>
+  shape.localName !== 'text' &&
+  shape.localName !== 'tspan' &&
+  !shape.firstElementChild &&
+  style.fill === 'none' &&
+  (style.stroke === 'none' || style['stroke-width'] === '0');
 
 /**
  * The markup of an element and its descendants.
@@ -103,10 +132,19 @@ function markup(element, above, tone) {
   const hatched = hatching(element, css.fill, tone);
   if (hatched) style.fill = 'none';
   if (tone === 'mono' && element.localName === 'text' && style.fill === '#000000' && isOnHatching(element)) {
-    Object.assign(style, { stroke: '#ffffff', 'stroke-width': '5', 'stroke-linejoin': 'round', 'paint-order': 'stroke' });
+    Object.assign(style, {
+      stroke: '#ffffff',
+      'stroke-width': '5',
+      'stroke-linejoin': 'round',
+      'paint-order': 'stroke',
+    });
   }
-  const isTint = tone === 'mono' && element.localName === 'rect' && !hatched && style.fill === '#ffffff'
-    && lightness(plain(css.fill).colour) < 0.97;
+  const isTint =
+    tone === 'mono' &&
+    element.localName === 'rect' &&
+    !hatched &&
+    style.fill === '#ffffff' &&
+    lightness(plain(css.fill).colour) < 0.97;
   if (isTint && style.stroke === 'none') {
     // Tinted boxes without a stroke get an outline; a record's outline is black.
     Object.assign(style, { stroke: element.matches('[class^=f-r]') ? '#000000' : '#bbbbbb', 'stroke-width': '1.5' });
@@ -116,7 +154,8 @@ function markup(element, above, tone) {
   const changed = Object.entries(style).filter(([name, value]) => value !== above[/** @type {keyof Style} */ (name)]);
   const all = { ...Object.fromEntries(own), ...Object.fromEntries(changed) };
   // Faint shapes are lost in photocopies.
-  const isOpaque = css.opacity === '1' || (tone === 'mono' && (isText || element.localName === 'g') && Number(css.opacity) > 0.2);
+  const isOpaque =
+    css.opacity === '1' || (tone === 'mono' && (isText || element.localName === 'g') && Number(css.opacity) > 0.2);
   all.opacity = isOpaque ? '' : css.opacity;
   const moved = element.getAttribute('transform');
   if (moved) all.transform = moved;
@@ -124,12 +163,15 @@ function markup(element, above, tone) {
     all.textLength = short(/** @type {SVGTextElement} */ (element).getComputedTextLength());
     all.lengthAdjust = 'spacingAndGlyphs';
   }
-  const inside = [...element.childNodes].map((node) => {
-    if (node instanceof Element) return markup(node, style, tone);
-    return isText ? escaped(node.textContent ?? '') : '';
-  }).join('');
+  const inside = [...element.childNodes]
+    .map((node) => {
+      if (node instanceof Element) return markup(node, style, tone);
+      return isText ? escaped(node.textContent ?? '') : '';
+    })
+    .join('');
   if (!inside && (element.localName === 'g' || isText)) return '';
-  const tag = (/** @type {Record<string, string>} */ own) => `<${element.localName}${attributes(own)}${inside ? `>${inside}</${element.localName}>` : '/>'}`;
+  const tag = (/** @type {Record<string, string>} */ own) =>
+    `<${element.localName}${attributes(own)}${inside ? `>${inside}</${element.localName}>` : '/>'}`;
   if (isText && style['paint-order'].startsWith('stroke')) {
     // Draw the outline first, then the text: not every program supports `paint-order`.
     return tag({ ...all, 'paint-order': '', fill: style.stroke }) + tag({ ...all, 'paint-order': '', stroke: 'none' });
@@ -154,5 +196,5 @@ export function shapes(svg, isMono = false) {
  * @param {string[]} parts
  */
 export const file = ({ width, height, title, ground }, parts) =>
-  `<svg xmlns="http://www.w3.org/2000/svg"${attributes({ width, height, viewBox: `0 0 ${short(width)} ${short(height)}`, role: 'img' })}>\n`
-  + `<title>${escaped(title)}</title>\n<rect width="100%" height="100%" fill="${plain(ground).colour}"/>\n${parts.join('\n')}\n</svg>\n`;
+  `<svg xmlns="http://www.w3.org/2000/svg"${attributes({ width, height, viewBox: `0 0 ${short(width)} ${short(height)}`, role: 'img' })}>\n` +
+  `<title>${escaped(title)}</title>\n<rect width="100%" height="100%" fill="${plain(ground).colour}"/>\n${parts.join('\n')}\n</svg>\n`;

@@ -4,22 +4,45 @@
  *
  * Messages are exchanged only with the origin given in the URL (`origin=`).
  */
-import { drawn, page, words } from './page.mjs';
+import { drawn, page } from './page.mjs';
 
 /** The methods of `window.kraftscope` that the embedding page may call. */
 const CALLS = new Set([
-  'act', 'at', 'back', 'beat', 'beatBack', 'beats', 'challenge', 'claim', 'digest', 'lesson', 'load', 'mode', 'notes', 'pause',
-  'play', 'playing', 'scene', 'scenes', 'seek', 'seekTime', 'share', 'step', 'text', 'until', 'view',
+  'act',
+  'at',
+  'back',
+  'beat',
+  'beatBack',
+  'beats',
+  'challenge',
+  'claim',
+  'digest',
+  'lesson',
+  'load',
+  'mode',
+  'notes',
+  'pause',
+  'play',
+  'playing',
+  'scene',
+  'scenes',
+  'seek',
+  'seekTime',
+  'share',
+  'step',
+  'text',
+  'until',
+  'view',
 ]);
 
 /** @typedef {ReturnType<typeof globalThis.kraftscope.at>} At */
 
 /** Adds a small link that opens the same moment in the full page, in a new window. */
-async function addLink() {
+function addLink() {
   const link = document.createElement('a');
   Object.assign(link, { className: 'embed-open', target: '_blank', rel: 'noopener', href: './' });
   link.dataset.testid = 'embed-open';
-  link.textContent = (await words())['embed.open'];
+  link.textContent = kraftscopeHost.say('embed.open');
   // The state changes constantly, so build the URL only when the user is about to follow the link.
   const aim = () => {
     const { lesson, card } = /** @type {At} */ (page().at());
@@ -38,7 +61,8 @@ function watch(tell) {
     /** @type {At} */
     const at = page().at();
     if (at.event !== last.event) tell('step', { event: at.event, time: at.time });
-    const isSameBeat = at.beat?.event === last.beat?.event && at.beat?.time === last.beat?.time && at.beat?.kind === last.beat?.kind;
+    const isSameBeat =
+      at.beat?.event === last.beat?.event && at.beat?.time === last.beat?.time && at.beat?.kind === last.beat?.kind;
     if (at.beat && !isSameBeat) tell('beat', { ...at.beat, scene: at.scene });
     const isSame = at.lesson === last.lesson && at.card === last.card && at.challenge === last.challenge;
     if (at.reached && !(isSame && last.reached)) {
@@ -53,7 +77,7 @@ function watch(tell) {
 /** Starts once the page is ready. */
 export async function live() {
   await drawn();
-  await addLink();
+  addLink();
   const origin = new URLSearchParams(location.search).get('origin');
   if (!origin || parent === window) return;
   /** @param {string} kind @param {object} what */

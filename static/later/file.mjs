@@ -1,70 +1,36 @@
-/**
- * Handles picked and dropped files. A single text is opened by the page, answers (one, many or an archive) go to
- * grading, and cluster descriptions are imported.
- */
-import { check, within } from './answers.mjs';
-import { bring, mayDescribe } from './own.mjs';
-import { ask, make, words } from './window.mjs';
+/** Reads the files that the user has chosen or dropped. */
 
-/** Returned in place of unsupported files. It is not valid text, so the page reports which formats it accepts. */
-const NOTHING = '\xff';
-/** Milliseconds without a drag event after which the drag is considered over. Browsers fire one twice a second. */
-const GONE = 700;
+/** Larger files cannot be runs, answers or gradebooks. */
+const MAX_FILE_BYTES = 20_000_000;
 
-/** The hint shown while files are dragged over the page. @type {HTMLElement | undefined} */
-let sign;
-/** @type {ReturnType<typeof setTimeout> | undefined} */
-let timer;
-
-/** Removes the hint. */
-function hide() {
-  clearTimeout(timer);
-  sign?.remove();
-  sign = undefined;
-}
-
-/** Called while files are dragged over the page. */
-export async function over() {
-  clearTimeout(timer);
-  timer = setTimeout(hide, GONE);
-  if (sign) return;
-  const mine = make('div', { id: 'drop-here', popover: 'manual' });
-  sign = mine;
-  mine.setAttribute('role', 'status');
-  mine.style.cssText = 'position:fixed;inset:12px;width:auto;height:auto;margin:0;display:grid;place-content:center;'
-    + 'padding:24px;box-sizing:border-box;text-align:center;font-size:1.25rem;font-weight:600;color:var(--ink);'
-    + 'background:var(--veil);border:3px dashed var(--accent);border-radius:12px;pointer-events:none';
-  const line = make('p', { textContent: (await words())('files.drop') });
-  line.style.cssText = 'margin:0;padding:16px 24px;background:var(--panel);border-radius:8px;box-shadow:var(--shadow)';
-  mine.append(line);
-  if (sign !== mine) return;
-  document.body.append(mine);
-  // Show it above any overlay.
-  mine.showPopover?.();
-}
-
-/** The signature of a ZIP archive. */
-const ARCHIVE = /^PK[\x03\x05]/;
-
-/** Whether a text is an answer, links to one, or is an archive that may contain answers. @param {string} letters */
-const mayAnswer = (letters) => ARCHIVE.test(letters) || /^\W*answer \d|answer(=|%3D)/i.test(letters.replaceAll('\0', ''));
+/** @typedef {[string, Uint8Array]} Contents a file's path and bytes */
 
 /**
- * Opens files. Returns the text for the page to show, with one character per byte, or nothing if the files have
- * already been handled.
- * @param {any[]} given files, or entries of the folder that was dropped
+ * Of a larger table, enough is read for the page to report its size.
+ * @param {string} name @param {File} file @returns {Promise<Contents>}
  */
-export async function open(given) {
-  hide();
-  const pieces = (await Promise.all(given.map(within))).flat();
-  const [[, letters] = ['', '']] = pieces;
-  if (pieces.some(([, letters]) => mayDescribe(letters))) {
-    await bring({ given: [] }, pieces);
-    return '';
-  }
-  if ((pieces.length > 1 || mayAnswer(letters)) && await ask({ Find: { pieces } }) === 'Found') {
-    await check({ given: [] }, pieces);
-    return '';
-  }
-  return pieces.length === 1 && letters.trim() && !ARCHIVE.test(letters) ? letters : NOTHING;
+async function contents(name, file) {
+  const isRead = file.size <= MAX_FILE_BYTES || /\.(csv|tsv|xls|txt)$/i.test(name);
+  return [name, new Uint8Array(await file.slice(0, isRead ? MAX_FILE_BYTES + 1 : 0).arrayBuffer())];
 }
+
+/** Reads a file, or all files in a folder. @param {File | FileSystemEntry} entry @returns {Promise<Contents[]>} */
+async function within(entry) {
+  if (entry instanceof File) return [await contents(entry.webkitRelativePath || entry.name, entry)];
+  if (entry.isFile) {
+    /** @type {File} */
+    const file = await new Promise((done, fail) => /** @type {FileSystemFileEntry} */ (entry).file(done, fail));
+    return [await contents(entry.fullPath.slice(1), file)];
+  }
+  const reader = /** @type {FileSystemDirectoryEntry} */ (entry).createReader();
+  const found = [];
+  for (;;) {
+    /** @type {FileSystemEntry[]} */
+    const some = await new Promise((done, fail) => reader.readEntries(done, fail));
+    if (some.length === 0) return found;
+    for (const inner of some) found.push(...(await within(inner)));
+  }
+}
+
+/** @param {(File | FileSystemEntry)[]} entries */
+export const read = async (entries) => (await Promise.all(entries.map(within))).flat();

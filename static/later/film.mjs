@@ -3,7 +3,11 @@ import { Camera } from './camera.mjs';
 import { begin, save } from './save.mjs';
 
 /** Recording formats, most widely supported first. */
-const FORMS = [['video/mp4;codecs=avc1.42E01F', 'mp4'], ['video/webm;codecs=vp9', 'webm'], ['video/webm', 'webm']];
+const FORMS = [
+  ['video/mp4;codecs=avc1.42E01F', 'mp4'],
+  ['video/webm;codecs=vp9', 'webm'],
+  ['video/webm', 'webm'],
+];
 /** The maximum length of one recording. */
 const MAX_SECONDS = 300;
 /** Frames per second. */
@@ -16,8 +20,9 @@ function bar(page, end) {
   const panel = document.createElement('div');
   panel.className = 'row';
   panel.setAttribute('role', 'status');
-  panel.style.cssText = 'position:fixed;z-index:60;top:8px;left:50%;transform:translateX(-50%);padding:6px 8px 6px 14px;'
-    + 'background:var(--ink);color:var(--paper);border-radius:10px;box-shadow:var(--shadow)';
+  panel.style.cssText =
+    'position:fixed;z-index:60;top:8px;left:50%;transform:translateX(-50%);padding:6px 8px 6px 14px;' +
+    'background:var(--ink);color:var(--paper);border-radius:10px;box-shadow:var(--shadow)';
   const time = document.createElement('span');
   const stop = document.createElement('button');
   Object.assign(stop, { type: 'button', className: 'button', textContent: page.say('film.stop') });
@@ -25,7 +30,12 @@ function bar(page, end) {
   stop.addEventListener('click', end);
   panel.append(time, stop);
   document.body.append(panel);
-  return { panel, tell: (/** @type {number} */ seconds) => { time.textContent = `● ${page.say('film.recording')} ${seconds} s`; } };
+  return {
+    panel,
+    tell: (/** @type {number} */ seconds) => {
+      time.textContent = `● ${page.say('film.recording')} ${seconds} s`;
+    },
+  };
 }
 
 /** @param {import('./save.mjs').Page} page */
@@ -39,12 +49,19 @@ export async function record(page) {
   const camera = new Camera({ width, height, scale: Math.min(2, MAX_WIDTH_PX / width) });
   await camera.shoot();
 
-  const recorder = new MediaRecorder(camera.canvas.captureStream(RATE), { mimeType: form[0], videoBitsPerSecond: 6_000_000 });
+  const recorder = new MediaRecorder(camera.canvas.captureStream(RATE), {
+    mimeType: form[0],
+    videoBitsPerSecond: 6_000_000,
+  });
   /** @type {Blob[]} */
   const parts = [];
   recorder.ondataavailable = ({ data }) => parts.push(data);
-  const ended = new Promise((done) => { recorder.onstop = done; });
-  const end = () => { if (recorder.state !== 'inactive') recorder.stop(); };
+  const ended = new Promise((done) => {
+    recorder.onstop = done;
+  });
+  const end = () => {
+    if (recorder.state !== 'inactive') recorder.stop();
+  };
   const { panel, tell } = bar(page, end);
   const began = performance.now();
   recorder.start(1000);
@@ -58,7 +75,9 @@ export async function record(page) {
     if (seconds >= MAX_SECONDS) end();
     // On a slow machine the page gets at least a third of the time.
     const took = performance.now() - since;
-    await new Promise((done) => { setTimeout(done, Math.max(1000 / RATE - took, took / 2)); });
+    await new Promise((done) => {
+      setTimeout(done, Math.max(1000 / RATE - took, took / 2));
+    });
   }
   await ended;
   panel.remove();

@@ -2,23 +2,23 @@
  * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`scorm.mjs`) calls
  * `start` before the app loads.
  *
- * The course system is the only place where work is stored: the browser's storage is replaced with memory, so the next
+ * The course system is the only place where work is stored: the page leaves the browser's storage alone, so the next
  * student on this computer finds nothing. Without a course system, the page is ordinary homework.
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
 import { drawn } from './page.mjs';
-import { open } from './student.mjs';
-import { button, make, prepare, words } from './window.mjs';
 
 /**
  * @typedef {Record<'LMSInitialize' | 'LMSFinish' | 'LMSCommit' | 'LMSGetValue', (argument: string) => unknown>
  *   & { LMSSetValue: (name: string, value: string) => unknown }} Api
  */
-/** @typedef {import('./student.mjs').Homework} Homework */
+/**
+ * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
+ * @typedef {{ points: number, max: number, done: number, total: number, data: string, isStarted: boolean,
+ *   isWhole: boolean, isRestored: boolean }} Report
+ */
 
-/** The limit of `cmi.suspend_data`, less the space that `nearCopy` appends. */
-const MAX_SUSPEND_CHARS = 4095;
 /** How long typing must pause before it is committed. A result is committed at once. */
 const TYPING_PAUSE_MS = 1000;
 /** The wait before a failed commit is repeated. */
@@ -41,76 +41,36 @@ function findApi() {
   return null;
 }
 
-/** Replaces both storage areas with empty ones that last as long as the page. */
-function isolateStorage() {
-  for (const name of ['localStorage', 'sessionStorage']) {
-    /** @type {Map<string, string>} */
-    const items = new Map();
-    /** @type {Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>} */
-    const value = {
-      getItem: (key) => items.get(key) ?? null,
-      setItem: (key, text) => { items.set(key, String(text)); },
-      removeItem: (key) => { items.delete(key); },
-    };
-    Object.defineProperty(window, name, { value, configurable: true });
-  }
-}
-
 /** Milliseconds as a `CMITimespan`: `HHHH:MM:SS`. @param {number} ms */
 function timespan(ms) {
   const seconds = Math.min(Math.round(ms / 1000), 9999 * 3600);
-  return [seconds / 3600, (seconds / 60) % 60, seconds % 60].map((part, place) => String(Math.floor(part)).padStart(place ? 2 : 4, '0')).join(':');
+  return [seconds / 3600, (seconds / 60) % 60, seconds % 60]
+    .map((part, place) => String(Math.floor(part)).padStart(place ? 2 : 4, '0'))
+    .join(':');
 }
 
 /** The problem that the student was last told about. */
 let problem = '';
 
 /** Shows a problem until it is dismissed or over. An empty key removes it. @param {string} key */
-async function warn(key) {
+function warn(key) {
   if (key === problem) return;
   problem = key;
-  const [say] = await Promise.all([words(), drawn()]);
-  if (key !== problem) return;
-  document.querySelector('[data-testid=lms-warning]')?.remove();
-  if (!key) return;
-  const line = make('div', { className: 'notice newer', role: 'alert', id: 'lms-warning' }, say(`scorm.${key}`));
-  line.append(button('lms-close', say('close'), () => line.remove(), 'small'));
-  document.body.append(line);
+  kraftscopeHost.tell('warning', [key]);
 }
 
-/** The text of the banner, if there is one. @type {{ key: string, given: Record<string, number> }} */
-let banner = { key: '', given: {} };
-
-/** Draws the banner above the app, in the page's language. */
-async function drawBanner() {
-  await drawn();
-  const say = await prepare('homework.css');
-  const { key, given } = banner;
-  document.querySelector('.hw-banner')?.remove();
-  if (!key) return;
-  const title = key === 'unsaved' ? [] : [make('b', { textContent: say('scorm.ungraded') }), ' '];
-  const line = make('p', { className: 'hw-banner', role: 'alert', id: 'lms-banner' }, ...title, say(`scorm.${key}`, given));
-  line.dataset.key = key;
-  document.body.prepend(line);
+/** Explains why work is not being graded. An empty key removes the banner. @param {string} key */
+function announce(key, score = 0) {
+  kraftscopeHost.tell('banner', [key, String(score)]);
 }
 
-/**
- * Explains why work is not being graded, in a banner that cannot be dismissed. An empty key removes it.
- * @param {string} key @param {Record<string, number>} [given]
- */
-function announce(key, given = {}) {
-  if (key === banner.key) return;
-  banner = { key, given };
-  drawBanner();
-}
-
-/** Tells `homework.css` what to show. @param {'saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished'} state */
+/** Tells `homework.css` what to show, and the page not to use storage. @param {'loading' | 'saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished'} state */
 function setState(state) {
   document.documentElement.dataset.lms = state;
 }
 
-/** The share of the points, to two decimals. @param {import('./student.mjs').Progress} progress */
-const percentOf = ({ score, max, done, total }) => Math.round((max > 0 ? score / max : done / total) * 10_000) / 100;
+/** The share of the points, to two decimals. @param {Report} report */
+const percentOf = ({ points, max, done, total }) => Math.round((max > 0 ? points / max : done / total) * 10_000) / 100;
 
 /** A different value that does no harm if the course system keeps it. @param {string} name @param {string} value */
 function nearCopy(name, value) {
@@ -119,38 +79,12 @@ function nearCopy(name, value) {
   return name === 'cmi.core.exit' ? '' : `${value} `;
 }
 
-/**
- * The work as `cmi.suspend_data`. If it is too long, the longest runs, rules and texts are left out until it fits. That
- * never changes the score.
- * @param {Homework} homework @returns {Promise<{ data: string, isWhole: boolean }>}
- */
-async function suspendData(homework) {
-  const { state } = homework;
-  /** Each part that can be left out, as its container and key. @type {[any, string | number][]} */
-  const parts = state.replies.map((reply) => [reply, 1]);
-  for (const work of Object.values(state.work)) {
-    for (const key of ['script', 'rule', 'shift']) if (key in work) parts.push([work, key]);
-    for (const card of Object.keys(work.goals ?? {})) parts.push([work.goals, card]);
-  }
-  const size = (/** @type {[any, string | number]} */ [owner, key]) => String(owner[key]).length;
-  parts.sort((one, other) => size(one) - size(other));
-  for (let isWhole = true; ; isWhole = false) {
-    const [data, longest] = [await homework.save(state), parts.pop()];
-    if (data.length <= MAX_SUSPEND_CHARS) return { data, isWhole };
-    if (!longest) return { data: '', isWhole: false };
-    const [owner, key] = longest;
-    owner[key] = key === 'shift' ? undefined : '';
-  }
-}
-
 /** One visit of a student, from `LMSInitialize` to `LMSFinish`. */
 class Session {
   began = performance.now();
   isOpen = true;
-  /** Counts the changes, so that a slow save never overwrites a newer one. */
-  changes = 0;
-  /** The last change whose work has been passed to the API, and whether all of that work fitted. */
-  passed = { change: 0, isWhole: true };
+  /** Whether the work last passed to the API was complete; `null` before the first change. @type {boolean | null} */
+  isWhole = null;
   /** The score and progress that were last reported. */
   reported = '';
   /** The values that the course system is known to have. @type {Record<string, string>} */
@@ -187,12 +121,16 @@ class Session {
 
   /** Passes values to the API, and returns whether it accepted all of them. @param {[string, string][]} values */
   put(values) {
-    return values.map(([name, value]) => this.call((api) => api.LMSSetValue(name, value))).every((result) => result === 'true');
+    return values
+      .map(([name, value]) => this.call((api) => api.LMSSetValue(name, value)))
+      .every((result) => result === 'true');
   }
 
   /** Sets values for the next commit. @param {Record<string, string | number>} values */
   set(values) {
-    const texts = Object.entries(values).map(([name, value]) => /** @type {[string, string]} */ ([name, String(value)]));
+    const texts = Object.entries(values).map(
+      ([name, value]) => /** @type {[string, string]} */ ([name, String(value)]),
+    );
     const changed = texts.filter(([name, value]) => value !== (this.pending[name] ?? this.confirmed[name]));
     Object.assign(this.pending, Object.fromEntries(changed));
     this.put(changed);
@@ -220,34 +158,36 @@ class Session {
     clearTimeout(this.timer);
     const isSaved = this.commit();
     Reflect.set(this.api, FAILED, !isSaved);
-    setState(!isSaved ? 'unsaved' : this.passed.change === this.changes ? 'saved' : 'saving');
+    setState(isSaved ? 'saved' : 'unsaved');
     announce(isSaved ? '' : 'unsaved');
-    if (this.passed.change > 0) warn(isSaved && !this.passed.isWhole ? 'overflow' : '');
+    if (this.isWhole !== null) warn(isSaved && !this.isWhole ? 'overflow' : '');
     if (!isSaved) this.timer = setTimeout(() => this.save(), RETRY_MS);
   }
 
-  /** Sets the score and the status. Neither goes down, even if earlier work could not be restored. @param {Homework} homework */
-  setResult({ progress }) {
+  /** Sets the score and the status. Neither goes down, even if earlier work could not be restored. @param {Report} progress */
+  setResult(progress) {
     const status = this.get(STATUS);
     this.set({
       'cmi.core.score.min': 0,
       'cmi.core.score.max': 100,
       [SCORE]: Math.max(percentOf(progress), this.score),
       'cmi.core.lesson_location': `${progress.done}/${progress.total}`,
-      [STATUS]: ['completed', 'passed'].includes(status) ? status : progress.done === progress.total ? 'completed' : 'incomplete',
+      [STATUS]: ['completed', 'passed'].includes(status)
+        ? status
+        : progress.done === progress.total
+          ? 'completed'
+          : 'incomplete',
     });
   }
 
-  /** Reports a change. The result is set at once, because the page may close before the work is compressed. @param {Homework} homework */
-  async report(homework) {
-    const [change, progress] = [++this.changes, JSON.stringify(homework.progress)];
+  /** @param {Report} report */
+  report(report) {
     if (!this.hasFailed) setState('saving');
-    this.setResult(homework);
-    const { data, isWhole } = await suspendData(homework);
-    if (change !== this.changes) return;
-    this.set({ 'cmi.suspend_data': data });
+    this.setResult(report);
+    this.set({ 'cmi.suspend_data': report.data });
+    const progress = `${report.points} ${report.done}`;
     const isTyping = progress === this.reported;
-    [this.passed, this.reported] = [{ change, isWhole }, progress];
+    [this.isWhole, this.reported] = [report.isWhole, progress];
     clearTimeout(this.timer);
     if (isTyping) this.timer = setTimeout(() => this.save(), TYPING_PAUSE_MS);
     else this.save();
@@ -269,18 +209,28 @@ function whyUngraded(session) {
   return session.get('cmi.core.credit') === 'no-credit' ? 'no-credit' : '';
 }
 
-/** Restores the student's work and name. Returns whether the work could be read. @param {Session} session @param {Homework} homework */
-async function restore(session, homework) {
-  const isRestored = await homework.restore(session.get('cmi.suspend_data').trim());
-  // The name has the form "Last, First". A Chinese name keeps that order.
-  const name = session.get('cmi.core.student_name').replace(/^(\p{sc=Han}+), *(\p{sc=Han}+)$/u, '$1$2').replace(/^([^,]*),(.*)$/, '$2 $1').trim();
-  const who = { name, number: session.get('cmi.core.student_id') }[homework.outline.enter];
-  if (who) homework.setName(who);
-  return isRestored;
+/** Calls `listener` with each of the page's reports. @param {(report: Report) => void} listener */
+function onReport(listener, once = false) {
+  addEventListener('kraftscope-course', (event) => listener(/** @type {CustomEvent<Report>} */ (event).detail), {
+    once,
+  });
 }
 
-/** Opens the homework, and reports every change if the visit is graded. @param {Session} session @param {string} task */
-async function connect(session, task) {
+/** Hands the student and their work to the page, and waits for its first report. @param {Session} session @returns {Promise<Report>} */
+async function restore(session) {
+  await drawn();
+  return new Promise((done) => {
+    onReport(done, true);
+    const names = ['cmi.core.student_name', 'cmi.core.student_id', 'cmi.suspend_data'];
+    kraftscopeHost.tell(
+      'student',
+      names.map((name) => session.get(name)),
+    );
+  });
+}
+
+/** Restores the work, and reports every change if the visit is graded. @param {Session} session */
+async function connect(session) {
   const reason = whyUngraded(session);
   // This cannot wait for the homework to load. When a session ends as `not attempted`, Moodle marks the attempt as
   // completed and grades no later visit.
@@ -289,35 +239,37 @@ async function connect(session, task) {
   if (!reason) session.set({ 'cmi.core.exit': 'suspend' });
   addEventListener('pagehide', () => session.finish());
   // A page that the browser kept in memory has finished its session.
-  addEventListener('pageshow', ({ persisted }) => { if (persisted) location.reload(); });
-  const homework = await open(task);
-  if (!await restore(session, homework)) warn('lost');
-  const { progress } = homework;
+  addEventListener('pageshow', ({ persisted }) => {
+    if (persisted) location.reload();
+  });
+  const progress = await restore(session);
+  if (!progress.isRestored) warn('lost');
   if (reason) {
     const isFinished = reason === 'closed' && progress.done === progress.total && session.score >= percentOf(progress);
     setState(isFinished ? 'finished' : 'ungraded');
-    announce(isFinished ? 'finished' : reason, { score: session.score });
+    announce(isFinished ? 'finished' : reason, session.score);
     return;
   }
   // Course systems that save with a synchronous request can no longer do so in `pagehide`.
-  document.addEventListener('visibilitychange', () => { if (document.hidden) session.save(); });
-  homework.subscribe(() => session.report(homework));
+  document.addEventListener('visibilitychange', () => {
+    if (document.hidden) session.save();
+  });
+  onReport((report) => session.report(report));
   // An earlier visit may have saved the work but not its score.
-  if (progress.done > 0 || Object.keys(homework.state.work).length > 0) await session.report(homework);
+  if (progress.isStarted) session.report(progress);
   else session.save();
 }
 
-/** Opens the package's homework, and connects it to the course system if there is one. */
-export async function start() {
-  const [task, fragment] = JSON.parse(document.querySelector('meta[name=kraftscope-task]')?.getAttribute('content') ?? '');
+/** Opens the package's homework, and connects it to the course system if there is one. The app loads once this returns. */
+export function start() {
+  const [, fragment] = JSON.parse(document.querySelector('meta[name=kraftscope-task]')?.getAttribute('content') ?? '');
   const api = findApi();
   if (api || !location.hash) history.replaceState(null, '', fragment);
-  new MutationObserver(() => { if (banner.key) drawBanner(); }).observe(document.documentElement, { attributeFilter: ['lang'] });
   const session = api && new Session(api);
   if (session?.call((found) => found.LMSInitialize('')) === 'true') {
-    isolateStorage();
-    await connect(session, task);
+    setState('loading');
+    void connect(session);
   } else if (api || window.parent !== window || window.opener) {
-    announce('absent');
+    void drawn().then(() => announce('absent'));
   }
 }

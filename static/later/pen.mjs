@@ -12,16 +12,19 @@ export const short = (value) => String(Math.round(value * 100) / 100);
 
 /** Escapes text for use in elements and attributes. @param {string} text */
 export const escaped = (text) =>
-  // Remove characters that XML does not allow.
-  text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '')
+  text
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: XML does not allow these characters.
+    .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '')
     .replace(/[&<>"]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 
 /** Attributes of a tag; those without a value are left out. @param {Record<string, string | number | undefined>} all */
 export const attributes = (all) =>
-  Object.entries(all).map(([name, value]) => {
-    if (value === undefined || value === '') return '';
-    return ` ${name}="${typeof value === 'number' ? short(value) : escaped(value)}"`;
-  }).join('');
+  Object.entries(all)
+    .map(([name, value]) => {
+      if (value === undefined || value === '') return '';
+      return ` ${name}="${typeof value === 'number' ? short(value) : escaped(value)}"`;
+    })
+    .join('');
 
 /** A colour in a portable format, and its opacity. @param {string} colour */
 export function plain(colour) {
@@ -73,23 +76,37 @@ export class Pen {
     this.isMono = isMono;
   }
 
-  setTransform() { this.#moved = ''; }
+  setTransform() {
+    this.#moved = '';
+  }
   clearRect() {}
   /** @param {number} x @param {number} y */
-  translate(x, y) { this.#moved = x || y ? `translate(${short(x)} ${short(y)})` : ''; }
+  translate(x, y) {
+    this.#moved = x || y ? `translate(${short(x)} ${short(y)})` : '';
+  }
 
-  beginPath() { this.#way = ''; }
-  closePath() { this.#way += 'Z'; }
+  beginPath() {
+    this.#way = '';
+  }
+  closePath() {
+    this.#way += 'Z';
+  }
   /** @param {number} x @param {number} y */
-  moveTo(x, y) { this.#way += `M${short(x)} ${short(y)}`; }
+  moveTo(x, y) {
+    this.#way += `M${short(x)} ${short(y)}`;
+  }
   /** @param {number} x @param {number} y */
-  lineTo(x, y) { this.#way += `${this.#way ? 'L' : 'M'}${short(x)} ${short(y)}`; }
+  lineTo(x, y) {
+    this.#way += `${this.#way ? 'L' : 'M'}${short(x)} ${short(y)}`;
+  }
   /** @param {number[]} dashes */
-  setLineDash(dashes) { this.#dash = dashes.map(short).join(' '); }
+  setLineDash(dashes) {
+    this.#dash = dashes.map(short).join(' ');
+  }
 
   /** @param {number} x @param {number} y @param {number} radius @param {number} from @param {number} to */
   arc(x, y, radius, from, to) {
-    const turn = to - from >= ROUND ? ROUND : ((to - from) % ROUND + ROUND) % ROUND;
+    const turn = to - from >= ROUND ? ROUND : (((to - from) % ROUND) + ROUND) % ROUND;
     const at = (/** @type {number} */ angle) =>
       `${short(x + radius * Math.cos(angle))} ${short(y + radius * Math.sin(angle))}`;
     this.#way += `${this.#way ? 'L' : 'M'}${at(from)}`;
@@ -103,9 +120,11 @@ export class Pen {
   /** @param {number} x @param {number} y @param {number} width @param {number} height @param {number} radius */
   roundRect(x, y, width, height, radius) {
     const r = Math.max(0, Math.min(radius, width / 2, height / 2));
-    const corner = (/** @type {number} */ dx, /** @type {number} */ dy) => `a${short(r)} ${short(r)} 0 0 1 ${short(dx)} ${short(dy)}`;
-    this.#way += `M${short(x + r)} ${short(y)}h${short(width - 2 * r)}${corner(r, r)}v${short(height - 2 * r)}${corner(-r, r)}`
-      + `h${short(2 * r - width)}${corner(-r, -r)}v${short(2 * r - height)}${corner(r, -r)}Z`;
+    const corner = (/** @type {number} */ dx, /** @type {number} */ dy) =>
+      `a${short(r)} ${short(r)} 0 0 1 ${short(dx)} ${short(dy)}`;
+    this.#way +=
+      `M${short(x + r)} ${short(y)}h${short(width - 2 * r)}${corner(r, r)}v${short(height - 2 * r)}${corner(-r, r)}` +
+      `h${short(2 * r - width)}${corner(-r, -r)}v${short(2 * r - height)}${corner(r, -r)}Z`;
   }
 
   fill() {
@@ -116,8 +135,13 @@ export class Pen {
   stroke() {
     const { colour, alpha } = this.#colour(this.strokeStyle, 'stroke');
     this.#shape('path', {
-      d: this.#way, fill: 'none', stroke: colour, 'stroke-width': this.lineWidth, 'stroke-dasharray': this.#dash,
-      'stroke-linecap': this.lineCap === 'butt' ? '' : this.lineCap, opacity: this.#opacity(alpha),
+      d: this.#way,
+      fill: 'none',
+      stroke: colour,
+      'stroke-width': this.lineWidth,
+      'stroke-dasharray': this.#dash,
+      'stroke-linecap': this.lineCap === 'butt' ? '' : this.lineCap,
+      opacity: this.#opacity(alpha),
     });
   }
 
@@ -133,11 +157,21 @@ export class Pen {
     const [, weight = '400', size = '10'] = this.font.match(/(?:(\d+) )?([\d.]+)px/) ?? [];
     this.#measure.font = this.font;
     const anchor = { right: 'end', center: 'middle' }[this.textAlign] ?? '';
-    this.shapes.push(`<text${attributes({
-      x, y, fill: colour, opacity: this.#opacity(alpha), 'font-family': this.fonts, 'font-size': size,
-      'font-weight': weight === '400' ? '' : weight, 'text-anchor': anchor,
-      textLength: this.#measure.measureText(text).width, lengthAdjust: 'spacingAndGlyphs', transform: this.#moved,
-    })}>${escaped(text)}</text>`);
+    this.shapes.push(
+      `<text${attributes({
+        x,
+        y,
+        fill: colour,
+        opacity: this.#opacity(alpha),
+        'font-family': this.fonts,
+        'font-size': size,
+        'font-weight': weight === '400' ? '' : weight,
+        'text-anchor': anchor,
+        textLength: this.#measure.measureText(text).width,
+        lengthAdjust: 'spacingAndGlyphs',
+        transform: this.#moved,
+      })}>${escaped(text)}</text>`,
+    );
   }
 
   /** @param {string} style @param {keyof typeof THRESHOLDS} use */
@@ -154,6 +188,7 @@ export class Pen {
 
   /** @param {string} name @param {Record<string, string | number>} all */
   #shape(name, all) {
-    if (all.opacity !== 0 && all.d !== '') this.shapes.push(`<${name}${attributes({ ...all, transform: this.#moved })}/>`);
+    if (all.opacity !== 0 && all.d !== '')
+      this.shapes.push(`<${name}${attributes({ ...all, transform: this.#moved })}/>`);
   }
 }

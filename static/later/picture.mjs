@@ -34,11 +34,18 @@ export const WHITE = 'rgb(255, 255, 255)';
 /** The space around a caption, in CSS pixels. */
 const MARGIN = 16;
 /** Sizes in CSS pixels by option name. Any other option uses the size of the stage. */
-const SIZES = /** @type {Record<string, [number, number]>} */ ({ slide: [1280, 720], square: [900, 900], phone: [390, 600] });
+const SIZES = /** @type {Record<string, [number, number]>} */ ({
+  slide: [1280, 720],
+  square: [900, 900],
+  phone: [390, 600],
+});
 /** The maximum picture width that browsers support. */
 const MAX_WIDTH_PX = 8192;
 
-const frame = () => new Promise((done) => { requestAnimationFrame(done); });
+const frame = () =>
+  new Promise((done) => {
+    requestAnimationFrame(done);
+  });
 
 /** Runs `work` with the page temporarily switched to another theme. @template T @param {string} theme @param {() => T} work */
 function coloured(theme, work) {
@@ -67,7 +74,13 @@ function layOutCaption({ size: [width], caption = [] }) {
 
 /** The current scene, or a moment of the open lesson, as an SVG. @param {Studio} studio @param {Request} request */
 export async function stage(studio, request) {
-  const { size: [width, whole], theme, title, ground, place } = request;
+  const {
+    size: [width, whole],
+    theme,
+    title,
+    ground,
+    place,
+  } = request;
   const caption = layOutCaption(request);
   const height = Math.max(whole - caption.height, Math.round(whole * 0.6));
   const host = document.createElement('div');
@@ -85,7 +98,7 @@ export async function stage(studio, request) {
     if (!scene) throw new Error(title);
     return coloured(theme, () => {
       // Switching the theme starts colour transitions.
-      host.getAnimations({ subtree: true }).forEach((animation) => animation.finish());
+      for (const animation of host.getAnimations({ subtree: true })) animation.finish();
       const pen = new Pen(FONTS, theme === 'mono');
       write(pen, caption.lines, { x: MARGIN, y: height + MARGIN / 2, ...pageStyle() });
       const about = { width, height: height + caption.height, title, ground: ground ?? paper(theme) };
@@ -98,11 +111,12 @@ export async function stage(studio, request) {
 }
 
 /** The messages over time. @param {Studio} studio @param {Request} request */
-const figure = (studio, { size, theme, title }) => coloured(theme, () => {
-  const pen = new Pen(FONTS, theme === 'mono');
-  studio.figure(pen, size);
-  return file({ width: size[0], height: size[1], title, ground: paper(theme) }, pen.shapes);
-});
+const figure = (studio, { size, theme, title }) =>
+  coloured(theme, () => {
+    const pen = new Pen(FONTS, theme === 'mono');
+    studio.figure(pen, size);
+    return file({ width: size[0], height: size[1], title, ground: paper(theme) }, pen.shapes);
+  });
 
 /** The size of the stage on the page, plus room for this caption. @param {Request['caption']} caption @returns {[number, number]} */
 export function ownSize(caption) {
@@ -125,8 +139,12 @@ let typeface;
 export async function image(svg) {
   const own = getComputedStyle(document.documentElement).getPropertyValue('--font').replaceAll('"', "'");
   // An image cannot use the page's typeface unless it has a copy.
-  typeface ??= [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]).find((rule) => rule instanceof CSSFontFaceRule)?.cssText;
-  const markup = svg.replaceAll(escaped(FONTS), escaped(own)).replace(/<\/svg>\s*$/, () => `<style>${typeface ?? ''}</style></svg>`);
+  typeface ??= [...document.styleSheets]
+    .flatMap((sheet) => [...sheet.cssRules])
+    .find((rule) => rule instanceof CSSFontFaceRule)?.cssText;
+  const markup = svg
+    .replaceAll(escaped(FONTS), escaped(own))
+    .replace(/<\/svg>\s*$/, () => `<style>${typeface ?? ''}</style></svg>`);
   const element = new Image();
   element.src = URL.createObjectURL(new Blob([markup], { type: 'image/svg+xml' }));
   await element.decode();
@@ -143,10 +161,13 @@ export async function pixels(svg, width) {
   try {
     const canvas = document.createElement('canvas');
     canvas.width = width;
-    canvas.height = Math.round(width * drawn.naturalHeight / drawn.naturalWidth);
+    canvas.height = Math.round((width * drawn.naturalHeight) / drawn.naturalWidth);
     canvas.getContext('2d')?.drawImage(drawn, 0, 0, canvas.width, canvas.height);
     return await new Promise((done, fail) => {
-      canvas.toBlob((blob) => { if (blob) done(blob); else fail(new Error(`${canvas.width} × ${canvas.height}`)); });
+      canvas.toBlob((blob) => {
+        if (blob) done(blob);
+        else fail(new Error(`${canvas.width} × ${canvas.height}`));
+      });
     });
   } finally {
     URL.revokeObjectURL(drawn.src);
@@ -160,5 +181,8 @@ export const svg = async (page) =>
 /** @param {Page} page */
 export async function png(page) {
   const chosen = begin(page);
-  return save('kraftscope.png', await pixels(await asked(page, chosen), Math.min(Number(chosen.width) || 1920, MAX_WIDTH_PX)));
+  return save(
+    'kraftscope.png',
+    await pixels(await asked(page, chosen), Math.min(Number(chosen.width) || 1920, MAX_WIDTH_PX)),
+  );
 }

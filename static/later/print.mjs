@@ -6,10 +6,9 @@
  */
 import { beatText } from './caption.mjs';
 import { image, ownSize, stage, WHITE } from './picture.mjs';
-import { begin, text } from './save.mjs';
-import { ask } from './worker.mjs';
+import { begin } from './save.mjs';
 
-/** @typedef {import('./picture.mjs').Page & { lesson: () => string }} Page */
+/** @typedef {import('./picture.mjs').Page & { handout: string }} Page */
 
 /** The size of a hand-out's pictures in CSS pixels. */
 const SIZE = /** @type {[number, number]} */ ([960, 440]);
@@ -72,11 +71,9 @@ export async function picture(page) {
 /** @param {Page} page */
 export async function lesson(page) {
   const request = { size: SIZE, theme: themeOf(begin(page)), ground: WHITE, title: page.title };
-  const words = await text(`i18n/${page.lang}.json`);
-  const html = await ask({ handout: { lesson: page.lesson(), lang: page.lang, words } });
   const paper = document.createElement('article');
   // The worker has escaped all of the lesson's text.
-  paper.innerHTML = new TextDecoder().decode(html);
+  paper.innerHTML = page.handout;
   // Sort by card, so that each card is simulated only once.
   const figures = [...paper.querySelectorAll('figure')].sort((a, b) => Number(a.dataset.card) - Number(b.dataset.card));
   for (const figure of figures) {

@@ -1,10 +1,7 @@
 /**
- * Exports homework as a SCORM 1.2 package: the single-file build with the task in a `meta` element, which makes it start
- * `lms.mjs`. A single HTML file works on any course system's file server, whatever content types it knows.
+ * Supplies the page of a SCORM package: the single-file build, which works on any course system's file server, whatever
+ * content types it knows.
  */
-import { save } from './save.mjs';
-import { ask, button, keep, lang, make } from './window.mjs';
-import { ask as askForFile } from './worker.mjs';
 
 const HEAD = '<meta charset="utf-8">';
 /** Only the single-file build contains this. It is split so that this module's own text never matches. */
@@ -22,30 +19,8 @@ async function singleFile() {
   return `<!doctype html>\n<html lang="en">${head.outerHTML}<body><div id="boot"></div></body></html>\n`;
 }
 
-/**
- * A button that saves the package.
- * @param {string} task the text of a task that lists items
- * @param {HTMLElement} status shows the result @param {import('./window.mjs').Say} say
- */
-export function exportButton(task, status, say) {
-  const build = async () => {
-    const html = await singleFile();
-    // A host may answer with its start page instead of an error.
-    if (!html.includes(SINGLE) || !html.includes(HEAD)) return say('scorm.missing');
-    const { text, link } = /** @type {any} */ (await ask({ Set: { text: task, base: '' } })).Set;
-    // Answers that students hand in as links can then be graded in this browser.
-    keep(text);
-    const title = text.match(/^title (.*)/m)?.[1] ?? '';
-    const meta = make('meta', { name: 'kraftscope-task', content: JSON.stringify([text, `${link}&lang=${lang()}`]) }).outerHTML;
-    const zip = await askForFile({ scorm: { title, page: html.replace(HEAD, () => HEAD + meta) } });
-    const name = [...(title.match(/[\p{L}\p{N}]+/gu) ?? ['homework']).join('-')].slice(0, 60).join('');
-    return say('scorm.done', { file: save(`${name}-scorm.zip`, new Blob([zip], { type: 'application/zip' })) });
-  };
-  const made = button('scorm-export', say('scorm.export'), async () => {
-    if (made.ariaBusy === 'true') return;
-    [made.ariaBusy, status.textContent] = ['true', say('scorm.working')];
-    status.textContent = await build().catch((error) => String(error.message));
-    made.ariaBusy = 'false';
-  });
-  return made;
+/** The single-file build, or null. A host may answer with its start page instead of an error. */
+export async function page() {
+  const html = await singleFile();
+  return html.includes(SINGLE) && html.includes(HEAD) ? html : null;
 }

@@ -41,7 +41,9 @@ async function stored(request) {
   const isPage = PAGES.some((page) => scope + page === request.url.split(/[?#]/)[0]);
   const key = isPage ? './' : request;
   // Without a cache name the oldest cache is searched first.
-  return (await caches.match(key, { ignoreSearch: true, cacheName: NAME })) ?? caches.match(key, { ignoreSearch: true });
+  return (
+    (await caches.match(key, { ignoreSearch: true, cacheName: NAME })) ?? caches.match(key, { ignoreSearch: true })
+  );
 }
 
 /**

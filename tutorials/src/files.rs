@@ -115,7 +115,7 @@ const LEVELS: &[(&str, &str)] = levels![
 ];
 
 /// The level file of a built-in challenge.
-pub(crate) fn level(name: &str) -> Option<&'static str> {
+pub fn level(name: &str) -> Option<&'static str> {
     LEVELS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }
 

@@ -131,7 +131,7 @@ pub fn things(text: &[Block], focus: &str, moment: &Moment<'_>, names: &Names) -
         Thing::Node(_) | Thing::Message(_) | Thing::Sign(_) => None,
     });
     for run in runs().filter(|run| !matches!(run, Run::Code(_))) {
-        let text = moment.tell(run.text())?.to_lowercase();
+        let text = moment.tell(run.text())?.to_ascii_lowercase();
         for (noun, singular, plural) in NOUNS {
             for (first, last) in numbers(&text, singular, plural) {
                 let thing = match (noun, partition) {

@@ -7,6 +7,11 @@ macro_rules! incidents {
         /// The names of the built-in incidents, easiest first.
         pub const INCIDENTS: &[&str] = &[$($name),+];
 
+        const TITLES: &[[&str; Language::WRITTEN.len()]] = &[$([
+            crate::title::title!(concat!("../incidents/", $name, "/en.md")),
+            crate::title::title!(concat!("../incidents/", $name, "/zh.md")),
+        ]),+];
+
         const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
             include_str!(concat!("../incidents/", $name, "/en.md")),
             include_str!(concat!("../incidents/", $name, "/zh.md")),
@@ -34,4 +39,9 @@ pub fn builtin(name: &str, language: Language) -> Option<&'static str> {
     let number = name.parse::<usize>().ok();
     let index = (0..INCIDENTS.len()).find(|&index| INCIDENTS[index] == name || number == Some(index + 1))?;
     Some(FILES[index][language.of_lessons() as usize])
+}
+
+/// The title of a built-in incident. Unlike [`builtin`], this does not link the files into a program.
+pub fn title(name: &str, language: Language) -> Option<&'static str> {
+    Some(TITLES[INCIDENTS.iter().position(|known| *known == name)?][language.of_lessons() as usize])
 }

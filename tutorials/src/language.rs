@@ -9,7 +9,7 @@ macro_rules! languages {
         page { $($(#[$page_doc:meta])* $page_name:ident $page_tag:literal $page_own:literal;)* }
     ) => {
         /// A supported language. English is the fallback.
-        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
         pub enum Language {
             $($(#[$doc])* $name,)+
             $($(#[$page_doc])* $page_name,)*

@@ -4,7 +4,7 @@
 //! `` `code` ``. A full Markdown library would be a tenth of the web app's download size.
 
 /// A piece of text in one style.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Run {
     /// Plain text.
     Text(String),
@@ -26,7 +26,7 @@ impl Run {
 }
 
 /// A block of prose.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Block {
     /// A paragraph.
     Paragraph(Vec<Run>),

@@ -3,6 +3,7 @@
 //! A lesson keeps its name and number wherever it is placed, because links, stored progress and the glossary refer to
 //! them.
 
+use crate::task::Item;
 use crate::{CHAPTERS, Chapter};
 
 /// A series of lessons on one subject.
@@ -12,20 +13,55 @@ pub struct Track {
     pub name: &'static str,
     /// The numbers of the track's lessons, in order.
     numbers: &'static [u8],
+    /// The labs and incidents that practise its lessons, as homework names them.
+    practice: &'static [&'static str],
 }
 
 /// All tracks, in the recommended order. Every chapter is in exactly one.
 pub const TRACKS: &[Track] = &[
-    Track { name: "basics", numbers: &[1, 2, 3, 4] },
-    Track { name: "failures", numbers: &[5, 6, 7, 8, 9] },
-    Track { name: "consensus", numbers: &[10, 11, 12, 13, 14] },
-    Track { name: "producers", numbers: &[15, 16, 17, 28] },
-    Track { name: "consumers", numbers: &[18, 19, 24, 25, 26, 27] },
-    Track { name: "storage", numbers: &[21, 22, 23] },
-    Track { name: "operations", numbers: &[20, 29, 30, 31] },
+    Track {
+        name: "basics",
+        numbers: &[1, 2, 3, 4],
+        practice: &["lab high-watermark", "incident 01-missing-copies"],
+    },
+    Track {
+        name: "failures",
+        numbers: &[5, 6, 7, 8, 9],
+        practice: &["lab leader", "lab truncation", "incident 12-two-topics-down"],
+    },
+    Track {
+        name: "consensus",
+        numbers: &[10, 11, 12, 13, 14],
+        practice: &["lab vote", "incident 09-flapping"],
+    },
+    Track {
+        name: "producers",
+        numbers: &[15, 16, 17, 28],
+        practice: &["lab acknowledgement", "lab duplicate", "incident 06-slow-checkout"],
+    },
+    Track {
+        name: "consumers",
+        numbers: &[18, 19, 24, 25, 26, 27],
+        practice: &["incident 02-stalled-invoices", "incident 04-busy-and-behind"],
+    },
+    Track {
+        name: "storage",
+        numbers: &[21, 22, 23],
+        practice: &["incident 03-running-out", "incident 11-frozen-ledger"],
+    },
+    Track {
+        name: "operations",
+        numbers: &[20, 29, 30, 31],
+        practice: &["lab isr", "incident 07-rejected-orders", "incident 08-midnight-latency"],
+    },
 ];
 
 impl Track {
+    /// What to practise after the track.
+    pub fn practice(&self) -> impl Iterator<Item = Item> + use<> {
+        self.practice.iter().filter_map(|item| Item::read(item).ok())
+    }
+
     /// The track's chapters, in order.
     pub fn chapters(&self) -> impl Iterator<Item = &'static Chapter> + use<> {
         let numbers = self.numbers;
@@ -53,6 +89,16 @@ impl Chapter {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_track_names_labs_and_incidents_that_exist() {
+        for track in TRACKS {
+            let exists = |item: &Item| {
+                [crate::incidents::INCIDENTS, &crate::labs::NAMES].concat().contains(&&*item.name)
+            };
+            assert_eq!(track.practice().filter(exists).count(), track.practice.len(), "{}", track.name);
+        }
+    }
 
     #[test]
     fn every_chapter_is_in_exactly_one_track() {

@@ -34,19 +34,48 @@ pub enum Place {
     Challenge(String),
     /// A claim's run, identified by the run's name or the claim's number.
     Claim(String),
-    /// The list of claims.
-    Claims,
-    /// An incident and its seed. Without a seed, the stored attempt continues or a random one starts. An empty name
-    /// means the list of incidents.
+    /// The first screen.
+    Home,
+    /// The user's own run.
+    Sandbox,
+    /// A page without a stage.
+    Page(Page),
+    /// An incident and its seed. Without a seed, the stored attempt continues or a random one starts.
     Incident(String, Option<u32>),
-    /// A lab, and a rule to put into its editor. An empty name means the list of labs.
+    /// A lab, and a rule to put into its editor.
     Lab(String, Option<String>),
-    /// A teaching plan's name, or the text of an edited plan. An empty string means the list of plans.
-    Plan(String),
     /// The text of an assigned task.
     Task(String),
     /// The text of an answer to a task.
     Answer(String),
+}
+
+/// A page without a stage.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Page {
+    /// The course, showing the named track. Without a name, it shows the track that the user is working on.
+    Learn(String),
+    /// The list of claims.
+    Claims,
+    /// The list of challenges.
+    Challenges,
+    /// The list of labs.
+    Labs,
+    /// The list of incidents.
+    Incidents,
+    /// The tools for teachers, and the list of plans.
+    Teach,
+    /// A teaching plan's name, or the text of an edited plan.
+    Plan(String),
+    /// The form that sets homework.
+    Assign,
+    /// Grading.
+    Grading,
+}
+
+impl Page {
+    /// The course.
+    pub const LEARN: Page = Page::Learn(String::new());
 }
 
 /// The reason an address could not be parsed.
@@ -84,7 +113,7 @@ impl From<Item> for Place {
 }
 
 impl Place {
-    /// The target as an item of homework. `None` for lists, and for targets that homework cannot contain.
+    /// The target as an item of homework. `None` for targets that homework cannot contain.
     pub fn item(self) -> Option<Item> {
         let (kind, name) = match self {
             Place::Lesson(name, _) => (ItemKind::Lesson, name),
@@ -93,7 +122,7 @@ impl Place {
             Place::Incident(name, _) => (ItemKind::Incident, name),
             _ => return None,
         };
-        (!name.is_empty()).then_some(Item { kind, name })
+        Some(Item { kind, name })
     }
 
     /// Parses a `KIND=VALUE` pair. `card` and `seed` are the address's options.
@@ -109,16 +138,23 @@ impl Place {
             "lesson" => Ok(Place::Lesson(what.to_owned(), card)),
             "challenge" => Ok(Place::Challenge(what.to_owned())),
             "claim" => Ok(Place::Claim(what.to_owned())),
-            "claims" => Ok(Place::Claims),
+            "home" => Ok(Place::Home),
+            "sandbox" => Ok(Place::Sandbox),
+            "learn" => Ok(Place::Page(Page::Learn(what.to_owned()))),
+            "claims" => Ok(Place::Page(Page::Claims)),
+            "practice" | "challenges" => Ok(Place::Page(Page::Challenges)),
+            "labs" => Ok(Place::Page(Page::Labs)),
+            "incidents" => Ok(Place::Page(Page::Incidents)),
+            "teach" | "plans" => Ok(Place::Page(Page::Teach)),
+            "assign" => Ok(Place::Page(Page::Assign)),
+            "grade" => Ok(Place::Page(Page::Grading)),
             "incident" => Ok(Place::Incident(what.to_owned(), seed)),
-            "incidents" => Ok(Place::Incident(String::new(), None)),
             "lab" => Ok(Place::Lab(what.to_owned(), None)),
-            "labs" => Ok(Place::Lab(String::new(), None)),
-            "plans" => Ok(Place::Plan(String::new())),
+            "plan" if what.is_empty() => Ok(Place::Page(Page::Teach)),
             "plan" if what.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'-') => {
-                Ok(Place::Plan(what.to_owned()))
+                Ok(Place::Page(Page::Plan(what.to_owned())))
             }
-            "plan" => text(what).map(Place::Plan),
+            "plan" => text(what).map(Page::Plan).map(Place::Page),
             "task" => text(what).map(Place::Task),
             "answer" => text(what).map(Place::Answer),
             _ => return None,
@@ -134,19 +170,34 @@ impl fmt::Display for Place {
             Place::Lesson(name, Some(card)) => write!(f, "lesson={name}&card={card}"),
             Place::Challenge(name) => write!(f, "challenge={name}"),
             Place::Claim(name) => write!(f, "claim={name}"),
-            Place::Claims => f.write_str("claims"),
-            Place::Incident(name, _) if name.is_empty() => f.write_str("incidents"),
+            Place::Home => f.write_str("home"),
+            Place::Sandbox => f.write_str("sandbox"),
+            Place::Page(page) => page.fmt(f),
             Place::Incident(name, None) => write!(f, "incident={name}"),
             Place::Incident(name, Some(seed)) => write!(f, "incident={name}&seed={seed}"),
-            Place::Lab(name, _) if name.is_empty() => f.write_str("labs"),
             Place::Lab(name, None) => write!(f, "lab={name}"),
             Place::Lab(name, Some(rule)) => write!(f, "lab={name}&rule={}", pack(rule)),
-            Place::Plan(name) if name.is_empty() => f.write_str("plans"),
-            Place::Plan(text) if text.contains(' ') => write!(f, "plan={}", pack(text)),
-            Place::Plan(name) => write!(f, "plan={name}"),
             Place::Task(text) => write!(f, "task={}", pack(text)),
             Place::Answer(text) => write!(f, "answer={}", pack(text)),
         }
+    }
+}
+
+impl fmt::Display for Page {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Page::Learn(track) if track.is_empty() => "learn",
+            Page::Learn(track) => return write!(f, "learn={track}"),
+            Page::Claims => "claims",
+            Page::Challenges => "practice",
+            Page::Labs => "labs",
+            Page::Incidents => "incidents",
+            Page::Teach => "teach",
+            Page::Plan(text) if text.contains(' ') => return write!(f, "plan={}", pack(text)),
+            Page::Plan(name) => return write!(f, "plan={name}"),
+            Page::Assign => "assign",
+            Page::Grading => "grade",
+        })
     }
 }
 
@@ -274,7 +325,7 @@ mod tests {
             assert_eq!(Place::from(item.clone()).to_string(), format!("{}=a-name", item.kind.name()));
             assert_eq!(Place::from(item.clone()).item(), Some(item));
         }
-        assert_eq!([Place::Lab(String::new(), None).item(), Place::Claim("1".into()).item()], [None, None]);
+        assert_eq!([Place::Page(Page::Labs).item(), Place::Claim("1".into()).item()], [None, None]);
     }
 
     #[test]
@@ -285,20 +336,29 @@ mod tests {
             Place::Lesson("03-leader-dies".into(), Some(3)),
             Place::Challenge("04-isr".into()),
             Place::Claim("05-stale-reads".into()),
-            Place::Claims,
-            Place::Incident(String::new(), None),
+            Place::Home,
+            Place::Sandbox,
             Place::Incident("09-flapping".into(), None),
             Place::Incident("09-flapping".into(), Some(7)),
-            Place::Lab(String::new(), None),
             Place::Lab("high-watermark".into(), None),
             Place::Lab("high-watermark".into(), Some("min(isr.map(r => r.logEnd))".into())),
-            Place::Plan(String::new()),
-            Place::Plan("replication".into()),
-            Place::Plan("plan 1\nfrom replication\ntopic grades\n".into()),
             Place::Task("task 1\n".into()),
             Place::Answer("answer 1\n".into()),
         ];
-        for place in places {
+        let pages = [
+            Page::LEARN,
+            Page::Learn("failures".into()),
+            Page::Claims,
+            Page::Challenges,
+            Page::Labs,
+            Page::Incidents,
+            Page::Teach,
+            Page::Assign,
+            Page::Grading,
+        ];
+        let plans =
+            ["replication", "plan 1\nfrom replication\ntopic grades\n"].map(|plan| Page::Plan(plan.into()));
+        for place in places.into_iter().chain(pages.into_iter().chain(plans).map(Place::Page)) {
             for (lang, plain) in [(None, None), (Some(Lang::Chinese), Some(true)), (None, Some(false))] {
                 let address = Address {
                     place: place.clone(),

@@ -61,6 +61,14 @@ pub fn message(press: Press<'_>, presenting: bool) -> Option<Msg> {
     lecture.map(Msg::from).or_else(|| anywhere(press))
 }
 
+/// Like [`message`] on a page without a stage, where most keys belong to the browser.
+pub fn message_on_page(press: Press<'_>) -> Option<Msg> {
+    let is_general = |msg: &Msg| {
+        matches!(msg, Msg::Page(PageMsg::Close | PageMsg::Open(Overlay::Palette | Overlay::Help)))
+    };
+    anywhere(press).filter(is_general)
+}
+
 /// Maps the remote's keys and other presentation shortcuts. Remotes send F5 to start, which otherwise reloads the page.
 fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
     // The remote also works while an incident's terminal has the focus.

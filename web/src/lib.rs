@@ -15,8 +15,8 @@
 //! The modules below are layers, and each may use only those declared before it; `cargo xtask tidy` checks this.
 //! [`session`] drives the core's history, [`player`] maps wall time to virtual time, and [`reel`] plays beats.
 //! [`model`] holds the state and its `update` function, and needs no browser. [`platform`] wraps browser APIs.
-//! [`store`] owns the model, runs the frame loop and performs the effects of an update. [`view`] draws, and [`bridge`]
-//! connects the store and the views to JavaScript. [`worker`] runs off the main thread.
+//! Each of the [`screens`] has its own state and view. [`store`] owns the model and the screens, runs the frame loop and
+//! performs the effects of an update. [`view`] draws the shell, and [`bridge`] connects all of it to JavaScript.
 
 pub mod same;
 
@@ -36,7 +36,6 @@ pub mod address;
 pub mod announcer;
 pub mod trace;
 pub mod why;
-pub mod worker;
 
 pub mod model;
 
@@ -44,6 +43,10 @@ pub mod keys;
 pub mod menu;
 
 pub mod platform;
+
+pub mod widgets;
+
+pub mod screens;
 
 pub mod router;
 
@@ -67,10 +70,10 @@ use store::Store;
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
     let lang = Lang::of_tag(&dom::language());
-    let learn = move |words: String| i18n::learn(lang, &words);
+    let learn = move |words: String| i18n::learn(lang, &words).map(|()| words);
     texts::fetch(&i18n::file(lang), false, move |words| match words.and_then(learn) {
-        Ok(()) => {
-            let store = Rc::new(Store::open(lang, bridge::EFFECTS));
+        Ok(words) => {
+            let store = Rc::new(Store::open(lang, words, bridge::export));
             bridge::install(&store);
             store.run(mount);
         }

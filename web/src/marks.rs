@@ -6,22 +6,14 @@
 use kraftscope_core::explain;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
-use kraftscope_core::note::Lane;
-use kraftscope_core::time::Time;
+use kraftscope_core::note::{Lane, Note};
+use kraftscope_core::time::{Span, Time};
+pub use kraftscope_words::keys::lane_name;
 
 /// The lanes from top to bottom.
 pub const LANES: [Lane; 5] = [Lane::Elections, Lane::Isr, Lane::Commits, Lane::Clients, Lane::Faults];
-
-/// The lane's name as used in keys.
-pub const fn lane_name(lane: Lane) -> &'static str {
-    match lane {
-        Lane::Elections => "elections",
-        Lane::Isr => "isr",
-        Lane::Commits => "commits",
-        Lane::Clients => "clients",
-        Lane::Faults => "faults",
-    }
-}
+/// Only this many of the latest milestones are kept.
+const MAX_MILESTONES: usize = 200;
 
 /// A note in a lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +29,7 @@ pub struct Mark {
 /// All marks, by lane, in time order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Marks {
+    milestones: Vec<(Mark, &'static str)>,
     lanes: [Vec<Mark>; 5],
     /// The number of the history's notes scanned so far.
     seen: u64,
@@ -109,7 +102,9 @@ impl Marks {
         for log in history.notes(self.seen.min(count)..count) {
             if let Some(lane) = explain::lane(&log.note) {
                 let notable = explain::is_notable(&log.note);
-                self.lanes[place(lane)].push(Mark { time: log.time, event: log.event, notable });
+                let mark = Mark { time: log.time, event: log.event, notable };
+                self.lanes[place(lane)].push(mark);
+                milestone(&log.note).into_iter().for_each(|kind| self.add_milestone(mark, kind));
             }
         }
         self.lanes.iter_mut().filter(|lane| lane.len() > MAX_LANE_MARKS).for_each(thin);
@@ -122,7 +117,22 @@ impl Marks {
             let kept = lane.partition_point(|mark| mark.event <= event);
             lane.truncate(kept);
         }
+        self.milestones.retain(|(mark, _)| mark.event <= event);
         self.seen = self.seen.min(notes);
+    }
+
+    /// The usual consequences of faults, each with its name in text keys. Many of one kind at once count as one.
+    pub fn milestones(&self) -> &[(Mark, &'static str)] {
+        &self.milestones
+    }
+
+    fn add_milestone(&mut self, mark: Mark, kind: &'static str) {
+        let recent =
+            self.milestones.iter().rev().take_while(|(last, _)| mark.time.since(last.time) < Span::secs(1));
+        if recent.clone().all(|(_, last)| *last != kind) {
+            self.milestones.drain(..usize::from(self.milestones.len() == MAX_MILESTONES));
+            self.milestones.push((mark, kind));
+        }
     }
 
     /// The marks of one lane.
@@ -147,6 +157,18 @@ impl Marks {
         }
         columns
     }
+}
+
+const fn milestone(note: &Note) -> Option<&'static str> {
+    Some(match note {
+        Note::BrokerFenced { .. } => "fenced",
+        Note::BrokerFailed { .. } => "expired",
+        Note::LeaderElected { .. } => "leader",
+        Note::PartitionLeaderless { .. } => "offline",
+        Note::ControllerActivated { .. } => "controller",
+        Note::IsrChangeAccepted { .. } => "isr",
+        _ => return None,
+    })
 }
 
 const fn place(lane: Lane) -> usize {

@@ -4,14 +4,18 @@
 //! stopped). The labels are in the language files under `do.<name>`.
 
 mod card;
+mod faults;
 mod lesson;
 mod limits;
 mod links;
 mod producer;
 mod rack;
+mod target;
 
 pub use card::of_card;
+pub use faults::faults;
 pub use lesson::in_lesson;
+pub use target::{Menu, of};
 
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, has, t};

@@ -6,15 +6,12 @@
 //! Invariant: `trail` is contiguous and ends where the current shot starts. Any code that moves the cursor by other
 //! means must call [`Reel::clear`].
 
-use crate::i18n::caption::Caption;
-use crate::i18n::words::Words;
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Position, Progress, Search, Stretch, Subject};
-use kraftscope_core::rule::Rule;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::{Snapshot, Stage, hold_millis, motion_millis, time_at};
-use kraftscope_tutorials::Sign;
+pub use kraftscope_scenes::caption;
+use kraftscope_scenes::{Snapshot, hold_millis, motion_millis, time_at};
 use std::rc::Rc;
 
 /// How many earlier beats are remembered.
@@ -62,20 +59,6 @@ pub enum Next {
     Searching,
     /// The stretch has no more beats.
     End,
-}
-
-/// The caption of a beat in a scene that omits `hidden`. The page, screen readers, scripts and handouts all use it, so
-/// their wording is identical.
-pub fn caption(
-    words: &Words<'_>,
-    subject: Subject,
-    hidden: &[Sign],
-    rule: Option<Rule>,
-    beat: &Beat,
-) -> Caption {
-    // The size of the stage does not affect a caption.
-    let stage = Stage { hidden, ..Stage::new(*words, subject, (0.0, 0.0)) };
-    kraftscope_words::caption::under_rule(words, beat, rule).unwrap_or_else(|| stage.caption(beat))
 }
 
 /// The steps towards the next beat. In a large cluster each can take most of a frame.

@@ -1,6 +1,6 @@
 //! Keeps the page's URL and the browser history in sync with the model.
 //!
-//! The URL names the displayed lesson card, challenge or claim, or else contains the user's own run. Each of these gets
+//! The URL names the displayed page, lesson card, challenge or claim, or else contains the user's own run. Each of these gets
 //! a history entry, so the back button goes to the previous card, and from the first card to the user's suspended run.
 
 use crate::address::{Address, Place};
@@ -59,11 +59,14 @@ impl Router {
         self.last_fragment.replace(Some(files::fragment()));
         // The user's suspended run is more recent than the copy in the URL.
         let is_own = files::is_marked(OWN);
+        if is_own && (model.page.is_some() || model.welcome) {
+            return Some(Place::Sandbox.open());
+        }
         if is_own && model.activity().is_guided() {
             return Some(LessonMsg::Open(String::new()).into());
         }
         // A run that was too long for the URL is still available as the previous run.
-        message(fragment).or_else(|| is_own.then(|| RunMsg::Swap.into()))
+        message(fragment).or_else(|| Some(if is_own { RunMsg::Swap.into() } else { Place::Home.open() }))
     }
 
     /// Writes the page's current target to the URL if it has changed.

@@ -58,12 +58,12 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
     }
     let fragment = files::fragment();
     let is_known = router::is_known(&fragment);
-    // A plan is stored only in the URL, and reopens above the stored activity.
-    if is_known && fragment.starts_with("plan") {
+    let link = Address::read(&fragment);
+    // A page is stored only in the URL, and opens above the stored activity.
+    if let Some(Ok(Address { place: Place::Page(_), .. })) = link {
         return Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) };
     }
-    let link = if is_known { None } else { Address::read(&fragment) };
-    match link {
+    match link.filter(|_| !is_known) {
         Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain }))
             if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>
         {
@@ -97,7 +97,14 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
             Opening { model, message_before_mount: router::message(&fragment), message_at_mount: None }
         }
         Some(Err(_)) => Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) },
-        None => restore(lang, theme),
+        None => {
+            let opening = restore(lang, theme);
+            // The Back button has to find the user's own run here, not the first screen.
+            if fragment.is_empty() && !opening.model.welcome && opening.message_before_mount.is_none() {
+                router::arrive("");
+            }
+            opening
+        }
     }
 }
 

@@ -29,7 +29,10 @@ fn run() -> Result<()> {
         }
         Some("mutants") => mutants::run(args),
         Some("clients") => args.finish().and_then(|()| clients::run()),
-        Some("scripts") => args.finish().and_then(|()| scripts::run()),
+        Some("scripts") => {
+            let write = args.flag("--write");
+            args.finish().and_then(|()| scripts::run(write))
+        }
         Some("tidy") => args.finish().and_then(|()| tidy::run()),
         other => bail!("unknown command {other:?}; see `cargo xtask help`"),
     }

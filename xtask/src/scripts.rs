@@ -1,6 +1,7 @@
-//! `cargo xtask scripts`: type-checks the page's JavaScript with TypeScript, using its JSDoc annotations.
+//! `cargo xtask scripts`: checks the page's JavaScript: its JSDoc types with TypeScript, and its formatting and lints
+//! with Biome. `--write` formats it first.
 //!
-//! Uses `tsc` from PATH, or installs it in the target directory with npm. If neither works, that is an error in CI;
+//! Uses `tsc` from PATH, and otherwise installs the tools in the target directory with npm. If that fails, it is an error in CI;
 //! elsewhere the check is skipped, since the page itself does not need Node.
 use crate::shell::{self, find_program};
 use anyhow::{Context, Result};
@@ -8,22 +9,26 @@ use std::path::PathBuf;
 
 /// Pinned, because browser type definitions differ between versions.
 const TYPESCRIPT: &str = "typescript@7.1.2";
+const BIOME: &str = "@biomejs/biome@2.6.11";
 
 /// The directories with a `tsconfig.json`. The service worker has its own, because its globals differ from a page's.
 const PROJECTS: [&str; 2] = ["static", "static/offline"];
 
-pub(crate) fn run() -> Result<()> {
-    let compiler = match compiler() {
-        Ok(compiler) => compiler,
+pub(crate) fn run(write: bool) -> Result<()> {
+    let biome = || xtask::install::npm("biome", BIOME, "@biomejs/biome/bin/biome");
+    let (compiler, biome) = match compiler().and_then(|compiler| Ok((compiler, biome()?))) {
+        Ok(tools) => tools,
         Err(why) => {
-            return launch::skip("the JavaScript type check", &format!("{why:#}"))
-                .map_err(anyhow::Error::msg);
+            return launch::skip("the JavaScript checks", &format!("{why:#}")).map_err(anyhow::Error::msg);
         }
     };
     for project in PROJECTS {
         shell::run(shell::command("node").arg(&compiler).args(["-p", project]))?;
     }
-    println!("scripts: no type errors");
+    let mut check = shell::command("node");
+    check.arg(biome).args(["check", "--error-on-warnings"]).args(write.then_some("--write"));
+    shell::run(check.current_dir(shell::root().join("static")))?;
+    println!("scripts: no type errors, no lints, and formatted");
     Ok(())
 }
 

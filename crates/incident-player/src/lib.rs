@@ -31,7 +31,7 @@ mod terminal;
 pub use damage::{Breakdown, Damage, Harm, TopicDamage};
 pub use incident::Incident;
 pub use kraftscope_tutorials::incidents::{INCIDENTS, builtin};
-pub use report::{Debrief, Screen, Summary};
+pub use report::{Chapter, Chart, Debrief, Decision, GoalState, Moment, Screen, Summary};
 pub use review::review;
 pub use safeguards::Safeguard;
 pub use shift::{Entry, Outcome, Shift};

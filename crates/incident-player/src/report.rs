@@ -52,23 +52,23 @@ pub struct Screen {
 /// A health goal and its current value.
 #[derive(Clone, Debug, Serialize)]
 pub struct GoalState {
-    metric: &'static str,
-    series: Option<String>,
-    unit: &'static str,
-    at_least: bool,
-    bound: f64,
-    value: Option<f64>,
-    met: bool,
+    pub metric: &'static str,
+    pub series: Option<String>,
+    pub unit: &'static str,
+    pub at_least: bool,
+    pub bound: f64,
+    pub value: Option<f64>,
+    pub met: bool,
 }
 
 /// One metric, with a value per sample for each series.
 #[derive(Clone, Debug, Serialize)]
 pub struct Chart {
-    section: &'static str,
-    name: &'static str,
-    unit: &'static str,
-    source: &'static str,
-    series: Vec<(String, Vec<Option<f64>>)>,
+    pub section: &'static str,
+    pub name: &'static str,
+    pub unit: &'static str,
+    pub source: &'static str,
+    pub series: Vec<(String, Vec<Option<f64>>)>,
 }
 
 /// The review of an incident that has ended.
@@ -119,12 +119,12 @@ pub struct Chapter {
 /// A point in the run, and the scene that shows it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Moment {
-    clock: String,
-    event: u64,
-    micros: u64,
-    scene: String,
+    pub clock: String,
+    pub event: u64,
+    pub micros: u64,
+    pub scene: String,
     /// The id and the name of each client.
-    applications: Vec<(u16, String)>,
+    pub applications: Vec<(u16, String)>,
 }
 
 /// A command that changed the cluster.

@@ -57,6 +57,30 @@ impl Edits {
         Ok(edits)
     }
 
+    /// The changes that lead to this plan.
+    pub fn of(plan: &Plan) -> Edits {
+        let edit = |step: &PlanStep| StepEdit {
+            name: step.name.clone(),
+            minutes: step.minutes,
+            skipped: step.skipped,
+        };
+        Edits {
+            plan: plan.name.clone(),
+            topic: plan.topic.clone(),
+            steps: plan.steps.iter().map(edit).collect(),
+        }
+    }
+
+    /// The text that [`Edits::read`] parses.
+    pub fn text(&self) -> String {
+        let mut text = format!("plan {FORMAT_VERSION}\nfrom {}\n", self.plan);
+        text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
+        for StepEdit { name, minutes, skipped } in &self.steps {
+            text += &format!("{} {name} {minutes}\n", if *skipped { "skip" } else { "step" });
+        }
+        text
+    }
+
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             [] | ["plan", FORMAT_VERSION] => {}
@@ -110,7 +134,8 @@ impl Edits {
     }
 }
 
-fn is_topic(name: &str) -> bool {
+/// Whether a plan's topic can have this name.
+pub fn is_topic(name: &str) -> bool {
     name.len() <= MAX_TOPIC_CHARS
         && name.starts_with(|letter: char| letter.is_ascii_alphabetic())
         && name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter))

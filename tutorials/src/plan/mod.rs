@@ -8,7 +8,7 @@ mod parse;
 #[cfg(test)]
 mod tests;
 
-pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit};
+pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
 use crate::{Block, Language, Run};
 use std::ops::RangeInclusive;
@@ -28,8 +28,17 @@ macro_rules! plans {
 
 plans!["replication", "elections", "operations"];
 
+/// The topic in the lessons and challenges of every plan.
+pub const TOPIC: &str = "orders";
+
+/// The lines of a built-in plan's closing summary, each with the name of the step that teaches it.
+pub fn takeaways(name: &str, language: Language) -> Vec<(String, Vec<Run>)> {
+    let number = PLANS.iter().position(|known| *known == name);
+    number.map(|number| parse::takeaways(FILES[number][language.of_lessons() as usize])).unwrap_or_default()
+}
+
 /// A class, from its opening to its homework.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Plan {
     /// The built-in plan's directory: `replication`.
     pub name: String,
@@ -46,7 +55,7 @@ pub struct Plan {
 }
 
 /// One part of a class.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct PlanStep {
     /// Identifies the step in [`Edits`], so it must not change between releases.
     pub name: String,
@@ -67,7 +76,7 @@ pub struct PlanStep {
 }
 
 /// What happens in a step.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum StepKind {
     /// These 1-based cards of the named lesson.
     Lesson(String, RangeInclusive<usize>),

@@ -2,7 +2,7 @@
 
 use super::{Plan, PlanStep, StepKind};
 use crate::markdown::{self, Element, Line, Syntax};
-use crate::{Language, LessonError, prose};
+use crate::{Language, LessonError, Run, prose};
 
 /// Parses a plan. Errors include the line number.
 pub(super) fn plan(source: &str, language: Language) -> Result<Plan, LessonError> {
@@ -38,6 +38,7 @@ fn read_line(
 ) -> Result<(), String> {
     match (block, plan.steps.last_mut()) {
         ("task", _) => plan.homework.extend([line.text, "\n"]),
+        ("summary", _) => {}
         ("step", Some(step)) => setting(step, line.text, language)?,
         (_, Some(step)) => {
             if !marked_line(step, line.raw)? {
@@ -96,4 +97,14 @@ fn setting(step: &mut PlanStep, line: &str, language: Language) -> Result<(), St
         _ => return Err(invalid()),
     }
     Ok(())
+}
+
+/// The lines of the `summary` block, which have the form `STEP: sentence`.
+pub(super) fn takeaways(source: &str) -> Vec<(String, Vec<Run>)> {
+    let lines =
+        source.lines().skip_while(|line| *line != "```summary").skip(1).take_while(|line| *line != "```");
+    lines
+        .filter_map(|line| line.split_once(": "))
+        .map(|(step, text)| (step.to_owned(), prose::line(text)))
+        .collect()
 }

@@ -1,4 +1,11 @@
-//! Writes an uncompressed zip file of texts. Left out: compression and dates.
+//! Writes a zip file of texts. Left out: dates.
+
+use miniz_oxide::deflate::compress_to_vec;
+
+/// A file with more bytes is compressed. Learning management systems limit the size of uploads.
+const MAX_STORED_BYTES: usize = 100_000;
+/// The number of the DEFLATE method.
+const DEFLATE: u16 = 8;
 
 /// The ZIP version (2.0) written to each local header and central directory entry.
 const VERSION: u16 = 20;
@@ -13,12 +20,19 @@ pub(crate) fn zip(files: &[(String, String)]) -> Vec<u8> {
     for (name, text) in files {
         let begins = out.len() as u32;
         let mut common = Vec::new();
-        [VERSION, UTF8, 0, 0, DATE].iter().for_each(|number| common.extend(number.to_le_bytes()));
+        let (method, data) = if text.len() > MAX_STORED_BYTES {
+            (DEFLATE, compress_to_vec(text.as_bytes(), 1))
+        } else {
+            (0, text.as_bytes().to_vec())
+        };
+        [VERSION, UTF8, method, 0, DATE].iter().for_each(|number| common.extend(number.to_le_bytes()));
         let size = text.len() as u32;
-        [checksum(text.as_bytes()), size, size].iter().for_each(|number| common.extend(number.to_le_bytes()));
+        [checksum(text.as_bytes()), data.len() as u32, size]
+            .iter()
+            .for_each(|number| common.extend(number.to_le_bytes()));
         common.extend((name.len() as u16).to_le_bytes());
         common.extend([0, 0]);
-        out.extend(b"PK\x03\x04".iter().chain(&common).chain(name.as_bytes()).chain(text.as_bytes()));
+        out.extend(b"PK\x03\x04".iter().chain(&common).chain(name.as_bytes()).chain(&data));
         directory.extend(b"PK\x01\x02".iter().copied().chain(VERSION.to_le_bytes()).chain(common));
         // No comment, first disk, no attributes.
         directory.extend([0; 10]);

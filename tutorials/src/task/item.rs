@@ -24,7 +24,7 @@
 use std::fmt;
 
 /// A kind of built-in material.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum ItemKind {
     /// A lesson's questions and goals.
     Lesson,
@@ -52,7 +52,7 @@ impl ItemKind {
 }
 
 /// One entry in the list of a homework. It is displayed as `lesson 04-isr`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub struct Item {
     /// The kind of material.
     pub kind: ItemKind,

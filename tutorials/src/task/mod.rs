@@ -37,6 +37,7 @@ mod item;
 mod moodle;
 mod name;
 mod replay;
+mod rubric;
 mod sheet;
 mod similarity;
 #[cfg(test)]
@@ -48,7 +49,7 @@ pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
 pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target, UnknownMaximum};
 pub use item::{Item, ItemKind, Work};
-pub use replay::ITEM_POINTS;
+pub use rubric::{ITEM_POINTS, Rubric, Score};
 pub use sheet::{Say, cell, csv, max_points, table};
 pub use similarity::{Sign, resembles};
 
@@ -133,6 +134,13 @@ pub struct Choice {
     pub right: bool,
     /// Why the choice is correct, or which misconception it reflects; may be empty.
     pub why: String,
+}
+
+impl Question {
+    /// Whether the choice with this index is correct, which earns a point.
+    pub fn is_right(&self, choice: usize) -> bool {
+        self.choices.get(choice).is_some_and(|choice| choice.right)
+    }
 }
 
 impl Choice {

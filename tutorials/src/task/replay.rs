@@ -3,6 +3,7 @@
 //! An answer may come from anyone, so every replay is bounded and terminates.
 
 use super::item::read_shift;
+use super::rubric::{Rubric, Score};
 use super::{Item, ItemKind, ItemMark, JudgeRule, Replay, Verdict, Work};
 use crate::beginning::Beginning;
 use crate::level::Level;
@@ -14,9 +15,6 @@ use kraftscope_core::scenario::{Condition, Line};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The points for a challenge, a lab or an incident in homework. A lesson has a point for each question and goal, which
-/// adds up to about as many.
-pub const ITEM_POINTS: u32 = 5;
 /// The maximum number of lines in the work on one item.
 const MAX_WORK_LINES: usize = 2000;
 /// Each student gets one of a million seeds. Sharing one is less likely than sharing this many [`ItemMark::moments`].
@@ -100,9 +98,9 @@ impl Exercise {
             Exercise::Lab(name) => labs.grade(name, work),
             _ => self.replay(&work.lines),
         };
-        let (points, max) = match self {
-            Exercise::Lesson(_) => (mark.points, mark.max),
-            _ => (if mark.verdict == Verdict::Solved { ITEM_POINTS } else { 0 }, ITEM_POINTS),
+        let Score { points, max, .. } = match self {
+            Exercise::Lesson(quiz) => quiz.score(work, &mark.reached),
+            _ => Rubric::Whole.score(|_| None, |_| false, mark.verdict == Verdict::Solved),
         };
         ItemMark { item: work.item.to_string(), points, max, ..mark }
     }
@@ -177,12 +175,19 @@ impl Quiz {
         Ok(Quiz { questions: lesson.correct_options(), goals })
     }
 
+    /// `reached` has the result of each goal.
+    fn score(&self, work: &Work, reached: &[bool]) -> Score {
+        let goals: Vec<usize> = self.goals.iter().map(|(card, _)| *card).collect();
+        let is_reached = |card| goals.iter().zip(reached).any(|(goal, reached)| *goal == card && *reached);
+        let rubric = Rubric::Cards { questions: self.questions.clone(), goals: goals.clone() };
+        rubric.score(|card| work.choice(card), is_reached, false)
+    }
+
     /// A lesson is solved once every question is answered, correctly or not, and every goal is reached.
     fn grade(&self, work: &Work) -> ItemMark {
         let choice = |&(card, right): &(usize, usize)| work.choice(card).map(|option| option == right);
         let mut mark = ItemMark {
             choices: self.questions.iter().map(choice).collect(),
-            max: (self.questions.len() + self.goals.len()) as u32,
             ..ItemMark::of(Verdict::Solved, "")
         };
         for (card, goal) in &self.goals {
@@ -196,7 +201,6 @@ impl Quiz {
                 (mark.verdict, mark.detail, mark.run) = (played.verdict, played.detail, played.run);
             }
         }
-        mark.points = mark.choices.iter().flatten().chain(&mark.reached).filter(|won| **won).count() as u32;
         if work.lines.is_empty() {
             mark.verdict = Verdict::Missing;
         } else if mark.verdict == Verdict::Solved && mark.choices.contains(&None) {

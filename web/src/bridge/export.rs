@@ -3,8 +3,8 @@
 //! Pictures are drawn by the page's own components, in a hidden element.
 
 use crate::i18n::tr;
+use crate::model::Model;
 use crate::model::export::Still;
-use crate::model::{Model, RunMsg};
 use crate::platform::frame::{Frames, Tick};
 use crate::platform::js::{define, set};
 use crate::platform::later::{self, Canvas2d};
@@ -20,44 +20,23 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
-/// Runs the export with this name, such as `picture.png`.
-pub(super) fn export(store: &Rc<Store>, work: &str) {
+/// Runs the export with this name, such as `picture.png`. A handout comes with its HTML.
+pub fn export(store: &Rc<Store>, work: &str, handout: &str) {
     let page = Object::new();
     let lang = store.model().lang;
     set(&page, "title", &store.model().title().into());
     define(&page, "say", move |key, _| tr(lang, &key.as_string().unwrap_or_default()).into());
-    set(&page, "lang", &lang.tag().into());
-    let own = Rc::clone(store);
-    define(&page, "run", move |_, _| own.model().session.text().into());
-    let own = Rc::clone(store);
-    define(&page, "end", move |_, _| JsValue::from_f64(own.model().session.end().0 as f64));
-    let own = Rc::clone(store);
-    define(&page, "lesson", move |_, _| {
-        own.model().lesson_text().as_deref().map(JsValue::from).unwrap_or_default()
-    });
-    let own = Rc::clone(store);
-    define(&page, "shown", move |_, _| {
-        own.with(|model| while model.search_events() {});
-        own.model()
-            .shown_events()
-            .into_iter()
-            .map(|number| JsValue::from_f64(number as f64))
-            .collect::<Array>()
-            .into()
-    });
+    set(&page, "handout", &handout.into());
     let own = Rc::clone(store);
     define(&page, "close", move |_, _| {
         own.with(|model| model.overlay = None);
         JsValue::UNDEFINED
     });
-    let own = Rc::clone(store);
-    define(&page, "link", move |text, _| {
-        own.dispatch(RunMsg::LinkTo(text.as_string().unwrap_or_default()).into());
-        JsValue::UNDEFINED
-    });
     set(&page, "studio", &studio(store));
     let own = Rc::clone(store);
-    later::call(work, &page, move |made| own.with(|model| model.taken(made)));
+    later::call(work, &page, move |made| {
+        own.with(|model| model.taken(made.map(|name| name.as_string().unwrap_or_default())))
+    });
 }
 
 /// A stage in a hidden element.

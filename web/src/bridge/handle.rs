@@ -34,7 +34,7 @@
 //! | `panic()` | panics on purpose, to test the error screen | |
 //! | `opened()` | | milliseconds from navigation to the first frame of a running cluster |
 
-use super::{bench, files};
+use super::bench;
 use crate::i18n::sentence;
 use crate::model::{
     ActMsg, ChallengeMsg, ClaimMsg, LessonMsg, Model, Msg, PageMsg, RunMsg, StepSize, TimeMsg,
@@ -103,7 +103,7 @@ fn event(store: &Store) -> JsValue {
 fn run(object: &Object, store: &Rc<Store>) {
     define(object, "load", store, |store, a, _| send(store, RunMsg::Load(text(&a))));
     define(object, "open", store, |store, files, _| {
-        files::open(store, &files);
+        store.open_files(&files);
         JsValue::NULL
     });
     define(object, "mode", store, |store, a, _| match Mode::parse(&text(&a)) {

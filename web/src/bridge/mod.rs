@@ -1,18 +1,17 @@
-//! Connects the store and the views to JavaScript: `window.kraftscope`, exports, files and the live cluster.
+//! Connects the store and the views to JavaScript: `window.kraftscope`, the page's own modules, and exported pictures.
 
 mod bench;
 mod export;
-mod files;
 mod handle;
-mod live;
+mod host;
 
-use crate::store::{Bridge, Store};
+pub use export::export;
+
+use crate::store::Store;
 use std::rc::Rc;
 
-/// The effects that the store delegates to this layer.
-pub const EFFECTS: Bridge = Bridge { export: export::export, pick_files: files::pick, listen: live::listen };
-
-/// Installs `window.kraftscope` and the print handler.
+/// Installs `window.kraftscope` and `window.kraftscopeHost`.
 pub fn install(store: &Rc<Store>) {
     handle::install(store);
+    host::install(store);
 }

@@ -1,20 +1,21 @@
 //! The menu of the open card: a challenge, a task or a claim.
 
-use super::{Item, page};
+use super::{Menu, page};
 use crate::address::Place;
-use crate::model::{LinkMsg, TaskMsg};
+use crate::i18n::tr;
+use crate::model::{LinkMsg, Model, TaskMsg};
 
-/// The items in the card's menu.
-pub fn of_card(place: &Place) -> Vec<Item> {
-    match place {
-        // Lessons, incidents, labs and plans have no card with a menu.
-        Place::Lesson(..) | Place::Incident(..) | Place::Lab(..) | Place::Plan(_) => Vec::new(),
-        Place::Claim(_) | Place::Claims => vec![page("link-claim", LinkMsg::Share)],
-        Place::Run(_) | Place::Challenge(_) => {
+/// The card's menu.
+pub fn of_card(model: &Model) -> Menu {
+    let first = match model.place() {
+        Some(Place::Claim(_)) => vec![page("link-claim", LinkMsg::Share)],
+        Some(Place::Run(_) | Place::Challenge(_)) => {
             vec![page("link-challenge", LinkMsg::Share), page("set-task", TaskMsg::Set)]
         }
-        Place::Task(_) | Place::Answer(_) => {
+        Some(Place::Task(_)) => {
             vec![page("link-task", LinkMsg::Share), page("check-answers", TaskMsg::Check(String::new()))]
         }
-    }
+        _ => Vec::new(),
+    };
+    Menu { subject: tr(model.lang, "left.card"), first, rest: Vec::new() }
 }

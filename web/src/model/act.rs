@@ -4,6 +4,7 @@ use super::job::Job;
 use super::{Effect, LiveMsg, Model, Notice, Overlay};
 use crate::i18n::actions;
 use crate::select::{Selection, WindowPoint};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::net::Link;
@@ -18,6 +19,8 @@ use kraftscope_core::view::Health;
 pub enum ActMsg {
     /// Perform these actions now, as one undoable step.
     Do(Vec<Action>),
+    /// Crash the active controller, and pause in the close-up of the election that follows.
+    StartElection(NodeId),
     /// Execute this line of scenario text.
     Line(String),
     /// Undo the last user action before the cursor.
@@ -53,6 +56,7 @@ impl Model {
             ActMsg::Remove(_) | ActMsg::Move(..) | ActMsg::Switch(_)
                 if self.activity.comparison().is_some() => {}
             ActMsg::Do(actions) => self.act(&actions),
+            ActMsg::StartElection(controller) => self.start_election(controller),
             ActMsg::Line(line) => match self.session.read(&line) {
                 Ok(actions) => self.act(&actions),
                 Err(error) => self.carry_out(line.trim(), error),
@@ -83,6 +87,18 @@ impl Model {
             ActMsg::Cut => self.cut_selected(),
         }
         vec![Effect::Save]
+    }
+
+    fn start_election(&mut self, controller: NodeId) {
+        // A first visit's cluster becomes the user's own, so it moves to the sandbox, which has the scrubber.
+        self.welcome &= self.activity.is_guided();
+        self.show_scene(Subject::Quorum);
+        self.act(&[Action::Crash(controller, Loss::Nothing)]);
+        // A live cluster does not wait, and a refusal or a fork has its own notice.
+        if self.live().is_none() && self.notice.as_ref().is_none_or(|notice| notice.key == "notice.done") {
+            self.player.playing = false;
+            self.tell(Notice::good("notice.election", Vec::new()).with_button("notice.undo", ActMsg::Undo));
+        }
     }
 
     /// Performs the actions at the displayed time. Acting in the past forks the run and shows a notice that offers a

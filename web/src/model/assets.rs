@@ -14,6 +14,8 @@ pub enum TextMsg {
     Loaded(String, String),
     /// This file could not be fetched.
     Lost(String),
+    /// Let the screens request their files and the catalog again.
+    Retry,
 }
 
 /// The assets loaded so far.
@@ -22,6 +24,8 @@ pub struct AssetCache {
     texts: Vec<(String, Rc<str>)>,
     /// The files being fetched.
     in_flight: Vec<String>,
+    /// The files that could not be fetched.
+    lost: Vec<String>,
     waiting: Option<Deferred>,
 }
 
@@ -36,6 +40,25 @@ impl AssetCache {
     /// The contents of this file, if it is loaded.
     pub fn text(&self, file: &str) -> Option<Rc<str>> {
         self.texts.iter().find(|(known, _)| known == file).map(|(_, text)| Rc::clone(text))
+    }
+
+    /// Requests a file without deferring a message. A file that could not be fetched waits for [`TextMsg::Retry`].
+    pub fn request(&mut self, file: &str) -> Option<Effect> {
+        let is_asked = self.in_flight.iter().chain(&self.lost).any(|known| known == file);
+        (!is_asked && self.text(file).is_none()).then(|| {
+            self.in_flight.push(file.to_owned());
+            Effect::Fetch(file.to_owned())
+        })
+    }
+
+    /// The number of files that are loaded.
+    pub const fn count(&self) -> usize {
+        self.texts.len()
+    }
+
+    /// Whether this file could not be fetched.
+    pub fn is_lost(&self, file: &str) -> bool {
+        self.lost.iter().any(|lost| lost == file)
     }
 
     /// Whether a deferred message is waiting for a fetch in progress.
@@ -54,8 +77,10 @@ impl AssetCache {
     }
 
     fn put(&mut self, msg: TextMsg) {
-        if let TextMsg::Loaded(file, text) = msg {
-            self.texts.push((file, text.into()));
+        match msg {
+            TextMsg::Loaded(file, text) => self.texts.push((file, text.into())),
+            TextMsg::Lost(file) => self.lost.push(file),
+            TextMsg::Retry => self.lost.clear(),
         }
     }
 
@@ -93,7 +118,11 @@ impl Model {
     }
 
     pub(super) fn update_text(&mut self, msg: TextMsg) -> Vec<Effect> {
-        let (TextMsg::Loaded(file, _) | TextMsg::Lost(file)) = &msg;
+        let (TextMsg::Loaded(file, _) | TextMsg::Lost(file)) = &msg else {
+            self.assets.put(msg);
+            self.catalog.lang = None;
+            return Vec::new();
+        };
         self.assets.in_flight.retain(|in_flight| in_flight != file);
         let Some(waiting) = self.assets.waiting.take_if(|waiting| waiting.files.contains(file)) else {
             self.assets.put(msg);
@@ -131,7 +160,7 @@ impl Model {
 mod tests {
     use super::*;
     use crate::i18n::Lang;
-    use crate::model::{ClaimMsg, Overlay, PageMsg, Theme, lesson};
+    use crate::model::{ClaimMsg, Theme, lesson};
 
     const CLAIMS: &str = "claims/en.md";
 
@@ -161,7 +190,7 @@ mod tests {
     #[test]
     fn a_failed_fetch_can_be_retried() {
         let mut model = page();
-        let open = Msg::from(PageMsg::Open(Overlay::Claims));
+        let open = Msg::from(ClaimMsg::Open("5".into()));
         assert_eq!(model.update(open.clone()), [Effect::Fetch(CLAIMS.into())]);
         model.update(TextMsg::Lost(CLAIMS.into()).into());
         let (_, back) = model.notice.clone().and_then(|notice| notice.back).expect("a button to go back");

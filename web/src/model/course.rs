@@ -1,34 +1,15 @@
-//! The course: every lesson and challenge, with its summary, duration and the user's progress.
+//! The course: the user's progress in every lesson and challenge.
 
 use super::Model;
 use crate::i18n::Lang;
-use kraftscope_tutorials::{Block, CHAPTERS, Chapter, Group, Lesson, course, read_challenges};
+use kraftscope_tutorials::{Chapter, Group, course, read_challenges};
 
 /// The suffix of the progress record of a completed lesson or challenge.
 const DONE: &str = " done";
 
-/// The files that the course list needs.
-pub fn files(lang: Lang) -> Vec<String> {
-    let lessons = CHAPTERS.iter().map(|chapter| chapter.file(lang));
-    lessons.chain([challenges_file(lang)]).collect()
-}
-
 /// The asset path of the challenges' text in this language.
 pub fn challenges_file(lang: Lang) -> String {
     format!("levels/{}.md", lang.of_lessons().tag())
-}
-
-/// A lesson's entry in the course list.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Entry {
-    /// The lesson's chapter.
-    pub chapter: &'static Chapter,
-    /// The estimated duration.
-    pub minutes: u32,
-    /// A summary of what the lesson teaches.
-    pub summary: Vec<Block>,
-    /// The user's progress.
-    pub state: State,
 }
 
 /// The user's progress in a lesson.
@@ -54,16 +35,6 @@ impl State {
 }
 
 impl Model {
-    /// All lessons whose text is loaded, in the order of the course.
-    pub fn lessons(&self) -> Vec<Entry> {
-        let entry = |chapter: &'static Chapter| {
-            let lesson = Lesson::read(&self.assets.text(&chapter.file(self.lang))?).ok()?;
-            let state = self.state_of(chapter.name);
-            Some(Entry { chapter, minutes: lesson.minutes(), summary: lesson.summary, state })
-        };
-        course().filter_map(entry).collect()
-    }
-
     /// The lesson to suggest: the first that is started but not completed, or else the first that is new.
     pub fn suggested_lesson(&self) -> Option<&'static Chapter> {
         let first = |state| course().find(|chapter| self.state_of(chapter.name) == state);
@@ -84,6 +55,13 @@ impl Model {
             Some(false) => State::Begun,
             Some(true) => State::Done,
         }
+    }
+
+    /// The 0-based card at which a started lesson continues.
+    pub fn open_card_of(&self, name: &str) -> Option<usize> {
+        let record = self.records.iter().find(|record| record.split(' ').next() == Some(name))?;
+        // The card follows the name, or the format if there is one.
+        record.split(' ').skip(1).find_map(|word| word.parse().ok())
     }
 
     /// Merges progress records from browser storage, which has one line per lesson or challenge. Stored records take

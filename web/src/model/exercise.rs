@@ -1,23 +1,24 @@
 //! Incidents and labs: which one is open, and the recording that it shows on the stage.
 //!
-//! The worker runs an exercise, and `static/later/oncall.mjs` or `labs.mjs` shows it, so this module knows no particular
+//! The worker runs an exercise, and its screen shows it, so this module knows no particular
 //! one. While the stage is covered, the session is an empty placeholder. Otherwise it is a recording, such as a shift or
 //! a counterexample, which cannot be changed because the text next to it refers to its events by number.
 
 use super::job::Job;
 use super::{Activity, Effect, LessonMsg, Model, Msg, Notice, RunMsg, TimeMsg};
-use crate::address::{Address, Place};
+use crate::address::{Address, Page, Place};
 use crate::i18n::actions;
 use crate::i18n::caption::{Caption, Phrase};
 use crate::session::Session;
 use kraftscope_core::beats::{Beat, Fact, Subject};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_tutorials::{incidents, labs};
 
 /// Messages for incidents and labs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExerciseMsg {
-    /// Open this incident, lab or list.
+    /// Open this incident or lab.
     Open(Place),
     /// Cover the stage, because a shift starts.
     Cover,
@@ -33,58 +34,23 @@ pub enum ExerciseMsg {
     Share(String),
     /// Make the recording the user's own run.
     Explore,
-    /// Return to the user's own run.
-    Leave,
 }
 
 /// A point in a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
     /// The event at the cursor, or `None` for the start of a lab's run.
-    event: Option<StepId>,
+    pub event: Option<StepId>,
     /// The name of the scene.
-    scene: String,
-    /// The text to show until a beat is played: a sentence, and optionally a second line.
-    caption: String,
-}
-
-impl ExerciseMsg {
-    /// The message that opens the list of incidents.
-    pub const INCIDENTS: ExerciseMsg = ExerciseMsg::Open(Place::Incident(String::new(), None));
-    /// The message that opens the list of labs.
-    pub const LABS: ExerciseMsg = ExerciseMsg::Open(Place::Lab(String::new(), None));
-
-    /// Parses a message from a JavaScript module. A moment is `EVENT SCENE` or `start SCENE`, followed by the lines of
-    /// its caption.
-    pub fn read(kind: &str, text: String) -> Option<ExerciseMsg> {
-        Some(match kind {
-            "open" => ExerciseMsg::Open(Place::Incident(text, None)),
-            "lab" => ExerciseMsg::Open(Place::Lab(text, None)),
-            "cover" => ExerciseMsg::Cover,
-            "reveal" => ExerciseMsg::Reveal(text),
-            "end" => ExerciseMsg::End(StepId(text.parse().ok()?)),
-            "moment" => {
-                let (place, caption) = text.split_once('\n').unwrap_or((&text, ""));
-                let (event, scene) = place.split_once(' ')?;
-                let event = if event == "start" { None } else { Some(StepId(event.parse().ok()?)) };
-                ExerciseMsg::Moment(Moment { event, scene: scene.to_owned(), caption: caption.to_owned() })
-            }
-            "applications" => {
-                let all: Vec<(u16, String)> = serde_json::from_str(&text).ok()?;
-                ExerciseMsg::Applications(all.into_iter().map(|(id, name)| (NodeId(id), name)).collect())
-            }
-            "share" => ExerciseMsg::Share(text),
-            "explore" => ExerciseMsg::Explore,
-            "leave" => ExerciseMsg::Leave,
-            _ => return None,
-        })
-    }
+    pub scene: String,
+    /// The text to show until a beat is played: a sentence and a second line.
+    pub caption: [String; 2],
 }
 
 /// The open incident or lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExerciseState {
-    /// The incident, the lab, a list of them, or a task that sets an incident.
+    /// The incident, the lab, or a task that sets an incident.
     pub place: Place,
     /// Whether the stage is hidden.
     pub covered: bool,
@@ -101,7 +67,7 @@ impl ExerciseState {
         ExerciseState { place, covered, moment: None, end: None, applications: Vec::new() }
     }
 
-    /// Whether this is a lab or the list of labs.
+    /// Whether this is a lab.
     pub const fn is_lab(&self) -> bool {
         matches!(self.place, Place::Lab(..))
     }
@@ -122,7 +88,7 @@ fn placeholder() -> Session {
 impl Model {
     pub(super) fn update_exercise(&mut self, msg: ExerciseMsg) -> Vec<Effect> {
         match (msg, self.activity.exercise_mut()) {
-            (ExerciseMsg::Open(place), _) => self.open_exercise(place),
+            (ExerciseMsg::Open(place), _) => return self.open_named_exercise(place),
             // The worker may respond after the user has left.
             (_, None) => return Vec::new(),
             (ExerciseMsg::Cover, _) => self.replace_recording(placeholder(), true),
@@ -154,11 +120,27 @@ impl Model {
                 self.update_run(RunMsg::Load(text));
                 self.reel.subject = subject;
             }
-            (ExerciseMsg::Leave, _) => {
-                self.job = None;
-                self.leave_guided();
-            }
         }
+        vec![Effect::Save]
+    }
+
+    /// Opens an incident or a lab, or else their list. A link may give only its number, or have lost its end.
+    fn open_named_exercise(&mut self, mut place: Place) -> Vec<Effect> {
+        let (name, all, list, key) = match &mut place {
+            Place::Lab(name, _) => (name, &labs::NAMES[..], Page::Labs, "labs.unknown"),
+            Place::Incident(name, _) => (name, incidents::INCIDENTS, Page::Incidents, "oncall.unknown"),
+            _ => return Vec::new(),
+        };
+        let numbered = name.parse::<usize>().ok().map(|number| all.get(number.wrapping_sub(1)));
+        let Some(found) =
+            numbered.unwrap_or_else(|| all.iter().find(|it| name.len() > 1 && it.starts_with(&**name)))
+        else {
+            let effects = self.show_page(list);
+            self.tell(Notice { bad: true, ..Notice::good(key, vec![("name", name.clone())]) });
+            return effects;
+        };
+        *name = (*found).to_owned();
+        self.open_exercise(place);
         vec![Effect::Save]
     }
 
@@ -172,22 +154,33 @@ impl Model {
     /// Resumes the exercise at this address after a reload.
     pub(super) fn resume_exercise(&mut self, fragment: &str) {
         if let Some(Ok(address)) = Address::read(fragment) {
-            self.reenter(Activity::Exercise(ExerciseState::new(address.place, true)));
+            self.reenter(Activity::Exercise(ExerciseState::new(address.place.clone(), true)));
+            // Earlier releases also stored the lists, and names as they were typed.
+            match address.place {
+                Place::Page(page) => {
+                    self.leave_guided();
+                    self.page = Some(page);
+                }
+                place => drop(self.open_named_exercise(place)),
+            }
         }
     }
 
     fn replace_recording(&mut self, session: Session, covered: bool) {
         if let Some(exercise) = self.activity.exercise_mut() {
-            // By now the module has taken a link's rule.
+            // By now the screen has taken a link's rule.
             *exercise = ExerciseState::new(exercise.address(), covered);
         }
         (self.session, self.job, self.notice) = (session, None, None);
         (self.player.playing, self.player.loop_range, self.reel.subject) = (false, None, Subject::Cluster);
+        // The user may have opened a page while the worker was busy.
+        let page = self.page.take();
         self.reset_view();
+        self.page = page;
         self.follow();
     }
 
-    /// Shows the moment that the module has asked for, if any. The recording must be loaded.
+    /// Shows the moment that the screen has asked for, if any. The recording must be loaded.
     pub(super) fn show_moment(&mut self) {
         self.session.arrive();
         let Some(exercise) = self.activity.exercise_mut() else { return };
@@ -230,7 +223,7 @@ impl Model {
     /// The caption of the moment that is shown, until the cursor moves.
     pub fn moment_caption(&self) -> Option<Caption> {
         let moment = self.activity.exercise()?.moment.as_ref()?;
-        let (text, why) = moment.caption.split_once('\n').unwrap_or((&moment.caption, ""));
+        let [text, why] = &moment.caption;
         (moment.event == Some(self.session.event()) && !text.is_empty())
             .then(|| plain(text.to_owned(), why.to_owned()))
     }
@@ -313,17 +306,18 @@ mod tests {
         model
     }
 
-    fn tell(model: &mut Model, kind: &str, text: &str) {
-        model.update(ExerciseMsg::read(kind, text.to_owned()).expect("a known message").into());
+    fn moment(event: u64, scene: &str, caption: [&str; 2]) -> Msg {
+        let caption = caption.map(str::to_owned);
+        ExerciseMsg::Moment(Moment { event: Some(StepId(event)), scene: scene.into(), caption }).into()
     }
 
     /// A lab that was opened with a rule, and shows a counterexample that ends at event 900.
     fn lab() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.update(Place::Lab("isr".into(), Some("true".into())).open());
-        tell(&mut model, "reveal", RUN);
-        tell(&mut model, "end", "900");
-        tell(&mut model, "moment", "800 partition:orders-0\nBroker 1 asks.\nYour rule answers 3.");
+        model.say(ExerciseMsg::Reveal(RUN.into()));
+        model.say(ExerciseMsg::End(StepId(900)));
+        model.say(moment(800, "partition:orders-0", ["Broker 1 asks.", "Your rule answers 3."]));
         model.work(|| true);
         model
     }
@@ -345,7 +339,7 @@ mod tests {
     #[test]
     fn a_recording_that_fails_late_is_reported_within_the_lab() {
         let mut model = lab();
-        tell(&mut model, "reveal", &format!("{RUN}expect isr orders-0 = 9\n"));
+        model.say(ExerciseMsg::Reveal(format!("{RUN}expect isr orders-0 = 9\n")));
         model.work(|| true);
         assert!(model.refusal().is_some() && model.place().is_some());
     }
@@ -362,7 +356,7 @@ mod tests {
     #[test]
     fn a_counterexample_opens_in_the_sandbox_and_the_users_run_is_kept() {
         let mut model = lab();
-        tell(&mut model, "explore", "");
+        model.say(ExerciseMsg::Explore);
         model.work(|| true);
         assert_eq!((model.place(), model.session.event()), (None, StepId(800)));
         model.update(RunMsg::Swap.into());
@@ -374,9 +368,9 @@ mod tests {
         let setup = RUN.replace("----", "producer topics orders interval 0ms\n----");
         let event = crate::session::Session::load(&setup).expect("a run").event();
         let mut model = on_call();
-        tell(&mut model, "reveal", &format!("{setup}crash producer-1\nrun 5s\n"));
-        tell(&mut model, "applications", &format!(r#"[[{}, "checkout"]]"#, NodeId::producer(1).0));
-        tell(&mut model, "moment", &format!("{event} cluster"));
+        model.say(ExerciseMsg::Reveal(format!("{setup}crash producer-1\nrun 5s\n")));
+        model.say(ExerciseMsg::Applications(vec![(NodeId::producer(1), "checkout".into())]));
+        model.say(moment(event.0, "cluster", [""; 2]));
         model.work(|| true);
         assert_eq!(model.caption().map(|it| it.sentence()).as_deref(), Some("checkout crashes."));
     }
@@ -393,7 +387,7 @@ mod tests {
         let mut model = on_call();
         model.sync_slices = 1;
         model.update(ExerciseMsg::Reveal(RUN.into()).into());
-        tell(&mut model, "moment", "900 partition orders-0");
+        model.say(moment(900, "partition orders-0", [""; 2]));
         assert!(model.job.is_some());
         model.work(|| true);
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Exports: pictures, tables and questions. The JavaScript modules in `static/later` generate them.
+//! Exports: pictures, tables and questions.
 
 use super::{Model, Notice};
 use crate::reel::Shot;
@@ -9,7 +9,7 @@ use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::{CardRun, Sign};
 use std::rc::Rc;
 
-/// A kind of export and its formats. A format is named after the function that generates it. The translations of both
+/// A kind of export and its formats. The translations of both
 /// are under `take.`.
 type Kind = (&'static str, &'static [&'static str]);
 
@@ -129,22 +129,10 @@ mod tests {
     use crate::model::{LessonMsg, Theme, TimeMsg};
 
     #[test]
-    fn every_export_has_a_label_and_a_function() {
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/later/");
+    fn every_export_has_a_label() {
         for (kind, forms) in EXPORTS {
-            assert!(
-                has(Lang::English, &format!("take.{kind}"))
-                    && has(Lang::English, &format!("take.{kind}.what"))
-            );
-            for form in *forms {
-                let (module, function) = form.split_once('.').expect("a function of a module");
-                let text =
-                    std::fs::read_to_string(format!("{folder}{module}.mjs")).expect("the module exists");
-                let is_there = ["const", "function"].iter().any(|word| {
-                    text.contains(&format!("export {word} {function}"))
-                        || text.contains(&format!("export async {word} {function}"))
-                });
-                assert!(is_there && has(Lang::English, &format!("take.{form}")), "{form}");
+            for key in forms.iter().chain([kind, &&*format!("{kind}.what")]) {
+                assert!(has(Lang::English, &format!("take.{key}")), "{key}");
             }
         }
     }

@@ -1,7 +1,7 @@
 //! The filter of the Events tab. A long run is searched incrementally across frames, so typing never stalls.
 
 use crate::i18n::words::Words;
-use crate::i18n::{actions, sentence};
+use crate::i18n::{actions, lower, sentence};
 use crate::session::Session;
 use kraftscope_core::explain;
 use kraftscope_core::history::{NoteLog, StepLog};
@@ -137,7 +137,7 @@ impl Filter {
     /// Searches the event descriptions for this text.
     pub fn search(&mut self, text: &str) {
         self.query = text.to_owned();
-        self.needle = text.trim().to_lowercase();
+        self.needle = lower(text.trim());
         self.restart();
     }
 
@@ -193,15 +193,15 @@ impl Filter {
         let from = log.delivered.map(|delivered| delivered.from);
         self.partition.is_none()
             && (self.node.is_none() || log.node == self.node || from == self.node)
-            && (self.needle.is_empty() || actions::event(words, log).to_lowercase().contains(&self.needle))
+            && (self.needle.is_empty() || lower(&actions::event(words, log)).contains(&self.needle))
     }
 
     fn matches(&self, log: &NoteLog, words: &Words<'_>) -> bool {
         self.shows(explain::lane(&log.note))
             && self.concerns(log, words)
             && (self.needle.is_empty()
-                || sentence::note(words, log.node, &log.note).to_lowercase().contains(&self.needle)
-                || explain::key(&log.note).to_lowercase().contains(&self.needle))
+                || lower(&sentence::note(words, log.node, &log.note)).contains(&self.needle)
+                || explain::key(&log.note).to_ascii_lowercase().contains(&self.needle))
     }
 
     /// Whether a note is about the chosen node and the chosen partition.

@@ -1,7 +1,7 @@
 //! Homework: a task that lists lessons, challenges, labs and incidents.
 //!
-//! Each item opens as its ordinary activity. `static/later/student.mjs` stores the student's work and `checklist.mjs`
-//! shows the list, so the model only knows which items are listed, and reports the work on lessons and challenges.
+//! Each item opens as its ordinary activity. The homework screen stores the student's work and shows the list, so the
+//! model only knows which items are listed, and collects the work on them.
 
 use super::{Effect, Model, lesson};
 use crate::address::Place;
@@ -14,16 +14,46 @@ use std::rc::Rc;
 pub struct Homework {
     /// The task's text.
     pub text: Rc<str>,
-    items: Vec<Item>,
-    /// The work that has not been passed to `student.mjs` yet.
-    reports: Vec<Effect>,
+    /// The task.
+    pub task: Rc<Task>,
+    /// The work that the screen has not stored yet.
+    pub reports: Vec<(Item, Work)>,
 }
 
 impl Homework {
     /// `None` unless the text is a task with items.
     pub fn read(text: &str) -> Option<Homework> {
-        let items = Task::read(text).ok()?.items;
-        (!items.is_empty()).then(|| Homework { text: text.into(), items, reports: Vec::new() })
+        let task = Task::read(text).ok().filter(|task| !task.items.is_empty())?;
+        Some(Homework { text: text.into(), task: Rc::new(task), reports: Vec::new() })
+    }
+}
+
+/// Work on one item. Cards count from 0.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Work {
+    /// The option chosen on each card of a lesson.
+    pub chose: Vec<(usize, usize)>,
+    /// The run that reached the goal of each card.
+    pub goals: Vec<(usize, String)>,
+    /// The run that solved a challenge.
+    pub script: Option<String>,
+    /// A lab's rule.
+    pub rule: Option<String>,
+    /// An incident's seed and commands.
+    pub shift: Option<(u64, Vec<String>)>,
+    /// Whether the challenge, lab or incident is solved.
+    pub solved: Option<bool>,
+}
+
+impl Work {
+    /// The option chosen on this card.
+    pub fn choice(&self, card: usize) -> Option<usize> {
+        self.chose.iter().find(|(of, _)| *of == card).map(|(_, option)| *option)
+    }
+
+    /// Whether this card's goal was reached.
+    pub fn has_reached(&self, card: usize) -> bool {
+        self.goals.iter().any(|(of, _)| *of == card)
     }
 }
 
@@ -37,8 +67,8 @@ impl Model {
     /// The item of the homework that is open. A presentation is not part of any homework.
     pub fn homework_item(&self) -> Option<&Item> {
         let homework = self.homework.as_ref().filter(|_| !self.present)?;
-        let item = self.place()?.item()?;
-        homework.items.iter().find(|listed| **listed == item)
+        let item = self.place_of_activity()?.item()?;
+        homework.task.items.iter().find(|listed| **listed == item)
     }
 
     /// Opens an item: `KIND NAME`. A lesson is followed by the 0-based card to open and the options chosen so far, which
@@ -57,7 +87,7 @@ impl Model {
 
     /// Reports the option chosen on the open card.
     pub(super) fn report_choice(&mut self, card: usize, option: usize) {
-        self.report("chose", card, option.to_string());
+        self.report_work(Work { chose: vec![(card, option)], ..Work::default() });
     }
 
     /// Reports the run that has reached the open card's goal, unless the student watched the solution or changed the
@@ -68,30 +98,24 @@ impl Model {
         let Ok(start) = lesson_state.lesson.goal_start(lesson_state.step) else { return };
         let (begins, history) = (Beginning::of(&start), self.session.history());
         if begins.is_kept(history) {
-            self.report("goal", lesson_state.step, Answer::script_of(&begins, history).join("\n"));
+            let goals = vec![(lesson_state.step, Answer::script_of(&begins, history).join("\n"))];
+            self.report_work(Work { goals, ..Work::default() });
         }
     }
 
     /// Reports the run that has solved the open challenge, unless the student watched the solution.
     pub(super) fn report_challenge(&mut self) {
         if let Some(attempt) = self.activity.challenge().filter(|attempt| !attempt.shown) {
-            self.report("solved", 0, Answer::script_of(&attempt.begins, self.session.history()).join("\n"));
+            let script = Some(Answer::script_of(&attempt.begins, self.session.history()).join("\n"));
+            self.report_work(Work { script, solved: Some(true), ..Work::default() });
         }
     }
 
-    fn report(&mut self, kind: &str, card: usize, value: String) {
-        if let Some(item) = self.homework_item().map(ToString::to_string)
-            && let Some(homework) = &mut self.homework
-        {
-            let given = vec![homework.text.to_string(), item, kind.to_owned(), card.to_string(), value];
-            homework.reports.push(Effect::Later("student.record", given));
+    /// Reports work on the open item, if it belongs to the homework.
+    pub fn report_work(&mut self, work: Work) {
+        if let Some((item, homework)) = self.homework_item().cloned().zip(self.homework.as_mut()) {
+            homework.reports.push((item, work));
         }
-    }
-
-    /// The effects that store the work done since the last call. Goals are also reached during playback, which has no
-    /// effects of its own.
-    pub fn take_reports(&mut self) -> Vec<Effect> {
-        self.homework.as_mut().map(|homework| std::mem::take(&mut homework.reports)).unwrap_or_default()
     }
 }
 
@@ -112,17 +136,13 @@ mod tests {
         model
     }
 
-    /// Grades the reported work on the open item, as `student.mjs` would hand it in.
+    /// Grades the reported work on the open item.
     fn verdict(model: &mut Model) -> Verdict {
         let mut work = Work::new(model.homework_item().expect("an item is open").clone());
-        for report in model.take_reports() {
-            let Effect::Later(_, given) = report else { panic!("{report:?}") };
-            let card = given[3].parse().expect("a card");
-            match given[2].as_str() {
-                "chose" => work.choose(card, given[4].parse().expect("an option")),
-                "goal" => work.reach(card, &given[4]),
-                _ => work.play(&given[4]),
-            }
+        for (_, report) in model.homework.as_mut().expect("homework").reports.drain(..) {
+            report.chose.iter().for_each(|(card, option)| work.choose(*card, *option));
+            report.goals.iter().for_each(|(card, run)| work.reach(*card, run));
+            report.script.iter().for_each(|run| work.play(run));
         }
         let task = Task { items: vec![work.item.clone()], ..Task::default() };
         let text = Ok(Answer::of_work(&task, "", Vec::new(), vec![work]).text());

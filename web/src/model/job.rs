@@ -6,7 +6,7 @@
 
 use super::compare::Staging;
 use super::mode::Origin;
-use super::{CompareMsg, Effect, Model, Msg, Notice, PresentMsg, RunMsg, Theme, TimeMsg};
+use super::{CompareMsg, Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::i18n::Lang;
 use crate::session::{Plan, Session};
 use kraftscope_core::history::ScriptRunner;
@@ -209,22 +209,15 @@ impl Model {
                         | TimeMsg::Slower
                 ),
                 Msg::Compare(msg) => !matches!(msg, CompareMsg::Close | CompareMsg::Toggle),
-                Msg::Run(msg) => !matches!(
-                    msg,
-                    RunMsg::Stop
-                        | RunMsg::Share
-                        | RunMsg::Export
-                        | RunMsg::Set(..)
-                        | RunMsg::AddTopic
-                        | RunMsg::RemoveTopic(_)
-                        | RunMsg::ResetDraft
-                ),
+                Msg::Run(msg) => !matches!(msg, RunMsg::Stop | RunMsg::Share | RunMsg::Export),
                 Msg::Act(_) | Msg::Lesson(_) | Msg::Challenge(_) | Msg::Claim(_) | Msg::Task(_) => true,
                 Msg::Exercise(_) => self.activity.exercise().is_none(),
                 Msg::Present(msg) => matches!(msg, PresentMsg::Advance(_) | PresentMsg::Back(_)),
-                Msg::Page(_) | Msg::Search(_) | Msg::Text(_) | Msg::Link(_) | Msg::Plan(_) | Msg::Live(_) => {
-                    false
+                Msg::Page(PageMsg::Home) => self.activity.exercise().is_none(),
+                Msg::Page(PageMsg::Sandbox) => {
+                    self.activity.is_guided() && self.activity.exercise().is_none()
                 }
+                Msg::Page(_) | Msg::Text(_) | Msg::Link(_) | Msg::Plan(_) | Msg::Live(_) => false,
             }
     }
 

@@ -140,7 +140,7 @@ mod tests {
         let wall = play(&mut model, |model| !model.player.playing);
         assert!((8_000..15_100).contains(&wall) && model.player.stop_at.is_none(), "{wall} ms");
         model.update(PageMsg::Unfollow.into());
-        assert!(model.dock_open && model.followed.is_none());
+        assert!(model.followed.is_none());
     }
 
     #[test]

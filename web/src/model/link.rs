@@ -1,10 +1,10 @@
 //! Creates a link to the page's current state, and follows links.
 
 use super::{
-    ChallengeMsg, ClaimMsg, Effect, ExerciseMsg, LessonMsg, Model, Msg, Notice, Overlay, PageMsg, PlanMsg,
-    RunMsg, TaskMsg,
+    Activity, ChallengeMsg, ClaimMsg, Effect, ExerciseMsg, LessonMsg, Model, Msg, Notice, PageMsg, RunMsg,
+    TaskMsg,
 };
-use crate::address::{Address, AddressError, Place};
+use crate::address::{Address, AddressError, Page, Place};
 use crate::i18n::tr;
 use kraftscope_core::beats::Subject;
 
@@ -28,9 +28,10 @@ impl Place {
             Place::Lesson(name, Some(card)) => LessonMsg::OpenAt(name, card.saturating_sub(1)).into(),
             Place::Challenge(name) => ChallengeMsg::Open(name).into(),
             Place::Claim(name) => ClaimMsg::Open(name).into(),
-            Place::Claims => PageMsg::Open(Overlay::Claims).into(),
+            Place::Home => PageMsg::Home.into(),
+            Place::Sandbox => PageMsg::Sandbox.into(),
+            Place::Page(page) => PageMsg::Show(page).into(),
             Place::Incident(..) | Place::Lab(..) => ExerciseMsg::Open(self).into(),
-            Place::Plan(address) => PlanMsg::Open(address).into(),
             Place::Task(text) => TaskMsg::Open(text).into(),
             Place::Answer(text) => TaskMsg::Check(text).into(),
         }
@@ -38,10 +39,15 @@ impl Place {
 }
 
 impl Model {
-    /// The displayed plan, lesson card, challenge, exercise or claim. `None` for the user's own run.
+    /// The displayed page, plan or activity. `None` for the user's own run.
     pub fn place(&self) -> Option<Place> {
-        if let Some(plan) = &self.plan {
-            return Some(Place::Plan(plan.address.clone()));
+        let plan = self.plan.as_ref().map(|plan| Page::Plan(plan.address.clone()));
+        self.page.clone().or(plan).map(Place::Page).or_else(|| self.place_of_activity())
+    }
+
+    pub(super) fn place_of_activity(&self) -> Option<Place> {
+        if let Activity::Home = self.activity {
+            return Some(Place::Home);
         }
         if let Some(exercise) = self.activity.exercise() {
             return Some(exercise.address());
@@ -74,7 +80,7 @@ impl Model {
     /// Creates a link to this target with the current display options.
     pub(super) fn link_to(&self, place: Place) -> Vec<Effect> {
         // A card, a challenge and a claim choose their own scene.
-        let scene = self.scene_name().filter(|_| !self.activity.is_guided());
+        let scene = self.scene_name().filter(|_| !self.activity.is_guided() && self.page.is_none());
         vec![Effect::Link(Address { place, scene, lang: Some(self.lang), plain: Some(self.plain) })]
     }
 
@@ -111,7 +117,12 @@ impl Model {
         self.plain = address.plain.unwrap_or(self.plain);
         self.plan = None;
         effects.push(Effect::ApplyAppearance);
-        effects.extend(self.update(address.place.open()));
+        if self.page.is_some() && !self.welcome && self.place_of_activity().as_ref() == Some(&address.place) {
+            self.page = None;
+            effects.push(Effect::Save);
+        } else {
+            effects.extend(self.update(address.place.open()));
+        }
         // A link that was truncated within its scene name still opens the run.
         let _ = address.scene.map(|scene| self.show_named_scene(&scene));
         effects

@@ -3,38 +3,37 @@
 //! While the page shows the present, the playback controls drive the cluster: pausing freezes it, and every client
 //! waits. Seeking back affects only the page, and the cluster keeps running. Acting in the past forks a private run.
 
-use super::{ActMsg, Activity, Effect, Model, Notice, StepSize, TimeMsg};
+use super::{ActMsg, Activity, Effect, Handover, Model, Notice, StepSize, TimeMsg};
 use crate::conditions;
 use crate::player::Pace;
 use crate::session::{FeedUpdate, Session};
 use kraftscope_core::id::NodeId;
-use serde::Deserialize;
 use std::rc::Rc;
 
 /// Messages for the live cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub enum LiveMsg {
-    /// The cluster sent an update.
-    Received(String),
+    /// The cluster sent the start of its run, and its bootstrap servers.
+    Began(String, String),
+    /// The run has advanced, and its clients have this status.
+    Advanced(FeedUpdate, Vec<LiveClient>),
+    /// The cluster rejected a command for this reason.
+    Refused(String),
+    /// The cluster has shut down.
+    Ended,
     /// Return to the cluster's present.
     Join,
 }
 
 /// The latest status of the real client in a slot.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveClient {
-    seat: u16,
+    /// The simulated client that represents the real client.
+    pub seat: NodeId,
     /// The client's last request and its outcome.
     pub says: String,
     /// Whether the outcome was an error.
     pub bad: bool,
-}
-
-impl LiveClient {
-    /// The simulated client that represents the real client.
-    pub const fn seat(&self) -> NodeId {
-        NodeId(self.seat)
-    }
 }
 
 /// The page's state for the live cluster, apart from its run.
@@ -67,22 +66,6 @@ pub enum LiveStatus {
     Ended,
 }
 
-/// An update from the cluster.
-#[derive(Debug, Deserialize)]
-struct ClusterUpdate {
-    /// The start of the run.
-    beginning: Option<String>,
-    /// The bootstrap servers.
-    servers: Option<String>,
-    /// The cluster has shut down.
-    #[serde(default)]
-    ended: bool,
-    /// The reason a command was rejected.
-    refused: Option<String>,
-    news: Option<FeedUpdate>,
-    guests: Option<Vec<LiveClient>>,
-}
-
 impl Model {
     /// Makes the page wait for the run of a live cluster.
     pub fn wait_for_cluster(&mut self) {
@@ -110,14 +93,24 @@ impl Model {
     }
 
     pub(super) fn update_live(&mut self, msg: LiveMsg) -> Vec<Effect> {
-        match msg {
-            LiveMsg::Received(text) => match serde_json::from_str::<ClusterUpdate>(&text) {
-                Ok(received) => self.hear(received),
-                Err(error) => self.refuse(error.to_string()),
-            },
-            LiveMsg::Join if self.follow_again() => Vec::new(),
-            LiveMsg::Join => vec![Effect::Listen],
+        let is_running = msg != LiveMsg::Ended;
+        if let (Some(live), LiveMsg::Began(..) | LiveMsg::Advanced(..) | LiveMsg::Ended) =
+            (self.live_mut(), &msg)
+        {
+            live.is_running = is_running;
         }
+        let must_listen = match msg {
+            LiveMsg::Began(run, servers) => return self.begin_live(&run, servers),
+            LiveMsg::Advanced(news, guests) => !self.hear(news, guests),
+            LiveMsg::Refused(why) => return self.refuse(why),
+            LiveMsg::Ended => {
+                self.session.part();
+                self.player.playing = false;
+                false
+            }
+            LiveMsg::Join => !self.follow_again(),
+        };
+        Vec::from_iter(must_listen.then_some(Effect::Handover(Handover::Listen)))
     }
 
     /// Returns to the cluster's present. Returns whether the displayed run is the cluster's.
@@ -128,43 +121,29 @@ impl Model {
         true
     }
 
-    fn hear(&mut self, received: ClusterUpdate) -> Vec<Effect> {
-        if let Some(why) = received.refused {
-            return self.refuse(why);
-        }
-        if let Some(live) = self.live_mut() {
-            live.is_running = !received.ended;
-        }
-        if received.ended {
-            self.session.part();
-            self.player.playing = false;
-        }
-        if let Some(beginning) = received.beginning {
-            match Session::load(&beginning) {
-                Ok(mut session) => {
-                    session.listen();
-                    self.assets.forget();
-                    self.replace_session(session);
-                    self.notice = None;
-                }
-                Err(why) => return self.refuse(why),
-            }
-        }
-        if let (Some(live), Some(servers)) = (self.live_mut(), received.servers) {
-            live.servers = servers.into();
-        }
-        if let (Some(live), Some(guests)) = (self.live_mut(), received.guests)
-            && *live.guests != guests
-        {
+    fn begin_live(&mut self, run: &str, servers: String) -> Vec<Effect> {
+        let mut session = match Session::load(run) {
+            Ok(session) => session,
+            Err(why) => return self.refuse(why),
+        };
+        session.listen();
+        self.assets.forget();
+        self.replace_session(session);
+        self.notice = None;
+        self.live_mut().into_iter().for_each(|live| live.servers = servers.as_str().into());
+        Vec::new()
+    }
+
+    /// Returns whether the page still has the whole run.
+    fn hear(&mut self, news: FeedUpdate, guests: Vec<LiveClient>) -> bool {
+        if let Some(live) = self.live_mut().filter(|live| *live.guests != guests) {
             live.guests = Rc::new(guests);
         }
-        let Some(news) = received.news else { return Vec::new() };
         if self.session.follows() {
             self.player.playing = !news.held;
             self.player.pace = Pace::Constant(news.pace);
         }
-        let is_whole = self.session.feed().is_none_or(|feed| feed.hear(news));
-        if is_whole { Vec::new() } else { vec![Effect::Listen] }
+        self.session.feed().is_none_or(|feed| feed.hear(news))
     }
 
     /// Advances time in step with the cluster, if the page shows the present. Returns whether an event happened.
@@ -196,7 +175,12 @@ impl Model {
 
     /// Drains the queued commands as effects.
     pub(super) fn drain_commands(&mut self) -> Vec<Effect> {
-        self.live_mut().into_iter().flat_map(|live| live.said.drain(..)).map(Effect::SendToCluster).collect()
+        self.live_mut()
+            .into_iter()
+            .flat_map(|live| live.said.drain(..))
+            .map(Handover::SendToCluster)
+            .map(Effect::Handover)
+            .collect()
     }
 
     /// Applies a playback message to the cluster. Returns whether the message was handled.
@@ -266,20 +250,15 @@ impl Model {
 mod tests {
     use super::*;
     use crate::i18n::Lang;
-    use crate::model::{Msg, Theme};
-
-    fn received(text: &str) -> Msg {
-        LiveMsg::Received(text.into()).into()
-    }
+    use crate::model::Theme;
 
     fn page() -> Model {
         let mut model = Model::opening(Lang::English, Theme::Auto);
         model.wait_for_cluster();
         assert_eq!(model.live_status(), Some(LiveStatus::Waiting));
-        model.update(received(r#"{"beginning":"brokers 2\n","servers":"127.0.0.1:9092"}"#));
-        model.update(received(
-            r#"{"news":{"event":3,"time":9000000,"pace":1,"held":false,"first":0,"lines":[]}}"#,
-        ));
+        model.update(LiveMsg::Began("brokers 2\n".into(), "127.0.0.1:9092".into()).into());
+        let news = r#"{"event":3,"time":9000000,"pace":1,"held":false,"first":0,"lines":[]}"#;
+        model.update(LiveMsg::Advanced(serde_json::from_str(news).expect("an update"), Vec::new()).into());
         model.pass(1e6, || true);
         assert_eq!((model.live_status(), model.session.event().0), (Some(LiveStatus::Running), 3));
         model
@@ -290,7 +269,7 @@ mod tests {
         let mut model = page();
         let said = |effects: Vec<Effect>| -> Vec<String> {
             let words = effects.into_iter().filter_map(|effect| match effect {
-                Effect::SendToCluster(what) => Some(what),
+                Effect::Handover(Handover::SendToCluster(what)) => Some(what),
                 _ => None,
             });
             words.collect()
@@ -314,12 +293,12 @@ mod tests {
         assert_eq!((model.live_status(), model.session.event().0), (Some(LiveStatus::Past), 2));
         model.update(LiveMsg::Join.into());
         assert_eq!(model.live_status(), Some(LiveStatus::Running));
-        model.update(received(r#"{"ended":true}"#));
+        model.update(LiveMsg::Ended.into());
         assert_eq!(model.live_status(), Some(LiveStatus::Ended));
         model.update(TimeMsg::Forward.into());
         model.update(TimeMsg::Forward.into());
         assert!(model.session.event().0 > 3, "the run continues locally");
-        model.update(received("no news"));
+        model.update(LiveMsg::Refused("no such broker".into()).into());
         assert!(model.refusal().is_some());
     }
 }

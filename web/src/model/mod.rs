@@ -2,7 +2,7 @@
 //!
 //! The model is independent of the browser and returns browser work as [`Effect`]s. Each kind of message has its own
 //! module: [`time`] (playback), [`act`] (actions on the cluster), [`run`] (loading and replacing the run), [`page`]
-//! (panels and appearance), [`lesson`], [`claims`], [`exercise`], [`compare`], [`search`] (counterexample search), [`task`],
+//! (panels and appearance), [`lesson`], [`claims`], [`exercise`], [`compare`], [`navigation`], [`task`],
 //! [`link`], [`present`] (presentation mode), [`plan`], [`live`] (real clients) and [`assets`] (texts loaded on demand).
 //! [`activity`] tracks what the user is doing, and long-running work is a [`job`].
 
@@ -11,12 +11,12 @@ pub mod activity;
 pub mod assets;
 pub mod authoring;
 mod beats;
+pub mod catalog;
 mod cause;
 pub mod challenge;
 pub mod claims;
 pub mod compare;
 pub mod course;
-pub mod draft;
 pub mod exercise;
 pub mod export;
 pub mod filter;
@@ -28,11 +28,11 @@ pub mod link;
 pub mod live;
 pub mod mode;
 pub mod msg;
+pub mod navigation;
 pub mod page;
 pub mod plan;
 pub mod present;
 pub mod run;
-pub mod search;
 pub mod task;
 pub mod time;
 
@@ -46,16 +46,15 @@ pub use exercise::ExerciseMsg;
 pub use lesson::LessonMsg;
 pub use link::LinkMsg;
 pub use live::LiveMsg;
-pub use msg::{Effect, Msg, Notice, Overlay, Sheet, StepSize, Tab, Theme, WidthClass};
+pub use msg::{Effect, Handover, Msg, Notice, Overlay, Popup, Sheet, StepSize, Tab, Theme, WidthClass};
 pub use page::PageMsg;
 pub use plan::PlanMsg;
 pub use present::PresentMsg;
 pub use run::RunMsg;
-pub use search::SearchMsg;
 pub use task::TaskMsg;
 pub use time::TimeMsg;
 
-use crate::address::Place;
+use crate::address::{Page, Place};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t};
 use crate::player::Player;
@@ -64,19 +63,15 @@ use crate::select::Selection;
 use crate::session::Session;
 use activity::{StoredRun, Suspended};
 use assets::AssetCache;
-use draft::Draft;
 use filter::Filter;
 use job::Job;
 use journey::Followed;
-use kraftscope_core::beats::Subject;
 use kraftscope_core::id::StepId;
-use kraftscope_core::id::TopicPartition;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
 use mode::Origin;
 use plan::PlanState;
 use present::Lecture;
-use search::SearchState;
 use std::rc::Rc;
 
 /// How long a notice is shown, in milliseconds.
@@ -87,6 +82,8 @@ const NOTICE_MS: f64 = 9000.0;
 pub struct Model {
     /// What the user is doing.
     activity: Activity,
+    /// The page that covers the activity.
+    pub page: Option<Page>,
     /// The suspended activities, starting with the user's own run.
     suspended: Vec<Suspended>,
     /// The run of the current activity.
@@ -113,7 +110,7 @@ pub struct Model {
     pub present: bool,
     /// The state of the presentation.
     pub lecture: Lecture,
-    /// The teaching plan that is being edited or presented.
+    /// The teaching plan that is being presented.
     pub plan: Option<PlanState>,
     /// The current selection.
     pub selected: Option<Selection>,
@@ -122,7 +119,7 @@ pub struct Model {
     pub asked: Option<(StepId, u64)>,
     /// The dock's active tab.
     pub tab: Tab,
-    /// The dock shows its panel as well as the playback controls.
+    /// The dock is open.
     pub dock_open: bool,
     /// The left panel is open.
     pub left_open: bool,
@@ -144,8 +141,6 @@ pub struct Model {
     pub tools: bool,
     /// The lesson card that the user left by changing the mode, release or seed.
     pub suspended_card: Option<Place>,
-    /// The configuration form for the next run.
-    pub draft: Rc<Draft>,
     /// The filter of the Events tab.
     pub filter: Filter,
     /// The record being followed.
@@ -158,10 +153,10 @@ pub struct Model {
     pub zoom: Option<(Time, Time)>,
     /// Charts also show rarely useful data: routine messages and metrics that never changed.
     pub more: bool,
-    /// The counterexample search.
-    pub search: SearchState,
     /// The assets loaded so far.
     pub assets: AssetCache,
+    /// The list of built-in material.
+    pub catalog: catalog::Catalog,
     /// The job in progress.
     pub job: Option<Job>,
     /// The number of slices of a job that run synchronously. Without a frame loop, the whole job does.
@@ -180,10 +175,11 @@ fn built_in(genesis: Genesis) -> Session {
 impl Model {
     /// Creates a model that shows this session.
     pub fn new(session: Session, lang: Lang, theme: Theme) -> Model {
-        let draft = Rc::new(Draft::of(session.genesis()));
         let mut model = Model {
             session,
             activity: Activity::Sandbox,
+            page: None,
+            catalog: catalog::Catalog::default(),
             suspended: Vec::new(),
             previous: None,
             own_run: None,
@@ -200,9 +196,9 @@ impl Model {
             selected: None,
             asked: None,
             tab: Tab::Timeline,
-            dock_open: true,
+            dock_open: false,
             left_open: false,
-            right_open: true,
+            right_open: false,
             room: WidthClass::Wide,
             sheet: None,
             overlay: None,
@@ -211,14 +207,12 @@ impl Model {
             welcome: false,
             tools: false,
             suspended_card: None,
-            draft,
             filter: Filter::default(),
             followed: None,
             records: Vec::new(),
             homework: None,
             zoom: None,
             more: false,
-            search: SearchState::default(),
             assets: AssetCache::default(),
             job: None,
             sync_slices: u32::MAX,
@@ -243,33 +237,6 @@ impl Model {
         model
     }
 
-    /// The welcome screen: a cluster with one partition, and almost no controls.
-    pub fn welcoming(lang: Lang, theme: Theme) -> Model {
-        let mut genesis = Genesis::default();
-        genesis.topics.truncate(1);
-        genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
-        genesis.producers.iter_mut().for_each(|producer| producer.topics.truncate(1));
-        genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
-        let mut model = Model::playing(genesis, lang, theme);
-        model.reel.subject = Subject::Partition(TopicPartition::default());
-        model.welcome = true;
-        model
-    }
-
-    /// Whether the welcome screen is shown and the user has done nothing to its cluster, which is then not worth keeping.
-    pub fn is_untouched_welcome(&self) -> bool {
-        self.welcome && self.session.interventions().is_empty()
-    }
-
-    /// Replaces an untouched welcome screen's cluster with the sandbox's, which has more to explore.
-    fn forget_welcome(&mut self) {
-        if self.is_untouched_welcome() {
-            self.session = built_in(Genesis::default());
-            self.reel.clear();
-            self.player.jump(self.session.now());
-        }
-    }
-
     /// Whether the page uses the quiet shell, the minimal interface of the welcome screen and lessons.
     pub fn is_quiet(&self) -> bool {
         self.welcome || (self.activity.lesson().is_some() && !self.tools)
@@ -285,6 +252,7 @@ impl Model {
             self.tell(Notice { bad: true, ..Notice::good("notice.busy", Vec::new()) });
             return Vec::new();
         }
+        let closes_page = navigation::needs_stage(&msg) && self.page.take().is_some();
         let mut effects = match msg {
             Msg::Time(msg) => self.update_time(msg),
             Msg::Act(msg) => self.update_act(msg),
@@ -295,7 +263,6 @@ impl Model {
             Msg::Claim(msg) => self.update_claim(msg),
             Msg::Exercise(msg) => self.update_exercise(msg),
             Msg::Compare(msg) => self.update_compare(msg),
-            Msg::Search(msg) => self.update_search(msg),
             Msg::Text(msg) => self.update_text(msg),
             Msg::Link(msg) => self.update_link(msg),
             Msg::Task(msg) => self.update_task(msg),
@@ -303,6 +270,7 @@ impl Model {
             Msg::Plan(msg) => self.update_plan(msg),
             Msg::Live(msg) => self.update_live(msg),
         };
+        effects.extend(closes_page.then_some(Effect::Save));
         effects.extend(self.drain_commands());
         self.check_goal();
         effects.extend(self.check_level());

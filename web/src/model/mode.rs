@@ -6,7 +6,7 @@
 
 use super::job::{Job, PlanReport};
 use super::run::of_release;
-use super::{Model, Notice, RunMsg, SearchMsg};
+use super::{Model, Notice, RunMsg};
 use crate::i18n::actions;
 use crate::i18n::words::Words;
 use crate::i18n::{t, tr};
@@ -69,9 +69,6 @@ impl Model {
             Ok(session) => {
                 let left = genesis.consumers != source.consumers;
                 self.show(session, "notice.mode");
-                if !self.search.is_running() {
-                    self.search.change(SearchMsg::Mode(mode));
-                }
                 let origin = Rc::new(Origin { source, shown: genesis });
                 self.begin_job(Job::Follow(plan, PlanReport::Mode(mode, origin, left)));
             }

@@ -1,8 +1,9 @@
 //! The page's messages and effects.
 
+use super::task::Start;
 use super::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg, PlanMsg,
-    PresentMsg, RunMsg, SearchMsg, TaskMsg, TextMsg, TimeMsg,
+    PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg,
 };
 use crate::address::{Address, Place};
 use crate::select::{Selection, WindowPoint};
@@ -20,7 +21,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// All themes, in the order that the button cycles through them.
+    /// All themes, in menu order.
     pub const ALL: [Theme; 3] = [Theme::Auto, Theme::Light, Theme::Dark];
 
     /// `auto`, `light` or `dark`.
@@ -35,15 +36,6 @@ impl Theme {
     /// The theme with this name, or `Auto` if it is unknown.
     pub fn of(name: &str) -> Theme {
         Theme::ALL.into_iter().find(|theme| theme.name() == name).unwrap_or_default()
-    }
-
-    /// The next theme in the cycle.
-    pub const fn next(self) -> Theme {
-        match self {
-            Theme::Auto => Theme::Light,
-            Theme::Light => Theme::Dark,
-            Theme::Dark => Theme::Auto,
-        }
     }
 }
 
@@ -154,14 +146,12 @@ pub enum Overlay {
     Palette,
     /// The keyboard shortcuts.
     Help,
-    /// On a phone, the controls that do not fit in the header and the playback bar.
-    More,
+    /// The menu of a button in the shell, below this point.
+    Popup(Popup, WindowPoint),
     /// The conditions to wait for.
     Until,
-    /// All claims.
-    Claims,
-    /// All lessons and challenges.
-    Course,
+    /// The import of a real cluster.
+    Import,
     /// The form that creates a challenge from the user's own run.
     Make,
     /// The link to share. `None` if a link to this page would not work for anyone else.
@@ -170,6 +160,21 @@ pub enum Overlay {
     Card(WindowPoint),
     /// The context menu of this target.
     Menu(Selection, WindowPoint),
+}
+
+/// A menu of the shell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Popup {
+    /// The languages.
+    Language,
+    /// The page's settings, and rarely used actions.
+    More,
+    /// The modes and the releases.
+    Mode,
+    /// The most instructive faults.
+    Faults,
+    /// The speed and the size of a step.
+    Speed,
 }
 
 /// A one-line notification.
@@ -223,8 +228,6 @@ pub enum Msg {
     Claim(ClaimMsg),
     /// The incident or lab.
     Exercise(ExerciseMsg),
-    /// The counterexample search.
-    Search(SearchMsg),
     /// A comparison.
     Compare(CompareMsg),
     /// The outcome of fetching an asset.
@@ -241,101 +244,26 @@ pub enum Msg {
     Live(LiveMsg),
 }
 
-impl From<ExerciseMsg> for Msg {
-    fn from(msg: ExerciseMsg) -> Msg {
-        Msg::Exercise(msg)
-    }
+macro_rules! wrap {
+    ($($variant:ident($msg:ty)),*) => {
+        $(impl From<$msg> for Msg {
+            fn from(msg: $msg) -> Msg {
+                Msg::$variant(msg)
+            }
+        })*
+    };
 }
 
-impl From<LiveMsg> for Msg {
-    fn from(msg: LiveMsg) -> Msg {
-        Msg::Live(msg)
-    }
-}
-
-impl From<PlanMsg> for Msg {
-    fn from(msg: PlanMsg) -> Msg {
-        Msg::Plan(msg)
-    }
-}
-
-impl From<PresentMsg> for Msg {
-    fn from(msg: PresentMsg) -> Msg {
-        Msg::Present(msg)
-    }
-}
-
-impl From<TaskMsg> for Msg {
-    fn from(msg: TaskMsg) -> Msg {
-        Msg::Task(msg)
-    }
-}
-
-impl From<LinkMsg> for Msg {
-    fn from(msg: LinkMsg) -> Msg {
-        Msg::Link(msg)
-    }
-}
-
-impl From<TextMsg> for Msg {
-    fn from(msg: TextMsg) -> Msg {
-        Msg::Text(msg)
-    }
-}
-
-impl From<CompareMsg> for Msg {
-    fn from(msg: CompareMsg) -> Msg {
-        Msg::Compare(msg)
-    }
-}
-
-impl From<SearchMsg> for Msg {
-    fn from(msg: SearchMsg) -> Msg {
-        Msg::Search(msg)
-    }
-}
-
-impl From<ClaimMsg> for Msg {
-    fn from(msg: ClaimMsg) -> Msg {
-        Msg::Claim(msg)
-    }
-}
-
-impl From<LessonMsg> for Msg {
-    fn from(msg: LessonMsg) -> Msg {
-        Msg::Lesson(msg)
-    }
-}
-
-impl From<ChallengeMsg> for Msg {
-    fn from(msg: ChallengeMsg) -> Msg {
-        Msg::Challenge(msg)
-    }
-}
-
-impl From<TimeMsg> for Msg {
-    fn from(msg: TimeMsg) -> Msg {
-        Msg::Time(msg)
-    }
-}
-
-impl From<ActMsg> for Msg {
-    fn from(msg: ActMsg) -> Msg {
-        Msg::Act(msg)
-    }
-}
-
-impl From<RunMsg> for Msg {
-    fn from(msg: RunMsg) -> Msg {
-        Msg::Run(msg)
-    }
-}
-
-impl From<PageMsg> for Msg {
-    fn from(msg: PageMsg) -> Msg {
-        Msg::Page(msg)
-    }
-}
+wrap!(Time(TimeMsg), Act(ActMsg), Run(RunMsg), Page(PageMsg), Lesson(LessonMsg), Challenge(ChallengeMsg));
+wrap!(
+    Claim(ClaimMsg),
+    Exercise(ExerciseMsg),
+    Compare(CompareMsg),
+    Text(TextMsg),
+    Link(LinkMsg),
+    Task(TaskMsg)
+);
+wrap!(Present(PresentMsg), Plan(PlanMsg), Live(LiveMsg));
 
 /// Work for the browser to perform after an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -347,9 +275,7 @@ pub enum Effect {
     /// Copy this text to the clipboard.
     Copy(String),
     /// Download a file with this name and text.
-    Download(&'static str, String),
-    /// Run this export and save the result.
-    Take(&'static str),
+    Download(String, String),
     /// Ask the user to choose a file.
     PickFile,
     /// Store this progress record.
@@ -358,22 +284,34 @@ pub enum Effect {
     Link(Address),
     /// Create and show a link to this answer.
     HandIn(Place),
-    /// Call a function in a lazily loaded module with these arguments.
-    Later(&'static str, Vec<String>),
     /// Fetch this asset.
     Fetch(String),
     /// Move the focus to the element with this id.
     Focus(&'static str),
+    /// Scroll a page to its top, and move the focus to its heading.
+    ShowHeading,
     /// Open the speaker's window.
     OpenNotes,
     /// Close the speaker's window.
     CloseNotes,
-    /// Start the worker.
-    StartWorker,
-    /// Post this message to the worker.
-    PostToWorker(String),
-    /// Terminate the worker.
-    StopWorker,
+    /// Let a screen take over.
+    Handover(Handover),
+}
+
+/// Work that a screen does for the model.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Handover {
+    /// Fill in the form that sets homework.
+    Assign(Start),
+    /// Grade answers.
+    Grade {
+        /// The answer from a link, if any.
+        answer: String,
+        /// The text of the open task, if any.
+        task: String,
+    },
+    /// Export in this format, one of those listed by [`Model::takes`](super::Model::takes).
+    Export(&'static str),
     /// Subscribe to the live cluster.
     Listen,
     /// Send this command to the live cluster.

@@ -3,6 +3,7 @@
 use super::filter::FilterMsg;
 use super::{Effect, Model, Msg, Notice, Overlay, PresentMsg, Sheet, Tab, Theme, WidthClass};
 use super::{claims, course, lesson};
+use crate::address::Page;
 use crate::i18n::{self, Lang};
 use crate::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::Subject;
@@ -13,6 +14,12 @@ use kraftscope_tutorials::verb;
 /// Messages for the page's own state.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PageMsg {
+    /// Show this page.
+    Show(Page),
+    /// Show the first screen.
+    Home,
+    /// Show the user's own run.
+    Sandbox,
     /// Switch the language.
     SetLang(Lang),
     /// Switch the colour theme.
@@ -27,6 +34,10 @@ pub enum PageMsg {
     ToggleLeft,
     /// Show or hide the right panel.
     ToggleRight,
+    /// Show or hide the dock, and the right panel if it fits.
+    ToggleInspect,
+    /// Show the selection in the right panel.
+    InspectSelected,
     /// The window's width class changed.
     WidthClass(WidthClass),
     /// Set or clear the selection.
@@ -47,7 +58,7 @@ pub enum PageMsg {
     Unfollow,
     /// Dismiss the notice.
     Dismiss,
-    /// Leave the welcome screen for the sandbox, or toggle the sandbox's tools around a lesson.
+    /// Toggle the sandbox's tools around a lesson.
     ToggleTools,
     /// Show the scene with this name.
     Scene(String),
@@ -66,32 +77,25 @@ pub enum PageMsg {
 impl Model {
     pub(super) fn update_page(&mut self, msg: PageMsg) -> Vec<Effect> {
         match msg {
+            PageMsg::Show(page) => return self.show_page(page),
+            PageMsg::Home => return self.show_home(),
+            PageMsg::Sandbox => return self.show_sandbox(),
+            PageMsg::ToggleInspect => self.toggle_inspect(),
+            PageMsg::InspectSelected => {
+                self.overlay = None;
+                self.show_right(true);
+            }
             PageMsg::SetLang(lang) => return self.translate(lang, PageMsg::SetLang(lang)),
-            PageMsg::SetTheme(theme) => {
-                self.theme = theme;
-                return vec![Effect::ApplyAppearance];
-            }
-            PageMsg::ToggleDepth => {
-                self.plain = !self.plain;
-                return vec![Effect::ApplyAppearance];
-            }
+            PageMsg::SetTheme(theme) => return self.restyle(theme, self.plain),
+            PageMsg::ToggleDepth => return self.restyle(self.theme, !self.plain),
             PageMsg::Open(overlay) => return self.open(overlay),
             PageMsg::Ask(ask) => return self.asked(ask),
-            PageMsg::ShowTab(tab) => {
-                self.dock_open = !(self.dock_open && self.tab == tab);
-                self.tab = tab;
-            }
+            PageMsg::ShowTab(tab) => (self.dock_open, self.tab) = (true, tab),
             PageMsg::ToggleDock => self.dock_open = !self.dock_open,
             PageMsg::ToggleLeft => self.show_left(!self.shows_left()),
             PageMsg::ToggleRight => self.show_right(!self.shows_right()),
-            PageMsg::WidthClass(room) => {
-                self.room = room;
-                self.sheet = None;
-            }
-            PageMsg::Select(selected) => {
-                self.selected = selected;
-                self.asked = None;
-            }
+            PageMsg::WidthClass(room) => (self.room, self.sheet) = (room, None),
+            PageMsg::Select(selected) => (self.selected, self.asked) = (selected, None),
             PageMsg::SelectBroker(number) => {
                 let place = usize::from(number).saturating_sub(1);
                 if let Some(broker) = self.session.genesis().broker_ids().nth(place) {
@@ -113,8 +117,9 @@ impl Model {
             }
             PageMsg::Unfollow => self.unfollow(),
             PageMsg::Dismiss => self.notice = None,
-            PageMsg::ToggleTools => self.toggle_tools(),
+            PageMsg::ToggleTools => (self.overlay, self.tools) = (None, !self.tools),
             PageMsg::Scene(name) => {
+                self.overlay.take_if(|overlay| matches!(overlay, Overlay::Menu(..)));
                 return self.show_named_scene(&name).map_or_else(|what| self.refuse(what), |()| Vec::new());
             }
             PageMsg::FilterLane(lane) => self.filter.toggle(lane),
@@ -126,19 +131,20 @@ impl Model {
         Vec::new()
     }
 
+    fn restyle(&mut self, theme: Theme, plain: bool) -> Vec<Effect> {
+        (self.theme, self.plain) = (theme, plain);
+        vec![Effect::ApplyAppearance]
+    }
+
     /// Switches the language once the translations for everything open are loaded. Until then `retry` is deferred.
     pub(super) fn translate(&mut self, lang: Lang, retry: impl Into<Msg>) -> Vec<Effect> {
         let words = Some(i18n::file(lang)).filter(|_| !i18n::is_known(lang));
         let ours = self.activity.lesson().filter(|lesson_state| lesson_state.own.is_none());
         let lesson = ours.map(|lesson_state| lesson_state.chapter.file(lang));
-        let reads_course = self.overlay == Some(Overlay::Course);
-        let reads_claims = self.activity.claim().is_some() || self.overlay == Some(Overlay::Claims);
-        let claims = reads_claims.then(|| claims::file(lang));
+        let claims = self.activity.claim().map(|_| claims::file(lang));
         let levels = self.activity.challenge().map(|_| course::challenges_file(lang));
         let terms = self.activity.lesson().map(|_| lesson::glossary_file(lang));
-        let course = if reads_course { course::files(lang) } else { Vec::new() };
-        let files =
-            words.into_iter().chain(lesson).chain(terms).chain(levels).chain(claims).chain(course).collect();
+        let files = words.into_iter().chain(lesson).chain(terms).chain(levels).chain(claims).collect();
         if let Some(effects) = self.fetch(files, retry) {
             return effects;
         }
@@ -148,6 +154,7 @@ impl Model {
             return self.refuse(what);
         }
         self.lang = lang;
+        self.overlay.take_if(|overlay| matches!(overlay, Overlay::Popup(..)));
         self.filter.restart();
         self.translate_lesson();
         self.translate_claim();
@@ -156,33 +163,23 @@ impl Model {
     }
 
     fn open(&mut self, overlay: Overlay) -> Vec<Effect> {
-        if overlay == Overlay::Claims
-            && let Err(asking) = self.text_of(claims::file(self.lang), PageMsg::Open(Overlay::Claims))
-        {
-            return asking;
-        }
-        if overlay == Overlay::Course
-            && let Some(asking) = self.fetch(course::files(self.lang), PageMsg::Open(Overlay::Course))
-        {
-            return asking;
-        }
         let focus = match overlay {
             Overlay::Palette => Some(Effect::Focus("palette-input")),
             Overlay::Until => Some(Effect::Focus("until-input")),
             Overlay::Menu(target, at) => {
                 self.open_menu(target, at);
-                return vec![Effect::Focus("menu-first")];
+                return Vec::new();
             }
-            Overlay::Card(_) => Some(Effect::Focus("menu-first")),
-            Overlay::Help
-            | Overlay::More
-            | Overlay::Claims
-            | Overlay::Course
-            | Overlay::Make
-            | Overlay::Share(_) => Some(Effect::Focus("overlay-close")),
+            Overlay::Import => Some(Effect::Focus("own-paste")),
+            Overlay::Card(_) | Overlay::Popup(..) => None,
+            Overlay::Help | Overlay::Make | Overlay::Share(_) => Some(Effect::Focus("overlay-close")),
         };
+        let searched =
+            [lesson::glossary_file, claims::file, course::challenges_file].map(|file| file(self.lang));
+        let searched = searched.iter().filter(|_| overlay == Overlay::Palette);
+        let fetches: Vec<Effect> = searched.filter_map(|file| self.assets.request(file)).collect();
         self.overlay = if self.overlay.as_ref() == Some(&overlay) { None } else { Some(overlay) };
-        focus.into_iter().filter(|_| self.overlay.is_some()).collect()
+        focus.into_iter().filter(|_| self.overlay.is_some()).chain(fetches).collect()
     }
 
     pub(super) fn asked(&mut self, ask: Ask) -> Vec<Effect> {
@@ -191,21 +188,9 @@ impl Model {
                 self.selected = selected;
                 Vec::new()
             }
-            Ask::Click(target, at) => {
-                if self.is_asked_to_act() {
-                    return self.asked(Ask::Menu(target, at));
-                }
-                if let Some(scene) =
-                    self.scene_of(target).filter(|_| self.may_zoom() && self.reel.subject == Subject::Cluster)
-                {
-                    self.show_scene(scene);
-                }
-                self.selected = Some(target);
-                Vec::new()
-            }
-            Ask::Menu(target, at) => {
+            Ask::Click(target, at) | Ask::Menu(target, at) => {
                 self.open_menu(target, at);
-                vec![Effect::Focus("menu-first")]
+                Vec::new()
             }
             Ask::Act(action) => self.update(super::ActMsg::Do(vec![action]).into()),
             Ask::Seek(event) => self.update(super::TimeMsg::Seek(event).into()),
@@ -219,18 +204,6 @@ impl Model {
             }
             Ask::Send(producer, partition) => self.send_and_follow(producer, partition),
         }
-    }
-
-    /// Whether a lesson, challenge or presentation may need the user to act, in which case a click opens the menu.
-    fn is_asked_to_act(&self) -> bool {
-        let goal = |lesson_state: &lesson::LessonState| {
-            lesson_state.now().goal.is_some() && !lesson_state.progress().reached
-        };
-        // Presentation mode has no other place to offer the actions.
-        self.present
-            || self.welcome
-            || self.player.stop_at.is_none()
-                && (self.activity.lesson().is_some_and(goal) || self.has_open_level())
     }
 
     /// The verbs in the solution of a lesson's goal, which menus list first. Challenges give no such hint.
@@ -257,7 +230,7 @@ impl Model {
     }
 
     fn close(&mut self) {
-        if self.overlay.take().is_some() {
+        if self.overlay.take().is_some() || self.page.is_some() {
             return;
         }
         if self.sheet.take().is_none() && self.player.loop_range.take().is_none() {
@@ -269,18 +242,25 @@ impl Model {
         }
     }
 
-    /// Whether a click or Escape changes the scene. In the quiet shell the lesson chooses it.
-    fn may_zoom(&self) -> bool {
+    /// Whether a menu or Escape changes the scene. In the quiet shell the lesson chooses it.
+    pub fn may_zoom(&self) -> bool {
         !self.is_quiet() && !self.present && self.activity.comparison().is_none()
     }
 
-    fn toggle_tools(&mut self) {
-        self.overlay = None;
-        self.forget_welcome();
-        if std::mem::take(&mut self.welcome) {
-            self.show_scene(Subject::Cluster);
-        } else {
-            self.tools = !self.tools;
+    /// Whether the dock is visible. A comparison and a recording have none.
+    pub fn shows_dock(&self) -> bool {
+        self.dock_open && self.has_dock()
+    }
+
+    fn has_dock(&self) -> bool {
+        !self.present && self.activity.comparison().is_none() && self.activity.exercise().is_none()
+    }
+
+    fn toggle_inspect(&mut self) {
+        let (has_dock, show) = (self.has_dock(), !(self.shows_right() || self.shows_dock()));
+        if has_dock {
+            self.dock_open = show;
         }
+        self.show_right(show && (self.room == WidthClass::Wide || !has_dock));
     }
 }

@@ -2,7 +2,7 @@
 //! stop.
 //!
 //! A lesson card has up to five stops: an opening sentence; the question, with time paused while the audience votes;
-//! the answer and its explanation; the script, beat by beat; and the outcome. All of this uses the lesson's own
+//! the script, beat by beat; the answer and its explanation; and the outcome. All of this uses the lesson's own
 //! progress, so the lesson stays on the same card when the presentation ends. Without a lesson, the same keys move
 //! through the run. In a [`plan`](super::plan), they also lead from one step to the next.
 //!
@@ -14,6 +14,7 @@ mod tests;
 
 use super::lesson::{LessonState, Progress};
 use super::{Effect, LessonMsg, Model, Notice, PageMsg, Sheet, Tab, TimeMsg};
+use kraftscope_core::beats::{self, Beat, Position};
 
 /// Messages for presentation mode.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,10 +48,10 @@ pub enum Stop {
     Opening,
     /// The question, while the audience votes.
     Asked,
-    /// The answer and its explanation.
-    Answered,
     /// The script is playing.
     Watched,
+    /// The answer and its explanation.
+    Answered,
     /// The outcome of the script.
     Seen,
     /// A goal that the audience reaches by directing the speaker.
@@ -88,6 +89,8 @@ pub struct Lecture {
     pub notes: bool,
     /// The card has moved past its opening sentence to its question or goal.
     is_past_opening: bool,
+    /// The card has moved past its answer to the outcome.
+    is_past_answer: bool,
     /// The card's state before the current detour.
     pub(super) aside: Option<Aside>,
     /// The page's state before the presentation.
@@ -99,6 +102,7 @@ pub struct Lecture {
 pub(super) struct Aside {
     progress: Progress,
     is_past_opening: bool,
+    is_past_answer: bool,
     vote: Option<usize>,
 }
 
@@ -116,25 +120,24 @@ struct SavedPanels {
 impl Lecture {
     /// Resets the stop and the vote for a new card.
     pub(super) const fn open_card(&mut self) {
-        (self.is_past_opening, self.vote) = (false, None);
+        (self.is_past_opening, self.is_past_answer, self.vote) = (false, false, None);
     }
 }
 
 impl LessonState {
-    /// The card's current stop. `watched` is true while its script plays, and `turned` once it is past its opening
-    /// sentence.
-    fn stop(&self, watched: bool, is_past_opening: bool) -> Stop {
+    /// The card's current stop. `watched` is true while its script plays.
+    fn stop(&self, watched: bool, lecture: &Lecture) -> Stop {
         let (card, progress) = (self.now(), self.progress());
         let asks = self.open_question().is_some();
         let scene_text = if progress.ran { &card.after } else { &card.before };
-        let read = is_past_opening || scene_text.text.is_empty();
+        let read = lecture.is_past_opening || scene_text.text.is_empty();
         if watched {
             Stop::Watched
         } else if card.sums_up() {
             Stop::Summary
         } else if asks && read {
             Stop::Asked
-        } else if !progress.ran && card.predict.is_some() && !asks {
+        } else if progress.ran && card.predict.is_some() && !asks && !lecture.is_past_answer {
             Stop::Answered
         } else if card.goal.is_some() && (progress.ran || card.script.is_empty()) && read {
             Stop::Goal
@@ -153,7 +156,7 @@ impl Model {
         if self.lecture.aside.is_some() {
             return Some(Stop::Aside);
         }
-        Some(lesson_state.stop(self.player.stop_at.is_some(), self.lecture.is_past_opening))
+        Some(lesson_state.stop(self.player.stop_at.is_some(), &self.lecture))
     }
 
     pub(super) fn update_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
@@ -247,13 +250,13 @@ impl Model {
         let seeks = lesson_state.now().goal.is_some();
         let reached = lesson_state.progress().reached;
         let plays = !lesson_state.now().script.is_empty();
-        let shows = plays || !lesson_state.now().after.text.is_empty() || seeks;
+        let shows = !lesson_state.now().after.text.is_empty() || seeks;
         let is_last = self.planned_cards().is_some_and(|(_, last)| lesson_state.step >= last);
         match stop {
             Stop::Opening if asks || (seeks && !plays) => self.turn(true),
             Stop::Opening if plays => self.run_card(pressed),
-            Stop::Asked => self.reveal(),
-            Stop::Answered if shows => self.run_card(pressed),
+            Stop::Asked => [self.reveal(), self.run_card(pressed)].concat(),
+            Stop::Answered if shows => self.pass_answer(true),
             Stop::Watched => self.update_time(TimeMsg::Forward),
             Stop::Seen if seeks => self.turn(true),
             Stop::Goal if !reached => {
@@ -273,20 +276,23 @@ impl Model {
             return self.return_to_card();
         }
         let first = self.first_card();
-        let Some(lesson_state) = self.activity.lesson_mut() else { return Vec::new() };
-        let ran = lesson_state.progress().ran;
+        let Some(lesson_state) = self.activity.lesson() else { return Vec::new() };
+        let (ran, asks) = (lesson_state.progress().ran, lesson_state.now().predict.is_some());
         let scene_text = if ran { &lesson_state.now().after } else { &lesson_state.now().before };
         match stop {
             Stop::Asked | Stop::Goal if !scene_text.text.is_empty() => self.turn(false),
-            Stop::Answered => {
-                lesson_state.progress_mut().answer = None;
-                self.turn(true)
-            }
+            Stop::Seen | Stop::Goal if asks && !lesson_state.progress().reached => self.pass_answer(false),
             Stop::Watched if self.reel.shot().is_some() => self.update_time(TimeMsg::Back),
-            Stop::Seen if self.reel.shot().is_some() && lesson_state.now().goal.is_none() => {
+            Stop::Seen | Stop::Answered
+                if self.reel.shot().is_some() && lesson_state.now().goal.is_none() =>
+            {
                 self.update_time(TimeMsg::Back)
             }
-            Stop::Watched | Stop::Seen | Stop::Goal if ran => self.update_lesson(LessonMsg::Again),
+            Stop::Watched | Stop::Answered | Stop::Seen | Stop::Goal if ran => {
+                let effects = self.open_card(LessonMsg::Again);
+                self.lecture.is_past_opening = asks;
+                effects
+            }
             _ if lesson_state.step > first => self.turn_back(),
             _ => self.turn_cue(true),
         }
@@ -305,15 +311,17 @@ impl Model {
             return;
         }
         let progress = self.activity.lesson().map(|lesson_state| lesson_state.progress().clone());
-        let (is_past_opening, vote) = (self.lecture.is_past_opening, self.lecture.vote);
-        self.lecture.aside = progress.map(|progress| Aside { progress, is_past_opening, vote });
+        let Lecture { is_past_opening, is_past_answer, vote, .. } = self.lecture;
+        self.lecture.aside =
+            progress.map(|progress| Aside { progress, is_past_opening, is_past_answer, vote });
         self.player.stop_at = None;
         self.player.playing = true;
     }
 
     /// Ends the detour and restores the card.
     fn return_to_card(&mut self) -> Vec<Effect> {
-        let Some(Aside { progress, is_past_opening, vote }) = self.lecture.aside.take() else {
+        let Some(Aside { progress, is_past_opening, is_past_answer, vote }) = self.lecture.aside.take()
+        else {
             return Vec::new();
         };
         let mut effects = self.update_lesson(LessonMsg::Again);
@@ -324,7 +332,8 @@ impl Model {
             effects.extend(self.update_lesson(LessonMsg::Run));
             effects.extend(self.update_lesson(LessonMsg::Skip));
         }
-        (self.lecture.is_past_opening, self.lecture.vote) = (is_past_opening, vote);
+        (self.lecture.is_past_opening, self.lecture.is_past_answer) = (is_past_opening, is_past_answer);
+        self.lecture.vote = vote;
         self.notice = None;
         effects
     }
@@ -342,6 +351,19 @@ impl Model {
     fn turn(&mut self, is_past_opening: bool) -> Vec<Effect> {
         self.lecture.is_past_opening = is_past_opening;
         Vec::new()
+    }
+
+    fn pass_answer(&mut self, is_past_answer: bool) -> Vec<Effect> {
+        self.lecture.is_past_answer = is_past_answer;
+        self.turn(false)
+    }
+
+    /// The beat that the next press shows, while a script or a solution is stepped through.
+    pub fn coming_beat(&self) -> Option<Beat> {
+        let (history, end) = (self.session.history(), self.player.stop_at?);
+        let from = self.reel.shot().map_or_else(|| Position::of(history), |shot| shot.beat.to);
+        let to = Position { event: end, time: history.time_of(end)? };
+        beats::between(history, self.subject(), (from, to), false).into_iter().next()
     }
 
     /// Starts the card's script: the space bar plays it, and any other key shows its first beat.
@@ -368,6 +390,7 @@ impl Model {
         let mut effects = self.open_card(LessonMsg::Previous);
         let Some(lesson_state) = self.activity.lesson() else { return effects };
         if lesson_state.now().goal.is_none() && !lesson_state.now().script.is_empty() {
+            self.lecture.is_past_answer = !lesson_state.now().after.text.is_empty();
             effects.extend(self.reveal());
             effects.extend(self.update_lesson(LessonMsg::Run));
             effects.extend(self.update_lesson(LessonMsg::Skip));
@@ -375,7 +398,7 @@ impl Model {
         effects
     }
 
-    /// Reveals the answer. The audience's vote is recorded as the chosen answer, or the correct answer if there was no
+    /// Closes the vote, which is recorded as the chosen answer, or the correct answer if there was no
     /// vote.
     fn reveal(&mut self) -> Vec<Effect> {
         let vote = self.lecture.vote;

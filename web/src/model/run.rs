@@ -1,13 +1,17 @@
 //! Loads and replaces the run: the default cluster, a link or a file, or a different configuration, release or seed.
 
-use super::draft::Draft;
 use super::job::{Job, PlanReport};
-use super::{ChallengeMsg, CompareMsg, Effect, LessonMsg, LinkMsg, Model, Notice, Overlay, PlanMsg, TaskMsg};
-use crate::address::{Address, Place};
+use super::mode::genesis_in;
+use super::{
+    ActMsg, ChallengeMsg, CompareMsg, Effect, Handover, LessonMsg, LinkMsg, Model, Notice, Overlay, PageMsg,
+    TaskMsg,
+};
+use crate::address::{Address, Page, Place};
 use crate::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{Dimension, Inapplicable};
-use kraftscope_core::config::Settings;
+use kraftscope_core::config::{Racks, Settings};
+use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::action::Action;
@@ -15,7 +19,6 @@ use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_tutorials::plan::Edits;
 use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{Lesson, Level};
-use std::rc::Rc;
 
 /// Messages for the run as a whole.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,18 +37,14 @@ pub enum RunMsg {
     Mode(Mode),
     /// Rerun the same plan with another seed.
     Reseed,
-    /// Set this field of the configuration form to this text.
-    Set(String, String),
-    /// Add a topic in the form.
-    AddTopic,
-    /// Remove this topic from the form.
-    RemoveTopic(usize),
-    /// Reset the form to match the run.
-    ResetDraft,
-    /// Start a new run from the form.
-    Apply,
-    /// Rerun the same plan on the cluster in the form.
-    ApplyAgain,
+    /// Start a new run on this cluster.
+    Begin(Box<Genesis>),
+    /// Rerun the same plan on this cluster.
+    Again(Box<Genesis>),
+    /// Spread a cluster like this one over three racks, and crash the brokers of the first.
+    LoseRack,
+    /// Play the run with this text from its first action up to this event.
+    Counterexample(String, StepId),
     /// Return to the previous run.
     Swap,
     /// Stop the current job.
@@ -79,7 +78,7 @@ impl Model {
                 return self.update_lesson(LessonMsg::Read(text));
             }
             RunMsg::Load(text) if Task::is_task(&text) => return self.update_task(TaskMsg::Open(text)),
-            RunMsg::Load(text) if Edits::is_edits(&text) => return self.update_plan(PlanMsg::Open(text)),
+            RunMsg::Load(text) if Edits::is_edits(&text) => return self.show_page(Page::Plan(text)),
             RunMsg::Load(text) if text.trim_start().starts_with("http") => return self.read_link(&text),
             RunMsg::Foreign => return self.reject_files(),
             RunMsg::Load(text) => match Session::begin(&text) {
@@ -102,21 +101,10 @@ impl Model {
                 let seed = self.session.genesis().seed.wrapping_add(1);
                 self.again(Genesis { seed, ..self.session.genesis().clone() });
             }
-            RunMsg::Set(field, text) => return self.edit(|draft| draft.set(&field, &text)),
-            RunMsg::AddTopic => return self.edit(Draft::add_topic),
-            RunMsg::RemoveTopic(number) => return self.edit(|draft| draft.remove_topic(number)),
-            RunMsg::ResetDraft => {
-                self.draft = Rc::new(Draft::of(self.session.genesis()));
-                return Vec::new();
-            }
-            RunMsg::Apply | RunMsg::ApplyAgain => match self.draft.genesis() {
-                Ok(genesis) if msg == RunMsg::Apply => self.begin(genesis),
-                Ok(genesis) => self.again(genesis),
-                Err(what) => {
-                    self.tell(Notice::refusal(what));
-                    return Vec::new();
-                }
-            },
+            RunMsg::Begin(genesis) => self.begin(*genesis),
+            RunMsg::Again(genesis) => self.again(*genesis),
+            RunMsg::LoseRack => self.lose_rack(),
+            RunMsg::Counterexample(text, end) => self.show_counterexample(&text, end),
             RunMsg::Swap if self.activity.is_guided() => self.leave_guided(),
             RunMsg::Swap => {
                 if let Some(previous) = self.previous.take().or_else(|| self.own_run.take()?.into_session()) {
@@ -128,12 +116,12 @@ impl Model {
                 return self.link_to(Place::Run(self.text()));
             }
             RunMsg::LinkTo(text) => return self.link_to(Place::Run(text)),
-            RunMsg::Export => return vec![Effect::Download("kraftscope.txt", self.text())],
+            RunMsg::Export => return vec![Effect::Download("kraftscope.txt".into(), self.text())],
             RunMsg::Import => return vec![Effect::PickFile],
-            RunMsg::ImportCluster => return self.later("own.bring", Vec::new()),
+            RunMsg::ImportCluster => return self.update_page(PageMsg::Open(Overlay::Import)),
             RunMsg::Take(what) => {
                 self.tell(Notice::good("take.busy", Vec::new()));
-                return vec![Effect::Take(what)];
+                return vec![Effect::Handover(Handover::Export(what))];
             }
         }
         vec![Effect::Save]
@@ -187,9 +175,25 @@ impl Model {
         Vec::new()
     }
 
-    fn edit(&mut self, change: impl FnOnce(&mut Draft)) -> Vec<Effect> {
-        change(Rc::make_mut(&mut self.draft));
-        Vec::new()
+    fn lose_rack(&mut self) {
+        let mut genesis = genesis_in(&Genesis::default(), self.session.genesis().mode);
+        (genesis.brokers, genesis.settings.broker_rack) =
+            (6, Racks::parse("a,b,c,a,b,c").unwrap_or(Racks::NONE));
+        genesis.topics.iter_mut().for_each(|topic| topic.first_broker = None);
+        self.begin(genesis);
+        self.update_act(ActMsg::Line("crash rack:a".into()));
+        self.tell(Notice::good("notice.racks", Vec::new()).with_button("notice.previous.back", RunMsg::Swap));
+    }
+
+    fn show_counterexample(&mut self, text: &str, end: StepId) {
+        match Session::load(text) {
+            Ok(session) => self.show(session, "notice.counterexample"),
+            Err(what) => return self.tell(Notice::refusal(what)),
+        }
+        let actions = self.session.interventions().iter().map(|done| done.event.0);
+        self.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
+        self.follow();
+        (self.player.stop_at, self.player.playing) = (Some(end), true);
     }
 
     /// Starts a run from this genesis and advances it until the cluster is up and running.
@@ -271,7 +275,7 @@ impl Model {
     /// Clears all state that referred to the previously displayed run.
     pub(super) fn reset_view(&mut self) {
         self.unfollow();
-        self.draft = Rc::new(Draft::of(self.session.genesis()));
+        self.page = None;
         self.filter.restart();
         self.selected = None;
         self.zoom = None;

@@ -6,9 +6,9 @@
 use super::authoring::Draft;
 use super::challenge::own_words;
 use super::homework::Homework;
-use super::{ChallengeMsg, Effect, LessonMsg, Model, Msg, Notice, course};
-use crate::address::Place;
-use kraftscope_tutorials::task::{Answer, Enter, Question, Reply, Task};
+use super::{ChallengeMsg, Effect, Handover, LessonMsg, Model, Msg, Notice, course};
+use crate::address::{Page, Place};
+use kraftscope_tutorials::task::{Answer, Enter, Item, Question, Reply, Task};
 use kraftscope_tutorials::{Beginning, Challenge, Level};
 use std::rc::Rc;
 
@@ -46,8 +46,17 @@ pub enum TaskMsg {
     SetMade(Draft),
     /// Grade the answer from a link, along with any others.
     Check(String),
-    /// The module for assigning and grading tasks failed to load.
-    Lost,
+}
+
+/// What the form that sets homework starts with, in addition to its draft.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Start {
+    /// A built-in item.
+    Item(Item),
+    /// The text of a custom challenge.
+    Own(String),
+    /// The text of a task.
+    Task(String),
 }
 
 /// A student's progress on a task.
@@ -91,7 +100,7 @@ impl TaskState {
 
     /// The effect that saves the last submission.
     fn file(&self) -> Option<Effect> {
-        Some(Effect::Later("save.file", vec![file_of(&self.who), self.link.clone()? + "\n"]))
+        Some(Effect::Download(file_of(&self.who), self.link.clone()? + "\n"))
     }
 
     /// The state to restore after a reload, in addition to the run.
@@ -117,7 +126,7 @@ impl TaskState {
 }
 
 /// A file name for this student's answer that is valid on every system.
-fn file_of(who: &str) -> String {
+pub fn file_of(who: &str) -> String {
     let words = who.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
     let name: String = words.flat_map(|word| ["-", word]).flat_map(str::chars).take(60).collect();
     format!("answer{name}.txt")
@@ -181,16 +190,16 @@ impl Model {
             }
             TaskMsg::Set => return self.set_task(),
             TaskMsg::SetMade(draft) => match self.session.level(draft) {
-                Ok(level) => return self.later("task.set", vec![String::new(), hidden(&level).text()]),
+                Ok(level) => return self.assign(Some(Start::Own(hidden(&level).text()))),
                 Err(what) => return self.refuse(what),
             },
-            TaskMsg::Lost => {
-                self.tell(Notice { bad: true, ..Notice::good("notice.not-fetched", Vec::new()) });
-                return Vec::new();
-            }
             TaskMsg::Check(answer) => {
-                let open = if let Some(Place::Task(text)) = self.place() { text } else { String::new() };
-                return self.later("answers.check", vec![answer, open]);
+                let task = if let Some(Place::Task(text)) = self.place() { text } else { String::new() };
+                return [
+                    self.show_page(Page::Grading),
+                    vec![Effect::Handover(Handover::Grade { answer, task })],
+                ]
+                .concat();
             }
         }
         vec![Effect::Save]
@@ -198,20 +207,21 @@ impl Model {
 
     /// Opens the form with the open lesson, challenge or homework.
     fn set_task(&mut self) -> Vec<Effect> {
-        let given = match (self.activity.challenge(), self.place()) {
-            (Some(attempt), _) => vec![attempt.words.name.clone(), hidden(&attempt.level).text()],
-            (_, Some(Place::Lesson(name, _))) => vec![format!("lesson:{name}")],
-            (_, Some(Place::Task(text))) => vec![String::new(), String::new(), text],
-            _ => Vec::new(),
+        let attempt = self.activity.challenge().filter(|_| self.page.is_none());
+        let start = match (attempt, self.place()) {
+            (_, Some(Place::Task(text))) => Some(Start::Task(text)),
+            (Some(attempt), _) if attempt.words.name.is_empty() => {
+                Some(Start::Own(hidden(&attempt.level).text()))
+            }
+            (_, place) => place.and_then(Place::item).map(Start::Item),
         };
-        self.later("task.set", given)
+        self.assign(start)
     }
 
-    /// Opens a dialog from a lazily loaded module.
-    pub(super) fn later(&mut self, work: &'static str, given: Vec<String>) -> Vec<Effect> {
-        self.overlay = None;
-        self.player.playing = false;
-        vec![Effect::Later(work, given)]
+    fn assign(&mut self, start: Option<Start>) -> Vec<Effect> {
+        let mut effects = self.show_page(Page::Assign);
+        effects.extend(start.map(Handover::Assign).map(Effect::Handover));
+        effects
     }
 
     fn task_state(&mut self) -> Option<&mut TaskState> {
@@ -380,8 +390,8 @@ mod tests {
         let mut model = student();
         model.update(TaskMsg::HandIn("Zoë O'Neil / 张伟".into()).into());
         model.say(TaskMsg::Handed("#answer=x".into()));
-        let file = vec!["answer-Zoë-O-Neil-张伟.txt".to_owned(), "#answer=x\n".to_owned()];
-        assert_eq!(model.update(TaskMsg::Save.into()), [Effect::Later("save.file", file)]);
+        let file = Effect::Download("answer-Zoë-O-Neil-张伟.txt".into(), "#answer=x\n".into());
+        assert_eq!(model.update(TaskMsg::Save.into()), [file]);
         assert_eq!((file_of(" ").as_str(), file_of("../..").as_str()), ("answer.txt", "answer.txt"));
     }
 
@@ -396,12 +406,13 @@ mod tests {
 
     /// The lecturer has the task open and grades its answers.
     #[test]
-    fn the_open_task_is_passed_to_the_grading_dialog() {
-        let [Effect::Later("answers.check", given)] = &*student().update(TaskMsg::Check("a".into()).into())
+    fn the_open_task_is_passed_to_the_grading_page() {
+        let [.., Effect::Handover(Handover::Grade { task, .. })] =
+            &*student().update(TaskMsg::Check("a".into()).into())
         else {
-            panic!("expected the grading dialog to open")
+            panic!("expected the grading page to open")
         };
-        assert_eq!(Task::read(&given[1]).map(|task| task.title), Ok("Failover".into()));
+        assert_eq!(Task::read(task).map(|task| task.title), Ok("Failover".into()));
     }
 
     #[test]

@@ -68,20 +68,57 @@ pub fn changed(event: &Event) -> String {
     value(event.target())
 }
 
-/// Sets the value of the select element that an event came from.
-pub fn choose(event: &Event, choice: &str) {
-    let list = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlSelectElement>().ok());
-    if let Some(list) = list {
-        list.set_value(choice);
-    }
+/// The element with this id.
+pub(super) fn element(id: &str) -> Option<web_sys::HtmlElement> {
+    window()?.document()?.get_element_by_id(id)?.dyn_into().ok()
 }
 
 /// Moves the focus to the element with this id.
 pub fn focus(id: &str) {
-    let element = window().and_then(|window| window.document()).and_then(|d| d.get_element_by_id(id));
-    if let Some(element) = element.and_then(|element| element.dyn_into::<web_sys::HtmlElement>().ok()) {
-        let _ = element.focus();
-    }
+    let _ = element(id).map(|element| element.focus());
+}
+
+/// Clicks the element with this id.
+pub fn click(id: &str) {
+    element(id).inspect(|element| element.click());
+}
+
+/// Scrolls the element with this id to its top or its end.
+pub fn scroll(id: &str, to_end: bool) {
+    element(id).inspect(|element| element.set_scroll_top(if to_end { element.scroll_height() } else { 0 }));
+}
+
+/// Whether the user has selected any text.
+pub fn has_selection() -> bool {
+    window()
+        .and_then(|window| window.get_selection().ok()?)
+        .is_some_and(|selection| !selection.is_collapsed())
+}
+
+/// The pointer's position within the event's target, from 0 at its left edge to 1 at its right edge.
+pub fn share_of_width(event: &yew::MouseEvent) -> f64 {
+    let area = event.target().map(|it| it.unchecked_into::<web_sys::Element>().get_bounding_client_rect());
+    area.map_or(0.0, |area| {
+        ((f64::from(event.client_x()) - area.left()) / area.width().max(1.0)).clamp(0.0, 1.0)
+    })
+}
+
+/// Dispatches an event on `window`. `detail` is JSON.
+pub fn announce(name: &str, detail: &str) {
+    let Some(window) = window() else { return };
+    let init = web_sys::CustomEventInit::new();
+    init.set_detail(&js_sys::JSON::parse(detail).unwrap_or_default());
+    let _ = web_sys::CustomEvent::new_with_event_init_dict(name, &init)
+        .map(|event| window.dispatch_event(&event));
+}
+
+/// Clears a canvas, and fills these pixels.
+pub fn plot(canvas: &NodeRef, pixels: impl Iterator<Item = (usize, usize)>) {
+    let Some(canvas) = canvas.cast::<web_sys::HtmlCanvasElement>() else { return };
+    canvas.set_width(canvas.width());
+    let Ok(Some(pen)) = canvas.get_context("2d") else { return };
+    let pen: web_sys::CanvasRenderingContext2d = pen.unchecked_into();
+    pixels.for_each(|(x, y)| pen.fill_rect(x as f64, y as f64, 1.0, 1.0));
 }
 
 /// An element's vertical scroll offset and visible height, in CSS pixels.
@@ -163,6 +200,34 @@ pub fn place(node: &NodeRef, x: f64, y: f64) {
     set_style(node, "top", &format!("{}px", fit(y, own.height(), high)));
 }
 
+/// The point below the left edge of the button that was clicked.
+pub fn below_button(event: &yew::MouseEvent) -> (f64, f64) {
+    let button = event
+        .target()
+        .and_then(|target| target.unchecked_into::<web_sys::Element>().closest("button").ok()?);
+    button
+        .map(|button| button.get_bounding_client_rect())
+        .map_or((0.0, 0.0), |area| (area.left(), area.bottom() + 6.0))
+}
+
+/// Sets the value of an input. Returns whether it was different.
+pub fn set_value(node: &NodeRef, value: &str) -> bool {
+    let field = node.cast::<web_sys::HtmlInputElement>().filter(|field| field.value() != value);
+    field.inspect(|field| field.set_value(value)).is_some()
+}
+
+/// Moves the focus to the first button or list in an element.
+pub fn focus_within(node: &NodeRef) {
+    let first =
+        node.cast::<web_sys::Element>().and_then(|element| element.query_selector("button, select").ok()?);
+    let _ = first.map(|first| first.unchecked_into::<web_sys::HtmlElement>().focus());
+}
+
+/// Reloads the page.
+pub fn reload() {
+    let _ = window().map(|window| window.location().reload());
+}
+
 /// Lets the arrow keys move the focus among the buttons of a list.
 pub fn walk_list(event: yew::KeyboardEvent) {
     let by = match event.key().as_str() {
@@ -170,10 +235,9 @@ pub fn walk_list(event: yew::KeyboardEvent) {
         "ArrowUp" | "ArrowLeft" => -1,
         _ => return,
     };
+    let from = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+    let Some(from) = from.filter(|from| from.tag_name() != "SELECT") else { return };
     event.prevent_default();
-    let Some(from) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) else {
-        return;
-    };
     let item = |element: &web_sys::Element| element.closest("li").ok().flatten();
     let mut at = item(&from);
     while let Some(here) = at {

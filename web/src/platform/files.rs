@@ -1,6 +1,7 @@
 //! Text input and output: the clipboard, downloads, files and the URL.
 
 use super::{dom, window};
+use kraftscope_messages::files::File;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -21,21 +22,61 @@ pub fn copy(text: &str) {
     }
 }
 
-/// Downloads `text` as a file with this name.
-pub fn download(name: &str, text: &str) {
-    let _ = try_download(name, text);
+/// Downloads a file with this name.
+pub fn download(name: &str, bytes: &[u8]) {
+    let _ = try_download(name, bytes);
 }
 
-fn try_download(name: &str, text: &str) -> Result<(), JsValue> {
-    let parts = js_sys::Array::of1(&text.into());
-    let blob = web_sys::Blob::new_with_str_sequence(&parts)?;
-    let url = web_sys::Url::create_object_url_with_blob(&blob)?;
+fn try_download(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
     let document = document().ok_or(JsValue::NULL)?;
+    let blob =
+        web_sys::Blob::new_with_u8_array_sequence(&js_sys::Array::of1(&js_sys::Uint8Array::from(bytes)))?;
+    let url = web_sys::Url::create_object_url_with_blob(&blob)?;
     let link: web_sys::HtmlAnchorElement = document.create_element("a")?.unchecked_into();
     link.set_href(&url);
     link.set_download(name);
     link.click();
-    web_sys::Url::revoke_object_url(&url)
+    // Some browsers read the blob only after this function returns.
+    gloo_timers::callback::Timeout::new(60_000, move || drop(web_sys::Url::revoke_object_url(&url))).forget();
+    Ok(())
+}
+
+/// The files of an `<input type="file">` that has changed, as an array. The field is emptied for the next choice.
+pub fn chosen(event: &web_sys::Event) -> JsValue {
+    let Some(field) = event.target().map(JsCast::unchecked_into::<web_sys::HtmlInputElement>) else {
+        return JsValue::NULL;
+    };
+    let files = js_sys::Array::from(&field.files().into());
+    field.set_value("");
+    files.into()
+}
+
+/// Reads an array of files and dropped folders. `done` gets each file's name and contents.
+pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, String>) + 'static) {
+    let file = |pair: JsValue| {
+        let pair: js_sys::Array = pair.unchecked_into();
+        File {
+            name: pair.get(0).as_string().unwrap_or_default(),
+            bytes: js_sys::Uint8Array::new(&pair.get(1)).to_vec(),
+        }
+    };
+    super::later::call("file.read", files, move |read| {
+        done(read.map(|all| js_sys::Array::from(&all).iter().map(file).collect()))
+    });
+}
+
+/// Whether a link opens only on the computer that made it.
+pub fn is_local(link: &str) -> bool {
+    let authority = link.split(['/', '#', '?']).nth(2).unwrap_or_default();
+    let host =
+        authority.rsplit_once(':').filter(|_| !authority.ends_with(']')).map_or(authority, |(host, _)| host);
+    let is_address = host.starts_with("127.") && host.split('.').all(|part| part.parse::<u8>().is_ok());
+    is_address || matches!(host, "" | "localhost" | "0.0.0.0" | "[::1]") || host.ends_with(".localhost")
+}
+
+/// The best link to hand to other people: the public one, or else this page's.
+pub fn shared_link(fragment: &str) -> String {
+    public_link(fragment).unwrap_or_else(|| link(fragment))
 }
 
 /// Lets the user choose files, and passes them on as an array.

@@ -78,3 +78,24 @@ pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
     }
     true
 }
+
+thread_local! {
+    /// The element that had the focus before a dialog or menu opened.
+    static OPENER: std::cell::Cell<Option<web_sys::Element>> = const { std::cell::Cell::new(None) };
+}
+
+fn focused() -> Option<web_sys::Element> {
+    super::window()?.document()?.active_element().filter(|element| element.tag_name() != "BODY")
+}
+
+/// Records which element has the focus, if the keyboard put it there.
+pub fn remember() {
+    OPENER.set(focused().filter(|element| element.matches(":focus-visible").unwrap_or(false)));
+}
+
+/// Returns the focus to that element, unless another has taken it.
+pub fn restore() {
+    if let Some(opener) = OPENER.take().filter(|_| focused().is_none()) {
+        let _ = opener.unchecked_into::<web_sys::HtmlElement>().focus();
+    }
+}

@@ -6,31 +6,29 @@
 
 use super::{dom, window};
 use crate::keys::Press;
-use std::cell::Cell;
+use std::cell::RefCell;
 use std::pin::pin;
 use std::task::{Context, Waker};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 thread_local! {
-    /// The id of the element to focus once it is rendered.
-    static NEXT_FOCUS: Cell<Option<&'static str>> = const { Cell::new(None) };
+    /// The work to do once the page is rendered.
+    static AFTER_RENDER: RefCell<Vec<Box<dyn FnOnce()>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Flushes pending renders and applies any requested focus. Call it only from browser callbacks, never during a render
+/// Flushes pending renders and does the work that waits for them. Call it only from browser callbacks, never during a render
 /// or an update.
 fn catch_up() {
     // The first poll does the work; later ones would only wait for the timer.
     let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
-    if let Some(id) = NEXT_FOCUS.take() {
-        dom::focus(id);
-    }
+    AFTER_RENDER.take().into_iter().for_each(|work| work());
 }
 
-/// Moves the focus to the element with this id before the next frame.
-pub fn focus_soon(id: &'static str) {
+/// Does `work`, such as moving the focus, once the page is rendered and before the next frame.
+pub fn after_render(work: impl FnOnce() + 'static) {
     let Some(window) = window() else { return };
-    NEXT_FOCUS.set(Some(id));
+    AFTER_RENDER.with_borrow_mut(|all| all.push(Box::new(work)));
     let _ = window.request_animation_frame(Closure::once_into_js(catch_up).unchecked_ref());
 }
 

@@ -5,12 +5,14 @@
 
 pub mod colour;
 pub mod dom;
+pub mod field;
 pub mod files;
 pub mod focus;
 pub mod frame;
 pub mod js;
 pub mod keyboard;
 pub mod later;
+pub mod live;
 pub mod panic;
 pub mod paper;
 pub mod size;
@@ -20,8 +22,25 @@ pub mod svg;
 pub mod texts;
 pub mod worker;
 
+/// `None` in native tests, where every function of this module is a no-op.
 pub(crate) fn window() -> Option<web_sys::Window> {
-    web_sys::window()
+    cfg!(target_arch = "wasm32").then(web_sys::window).flatten()
+}
+
+/// Milliseconds since 1970.
+pub fn date() -> f64 {
+    window().map_or(0.0, |_| js_sys::Date::now())
+}
+
+/// The local time of day at this [`date`], such as `10:35`.
+pub fn time_of_day(date: f64) -> String {
+    let date = window().map(|_| js_sys::Date::new(&date.into()));
+    date.map(|date| format!("{}:{:02}", date.get_hours(), date.get_minutes())).unwrap_or_default()
+}
+
+/// A random number below `limit`.
+pub fn random(limit: u32) -> u32 {
+    window().map_or(0, |_| (js_sys::Math::random() * f64::from(limit)) as u32)
 }
 
 /// Milliseconds since the page was opened.

@@ -1,9 +1,10 @@
 //! Browser storage for small named strings.
 //!
-//! Each tab has its own run and lesson, which are stored both for that tab and for the next tab that is opened. An
-//! embedded page starts with empty storage and keeps its values only while it is open.
+//! Each tab has its own run and lesson, which are stored both for that tab and for the next tab that is opened. A
+//! page that is embedded or runs in a course system starts with empty storage and keeps its values only in memory.
 
 use super::{dom, window};
+use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use wasm_bindgen::JsCast;
@@ -13,13 +14,18 @@ use web_sys::Storage;
 /// The keys that are stored per tab, and also for the next tab.
 const TAB_KEYS: [&str; 4] = ["session", "lesson", "own", "homework"];
 /// The keys that are never shared with other tabs.
-const TAB_ONLY_KEYS: [&str; 4] = ["left", "making", "setting", "editing"];
+const TAB_ONLY_KEYS: [&str; 6] = ["left", "making", "setting", "editing", "grading", "teaching"];
 /// The window name that records that the user was warned about missing storage. It survives even without storage.
 const WARNED_NAME: &str = "kraftscope-told";
 
 thread_local! {
-    /// The in-memory storage of an embedded page.
-    static EMBEDDED: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
+    /// The values of a private page, and the entries that the browser refused to store.
+    static MEMORY: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
+}
+
+/// Whether nothing may be read from or written to the browser's storage.
+fn is_private() -> bool {
+    window().is_none() || dom::is_embedded() || dom::root_value("data-lms").is_some()
 }
 
 /// The storage areas for this key, the tab's own first.
@@ -37,16 +43,16 @@ fn key(name: &str) -> String {
 
 /// Loads the value stored under `name`.
 pub fn load(name: &str) -> Option<String> {
-    if dom::is_embedded() {
-        return EMBEDDED.with_borrow(|kept| kept.get(name).cloned());
+    if is_private() {
+        return MEMORY.with_borrow(|kept| kept.get(name).cloned());
     }
     places(name).find_map(|place| place.get_item(&key(name)).ok().flatten())
 }
 
 /// Stores `text` under `name`.
 pub fn save(name: &str, text: &str) {
-    if dom::is_embedded() {
-        EMBEDDED.with_borrow_mut(|kept| kept.insert(name.to_owned(), text.to_owned()));
+    if is_private() {
+        MEMORY.with_borrow_mut(|kept| kept.insert(name.to_owned(), text.to_owned()));
         return;
     }
     for place in places(name) {
@@ -56,8 +62,8 @@ pub fn save(name: &str, text: &str) {
 
 /// Removes the value stored under `name`.
 pub fn forget(name: &str) {
-    if dom::is_embedded() {
-        EMBEDDED.with_borrow_mut(|kept| kept.remove(name));
+    if is_private() {
+        MEMORY.with_borrow_mut(|kept| kept.remove(name));
         return;
     }
     for place in places(name) {
@@ -65,10 +71,39 @@ pub fn forget(name: &str) {
     }
 }
 
+/// The JSON object stored under `name`. It is empty if it is missing, damaged or in another format.
+pub fn load_entry(name: &str, format: u64) -> Value {
+    let text = MEMORY.with_borrow(|kept| kept.get(name).cloned()).or_else(|| load(name));
+    let entry = serde_json::from_str::<Value>(&text.unwrap_or_default()).ok();
+    entry.filter(|entry| entry["format"] == format).unwrap_or_else(|| Value::Object(Map::new()))
+}
+
+/// Replaces fields of that object; `null` removes one. If the browser refuses, the entry lasts until a reload.
+pub fn update_entry(name: &str, format: u64, fields: Vec<(&str, Value)>) {
+    let Value::Object(mut entry) = load_entry(name, format) else { return };
+    for (field, value) in fields.into_iter().chain([("format", format.into())]) {
+        if value.is_null() {
+            entry.remove(field)
+        } else {
+            entry.insert(field.to_owned(), value)
+        };
+    }
+    let text = Value::Object(entry).to_string();
+    let is_saved = !is_private() && places(name).any(|place| place.set_item(&key(name), &text).is_ok());
+    MEMORY.with_borrow_mut(
+        |kept| if is_saved { kept.remove(name) } else { kept.insert(name.to_owned(), text) },
+    );
+}
+
+/// Whether the entry will be there after a reload.
+pub fn is_entry_saved(name: &str) -> bool {
+    !is_private() && !MEMORY.with_borrow(|kept| kept.contains_key(name))
+}
+
 /// Stores several values atomically, removing those that are `None`. If they do not all fit, the old values are kept.
 /// Returns whether this tab will have them after a reload, and whether a new tab will.
 pub fn save_together(texts: &[(&str, Option<&str>)]) -> (bool, bool) {
-    if dom::is_embedded() {
+    if is_private() {
         texts.iter().for_each(|(name, text)| text.map_or_else(|| forget(name), |text| save(name, text)));
         return (true, true);
     }

@@ -1,7 +1,7 @@
 //! Starts, messages and terminates the page's web worker.
 
 use super::window;
-use js_sys::{Function, Reflect};
+use js_sys::{Function, Reflect, Uint8Array};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -21,13 +21,13 @@ impl Worker {
     ///
     /// # Errors
     /// Returns the browser's message if the worker cannot be created.
-    pub fn start(hear: impl Fn(Result<String, String>) + 'static) -> Result<Worker, String> {
+    pub fn start(hear: impl Fn(Result<Vec<u8>, String>) + 'static) -> Result<Worker, String> {
         let inner = web_sys::Worker::new(&address()).map_err(|error| words(&error))?;
         let hear = std::rc::Rc::new(hear);
         let on_success = std::rc::Rc::clone(&hear);
         let on_message =
             Closure::<dyn Fn(web_sys::MessageEvent)>::new(move |event: web_sys::MessageEvent| {
-                on_success(Ok(event.data().as_string().unwrap_or_default()));
+                on_success(Ok(Uint8Array::new(&event.data()).to_vec()));
             });
         let on_error = Closure::<dyn Fn(JsValue)>::new(move |event: JsValue| hear(Err(words(&event))));
         inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -36,8 +36,8 @@ impl Worker {
     }
 
     /// Posts a message to the worker.
-    pub fn tell(&self, text: &str) {
-        let _ = self.inner.post_message(&text.into());
+    pub fn post(&self, bytes: &[u8]) {
+        let _ = self.inner.post_message(&Uint8Array::from(bytes));
     }
 }
 

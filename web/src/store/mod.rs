@@ -1,11 +1,13 @@
-//! The store owns the model. It dispatches messages, performs their effects in the browser, and triggers renders.
+//! The store owns the model and the screens. It dispatches messages, performs their effects in the browser, and triggers renders.
 //!
 //! In each animation frame the player advances virtual time and steps the session, and the subscribers draw whatever
 //! moves. The page is re-rendered only if the session's event has changed.
 
+mod commands;
 mod jobs;
 mod saving;
 mod ticks;
+mod workers;
 
 use crate::address::{Address, Place};
 use crate::announcer::Announcer;
@@ -13,16 +15,15 @@ use crate::i18n::{Lang, tr};
 use crate::keys::{self, Press};
 use crate::model::compare::MAX_PANES;
 use crate::model::job::SYNC_SLICES;
-use crate::model::{
-    Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, SearchMsg, Tab, TaskMsg, TextMsg, Theme,
-};
+use crate::model::{Effect, LinkMsg, Model, Msg, Overlay, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames};
 use crate::platform::speaker::SpeakerWindow;
-use crate::platform::worker::Worker;
-use crate::platform::{self, clock, dom, files, keyboard, later, storage, texts};
+use crate::platform::{self, clock, dom, files, keyboard, storage};
 use crate::router::{self, Router};
-use crate::startup::{self, DEPTH, MAKING, Opening, SESSION, is_fresh, is_live, is_plain, room};
-use crate::worker::search::SearchReport;
+use crate::screens::editor::{self, EditorMsg};
+use crate::screens::homework::HomeworkMsg;
+use crate::screens::{AppMsg, Input, Screens};
+use crate::startup::{self, MAKING, Opening, is_plain, room};
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
@@ -39,24 +40,17 @@ const BUSY_FRAME: f64 = 2.0;
 const MAX_SAVE_DELAY_MS: f64 = 500.0;
 /// The storage key of the progress in lessons and challenges.
 const PROGRESS: &str = "progress";
-/// The storage keys of the drafts of a challenge, a task and a lesson.
-const DRAFTS: [&str; 3] = [MAKING, "setting", "editing"];
+/// The storage keys of the drafts of a challenge and a lesson, which only a reload restores.
+const DRAFTS: [&str; 2] = [MAKING, editor::DRAFT];
 
-/// Effects that need the layers above the store.
-#[derive(Clone, Copy, Debug)]
-pub struct Bridge {
-    /// Exports in the named format, such as `picture.png`.
-    pub export: fn(&Rc<Store>, &str),
-    /// Lets the user choose files to open.
-    pub pick_files: fn(&Rc<Store>),
-    /// Subscribes to the live cluster.
-    pub listen: fn(&Rc<Store>),
-}
+/// Runs an export that draws pictures, given its format and a handout's HTML. It needs the layers above the store.
+pub type Draw = fn(&Rc<Store>, &str, &str);
 
 /// The single owner of the page's state.
 pub struct Store {
-    bridge: Bridge,
+    export: Draw,
     model: RefCell<Model>,
+    screens: RefCell<Screens>,
     draw: RefCell<Callback<()>>,
     draw_progress: RefCell<Callback<()>>,
     /// The page has been rendered since a job last ran.
@@ -79,7 +73,7 @@ pub struct Store {
     has_deferred_render: Cell<bool>,
     /// The time at which the run is next saved.
     next_save_time: Cell<f64>,
-    worker: RefCell<Option<Worker>>,
+    workers: RefCell<Vec<workers::Running>>,
     router: Router,
     speaker: RefCell<Option<SpeakerWindow>>,
     lecture_began: Cell<f64>,
@@ -101,14 +95,15 @@ impl fmt::Debug for Store {
 }
 
 impl Store {
-    /// Creates the store from the URL, or from the state stored in this browser.
-    pub fn open(lang: Lang, bridge: Bridge) -> Store {
+    /// Creates the store from the URL, or from the state stored in this browser. `words` is the language's file.
+    pub fn open(lang: Lang, words: String, export: Draw) -> Store {
         // The loader has already chosen the theme, from storage or at the request of an embedding page.
         let theme = dom::root_value("data-theme").unwrap_or_default();
         let Opening { model, message_before_mount, message_at_mount } =
             startup::open(lang, Theme::of(&theme));
         let store = Store {
-            bridge,
+            export,
+            screens: RefCell::default(),
             model: RefCell::new(model),
             draw: RefCell::new(Callback::noop()),
             draw_progress: RefCell::default(),
@@ -123,7 +118,7 @@ impl Store {
             has_unsaved_changes: Cell::new(false),
             has_deferred_render: Cell::new(false),
             next_save_time: Cell::new(0.0),
-            worker: RefCell::new(None),
+            workers: RefCell::default(),
             router: Router::default(),
             speaker: RefCell::new(None),
             lecture_began: Cell::new(0.0),
@@ -139,16 +134,10 @@ impl Store {
         }
         store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
-        if is_plain() && (is_fresh() || storage::load(SESSION).is_none()) {
-            // A newcomer's sandbox starts with its panels closed.
-            store.model.borrow_mut().right_open = false;
-            store.model.borrow_mut().dock_open = is_live();
-        }
+        store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
         store.merge_records();
         store.restore_homework();
         store.model.borrow_mut().room = room();
-        // A phone shows the stage first.
-        store.model.borrow_mut().dock_open &= !dom::media("(max-width: 640px), (max-height: 800px)");
         store.apply_appearance();
         store
     }
@@ -156,6 +145,11 @@ impl Store {
     /// Borrows the model for rendering.
     pub fn model(&self) -> Ref<'_, Model> {
         self.model.borrow()
+    }
+
+    /// Borrows the screens for rendering.
+    pub fn screens(&self) -> Ref<'_, Screens> {
+        self.screens.borrow()
     }
 
     /// Lets `work` modify the model, then re-renders.
@@ -185,79 +179,17 @@ impl Store {
     }
 
     /// Applies a message and performs its effects.
-    pub fn dispatch(self: &Rc<Self>, msg: Msg) {
-        let effects = self.model.borrow_mut().update(msg);
-        for effect in effects {
-            self.perform(effect);
-        }
+    pub fn dispatch(self: &Rc<Self>, msg: AppMsg) {
+        self.feed(Input::Message(msg));
         self.redraw();
     }
 
     /// Like `dispatch`, but synchronous: any assets that the message needs are fetched before this returns.
     pub fn dispatch_now(self: &Rc<Self>, msg: Msg) {
         self.fetch_sync.set(true);
-        self.dispatch(msg);
+        self.dispatch(msg.into());
         self.fetch_sync.set(false);
         self.with(|model| model.work(|| true));
-    }
-
-    fn perform(self: &Rc<Self>, effect: Effect) {
-        match effect {
-            Effect::ApplyAppearance => {
-                self.apply_appearance();
-                let model = self.model.borrow();
-                storage::save("lang", model.lang.tag());
-                storage::save("theme", model.theme.name());
-                storage::save(DEPTH, if model.plain { "plain" } else { "full" });
-            }
-            Effect::Save => {
-                self.has_unsaved_changes.set(true);
-                self.next_save_time
-                    .set(self.next_save_time.get().min(self.frame_time.get() + MAX_SAVE_DELAY_MS));
-                self.router.turn(&self.model.borrow());
-            }
-            Effect::Copy(text) => files::copy(&text),
-            Effect::Download(name, text) => files::download(name, &text),
-            Effect::Take(what) => (self.bridge.export)(self, what),
-            Effect::PickFile => (self.bridge.pick_files)(self),
-            Effect::Progress(record) => self.save_record(record),
-            Effect::Link(address) => {
-                let link = files::public_link(&address.to_string());
-                if let Some(link) = &link {
-                    files::copy(link);
-                }
-                self.dispatch(PageMsg::Open(Overlay::Share(link)).into());
-            }
-            Effect::HandIn(answer) => {
-                let link = files::link(&answer.to_string());
-                files::copy(&link);
-                self.dispatch(TaskMsg::Handed(link).into());
-            }
-            Effect::Later(work, given) => {
-                let store = Rc::clone(self);
-                later::open(work, &given, move || store.dispatch(TaskMsg::Lost.into()));
-            }
-            Effect::Fetch(file) => {
-                let (store, name) = (Rc::clone(self), file.clone());
-                texts::fetch(&file, self.fetch_sync.get(), move |text| {
-                    store.dispatch(
-                        text.map_or(TextMsg::Lost(name.clone()), |text| TextMsg::Loaded(name, text)).into(),
-                    );
-                });
-            }
-            Effect::Focus(id) => keyboard::focus_soon(id),
-            Effect::OpenNotes => self.open_notes(),
-            Effect::CloseNotes => drop(self.speaker.take()),
-            Effect::StartWorker => self.start_worker(),
-            Effect::PostToWorker(text) => {
-                if let Some(worker) = &*self.worker.borrow() {
-                    worker.tell(&text);
-                }
-            }
-            Effect::StopWorker => drop(self.worker.take()),
-            Effect::Listen => (self.bridge.listen)(self),
-            Effect::SendToCluster(what) => later::call("live.say", &what.into(), |_| ()),
-        }
     }
 
     /// Loads the progress in lessons and challenges, including progress made in other tabs.
@@ -269,23 +201,6 @@ impl Store {
     fn save_record(&self, record: String) {
         self.merge_records();
         storage::save(PROGRESS, &self.model.borrow_mut().add_record(record));
-    }
-
-    /// Starts a new worker and dispatches its reports as messages.
-    fn start_worker(self: &Rc<Self>) {
-        let store = Rc::clone(self);
-        let started = Worker::start(move |response| {
-            let msg = match response.map(|text| serde_json::from_str::<SearchReport>(&text)) {
-                Ok(Ok(report)) => SearchMsg::Received(report),
-                Ok(Err(error)) => SearchMsg::Lost(error.to_string()),
-                Err(why) => SearchMsg::Lost(why),
-            };
-            store.dispatch(msg.into());
-        });
-        match started {
-            Ok(worker) => drop(self.worker.replace(Some(worker))),
-            Err(why) => self.dispatch(SearchMsg::Lost(why).into()),
-        }
     }
 
     fn open_notes(self: &Rc<Self>) {
@@ -309,9 +224,10 @@ impl Store {
 
     /// Handles a key press. Returns whether it matched a shortcut.
     fn press(self: &Rc<Self>, press: &Press<'_>) -> bool {
-        let msg = keys::message(*press, self.model().present);
+        let (is_page, is_presenting) = (self.model().page.is_some(), self.model().present);
+        let msg = if is_page { keys::message_on_page(*press) } else { keys::message(*press, is_presenting) };
         let taken = msg.is_some();
-        msg.into_iter().for_each(|msg| self.dispatch(msg));
+        msg.into_iter().for_each(|msg| self.dispatch(msg.into()));
         taken
     }
 
@@ -358,38 +274,36 @@ impl Store {
         let store = Rc::clone(self);
         files::on_fragment(move |fragment| {
             let msg = store.router.follow(&fragment, &store.model());
-            msg.into_iter().for_each(|msg| store.dispatch(msg));
+            msg.into_iter().for_each(|msg| store.dispatch(msg.into()));
         });
         let store = Rc::clone(self);
         files::on_leave(move || store.save_on_leave());
         let store = Rc::clone(self);
         storage::on_change(move || {
             store.merge_records();
-            store.redraw();
+            store.dispatch(HomeworkMsg::Reload.into());
         });
         let store = Rc::clone(self);
         self.on_change(Callback::from(move |()| {
             if !store.model().assets.is_waiting() {
                 store.on_change(Callback::noop());
-                store.message_at_mount.take().into_iter().for_each(|msg| store.dispatch(msg));
+                if let Some(msg) = store.message_at_mount.take() {
+                    // A page from the URL already has its history entry.
+                    if matches!(msg, Msg::Link(LinkMsg::Go(_))) {
+                        store.router.begin();
+                    }
+                    store.dispatch(msg.into());
+                }
                 mount(Rc::clone(&store));
             }
         }));
         match self.message_before_mount.take() {
             Some(msg) => {
                 self.router.begin();
-                self.dispatch(msg);
+                self.dispatch(msg.into());
             }
             None => self.redraw(),
         }
-    }
-
-    /// Reopens the draft that was being edited when the page was left.
-    fn reopen_draft(self: &Rc<Self>) {
-        let msgs: [Msg; 3] =
-            [PageMsg::Open(Overlay::Make).into(), TaskMsg::Set.into(), RunMsg::Take("lesson.edit").into()];
-        let open = DRAFTS.into_iter().zip(msgs).filter(|(name, _)| storage::load(name).is_some());
-        open.for_each(|(_, msg)| self.dispatch(msg));
     }
 
     fn frame(self: &Rc<Self>, wall: f64) {
@@ -398,7 +312,12 @@ impl Store {
             && self.model.borrow().job.is_none()
         {
             self.should_reopen_draft.set(false);
-            self.reopen_draft();
+            if storage::load(MAKING).is_some() {
+                self.dispatch(PageMsg::Open(Overlay::Make).into());
+            }
+            if storage::load(editor::DRAFT).is_some() {
+                self.dispatch(EditorMsg::Restore.into());
+            }
         }
         if self.speaker.borrow().as_ref().is_some_and(SpeakerWindow::is_closed) {
             self.dispatch(PresentMsg::NotesClosed.into());
@@ -431,7 +350,7 @@ impl Store {
             let faded = model.fade(passed);
             worked || happened || found || faded || is_solved
         };
-        let speaks = self.speak(wall);
+        let speaks = self.feed(Input::Frame(wall)) | self.speak(wall);
         let tick = self.tick(wall);
         self.frames.show(&tick);
         self.show_panes(&tick);

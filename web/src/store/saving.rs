@@ -5,7 +5,6 @@ use crate::model::Model;
 use crate::model::homework::Homework;
 use crate::platform::storage;
 use crate::startup::{HOMEWORK, LESSON, OWN, SESSION, is_fresh};
-use std::rc::Rc;
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
@@ -23,11 +22,8 @@ impl Store {
         model.live().is_none() && !model.is_untouched_welcome()
     }
 
-    /// Stores new work on homework, and saves the run to storage and the URL. Saves are
-    /// rate-limited, and less frequent during playback.
-    pub(super) fn save_if_due(self: &Rc<Self>, wall: f64) {
-        let reports = self.model.borrow_mut().take_reports();
-        reports.into_iter().for_each(|report| self.perform(report));
+    /// Saves the run to storage and the URL. Saves are rate-limited, and less frequent during playback.
+    pub(super) fn save_if_due(&self, wall: f64) {
         if !self.has_unsaved_changes.get() || wall < self.next_save_time.get() || !self.keeps_run() {
             return;
         }

@@ -1,40 +1,37 @@
 //! The root component. It arranges the page and turns the model into props.
 
-use super::caption::Controls;
+use super::caption::{Controls, caption, controls};
 use super::compare::{self, ComparisonProps, Figures, comparison};
 use super::dock::{self, Dock};
-use super::exercise::{self, Host};
-use super::header::{CHALLENGE, CLAIMS, HeaderProps, header};
+use super::header::header;
 use super::journey::journey;
-use super::left::{LeftProps, NetworkConditions, left, level_of};
+use super::left::{left, level_of};
 use super::lesson::{LessonProps, lesson};
 use super::live::{LiveProps, live};
-use super::memo::memo;
-use super::moment::{MomentProps, Narration, moment, notice_bar, progress};
-use super::overlay::{OverProps, over};
-use super::picker::PickerProps;
-use super::plan::plan_part;
+use super::moment::{Narration, notice_bar, progress};
+use super::overlay::over;
 use super::present::{lecture, remote};
 use super::props::Dispatcher;
 use super::right::{RightProps, right};
-use super::selection_bar::{SelectionBarProps, name_of, selection_bar};
-use super::transport::{TransportProps, transport};
-use super::{minimal, staging};
+use super::toolbar::toolbar;
+use super::transport::transport;
+use super::{staging, welcome};
+use crate::address::Page;
 use crate::i18n::{Lang, actions, sentence, tr};
-use crate::menu;
 use crate::model::compare::MAX_PANES;
 use crate::model::exercise::ExerciseState;
-use crate::model::{CompareMsg, Model, Msg, Overlay, PageMsg, WidthClass};
+use crate::model::{CompareMsg, Model, PageMsg, Tab};
 use crate::same::Same;
+use crate::screens::{self, Screens};
 use crate::select::{Ask, Selection};
 use crate::session::Session;
 use crate::store::Store;
 use crate::why::WhyLink;
+use crate::widgets::memo::memo;
 use crate::{announcer, platform, why};
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
 use kraftscope_core::sim::action::Action;
-use kraftscope_tutorials::verb;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -120,111 +117,162 @@ impl Component for App {
     }
 
     fn view(&self, ctx: &Context<App>) -> Html {
-        ctx.props().store.catch_up();
+        let store = &ctx.props().store;
+        store.catch_up();
+        let (model, screens, send) = (&*store.model(), &*store.screens(), &self.send);
         html! {
             <>
-                { self.page(ctx) }
-                { plan_part("plan.show", &ctx.props().store.model(), &self.send) }
-                <p class="hidden-words" aria-live="polite" data-testid="aloud">{ ctx.props().store.announcement() }</p>
+                { screens::homework::banner(&screens.homework, model.lang) }
+                { self.frame(model, screens) }
+                { screens::editor::view(&screens.editor, model.lang, send) }
+                { over(model, screens, send) }
+                { screens::files::view(&screens.files, model.lang) }
+                { screens::alerts::view(&screens.alerts, model.lang, send) }
+                <p class="hidden-words" aria-live="polite" data-testid="aloud">{ store.announcement() }</p>
             </>
         }
     }
 }
 
+/// What is below the header.
+struct Body {
+    /// The classes of the whole page.
+    look: &'static str,
+    toolbar: Html,
+    main: Html,
+    footer: Html,
+}
+
 impl App {
-    fn page(&self, ctx: &Context<App>) -> Html {
-        let model = ctx.props().store.model();
-        let (lang, send) = (model.lang, self.send.clone());
-        if model.shows_checklist() && !model.shows_slide() {
-            return minimal::checklist(&model, self.over(&model), &send);
-        }
-        if let Some(exercise) = model.activity().exercise().filter(|_| !model.shows_slide()) {
-            return self.exercise(&model, exercise);
-        }
-        if model.shows_slide() || (model.present && model.activity().comparison().is_none()) {
-            let (words, level) = (narration(&model, None), level_of(&model));
-            return lecture(&model, words, level, [self.stage(&model), self.over(&model)], &self.send);
-        }
-        if model.is_quiet() {
-            return self.quiet(&model);
-        }
-        let reasons = self.reasons(&model);
-        // A lesson's strip has the caption, and any other sentence could answer its question.
-        let narration = if model.activity().lesson().is_some() {
-            Narration::default()
-        } else {
-            narration(&model, reasons.stuck.first().cloned())
+    fn frame(&self, model: &Model, screens: &Screens) -> Html {
+        let (send, exercise) = (&self.send, model.activity().exercise().filter(|_| !model.shows_slide()));
+        let plain = |look, main| Body { look, toolbar: Html::default(), main, footer: self.messages(model) };
+        let Body { look, toolbar, main, footer } = match (&model.page, exercise) {
+            (Some(page), _) => plain("is-page", self.page(page, model, screens)),
+            (_, Some(_)) if model.shows_checklist() => {
+                plain("", screens::homework::view(&screens.homework, model, send))
+            }
+            (_, Some(exercise)) => self.exercise(model, screens, exercise),
+            _ if model.shows_slide() || (model.present && model.activity().comparison().is_none()) => {
+                return lecture(model, narration(model, None), level_of(model), self.stage(model), send);
+            }
+            _ if model.is_quiet() => self.quiet(model),
+            _ => self.sandbox(model, screens),
         };
+        let is_covered =
+            exercise.filter(|_| model.page.is_none()).map(|exercise| exercise.covered.to_string());
         html! {
-            <div class="app" data-present={model.present.to_string()} data-lesson={model.activity().is_guided().to_string()} onpointerover={highlight}>
-                { self.header(&model) }
-                <main class="places">
-                    { self.left(&model) }
-                    if model.activity().comparison().is_some() { { self.comparison(&model) } } else { { self.stage(&model) } }
-                    { self.right(&model, &reasons) }
-                </main>
-                <footer class="bottom">
-                    { for model.live_status().map(|live_status| memo(live, LiveProps { lang, live_status, servers: servers(&model), send: send.clone() })) }
-                    { journey(&model, &self.send) }
-                    { self.selection_bar(&model) }
-                    { self.lesson(&model) }
-                    { memo(moment, MomentProps { lang, narration, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
-                    { self.transport(&model) }
-                    if !model.present && model.activity().comparison().is_none() {
-                        <Dock {lang} state={dock::of(&model)} send={send.clone()} />
-                    }
-                </footer>
-                { self.over(&model) }
+            <div class={classes!("app", look)} data-present={model.present.to_string()} data-lesson={model.activity().is_guided().to_string()} data-covered={is_covered} onpointerover={highlight}>
+                <div class="top">{ header(model, screens, send) }{ toolbar }</div>
+                <main class="places" id="main">{ main }</main>
+                <footer class="bottom">{ footer }</footer>
             </div>
         }
     }
 
+    fn page(&self, page: &Page, model: &Model, all: &Screens) -> Html {
+        let send = &self.send;
+        match page {
+            Page::Learn(track) => screens::learn::view(&all.learn, track, model, send),
+            Page::Claims => screens::learn::claims(model, send),
+            Page::Challenges | Page::Labs | Page::Incidents => screens::practice::view(page, model, send),
+            Page::Teach => screens::teach::view(all, model, send),
+            Page::Plan(_) => screens::plan::view(all, model.lang, send),
+            Page::Assign => screens::assign::view(all, model, send),
+            Page::Grading => screens::grading::view(&all.grading, model, send),
+        }
+    }
+
+    /// The progress of a job, and the notice.
+    fn messages(&self, model: &Model) -> Html {
+        let busy = model.progress().map(|busy| progress(model.lang, &busy, &self.send));
+        busy.into_iter()
+            .chain(model.notice.clone().map(|notice| notice_bar(model.lang, notice, &self.send)))
+            .collect()
+    }
+
+    /// The sandbox, a comparison, a challenge, a claim, or a lesson with its tools.
+    fn sandbox(&self, model: &Model, screens: &Screens) -> Body {
+        let (lang, send, reasons) = (model.lang, &self.send, self.reasons(model));
+        // A lesson's card has the caption, and any other sentence could answer its question.
+        let narration = if model.activity().lesson().is_some() {
+            Narration::default()
+        } else {
+            narration(model, reasons.stuck.first().cloned())
+        };
+        let stage =
+            if model.activity().comparison().is_some() { self.comparison(model) } else { self.stage(model) };
+        let tab = || match model.tab {
+            Tab::Search => screens::search::view(&screens.search, lang, send),
+            Tab::Tools => screens::tools::view(&screens.tools, lang, send),
+            Tab::Clients => screens::clients::view(&screens.clients, model),
+            _ => Html::default(),
+        };
+        let footer = html! {
+            <>
+                { model.live_status().map(|live_status| memo(live, LiveProps { lang, live_status, servers: servers(model), send: send.clone() })).unwrap_or_default() }
+                { journey(model, send) }
+                { self.lesson(model) }
+                { transport(model, narration, send) }
+                if model.shows_dock() { <Dock {lang} state={dock::of(model, tab())} send={send.clone()} /> }
+            </>
+        };
+        let main =
+            html! { <>{ left(model, &screens.setup, send) }{ stage }{ self.right(model, &reasons) }</> };
+        Body { look: "", toolbar: toolbar(model, send), main, footer }
+    }
+
     /// The first screen, or a lesson.
-    fn quiet(&self, model: &Model) -> Html {
-        let (lang, send) = (model.lang, &self.send);
-        html! {
-            <div class="app is-quiet" onpointerover={highlight}>
-                { minimal::header(model, send) }
-                <main class="places">
-                    if model.welcome { { minimal::intro(model) } }
-                    { self.stage(model) }
-                </main>
-                <footer class="bottom">
-                    if model.welcome { { minimal::welcome(model, send) } } else { { self.lesson(model) } }
-                    { for model.progress().map(|busy| progress(lang, &busy, send)) }
-                    { for model.notice.clone().map(|notice| notice_bar(lang, notice, send)) }
-                </footer>
-                { self.over(model) }
-            </div>
+    fn quiet(&self, model: &Model) -> Body {
+        let (look, intro, words) = match model.welcome {
+            true => ("is-quiet", welcome::intro(model), welcome::welcome(model, &self.send)),
+            false => ("is-quiet is-lesson", Html::default(), self.lesson(model)),
+        };
+        Body {
+            look,
+            toolbar: Html::default(),
+            main: html! { <>{ intro }{ self.stage(model) }</> },
+            footer: html! { <>{ words }{ self.messages(model) }</> },
         }
     }
 
     /// An incident or a lab. The stage exists only while there is a recording to show.
-    fn exercise(&self, model: &Model, state: &ExerciseState) -> Html {
-        let (lang, send, covered) = (model.lang, &self.send, state.covered);
+    fn exercise(&self, model: &Model, screens: &Screens, state: &ExerciseState) -> Body {
+        let send = &self.send;
+        let (look, id, screen) = match (&screens.lab, &screens.incident) {
+            (Some(lab), _) => ("is-exercise is-lab", "labs", screens::lab::view(lab, model, send)),
+            (_, incident) => (
+                "is-exercise",
+                "oncall",
+                incident.iter().map(|it| screens::incident::view(it, model, send)).collect(),
+            ),
+        };
+        let main = html! {
+            <>
+                <div class="oc-host" id="exercise" data-testid={id}>{ screen }</div>
+                if !state.covered {
+                    <div class="oc-run">
+                        <div class="places">{ self.stage(model) }{ self.right(model, &self.reasons(model)) }</div>
+                        <div class="bottom">{ if state.is_lab() { self.lab_strip(model) } else { transport(model, narration(model, None), send) } }</div>
+                    </div>
+                }
+            </>
+        };
+        let footer = html! { <>if state.covered { { self.messages(model) } } if model.present { { remote(model, send) } }</> };
+        Body { look, toolbar: Html::default(), main, footer }
+    }
+
+    /// The playback buttons and the caption, as in a lesson.
+    fn lab_strip(&self, model: &Model) -> Html {
+        let enabled = [model.session.event().0 > 0, true, !model.is_recording_over()];
         html! {
-            <div class={classes!("app", "is-exercise", state.is_lab().then_some("is-lab"))} data-covered={covered.to_string()} onpointerover={highlight}>
-                { minimal::header(model, send) }
-                <main class="places">
-                    <Host {lang} place={state.place.clone()} {covered} send={send.clone()} />
-                    if !covered {
-                        <div class="oc-run">
-                            <div class="places">{ self.stage(model) }{ self.right(model, &self.reasons(model)) }</div>
-                            <div class="bottom">
-                                if state.is_lab() {
-                                    { exercise::strip(model, send) }
-                                } else {
-                                    { memo(moment, MomentProps { lang, narration: narration(model, None), notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
-                                    { self.transport(model) }
-                                }
-                            </div>
-                        </div>
-                    }
-                </main>
-                if let Some(notice) = model.notice.clone().filter(|_| covered) { <footer class="bottom">{ notice_bar(lang, notice, send) }</footer> }
-                if model.present { { remote(model, send) } }
-                { self.over(model) }
-            </div>
+            <>
+                <div class="teller" data-testid="lab-strip">
+                    { controls(model.lang, Controls { playing: model.player.playing, enabled }, &self.send) }
+                    <div class="teller-words" tabindex="0">{ for model.caption().or_else(|| model.moment_caption()).as_ref().map(caption) }</div>
+                </div>
+                { self.messages(model) }
+            </>
         }
     }
 
@@ -251,46 +299,6 @@ impl App {
                 send: self.send.clone(),
             },
         )
-    }
-
-    fn header(&self, model: &Model) -> Html {
-        let genesis = model.session.genesis();
-        let props = HeaderProps {
-            lang: model.lang,
-            room: model.room,
-            theme: model.theme,
-            present: model.present,
-            plain: model.plain,
-            left_open: model.shows_left(),
-            right_open: model.shows_right(),
-            mode: genesis.mode,
-            release: genesis.settings.release,
-            lesson: chosen_lesson(model),
-            comparing: model.activity().comparison().is_some(),
-            to_lesson: to_lesson(model),
-            send: self.send.clone(),
-        };
-        memo(header, props)
-    }
-
-    fn left(&self, model: &Model) -> Html {
-        if !model.shows_left() {
-            return Html::default();
-        }
-        let sim = model.session.history().sim();
-        let rates = sim.rates().iter().map(|(rate, parts)| (*rate, *parts)).collect();
-        let conditions = NetworkConditions { latency: sim.net().latency, rates };
-        let props = LeftProps {
-            lang: model.lang,
-            claim: model.activity().claim().cloned(),
-            level: level_of(model),
-            draft: Rc::clone(&model.draft),
-            seed: model.session.genesis().seed,
-            conditions,
-            watching: model.player.stop_at.is_some(),
-            send: self.send.clone(),
-        };
-        memo(left, props)
     }
 
     fn right(&self, model: &Model, reasons: &Reasons) -> Html {
@@ -355,87 +363,15 @@ impl App {
         }
         kept.clone()
     }
-
-    /// The selection and its actions, for layouts without an inspector next to the stage.
-    fn selection_bar(&self, model: &Model) -> Html {
-        let Some(target) = model.selected.filter(|_| {
-            (model.room != WidthClass::Wide || model.activity().comparison().is_some()) && !model.present
-        }) else {
-            return Html::default();
-        };
-        let name = model.words(|words| name_of(target, model, words));
-        memo(selection_bar, SelectionBarProps { lang: model.lang, name, target, send: self.send.clone() })
-    }
-
-    fn transport(&self, model: &Model) -> Html {
-        let session = &model.session;
-        let props = TransportProps {
-            lang: model.lang,
-            room: model.room,
-            playing: model.player.playing,
-            step: model.step,
-            pace: model.player.pace,
-            event: session.event(),
-            end: session.end(),
-            seed: session.genesis().seed,
-            finished: session.next_due().is_none() && !session.follows(),
-            live: session.follows(),
-            reached: model.player.reached(),
-            scenes: PickerProps::of(model, &self.send),
-            can_undo: !session.is_fed() && !session.interventions().is_empty(),
-            send: self.send.clone(),
-        };
-        memo(transport, props)
-    }
-
-    fn over(&self, model: &Model) -> Html {
-        let Some(overlay) = model.overlay.clone() else { return Html::default() };
-        let (items, subject) = match overlay {
-            Overlay::Menu(target, _) => model.words(|words| {
-                let mut items =
-                    menu::in_lesson(menu::items(target, &model.session.view(), words), target, model);
-                let fitting = model.fitting();
-                let fits = |item: &menu::Item| {
-                    let does = |line: String| {
-                        verb(&line).is_some_and(|verb| fitting.iter().any(|fits| fits == verb))
-                    };
-                    item.actions.iter().any(|action| does(model.session.line(action)))
-                };
-                let (first, rest): (Vec<_>, Vec<_>) = items.drain(..).partition(fits);
-                ([first, rest].concat(), name_of(target, model, words))
-            }),
-            Overlay::Card(_) => {
-                (model.place().iter().flat_map(menu::of_card).collect(), tr(model.lang, "left.card"))
-            }
-            _ => (Vec::new(), String::new()),
-        };
-        let (lang, send) = (model.lang, self.send.clone());
-        memo(over, OverProps { lang, overlay, items: Rc::new(items), subject, brief: model.is_quiet(), send })
-    }
 }
 
 fn highlight(event: PointerEvent) {
     platform::svg::light(&event);
 }
 
-/// The message that returns to a lesson.
-fn to_lesson(model: &Model) -> Option<Msg> {
-    match model.activity().lesson() {
-        Some(_) => Some(PageMsg::ToggleTools.into()),
-        None => model.suspended_card.clone().map(crate::address::Place::open),
-    }
-}
-
 /// The addresses that real clients connect to.
 fn servers(model: &Model) -> Rc<str> {
     model.live().map_or_else(|| "".into(), |live| Rc::clone(&live.servers))
-}
-
-/// The lesson picker's current value.
-fn chosen_lesson(model: &Model) -> Option<&'static str> {
-    let claims = model.activity().claim().is_some() || model.overlay == Some(Overlay::Claims);
-    let chapter = model.activity().lesson().map(|lesson_state| lesson_state.chapter.name);
-    if claims { Some(CLAIMS) } else { chapter.or(model.activity().challenge().map(|_| CHALLENGE)) }
 }
 
 /// An action that cuts or heals many links is reported as a whole, not as its first link.

@@ -1,10 +1,10 @@
 //! A beat's caption, and the three buttons that move by beat.
 
-use super::icon::icon;
 use super::props::Dispatcher;
 use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{Lang, tr};
 use crate::model::TimeMsg;
+use crate::widgets::icon::icon;
 use yew::prelude::*;
 
 /// The sentence, with each process in its colour from the scene.

@@ -1,12 +1,12 @@
 //! The journey of the followed record: five pictures that show what happened, when, and what each stage is waiting for.
 
-use super::memo::memo;
 use super::props::Dispatcher;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, capital, sentence, t, tr};
 use crate::model::{Model, PageMsg, TimeMsg};
 use crate::select::Selection;
-use crate::view::icon::icon;
+use crate::widgets::icon::icon;
+use crate::widgets::memo::memo;
 use kraftscope_core::id::StepId;
 use kraftscope_core::journey::{Journey, Moment, Picture, Wait};
 use kraftscope_core::mode::Mode;

@@ -1,13 +1,13 @@
-//! The strip below a lesson's scene: the card's text and question, then the caption of each beat, then the verdict.
+//! A lesson's card, beside or below its scene: the card's text and question, then the caption of each beat, then the verdict.
 
 use super::caption::{Controls, caption, controls};
 use super::left::choice::{Choice, choice, choices};
 use super::props::Dispatcher;
-use super::prose::ProseRenderer;
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t, tr};
 use crate::model::LessonMsg;
 use crate::model::lesson::{Attempt, Button, Buttons, LessonState, MAIN_BUTTON, PartProgress};
+use crate::widgets::prose::ProseRenderer;
 use kraftscope_tutorials::{Goal, Predict, Scene};
 use yew::prelude::*;
 
@@ -45,7 +45,10 @@ pub fn lesson(props: &LessonProps) -> Html {
     // A heading could give away the answer.
     let is_secret = step.predict.is_some() && (!progress.ran || *watching);
     let words = match (&props.caption, &step.predict) {
-        (Some(beat_caption), _) if *watching => caption(beat_caption),
+        (Some(beat_caption), _) if *watching => html! {
+            // A column has room to keep the premise.
+            <><div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).blocks(&step.before.text) }</div>{ caption(beat_caption) }</>
+        },
         (_, predict) if !progress.ran || *watching => html! {
             <>
                 { scene(lang, &step.before, &renderer, "before") }
@@ -66,6 +69,7 @@ pub fn lesson(props: &LessonProps) -> Html {
             <div class="teller-words" tabindex="0" role="group" aria-label={t(lang, "lesson.step", &place)}>
                 <h2 class="caps">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 <div class="teller-text" aria-live={if *watching { "off" } else { "polite" }}>
+                    if lesson_state.is_finished() && !lesson_state.has_next() { { finish(props) } }
                     { words }
                     if let Some(goal) = step.goal.as_ref().filter(|_| lesson_state.is_acting()) { { target(props, goal, &renderer) } }
                     if let Some(card) = lesson_state.skipped_goal().filter(|_| !lesson_state.has_next() && !props.is_homework) {
@@ -75,6 +79,23 @@ pub fn lesson(props: &LessonProps) -> Html {
             </div>
             { turn(props) }
         </section>
+    }
+}
+
+/// The end of a lesson: the student's predictions, and what comes next.
+fn finish(LessonProps { lang, lesson_state, is_homework, .. }: &LessonProps) -> Html {
+    let options = lesson_state.lesson.correct_options();
+    let right = options
+        .iter()
+        .filter(|(card, option)| lesson_state.steps.get(*card).is_some_and(|it| it.answer == Some(*option)))
+        .count();
+    let next = lesson_state.chapter.next().filter(|_| !is_homework);
+    html! {
+        <p class="finish" data-testid="lesson-finished">
+            <b>{ "✓ " }{ tr(*lang, "lesson.finished") }</b>
+            if !options.is_empty() { <span>{ crate::widgets::share(*lang, "lesson.predicted", right, options.len()) }</span> }
+            if let Some(next) = next { <span class="finish-next">{ t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]) }</span> }
+        </p>
     }
 }
 

@@ -12,7 +12,6 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::words::Names;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::geometry::Point;
 use kraftscope_scenes::{Hit, NARROW_BELOW, Picture, Reply, Snapshot, Stage, Take, Target, Viewer, WIDE};
@@ -28,7 +27,7 @@ const COMPACT: f64 = NARROW_BELOW - 1.0;
 /// Below this width, as beside a challenge on a small screen, the wide layout's text would be smaller than 13 px.
 const CRAMPED_BELOW: f64 = WIDE * 13.0 / 16.0;
 /// The factor by which Present mode must enlarge a scene's smallest text (16 px) for the back row to read it.
-const PROJECTED: f64 = 20.0 / 16.0;
+const PROJECTED: f64 = 22.0 / 16.0;
 
 /// Props of [`Scene`].
 #[derive(Clone, Debug, PartialEq, Properties)]
@@ -276,10 +275,6 @@ pub fn Scene(props: &SceneProps) -> Html {
     };
     let (click, press) = (handler(choose), handler(choose));
     let menu = handler(|aimed| Some(aimed.map_or(Ask::Select(None), |(hit, at)| Ask::Menu(hit.into(), at))));
-    let fire = handler(|aimed| match aimed? {
-        (Hit::Timer(node, timer), _) => Some(Ask::Act(Action::Fire(node, timer))),
-        _ => None,
-    });
     let explainer = || {
         let (projector, tip) = (Rc::clone(&projector), tip.setter());
         move |event: &Event, pointer: Option<WindowPoint>, is_wanted: bool| {
@@ -305,7 +300,6 @@ pub fn Scene(props: &SceneProps) -> Html {
     html! {
         <div class="sc" ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
             onclick={move |event: MouseEvent| click(&event, (event.detail() > 0).then(|| spot(&event)))}
-            ondblclick={move |event: MouseEvent| fire(&event, Some(spot(&event)))}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={move |event: MouseEvent| if is_cluster { focus::decline(&event) }}
             onpointermove={move |event: PointerEvent| hover(&event, Some(spot(&event)), event.pointer_type() == "mouse")}

@@ -46,7 +46,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
     let guests =
         model.live().filter(|_| model.session.is_fed()).into_iter().flat_map(|live| live.guests.iter());
     let replies =
-        guests.map(|guest| Reply { client: guest.seat(), text: guest.says.clone(), is_error: guest.bad });
+        guests.map(|guest| Reply { client: guest.seat, text: guest.says.clone(), is_error: guest.bad });
     SceneProps {
         subject: model.subject(),
         hidden: model.hidden(),

@@ -1,105 +1,45 @@
-//! The playback controls.
+//! The playback bar: the buttons, the caption, the clock with its speed menu, and the scrubber.
 
-use super::picker::{PickerProps, picker};
+use super::caption::{Controls, controls};
+use super::moment::{MomentProps, Narration, moment};
+use super::overlay::popup_button;
 use super::props::Dispatcher;
-use crate::i18n::{Lang, t, tr};
-use crate::model::{ActMsg, Msg, Overlay, PageMsg, RunMsg, StepSize, TimeMsg, WidthClass};
+use super::scrubber::scrubber;
+use crate::i18n::{Lang, tr};
+use crate::model::{Model, Popup, StepSize, TimeMsg};
 use crate::platform::dom;
 use crate::player::Pace;
-use crate::view::icon::icon;
-use kraftscope_core::id::StepId;
+use crate::widgets::memo::memo;
+use crate::widgets::{count, select};
 use kraftscope_core::time::Time;
 use yew::prelude::*;
 
-/// Props of [`transport`].
-#[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct TransportProps {
-    pub lang: Lang,
-    pub room: WidthClass,
-    pub playing: bool,
-    pub step: StepSize,
-    pub pace: Pace,
-    pub event: StepId,
-    pub end: StepId,
-    pub seed: u64,
-    /// Whether the run has no events left.
-    pub finished: bool,
-    /// The actual speed as a multiple of real time, if the machine cannot sustain the selected speed.
-    pub reached: Option<f64>,
-    /// Whether the controls drive a live cluster, which runs in real time or slower.
-    pub live: bool,
-    /// Whether there is something to undo.
-    pub can_undo: bool,
-    /// The scene picker.
-    pub scenes: PickerProps,
-    pub send: Dispatcher,
-}
-
-/// The bar of buttons below the stage.
-pub fn transport(props: &TransportProps) -> Html {
-    let TransportProps {
-        lang,
-        room,
-        playing,
-        step,
-        pace,
-        event,
-        end,
-        seed,
-        finished,
-        reached,
-        live,
-        can_undo,
-        scenes,
-        send,
-    } = props.clone();
-    let button = |id: &'static str, msg: Msg, off: bool| {
-        let title = tr(lang, &format!("transport.{id}"));
-        html! {
-            <button class="button icon" data-testid={id} title={title.clone()} aria-label={title} disabled={off}
-                onclick={send.on_click(msg)}>{ icon(id) }</button>
-        }
-    };
-    let id = if playing { "pause" } else { "play" };
-    let at_start = event.0 == 0;
+/// The bar below the stage.
+pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html {
+    let (lang, session) = (model.lang, &model.session);
+    let enabled = [session.event().0 > 0, true, session.next_due().is_some() || session.follows()];
+    let buttons = (lang, Controls { playing: model.player.playing, enabled }, send.clone());
     html! {
-        <div class="transport" role="toolbar" aria-label={tr(lang, "transport.label")}>
-            { button("to-start", TimeMsg::ToStart.into(), at_start) }
-            { button("back", TimeMsg::Back.into(), at_start) }
-            <button class="button primary icon play" data-testid="play" data-playing={playing.to_string()}
-                title={tr(lang, &format!("transport.{id}"))} aria-label={tr(lang, &format!("transport.{id}"))}
-                onclick={send.on_click(TimeMsg::Toggle)}>{ icon(id) }</button>
-            { button("forward", TimeMsg::Forward.into(), finished) }
-            { button("notable", TimeMsg::ForwardNotable.into(), finished) }
-            if room != WidthClass::Narrow { { until(lang, &send) } }
-            { button("undo", ActMsg::Undo.into(), !can_undo) }
-            if room != WidthClass::Narrow {
-                { button("healthy", RunMsg::Fresh.into(), false) }
-                { steps(lang, step, &send) }
-                { paces(lang, pace, live, &send) }
-            }
-            if room != WidthClass::Narrow { { picker(&scenes) } }
-            <div class="where">
-                <Clock send={send.clone()} />
-                { for reached.map(|factor| {
-                    let digits = if factor < 10.0 { format!("{factor:.1}") } else { format!("{factor:.0}") };
-                    html! { <span class="note reached" data-testid="reached" title={tr(lang, "transport.reached.what")}>{ t(lang, "transport.reached", &[("n", digits)]) }</span> }
-                }) }
-                <span class="note" data-testid="event">
-                    { t(lang, "transport.event", &[("n", event.0.to_string()), ("end", end.0.to_string())]) }
-                </span>
-                <span class="note wide" data-testid="seed">{ t(lang, "transport.seed", &[("n", seed.to_string())]) }</span>
-            </div>
+        <div class="transport">
+            { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }
+            { memo(moment, MomentProps { lang, narration, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
+            { memo(time, (lang, model.player.pace, model.player.reached(), send.clone())) }
+            { scrubber(model, send) }
         </div>
     }
 }
 
-/// The button that runs until a condition holds.
-pub(super) fn until(lang: Lang, send: &Dispatcher) -> Html {
+/// The clock and the speed. `reached` is the actual speed, if the machine cannot sustain the chosen one.
+fn time((lang, pace, reached, send): &(Lang, Pace, Option<f64>, Dispatcher)) -> Html {
+    let reached =
+        reached.map(|factor| if factor < 10.0 { format!("{factor:.1}") } else { format!("{factor:.0}") });
+    let speed = format!("{} {}×", tr(*lang, "transport.speed"), pace.factor());
     html! {
-        <button class="button" data-testid="until" title={tr(lang, "transport.until.title")}
-            onclick={send.on_click(PageMsg::Open(Overlay::Until))}>{ tr(lang, "transport.until") }</button>
+        <div class="where">
+            <Clock send={send.clone()} />
+            { popup_button(Popup::Speed, "speed-menu", "quiet small", speed.clone(), format!("{speed} ▾").into(), send) }
+            if let Some(digits) = reached { <span class="note" data-testid="reached" title={tr(*lang, "transport.reached.what")}>{ count(*lang, "transport.reached", digits) }</span> }
+        </div>
     }
 }
 
@@ -109,18 +49,9 @@ pub(super) fn steps(lang: Lang, chosen: StepSize, send: &Dispatcher) -> Html {
         let size = StepSize::ALL.into_iter().find(|size| size.name() == name);
         TimeMsg::SetStep(size.unwrap_or_default())
     });
-    html! {
-        <label class="inline">
-            <span class="note wide">{ tr(lang, "transport.step") }</span>
-            <select class="field" data-testid="step-size" aria-label={tr(lang, "transport.step")} {onchange}>
-                { for StepSize::ALL.map(|size| html! {
-                    <option key={size.name()} value={size.name()} selected={size == chosen}>
-                        { tr(lang, &format!("transport.step.{}", size.name())) }
-                    </option>
-                }) }
-            </select>
-        </label>
-    }
+    let options = StepSize::ALL
+        .map(|size| (size.name().to_owned(), tr(lang, &format!("transport.step.{}", size.name()))));
+    select("step-size", tr(lang, "transport.step"), options.into(), chosen.name(), onchange)
 }
 
 /// The option value for a pace, such as `a 2` or `c 0.1`.
@@ -134,13 +65,9 @@ fn pace_value(pace: Pace) -> String {
 }
 
 fn pace_of(value: &str) -> Pace {
-    let (kind, factor) = value.split_once(' ').unwrap_or(("a", "1"));
-    let factor = factor.parse().unwrap_or(1.0);
-    match kind {
-        "a" => Pace::Adaptive(factor),
-        "c" => Pace::Constant(factor),
-        _ => Pace::Beats(factor),
-    }
+    let all = [Pace::ADAPTIVE.map(Pace::Beats), Pace::ADAPTIVE.map(Pace::Adaptive)].into_iter().flatten();
+    let found = all.chain(Pace::CONSTANT.map(Pace::Constant)).find(|pace| pace_value(*pace) == value);
+    found.unwrap_or(Pace::Adaptive(1.0))
 }
 
 /// The playback speed selector.

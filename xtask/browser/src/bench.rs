@@ -97,21 +97,19 @@ fn scenes(page: &mut Page) -> Result<Value> {
 
 /// Milliseconds to the verdict on each lab's starting rule and solution, including the start of the worker.
 fn labs(page: &mut Page) -> Result<Value> {
-    page.open("#labs")?;
-    let body = "return (async () => {
-          const times = {};
-          const brief = await kraftscopeLater('judge.brief', arguments[0], 'en');
-          for (const rule of ['start', 'solution']) {
-            await kraftscopeLater('judge.cancel');
-            const began = performance.now();
-            await kraftscopeLater('judge.judge', brief.name, brief[rule], 'en');
-            times[rule] = Math.round(performance.now() - began);
-          }
-          return times;
-        })();";
+    let check = "const began = performance.now();
+        document.querySelector('[data-testid=lab-check]').click();
+        return new Promise((done) => addEventListener('kraftscope-lab', () => done(Math.round(performance.now() - began))));";
     let mut report = serde_json::Map::new();
-    for name in serde_json::from_value::<Vec<String>>(page.js("kraftscopeLater('judge.names')")?)? {
-        let times = page.run(body, &[json!(name)])?;
+    for (name, [start, solution]) in cases::labs::all()? {
+        let mut time = |rule: &str| {
+            page.reset()?;
+            page.open(&format!("#lab={name}"))?;
+            cases::labs::listen(page)?;
+            page.fill("lab-rule", rule)?;
+            page.run(check, &[])
+        };
+        let times = json!({ "start": time(&start)?, "solution": time(&solution)? });
         report.insert(name, times);
     }
     Ok(report.into())

@@ -11,6 +11,7 @@ mod engine;
 mod firefox;
 mod host;
 mod install;
+mod menus;
 mod page;
 mod picture;
 mod process;

@@ -292,13 +292,19 @@ impl Page {
         self.session.run(body, &[]).map(drop)
     }
 
-    /// Waits for the element with this `data-testid` and clicks it.
+    /// Waits for the element with this `data-testid` and clicks it, after opening the menu or panel that holds it.
     pub(crate) fn click(&self, id: &str) -> Result<()> {
+        self.reveal(id)?;
         self.click_css(&test_id(id))
     }
 
     /// Waits for the first element that matches the selector and clicks it.
     pub(crate) fn click_css(&self, css: &str) -> Result<()> {
+        // WebDriver scrolls an element to the very edge, which may be behind a bar of buttons.
+        let scroll = "const it = document.querySelector(arguments[0]); \
+                      if (it?.closest('.page')) it.scrollIntoView({ block: 'center' })";
+        self.wait_for(css)?;
+        self.run(scroll, &[json!(css)])?;
         self.with_element(css, |element| self.session.click(element))
             .with_context(|| format!("clicking `{css}`"))
     }
@@ -307,11 +313,15 @@ impl Page {
     pub(crate) fn select(&self, id: &str, value: &str) -> Result<()> {
         let change = "const list = document.querySelector(`[data-testid=${arguments[0]}]`);
             list.value = arguments[1]; list.dispatchEvent(new Event('change', { bubbles: true }))";
-        self.run(change, &[json!(id), json!(value)]).map(drop)
+        let is_in_menu = self.reveal(id)?;
+        self.wait_for(&test_id(id))?;
+        self.run(change, &[json!(id), json!(value)])?;
+        if is_in_menu { self.close_menu() } else { Ok(()) }
     }
 
     /// Types into a field.
     pub(crate) fn type_into(&self, id: &str, text: &str) -> Result<()> {
+        self.reveal(id)?;
         let css = test_id(id);
         self.with_element(&css, |element| self.session.type_into(element, text))
             .with_context(|| format!("typing into `{css}`"))

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use xtask::Profile;
 
 /// Each moment's name and the script that reaches it from the opening state; `k` is `window.kraftscope`.
-const MOMENTS: [(&str, &str); 29] = [
+const MOMENTS: [(&str, &str); 31] = [
     ("opening", "k.until('acked >= 3')"),
     (
         "mid-election",
@@ -53,10 +53,9 @@ const MOMENTS: [(&str, &str); 29] = [
         "lesson-question",
         "k.lesson('03-leader-dies'); ['lesson-run', 'lesson-skip', 'lesson-next', 'lesson-run', 'lesson-skip', 'lesson-next'].forEach((id) => document.querySelector(`[data-testid=${id}]`)?.click())",
     ),
-    (
-        "course",
-        "document.querySelector('[data-testid=lesson-picker]').value = '#course'; document.querySelector('[data-testid=lesson-picker]').dispatchEvent(new Event('change', { bubbles: true }))",
-    ),
+    ("learn", "click('nav-learn'); return wait(3000)"),
+    ("practice", "click('nav-practice'); return wait(500)"),
+    ("teach", "click('nav-teach'); return wait(1500)"),
     ("claim", "k.claim('05-stale-reads')"),
     ("claims", "location.hash = 'claims'"),
     (
@@ -85,25 +84,25 @@ const MOMENTS: [(&str, &str); 29] = [
     (
         "space-time",
         "k.until('acked >= 5'); k.act('crash broker-1'); k.until('leader orders-0 != broker-1'); k.step(60); \
-         document.querySelector('[data-testid=tab-space-time]').click()",
+         click('inspect'); click('tab-space-time')",
     ),
     (
         "space-time-near",
         "k.until('acked >= 5'); k.act('crash broker-1'); k.until('leader orders-0 != broker-1'); k.step(20); \
-         document.querySelector('[data-testid=tab-space-time]').click(); \
+         click('inspect'); click('tab-space-time'); \
          for (let i = 0; i < 9; i++) document.querySelector('[data-testid=zoom-in]').click()",
     ),
     (
         "space-time-lossy",
         "k.until('acked >= 5'); k.act('rate loss 100000'); k.act('rate duplicate 100000'); k.until('acked >= 20'); \
-         document.querySelector('[data-testid=tab-space-time]').click(); \
+         click('inspect'); click('tab-space-time'); \
          for (let i = 0; i < 3; i++) document.querySelector('[data-testid=zoom-in]').click()",
     ),
     (
         "metrics",
         "k.until('acked >= 5'); k.act('crash broker-1'); k.until('leader orders-0 != broker-1'); \
          k.until('acked >= 20'); k.act('pause broker-2 12s'); k.until('acked >= 40'); \
-         document.querySelector('[data-testid=tab-metrics]').click()",
+         click('inspect'); click('tab-metrics')",
     ),
     ("error", "k.load('this is no scenario')"),
 ];
@@ -123,7 +122,7 @@ const HELP: &str = "const wait = (ms) => new Promise((done) => setTimeout(done, 
       click('do-follow');
       await wait(300);
     };";
-const SIZES: [(u32, u32); 3] = [(1440, 900), (1024, 768), (390, 844)];
+const SIZES: [(u32, u32); 3] = [(1366, 768), (1024, 768), (390, 844)];
 const LANGUAGES: [(&str, &str); 2] = [("en", "en"), ("zh", "zh-CN")];
 
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {

@@ -91,7 +91,7 @@ fn is_text(path: &Path) -> bool {
 
 fn brotli(bytes: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
-    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, 11, 22);
+    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, 11, 24);
     encoder.write_all(bytes).expect("writing to a Vec cannot fail");
     drop(encoder);
     out

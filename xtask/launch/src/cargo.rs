@@ -32,7 +32,18 @@ fn command(program: &OsStr) -> Command {
 
 /// Compiles the page's binaries. The bundler runs Cargo again later, which is then a no-op.
 pub(crate) fn build_page(profile: &str) -> Command {
-    cargo(&["build", "--package", "kraftscope-web", "--bins", "--target", WASM, "--profile", profile])
+    cargo(&[
+        "build",
+        "--package",
+        "kraftscope-web",
+        "--package",
+        "kraftscope-worker",
+        "--bins",
+        "--target",
+        WASM,
+        "--profile",
+        profile,
+    ])
 }
 
 /// The path of a workspace binary, which Cargo puts next to this one.

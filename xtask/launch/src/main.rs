@@ -29,7 +29,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   mutants [FILTER] [--minutes N] [--fuzz-only] [--json]
                                              remove guards from the core one at a time and check that a test fails
   tidy                                       check the project rules that the compiler cannot
-  scripts                                    type-check the page's JavaScript
+  scripts [--write]                          check the types, lints and format of the JavaScript
   clients                                    install any missing Kafka clients that the tests use
   shots DIR [FILTER]                         take screenshots at fixed moments; FILTER is comma-separated name parts
   shots DIR --lesson NAME [SIZE-LANGUAGE]    capture every card of a lesson, before and after, such as at 390x844-zh

@@ -155,7 +155,7 @@ impl<'a> Options<'a> {
             Job::new("formatting", 20, cargo(&["fmt", "--all", "--check"])),
             self.tools(),
             Job::new("tidy", 20, xtask("tidy")),
-            Job::new("JavaScript types", 30, xtask("scripts")),
+            Job::new("JavaScript", 30, xtask("scripts")),
             Job::new("clippy", 300, clippy),
             Job::new("build the native tests", 420, cargo(&["test", "--workspace", "--no-run"])),
             Job::new(

@@ -19,7 +19,7 @@ pub(crate) struct Index {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Link {
     Rust(Rust),
-    /// `rel="rust" data-type="worker"`: the web worker's binary, in the same package as the page.
+    /// `rel="rust" data-type="worker"`: the web worker's binary.
     Worker(String),
     Css(String),
     Icon(String),
@@ -38,8 +38,6 @@ const TEXTS: &str = "texts/";
 /// `rel="rust"`: the crate that is compiled to WebAssembly.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Rust {
-    /// Path of its Cargo.toml.
-    pub(crate) manifest: String,
     /// The binary target.
     pub(crate) bin: String,
     /// The script that receives loading progress.
@@ -152,11 +150,7 @@ impl Link {
                 "worker" => Self::Worker(get("data-bin")?),
                 other => bail!("data-type=\"{other}\" is not supported: omit it or use worker"),
             },
-            "rust" => Self::Rust(Rust {
-                manifest: href,
-                bin: get("data-bin")?,
-                initializer: get("data-initializer")?,
-            }),
+            "rust" => Self::Rust(Rust { bin: get("data-bin")?, initializer: get("data-initializer")? }),
             "css" => Self::Css(href),
             "icon" => Self::Icon(href),
             "copy-file" => Self::CopyFile(href),
@@ -212,8 +206,7 @@ mod tests {
     #[test]
     fn finds_the_links_that_trunk_finds_and_leaves_others_alone() {
         let index = Index::parse(PAGE.into()).unwrap();
-        let rust =
-            Rust { manifest: "web/Cargo.toml".into(), bin: "app".into(), initializer: "boot.mjs".into() };
+        let rust = Rust { bin: "app".into(), initializer: "boot.mjs".into() };
         assert_eq!(index.rust().unwrap(), &rust);
         assert_eq!(index.css().collect::<Vec<_>>(), ["a.css"]);
         assert_eq!(index.links.len(), 2);

@@ -5,6 +5,7 @@
 //! directory of any static host.
 mod hosted;
 mod index;
+mod order;
 mod single;
 mod site;
 mod wasm;
@@ -52,7 +53,7 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
     let index = Index::read(&root.join("index.html"))?;
     let rust = index.rust()?.clone();
     let worker = index.worker()?.to_string();
-    wasm::compile(&rust.manifest, &[&rust.bin, &worker], profile)?;
+    wasm::compile(&[&rust.bin, &worker], profile)?;
     let (bindings, worker) = std::thread::scope(|scope| {
         let worker = scope.spawn(|| wasm::bound(&worker, WORKER, Form::Script, profile));
         let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile);

@@ -39,14 +39,19 @@ pub(crate) enum Form {
     Script,
 }
 
-/// Compiles binaries of one package in a single Cargo run. `manifest` is relative to the project root.
-pub(crate) fn compile(manifest: &str, bins: &[&str], profile: Profile) -> Result<()> {
+/// Compiles binaries in a single Cargo run. Each is named after its package.
+pub(crate) fn compile(bins: &[&str], profile: Profile) -> Result<()> {
     let mut cargo = shell::cargo();
     cargo.args(["build", "--target", TARGET, "--profile", profile.name()]);
-    for bin in bins {
-        cargo.args(["--bin", bin]);
+    if profile == Profile::Release {
+        // Not inlining functions with large stack frames saves 1% of the download. Profiles cannot set this.
+        let flags = "['-Cllvm-args=-inline-max-stacksize=128']";
+        cargo.args(["--config", &format!("target.{TARGET}.rustflags={flags}")]);
     }
-    shell::run(cargo.arg("--manifest-path").arg(shell::root().join(manifest)))
+    for bin in bins {
+        cargo.args(["--package", bin, "--bin", bin]);
+    }
+    shell::run(&mut cargo)
 }
 
 /// Generates the bindings for a compiled binary under `name`.
@@ -72,7 +77,6 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     if out.exists() {
         std::fs::remove_dir_all(out).with_context(|| format!("cannot empty {}", out.display()))?;
     }
-    let release = profile == Profile::Release;
     let mut bindgen = Bindgen::new();
     match form {
         Form::Module => bindgen.web(true)?,
@@ -81,10 +85,12 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     .input_bytes(name, bytes)
     .typescript(false)
     .omit_default_module_path(true)
-    .remove_name_section(release)
-    .remove_producers_section(release)
     .generate(out)
     .context("wasm-bindgen rejected the module")?;
+    if profile == Profile::Release {
+        let file = out.join(format!("{name}_bg.wasm"));
+        shell::write(&file, super::order::sorted(&shell::read_bytes(&file)?)?)?;
+    }
     shell::write(&stamp, key)?;
     Ok(true)
 }
@@ -111,7 +117,8 @@ mod tests {
         for folder in ["core", "crates", "tutorials", "web"] {
             for path in shell::files_below(&shell::root().join(folder)) {
                 if path.extension().is_some_and(|extension| extension == "rs") {
-                    let text = shell::read(&path).unwrap();
+                    // Both branches of `cfg!` are compiled everywhere.
+                    let text = shell::read(&path).unwrap().replace("cfg!(target_arch", "");
                     assert!(!text.contains("target_arch") && !text.contains("target_family"), "{path:?}");
                 }
             }

@@ -195,7 +195,7 @@ fn clause(text: &str, names: &Names) -> Result<Clause, String> {
         ["controller", "exists"] => Ok(Clause::Controller(Compare::NotEqual, None)),
         ["controller", compare, who] => Ok(Clause::Controller(Compare::parse(compare)?, maybe_node(who)?)),
         ["role", node, _, role] => {
-            let role = role.to_lowercase();
+            let role = role.to_ascii_lowercase();
             if !ROLES.contains(&role.as_str()) {
                 return Err(format!("'{role}' is not a role; expected one of {}", ROLES.join(", ")));
             }
@@ -350,7 +350,7 @@ impl Clause {
                 sim.world().process(*node).and_then(Process::quorum).is_some_and(|quorum| {
                     match role.as_str() {
                         OBSERVER => quorum.is_observer(),
-                        _ => quorum.role().name().to_lowercase() == *role,
+                        _ => quorum.role().name().to_ascii_lowercase() == *role,
                     }
                 })
             }
@@ -391,7 +391,7 @@ impl Clause {
                 ids(world.registration(*partition)?.elr)
             }
             Clause::Controller(..) => who(world.active_controller()),
-            Clause::Role(node, _) => world.process(*node)?.quorum()?.role().name().to_lowercase(),
+            Clause::Role(node, _) => world.process(*node)?.quorum()?.role().name().to_ascii_lowercase(),
             Clause::Counted(Count::Time, ..) => words::show_span(Span(sim.now().0)),
             Clause::Counted(count, ..) => count.of(sim)?.to_string(),
             Clause::Transaction(id, _) => transaction(sim, *id)?.name().to_string(),

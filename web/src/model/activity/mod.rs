@@ -28,13 +28,15 @@ use std::rc::Rc;
 pub enum Activity {
     /// Free play on the user's own run.
     Sandbox,
+    /// The first screen, reached from the logo.
+    Home,
     /// Watching a cluster that real clients are connected to.
     Live(Live),
     /// Working through a lesson.
     Lesson(Box<LessonState>),
     /// Solving a challenge, possibly as part of a task.
     Challenge(Box<ChallengeState>),
-    /// Choosing an incident or a lab, solving it, or looking at its result.
+    /// Solving an incident or a lab, or looking at its result.
     Exercise(ExerciseState),
     /// Looking at the run of a claim.
     Claim(ClaimState),
@@ -69,11 +71,15 @@ accessors! {
 }
 
 impl Activity {
-    /// Whether this is a lesson, a challenge, an exercise or a claim.
+    /// Whether this is the first screen, a lesson, a challenge, an exercise or a claim.
     pub const fn is_guided(&self) -> bool {
         matches!(
             self,
-            Activity::Lesson(_) | Activity::Challenge(_) | Activity::Exercise(_) | Activity::Claim(_)
+            Activity::Home
+                | Activity::Lesson(_)
+                | Activity::Challenge(_)
+                | Activity::Exercise(_)
+                | Activity::Claim(_)
         )
     }
 

@@ -1,6 +1,7 @@
 //! Every activity is entered from every other and left again.
 
 use super::*;
+use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LiveMsg, PageMsg, RunMsg, Theme,
@@ -18,14 +19,16 @@ enum Kind {
     Lab,
     Claim,
     Compare,
+    Home,
 }
 
-const ENTERED: [Kind; 6] =
-    [Kind::Lesson, Kind::Challenge, Kind::Incident, Kind::Lab, Kind::Claim, Kind::Compare];
+const ENTERED: [Kind; 7] =
+    [Kind::Lesson, Kind::Challenge, Kind::Incident, Kind::Lab, Kind::Claim, Kind::Compare, Kind::Home];
 
 fn kind(model: &Model) -> Kind {
     match model.activity() {
         Activity::Sandbox => Kind::Sandbox,
+        Activity::Home => Kind::Home,
         Activity::Live(_) => Kind::Live,
         Activity::Lesson(_) => Kind::Lesson,
         Activity::Challenge(_) => Kind::Challenge,
@@ -41,7 +44,7 @@ fn page(bottom: Kind) -> Model {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     if bottom == Kind::Live {
         model.wait_for_cluster();
-        model.say(LiveMsg::Received(r#"{"beginning":"brokers 3\n","servers":"127.0.0.1:9092"}"#.into()));
+        model.say(LiveMsg::Began("brokers 3\n".into(), "127.0.0.1:9092".into()));
     } else {
         model.say(ActMsg::Line("crash broker-2".into()));
     }
@@ -53,10 +56,15 @@ fn enter(model: &mut Model, next: Kind) {
         Kind::Lesson => model.say(LessonMsg::Open("03-leader-dies".into())),
         Kind::Challenge => model.say(ChallengeMsg::Open("02-another-leader".into())),
         Kind::Incident | Kind::Lab => {
-            model.say(if next == Kind::Lab { ExerciseMsg::LABS } else { ExerciseMsg::INCIDENTS });
+            model.say(ExerciseMsg::Open(if next == Kind::Lab {
+                Place::Lab("1".into(), None)
+            } else {
+                Place::Incident("1".into(), None)
+            }));
             model.say(ExerciseMsg::Reveal("brokers 3\n----\nuntil ready\n".into()));
         }
         Kind::Claim => model.say(ClaimMsg::Open("05-stale-reads".into())),
+        Kind::Home => model.say(PageMsg::Home),
         Kind::Compare if kind(model) == Kind::Compare => model.say(CompareMsg::Kind("set".into())),
         Kind::Compare => model.say(CompareMsg::Toggle),
         Kind::Sandbox | Kind::Live => unreachable!("the page opens on one of these"),
@@ -68,7 +76,7 @@ fn leave(model: &mut Model) {
     match kind(model) {
         Kind::Lesson => model.say(LessonMsg::Open(String::new())),
         Kind::Challenge => model.say(ChallengeMsg::Leave),
-        Kind::Incident | Kind::Lab => model.say(ExerciseMsg::Leave),
+        Kind::Incident | Kind::Lab | Kind::Home => model.say(PageMsg::Sandbox),
         Kind::Claim => model.say(ClaimMsg::Open(String::new())),
         Kind::Compare => model.say(CompareMsg::Close),
         Kind::Sandbox | Kind::Live => unreachable!("no activity is suspended"),

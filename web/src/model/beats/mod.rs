@@ -82,9 +82,8 @@ impl Model {
         Ok(())
     }
 
-    /// The scene that opens when `target` is clicked in the Cluster scene. A replica needs a second click, because the first
-    /// one shows it in the inspector.
-    pub(super) fn scene_of(&self, target: Selection) -> Option<Subject> {
+    /// The close-up of `target`, if it has one.
+    pub fn scene_of(&self, target: Selection) -> Option<Subject> {
         let view = self.session.view();
         match target {
             Selection::Partition(partition) => Some(Subject::Partition(partition)),
@@ -92,7 +91,7 @@ impl Model {
             Selection::Node(node) if matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper) => {
                 Some(Subject::Quorum)
             }
-            Selection::Replica { partition, broker } if self.selected == Some(target) => {
+            Selection::Replica { partition, broker } | Selection::Record { partition, broker, .. } => {
                 let leads = view
                     .partitions
                     .iter()

@@ -68,7 +68,7 @@ fn the_first_screen_has_one_partition_and_is_kept_only_if_the_user_has_touched_i
             (1, Some(view.producers[0].acknowledged.into()))
         );
         line.into_iter().for_each(|line| act(&mut model, line));
-        model.say(crate::model::PageMsg::ToggleTools);
+        model.say(PageMsg::Sandbox);
         assert_eq!(model.session.view().partitions.len(), partitions);
     }
 }
@@ -188,18 +188,18 @@ fn changing_the_mode_in_a_lesson_leaves_a_way_back_to_its_card() {
 }
 
 #[test]
-fn a_click_zooms_in_and_escape_zooms_out() {
+fn the_menu_zooms_in_and_escape_zooms_out() {
     let mut model = Model::opening(Lang::English, Theme::Auto);
     let partition = model.session.names().partition("orders-0").expect("it exists");
     let replica = Selection::Replica { partition, broker: NodeId::broker(1) };
-    for (clicks, scene) in [
-        (vec![Selection::Partition(partition)], Subject::Partition(partition)),
-        (vec![Selection::Node(NodeId::controller(1))], Subject::Quorum),
-        (vec![replica, replica], Subject::Log(partition)),
+    for (target, scene) in [
+        (Selection::Partition(partition), Subject::Partition(partition)),
+        (Selection::Node(NodeId::controller(1)), Subject::Quorum),
+        (replica, Subject::Log(partition)),
     ] {
-        clicks
-            .into_iter()
-            .for_each(|target| model.say(PageMsg::Ask(Ask::Click(target, WindowPoint::default()))));
+        model.say(PageMsg::Ask(Ask::Click(target, WindowPoint::default())));
+        let menu = crate::menu::of(target, &model);
+        model.say(menu.first.iter().find(|item| item.name == "zoom").expect("Zoom in").msg());
         assert_eq!(model.subject(), scene);
         model.say(PageMsg::Close);
         assert_eq!(model.subject(), Subject::Cluster);

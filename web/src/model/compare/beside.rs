@@ -3,13 +3,14 @@
 
 use super::pane::act;
 use super::{Script, title};
-use crate::i18n::Lang;
+use crate::i18n::{Lang, tr};
 use crate::model::Model;
 use crate::reel::Shot;
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::id::StepId;
+use kraftscope_core::mode::Mode;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
 use std::rc::Rc;
@@ -54,7 +55,7 @@ impl Beside {
 
     /// The wait that it is in at `time`.
     pub fn shot(&self, time: Time) -> Option<Shot> {
-        let beat = self.waits.iter().find(|beat| beat.from.time < time && time <= beat.to.time)?;
+        let beat = self.waits.iter().find(|beat| beat.from.time < time && time < beat.to.time)?;
         let progress = time.since(beat.from.time).0 as f64 / beat.to.time.since(beat.from.time).0 as f64;
         Some(Shot { beat: Rc::clone(beat), ends: None, progress })
     }
@@ -67,7 +68,13 @@ impl Beside {
             release: self.variant.release.map(|_| own.settings.release),
             settings: self.variant.settings.iter().filter_map(|(key, _)| value(key)).collect(),
         };
-        [&same, &self.variant].map(|variant| title(lang, variant, own))
+        // "KRaft" next to "kafkaraft" does not tell a beginner which one is real.
+        let is_against_raft = [same.mode, self.variant.mode].contains(&Some(Mode::KafkaRaft));
+        [&same, &self.variant].map(|variant| match variant.mode.filter(|_| is_against_raft) {
+            Some(Mode::KafkaRaft) => tr(lang, "compare.side.raft"),
+            Some(_) => tr(lang, "compare.side.kafka"),
+            None => title(lang, variant, own),
+        })
     }
 
     /// How many messages a run has delivered between the start of the card and its cursor.

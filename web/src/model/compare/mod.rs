@@ -139,7 +139,11 @@ impl Model {
             | CompareMsg::Release(..)
             | CompareMsg::Setting(_)
             | CompareMsg::Value(..) => self.change_differ(msg),
-            CompareMsg::Do(line) => self.do_everywhere(&line),
+            CompareMsg::Do(line) => {
+                self.do_everywhere(&line);
+                // The panes differ only as time passes.
+                self.player.playing = true;
+            }
             CompareMsg::Focus(pane) => self.focus_pane(pane),
             CompareMsg::Alone(pane) => {
                 self.focus_pane(pane);

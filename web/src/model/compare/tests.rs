@@ -212,7 +212,10 @@ fn lessons_show_their_claims_in_the_cluster_beside_their_own() {
     }
     let model = compared("why-not-raft", 6);
     let beside = model.beside().expect("the card compares");
-    assert_eq!(beside.titles(Lang::English, model.session.genesis()), ["KRaft", "kafkaraft"]);
+    assert_eq!(
+        beside.titles(Lang::English, model.session.genesis()),
+        ["Real Kafka", "Raft per partition (imaginary)"]
+    );
     let counts = [&model.session, &beside.session].map(|it| beside.messages(it));
     assert!(counts[0] > 0 && counts[1] > 3 * counts[0], "{counts:?}");
     assert!(compared("why-not-raft", 5).beside().is_none());

@@ -23,6 +23,7 @@ pub use state::{Attempt, LessonState, PartProgress, Progress};
 use super::activity::StoredRun;
 use super::claims::ClaimState;
 use super::compare::Beside;
+use super::navigation::HOME;
 use super::{Activity, Effect, Model, Notice, Overlay, RunMsg};
 use crate::i18n::Lang;
 use crate::session::Session;
@@ -100,7 +101,7 @@ pub fn titles(lang: Lang) -> impl Iterator<Item = (&'static str, &'static str)> 
 impl Model {
     pub(super) fn update_lesson(&mut self, msg: LessonMsg) -> Vec<Effect> {
         let mut focus = None;
-        self.overlay = self.overlay.take().filter(|overlay| *overlay != Overlay::More);
+        self.overlay.take_if(|overlay| matches!(overlay, Overlay::Popup(..)));
         let finished = self.activity.lesson().map(LessonState::record);
         match msg {
             LessonMsg::Open(name) if name.is_empty() => {
@@ -237,6 +238,9 @@ impl Model {
 
     /// The open activity and its progress, for restoring them after a reload.
     pub fn bookmark(&self) -> Option<String> {
+        if let Activity::Home = self.activity {
+            return Some(HOME.to_owned());
+        }
         if let Some(exercise) = self.activity.exercise() {
             return Some(format!("{EXERCISE} {}", exercise.address()));
         }
@@ -265,6 +269,10 @@ impl Model {
     fn resume(&mut self, bookmark: &str) -> Result<(), Vec<Effect>> {
         let (name, state) = bookmark.split_once(' ').unwrap_or_default();
         let again = LessonMsg::Resume(bookmark.to_owned());
+        if bookmark == HOME {
+            self.resume_home();
+            return Ok(());
+        }
         if name == CLAIM {
             return self.resume_claim(state, again);
         }
@@ -456,6 +464,12 @@ impl Model {
     pub(super) fn watched(&mut self) {
         self.player.stop_at = None;
         self.player.playing = false;
+        // The last frame of a wait has heartbeats frozen in mid-air, and a duration that is not the card's.
+        if self.activity.lesson().is_some()
+            && self.reel.shot().is_some_and(|it| it.beat.is_lapse() && it.beat.countdown.is_none())
+        {
+            self.reel.clear();
+        }
         if let Some(lesson_state) = self.activity.lesson_mut() {
             lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
             lesson_state.look(&self.session);

@@ -1,44 +1,21 @@
-//! The open teaching plan, and how a presentation runs on from one part of it to the next.
+//! A class: how a presentation runs on from one part of a teaching plan to the next.
 //!
-//! The worker reads plans, and `static/later/plan.mjs` shows their editor, slides and notes. To start a class, it sends
-//! the plan as a list of [`Cue`]s that contain their lessons and challenges, so nothing is fetched during the class
-//! except an incident. A plan is not an activity: each cue enters its own.
+//! The plan's screen starts a class with a list of [`Cue`]s that contain their lessons and challenges, so nothing is
+//! fetched during the class except an incident. A plan is not an activity: each cue enters its own.
 
 #[cfg(test)]
 mod tests;
 
 use super::lesson::LessonState;
 use super::{ChallengeMsg, Effect, Model, TimeMsg};
-use crate::address::Place;
+use crate::address::{Page, Place};
 use kraftscope_tutorials::Chapter;
 
 /// Messages for plans.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PlanMsg {
-    /// Show the editor for a plan's name or the text of an edited plan. An empty string shows the list of plans.
-    Open(String),
-    /// Present these cues, starting at this index.
-    Start(Vec<Cue>, usize),
-    /// Close the editor.
-    Close,
-}
-
-impl PlanMsg {
-    /// The message that opens the list of plans.
-    pub const LIST: PlanMsg = PlanMsg::Open(String::new());
-
-    /// Parses a message from `plan.mjs`. The text of `start` is an index and the cues, separated by U+001E.
-    pub fn read(kind: &str, text: String) -> Option<PlanMsg> {
-        Some(match kind {
-            "open" => PlanMsg::Open(text),
-            "start" => {
-                let mut parts = text.split('\u{1e}');
-                let first = parts.next()?.parse().ok()?;
-                PlanMsg::Start(parts.map(Cue::read).collect(), first)
-            }
-            _ => PlanMsg::Close,
-        })
-    }
+    /// Present the plan with this address as these cues, starting at this index.
+    Start(String, Vec<Cue>, usize),
 }
 
 /// One thing that the audience sees.
@@ -50,61 +27,28 @@ pub enum Cue {
     Challenge(String),
     /// An incident and its seed.
     Incident(String, u32),
-    /// A slide, which `plan.mjs` draws.
+    /// A slide, which the plan's screen draws.
     Slide,
 }
 
-impl Cue {
-    /// Parses the kind, name, two numbers and text, separated by U+001F.
-    fn read(text: &str) -> Cue {
-        let mut parts = text.split('\u{1f}');
-        let [kind, name, first, last, text] = std::array::from_fn(|_| parts.next().unwrap_or_default());
-        let number = |text: &str| text.parse::<usize>().unwrap_or_default();
-        match kind {
-            "lesson" => Cue::Lesson(name.to_owned(), text.to_owned(), number(first), number(last)),
-            "challenge" => Cue::Challenge(text.to_owned()),
-            "incident" => Cue::Incident(name.to_owned(), number(first) as u32),
-            _ => Cue::Slide,
-        }
-    }
-}
-
-/// The open plan.
+/// The plan that is being presented.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlanState {
     /// The value of the plan's link.
     pub address: String,
-    /// Empty while the editor is shown.
     cues: Vec<Cue>,
     /// The index of the current cue.
     index: usize,
 }
 
 impl Model {
-    pub(super) fn update_plan(&mut self, msg: PlanMsg) -> Vec<Effect> {
-        let mut effects = Vec::new();
-        match msg {
-            PlanMsg::Open(address) => {
-                if self.present {
-                    effects = self.end_lecture();
-                }
-                self.overlay = None;
-                self.plan = Some(PlanState { address, cues: Vec::new(), index: 0 });
-            }
-            PlanMsg::Start(cues, index) => {
-                let Some(plan) = &mut self.plan else { return effects };
-                (plan.cues, plan.index) = (cues, index);
-                effects = self.begin_lecture();
-                // A lecturer who left in the middle of a lesson continues on the same card.
-                let is_open = self
-                    .planned_cards()
-                    .zip(self.activity.lesson())
-                    .is_some_and(|((first, last), lesson_state)| (first..=last).contains(&lesson_state.step));
-                if !is_open {
-                    self.show_cue(index, false);
-                }
-            }
-            PlanMsg::Close => self.plan = None,
+    pub(super) fn update_plan(&mut self, PlanMsg::Start(address, cues, index): PlanMsg) -> Vec<Effect> {
+        (self.plan, self.page) = (Some(PlanState { address, cues, index }), None);
+        let mut effects = self.begin_lecture();
+        // A lecturer who left in the middle of a lesson continues on the same card.
+        let open = self.planned_cards().zip(self.activity.lesson());
+        if !open.is_some_and(|((first, last), lesson_state)| (first..=last).contains(&lesson_state.step)) {
+            self.show_cue(index, false);
         }
         effects.push(Effect::Save);
         effects
@@ -112,7 +56,7 @@ impl Model {
 
     /// The index of the cue that is being presented.
     pub fn cue_index(&self) -> Option<usize> {
-        self.plan.as_ref().filter(|plan| !plan.cues.is_empty()).map(|plan| plan.index)
+        self.plan.as_ref().map(|plan| plan.index)
     }
 
     fn cue(&self) -> Option<&Cue> {
@@ -136,8 +80,8 @@ impl Model {
 
     /// Returns to the plan's editor when the presentation ends.
     pub(super) fn end_class(&mut self) {
-        if let Some(plan) = &mut self.plan {
-            plan.cues.clear();
+        if let Some(plan) = self.plan.take() {
+            (self.page, self.player.playing) = (Some(Page::Plan(plan.address)), false);
         }
     }
 
@@ -175,8 +119,8 @@ impl Model {
         }
     }
 
-    /// Handles the remote outside a lesson. In a plan, the next key first shows the solution of an unsolved challenge,
-    /// and then moves on.
+    /// Handles the remote outside a lesson. In a plan, the next key first steps through the solution of an unsolved challenge,
+    /// one beat per press, and then moves on.
     pub(super) fn turn_without_lesson(&mut self, pressed: TimeMsg, back: bool) -> Vec<Effect> {
         if self.cue().is_none() || (pressed == TimeMsg::Toggle && !self.shows_slide()) {
             return self.update_time(pressed);
@@ -185,12 +129,11 @@ impl Model {
             Some(attempt) if back && (attempt.shown || attempt.actions > 0) => {
                 self.update_challenge(ChallengeMsg::Again)
             }
-            Some(_) if !back && self.player.stop_at.is_some() => {
-                self.skip();
-                Vec::new()
-            }
+            Some(_) if !back && self.player.stop_at.is_some() => self.update_time(TimeMsg::Forward),
             Some(attempt) if !back && attempt.solved.is_none() && !attempt.shown => {
-                self.update_challenge(ChallengeMsg::Solve)
+                let effects = self.update_challenge(ChallengeMsg::Solve);
+                self.next_beat();
+                effects
             }
             _ => self.turn_cue(back),
         }

@@ -21,18 +21,16 @@ fn back(model: &mut Model) -> Option<Stop> {
 }
 
 #[test]
-fn a_remote_stops_at_the_question_the_answer_each_beat_and_the_conclusion() {
+fn a_remote_stops_at_the_question_each_beat_the_answer_and_the_conclusion() {
     let mut model = lecture("03-leader-dies");
     assert_eq!(model.stop(), Some(Stop::Opening));
     assert_eq!([on(&mut model), on(&mut model)], [Some(Stop::Watched), Some(Stop::Seen)]);
     let card: Vec<_> = (0..6).filter_map(|_| on(&mut model)).collect();
-    let beats = [Stop::Watched; 2];
-    assert_eq!(card[..3], [Stop::Opening, Stop::Asked, Stop::Answered]);
-    assert_eq!((&card[3..5], card[5]), (&beats[..], Stop::Seen));
+    assert_eq!(card, [Stop::Opening, Stop::Asked, Stop::Watched, Stop::Watched, Stop::Answered, Stop::Seen]);
     let mut stops: Vec<_> =
         (0..12).map_while(|_| back(&mut model).filter(|stop| *stop != Stop::Opening)).collect();
     stops.dedup();
-    assert!(stops.ends_with(&[Stop::Watched, Stop::Answered, Stop::Asked]), "{stops:?}");
+    assert!(stops == [Stop::Answered, Stop::Watched, Stop::Asked], "{stops:?}");
     assert_eq!(model.activity.lesson().map(|lesson_state| lesson_state.step), Some(1));
 }
 
@@ -57,7 +55,7 @@ fn a_remote_alone_can_complete_every_lesson() {
 }
 
 #[test]
-fn the_class_votes_before_the_answer_is_shown() {
+fn the_class_votes_before_the_cluster_acts() {
     let mut model = lecture("03-leader-dies");
     while model.stop() != Some(Stop::Asked) {
         on(&mut model);
@@ -69,7 +67,7 @@ fn the_class_votes_before_the_answer_is_shown() {
         (model.lecture.vote, model.stop(), model.session.event()),
         (Some(1), Some(Stop::Asked), event)
     );
-    assert_eq!(on(&mut model), Some(Stop::Answered));
+    assert_eq!(on(&mut model), Some(Stop::Watched));
     assert_eq!(model.activity.lesson().and_then(|lesson_state| lesson_state.progress().answer), Some(1));
 }
 

@@ -12,16 +12,16 @@ mod table;
 pub use figures::{Figures, Row, TimeSeries, figures};
 pub use pane::PaneView;
 
-use super::memo::{keyed, memo};
 use super::props::Dispatcher;
 use super::scene::SceneProps;
 use super::staging;
 use crate::i18n::{Lang, t, tr};
+use crate::model::Model;
 use crate::model::compare::{Pane, SkippedLine};
-use crate::model::{CompareMsg, Model};
 use crate::platform::frame::Frames;
 use crate::same::Same;
-use crate::select::{Ask, Selection};
+use crate::select::Ask;
+use crate::widgets::memo::{keyed, memo};
 use bars::{BarsProps, bars};
 use kraftscope_core::compare::{Dimension, Inapplicable};
 use pane::{PaneProps, pane};
@@ -42,8 +42,6 @@ pub struct CompareView {
     pub alone: bool,
     /// The panes.
     pub panes: Vec<PaneView>,
-    /// The partition that the buttons act on.
-    pub partition: String,
     /// The statistics.
     pub figures: Same<Figures>,
 }
@@ -66,14 +64,12 @@ pub fn of(
         )
     };
     let panes = panes.map(look).collect();
-    let partition = model.selected.and_then(Selection::partition).unwrap_or_default();
     Some(CompareView {
         difference: compare.difference.clone(),
         script: compare.name.clone(),
         focus: compare.focus,
         alone: compare.alone,
         panes,
-        partition: model.session.names().show(partition),
         figures,
     })
 }
@@ -119,7 +115,6 @@ pub fn comparison(props: &ComparisonProps) -> Html {
     html! {
         <section class="compare" aria-label={tr(lang, "compare.title")} data-testid="comparison">
             { memo(setup, SetupProps { lang, difference: state.difference.clone(), script: state.script.clone(), send: send.clone() }) }
-            { actions(lang, &state, &send) }
             <div class="cmp-panes" data-panes={if state.alone { 1 } else { state.panes.len() }.to_string()} data-alone={state.alone.to_string()}>
                 { for shown.map(|(number, look_of_pane)| keyed(number, pane, PaneProps {
                     lang,
@@ -136,30 +131,5 @@ pub fn comparison(props: &ComparisonProps) -> Html {
                 { memo(table, TableProps { lang, titles, figures: state.figures.clone() }) }
             </details>
         </section>
-    }
-}
-
-/// Buttons for actions that apply to every pane.
-fn actions(lang: Lang, state: &CompareView, send: &Dispatcher) -> Html {
-    let partition = &state.partition;
-    let actions = [
-        ("leader", format!("crash leader:{partition}")),
-        ("controller", "crash controller".to_owned()),
-        ("majority", format!("crash majority:{partition}")),
-        ("metadata", "crash majority:metadata".to_owned()),
-        ("slow", format!("slow follower:{partition} 2s")),
-        ("start", "start down".to_owned()),
-        ("heal", "heal all".to_owned()),
-    ];
-    html! {
-        <div class="cmp-deeds" role="toolbar" aria-label={tr(lang, "compare.deeds")}>
-            <span class="note">{ t(lang, "compare.deeds.on", &[("partition", partition.clone())]) }</span>
-            { for actions.into_iter().map(|(name, line)| html! {
-                <button key={name} class="button small" data-testid={format!("deed-{name}")} title={line.clone()}
-                    onclick={send.on_click(CompareMsg::Do(line))}>
-                    { tr(lang, &format!("compare.deed.{name}")) }
-                </button>
-            }) }
-        </div>
     }
 }

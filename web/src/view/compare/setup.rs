@@ -4,7 +4,7 @@ use super::super::props::Dispatcher;
 use crate::i18n::{Lang, t, tr};
 use crate::model::CompareMsg;
 use crate::model::compare::{SCRIPTS, SETTINGS};
-use crate::view::icon::icon;
+use crate::widgets::icon::icon;
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::config::settings;
 use kraftscope_core::mode::Mode;

@@ -3,12 +3,12 @@
 //! Invariants that do not apply to the current mode are collapsed, but can be expanded to see what the other modes
 //! guarantee.
 
-use super::grouped;
 use crate::i18n::keys::Key;
 use crate::i18n::{Lang, t, tr};
 use crate::model::TimeMsg;
-use crate::view::memo::keyed;
 use crate::view::props::Dispatcher;
+use crate::widgets::grouped;
+use crate::widgets::memo::keyed;
 use kraftscope_core::check::{INVARIANTS, InvariantId, Precondition, State, VoidReason};
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;

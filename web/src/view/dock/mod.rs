@@ -10,9 +10,7 @@ mod export;
 mod figure;
 mod flag;
 mod lanes;
-mod lazy_panel;
 mod plots;
-mod search;
 mod space_time;
 mod state;
 mod strip;
@@ -23,15 +21,12 @@ mod track;
 pub use export::draw_messages;
 pub use state::{DockView, of};
 
-use super::memo::memo;
 use super::props::Dispatcher;
 use crate::i18n::{Lang, t, tr};
 use crate::model::{PageMsg, Tab};
 use crate::platform::{dom, storage};
 use checks::Checks;
 use events::Events;
-use lazy_panel::LazyPanel;
-use search::{SearchProps, search_panel};
 use state::Panel;
 use timeline::Timeline;
 use yew::prelude::*;
@@ -56,46 +51,37 @@ pub fn Dock(props: &DockProps) -> Html {
     let DockProps { lang, state, send } = props;
     let (lang, height) = (*lang, use_state(kept_height));
     let panel = match &state.panel {
-        Panel::Closed => None,
-        Panel::Timeline(state) => Some(
-            html! { <Timeline key={state.tab.name()} {lang} state={state.clone()} send={send.clone()} /> },
-        ),
-        Panel::Events(state) => Some(html! { <Events {lang} state={state.clone()} send={send.clone()} /> }),
-        Panel::Checks(states) => Some(
-            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} send={send.clone()} /> },
-        ),
-        Panel::Search(search) => {
-            Some(memo(search_panel, SearchProps { lang, search: search.clone(), send: send.clone() }))
+        Panel::Timeline(state) => {
+            html! { <Timeline key={state.tab.name()} {lang} state={state.clone()} send={send.clone()} /> }
         }
-        Panel::Lazy(work) => Some(html! { <LazyPanel key={*work} {lang} {work} /> }),
+        Panel::Events(state) => html! { <Events {lang} state={state.clone()} send={send.clone()} /> },
+        Panel::Checks(states) => {
+            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} send={send.clone()} /> }
+        }
+        Panel::Screen(screen) => screen.clone(),
     };
-    let toggle = tr(lang, if state.open { "dock.collapse" } else { "dock.expand" });
     html! {
-        <section class="dock" data-open={state.open.to_string()} aria-label={tr(lang, "dock.label")}>
-            if state.open { <Handle {lang} height={*height} set={height.setter()} /> }
+        <section class="dock" data-testid="dock" aria-label={tr(lang, "dock.label")}>
+            <Handle {lang} height={*height} set={height.setter()} />
             <div class="dock-head">
                 <div class="tabs" role="tablist" aria-label={tr(lang, "dock.label")}>
                     { for Tab::ALL.into_iter().filter(|tab| *tab != Tab::Clients || state.live).map(|tab| tab_button(props, tab)) }
                 </div>
                 { tools::of(lang, &state.panel, send) }
-                <button class="button quiet dock-toggle" data-testid="dock-toggle" aria-expanded={state.open.to_string()}
-                    title={toggle.clone()} aria-label={toggle} onclick={send.on_click(PageMsg::ToggleDock)}>
-                    { if state.open { "▾" } else { "▴" } }
-                </button>
+                <button class="button quiet dock-toggle" data-testid="dock-toggle" title={tr(lang, "dock.collapse")} aria-label={tr(lang, "dock.collapse")}
+                    onclick={send.on_click(PageMsg::ToggleDock)}>{ "▾" }</button>
             </div>
-            { panel.map_or_else(Html::default, |panel| html! {
-                <div class={classes!("panel", (state.tab != Tab::Timeline).then_some("is-list"))} role="tabpanel" id="dock-panel" aria-labelledby={format!("tab-{}", state.tab.name())}
-                    data-testid={format!("panel-{}", state.tab.name())} style={format!("--dock-height:{}px", *height)}>
-                    { panel }
-                </div>
-            }) }
+            <div class={classes!("panel", (state.tab != Tab::Timeline).then_some("is-list"))} role="tabpanel" id="dock-panel" aria-labelledby={format!("tab-{}", state.tab.name())}
+                data-testid={format!("panel-{}", state.tab.name())} style={format!("--dock-height:{}px", *height)}>
+                { panel }
+            </div>
         </section>
     }
 }
 
 fn tab_button(props: &DockProps, tab: Tab) -> Html {
     let DockProps { lang, state, send } = props;
-    let chosen = tab == state.tab && state.open;
+    let chosen = tab == state.tab;
     let broken = tab == Tab::Checks && state.broken.is_some_and(|broken| broken > 0);
     html! {
         <button key={tab.name()} role="tab" id={format!("tab-{}", tab.name())} aria-selected={chosen.to_string()}
@@ -113,19 +99,6 @@ fn label(lang: Lang, tab: Tab, state: &DockView) -> String {
         (Tab::Checks, Some(n)) => format!("⚠ {}", t(lang, "dock.checks.sum", &[("n", n.to_string())])),
         _ => name,
     }
-}
-
-/// A number with a thin space between thousands.
-fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut out = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            out.push('\u{202f}');
-        }
-        out.push(digit);
-    }
-    out
 }
 
 fn kept_height() -> i32 {

@@ -4,7 +4,6 @@
 
 use super::axis;
 use crate::model::filter::Row;
-use crate::model::search::SearchState;
 use crate::model::{Model, Tab};
 use crate::same::Same;
 use kraftscope_core::check::{INVARIANTS, State};
@@ -15,14 +14,13 @@ use kraftscope_core::note::Lane;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use std::rc::Rc;
+use yew::Html;
 
 /// What the dock shows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DockView {
     /// The active tab.
     pub tab: Tab,
-    /// Whether the panel is open.
-    pub open: bool,
     /// The mode of the cluster.
     pub mode: Mode,
     /// Whether the cluster serves real clients.
@@ -36,18 +34,14 @@ pub struct DockView {
 /// What one tab shows.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Panel {
-    /// The panel is closed.
-    Closed,
     /// A figure over time.
     Timeline(TimelineView),
     /// The event list.
     Events(EventsView),
     /// The invariants, in the order of [`INVARIANTS`]; empty when checking is off.
     Checks(Rc<Vec<State>>),
-    /// The counterexample search.
-    Search(SearchState),
-    /// Content provided by this function of a lazily loaded module.
-    Lazy(&'static str),
+    /// A tab that is a screen of its own.
+    Screen(Html),
 }
 
 /// The static parts of a figure over time.
@@ -98,31 +92,20 @@ pub struct EventsView {
     pub partitions: Vec<(TopicPartition, String)>,
 }
 
-/// Builds the dock's view state from the model.
-pub fn of(model: &Model) -> DockView {
-    let open = model.dock_open && !model.present;
+/// Builds the dock's view state from the model. `screen` is the tab's content if it has its own screen.
+pub fn of(model: &Model, screen: Html) -> DockView {
     let panel = match model.tab {
-        _ if !open => Panel::Closed,
         Tab::Timeline | Tab::SpaceTime | Tab::Metrics => Panel::Timeline(timeline(model)),
         Tab::Events => Panel::Events(events(model)),
         Tab::Checks => Panel::Checks(Rc::new(states(model))),
-        Tab::Search => Panel::Search(model.search.clone()),
-        Tab::Tools => Panel::Lazy("tools.fill"),
-        Tab::Clients => Panel::Lazy("live.fill"),
+        Tab::Search | Tab::Tools | Tab::Clients => Panel::Screen(screen),
     };
     let checker = model.session.history().sim().checker();
     let mode = model.session.genesis().mode;
     // A beginner's lesson that demonstrates a violation explains it itself.
     let checker = checker.filter(|_| !(model.plain && model.activity().lesson().is_some()));
     let live = model.live().is_some();
-    DockView {
-        tab: model.tab,
-        open,
-        mode,
-        live,
-        broken: checker.map(|checker| checker.broken_count()),
-        panel,
-    }
+    DockView { tab: model.tab, mode, live, broken: checker.map(|checker| checker.broken_count()), panel }
 }
 
 /// The furthest time reached: the last computed event, or the clock if it is already past that.

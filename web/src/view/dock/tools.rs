@@ -17,7 +17,7 @@ use yew::prelude::*;
 /// The tools of a panel.
 pub(super) fn of(lang: Lang, panel: &Panel, send: &Dispatcher) -> Html {
     let tools = match panel {
-        Panel::Closed | Panel::Checks(_) | Panel::Search(_) | Panel::Lazy(_) => {
+        Panel::Checks(_) | Panel::Screen(_) => {
             return html! { <div class="spring" /> };
         }
         Panel::Timeline(state) => timeline(lang, state, send),

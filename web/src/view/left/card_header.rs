@@ -4,7 +4,7 @@ use super::super::props::Dispatcher;
 use crate::i18n::{Lang, tr};
 use crate::model::{Overlay, PageMsg};
 use crate::select::WindowPoint;
-use crate::view::icon::icon;
+use crate::widgets::icon::icon;
 use yew::prelude::*;
 
 pub(super) fn head(lang: Lang, caps: Html, send: &Dispatcher) -> Html {

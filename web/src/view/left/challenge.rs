@@ -1,13 +1,14 @@
 //! The challenge panel: instructions, a picture of the target state, progress and hints.
 
 use super::super::props::Dispatcher;
-use super::super::prose::{blocks, runs};
 use super::card_header::head;
 use super::goals::picture;
 use super::task::{self, HandIn};
+use crate::address::Page;
 use crate::i18n::{Lang, has, t, tr};
 use crate::model::challenge::ChallengeState;
-use crate::model::{ChallengeMsg, LessonMsg, Overlay, PageMsg, TaskMsg};
+use crate::model::{ChallengeMsg, LessonMsg, PageMsg, TaskMsg};
+use crate::widgets::prose::{blocks, runs};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -133,9 +134,8 @@ fn buttons(lang: Lang, look: &ChallengeView, (solved, watching): (bool, bool), s
                     { quiet("level-solve", "lesson.solve", ChallengeMsg::Solve) }
                 }
                 if attempt.homework.is_none() && !is_homework {
-                    <button class="button" data-testid="level-course" onclick={send.on_click(PageMsg::Open(Overlay::Course))}>{ tr(lang, "lesson.course") }</button>
+                    <button class="button" data-testid="level-course" onclick={send.on_click(PageMsg::Show(Page::Challenges))}>{ tr(lang, "level.all") }</button>
                 }
-                if !is_homework { { quiet("level-leave", "level.leave", ChallengeMsg::Leave) } }
             </div>
         </div>
     }

@@ -1,11 +1,12 @@
 //! A claim next to its run: the statement, the verdict, what to look at, and the explanation.
 
 use super::super::props::Dispatcher;
-use super::super::prose::{blocks, runs};
 use super::card_header::head;
+use crate::address::Page;
 use crate::i18n::{Lang, t, tr};
 use crate::model::claims::ClaimState;
-use crate::model::{ClaimMsg, Overlay, PageMsg};
+use crate::model::{ClaimMsg, PageMsg};
+use crate::widgets::prose::{blocks, runs};
 use kraftscope_tutorials::Shown;
 use yew::prelude::*;
 
@@ -55,8 +56,7 @@ fn turn(lang: Lang, open: &ClaimState, send: &Dispatcher) -> Html {
             { to("claim-previous", "claims.previous", open.before) }
             { to("claim-next", "claims.next", open.after) }
             <span class="spring" />
-            <button class="button quiet" data-testid="claim-leave" onclick={send.on_click(ClaimMsg::Open(String::new()))}>{ tr(lang, "claims.leave") }</button>
-            <button class="button primary" data-testid="claim-all" onclick={send.on_click(PageMsg::Open(Overlay::Claims))}>{ tr(lang, "claims.all") }</button>
+            <button class="button primary" data-testid="claim-all" onclick={send.on_click(PageMsg::Show(Page::Claims))}>{ tr(lang, "claims.all") }</button>
         </div>
     }
 }

@@ -2,7 +2,7 @@
 //! per broker.
 
 use crate::i18n::{Lang, t, tr};
-use crate::view::icon::icon;
+use crate::widgets::icon::icon;
 use yew::prelude::*;
 
 /// What the goals require of one replica.

@@ -4,58 +4,45 @@ mod card_header;
 mod challenge;
 pub(super) mod choice;
 mod claim;
-mod cluster_form;
 mod goals;
-mod network;
-mod settings;
 mod task;
 
 pub use challenge::{ChallengeView, GoalStatus};
-pub use network::NetworkConditions;
 
 use super::props::Dispatcher;
-use crate::i18n::{Lang, capital, goal, t, tr};
+use crate::i18n::{Lang, capital, goal, tr};
 use crate::model::claims::ClaimState;
-use crate::model::draft::Draft;
-use crate::model::{Model, PageMsg, RunMsg};
-use crate::view::icon::icon;
+use crate::model::{Model, PageMsg};
+use crate::screens::setup::{self, Setup};
+use crate::widgets::icon::icon;
+use crate::widgets::memo::memo;
 use kraftscope_core::time::Span;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Props of [`left`].
-#[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct LeftProps {
-    pub lang: Lang,
-    pub claim: Option<ClaimState>,
-    pub level: Option<ChallengeView>,
-    pub draft: Rc<Draft>,
-    pub seed: u64,
-    pub conditions: NetworkConditions,
-    /// Whether a script is still playing.
-    pub watching: bool,
-    pub send: Dispatcher,
-}
-
-/// The panel.
-pub fn left(props: &LeftProps) -> Html {
-    let LeftProps { lang, claim, level, draft, seed, conditions, watching, send } = props.clone();
+/// The panel, if it is open.
+pub fn left(model: &Model, setup: &Setup, send: &Dispatcher) -> Html {
+    if !model.shows_left() {
+        return Html::default();
+    }
+    let (lang, watching) = (model.lang, model.player.stop_at.is_some());
+    let content = match (level_of(model), model.activity().claim().cloned()) {
+        (Some(level), _) => memo(
+            |(lang, level, watching, send): &(Lang, _, bool, _)| {
+                challenge::level(*lang, level, *watching, send)
+            },
+            (lang, level, watching, send.clone()),
+        ),
+        (_, Some(open)) => memo(
+            |(lang, open, send): &(Lang, ClaimState, _)| claim::claim(*lang, open, send),
+            (lang, open, send.clone()),
+        ),
+        _ => setup::view(setup, model, send),
+    };
     html! {
         <aside class="side left" data-testid="left" aria-label={tr(lang, "left.label")}>
-            <button class="button quiet icon side-close" aria-label={tr(lang, "close")} onclick={send.on_click(PageMsg::ToggleLeft)}>
-                { icon("close") }
-            </button>
-            if let Some(level) = level {
-                { challenge::level(lang, &level, watching, &send) }
-            } else if let Some(claim) = claim {
-                { claim::claim(lang, &claim, &send) }
-            } else {
-                { cluster_form::cluster_form(lang, &draft, &send) }
-                { reseed(lang, seed, &send) }
-                { network::network(lang, &conditions, &send) }
-                { settings::settings(lang, &draft, &send) }
-            }
+            <button class="button quiet icon side-close" aria-label={tr(lang, "close")} onclick={send.on_click(PageMsg::ToggleLeft)}>{ icon("close") }</button>
+            { content }
         </aside>
     }
 }
@@ -84,18 +71,4 @@ pub(super) fn level_of(model: &Model) -> Option<ChallengeView> {
     let waited = waited.filter(|waited| waited.0 > 0).map(|waited| model.words(|words| words.span(waited)));
     let is_homework = model.homework_item().is_some();
     Some(ChallengeView { attempt, wanted: Rc::new(wanted), brokers, placement, waited, is_homework })
-}
-
-fn reseed(lang: Lang, seed: u64, send: &Dispatcher) -> Html {
-    html! {
-        <section class="group">
-            <h3 class="caps">{ tr(lang, "left.seed") }</h3>
-            <p class="note">{ tr(lang, "left.seed.what") }</p>
-            <div class="row">
-                <span class="note">{ t(lang, "transport.seed", &[("n", seed.to_string())]) }</span>
-                <button class="button" data-testid="luck" onclick={send.on_click(RunMsg::Reseed)}>{ tr(lang, "left.luck") }</button>
-                <button class="button" data-testid="fresh" onclick={send.on_click(RunMsg::Fresh)}>{ tr(lang, "left.fresh") }</button>
-            </div>
-        </section>
-    }
 }

@@ -1,11 +1,11 @@
 //! A task: the instructor's text, one question at a time, and the submission form below the challenge.
 
 use super::super::props::Dispatcher;
-use super::super::prose::runs;
 use super::choice;
 use crate::i18n::{Lang, t, tr};
 use crate::model::TaskMsg;
 use crate::model::task::TaskState;
+use crate::widgets::prose::runs;
 use kraftscope_tutorials::task::{Choice, Enter, Question, Reply, line};
 use yew::prelude::*;
 

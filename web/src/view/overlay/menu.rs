@@ -1,68 +1,77 @@
-//! The context menu for the selection: next to the pointer, or a sheet on a phone.
+//! Menus: next to the pointer or a button, or a sheet on a phone.
 
 use super::super::props::Dispatcher;
 use crate::i18n::{Lang, tr};
-use crate::menu::Item;
+use crate::menu::{Item, Menu as Items};
 use crate::model::PageMsg;
 use crate::platform::dom;
 use crate::select::WindowPoint;
-use std::rc::Rc;
 use yew::prelude::*;
 
-/// The number of items in a brief menu.
-const BRIEF_MENU_ITEMS: usize = 5;
+#[derive(Clone, Debug, PartialEq, Properties)]
+pub(super) struct PopoverProps {
+    pub(super) id: &'static str,
+    /// A menu has only items. Anything else is a dialog.
+    pub(super) is_menu: bool,
+    pub(super) label: String,
+    pub(super) at: WindowPoint,
+    pub(super) entries: Vec<Html>,
+    pub(super) send: Dispatcher,
+}
+
+/// A list above the page, whose first control gets the focus.
+#[component]
+pub(super) fn Popover(PopoverProps { id, is_menu, label, at, entries, send }: &PopoverProps) -> Html {
+    let node = use_node_ref();
+    let list = node.clone();
+    use_effect_with((*at, entries.len()), move |(at, _)| {
+        dom::place(&list, at.x, at.y);
+        dom::focus_within(&list);
+    });
+    html! {
+        <div class="veil clear" data-testid="menu-veil" onclick={send.on_click(PageMsg::Close)}>
+            <div class="menu" role={if *is_menu { "menu" } else { "dialog" }} aria-label={label.clone()} ref={node} data-testid={*id} onkeydown={dom::walk_list}
+                onclick={|event: MouseEvent| event.stop_propagation()}>
+                <ul role={is_menu.then_some("none")}>{ for entries.iter().cloned() }</ul>
+            </div>
+        </div>
+    }
+}
+
+/// An entry of a button's menu. A choice shows whether it is the current one.
+pub(super) fn entry(id: &str, content: Html, is_chosen: Option<bool>, onclick: Callback<MouseEvent>) -> Html {
+    html! { <li><button class="menu-item" data-testid={id.to_owned()} aria-pressed={is_chosen.map(|it| it.to_string())} {onclick}>{ content }</button></li> }
+}
+
+/// An action as an entry.
+pub(super) fn line(lang: Lang, item: &Item, onclick: Callback<MouseEvent>, is_menu: bool) -> Html {
+    html! {
+        <li role={is_menu.then_some("none")}>
+            <button role={is_menu.then_some("menuitem")} class="menu-item" data-testid={format!("do-{}", item.name)} data-harm={item.harm.to_string()} {onclick}>{ item.label(lang) }</button>
+        </li>
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Properties)]
 pub(super) struct MenuProps {
     pub(super) lang: Lang,
     pub(super) at: WindowPoint,
-    pub(super) items: Rc<Vec<Item>>,
-    pub(super) subject: String,
-    /// Whether only the first few items are shown initially.
-    pub(super) brief: bool,
+    pub(super) menu: Items,
     pub(super) send: Dispatcher,
 }
 
+/// The menu of a thing in the picture, or of a card.
 #[component]
-pub(super) fn Menu(props: &MenuProps) -> Html {
-    let MenuProps { lang, at, items, subject, brief, send } = props.clone();
-    let node = use_node_ref();
-    let is_open = use_state(|| !brief || items.len() <= BRIEF_MENU_ITEMS + 1);
+pub(super) fn Menu(MenuProps { lang, at, menu, send }: &MenuProps) -> Html {
+    let (lang, is_open) = (*lang, use_state(|| false));
     let open = is_open.setter();
-    let shown = if *is_open { items.len() } else { BRIEF_MENU_ITEMS };
-    {
-        let node = node.clone();
-        use_effect_with((at, shown), move |(at, _)| {
-            dom::place(&node, at.x, at.y);
-            dom::focus("menu-first");
-        });
-    }
-    html! {
-        <div class="veil clear" data-testid="menu-veil" onclick={send.on_click(PageMsg::Close)}>
-            <ul class="menu" role="menu" aria-label={subject.clone()} ref={node} data-testid="menu" onkeydown={dom::walk_list}
-                onclick={|event: MouseEvent| event.stop_propagation()}>
-                <li class="caps" role="presentation">{ subject }</li>
-                if items.is_empty() {
-                    <li class="note" role="presentation">{ tr(lang, "menu.nothing") }</li>
-                }
-                { for items.iter().take(shown).enumerate().map(|(i, item)| line(lang, i, item, &send)) }
-                if shown < items.len() {
-                    <li role="presentation">
-                        <button role="menuitem" class="menu-item" data-testid="menu-more" onclick={move |_| open.set(true)}>{ tr(lang, "menu.more") }</button>
-                    </li>
-                }
-            </ul>
-        </div>
-    }
-}
-
-fn line(lang: Lang, number: usize, item: &Item, send: &Dispatcher) -> Html {
-    let text = item.label(lang);
-    html! {
-        <li role="presentation" key={number}>
-            <button role="menuitem" class="menu-item" id={(number == 0).then_some("menu-first")}
-                data-testid={format!("do-{}", item.name)} data-harm={item.harm.to_string()}
-                onclick={send.on_click(item.msg())}>{ text }</button>
-        </li>
-    }
+    let remark = |class: &'static str, words: String| html! { <li {class} role="none">{ words }</li> };
+    let items = menu.first.iter().chain(menu.rest.iter().filter(|_| *is_open));
+    let mut entries = vec![remark("caps", menu.subject.clone())];
+    entries.extend(menu.first.is_empty().then(|| remark("note", tr(lang, "menu.nothing"))));
+    entries.extend(items.map(|item| line(lang, item, send.on_click(item.msg()), true)));
+    entries.extend((!*is_open && !menu.rest.is_empty()).then(|| html! {
+        <li role="none"><button role="menuitem" class="menu-item" data-testid="menu-more" onclick={move |_| open.set(true)}>{ tr(lang, "menu.more") }</button></li>
+    }));
+    html! { <Popover id="menu" is_menu=true label={menu.subject.clone()} at={*at} {entries} send={send.clone()} /> }
 }

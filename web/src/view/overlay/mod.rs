@@ -1,71 +1,48 @@
-//! Overlays: the menu, palette, conditions, claims, shortcuts and share link. Escape or a click outside closes them.
+//! Overlays: menus, search, conditions, shortcuts and sharing. Escape or a click outside closes them.
 
-mod claims;
-mod course;
 mod help;
 mod menu;
-mod more;
 mod new_challenge;
 mod palette;
+mod popup;
 mod share;
 mod until;
 
 pub use palette::{Entry, entries};
+pub use popup::popup_button;
 
 use super::props::Dispatcher;
-use crate::i18n::{Lang, tr};
-use crate::menu::Item;
-use crate::model::{Overlay, PageMsg};
-use crate::view::icon::icon;
-use std::rc::Rc;
+use crate::i18n::Lang;
+use crate::model::{Model, Overlay, PageMsg};
+use crate::screens::{Screens, import};
+use crate::widgets::dialog;
+use crate::widgets::memo::memo;
 use yew::prelude::*;
 
-/// Props of [`over`].
-#[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct OverProps {
-    pub lang: Lang,
-    pub overlay: Overlay,
-    /// The menu's items.
-    pub items: Rc<Vec<Item>>,
-    /// The name of the menu's target.
-    pub subject: String,
-    /// The menu starts with only its first few items.
-    pub brief: bool,
-    pub send: Dispatcher,
-}
-
 /// The open overlay.
-pub fn over(props: &OverProps) -> Html {
-    let OverProps { lang, overlay, items, subject, brief, send } = props.clone();
+pub fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
+    let (Some(overlay), lang, send) = (model.overlay.clone(), model.lang, send.clone()) else {
+        return Html::default();
+    };
     match overlay {
-        Overlay::Menu(_, at) | Overlay::Card(at) => {
-            html! { <menu::Menu {lang} {at} {items} {subject} {brief} {send} /> }
+        Overlay::Menu(target, at) => {
+            html! { <menu::Menu {lang} {at} menu={crate::menu::of(target, model)} {send} /> }
         }
-        Overlay::Palette => html! { <palette::Palette {lang} {send} /> },
+        Overlay::Card(at) => html! { <menu::Menu {lang} {at} menu={crate::menu::of_card(model)} {send} /> },
+        Overlay::Popup(which, at) => popup::popup(which, at, model, &send),
+        Overlay::Palette => html! { <palette::Palette {lang} loaded={model.assets.count()} {send} /> },
         Overlay::Until => html! { <until::Until {lang} {send} /> },
-        Overlay::More => more::more(lang, &send),
-        Overlay::Claims => claims::claims(lang, &send),
-        Overlay::Course => course::course(lang, &send),
+        Overlay::Import => import::view(&screens.import, lang, &send),
         Overlay::Make => html! { <new_challenge::Make {lang} {send} /> },
         Overlay::Help => help::help(lang, &send),
-        Overlay::Share(link) => share::share(lang, link, &send),
+        // Rendering it again would reset its options.
+        Overlay::Share(link) => {
+            memo(|(lang, link, send)| share::share(*lang, link.clone(), send), (lang, link, send))
+        }
     }
 }
 
 /// A dialog in the centre of the page.
 fn dialogue(lang: Lang, id: &'static str, title: String, send: &Dispatcher, body: Html) -> Html {
-    html! {
-        <div class="veil" onclick={send.on_click(PageMsg::Close)}>
-            <section class="dialogue" role="dialog" aria-modal="true" aria-label={title.clone()} data-testid={id}
-                onclick={|event: MouseEvent| event.stop_propagation()}>
-                <div class="dialogue-head">
-                    <h2>{ title }</h2>
-                    <button class="button quiet icon" id="overlay-close" data-testid="overlay-close" aria-label={tr(lang, "close")}
-                        onclick={send.on_click(PageMsg::Close)}>{ icon("close") }</button>
-                </div>
-                { body }
-            </section>
-        </div>
-    }
+    dialog(lang, id, title, send.on_click(PageMsg::Close), body)
 }

@@ -1,19 +1,22 @@
-//! The command palette: searches every command on the page, and accepts any line of scenario text.
+//! Search: finds lessons, terms, claims, exercises and every command, and accepts any line of scenario text.
 
 use super::super::props::Dispatcher;
+use crate::address::{Page, Place};
 use crate::conditions;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, lower, t, tr};
 use crate::keys::HELP;
 use crate::menu;
 use crate::model::lesson::titles;
 use crate::model::{
-    ActMsg, CompareMsg, ExerciseMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PlanMsg, PresentMsg, RunMsg,
-    Tab, TaskMsg, Theme, TimeMsg,
+    ActMsg, CompareMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Tab, TaskMsg, Theme,
+    TimeMsg,
 };
+use crate::model::{ChallengeMsg, ClaimMsg, claims, lesson};
 use crate::platform::dom;
 use crate::select::Selection;
 use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::{Run, incidents, labs, read_claims, read_glossary};
 use yew::prelude::*;
 
 /// The maximum number of results shown.
@@ -42,18 +45,20 @@ const SYNONYMS: &[(&str, &[&str])] = &[
 pub struct Entry {
     /// The label.
     pub text: String,
+    /// A second line, which is not searched.
+    pub note: String,
     /// The message that it sends.
     pub msg: Msg,
 }
 
 fn entry(text: String, msg: impl Into<Msg>) -> Entry {
-    Entry { text, msg: msg.into() }
+    Entry { text, note: String::new(), msg: msg.into() }
 }
 
 /// All currently available commands.
 pub fn entries(model: &Model) -> Vec<Entry> {
     let lang = model.lang;
-    let say = |key: &str, msg: Msg| Entry { text: tr(lang, key), msg };
+    let say = |key: &str, msg: Msg| entry(tr(lang, key), msg);
     let mut all = vec![
         say("keys.play", TimeMsg::Toggle.into()),
         say("keys.forward", TimeMsg::Forward.into()),
@@ -63,15 +68,16 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("keys.undo", ActMsg::Undo.into()),
         say("keys.present", PresentMsg::Toggle.into()),
         say("keys.help", PageMsg::Open(Overlay::Help).into()),
-        say("course.title", PageMsg::Open(Overlay::Course).into()),
-        say("labs.open", ExerciseMsg::LABS.into()),
-        say("oncall.open", ExerciseMsg::INCIDENTS.into()),
-        say("plan.list", PlanMsg::LIST.into()),
+        say("course.title", Place::Page(Page::LEARN).open()),
+        say("course.levels", Place::Page(Page::Challenges).open()),
+        say("labs.open", Place::Page(Page::Labs).open()),
+        say("oncall.open", Place::Page(Page::Incidents).open()),
+        say("plan.list", Place::Page(Page::Teach).open()),
         say("make.title", PageMsg::Open(Overlay::Make).into()),
         say("task.set", TaskMsg::Set.into()),
         say("answers", TaskMsg::Check(String::new()).into()),
         say("header.depth.title", PageMsg::ToggleDepth.into()),
-        say("claims.title", PageMsg::Open(Overlay::Claims).into()),
+        say("claims.title", Place::Page(Page::Claims).open()),
         say("compare.open", CompareMsg::Toggle.into()),
         say("header.share", RunMsg::Share.into()),
         say("share.export", RunMsg::Export.into()),
@@ -79,7 +85,7 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("own", RunMsg::ImportCluster.into()),
         say("left.luck", RunMsg::Reseed.into()),
         say("left.fresh", RunMsg::Fresh.into()),
-        say("header.left", PageMsg::ToggleLeft.into()),
+        say("toolbar.setup", PageMsg::ToggleLeft.into()),
     ];
     if model.has_previous() && !model.activity().is_guided() {
         all.push(say("notice.previous.back", RunMsg::Swap.into()));
@@ -109,10 +115,42 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         let what = tr(lang, &format!("until.{}", name.replace(' ', "-")));
         entry(t(lang, "palette.until", &[("what", what)]), TimeMsg::Until(name.to_owned()))
     }));
-    all.extend(titles(lang).map(|(name, title)| {
-        entry(t(lang, "palette.lesson", &[("title", title.to_owned())]), LessonMsg::Open(name.to_owned()))
-    }));
     model.words(|words| all.extend(actions(model, words)));
+    // A page has no cluster to command, so its search starts with the material.
+    if model.page.is_some() { [material(model), all] } else { [all, material(model)] }.concat()
+}
+
+/// The lessons, terms, exercises and claims. The texts of some are fetched when the search opens.
+fn material(model: &Model) -> Vec<Entry> {
+    let (lang, text) = (model.lang, |file: String| model.assets.text(&file).unwrap_or_default());
+    let of = |kind: &str, title: &str, msg: Msg| {
+        entry(t(lang, &format!("palette.{kind}"), &[("title", title.to_owned())]), msg)
+    };
+    let mut all: Vec<Entry> = titles(lang)
+        .map(|(name, title)| of("lesson", title, LessonMsg::Open(name.to_owned()).into()))
+        .collect();
+    for term in read_glossary(&text(lesson::glossary_file(lang))).unwrap_or_default() {
+        let forms = if term.forms.is_empty() { String::new() } else { format!(" ({})", term.forms[0]) };
+        let found =
+            of("term", &format!("{}{forms}", term.name), LessonMsg::Open(term.chapter.clone()).into());
+        all.push(Entry { note: term.in_short(), ..found });
+    }
+    let challenges = model.challenges().into_iter().flat_map(|group| group.challenges);
+    all.extend(challenges.map(|it| of("challenge", &it.title, ChallengeMsg::Open(it.name).into())));
+    all.extend(labs::NAMES.map(|name| {
+        of("lab", &tr(lang, &format!("lab.title.{name}")), Place::Lab(name.to_owned(), None).open())
+    }));
+    let incident = |name: &&str| {
+        Some(of("incident", incidents::title(name, lang)?, Place::Incident((*name).to_owned(), None).open()))
+    };
+    all.extend(incidents::INCIDENTS.iter().filter_map(incident));
+    for claim in read_claims(&text(claims::file(lang))).unwrap_or_default().1 {
+        all.push(of(
+            "claim",
+            &claim.said.iter().map(Run::text).collect::<String>(),
+            ClaimMsg::Open(claim.number.to_string()).into(),
+        ));
+    }
     all
 }
 
@@ -142,9 +180,9 @@ fn actions(model: &Model, words: &Words<'_>) -> Vec<Entry> {
 
 /// The entries that contain every word of the query.
 fn found(all: &[Entry], query: &str) -> Vec<Entry> {
-    let words: Vec<String> = query.to_lowercase().split_whitespace().map(str::to_owned).collect();
+    let words: Vec<String> = lower(query).split_whitespace().map(str::to_owned).collect();
     let holds = |entry: &&Entry| {
-        let text = entry.text.to_lowercase();
+        let text = lower(&entry.text);
         let meant = |word: &str| {
             let also = SYNONYMS.iter().filter(|(typed, _)| *typed == word).flat_map(|(_, meant)| *meant);
             text.contains(word) || also.into_iter().any(|meant| text.contains(meant))
@@ -157,15 +195,17 @@ fn found(all: &[Entry], query: &str) -> Vec<Entry> {
 #[derive(Clone, Debug, PartialEq, Properties)]
 pub(super) struct PaletteProps {
     pub(super) lang: Lang,
+    /// The number of loaded assets.
+    pub(super) loaded: usize,
     pub(super) send: Dispatcher,
 }
 
 #[component]
 pub(super) fn Palette(props: &PaletteProps) -> Html {
-    let PaletteProps { lang, send } = props.clone();
+    let PaletteProps { lang, loaded, send } = props.clone();
     let query = use_state(String::new);
     let chosen = use_state(|| 0_usize);
-    let all = use_memo((), |()| entries(&send.store().model()));
+    let all = use_memo(loaded, |_| entries(&send.store().model()));
     let mut shown = found(&all, &query);
     if send.store().model().session.read(&query).is_ok() {
         shown.insert(
@@ -210,7 +250,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     };
     let lines = shown.iter().enumerate().map(|(i, entry)| {
         let (run, entry) = (run.clone(), entry.clone());
-        let text = entry.text.clone();
+        let text = html! { <>{ &entry.text }if !entry.note.is_empty() { <span class="note">{ &entry.note }</span> }</> };
         html! {
             <li key={i} role="option" aria-selected={(i == at).to_string()} class="palette-item" data-testid="palette-item"
                 onclick={Callback::from(move |_| run(Some(&entry)))}>{ text }</li>
@@ -218,7 +258,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     });
     html! {
         <div class="veil" onclick={send.on_click(PageMsg::Close)}>
-            <section class="palette" role="dialog" aria-modal="true" aria-label={tr(lang, "header.commands")} data-testid="palette-dialogue"
+            <section class="palette" role="dialog" aria-modal="true" aria-label={tr(lang, "nav.search")} data-testid="palette-dialogue"
                 onclick={|event: MouseEvent| event.stop_propagation()}>
                 <input class="palette-input" id="palette-input" data-testid="palette-input" {oninput} {onkeydown} value={(*query).clone()}
                     role="combobox" aria-expanded="true" aria-controls="palette-list" placeholder={tr(lang, "palette.placeholder")}
@@ -245,6 +285,23 @@ mod tests {
         let all = entries(&model);
         let texts: Vec<String> = found(&all, "crash BROKER 2").into_iter().map(|entry| entry.text).collect();
         assert_eq!(texts, ["Crash broker 2 (the page cache survives)"]);
+    }
+
+    #[test]
+    fn search_finds_lessons_terms_exercises_and_claims() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(PageMsg::Open(Overlay::Palette));
+        let all = entries(&model);
+        for query in [
+            "lesson isr",
+            "term high watermark",
+            "lab vote",
+            "incident checkout",
+            "challenge leader",
+            "claim zookeeper",
+        ] {
+            assert_ne!(found(&all, query), [], "{query}");
+        }
     }
 
     #[test]

@@ -5,6 +5,7 @@ use super::super::props::Dispatcher;
 use super::dialogue;
 use crate::i18n::{Lang, t, tr};
 use crate::model::{LinkMsg, Msg, RunMsg, TaskMsg};
+use crate::platform::files::is_local;
 use yew::prelude::*;
 
 /// Mail and chat programs truncate links longer than this many characters.
@@ -52,7 +53,7 @@ pub(super) fn share(lang: Lang, link: Option<String>, send: &Dispatcher) -> Html
             { for choice }
             <p class="note" data-testid="share-what">{ tr(lang, what) }</p>
             if let Some(long) = long { <p class="warning" data-testid="share-long">{ long }</p> }
-            if link.as_deref().is_some_and(is_loopback) {
+            if link.as_deref().is_some_and(is_local) {
                 <p class="warning" data-testid="share-loopback">{ tr(lang, "share.loopback") }</p>
             }
             if let Some(link) = link.clone() {
@@ -76,15 +77,6 @@ pub(super) fn share(lang: Lang, link: Option<String>, send: &Dispatcher) -> Html
         </>
     };
     dialogue(lang, "share-dialogue", tr(lang, "header.share"), send, body)
-}
-
-/// Whether a link opens only on the computer that made it.
-fn is_loopback(link: &str) -> bool {
-    let authority = link.split(['/', '#', '?']).nth(2).unwrap_or_default();
-    let host =
-        authority.rsplit_once(':').filter(|_| !authority.ends_with(']')).map_or(authority, |(host, _)| host);
-    let is_address = host.starts_with("127.") && host.split('.').all(|part| part.parse::<u8>().is_ok());
-    is_address || matches!(host, "localhost" | "0.0.0.0" | "[::1]") || host.ends_with(".localhost")
 }
 
 /// One kind of export, with its options.
@@ -122,21 +114,21 @@ fn choice(lang: Lang, name: &'static str, values: &[&'static str]) -> Html {
     };
     let title = tr(lang, &format!("take.{name}.title"));
     html! {
-        <select class="field" {name} data-testid={format!("take-{name}")} title={title.clone()} aria-label={title}>{ for values.iter().map(option) }</select>
+        <select class="field" {name} id={format!("take-{name}")} data-testid={format!("take-{name}")} title={title.clone()} aria-label={title}>{ for values.iter().map(option) }</select>
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::is_loopback;
+    use super::is_local;
 
     #[test]
     fn links_to_this_computer_are_recognised() {
         for host in ["127.0.0.1:8391", "127.8.0.2", "localhost", "kafka.localhost:80", "[::1]", "[::1]:80"] {
-            assert!(is_loopback(&format!("http://{host}/#run=abc")), "{host}");
+            assert!(is_local(&format!("http://{host}/#run=abc")), "{host}");
         }
         for host in ["example.org", "127.example.org", "localhost.example.org:8080", "192.168.1.2"] {
-            assert!(!is_loopback(&format!("https://{host}/localhost/#run=abc")), "{host}");
+            assert!(!is_local(&format!("https://{host}/localhost/#run=abc")), "{host}");
         }
     }
 }

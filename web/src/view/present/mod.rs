@@ -4,31 +4,30 @@ mod notes;
 mod strip;
 
 use super::left::ChallengeView;
-use super::memo::memo;
 use super::moment::{Narration, notice_bar};
-use super::plan::plan_part;
 use super::props::Dispatcher;
 use crate::i18n::tr;
 use crate::model::Model;
+use crate::screens::plan;
+use crate::widgets::memo::memo;
 use notes::notes;
 use strip::{StripProps, black, strip, tools};
 use yew::prelude::*;
 
-/// The whole page in Present mode: the stage, the caption or challenge text, and overlays. The speaker notes are in a
+/// The whole page in Present mode: the stage, and the caption or the challenge's text. The speaker notes are in a
 /// separate window.
 pub fn lecture(
     model: &Model,
     narration: Narration,
     level: Option<ChallengeView>,
-    [stage, over]: [Html; 2],
+    stage: Html,
     send: &Dispatcher,
 ) -> Html {
     if model.shows_slide() {
         return html! {
             <div class="app lecture" data-present="true">
-                <main class="places">{ plan_part("plan.slide", model, send) }</main>
+                <main class="places">{ plan::slide(&send.store().screens().plan, model) }</main>
                 { remote(model, send) }
-                { over }
             </div>
         };
     }
@@ -36,6 +35,8 @@ pub fn lecture(
     let props = StripProps {
         lang,
         lesson_state: model.activity().lesson().cloned(),
+        cards: model.planned_cards(),
+        takeaway: plan::takeaway(&send.store().screens().plan, model),
         stop,
         lecture: model.lecture.clone(),
         level,
@@ -49,7 +50,6 @@ pub fn lecture(
         <div class="app lecture" onpointerover={|event: PointerEvent| crate::platform::svg::light(&event)} data-present="true" data-lesson={model.activity().is_guided().to_string()}>
             <main class="places"><h1 class="hidden-words">{ model.title() }</h1>{ stage }</main>
             { memo(strip, props) }
-            { over }
             { speaker(model, send) }
         </div>
     }

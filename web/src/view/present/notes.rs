@@ -3,14 +3,14 @@
 //!
 //! The notes are part of the page but rendered into another document, so there is nothing to synchronise.
 
-use super::super::plan::plan_part;
 use super::super::props::Dispatcher;
-use super::super::prose::{ProseRenderer, blocks, runs};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::model::lesson::LessonState;
 use crate::model::present::Stop;
 use crate::platform::dom;
+use crate::screens::plan;
+use crate::widgets::prose::{ProseRenderer, blocks, runs};
 use kraftscope_tutorials::{Answer, Goal, Predict, Scene, Step, first_sentence};
 use yew::prelude::*;
 
@@ -24,12 +24,13 @@ pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
     html! {
         <div class="notes" data-testid="notes" data-stop={stop.map(Stop::name)}>
             if model.plan.is_some() {
-                { plan_part("plan.notes", model, send) }
+                { plan::notes(&send.store().screens().plan, model) }
             } else {
                 <p class="notes-clock"><Elapsed send={send.clone()} />{ for minutes.map(|minutes| html! { <span>{ minutes }</span> }) }</p>
                 if lesson_state.is_none() { <p>{ tr(lang, "notes.free") }</p> }
             }
             { for lesson_state.map(|lesson_state| card(lang, lesson_state, stop, last)) }
+            { for model.coming_beat().map(|beat| html! { <p class="notes-beat" data-testid="notes-beat"><b>{ tr(lang, "notes.beat") }</b>{ " " }{ model.caption_of(&beat).sentence() }</p> }) }
             <p class="note">{ tr(lang, "notes.keys") }</p>
         </div>
     }
@@ -46,9 +47,9 @@ fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, last: usize)
             <p class="caps">{ &lesson_state.lesson.title }{ " · " }{ t(lang, "lesson.step", &place) }</p>
             <section data-here={here(&[Stop::Opening, Stop::Summary])}>{ scene(&now.before, &renderer) }</section>
             { for now.predict.as_ref().map(|asked| html! {
-                <section data-here={here(&[Stop::Asked, Stop::Answered])}>{ question(asked, &renderer) }</section>
+                <section data-here={here(&[Stop::Asked, Stop::Watched, Stop::Answered])}>{ question(asked, &renderer) }</section>
             }) }
-            <section data-here={here(&[Stop::Watched, Stop::Seen])}>{ scene(&now.after, &ProseRenderer::new(&[], &lesson_state.figures_after)) }</section>
+            <section data-here={here(&[Stop::Seen])}>{ scene(&now.after, &ProseRenderer::new(&[], &lesson_state.figures_after)) }</section>
             { for now.goal.as_ref().map(|goal| html! {
                 <section data-here={here(&[Stop::Goal])}>{ task(lang, goal) }</section>
             }) }

@@ -6,15 +6,16 @@
 use super::super::left::ChallengeView;
 use super::super::moment::{Narration, notice_bar, progress};
 use super::super::props::Dispatcher;
-use super::super::prose::{ProseRenderer, blocks, runs};
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, tr};
 use crate::model::claims::ClaimState;
 use crate::model::job::Progress;
 use crate::model::lesson::LessonState;
 use crate::model::present::{Lecture, Stop};
 use crate::model::{Notice, PresentMsg, TimeMsg};
-use crate::view::icon::icon;
-use kraftscope_tutorials::{Block, Goal, Predict, Scene};
+use crate::widgets::icon::icon;
+use crate::widgets::prose::{ProseRenderer, blocks, runs};
+use crate::widgets::share;
+use kraftscope_tutorials::{Block, Goal, Predict, Run, Scene};
 use yew::prelude::*;
 
 /// Props of [`strip`].
@@ -22,6 +23,10 @@ use yew::prelude::*;
 pub(super) struct StripProps {
     pub(super) lang: Lang,
     pub(super) lesson_state: Option<LessonState>,
+    /// The first and the last card that a plan shows.
+    pub(super) cards: Option<(usize, usize)>,
+    /// What a solved challenge has shown.
+    pub(super) takeaway: Vec<Run>,
     pub(super) stop: Option<Stop>,
     pub(super) lecture: Lecture,
     pub(super) level: Option<ChallengeView>,
@@ -36,11 +41,31 @@ pub(super) struct StripProps {
 
 /// The strip.
 pub(super) fn strip(props: &StripProps) -> Html {
-    let StripProps { lang, lesson_state, stop, lecture, level, claim, narration, notice, busy, send } =
-        props.clone();
+    let StripProps {
+        lang,
+        lesson_state,
+        cards,
+        takeaway,
+        stop,
+        lecture,
+        level,
+        claim,
+        narration,
+        notice,
+        busy,
+        send,
+    } = props.clone();
+    let place = lesson_state.as_ref().map(|lesson_state| {
+        let (first, last) = cards.unwrap_or((0, lesson_state.steps.len() - 1));
+        [(lesson_state.step + 1).saturating_sub(first), last + 1 - first]
+    });
+    let title = lesson_state
+        .as_ref()
+        .map(|it| it.lesson.title.clone())
+        .or_else(|| level.as_ref().map(|it| it.attempt.words.title.clone()));
     let words = match (lesson_state.as_ref().zip(stop), level, claim) {
         (Some((lesson_state, stop)), ..) => card(lang, lesson_state, stop, &lecture, &narration, &send),
-        (None, Some(level), _) => task(&level, &narration),
+        (None, Some(level), _) => task(&level, &narration, &takeaway),
         (None, None, Some(claim)) => html! {
             <>
                 <p>{ runs(&claim.claim.said) }</p>
@@ -51,8 +76,9 @@ pub(super) fn strip(props: &StripProps) -> Html {
     };
     html! {
         <section class="strip" data-testid="strip" data-stop={stop.map(Stop::name)} aria-label={tr(lang, "present.strip")}>
+            { for title.map(|title| html! { <p class="strip-title" data-testid="strip-title">{ title }</p> }) }
             <div class="strip-words">{ words }</div>
-            { tools(lang, lesson_state.as_ref(), &send) }
+            { tools(lang, place, &send) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
             { for notice.map(|notice| notice_bar(lang, notice, &send)) }
             { black(lecture.black, &send) }
@@ -87,7 +113,10 @@ fn card(
             Stop::Asked,
             card.predict
                 .as_ref()
-                .map_or_else(Html::default, |asked| question(lang, asked, lecture.vote, send)),
+                .map_or_else(Html::default, |asked| {
+ let premise = html! { <div class="strip-why" data-testid="strip-premise">{ text(&card.before, &lesson_state.figures) }</div> };
+ html! { <>{ premise }{ question(lang, asked, lecture.vote, send) }</> }
+}),
         ),
         (
             Stop::Answered,
@@ -95,7 +124,7 @@ fn card(
         ),
         (Stop::Watched, moment(narration)),
         (Stop::Seen, text(&card.after, &lesson_state.figures_after)),
-        (Stop::Goal, card.goal.as_ref().map_or_else(Html::default, |goal| sought(lang, goal, done.reached))),
+        (Stop::Goal, card.goal.as_ref().map_or_else(Html::default, |goal| sought(lang, goal, done.reached, lesson_state.mistake()))),
         (
             Stop::Aside,
             html! { <>{ moment(narration) }<p class="strip-why" data-testid="strip-back">{ tr(lang, "present.aside") }</p></> },
@@ -143,11 +172,14 @@ fn answer(asked: &Predict, given: Option<usize>) -> Html {
     html! { <>{ for asked.answers.iter().enumerate().filter_map(explained) }</> }
 }
 
-fn sought(lang: Lang, goal: &Goal, reached: bool) -> Html {
+fn sought(lang: Lang, goal: &Goal, reached: bool, mistake: Option<&[Run]>) -> Html {
     html! {
+        <>
         <p class="strip-verdict" data-verdict={reached.then_some("right")} data-testid="strip-goal">
             <b>{ if reached { tr(lang, "lesson.reached") } else { tr(lang, "lesson.goal") } }</b><span>{ runs(&goal.text) }</span>
         </p>
+        if let Some(mistake) = mistake { <p class="strip-verdict" data-verdict="wrong"><b aria-hidden="true">{ "✗" }</b><span>{ runs(mistake) }</span></p> }
+        </>
     }
 }
 
@@ -156,17 +188,23 @@ fn learned(text: &[Block]) -> Html {
 }
 
 /// A challenge's task, or what happens while its solution is shown, and which of its goals are met.
-fn task(level: &ChallengeView, narration: &Narration) -> Html {
+fn task(level: &ChallengeView, narration: &Narration, takeaway: &[Run]) -> Html {
     let goal = |wanted: &super::super::left::GoalStatus| {
         let (verdict, sign) = if wanted.reached { (Some("right"), "✓") } else { (None, "○") };
         html! { <p class="strip-verdict" data-verdict={verdict} data-testid="strip-goal"><b aria-hidden="true">{ sign }</b><span>{ &wanted.words }</span></p> }
     };
-    let words = if level.attempt.shown { moment(narration) } else { blocks(&level.attempt.words.task) };
+    let words = if !takeaway.is_empty() {
+        html! { <p data-testid="strip-takeaway">{ runs(takeaway) }</p> }
+    } else if level.attempt.shown {
+        moment(narration)
+    } else {
+        blocks(&level.attempt.words.task)
+    };
     html! { <>{ words }{ for level.wanted.iter().map(goal) }</> }
 }
 
-/// On-screen buttons for speakers without a remote.
-pub(super) fn tools(lang: Lang, lesson_state: Option<&LessonState>, send: &Dispatcher) -> Html {
+/// On-screen buttons for speakers without a remote. `place` is the card's number and the number of cards.
+pub(super) fn tools(lang: Lang, place: Option<[usize; 2]>, send: &Dispatcher) -> Html {
     let button = |id: &'static str, sign: &'static str, msg: PresentMsg| {
         let title = tr(lang, &format!("present.{id}"));
         html! {
@@ -175,10 +213,8 @@ pub(super) fn tools(lang: Lang, lesson_state: Option<&LessonState>, send: &Dispa
             </button>
         }
     };
-    let place = lesson_state.map(|lesson_state| {
-        let args = [("n", (lesson_state.step + 1).to_string()), ("of", lesson_state.steps.len().to_string())];
-        html! { <span class="strip-place">{ t(lang, "present.place", &args) }</span> }
-    });
+    let place = place
+        .map(|[n, of]| html! { <span class="strip-place">{ share(lang, "present.place", n, of) }</span> });
     html! {
         <div class="strip-tools">
             { button("back", "back", PresentMsg::Back(TimeMsg::Back)) }

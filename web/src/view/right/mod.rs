@@ -2,15 +2,15 @@
 
 mod flights;
 
-use super::memo::memo;
 use super::props::Dispatcher;
 use crate::i18n::{Lang, t, tr};
 use crate::model::{ActMsg, PageMsg};
 use crate::same::Same;
 use crate::select::Selection;
-use crate::view::icon::icon;
 use crate::view::inspector::{InspectorProps, WhyProps, inspector, why};
 use crate::why::WhyLink;
+use crate::widgets::icon::icon;
+use crate::widgets::memo::memo;
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::BranchInfo;
 use kraftscope_core::scenario::words::Names;

@@ -1,11 +1,12 @@
 //! Accessibility checks with axe-core: WCAG 2.2 level AA on every screen, in both themes and both languages.
 use super::{Case, Page, View, npm_script};
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "axe finds nothing in the sandbox", run: at_work },
     Case { name: "axe finds nothing in lessons and challenges", run: in_lessons },
+    Case { name: "axe finds nothing in Learn, Practice and Teach", run: on_pages },
     Case { name: "axe finds nothing in dialogs", run: over_the_page },
     Case { name: "axe finds nothing in the lower panel", run: in_the_dock },
     Case { name: "axe finds nothing on a phone", run: on_a_phone },
@@ -28,26 +29,40 @@ const RUN_AXE: &str = "
       return [...(isDark ? [] : lines(await axe.run(document, others))), ...lines(await axe.run({ exclude: [['.sc-svg']] }, colours))];
     })()";
 
-/// A screen's name and the script that navigates to it from the previous screen.
-type Screen = (&'static str, String);
+/// Defines `find(id)`, `click(id)` and `enter(id, text)`, which wait for the element with this `data-testid`.
+const HELPERS: &str = "const k = kraftscope;
+    const find = async (id) => { for (const began = Date.now(); ; ) {
+      const found = document.querySelector(`[data-testid=${id}]`);
+      if (found) return found;
+      if (Date.now() - began > 90_000) throw Error(`${id} does not appear`);
+      await new Promise(requestAnimationFrame);
+    } };
+    const click = async (id) => (await find(id)).click();
+    const enter = async (id, value) => Object.assign(await find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));";
 
 const FAILOVER: &str =
     "k.pause(); k.until('acked >= 3'); k.act('crash broker-1'); k.until('leader orders-0 != broker-1')";
 
-/// Picks the first answer once the lesson has loaded.
-const ANSWER: &str = "const answer = () => document.querySelector('[data-testid=answer-0]'); \
-    while (!answer()) await new Promise(requestAnimationFrame); answer().click()";
-
 /// Visits each screen and collects the violations in both themes. A full run does so in both languages.
-pub(super) fn look_at(page: &mut Page, query: &str, screens: &[Screen], view: View) -> Result<()> {
+///
+/// A screen is a name and the script that navigates to it from the previous screen.
+pub(super) fn look_at(
+    page: &mut Page,
+    query: &str,
+    screens: &[(&str, impl std::fmt::Display)],
+    view: View,
+) -> Result<()> {
     let Some(axe) = npm_script("axe", AXE, "axe-core/axe.min.js")? else { return Ok(()) };
     let mut all = Vec::new();
     for language in launch::sample(["en", "zh-CN"], 1) {
+        page.fail_on_console_errors()?;
+        page.reset()?;
         page.look(View { language, ..view })?;
         page.open(query)?;
         page.run(&format!("{axe}; window.axe = axe"), &[])?;
         for (name, way) in screens {
-            page.run(&format!("return (async () => {{ const k = kraftscope; {way} }})()"), &[])?;
+            page.run(&format!("return (async () => {{ {HELPERS} {way} }})()"), &[])
+                .with_context(|| format!("opening {name}"))?;
             for dark in [false, true] {
                 page.look(View { language, dark, ..view })?;
                 page.wait_for_paint()?;
@@ -66,7 +81,8 @@ fn at_work(page: &mut Page) -> Result<()> {
     let large = "controllers 3\\nbrokers 30\\ntopic orders partitions 60 replicas 3\\n";
     let screens = [
         ("failover", FAILOVER.to_owned()),
-        ("selected broker", press("2")),
+        ("set up", click("toggle-left")),
+        ("selected broker", format!("{}; {}", click("inspect"), press("2"))),
         ("quorum", "k.scene('quorum')".to_owned()),
         ("ZooKeeper", format!("k.scene('cluster'); {}", mode("zookeeper"))),
         ("kafkaraft", mode("kafkaraft")),
@@ -83,13 +99,24 @@ fn in_lessons(page: &mut Page) -> Result<()> {
         // They are paused, or they could end before they are skipped.
         (
             "answer",
-            format!("{ANSWER}; document.querySelector('[data-testid=lesson-run]')?.click(); k.pause()"),
+            "await click('answer-0'); document.querySelector('[data-testid=lesson-run]')?.click(); k.pause()"
+                .to_owned(),
         ),
         ("verdict", click("lesson-skip")),
         ("group", "k.lesson('18-rebalance')".to_owned()),
         ("challenge", "k.challenge('06-no-leader')".to_owned()),
     ];
     look_at(page, "?newcomer", &screens, View::default())
+}
+
+fn on_pages(page: &mut Page) -> Result<()> {
+    let screens = [
+        ("learn", "await click('nav-learn'); await find('course-01-partition')"),
+        ("claims", "await click('course-claims'); await find('claims')"),
+        ("practice", "await click('nav-practice'); await find('challenges')"),
+        ("teach", "await click('nav-teach'); await find('plan-replication')"),
+    ];
+    look_at(page, "", &screens, View::default())
 }
 
 /// Presses a key.
@@ -99,7 +126,7 @@ fn press(key: &str) -> String {
 
 /// Clicks an element.
 fn click(id: &str) -> String {
-    format!("document.querySelector('[data-testid={id}]').click()")
+    format!("await click('{id}')")
 }
 
 fn over_the_page(page: &mut Page) -> Result<()> {
@@ -108,16 +135,20 @@ fn over_the_page(page: &mut Page) -> Result<()> {
         ("keys", format!("k.pause(); {}", press("?"))),
         ("commands", over(press("/"))),
         ("save or share", over(click("share"))),
-        ("until", over(click("until"))),
+        ("faults", over(click("break-menu"))),
+        ("modes", over(click("mode-menu"))),
+        ("more", over(click("more-open"))),
+        ("speed", over(click("speed-menu"))),
+        ("until", click("until")),
         ("compare", over(click("compare"))),
-        ("present", over(format!("{}; {}", click("compare"), click("present")))),
+        ("present", over(["compare", "more-open", "present"].map(click).join("; "))),
     ];
     look_at(page, "", &screens, View::default())
 }
 
 fn in_the_dock(page: &mut Page) -> Result<()> {
     let tabs = ["timeline", "space-time", "events", "metrics", "checks", "hunt"];
-    let mut screens = vec![("failover", FAILOVER.to_owned())];
+    let mut screens = vec![("failover", format!("{FAILOVER}; {}", click("inspect")))];
     screens.extend(tabs.map(|name| (name, click(&format!("tab-{name}")))));
     look_at(page, "", &screens, View::default())
 }

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a broker's menu crashes it, and Ctrl+Z undoes the crash", run: crashes_and_undoes },
-    Case { name: "a click on a broker shows its state and explains it", run: inspects },
+    Case { name: "the inspector of a broker shows its state and explains it", run: inspects },
     Case { name: "the palette runs a line of scenario text", run: obeys_the_palette },
     Case { name: "the palette finds a command by a few letters", run: finds_by_letters },
     Case { name: "time runs until a condition holds", run: runs_until },
@@ -38,7 +38,7 @@ fn crashes_and_undoes(page: &mut Page) -> Result<()> {
 
 fn inspects(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.click_css(&thing("Broker 2"))?;
+    page.inspect(&thing("Broker 2"))?;
     page.wait_until("document.querySelector('[data-testid=inspector]')?.innerText.includes('roker 2')")?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 != broker-1')", &[])?;
     page.wait_until("document.querySelector('[data-testid=sentence]').innerText.length > 20")?;
@@ -90,7 +90,7 @@ fn escape_closes(page: &mut Page) -> Result<()> {
 fn drops_from_the_list(page: &mut Page) -> Result<()> {
     ready(page)?;
     if !page.sees("flights")? {
-        page.click("toggle-right")?;
+        page.click("inspect")?;
     }
     page.run("while (kraftscope.view().flights.length === 0) kraftscope.step()", &[])?;
     let flights = page.js_number("kraftscope.view().flights.length")?;
@@ -118,7 +118,7 @@ fn fires_a_timer(page: &mut Page) -> Result<()> {
     page.right_click_css(&thing("Controller 1"))?;
     page.press(&["Escape"])?;
     if !page.sees("inspector")? {
-        page.click("toggle-right")?;
+        page.click("inspect")?;
     }
     page.click("log-entry")?;
     page.wait_until("document.querySelector('.inspector-title').innerText.includes('__cluster_metadata')")
@@ -209,7 +209,5 @@ fn presents(page: &mut Page) -> Result<()> {
     let after = page.js_number("document.querySelector('[data-testid=stage]').clientWidth")?;
     ensure!(after >= before, "the stage shrank from {before} to {after}");
     page.press(&["f"])?;
-    page.wait_until(
-        "document.querySelector('[data-testid=present]')?.getAttribute('aria-pressed') === 'false'",
-    )
+    page.wait_until("document.querySelector('[data-testid=more-open]')?.checkVisibility()")
 }

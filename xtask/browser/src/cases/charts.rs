@@ -84,6 +84,7 @@ fn lanes(page: &mut Page) -> Result<()> {
     let before = page.text_of("figure-of")?;
     ensure!(before.contains("orders-"), "the lanes show `{before}`");
     page.click_css(&super::thing("Partition payments-0"))?;
+    page.close_menu()?;
     page.wait_until("document.querySelector('[data-testid=figure-of]').textContent.includes('payments-0')")?;
     let drawn = "document.querySelector('.tl-canvas').toDataURL()";
     page.wait_for_paint()?;

@@ -3,7 +3,7 @@ use super::{Case, Page, SCENE_SHAPES, View};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "the lesson picker leads to the list, and a click opens a paused run", run: picks },
+    Case { name: "Learn leads to the list, and a click opens a paused run", run: picks },
     Case { name: "a link opens the list, and another one a run", run: links },
     Case { name: "a reload keeps the claim open at its moment", run: reloads },
     Case { name: "on a phone the claim keeps the partition visible", run: on_a_phone },
@@ -13,11 +13,8 @@ const LOOK: &str = "document.querySelector('[data-testid=look]')?.innerText ?? '
 
 fn picks(page: &mut Page) -> Result<()> {
     page.open("?new")?;
-    page.run(
-        "const picker = document.querySelector('[data-testid=lesson-picker]'); picker.value = '#claims'; \
-         picker.dispatchEvent(new Event('change', { bubbles: true }))",
-        &[],
-    )?;
+    page.click("nav-learn")?;
+    page.click("course-claims")?;
     page.wait_until("document.querySelector('[data-testid=claims]')?.checkVisibility()")?;
     let entries = page.count(".claims-entry")?;
     ensure!(entries == page.count(".claims-entry .verdict")?, "a claim has no verdict");

@@ -56,11 +56,13 @@ fn does(page: &mut Page) -> Result<()> {
     choose(page, "compare-script", "kip-101")?;
     page.wait_until("document.querySelectorAll('.cmp-pane').length === 2")?;
     page.run("kraftscope.pause()", &[])?;
-    for deed in ["controller", "metadata", "leader", "majority", "slow", "start", "heal"] {
-        page.click(&format!("deed-{deed}"))?;
+    for fault in ["controller", "metadata", "leader", "majority", "slow"] {
+        page.click(&format!("do-each-{fault}"))?;
     }
+    page.click("do-start-all")?;
+    page.click("do-heal-network")?;
     page.wait_until("kraftscope.text().includes('start down') && kraftscope.text().includes('heal all')")?;
-    page.click("undo")?;
+    page.click("do-undo")?;
     page.wait_until("!kraftscope.text().includes('heal all') && kraftscope.text().includes('start down')")
 }
 
@@ -118,7 +120,7 @@ fn looks_at_one(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelectorAll('.cmp-pane').length === 1")?;
     ensure!(page.text_of("pane-focus-1")? == "KRaft", "the pane that was asked for is shown");
     ensure!(page.count("[data-testid=figure-sent-2]")? == 1, "the others are still counted");
-    page.click("deed-leader")?;
+    page.click("do-each-leader")?;
     page.wait_until("kraftscope.text().includes('crash leader:')")?;
     page.click("pane-alone-1")?;
     page.wait_until("document.querySelectorAll('.cmp-pane').length === 3")
@@ -176,7 +178,7 @@ fn in_a_lesson(page: &mut Page) -> Result<()> {
 
 fn links(page: &mut Page) -> Result<()> {
     open_it(page)?;
-    page.click("deed-leader")?;
+    page.click("do-each-leader")?;
     page.wait_until("kraftscope.text().includes('crash leader:')")?;
     let link = page.js_text("kraftscope.share()")?;
     page.run("localStorage.clear()", &[])?;
@@ -188,8 +190,7 @@ fn links(page: &mut Page) -> Result<()> {
 fn fits_a_phone(page: &mut Page) -> Result<()> {
     page.look(super::View { width: 390, height: 844, touch: true, ..super::View::default() })?;
     page.run("kraftscope.pause()", &[])?;
-    page.click("more-open")?;
-    page.click("compare")?;
+    page.click("more-compare")?;
     page.wait_until("document.querySelector('[data-testid=pane-2]')")?;
     let stacked = "const of = (n) => document.querySelector(`[data-testid=pane-${n}]`).getBoundingClientRect(); \
                    return of(1).top >= of(0).bottom && of(2).top >= of(1).bottom";

@@ -53,17 +53,16 @@ fn steps_by_touch(page: &mut Page) -> Result<()> {
     page.open("")?;
     page.run("kraftscope.pause()", &[])?;
     let start = page.js_number("kraftscope.view().event")?;
-    let button = page.middle_of("notable")?;
+    let button = page.middle_of("forward")?;
     ensure!(button.0 < 390 && button.1 < 844, "the button lies outside of the screen, at {button:?}");
     page.drag(Pointer::Touch, &[button])?;
     page.wait_until(&format!("kraftscope.view().event > {start}"))
 }
 
 fn keeps_language(page: &mut Page) -> Result<()> {
-    // The button cycles through the languages, ending with English.
     for tag in ["zh", "pt", "en"] {
         let is_spoken = format!("document.documentElement.lang.startsWith('{tag}')");
-        page.click("language")?;
+        page.click(&format!("language-{tag}"))?;
         page.wait_until(&is_spoken)?;
         page.reload()?;
         page.wait_until(&is_spoken)?;
@@ -74,14 +73,10 @@ fn keeps_language(page: &mut Page) -> Result<()> {
 fn keeps_theme(page: &mut Page) -> Result<()> {
     let ground = "getComputedStyle(document.body).backgroundColor";
     let light = page.js_text(ground)?;
-    for _ in 0..3 {
-        if page.js_text(ground)? == light {
-            page.click("theme")?;
-            page.wait_for_paint()?;
-        }
-    }
+    page.click("theme-dark")?;
+    page.wait_for_paint()?;
     let dark = page.js_text(ground)?;
-    ensure!(dark != light, "three presses left the ground at {light}");
+    ensure!(dark != light, "the menu left the ground at {light}");
     page.reload()?;
     page.wait_for_paint()?;
     let kept = page.js_text(ground)?;
@@ -90,6 +85,7 @@ fn keeps_theme(page: &mut Page) -> Result<()> {
 }
 
 fn shows_panels(page: &mut Page) -> Result<()> {
+    page.click("inspect")?;
     let tabs = page.js_text(
         "[...document.querySelectorAll('[data-testid^=\"tab-\"]')].map((e) => e.dataset.testid).join(' ')",
     )?;

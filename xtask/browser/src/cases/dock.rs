@@ -21,9 +21,10 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a finger seeks on a phone", run: seeks_by_touch },
 ];
 
-/// Creates a paused run with some history.
+/// Creates a paused run with some history, and opens the timeline.
 fn past(page: &Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.act('crash 1'); kraftscope.step(1500)", &[])?;
+    page.reveal("tab-timeline")?;
     page.wait_for_paint()
 }
 
@@ -207,11 +208,13 @@ fn folds_other_modes(page: &mut Page) -> Result<()> {
 
 fn keeps_height(page: &mut Page) -> Result<()> {
     let height = "document.querySelector('[role=tabpanel]').offsetHeight";
+    past(page)?;
     let before = page.js_number(height)?;
     focus(page, "dock-handle")?;
     page.press(&["ArrowUp", "ArrowUp"])?;
     page.wait_until(&format!("{height} === {before} + 32"))?;
     page.reload()?;
+    page.reveal("tab-timeline")?;
     page.wait_until(&format!("{height} === {before} + 32"))
 }
 

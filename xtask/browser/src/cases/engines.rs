@@ -9,30 +9,25 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "links open a run and a card at the right position", run: follows_links },
 ];
 
-/// Whether the lesson picker has no lesson selected.
-const NO_LESSON: &str = "document.querySelector('[data-testid=lesson-picker]')?.value === ''";
-
 /// Plays the first card's beats to the end, where the answer is marked, then clicks through the rest.
 fn takes_a_lesson(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#course")?;
+    page.click("nav-learn")?;
     page.click("course-01-partition")?;
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
     page.click("answer-1")?;
     page.wait_until("kraftscope.playing()")?;
     page.wait_until("document.querySelector('[data-verdict=right]')?.checkVisibility()")?;
     take(page)?;
-    page.click("more-open")?;
-    page.click("more-leave")?;
-    page.wait_until(NO_LESSON)
+    page.click("nav-sandbox")?;
+    page.wait_until("!kraftscope.at().lesson")
 }
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#course")?;
-    page.wait_until(NO_LESSON)?;
+    page.click("nav-practice")?;
     page.click("level-02-another-leader")?;
     page.wait_until("document.querySelector('[data-testid=level]')?.checkVisibility()")?;
     page.wait_for_paint()?;
-    page.right_click_css(".sc-target[data-node=broker-1]")?;
+    page.click_over_css(".sc-target[data-node=broker-1]")?;
     page.click("do-crash")?;
     page.press(&["u"])?;
     page.type_into("until-input", "leader orders-0 = broker-2")?;

@@ -207,17 +207,16 @@ fn takes_questions(page: &mut Page) -> Result<()> {
 
 const TEXT: &str = "document.querySelector('[data-testid=editor-text]')";
 
+fn replace_in_editor(page: &Page, from: &str, to: &str) -> Result<()> {
+    page.fill("editor-text", &page.js_text(&format!("{TEXT}.value"))?.replacen(from, to, 1))
+}
+
 fn edits_a_lesson(page: &mut Page) -> Result<()> {
     page.run("kraftscope.lesson('03-leader-dies')", &[])?;
     open_share(page)?;
     page.click("lesson.edit")?;
     page.wait_until(&format!("{TEXT}?.value.startsWith('# When the leader dies')"))?;
-    let change = |from: &str, to: &str| {
-        page.run(
-            &format!("const text = {TEXT}; text.value = text.value.replace(arguments[0], arguments[1])"),
-            &[json!(from), json!(to)],
-        )
-    };
+    let change = |from, to| replace_in_editor(page, from, to);
     change("run 5s", "fly 5s")?;
     page.click("editor-play")?;
     let line = page.js_number(&format!("{TEXT}.value.split('\\n').indexOf('fly 5s') + 1"))?;
@@ -240,7 +239,7 @@ fn renames_a_topic(page: &mut Page) -> Result<()> {
     open_share(page)?;
     page.click("lesson.edit")?;
     page.wait_until(&format!("{TEXT}?.value.startsWith('# When the leader dies')"))?;
-    page.run(&format!("{TEXT}.value = {TEXT}.value.replace('topic orders', 'topic grades')"), &[])?;
+    replace_in_editor(page, "topic orders", "topic grades")?;
     page.click("editor-play")?;
     let chosen = page.js_text(&format!("{TEXT}.value.slice({TEXT}.selectionStart, {TEXT}.selectionEnd)"))?;
     ensure!(chosen.starts_with("producer topics orders"), "the error is at '{chosen}'");
@@ -267,7 +266,7 @@ fn links_a_lesson(page: &mut Page) -> Result<()> {
     open_share(page)?;
     page.click("lesson.edit")?;
     page.wait_until(&format!("{TEXT}?.value.startsWith('# ')"))?;
-    page.run(&format!("{TEXT}.value = {TEXT}.value.replace(/^# .*/, '# <b>Mine</b>')"), &[])?;
+    replace_in_editor(page, "What a partition is made of", "<b>Mine</b>")?;
     page.click("editor-link")?;
     page.wait_until("document.querySelector('[data-testid=share-link]')?.value.includes('#run=')")?;
     let link = page.js_text("document.querySelector('[data-testid=share-link]').value")?;
@@ -276,11 +275,6 @@ fn links_a_lesson(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("{TITLE} === '<b>Mine</b>'"))?;
     page.reload()?;
     page.wait_until(&format!("{TITLE} === '<b>Mine</b>'"))?;
-    page.click("more-open")?;
-    page.click("more-tools")?;
-    page.wait_until(
-        "document.querySelector('[data-testid=lesson-picker]')?.selectedOptions[0].text === 'Custom lesson'",
-    )?;
     page.run("kraftscope.lesson('')", &[])?;
     let back = page.js_text("kraftscope.digest()")?;
     ensure!(back == own, "the run came back as {back} instead of {own}");

@@ -7,7 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a group is set up in the form, in either protocol", run: sets_up },
     Case { name: "the stage shows the assignment, the generation and the coordinator", run: shows_shares },
     Case { name: "a closed member leaves, and the rebalance is shown", run: closes },
-    Case { name: "a click on a group shows its details", run: inspects },
+    Case { name: "the inspector of a group shows its details", run: inspects },
     Case { name: "a group's message explains its purpose", run: explains },
 ];
 
@@ -84,7 +84,7 @@ fn closes(page: &mut Page) -> Result<()> {
 fn inspects(page: &mut Page) -> Result<()> {
     opens(page)?;
     page.run("kraftscope.until('acked >= 18')", &[])?;
-    page.click_css(&thing("Group shop"))?;
+    page.inspect(&thing("Group shop"))?;
     let facts = "document.querySelector('[data-testid=inspector] .inspector-facts').innerText";
     page.wait_until(&format!("{facts}.includes('Stable') && {facts}.includes('__consumer_offsets-')"))?;
     page.wait_until(&format!("{facts}.includes('generation') && /broker \\d/.test({facts})"))
@@ -98,6 +98,7 @@ fn explains(page: &mut Page) -> Result<()> {
         "for (let i = 0; i < 60 && !kraftscope.view().flights.some((f) => f.api === 'JoinGroup'); i++) kraftscope.step()",
         &[],
     )?;
+    page.click("inspect")?;
     page.wait_until(found)?;
     page.run(&format!("{found}.click()"), &[])?;
     page.wait_until("document.querySelector('[data-testid=inspector]').innerText.includes('next generation')")

@@ -1,6 +1,6 @@
 //! Homework: a list of items is set, worked through, handed in, and graded into a gradebook.
-use super::tasks::{appears, made, value};
-use super::{Case, Page, View, accessibility, export, labs, lessons, links, scenes, storage};
+use super::tasks::{self, appears, made, value};
+use super::{Case, Page, View, accessibility, export, labs, lessons, scenes, storage};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -9,7 +9,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "every kind of item is worked through across reloads and graded", run: goes_round },
     Case { name: "the gradebook comes back with the grades, and scores survive a reload", run: fills },
     Case { name: "Moodle's files list each student once, and a missing maximum is asked for", run: asks },
-    Case { name: "a script follows the score, and saves and restores the work", run: is_scripted },
+    Case { name: "a lesson is no longer homework after the homework is left", run: leaves },
     Case { name: "axe finds nothing in homework", run: accessible },
 ];
 
@@ -17,8 +17,11 @@ const TASK: &str = "task 3\ntitle Replication\nsay Due on <b>Friday</b>.\nenter 
     ? Who elects?\n- [x] The controller\n- [ ] The brokers\n? Why?\nitem lesson 04-isr\n\
     item challenge 02-another-leader\nitem lab high-watermark\nitem incident 09-flapping\n";
 
+/// The commands that solve the incident.
+pub(super) const FLAPPING_FIX: [&str; 2] = ["app stop fleet-agent", "wait 30m"];
+
 fn fragment() -> String {
-    format!("#{}", links::packed(TASK.as_bytes()).replace("run=", "task="))
+    tasks::fragment(TASK)
 }
 
 fn shows(page: &Page, id: &str, text: &str) -> Result<()> {
@@ -33,8 +36,8 @@ fn open(page: &mut Page) -> Result<()> {
 
 fn sets(page: &mut Page) -> Result<()> {
     lessons::open(page, "04-isr")?;
-    page.click("course-open")?;
-    page.click("course-task")?;
+    page.click("more-share")?;
+    page.click("share-task")?;
     appears(page, "set-item")?;
     for (kind, name) in
         [("challenge", "02-another-leader"), ("lab", "vote"), ("incident", "01-missing-copies")]
@@ -42,19 +45,18 @@ fn sets(page: &mut Page) -> Result<()> {
         page.click(&format!("set-kind-{kind}"))?;
         page.click(&format!("set-{kind}-{name}"))?;
     }
-    page.click("set-down")?;
+    page.click("set-down-0")?;
     // The focus follows the item.
     page.press(&["Enter"])?;
-    page.click("set-remove")?;
+    page.click("set-remove-0")?;
     let link = made(page)?;
     let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
     let items = "\nitem lab vote\nitem lesson 04-isr\nitem incident 01-missing-copies\n";
     ensure!(text.starts_with("task 3\n") && text.contains(items), "{text}");
-    page.click("apart-close")?;
     page.open_url(&link)?;
     shows(page, "homework-progress", "0 of 3 done")?;
 
-    page.run("return kraftscopeLater('task.edit', { base: '', given: [arguments[0]] })", &[json!(TASK)])?;
+    tasks::edit(page, TASK)?;
     made(page)?;
     let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
     ensure!(text.starts_with(TASK), "the form changed the task: {text}");
@@ -108,7 +110,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
 
     page.click("item-incident-09-flapping")?;
     appears(page, "oncall-input")?;
-    for command in ["app stop fleet-agent", "wait 30m"] {
+    for command in FLAPPING_FIX {
         page.type_into("oncall-input", command)?;
         page.press(&["Enter"])?;
     }
@@ -151,10 +153,8 @@ fn goes_round(page: &mut Page) -> Result<()> {
 
     // The next student on this computer must not inherit the rule.
     open(page)?;
-    page.run(
-        "return kraftscopeLater('student.open', arguments[0]).then((it) => it.reset())",
-        &[json!(TASK)],
-    )?;
+    page.click("task-anew")?;
+    page.click("homework-erase")?;
     page.click("item-lab-high-watermark")?;
     page.wait_long_until("document.querySelector('[data-testid=lab-rule]')?.value === 'leader.logEnd'")
 }
@@ -191,7 +191,6 @@ fn fills(page: &mut Page) -> Result<()> {
     shows(page, "gradebook-count", "2 of 3")?;
 
     page.reload()?;
-    page.run("kraftscopeLater('answers.check', { given: [] })", &[])?;
     shows(page, "gradebook-count", "2 of 3")?;
     export::catch(page)?;
     page.click("gradebook-save")?;
@@ -221,30 +220,8 @@ fn asks(page: &mut Page) -> Result<()> {
     shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")
 }
 
-fn is_scripted(page: &mut Page) -> Result<()> {
+fn leaves(page: &mut Page) -> Result<()> {
     open(page)?;
-    let follow = "return kraftscopeLater('student.open', arguments[0]).then((homework) => {
-        window.homework = homework;
-        homework.subscribe((progress) => { window.progress = progress; });
-        homework.setName('Anna');
-      })";
-    page.run(follow, &[json!(TASK)])?;
-    solve_challenge(page)?;
-    let progress = page.js("window.progress")?;
-    ensure!(progress == json!({ "score": 5, "max": 21, "done": 1, "total": 6 }), "{progress}");
-    let round_trip = "return (async () => {
-        const saved = await homework.save();
-        await homework.restore('');
-        return [progress.score, await homework.restore(saved.slice(9)), await homework.restore(saved), saved.length < 400];
-      })()";
-    let results = page.run(round_trip, &[])?;
-    ensure!(results == json!([0, false, true, true]), "{results}");
-    shows(page, "homework-progress", "5 of 21 points")?;
-    ensure!(value(page, "task-who")? == "Anna", "the name is not shown");
-
-    page.run("localStorage.setItem(`kraftscope.${homework.key}`, JSON.stringify({ format: 1, state: { who: 1, work: [] } }))", &[])?;
-    page.reload()?;
-    shows(page, "homework-progress", "0 of 6 done")?;
     page.click("homework-leave")?;
     lessons::open(page, "04-isr")?;
     ensure!(!page.sees("to-homework")?, "the lesson is still homework");
@@ -252,26 +229,26 @@ fn is_scripted(page: &mut Page) -> Result<()> {
 }
 
 fn accessible(page: &mut Page) -> Result<()> {
-    let find = "const find = async (id) => { for (;;) { const found = document.querySelector(`[data-testid=${id}]`); \
-        if (found) return found; await new Promise(requestAnimationFrame); } };";
     let grade = format!(
-        "(await find('apart-close')).click(); const homework = await kraftscopeLater('student.open', {task});
-        homework.reply(1, [null, 'So.']); homework.setName('Benny');
-        const pieces = [['task.txt', {task}], ['a.txt', await homework.answer()], ['b.csv', {sheet}]];
-        kraftscopeLater('answers.check', {{ given: [] }}, pieces); await find('gradebook-note')",
-        task = json!(TASK),
+        "location.hash = {homework}; await enter('task-words-field', 'So.'); await enter('task-who', 'Benny');
+        await click('task-hand-in'); const answer = (await find('answer-link')).value;
+        await click('nav-teach'); await click('course-answers');
+        await enter('answers-paste', answer + '\\n' + {homework}); await click('answers-check'); await find('answers-row');
+        const chosen = new DataTransfer(), input = await find('answers-gradebook');
+        chosen.items.add(new File([{sheet}], 'b.csv'));
+        input.files = chosen.files; input.dispatchEvent(new Event('change', {{ bubbles: true }}));
+        await find('gradebook-note')",
+        homework = json!(fragment()),
         sheet = json!(CANVAS)
     );
     let screens = [
-        ("list", "(await find('answer-1')).click()".to_owned()),
-        ("form", format!("await kraftscopeLater('task.edit', {{ base: '', given: [{}] }})", json!(TASK))),
-        ("grades", grade),
-        ("replies", "(await find('answers-score')).click()".to_owned()),
+        ("list", "await click('answer-1')"),
+        (
+            "form",
+            "await click('more-open'); await click('more-share'); await click('share-task'); await find('set-item')",
+        ),
+        ("grades", &grade),
+        ("replies", "await click('answers-score')"),
     ];
-    accessibility::look_at(
-        page,
-        &fragment(),
-        &screens.map(|(name, way)| (name, format!("{find} {way}"))),
-        View::default(),
-    )
+    accessibility::look_at(page, &fragment(), &screens, View::default())
 }

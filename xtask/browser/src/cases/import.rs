@@ -24,7 +24,7 @@ fn brings(page: &mut Page) -> Result<()> {
     page.wait_long_until(
         "document.querySelector('[data-testid=own-wrong]').innerText.includes('kafka-topics')",
     )?;
-    page.run("document.querySelector('[data-testid=own-paste]').value = arguments[0]", &[json!(DOWN)])?;
+    page.fill("own-paste", DOWN)?;
     page.click("own-show")?;
     page.wait_long_until(STANDS)?;
     // Two replicas are in sync, which is exactly the minimum.
@@ -85,7 +85,7 @@ fn commands(page: &mut Page) -> Result<()> {
         "{deed}?.includes('--election-type preferred --topic orders --partition 0')"
     ))?;
     page.wait_until(&format!("{deed}.includes('Valid replica already elected for partitions orders-0')"))?;
-    let copied = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: (text) => { window.copied = text; } } })";
+    let copied = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async (text) => { window.copied = text; } } })";
     page.run(copied, &[])?;
     page.click("tools-deed-copy")?;
     page.wait_until("window.copied?.startsWith('kafka-leader-election.sh')")?;

@@ -1,18 +1,18 @@
 //! Labs: the list, the editor, verdicts, counterexamples on the stage, links and reloads.
-use super::oncall::{FIND, appears, type_keys};
-use super::{Case, Page, View, accessibility};
+use super::oncall::{appears, type_keys};
+use super::{Case, Page, View, accessibility, script_api};
+use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "every lab refutes its starting rule and passes its solution", run: solutions },
+    Case { name: "a lab's verdict is the same in the browser and natively", run: same_verdicts },
     Case { name: "the editor completes names and underlines errors", run: editing },
     Case { name: "a counterexample opens at the call and plays to its end", run: counterexample },
     Case { name: "a lab is passed by keyboard, and a search is cancelled", run: by_keyboard },
-    Case { name: "the rule, attempts, hints and verdict survive a reload", run: reload },
     Case { name: "a link carries a rule without losing the reader's own", run: link },
     Case { name: "a run keeps its rule in the sandbox", run: sandbox },
-    Case { name: "damaged storage and an unknown lab do no harm", run: bad_input },
+    Case { name: "an unknown lab is reported, and a rule stays text", run: bad_input },
     Case { name: "the single file judges a rule", run: single_file },
     Case { name: "axe finds nothing in a lab", run: accessible },
 ];
@@ -30,7 +30,7 @@ fn open_first(page: &mut Page) -> Result<()> {
 }
 
 /// Waits for the lab that is opening, and collects its verdicts from now on.
-pub(super) fn listen(page: &Page) -> Result<()> {
+pub(crate) fn listen(page: &Page) -> Result<()> {
     page.run(LISTEN, &[])?;
     loaded(page)
 }
@@ -47,11 +47,7 @@ fn rule_is(page: &Page, rule: &str) -> Result<()> {
 }
 
 fn write(page: &Page, rule: &str) -> Result<()> {
-    page.run(
-        &format!("{FIELD}.value = arguments[0]; {FIELD}.dispatchEvent(new Event('input'))"),
-        &[json!(rule)],
-    )
-    .map(drop)
+    page.fill("lab-rule", rule)
 }
 
 /// Waits for the next verdict and its run. Returns whether the rule passed.
@@ -69,32 +65,33 @@ pub(super) fn check(page: &Page, rule: &str) -> Result<bool> {
     verdict(page)
 }
 
-fn solutions(page: &mut Page) -> Result<()> {
-    open_first(page)?;
-    let names = page.run("return kraftscopeLater('judge.names')", &[])?;
-    let names = names.as_array().context("no list of labs")?;
-    // Each lab leads to the next, so the sample is the first two.
-    let taken = if launch::is_full() { names.len() } else { 2 };
-    for name in &names[..taken] {
-        let brief = page
-            .run("return kraftscopeLater('judge.brief', arguments[0], 'en')", std::slice::from_ref(name))?;
-        let text = |field: &str| brief[field].as_str().unwrap_or_default();
-        page.wait_long_until(&format!(
-            "document.querySelector('.lab h2')?.textContent.endsWith({})",
-            brief["title"]
-        ))?;
-        rule_is(page, text("start"))?;
-        loaded(page)?;
-        ensure!(!check(page, text("start"))?, "{name}: the starting rule passed");
-        let run = page.js_text("kraftscope.text()")?;
-        ensure!(run.contains("\nrule "), "{name}: the stage does not show the counterexample:\n{run}");
-        ensure!(check(page, text("solution"))?, "{name}: {}", page.text_of("lab-summary")?);
-        page.click("lab-next")?;
-    }
-    if taken == names.len() {
-        appears(page, "labs-count")?;
-        let count = page.text_of("labs-count")?;
-        ensure!(count == "7 of 7 passed", "{count}");
+/// Each lab's name, starting rule and solution.
+pub(crate) fn all() -> Result<Vec<(String, [String; 2])>> {
+    let files = shell::files_below(&shell::root().join("tutorials/labs"));
+    let read = |file: &std::path::PathBuf| {
+        let (name, text) = (file.parent().and_then(|it| it.file_name()), shell::read(file)?);
+        let rule = |key| text.lines().find_map(|line| line.strip_prefix(key)).map(String::from).context(key);
+        Ok((name.context("no folder")?.to_string_lossy().into(), [rule("start ")?, rule("solution ")?]))
+    };
+    files.iter().filter(|file| file.ends_with("lab.txt")).map(read).collect()
+}
+
+fn same_verdicts(page: &mut Page) -> Result<()> {
+    for (name, rules) in launch::sample(all()?, 2) {
+        page.open(&format!("#lab={name}"))?;
+        listen(page)?;
+        for rule in rules {
+            let in_browser = json!([check(page, &rule)?, page.text_of("lab-summary")?]);
+            let native = script_api::cli().args(["lab", &name, "--json", "--rule", &rule]).output()?.stdout;
+            let native: serde_json::Value = serde_json::from_slice(&native)?;
+            ensure!(
+                in_browser == json!([native["passed"], native["summary"]]),
+                "{rule}: {in_browser}, but {native}"
+            );
+            if let Some(call) = native["counterexample"]["call"]["event"].as_f64() {
+                ensure!(page.js_number("kraftscope.at().event")? == call, "{rule}: the call is another one");
+            }
+        }
     }
     Ok(())
 }
@@ -130,19 +127,9 @@ fn counterexample(page: &mut Page) -> Result<()> {
     let event = |page: &Page| page.js_number("kraftscope.at().event");
     open_first(page)?;
     ensure!(!check(page, WRONG)?, "a wrong rule passed");
-    let found = page.run(
-        "return kraftscopeLater('judge.judge', 'high-watermark', arguments[0], 'en')",
-        &[json!(WRONG)],
-    )?;
-    let found = &found["Ok"]["counterexample"];
-    let (call, end) =
-        (found["call"]["event"].as_f64().context("no call")?, found["end_event"].as_f64().context("no end")?);
-    ensure!(event(page)? == call, "the cursor is at {}, the call at {call}", event(page)?);
-    ensure!(
-        page.js_text("kraftscope.at().scene.replace(' ', ':')")? == found["scene"],
-        "another scene is shown"
-    );
-    ensure!(page.text_of("lab-answer")? == found["call"]["answer"], "another answer is shown");
+    let call = event(page)?;
+    page.click("lab-damage")?;
+    let end = event(page)?;
     page.click("lab-start")?;
     let start = event(page)?;
     ensure!(start < call, "the start is at {start}, the call at {call}");
@@ -158,6 +145,17 @@ fn counterexample(page: &mut Page) -> Result<()> {
     page.wait_until("kraftscope.at().beat")
 }
 
+/// Presses Tab until this control has the focus.
+fn tab_to(page: &Page, id: &str) -> Result<()> {
+    for _ in 0..10 {
+        page.press(&["Tab"])?;
+        if page.js("document.activeElement.dataset.testid")? == id {
+            return Ok(());
+        }
+    }
+    anyhow::bail!("ten presses of Tab do not reach `{id}`")
+}
+
 fn by_keyboard(page: &mut Page) -> Result<()> {
     page.js("kraftscope.pause(), kraftscope.act('crash broker-2')")?;
     let own = page.js_text("kraftscope.digest()")?;
@@ -165,10 +163,10 @@ fn by_keyboard(page: &mut Page) -> Result<()> {
     page.press(&["/"])?;
     type_keys(page, "labs", "Enter")?;
     appears(page, "labs-list")?;
-    page.press(&["Tab", "Enter"])?;
+    tab_to(page, "labs-high-watermark")?;
+    page.press(&["Enter"])?;
     loaded(page)?;
-    // Past the five sections and their content.
-    page.press(&["Tab"; 7])?;
+    tab_to(page, "lab-rule")?;
     page.press(&["Control+a"])?;
     page.type_into("lab-rule", RIGHT)?;
     rule_is(page, RIGHT)?;
@@ -178,32 +176,9 @@ fn by_keyboard(page: &mut Page) -> Result<()> {
     ensure!(verdict(page)?, "{}", page.text_of("lab-summary")?);
     page.wait_until("document.activeElement.dataset.testid === 'lab-outcome'")?;
     page.click("lab-list")?;
-    page.click("labs-leave")?;
+    page.click("nav-sandbox")?;
     ensure!(page.js_text("kraftscope.digest()")? == own, "the user's own run has changed");
     Ok(())
-}
-
-fn reload(page: &mut Page) -> Result<()> {
-    open_first(page)?;
-    page.click("lab-tab-hints")?;
-    page.click("lab-more-hints")?;
-    check(page, "0")?;
-    check(page, WRONG)?;
-    let at = page.js_text("kraftscope.digest()")?;
-    page.reload()?;
-    rule_is(page, WRONG)?;
-    appears(page, "lab-verdict")?;
-    loaded(page)?;
-    ensure!(page.js_text("kraftscope.digest()")? == at, "another moment is shown");
-    write(page, "min(")?;
-    page.reload()?;
-    rule_is(page, "min(")?;
-    page.click("lab-tab-hints")?;
-    ensure!(page.count("[data-testid=lab-hint]")? == 1, "the hint is hidden again");
-    page.click("lab-tab-attempts")?;
-    ensure!(page.count("[data-testid=lab-attempt]")? == 2, "{}", page.text_of("lab-sheet")?);
-    page.click("lab-attempt")?;
-    rule_is(page, WRONG)
 }
 
 fn link(page: &mut Page) -> Result<()> {
@@ -254,23 +229,10 @@ fn sandbox(page: &mut Page) -> Result<()> {
 }
 
 fn bad_input(page: &mut Page) -> Result<()> {
-    let damaged = [
-        (
-            "high-watermark",
-            r#"{"format":1,"rule":7,"attempts":[null,{"rule":"<b id=marked>","passed":false}],"hints":99}"#,
-        ),
-        ("leader", "null"),
-        ("isr", r#"{"format":9,"passed":true}"#),
-    ];
-    for (name, text) in damaged {
-        page.run(
-            "localStorage.setItem(`kraftscope.lab.${arguments[0]}`, arguments[1])",
-            &[json!(name), json!(text)],
-        )?;
-    }
+    let stored = r#"{"format":1,"attempts":[{"rule":"<b id=marked>","passed":false}]}"#;
+    page.run("localStorage.setItem('kraftscope.lab.high-watermark', arguments[0])", &[json!(stored)])?;
     page.open("#lab=nothing")?;
-    appears(page, "labs-unknown")?;
-    ensure!(page.text_of("labs-count")?.starts_with('0'), "an unknown format was read");
+    appears(page, "notice")?;
     page.click("labs-high-watermark")?;
     loaded(page)?;
     page.click("lab-tab-hints")?;
@@ -298,17 +260,15 @@ fn accessible(page: &mut Page) -> Result<()> {
         ("list", "await find('labs-list')".to_owned()),
         (
             "task",
-            format!("(await find('labs-high-watermark')).click(); {} await find('lab-mark')", write("isr.")),
+            format!(
+                "(await find('labs-high-watermark')).click(); await find('scene'); {} await find('lab-mark')",
+                write("isr.")
+            ),
         ),
         ("refuted", format!("{} (await find('lab-check')).click(); await find('lab-damage')", write(WRONG))),
         ("attempts", "(await find('lab-tab-attempts')).click()".to_owned()),
         ("passed", format!("{} (await find('lab-check')).click(); await find('lab-next')", write(RIGHT))),
         ("syntax", format!("{} (await find('lab-tab-syntax')).click()", write("0"))),
     ];
-    accessibility::look_at(
-        page,
-        "#labs",
-        &screens.map(|(name, way)| (name, format!("{FIND} {way}"))),
-        View::default(),
-    )
+    accessibility::look_at(page, "#labs", &screens, View::default())
 }

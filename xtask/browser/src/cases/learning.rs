@@ -45,8 +45,6 @@ fn changes_depth(page: &mut Page) -> Result<()> {
 
 fn makes_a_challenge(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
-    page.select("lesson-picker", "#course")?;
-    page.wait_until("document.querySelector('[data-testid=course-make]')")?;
     page.click("course-make")?;
     page.wait_until("document.querySelector('[data-testid=make-goal]')")?;
     page.click("make-goal")?;

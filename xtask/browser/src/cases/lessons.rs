@@ -220,8 +220,7 @@ fn keeps_the_run(page: &mut Page) -> Result<()> {
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
     const SOLVED: &str = "document.querySelector('[data-testid=level]')?.dataset.solved === 'true'";
-    page.select("lesson-picker", "#course")?;
-    page.wait_until("document.querySelector('[data-testid=level-02-another-leader]')")?;
+    page.click("nav-practice")?;
     page.click("level-02-another-leader")?;
     page.wait_until("document.querySelector('[data-testid=level]')")?;
     page.click("level-hint")?;
@@ -236,18 +235,19 @@ fn solves_a_challenge(page: &mut Page) -> Result<()> {
     ensure!(page.sees("level-shows")?, "it does not say what it shows");
     page.click("level-next")?;
     page.wait_until(&format!("!({SOLVED})"))?;
-    page.click("level-leave")?;
+    page.click("nav-sandbox")?;
     page.wait_until("!document.querySelector('[data-testid=level]')")
 }
 
 fn lists_the_course(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#course")?;
-    page.wait_until("document.querySelectorAll('.course-entry').length === 31")?;
+    page.click("nav-learn")?;
+    page.click_css("[data-testid^=track-]")?;
     page.click("course-05-acknowledged-and-lost")?;
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
-    page.click("course-open")?;
+    // Learn now starts with that lesson's track.
+    page.click("nav-learn")?;
     page.wait_until(
-        "document.querySelector('[data-testid=course-05-acknowledged-and-lost]').dataset.state === 'begun'",
+        "document.querySelector('[data-testid=course-05-acknowledged-and-lost]')?.parentElement.dataset.state === 'begun'",
     )?;
     page.click("course-claims")?;
     page.wait_until("document.querySelector('[data-testid=claims]')")

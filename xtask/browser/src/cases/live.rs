@@ -99,7 +99,9 @@ fn holds(page: &mut Page) -> Result<()> {
     page.click("play")?;
     stands(page, "runs")?;
     client.hears_at_last()?;
-    page.wait_until("document.querySelector('[data-testid=pace]').value === 'c 0.1'")?;
+    page.reveal("pace")?;
+    page.wait_until("document.querySelector('[data-testid=pace]')?.value === 'c 0.1'")?;
+    page.close_menu()?;
 
     page.select("pace", "c 1")?;
     page.run("kraftscope.act('crash broker-1')", &[])?;

@@ -39,7 +39,7 @@ mod homework;
 mod import;
 mod journey;
 mod keyboard;
-mod labs;
+pub(crate) mod labs;
 mod learning;
 mod lessons;
 mod links;
@@ -57,6 +57,7 @@ mod scenes;
 mod scorm;
 mod script_api;
 mod search;
+mod shell;
 mod size;
 mod smoke;
 mod storage;
@@ -95,6 +96,7 @@ fn npm_script(folder: &str, package: &str, file: &str) -> Result<Option<String>>
 const AREAS: &[(&str, &[Case])] = &[
     ("harness", harness::CASES),
     ("smoke", smoke::CASES),
+    ("shell", shell::CASES),
     ("texts", texts::CASES),
     ("picture", picture::CASES),
     ("script_api", script_api::CASES),

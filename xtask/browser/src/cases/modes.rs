@@ -22,9 +22,7 @@ pub(super) const CASES: &[Case] = &[
 
 fn enter(page: &Page, mode: &str, view: &str) -> Result<()> {
     page.click(&format!("mode-{mode}"))?;
-    page.wait_until(&format!(
-        "kraftscope.view().mode === '{view}' && document.querySelector('[data-testid=mode-{mode}]').getAttribute('aria-pressed') === 'true'"
-    ))?;
+    page.wait_until(&format!("kraftscope.view().mode === '{view}'"))?;
     let told = page.js_number("(kraftscope.pause(), kraftscope.until('acked >= 5'))")?;
     ensure!(told > 0.0, "in {mode} mode five records are never acknowledged");
     page.wait_for_paint()
@@ -44,7 +42,7 @@ fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
 }
 
 fn changes(page: &mut Page) -> Result<()> {
-    let seed = "document.querySelector('.transport').innerText.match(/seed (\\d+)/)[1]";
+    let seed = "kraftscope.text().match(/seed (\\d+)/)[1]";
     let before = page.js_text(seed)?;
     for (mode, view) in [("zookeeper", "ZooKeeper"), ("kafkaraft", "KafkaRaft"), ("kraft", "KRaft")] {
         enter(page, mode, view)?;
@@ -53,15 +51,20 @@ fn changes(page: &mut Page) -> Result<()> {
         let now = page.js_text(seed)?;
         ensure!(now == before, "the seed was {before} and is {now} in {mode} mode");
     }
-    ensure!(page.text_of("release")?.contains("4.4"), "KRaft plays another release than before");
+    ensure!(page.text_of("mode-menu")?.contains("4.4"), "KRaft plays another release than before");
     Ok(())
 }
 
 fn fits(page: &mut Page) -> Result<()> {
-    let releases =
-        "[...document.querySelectorAll('[data-testid=release] option')].map((e) => e.value).join(' ')";
+    let releases = |page: &Page| {
+        page.click("mode-menu")?;
+        let all = page.js_text(
+            "[...document.querySelectorAll('[data-testid=release] option')].map((e) => e.value).join(' ')",
+        )?;
+        page.close_menu().map(|()| all)
+    };
     enter(page, "zookeeper", "ZooKeeper")?;
-    let offered = page.js_text(releases)?;
+    let offered = releases(page)?;
     ensure!(offered.starts_with("0.10.2") && offered.ends_with("3.9"), "ZooKeeper is offered {offered}");
     if !page.sees("field-brokers")? {
         page.click("toggle-left")?;
@@ -74,7 +77,7 @@ fn fits(page: &mut Page) -> Result<()> {
     page.click("apply")?;
     page.wait_until("kraftscope.view().zookeepers.length === 5")?;
     enter(page, "kafkaraft", "KafkaRaft")?;
-    let offered = page.js_text(releases)?;
+    let offered = releases(page)?;
     ensure!(offered.starts_with("3.9") && offered.ends_with("4.4"), "kafkaraft is offered {offered}");
     page.wait_until("!document.querySelector('[data-testid=field-group]')")
 }
@@ -92,8 +95,7 @@ fn other_ways(page: &mut Page) -> Result<()> {
     page.wait_until("kraftscope.view().mode === 'KafkaRaft'")?;
     page.look(View::phone())?;
     page.open("")?;
-    page.click("more-open")?;
-    choose(page, "mode", "zookeeper")?;
+    page.click("mode-zookeeper")?;
     page.wait_until("kraftscope.view().mode === 'ZooKeeper'")
 }
 
@@ -105,6 +107,7 @@ fn shows_tree(page: &mut Page) -> Result<()> {
     ensure!(controllers == 1, "{controllers} brokers are marked as the controller");
     page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("/controller"))])?;
     page.press(&["Enter"])?;
+    page.click("do-inspect")?;
     let facts = "document.querySelector('[data-testid=inspector]').innerText";
     page.wait_until(&format!("{facts}.includes('/controller') && {facts}.includes('ephemeral')"))?;
     page.wait_until(&format!("{facts}.includes('watched by')"))
@@ -122,7 +125,7 @@ fn ends_session(page: &mut Page) -> Result<()> {
 fn loses_member(page: &mut Page) -> Result<()> {
     enter(page, "zookeeper", "ZooKeeper")?;
     page.run("document.querySelector('[data-testid=stage] [aria-label^=\"ZooKeeper 1\"]').focus()", &[])?;
-    page.press(&["Enter", "k"])?;
+    page.press(&["Enter", "Escape", "k"])?;
     page.wait_until("kraftscope.view().zookeepers[0].health === 'Down'")?;
     page.press(&["r"])?;
     page.wait_until("kraftscope.view().zookeepers[0].health === 'Up'")
@@ -147,6 +150,7 @@ fn shows_group(page: &mut Page) -> Result<()> {
     ensure!(said.contains("Raft group") && said.contains("no ISR"), "the row is told as {said}");
     page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("Partition orders-0"))])?;
     page.press(&["Enter"])?;
+    page.click("do-inspect")?;
     let facts = "document.querySelector('[data-testid=inspector]').innerText";
     page.wait_until(&format!("{facts}.includes('a Raft group has no ISR') && {facts}.includes('2 of 3')"))
 }

@@ -69,7 +69,8 @@ fn works_offline(page: &mut Page) -> Result<()> {
     let offline = page.js_text("kraftscope.digest()")?;
     ensure!(offline == digest, "without a network the run is {offline} instead of {digest}");
     // Avoid the scripting API, whose synchronous requests bypass the service worker.
-    page.select("lesson-picker", "03-leader-dies")?;
+    page.click("nav-learn")?;
+    page.click("course-03-leader-dies")?;
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
     page.run("kraftscope.lesson('')", &[])?;
     host.set_health(Health::Up);

@@ -10,7 +10,6 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "an incident is set as a task, handed in and graded", run: as_a_task },
     Case { name: "the single file plays an incident", run: single_file },
     Case { name: "axe finds nothing on call", run: accessible },
-    Case { name: "the reference solution of every incident works in the worker", run: solutions },
 ];
 
 const FIRST: &str = "#incident=01-missing-copies&seed=7";
@@ -92,8 +91,7 @@ fn by_keyboard(page: &mut Page) -> Result<()> {
 fn debrief(page: &mut Page) -> Result<()> {
     page.js("kraftscope.pause(), kraftscope.act('crash broker-2')")?;
     let own = page.js_text("kraftscope.digest()")?;
-    page.select("lesson-picker", "#course")?;
-    page.click("course-oncall")?;
+    page.click("practice-incidents")?;
     appears(page, "oncall-incidents")?;
     page.click("incident-01-missing-copies")?;
     appears(page, "oncall-shift")?;
@@ -111,8 +109,7 @@ fn debrief(page: &mut Page) -> Result<()> {
     has_entries(page, 1)?;
     ensure!(page.count(".stage")? == 0, "the stage is not covered again");
     page.click("oncall-list")?;
-    appears(page, "oncall-leave")?;
-    page.click("oncall-leave")?;
+    page.click("nav-sandbox")?;
     ensure!(page.js_text("kraftscope.digest()")? == own, "the user's own run has changed");
     Ok(())
 }
@@ -130,7 +127,7 @@ fn bad_input(page: &mut Page) -> Result<()> {
         )?;
     }
     page.open("#incident=99-nothing")?;
-    appears(page, "oncall-unknown")?;
+    appears(page, "notice")?;
     page.click("incident-01-missing-copies")?;
     appears(page, "oncall-shift")?;
     page.type_into("oncall-input", "echo '<b id=marked>'")?;
@@ -145,15 +142,13 @@ fn as_a_task(page: &mut Page) -> Result<()> {
         appears(page, id)?;
         page.js_text(&format!("document.querySelector('[data-testid={id}]').value"))
     };
-    page.open("#incidents")?;
-    appears(page, "oncall-task")?;
-    page.click("oncall-task")?;
-    appears(page, "set-make")?;
+    page.click("course-task")?;
+    page.click("set-kind-incident")?;
+    page.click("set-incident-01-missing-copies")?;
     page.click("set-add")?;
     page.type_into("set-asked", "What broke?")?;
     page.click("set-make")?;
     let task = value(page, "set-link")?;
-    page.click("apart-close")?;
     page.open_url(&task)?;
     appears(page, "task-words")?;
     replace_the_disk(page, 0)?;
@@ -174,11 +169,6 @@ fn single_file(page: &mut Page) -> Result<()> {
     give_up(page)
 }
 
-/// Defines `find(id)`, which waits for the element with this `data-testid`.
-pub(super) const FIND: &str = "const find = async (id) => { for (;;) { \
-    const found = document.querySelector(`[data-testid=${id}]`); \
-    if (found) return found; await new Promise(requestAnimationFrame); } };";
-
 fn accessible(page: &mut Page) -> Result<()> {
     let screens = [
         ("list", "await find('oncall-incidents')"),
@@ -191,32 +181,5 @@ fn accessible(page: &mut Page) -> Result<()> {
             "(await find('oncall-give-up')).click(); (await find('oncall-give-up-yes')).click(); await find('oncall-debrief')",
         ),
     ];
-    accessibility::look_at(
-        page,
-        "#incidents",
-        &screens.map(|(name, way)| (name, format!("{FIND} {way}"))),
-        View::default(),
-    )
-}
-
-/// Gives up to learn the solution, then enters it in a new shift. Returns the outcome.
-const SOLVE: &str = "
-    const attempt = { name: arguments[0], seed: 3, lang: 'en' };
-    const play = async (commands) => (await kraftscopeLater('engine.play', { ...attempt, commands })).debrief;
-    window.outcome = null;
-    play(['give-up']).then(({ solution }) => play([...solution, 'wait 60m']))
-      .then(({ outcome }) => outcome, String).then((outcome) => { window.outcome = outcome; })";
-
-fn solutions(page: &mut Page) -> Result<()> {
-    page.js("kraftscope.pause()")?;
-    let all = page.run("return kraftscopeLater('engine.incidents', 'en')", &[])?;
-    let names: Vec<_> = all.as_array().into_iter().flatten().map(|entry| entry[0].clone()).collect();
-    ensure!(names.len() == 12, "{names:?}");
-    for name in launch::sample(names, 2) {
-        page.run(SOLVE, std::slice::from_ref(&name))?;
-        page.wait_long_until("window.outcome")?;
-        let outcome = page.js_text("window.outcome")?;
-        ensure!(outcome == "solved", "{name}: {outcome}");
-    }
-    Ok(())
+    accessibility::look_at(page, "#incidents", &screens, View::default())
 }

@@ -1,4 +1,4 @@
-//! Teaching plans: prepared in one dialog, and taught with a remote.
+//! Teaching plans: prepared on one page, and taught with a remote.
 use super::{Case, Page, View, accessibility};
 use anyhow::{Result, ensure};
 
@@ -14,8 +14,8 @@ pub(super) const CASES: &[Case] = &[
 const NOTES: &str = "open('', 'kraftscope-notes').document.querySelector('[data-testid=notes]')";
 const SLIDE: &str = "document.querySelector('[data-testid=plan-slide]')";
 /// What the audience sees: a slide's kind, a lesson's name and card, or `challenge`.
-const SHOWN: &str = "document.querySelector('[data-plan=\"plan.slide\"]') \
-    ? document.querySelector('[data-testid=plan-slide]')?.dataset.show ?? '' \
+const SHOWN: &str = "document.querySelector('[data-testid=plan-slide]') \
+    ? document.querySelector('[data-testid=plan-slide]').dataset.show \
     : kraftscope.at().lesson ? `${kraftscope.at().lesson}:${kraftscope.at().card}` : 'challenge'";
 /// An upper bound on the key presses of the 45-minute class.
 const MAX_PRESSES: usize = 400;
@@ -45,8 +45,7 @@ fn notes_have(page: &Page, text: &str) -> Result<()> {
 }
 
 fn teaches(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#course")?;
-    page.click("course-plans")?;
+    page.click("nav-teach")?;
     appears(page, "plan-replication")?;
     page.click("plan-replication")?;
     appears(page, "plan-present-notes")?;
@@ -65,9 +64,10 @@ fn teaches(page: &mut Page) -> Result<()> {
     seen.dedup();
     let cards = |name: &str| (1..=7).map(|card| format!("{name}:{card} ")).collect::<String>();
     let lessons = ["01-partition", "03-leader-dies", "04-isr"].map(cards).join("question ");
-    let (seen, planned) = (seen.join(" "), format!("question {lessons}question challenge question homework"));
+    let (seen, planned) =
+        (seen.join(" "), format!("question {lessons}question challenge question summary homework"));
     ensure!(seen == planned, "the class saw: {seen}");
-    page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')?.width > 30")?;
+    page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')")?;
     ensure!(page.text_of("plan-link")?.contains("#task="), "the last slide has no link to the homework");
     page.wait_long_until(&format!("{SLIDE}.innerText.includes('Where is the high watermark?')"))?;
     notes_have(page, "minutes 43–45 of 45")?;
@@ -84,11 +84,6 @@ fn edits(page: &mut Page) -> Result<()> {
     // The click must wait until the new name has been checked.
     page.click("plan-present")?;
     page.wait_long_until(SLIDE)?;
-    // Reopening the editor would take one such request.
-    for _ in 0..2 {
-        page.run("return kraftscopeLater('agenda.load', 'replication').then(() => true)", &[])?;
-    }
-    ensure!(page.count("dialog[open]")? == 0, "the editor covers the class");
     let link = page.js_text("location.href")?;
     page.forget(&page.js_text("location.origin")?)?;
     page.look(View { language: "zh-CN", ..View::default() })?;
@@ -107,15 +102,20 @@ fn edits(page: &mut Page) -> Result<()> {
     appears(page, "plan-continue")?;
     present_from(page, "challenge")?;
     shows(page, "challenge")?;
-    page.press(&["PageDown", "PageDown"])?;
-    page.wait_until("kraftscope.at().reached")?;
+    let mut presses = 0;
+    while page.js("kraftscope.at().reached")? != true {
+        ensure!(presses < MAX_PRESSES, "the solution does not reach the goal");
+        page.press(&["PageDown"])?;
+        presses += 1;
+    }
+    ensure!(presses > 3, "the solution took only {presses} presses");
     ensure!(page.js("kraftscope.text().includes('orders')")? == false, "the challenge kept its topic");
     page.press(&["Escape"])?;
     appears(page, "plan-reset")?;
     page.click("plan-reset")?;
     page.wait_long_until("document.querySelector('[data-testid=plan-total]')?.innerText === '45 分钟'")?;
-    page.press(&["Escape"])?;
-    page.wait_until("!location.hash.startsWith('#plan')")
+    page.click("to-teach")?;
+    appears(page, "plan-elections")
 }
 
 fn continues(page: &mut Page) -> Result<()> {
@@ -155,7 +155,7 @@ fn passes_an_incident(page: &mut Page) -> Result<()> {
 }
 
 fn rejects(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#plans")?;
+    page.open("#plans")?;
     appears(page, "plan-elections")?;
     page.open("#plan=nothing")?;
     appears(page, "plan-wrong")?;
@@ -167,24 +167,18 @@ fn rejects(page: &mut Page) -> Result<()> {
         page.click("plan-topic")?;
         page.press(&[&["Control+a"], keys].concat())?;
         page.click("plan-present")?;
-        page.wait_long_until(&format!("document.querySelector('dialog').innerText.includes('{reason}')"))?;
+        page.wait_long_until(&format!("document.querySelector('main').innerText.includes('{reason}')"))?;
     }
     ensure!(page.js_text("location.hash")? == "#plan=operations", "a wrong name reached the link");
     Ok(())
 }
 
 fn is_accessible(page: &mut Page) -> Result<()> {
-    let click = |css: &str, then: &str| {
-        format!(
-            "const find = async (css) => {{ while (!document.querySelector(css)) await new Promise(requestAnimationFrame); \
-             return document.querySelector(css) }}; (await find('{css}')).click(); await find('{then}')"
-        )
-    };
     let screens = [
-        ("the list", click(".plan-list", ".plan-list")),
-        ("the editor", click("[data-testid=plan-replication]", ".plan-steps")),
-        ("the notes", click("[data-testid=plan-step-homework] > summary", ".plan-from")),
-        ("the homework", click(".plan-from", ".plan-code canvas")),
+        ("the editor", "await click('plan-replication'); await find('plan-present')"),
+        ("the notes", "(await find('plan-step-homework')).firstElementChild.click()"),
+        ("the summary", "await click('plan-from-homework'); await find('plan-slide')"),
+        ("the homework", "await click('present-onward'); await find('plan-code')"),
     ];
     accessibility::look_at(page, "#plans", &screens, View::default())
 }

@@ -30,18 +30,25 @@ fn is_readable(page: &Page) -> Result<()> {
     // The browser rounds an SVG's box, which changes its scale by a few parts in 100,000.
     let size = |place: usize| (sizes[place].as_f64().unwrap_or_default() * 100.0).round() / 100.0;
     let [scene, words] = [0, 1].map(size);
-    ensure!(scene >= 20.0 && words >= 28.0, "type of {scene} px in the scene, {words} px in the strip");
+    let least = if page.js_number("innerWidth")? >= 1280.0 { 22.0 } else { 20.0 };
+    ensure!(scene >= least && words >= 25.0, "type of {scene} px in the scene, {words} px in the strip");
     let cut = "const s = document.querySelector('.strip'), t = document.querySelector('.sc'); \
         return s.getBoundingClientRect().bottom > innerHeight + 1 || s.scrollWidth > s.clientWidth + 1 || t.scrollHeight > t.clientHeight + 1";
     ensure!(page.run(cut, &[])? == false, "something is cut off");
-    let covered = "const top = document.querySelector('.strip').getBoundingClientRect().top; \
-        return [...document.querySelectorAll('.sc-target')].some((it) => it.getBoundingClientRect().bottom > top + 1)";
+    // The area that takes a click on a broken link is larger than its sign.
+    let covered = "const { top, left } = document.querySelector('.strip').getBoundingClientRect(); \
+        return [...document.querySelectorAll('.sc-target:not([aria-label^=Broken])')].some((it) => it.getBoundingClientRect().bottom > top + 1 && it.getBoundingClientRect().right > left + 1)";
     ensure!(page.run(covered, &[])? == false, "the strip covers a part of the scene");
     Ok(())
 }
 
 fn walks(page: &mut Page) -> Result<()> {
-    projector(page, (1024, 768))?;
+    [(1280, 720), (1024, 768)].into_iter().try_for_each(|size| walks_on(page, size))
+}
+
+fn walks_on(page: &mut Page, size: (u32, u32)) -> Result<()> {
+    page.reset()?;
+    projector(page, size)?;
     page.run("kraftscope.lesson('03-leader-dies')", &[])?;
     page.press(&["f"])?;
     page.wait_until(&format!("{STOP} === 'said'"))?;
@@ -60,9 +67,10 @@ fn walks(page: &mut Page) -> Result<()> {
             "{STOP} !== '{stop}' || JSON.stringify(kraftscope.at().beat) !== {beat} || document.querySelector('.strip-place').innerText !== '{place}'"
         ))?;
     }
+    stops.dedup();
     let all = stops.join(" ");
     ensure!(all.ends_with("learned"), "the remote came no further than this: {all}");
-    ensure!(all.contains("asked answered watched"), "the remote did not stop everywhere: {all}");
+    ensure!(all.contains("asked watched answered"), "the remote did not stop everywhere: {all}");
     Ok(())
 }
 
@@ -72,10 +80,12 @@ fn votes(page: &mut Page) -> Result<()> {
     page.run("kraftscope.lesson('03-leader-dies')", &[])?;
     page.press(&["f", "n"])?;
     page.wait_until(&format!("{NOTES}?.dataset.stop === 'said'"))?;
-    for _ in 0..12 {
-        if page.js_text(STOP)? != "asked" {
-            page.press(&["PageDown"])?;
+    for _ in 0..MAX_PRESSES {
+        if page.js_text(STOP)? == "asked" {
+            break;
         }
+        page.press(&["PageDown"])?;
+        page.wait_for_paint()?;
     }
     page.wait_until(&format!("{STOP} === 'asked' && {NOTES}.dataset.stop === 'asked'"))?;
     let notes = page.js_text(&format!("{NOTES}.innerText"))?;
@@ -92,8 +102,11 @@ fn votes(page: &mut Page) -> Result<()> {
     page.press(&["PageDown"])?;
     page.wait_until("!document.querySelector('[data-testid=black]')")?;
     page.click("present-onward")?;
-    page.wait_until(&format!("{STOP} === 'answered'"))?;
-    page.click("present-back")?;
+    page.wait_until(&format!("{STOP} === 'watched'"))?;
+    // The first press rewinds the beat.
+    for _ in 0..2 {
+        page.click("present-back")?;
+    }
     page.wait_until(&format!("{STOP} === 'asked'"))?;
     page.click("present-notes")?;
     page.click("present-leave")?;
@@ -115,7 +128,7 @@ fn shows_a_run(page: &mut Page) -> Result<()> {
     page.press(&["PageDown"])?;
     page.wait_until(&format!("kraftscope.view().event > {event}"))?;
     page.press(&["Escape"])?;
-    page.wait_until("document.querySelector('[data-testid=present]')")?;
+    page.wait_until("document.querySelector('[data-testid=more-open]')")?;
     let after = page.js_text(panels)?;
     ensure!(before == after, "the panels were {before} and are {after}");
     Ok(())

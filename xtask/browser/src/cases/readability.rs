@@ -170,7 +170,7 @@ fn lesson_on_a_phone(page: &mut Page) -> Result<()> {
     let (card, sheet) = (bottom(SCENE_SHAPES, "bottom")?, bottom(".teller", "top")?);
     ensure!(card <= sheet, "the partition ends at {card}, the lesson begins at {sheet}");
     ensure!(!page.sees("sentence")?, "the sentence of the moment takes the picture's room");
-    ensure!(!page.sees("until")?, "the lesson's buttons and the transport compete");
+    ensure!(!page.sees("scrubber")?, "the lesson's buttons and the transport compete");
     // The second-to-last card is the student's exercise.
     page.run(
         "localStorage.setItem('kraftscope.progress', '05-acknowledged-and-lost 6 0,0,0,0,0,0,-,-')",

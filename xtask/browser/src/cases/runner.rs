@@ -40,7 +40,7 @@ struct Runner {
     tally: Mutex<Tally>,
 }
 
-/// Runs every case whose `area::name` contains the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
+/// Runs every case whose `area::name` contains a `|`-separated part of the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
 /// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
 /// runs only the first [`SAMPLED_CASES`] of each area.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
@@ -79,7 +79,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
 fn select(filter: &str, dist: bool) -> (Vec<NamedCase>, Vec<EngineCases>) {
     let named = |area: &str, cases: &'static [Case], suffix: &str| -> Vec<NamedCase> {
         let named = cases.iter().map(|case| (format!("{area}::{}{suffix}", case.name), case));
-        named.filter(|(name, _)| name.contains(filter)).collect()
+        named.filter(|(name, _)| filter.split('|').any(|part| name.contains(part))).collect()
     };
     if dist {
         let areas = AREAS.iter().filter(|(area, _)| DIST_AREAS.contains(area));

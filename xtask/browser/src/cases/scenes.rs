@@ -12,7 +12,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the first screen and every stop of a lesson have at most ten controls", run: is_quiet },
     Case { name: "a record's motion is visible, in type of at least 16 pixels", run: moves },
     Case { name: "with reduced motion a beat shows only its last frame", run: holds_still },
-    Case { name: "a click zooms into a scene, a link carries it, and escape zooms out", run: zooms },
+    Case { name: "the menu zooms into a scene, a link carries it, and escape zooms out", run: zooms },
     Case { name: "a script steps through a controller failover by beats", run: steps_by_script },
     Case {
         name: "a name in a caption highlights its process, and a process offers its menu",
@@ -24,10 +24,10 @@ pub(super) const CASES: &[Case] = &[
 ];
 
 const SCENE: &str = "document.querySelector('[data-testid=scene]')?.dataset.scene";
-/// Counts the visible controls, except for answers and objects in the scene.
+/// Counts the visible controls, except for answers, objects in the scene, and the header's links to other pages.
 pub(super) const CONTROLS: &str =
     "[...document.querySelectorAll('button:not(.answer), select, input, summary, a[href]')]
-    .filter((control) => control.checkVisibility()).length";
+    .filter((control) => control.checkVisibility() && !control.matches('.header a')).length";
 const ONE_PARTITION: &str = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
     producer topics orders\nconsumer topics orders\n----\nuntil ready\nrun 1s\n";
 
@@ -51,7 +51,9 @@ fn greets(page: &mut Page) -> Result<()> {
     page.wait_until("kraftscope.at().lesson === '01-partition'")?;
     first_visit(page, laptop())?;
     page.click("welcome-sandbox")?;
-    page.wait_until("kraftscope.at().scene === 'cluster' && document.querySelector('[data-testid=until]')")
+    page.wait_until(
+        "kraftscope.at().scene === 'cluster' && document.querySelector('[data-testid=break-menu]')",
+    )
 }
 
 fn is_quiet(page: &mut Page) -> Result<()> {
@@ -120,6 +122,7 @@ fn holds_still(page: &mut Page) -> Result<()> {
 fn zooms(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
     page.click_css(&thing("Partition orders-0"))?;
+    page.click("do-zoom")?;
     page.wait_until(&format!("{SCENE} === 'partition orders-0'"))?;
     let link = page.js_text("kraftscope.share()")?;
     page.press(&["Escape"])?;
@@ -160,7 +163,6 @@ fn links_words(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelector('.sc-target[data-node=broker-2][data-lit]')")?;
     page.run("document.querySelector('.sc-target[data-node=broker-3]').focus()", &[])?;
     page.press(&["Enter"])?;
-    page.click("menu-more")?;
     page.click("do-crash")?;
     page.wait_until("kraftscope.text().includes('crash broker-3')")
 }
@@ -170,7 +172,7 @@ fn keeps_the_lesson(page: &mut Page) -> Result<()> {
     page.open("#lesson=04-isr&card=3")?;
     page.click("more-open")?;
     page.click("more-tools")?;
-    page.wait_until(&format!("{AT_CARD} && document.querySelector('[data-testid=tab-events]')"))?;
+    page.wait_until(&format!("{AT_CARD} && document.querySelector('[data-testid=inspect]')"))?;
     page.click("mode-zookeeper")?;
     page.wait_until("kraftscope.view().ensemble && !document.querySelector('[data-testid=busy]')")?;
     page.click("to-lesson")?;

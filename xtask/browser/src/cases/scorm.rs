@@ -23,13 +23,17 @@ const TASK: &str = "task 3\ntitle Replication & <ISR>\nenter name\n? Why?\n\
 const COURSE: &str = r#"<!doctype html><title>Course</title><link rel="icon" href="data:,">
 <meta name="viewport" content="width=device-width"><script src="scorm12.js"></script><body><script src="course.js"></script>"#;
 
-/// The files of an uncompressed zip file.
+/// The files of a zip file.
 fn unzip(mut bytes: &[u8]) -> Result<Vec<(String, String)>> {
     let mut files = Vec::new();
     while bytes.starts_with(b"PK\x03\x04") {
         let size = u32::from_le_bytes(bytes[18..22].try_into()?) as usize;
         let (name, rest) = bytes[30..].split_at(u16::from_le_bytes(bytes[26..28].try_into()?).into());
-        files.push((str::from_utf8(name)?.to_owned(), str::from_utf8(&rest[..size])?.to_owned()));
+        let text = match bytes[8] {
+            0 => std::io::read_to_string(&rest[..size])?,
+            _ => std::io::read_to_string(flate2::read::DeflateDecoder::new(&rest[..size]))?,
+        };
+        files.push((str::from_utf8(name)?.to_owned(), text));
         bytes = &rest[size..];
     }
     Ok(files)
@@ -53,7 +57,7 @@ fn package(page: &mut Page) -> Result<Option<[String; 2]>> {
     let Some(runtime) = super::npm_script("scorm", RUNTIME, "scorm-again/dist/scorm12.js")? else {
         return Ok(None);
     };
-    page.run("return kraftscopeLater('task.edit', { base: '', given: [arguments[0]] })", &[json!(TASK)])?;
+    super::tasks::edit(page, TASK)?;
     made(page)?;
     Ok(Some([export(page, "Replication & <ISR>")?, runtime]))
 }
@@ -137,7 +141,7 @@ fn reports(page: &mut Page) -> Result<()> {
     page.run("enter('task-words-field', '因为')", &[])?;
     click(page, "item-incident-09-flapping")?;
     page.wait_long_until("find('oncall-input')")?;
-    for command in ["app stop fleet-agent", "wait 30m"] {
+    for command in super::homework::FLAPPING_FIX {
         page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
         page.press(&["Enter"])?;
     }

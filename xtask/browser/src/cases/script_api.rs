@@ -11,7 +11,6 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "WebAssembly and native code compute the same cluster", run: same_as_native },
     Case { name: "an action that is not possible is refused with a reason", run: refuses },
     Case { name: "a scenario with an error is refused and the cluster stays", run: keeps_the_cluster },
-    Case { name: "a lab's verdict is the same in the browser and natively", run: same_verdicts },
 ];
 
 fn steps_back(page: &mut Page) -> Result<()> {
@@ -60,7 +59,7 @@ pub(crate) fn compare_with_native(page: &mut Page) -> Result<Value> {
     Ok(json!({ "events": events, "browser": in_browser, "native": native.trim() }))
 }
 
-fn cli() -> std::process::Command {
+pub(super) fn cli() -> std::process::Command {
     // `cargo xtask test` has already built the binary and passes its path.
     match std::env::var("KRAFTSCOPE_CLI") {
         Ok(program) => shell::command(&program),
@@ -70,21 +69,6 @@ fn cli() -> std::process::Command {
             cargo
         }
     }
-}
-
-fn same_verdicts(page: &mut Page) -> Result<()> {
-    let names = page.run("return kraftscopeLater('judge.names')", &[])?;
-    for name in launch::sample(serde_json::from_value::<Vec<String>>(names)?, 2) {
-        let brief = page.run("return kraftscopeLater('judge.brief', arguments[0], 'en')", &[json!(name)])?;
-        for rule in ["start", "solution"].map(|field| brief[field].as_str().unwrap_or_default()) {
-            let judge = "return kraftscopeLater('judge.judge', arguments[0], arguments[1], 'en')";
-            let in_browser = &page.run(judge, &[json!(name), json!(rule)])?["Ok"];
-            let native = cli().args(["lab", &name, "--json", "--rule", rule]).output()?.stdout;
-            let native: Value = serde_json::from_slice(&native)?;
-            ensure!(*in_browser == native, "{rule}: {in_browser} in the browser, but {native} natively");
-        }
-    }
-    Ok(())
 }
 
 fn refuses(page: &mut Page) -> Result<()> {

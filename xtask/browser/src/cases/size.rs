@@ -82,7 +82,7 @@ fn lists(page: &mut Page) -> Result<()> {
     page.click("do-crash")?;
     page.run("kraftscope.until('leader orders-0 != broker-1 and time >= 13s')", &[])?;
     page.wait_until("document.querySelector('.sc-svg').textContent.includes('6 under-replicated')")?;
-    page.click_css(&thing("Partition orders-"))?;
+    page.inspect(&thing("Partition orders-"))?;
     page.wait_until("document.querySelector('[data-testid=inspector]')?.innerText.includes('orders-')")
 }
 

@@ -51,14 +51,14 @@ fn has_two_tabs(page: &mut Page) -> Result<()> {
     page.look_at_tab(0)?;
     page.run("kraftscope.lesson('04-isr'); kraftscope.lesson('')", &[])?;
     is_kept(page, &own, "a lesson in each tab")?;
-    page.select("lesson-picker", "#course")?;
+    page.click("nav-learn")?;
     for lesson in ["02-election", "04-isr"] {
         page.wait_until(&format!(
-            "document.querySelector('[data-testid=course-{lesson}]')?.dataset.state === 'begun'"
+            "document.querySelector('[data-testid=course-{lesson}]')?.parentElement.dataset.state === 'begun'"
         ))
         .with_context(|| format!("{lesson} was forgotten"))?;
     }
-    page.click("overlay-close")?;
+    page.click("nav-sandbox")?;
     page.reload()?;
     is_kept(page, &own, "a reload of the first tab")?;
     ensure!(!page.sees("lesson")?, "the first tab shows the lesson of the second");
@@ -133,7 +133,6 @@ fn reloads_what_is_open(page: &mut Page) -> Result<()> {
 
 fn reloads_drafts(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
-    page.select("lesson-picker", "#course")?;
     page.click("course-make")?;
     page.click("make-goal")?;
     page.type_into("make-title", "Mine")?;
@@ -148,7 +147,7 @@ fn reloads_drafts(page: &mut Page) -> Result<()> {
     page.reload()?;
     ensure!(value(page, "set-asked")? == "Who chooses?", "the question is forgotten");
     ensure!(value(page, "set-title")? == "Mine", "the task is another one");
-    page.click("apart-close")?;
+    page.click("nav-sandbox")?;
 
     page.click("share")?;
     page.click("lesson.edit")?;

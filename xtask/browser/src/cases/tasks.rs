@@ -25,6 +25,20 @@ pub(super) fn made(page: &Page) -> Result<String> {
     value(page, "set-link")
 }
 
+/// The address of a task.
+pub(super) fn fragment(task: &str) -> String {
+    format!("#{}", super::links::packed(task.as_bytes()).replace("run=", "task="))
+}
+
+/// Opens existing homework in the form.
+pub(super) fn edit(page: &mut Page, task: &str) -> Result<()> {
+    page.open(&fragment(task))?;
+    appears(page, "homework-progress")?;
+    page.click("palette")?;
+    page.type_into("palette-input", "Set homework")?;
+    page.press(&["Enter"])
+}
+
 /// Opens the task in the same browser and submits an answer, which may be right or wrong.
 fn answer(page: &mut Page, task: &str, who: &str, line: &str) -> Result<String> {
     page.open("?new")?;
@@ -55,7 +69,6 @@ fn publish(page: &Page) -> Result<()> {
 
 fn goes_round(page: &mut Page) -> Result<()> {
     publish(page)?;
-    page.select("lesson-picker", "#course")?;
     page.click("course-task")?;
     appears(page, "set-kind-challenge")?;
     page.click("set-kind-challenge")?;
@@ -72,7 +85,6 @@ fn goes_round(page: &mut Page) -> Result<()> {
     ensure!(page.sees("set-code")?, "the window closed with the large code");
     page.click("set-copy")?;
     page.click("set-save")?;
-    page.click("apart-close")?;
 
     let here = page.js_text("location.origin + location.pathname")?;
     let task = task.replace(PUBLISHED, &here);
@@ -105,11 +117,9 @@ fn goes_round(page: &mut Page) -> Result<()> {
     page.click("answers-who")?;
     ensure!(page.text_of("answers-more")?.contains("The brokers"), "the line does not tell more");
     page.click("answers-open")?;
-    let seen =
-        "[...document.querySelectorAll('[data-testid=answers-row]')].filter((row) => !row.hidden).length";
-    ensure!(page.js_number(seen)? == 2.0, "those who solved it are still there");
+    ensure!(page.count("[data-testid=answers-row]")? == 2, "those who solved it are still there");
     page.click("answers-csv")?;
-    page.click_css("[data-testid=answers-row]:not([hidden]) [data-testid=answers-show]")?;
+    page.click("answers-show")?;
     page.wait_until("kraftscope.text().includes('crash broker-3')")?;
     page.click("answers-back")?;
     appears(page, "answers-row")?;
@@ -124,9 +134,8 @@ fn sets_what_is_open(page: &mut Page) -> Result<()> {
     page.click("do-set-task")?;
     appears(page, "set-items")?;
     ensure!(page.count("[data-testid=set-challenge-05-third-in-line]:checked")? == 1, "it is not chosen");
-    page.click("apart-close")?;
+    page.click("nav-sandbox")?;
     page.run("kraftscope.challenge(''); kraftscope.pause(); kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
-    page.select("lesson-picker", "#course")?;
     page.click("course-make")?;
     page.click("make-goal")?;
     page.click("make-task-set")?;
@@ -138,7 +147,6 @@ fn sets_what_is_open(page: &mut Page) -> Result<()> {
 }
 
 fn asks(page: &mut Page) -> Result<()> {
-    page.select("lesson-picker", "#course")?;
     page.click("course-task")?;
     appears(page, "set-from")?;
     page.click("set-lesson-01-partition")?;
@@ -148,13 +156,12 @@ fn asks(page: &mut Page) -> Result<()> {
         value(page, "set-asked")?.contains('?') && value(page, "set-answers")?.contains('\n'),
         "no question came"
     );
-    page.run("document.querySelector('[data-testid=set-answers]').value = 'only one'", &[])?;
+    page.fill("set-answers", "only one")?;
     page.click("set-make")?;
     page.wait_long_until(
         "document.querySelector('[data-testid=set-wrong]').innerText.includes('two answers')",
     )?;
-    page.click("apart-close")?;
-    page.select("lesson-picker", "#course")?;
+    page.click("nav-sandbox")?;
     page.click("course-task")?;
     appears(page, "set-answers")?;
     ensure!(value(page, "set-answers")? == "only one", "a closed form is not there again");

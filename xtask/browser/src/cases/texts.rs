@@ -47,8 +47,7 @@ fn speaks_chinese(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-const OPEN_LESSON: &str = "const picker = document.querySelector('[data-testid=lesson-picker]'); \
-    picker.value = '03-leader-dies'; picker.dispatchEvent(new Event('change', { bubbles: true }))";
+const OPEN_LESSON: &str = "location.hash = 'lesson=03-leader-dies'";
 
 fn tries_again(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
@@ -77,7 +76,7 @@ fn single_file_has_all(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
     let title = "document.querySelector('[data-testid=lesson] h2').innerText";
     let before = page.js_text(title)?;
-    page.click("language")?;
+    page.click("language-zh")?;
     page.wait_until(&format!("{title} !== {}", json!(before)))?;
     let refused = page.js("kraftscope.claim('05-stale-reads')")?;
     ensure!(

@@ -1,0 +1,18 @@
+//! The built-in material.
+
+use kraftscope_tutorials::task::{Item, Rubric};
+use serde::{Deserialize, Serialize};
+
+/// A lesson, a challenge, a lab or an incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entry {
+    pub item: Item,
+    pub title: String,
+    /// A lesson's track, the title of a challenge's group, or an incident's level.
+    pub group: String,
+    /// A lesson's estimated duration, or an incident's time limit.
+    pub minutes: u32,
+    /// A lesson's number of cards.
+    pub cards: usize,
+    pub rubric: Rubric,
+}

@@ -1,0 +1,83 @@
+//! Setting homework and grading it.
+
+use crate::{QrCode, Texts};
+use kraftscope_tutorials::task::{Mark, Target};
+use serde::{Deserialize, Serialize};
+
+/// A task that is ready to hand out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Published {
+    /// The task's text as it appears in the link.
+    pub text: String,
+    /// The same task as a list of items, unless it has a custom challenge.
+    pub homework: Option<String>,
+    pub link: String,
+    /// `None` if the link is too long.
+    pub code: Option<QrCode>,
+}
+
+/// The result of grading.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Graded {
+    /// The task's text, a mark for each answer, and the index of the file that is a gradebook.
+    Marks {
+        task: String,
+        marks: Vec<Mark>,
+        gradebook: Option<usize>,
+    },
+    NoAnswers,
+    UnknownTask,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ReportQuery {
+    pub task: String,
+    /// The graded answers, with the instructor's scores.
+    pub marks: Vec<Mark>,
+    pub sheet: Option<SheetQuery>,
+    pub texts: Texts,
+}
+
+/// The instructor's gradebook and choices.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SheetQuery {
+    #[serde(with = "serde_bytes")]
+    pub bytes: Vec<u8>,
+    /// `None` until the instructor chooses a column.
+    pub target: Option<Target>,
+    /// The highest grade, if the sheet does not state it.
+    pub out_of: Option<f64>,
+    /// For each answer, the name of the student that the instructor assigned it to.
+    pub assigned: Vec<Option<String>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Report {
+    /// A header row, then one row per answer.
+    pub table: Vec<Vec<String>>,
+    pub csv: String,
+    /// The points available.
+    pub max: u32,
+    /// The gradebook, or why it cannot be read.
+    pub sheet: Option<Result<Sheet, String>>,
+}
+
+/// The state of the gradebook.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Sheet {
+    pub students: Vec<String>,
+    /// Each column's index and heading, and whether it states its maximum.
+    pub columns: Vec<(usize, String, bool)>,
+    /// `None` if the instructor has to choose a column.
+    pub target: Option<Target>,
+    /// Asks for the grade for full points, until the instructor has given one that the sheet does not state.
+    pub question: Option<String>,
+    /// The grade for full points. While it is `None`, the remaining fields are empty, so nothing can be saved.
+    pub out_of: Option<f64>,
+    pub graded: usize,
+    /// Each note, with the index of its answer if the instructor can assign that answer to a student.
+    pub notes: Vec<(String, Option<usize>)>,
+    /// The filled-in file.
+    #[serde(with = "serde_bytes")]
+    pub bytes: Vec<u8>,
+}

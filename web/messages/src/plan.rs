@@ -1,0 +1,26 @@
+//! Teaching plans.
+
+use kraftscope_tutorials::Run;
+use kraftscope_tutorials::plan::Plan;
+use serde::{Deserialize, Serialize};
+
+/// A plan with everything that its class shows. The topic is already renamed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenPlan {
+    pub plan: Plan,
+    /// One entry for each step.
+    pub material: Vec<Material>,
+}
+
+/// What belongs to one step.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Material {
+    /// The step's name.
+    pub step: String,
+    /// The text of its lesson or challenge.
+    pub text: String,
+    /// A challenge's hints, followed by what it shows.
+    pub hints: Vec<Vec<Run>>,
+    /// Its line in the summary.
+    pub takeaway: Vec<Run>,
+}

@@ -1,3 +1,0 @@
-fn main() {
-    kraftscope_web::worker::start();
-}

@@ -1,0 +1,151 @@
+//! The menu that a click on a thing opens: the few actions that fit, its close-up, and the rest one click further.
+
+use super::{Item, in_lesson, items, page};
+use crate::i18n::words::Words;
+use crate::model::{Model, PageMsg};
+use crate::select::Selection;
+use kraftscope_core::beats::Subject;
+use kraftscope_tutorials::verb;
+
+/// The number of actions that a menu starts with.
+const MAX_FIRST_ACTIONS: usize = 3;
+/// A lesson's menus are short already.
+const MAX_LESSON_ACTIONS: usize = 6;
+/// The actions that come first, in this order. Repairs precede faults.
+const USUAL: [&str; 17] = [
+    "start",
+    "start-now",
+    "resume",
+    "rejoin",
+    "unslow",
+    "start-rack",
+    "rejoin-rack",
+    "add-voter",
+    "follow",
+    "send",
+    "send-follow",
+    "close",
+    "reset-earliest",
+    "delete-group",
+    "crash",
+    "isolate",
+    "shutdown",
+];
+
+/// A context menu.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Menu {
+    /// The name of its target.
+    pub subject: String,
+    /// The items that it starts with.
+    pub first: Vec<Item>,
+    /// The items behind *More actions*.
+    pub rest: Vec<Item>,
+}
+
+/// The menu of `target`.
+pub fn of(target: Selection, model: &Model) -> Menu {
+    let (subject, mut all) =
+        model.words(|words| (name_of(target, model, words), items(target, &model.session.view(), words)));
+    // A recording cannot be changed.
+    all.retain(|_| model.activity().exercise().is_none());
+    // Only the cluster and the quorum scenes show an election.
+    if let Selection::Node(node) = target
+        && !matches!(model.subject(), Subject::Cluster | Subject::Quorum)
+        && let Some(crash) = all.iter_mut().find(|item| item.name == "crash")
+    {
+        crash.msg = super::faults::election(node, model);
+    }
+    let fitting = model.fitting();
+    let fits = |item: &Item| {
+        item.actions.iter().any(|action| {
+            verb(&model.session.line(action)).is_some_and(|verb| fitting.iter().any(|it| it == verb))
+        })
+    };
+    let rank = |item: &Item| {
+        if fits(item) {
+            0
+        } else {
+            1 + USUAL.iter().position(|name| *name == item.name).unwrap_or(USUAL.len())
+        }
+    };
+    let mut first: Vec<Item> = Vec::new();
+    for item in in_lesson(all, target, model) {
+        first.insert(first.partition_point(|other| rank(other) <= rank(&item)), item);
+    }
+    let limit = if model.is_quiet() && !model.welcome { MAX_LESSON_ACTIONS } else { MAX_FIRST_ACTIONS };
+    let rest = first.split_off(if first.len() > limit + 1 { limit } else { first.len() });
+    let close_up = model.scene_of(target).filter(|scene| model.may_zoom() && *scene != model.subject());
+    first.extend(close_up.map(|scene| page("zoom", PageMsg::Scene(scene.show(&model.session.names())))));
+    first.extend((!model.is_quiet() && !model.present).then(|| page("inspect", PageMsg::InspectSelected)));
+    Menu { subject, first, rest }
+}
+
+/// The selection's display name.
+fn name_of(target: Selection, model: &Model, words: &Words<'_>) -> String {
+    match target {
+        Selection::Node(node) | Selection::MetadataRecord { controller: node, .. } => {
+            crate::i18n::capital(&words.node(node))
+        }
+        Selection::Partition(partition) => words.partition(partition),
+        Selection::Replica { partition, broker } | Selection::Record { partition, broker, .. } => {
+            format!("{} · {}", words.partition(partition), words.node(broker))
+        }
+        Selection::Timer(node, timer) => {
+            format!("{} · {}", words.node(node), kraftscope_core::scenario::words::show_timer(timer))
+        }
+        Selection::Link { from, to } => format!("{} ↔ {}", words.node(from), words.node(to)),
+        Selection::Rack(rack) => words.tell("scene.cluster.rack", &[("n", rack.to_string())]),
+        Selection::Znode(path) => path.to_string(),
+        Selection::Group(name) => crate::i18n::t(words.lang, "stage.group", &[("group", name.to_string())]),
+        Selection::Flight(packet) => {
+            let view = model.session.view();
+            let flight = view.flights.iter().find(|flight| flight.id == packet);
+            flight.map_or_else(String::new, |flight| {
+                format!("{} {} → {}", flight.api, words.node(flight.from), words.node(flight.to))
+            })
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+    use crate::model::{Overlay, Theme};
+    use crate::select::{Ask, WindowPoint};
+    use kraftscope_core::id::NodeId;
+
+    fn names(menu: &Menu) -> Vec<&'static str> {
+        menu.first.iter().map(|item| item.name).collect()
+    }
+
+    #[test]
+    fn a_click_opens_a_short_menu_that_follows_the_state() {
+        let (mut model, broker) =
+            (Model::opening(Lang::English, Theme::Auto), Selection::Node(NodeId::broker(2)));
+        model.say(PageMsg::Ask(Ask::Click(broker, WindowPoint::default())));
+        assert!(matches!(model.overlay, Some(Overlay::Menu(target, _)) if target == broker));
+        assert_eq!(names(&of(broker, &model)), ["crash", "isolate", "shutdown", "inspect"]);
+        model.say(of(broker, &model).first[0].msg());
+        assert_eq!(names(&of(broker, &model))[0], "start");
+    }
+
+    #[test]
+    fn crashing_the_controller_on_the_first_screen_pauses_before_its_election() {
+        let mut model = Model::welcoming(Lang::English, Theme::Auto);
+        let active = super::super::active(&model.session.view()).expect("an active controller");
+        let menu = of(Selection::Node(active), &model);
+        model.say(menu.first.iter().find(|item| item.name == "crash").expect("Crash").msg());
+        assert_eq!((model.subject(), model.player.playing, model.welcome), (Subject::Quorum, false, false));
+        assert_eq!(super::super::active(&model.session.view()), None);
+    }
+
+    #[test]
+    fn a_partition_offers_its_close_up() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        let menu = of(Selection::Partition(Default::default()), &model);
+        model.say(menu.first.iter().find(|item| item.name == "zoom").expect("Zoom in").msg());
+        assert_eq!(model.subject(), Subject::Partition(Default::default()));
+    }
+}

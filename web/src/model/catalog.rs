@@ -1,0 +1,42 @@
+//! The list of all lessons, challenges, labs and incidents, which the worker builds.
+
+use crate::i18n::{Lang, tr};
+use kraftscope_messages::catalog::Entry;
+use kraftscope_messages::{Reply, Response};
+use kraftscope_tutorials::task::{Item, ItemKind};
+
+/// The built-in material.
+#[derive(Debug, Default)]
+pub struct Catalog {
+    /// The language that was last requested.
+    pub lang: Option<Lang>,
+    /// Why the last request failed.
+    pub error: Option<String>,
+    /// Everything, in the recommended order. Empty until it has loaded.
+    pub entries: Vec<Entry>,
+}
+
+impl Catalog {
+    /// Takes the worker's response.
+    pub fn receive(&mut self, response: Response) {
+        match (response, self.lang) {
+            (Ok(Reply::Catalog(mut entries)), Some(lang)) => {
+                for lab in entries.iter_mut().filter(|entry| entry.item.kind == ItemKind::Lab) {
+                    lab.title = tr(lang, &format!("lab.title.{}", lab.item.name));
+                }
+                self.entries = entries;
+            }
+            (other, _) => self.error = other.err(),
+        }
+    }
+
+    /// The entry of an item, unless this version does not have it.
+    pub fn entry(&self, item: &Item) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.item == *item)
+    }
+
+    /// An item's title, or else its name.
+    pub fn title(&self, item: &Item) -> String {
+        self.entry(item).map_or(&item.name, |entry| &entry.title).clone()
+    }
+}

@@ -1,0 +1,216 @@
+//! Moves between the first screen, the sandbox and the pages.
+//!
+//! A page covers the current activity without ending it, so the browser's Back button finds the activity as it was.
+
+use super::{Activity, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
+use crate::address::{Page, Place};
+use crate::i18n::Lang;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::TopicPartition;
+use kraftscope_core::sim::genesis::Genesis;
+
+/// The bookmark of the first screen above the user's own run.
+pub(super) const HOME: &str = "home";
+
+/// A part of the product, as in the header.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "each variant is named after its link")]
+pub enum Section {
+    Learn,
+    Practice,
+    Sandbox,
+    Teach,
+}
+
+impl Section {
+    /// Each section with its name in keys and test ids, and its address.
+    pub const ALL: [(Section, &str, Place); 4] = [
+        (Section::Learn, "learn", Place::Page(Page::LEARN)),
+        (Section::Practice, "practice", Place::Page(Page::Challenges)),
+        (Section::Sandbox, "sandbox", Place::Sandbox),
+        (Section::Teach, "teach", Place::Page(Page::Teach)),
+    ];
+}
+
+/// Whether the message's result can only be seen on the stage or around it.
+pub(super) fn needs_stage(msg: &Msg) -> bool {
+    match msg {
+        Msg::Time(msg) => *msg != TimeMsg::Pause,
+        Msg::Act(_) | Msg::Compare(_) | Msg::Present(PresentMsg::Toggle) => true,
+        Msg::Page(msg) => matches!(msg, PageMsg::Scene(_) | PageMsg::ShowTab(_) | PageMsg::ToggleLeft),
+        _ => false,
+    }
+}
+
+/// A cluster with one partition.
+fn first_cluster() -> Genesis {
+    let mut genesis = Genesis::default();
+    genesis.topics.truncate(1);
+    genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
+    genesis.producers.iter_mut().for_each(|producer| producer.topics.truncate(1));
+    genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
+    genesis
+}
+
+impl Model {
+    /// The first screen of a first visit, whose cluster becomes the user's own once they act on it.
+    pub fn welcoming(lang: Lang, theme: Theme) -> Model {
+        let mut model = Model::playing(first_cluster(), lang, theme);
+        model.show_welcome();
+        model
+    }
+
+    fn show_welcome(&mut self) {
+        self.reel.subject = Subject::Partition(TopicPartition::default());
+        (self.welcome, self.player.playing) = (true, true);
+    }
+
+    /// Whether a first visit has done nothing to its cluster, which is then not worth keeping.
+    pub fn is_untouched_welcome(&self) -> bool {
+        self.welcome && !self.activity.is_guided() && self.session.interventions().is_empty()
+    }
+
+    /// Replaces an untouched welcome screen's cluster with the sandbox's, which has more to explore.
+    pub(super) fn forget_welcome(&mut self) {
+        if self.is_untouched_welcome() {
+            self.session = built_in(Genesis::default());
+            self.reel.clear();
+            self.player.jump(self.session.now());
+        }
+    }
+
+    /// The section that the header marks.
+    pub fn section(&self) -> Option<Section> {
+        Some(match (&self.page, &self.activity) {
+            (Some(Page::Learn(_) | Page::Claims), _) => Section::Learn,
+            (Some(Page::Challenges | Page::Labs | Page::Incidents), _) => Section::Practice,
+            (Some(Page::Teach | Page::Plan(_) | Page::Assign | Page::Grading), _) => Section::Teach,
+            _ if self.welcome || self.shows_checklist() => return None,
+            (_, Activity::Lesson(_) | Activity::Claim(_)) => Section::Learn,
+            (_, Activity::Challenge(_) | Activity::Exercise(_)) => Section::Practice,
+            _ => Section::Sandbox,
+        })
+    }
+
+    pub(super) fn show_page(&mut self, page: Page) -> Vec<Effect> {
+        let mut effects = if self.present { self.end_lecture() } else { Vec::new() };
+        self.assets.forget();
+        // A plan's address changes with every edit.
+        let is_edit = matches!((&self.page, &page), (Some(Page::Plan(_)), Page::Plan(_)));
+        (self.page, self.overlay, self.notice) = (Some(page), None, None);
+        self.player.playing &= self.session.follows();
+        effects.extend((!is_edit).then_some(Effect::ShowHeading));
+        effects.push(Effect::Save);
+        effects
+    }
+
+    pub(super) fn show_home(&mut self) -> Vec<Effect> {
+        if !self.welcome {
+            self.job = None;
+            self.assets.forget();
+            self.enter(Activity::Home, built_in(first_cluster()));
+            self.follow();
+        }
+        (self.page, self.overlay, self.notice) = (None, None, None);
+        self.show_welcome();
+        vec![Effect::Save]
+    }
+
+    /// Restores the first screen after a reload.
+    pub(super) fn resume_home(&mut self) {
+        self.reenter(Activity::Home);
+        self.show_welcome();
+    }
+
+    pub(super) fn show_sandbox(&mut self) -> Vec<Effect> {
+        let is_elsewhere = self.page.take().is_some() || self.welcome || self.activity.is_guided();
+        if self.activity.exercise().is_some() {
+            self.job = None;
+        }
+        self.overlay = None;
+        self.leave_guided();
+        self.forget_welcome();
+        if std::mem::take(&mut self.welcome) {
+            self.show_scene(Subject::Cluster);
+        }
+        // A run with actions stays at the moment that the user left.
+        self.player.playing |=
+            is_elsewhere && self.live().is_none() && self.session.interventions().is_empty();
+        vec![Effect::Save]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::address::Address;
+    use crate::model::{ActMsg, LessonMsg, LinkMsg};
+
+    fn go(model: &mut Model, fragment: &str) {
+        model.say(LinkMsg::Go(Box::new(Address::read(fragment).expect("a fragment").expect("an address"))));
+    }
+
+    fn with_own_run() -> Model {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(ActMsg::Line("crash broker-3".into()));
+        model
+    }
+
+    #[test]
+    fn every_section_has_an_address_and_keeps_the_users_run() {
+        let mut model = with_own_run();
+        let own = model.text();
+        for (section, _, place) in Section::ALL {
+            go(&mut model, "lesson=03");
+            go(&mut model, &place.to_string());
+            assert_eq!(model.section(), Some(section));
+        }
+        go(&mut model, "sandbox");
+        assert_eq!((model.text(), model.place()), (own, None));
+    }
+
+    #[test]
+    fn a_lab_that_loads_late_does_not_close_the_page() {
+        let mut model = with_own_run();
+        let run = model.text();
+        go(&mut model, "lab=high-watermark");
+        go(&mut model, "labs");
+        model.say(crate::model::ExerciseMsg::Reveal(run));
+        assert_eq!(model.place(), Some(Place::Page(Page::Labs)));
+    }
+
+    #[test]
+    fn the_first_screen_does_not_replace_the_users_run_even_across_a_reload() {
+        let mut model = with_own_run();
+        let own = model.text();
+        go(&mut model, "home");
+        model.say(ActMsg::Line("crash broker-1".into()));
+        let mut later = Model::reading(model.stored_text(), Lang::English, Theme::Auto).expect("a run");
+        later.restore_own_run(model.own_text().expect("a suspended run").to_string());
+        later.say(LessonMsg::Resume(model.bookmark().expect("a bookmark")));
+        assert_eq!((later.welcome, later.place()), (true, Some(Place::Home)));
+        go(&mut later, "sandbox");
+        assert_eq!((later.welcome, later.text()), (false, own));
+    }
+
+    #[test]
+    fn going_back_from_a_page_finds_the_challenge_as_it_was() {
+        let mut model = with_own_run();
+        go(&mut model, "challenge=02-another-leader");
+        model.say(ActMsg::Line("crash broker-3".into()));
+        let attempt = model.text();
+        go(&mut model, "teach");
+        assert!(!model.player.playing);
+        go(&mut model, "challenge=02-another-leader");
+        assert_eq!((&model.page, model.text()), (&None, attempt));
+    }
+
+    #[test]
+    fn a_command_for_the_cluster_closes_the_page() {
+        let mut model = with_own_run();
+        go(&mut model, "plans");
+        assert_eq!(model.page, Some(Page::Teach));
+        model.say(ActMsg::Line("crash broker-1".into()));
+        assert_eq!(model.page, None);
+    }
+}

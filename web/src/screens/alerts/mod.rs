@@ -1,0 +1,49 @@
+//! Messages from outside the app that stay until they are dismissed: a new version, and a course system's problems.
+
+use super::Link;
+use crate::i18n::{Lang, tr};
+use crate::platform::dom;
+use crate::widgets::button;
+use yew::prelude::*;
+
+/// Shows or dismisses an alert.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Alert {
+    /// Whether to offer a new version.
+    Newer(bool),
+    /// The key of a problem in the course system. An empty key removes it.
+    Course(String),
+}
+
+/// The alerts that are shown.
+#[derive(Debug, Default)]
+pub struct Alerts {
+    is_outdated: bool,
+    problem: String,
+}
+
+impl Alerts {
+    pub(super) fn update(&mut self, alert: Alert) {
+        match alert {
+            Alert::Newer(is_outdated) => self.is_outdated = is_outdated,
+            Alert::Course(problem) => self.problem = problem,
+        }
+    }
+}
+
+/// The more important alert, if there is one.
+pub fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
+    let (id, role, key, buttons) = if !alerts.problem.is_empty() {
+        let close =
+            button("lms-close", "small", tr(lang, "close"), link.on_click(Alert::Course(String::new())));
+        ("lms-warning", "alert", format!("scorm.{}", alerts.problem), vec![close])
+    } else if alerts.is_outdated {
+        let load = button("newer-load", "small", tr(lang, "newer.load"), Callback::from(|_| dom::reload()));
+        let later =
+            button("newer-later", "small", tr(lang, "newer.later"), link.on_click(Alert::Newer(false)));
+        ("newer", "status", "newer.there".to_owned(), vec![load, later])
+    } else {
+        return Html::default();
+    };
+    html! { <div class="notice newer" {role} data-testid={id}>{ tr(lang, &key) }{ for buttons }</div> }
+}

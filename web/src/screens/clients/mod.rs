@@ -1,0 +1,249 @@
+//! The connection to a cluster that serves real clients, and the tab that lists their requests and responses.
+//!
+//! The server's side and the format of its messages are in `cli/src/live/page.rs`. Times are virtual microseconds.
+
+use super::{Command, Context, json, tools};
+use crate::i18n::{Lang, t, tr};
+use crate::model::live::LiveClient;
+use crate::model::{LiveMsg, Model};
+use crate::platform::live::Signal;
+use crate::platform::{clock, random};
+use crate::widgets::{self, parent, tagged, text};
+use kraftscope_core::id::NodeId;
+use serde_json::Value;
+use yew::prelude::*;
+
+const MAX_RESPONSES: usize = 300;
+/// A client is shown as waiting after this long.
+const LONG_WAIT_MICROS: u64 = 700_000;
+/// An unanswered request for the whole run is not repeated for this long.
+const MIN_HELLO_INTERVAL_MS: f64 = 1000.0;
+
+/// A request, and its response if it has one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Exchange {
+    seat: u16,
+    client: String,
+    broker: u64,
+    request: String,
+    at: u64,
+    /// `None` if the connection was cut.
+    response: Option<String>,
+    took: u64,
+}
+
+impl Exchange {
+    fn read(value: &Value) -> Exchange {
+        let number = |name: &str| value[name].as_u64().unwrap_or_default();
+        Exchange {
+            seat: number("seat") as u16,
+            client: json::text(&value["client"]),
+            broker: number("broker"),
+            request: json::text(&value["what"]),
+            at: number("at"),
+            response: value["answer"].as_str().map(str::to_owned),
+            took: number("took"),
+        }
+    }
+
+    /// The request's API, without its version.
+    fn api(&self) -> String {
+        self.request.split(' ').next().unwrap_or_default().to_owned()
+    }
+
+    fn error(&self, lang: Lang) -> Option<String> {
+        let Some(response) = &self.response else { return Some(tr(lang, "live.cut")) };
+        let is_code = |word: &&str| {
+            word.trim_matches('_').contains('_')
+                && word.bytes().all(|it| it.is_ascii_uppercase() || it == b'_')
+        };
+        response.split(|it: char| !it.is_alphanumeric() && it != '_').find(is_code).map(str::to_owned)
+    }
+}
+
+fn duration(micros: u64) -> String {
+    let tenths = (micros + 50_000) / 100_000;
+    if micros < 1_000_000 {
+        format!("{} ms", (micros + 500) / 1000)
+    } else {
+        format!("{}.{} s", tenths / 10, tenths % 10)
+    }
+}
+
+/// The connection and the traffic that it has reported.
+#[derive(Debug, Default)]
+pub struct Clients {
+    /// Identifies this page, so that replies can be routed back to it. Empty while there is no subscription.
+    id: String,
+    greeted_at: Option<f64>,
+    now: u64,
+    /// The number of responses that the cluster has sent.
+    answered: u64,
+    waiting: Vec<Exchange>,
+    responses: Vec<Exchange>,
+    /// Each client's latest response.
+    latest: Vec<Exchange>,
+}
+
+impl Clients {
+    /// Requests the run from its start, and subscribes to updates.
+    pub(super) fn listen(&mut self, cx: &mut Context<'_>) {
+        if self.greeted_at.is_some_and(|at| clock() - at < MIN_HELLO_INTERVAL_MS) {
+            return;
+        }
+        self.greeted_at = Some(clock());
+        if self.id.is_empty() {
+            self.id = format!("p{}", random(u32::MAX));
+            cx.run(Command::Subscribe);
+        } else {
+            self.send("hello", cx);
+        }
+    }
+
+    pub(super) fn send(&self, command: &str, cx: &mut Context<'_>) {
+        cx.run(Command::Post(format!("{} {command}", self.id)));
+    }
+
+    pub(super) fn update(&mut self, signal: Signal, cx: &mut Context<'_>) {
+        match signal {
+            Signal::Opened => self.send("hello", cx),
+            Signal::Update(text) => self.hear(&text, cx.model.lang).into_iter().for_each(|msg| cx.send(msg)),
+            Signal::Unreachable => cx.send(LiveMsg::Ended),
+            Signal::Closed => {
+                self.id.clear();
+                cx.send(LiveMsg::Ended);
+            }
+        }
+    }
+
+    fn hear(&mut self, text: &str, lang: Lang) -> Option<LiveMsg> {
+        let update: Value = serde_json::from_str(text).unwrap_or_default();
+        if update["to"].as_str().is_some_and(|to| to != self.id) {
+            return None;
+        }
+        if let Some(why) = update["refused"].as_str() {
+            return Some(LiveMsg::Refused(why.to_owned()));
+        }
+        if let Some(run) = update["beginning"].as_str() {
+            *self = Clients { id: self.id.clone(), ..Clients::default() };
+            return Some(LiveMsg::Began(run.to_owned(), json::text(&update["servers"])));
+        }
+        self.record(&update);
+        let guests = self.latest.iter().map(|last| self.status(last, update["held"] == true, lang)).collect();
+        Some(
+            serde_json::from_str(text).map_or_else(
+                |error| LiveMsg::Refused(error.to_string()),
+                |news| LiveMsg::Advanced(news, guests),
+            ),
+        )
+    }
+
+    fn record(&mut self, update: &Value) {
+        let (answers, answered) =
+            (json::items(&update["answers"]), update["answered"].as_u64().unwrap_or_default());
+        let known = answers.len().saturating_sub(answered.saturating_sub(self.answered) as usize);
+        (self.answered, self.now) = (answered, update["time"].as_u64().unwrap_or_default());
+        self.waiting = json::items(&update["waiting"]).iter().map(Exchange::read).collect();
+        for exchange in answers[known..].iter().map(Exchange::read) {
+            self.latest.retain(|last| last.seat != exchange.seat);
+            self.latest.push(exchange.clone());
+            self.responses.push(exchange);
+        }
+        self.responses.drain(..self.responses.len().saturating_sub(MAX_RESPONSES));
+        for first in &self.waiting {
+            if self.latest.iter().all(|last| last.seat != first.seat) {
+                self.latest.push(Exchange { response: Some(String::new()), ..first.clone() });
+            }
+        }
+    }
+
+    /// A client's status on the stage.
+    fn status(&self, last: &Exchange, is_held: bool, lang: Lang) -> LiveClient {
+        let waited = |request: &Exchange| self.now.saturating_sub(request.at);
+        let waiting =
+            self.waiting.iter().find(|it| it.seat == last.seat && (is_held || waited(it) > LONG_WAIT_MICROS));
+        let error = last.error(lang).filter(|_| waiting.is_none());
+        let says = match (waiting, &error) {
+            (Some(request), _) => {
+                t(lang, "live.waiting", &[("what", request.api()), ("time", duration(waited(request)))])
+            }
+            (None, Some(error)) => format!("{} ✕ {error} {}", last.api(), duration(last.took)),
+            (None, None) => format!("{} ✓ {}", last.api(), duration(last.took)),
+        };
+        LiveClient { seat: NodeId(last.seat), says, bad: error.is_some() }
+    }
+}
+
+/// The tab, with the newest request first.
+pub fn view(clients: &Clients, model: &Model) -> Html {
+    let lang = model.lang;
+    let line = |class, exchange: &Exchange, response: String, took| {
+        let client =
+            if exchange.client.is_empty() { tr(lang, "live.nameless") } else { exchange.client.clone() };
+        let cells = [
+            duration(exchange.at),
+            client,
+            exchange.broker.to_string(),
+            exchange.request.clone(),
+            response,
+            duration(took),
+        ];
+        parent("tr", class, cells.map(|cell| text("td", "", cell)).into())
+    };
+    let waiting = clients
+        .waiting
+        .iter()
+        .map(|it| line("is-waiting", it, tr(lang, "live.waits-still"), clients.now.saturating_sub(it.at)));
+    let answered = clients.responses.iter().rev().map(|it| {
+        line(
+            if it.error(lang).is_some() { "is-bad" } else { "" },
+            it,
+            it.response.clone().unwrap_or_else(|| tr(lang, "live.cut")),
+            it.took,
+        )
+    });
+    let rows: Vec<Html> = waiting.chain(answered).collect();
+    let head = ["time", "client", "broker", "request", "answer", "took"]
+        .map(|name| text("th", "", tr(lang, &format!("live.{name}"))));
+    let list = match rows.is_empty() {
+        true => tagged("p", "note", "live-none", tr(lang, "live.nobody").into()),
+        false => parent(
+            "table",
+            "live-table",
+            vec![
+                parent("thead", "", vec![parent("tr", "", head.into())]),
+                tagged("tbody", "", "live-rows", rows.into_iter().collect()),
+            ],
+        ),
+    };
+    let servers = format!("bootstrap.servers={}", model.live().map_or("", |live| &live.servers));
+    let controls = vec![
+        tagged("code", "mono", "live-servers", servers.clone().into()),
+        tools::copy_button("live-copy", lang, servers),
+        widgets::note(tr(lang, "live.what")),
+    ];
+    tools::panel(controls, tr(lang, "dock.clients"), list)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeated_response_is_listed_once_and_its_error_is_shown() {
+        let answer = r#"{"seat":7,"client":"kcat","broker":1,"what":"Produce v7","at":5,"answer":"orders-0: NOT_ENOUGH_REPLICAS","took":2000}"#;
+        let update = format!(
+            r#"{{"event":3,"time":9,"pace":1,"held":false,"first":0,"lines":[],"waiting":[],"answers":[{answer}],"answered":1}}"#
+        );
+        let mut clients = Clients::default();
+        clients.hear(&update, Lang::English);
+        let Some(LiveMsg::Advanced(_, guests)) = clients.hear(&update, Lang::English) else {
+            panic!("an update")
+        };
+        assert_eq!(
+            (clients.responses.len(), &*guests[0].says, guests[0].bad),
+            (1, "Produce ✕ NOT_ENOUGH_REPLICAS 2 ms", true)
+        );
+        assert_eq!(clients.hear(r#"{"refused":"no","to":"another page"}"#, Lang::English), None);
+    }
+}

@@ -1,0 +1,165 @@
+//! Opens files that were chosen, dropped or pasted. A single text goes to the model, answers go to grading, and a
+//! cluster's description is imported.
+
+use super::grading::GradingMsg;
+use super::import::ImportMsg;
+use super::{AppMsg, Client, Command, Context, Link};
+use crate::address::{Page, Place};
+use crate::i18n::{Lang, tr};
+use crate::model::{Overlay, RunMsg};
+use crate::platform::files;
+use crate::widgets::{button, text};
+use kraftscope_core::scenario::{Scenario, decode};
+use kraftscope_messages::files::{Contents, File};
+use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::{Lesson, Level};
+use yew::prelude::*;
+
+/// A drag is over after this many milliseconds without an event. Browsers fire one at least twice a second.
+const DRAG_TIMEOUT_MS: u32 = 700;
+
+/// Messages for files.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FilesMsg {
+    /// Files are being dragged over the page.
+    Dragging,
+    /// The drag event with this number was a while ago.
+    Dragged(u32),
+    /// Files were read, or could not be.
+    Read(Result<Vec<File>, String>),
+}
+
+/// The files on their way into the page.
+#[derive(Debug, Default)]
+pub struct Files {
+    /// The number of events in the current drag.
+    drag_events: u32,
+    /// The files that the worker is recognising.
+    waiting: Vec<File>,
+}
+
+/// The text of a single file. Some programs pad files with NUL bytes.
+fn text_of(files: &[File]) -> Option<String> {
+    let [file] = files else { return None };
+    let text = decode(&file.bytes).ok()?.replace('\0', "");
+    (!text.trim().is_empty() && !file.bytes.starts_with(b"PK")).then_some(text)
+}
+
+impl Files {
+    pub(super) fn update(&mut self, msg: FilesMsg, cx: &mut Context<'_>) {
+        match msg {
+            FilesMsg::Dragging => {
+                self.drag_events += 1;
+                cx.run(Command::After(DRAG_TIMEOUT_MS, FilesMsg::Dragged(self.drag_events).into()));
+            }
+            FilesMsg::Dragged(number) if number == self.drag_events => self.drag_events = 0,
+            FilesMsg::Dragged(_) => {}
+            FilesMsg::Read(read) => {
+                self.drag_events = 0;
+                match read {
+                    Ok(files) => self.open(files, cx),
+                    Err(why) => cx.send(RunMsg::Refused(why)),
+                }
+            }
+        }
+    }
+
+    fn open(&mut self, files: Vec<File>, cx: &mut Context<'_>) {
+        let is_run = |text: &String| {
+            Lesson::is_lesson(text)
+                || Level::is_level(text)
+                || (text.contains("----") && Scenario::parse(text).is_ok())
+        };
+        if cx.model.overlay == Some(Overlay::Import) {
+            cx.forward(ImportMsg::Read(files));
+        } else if cx.model.page == Some(Page::Grading) {
+            cx.forward(GradingMsg::Add(files));
+        } else if let Some(text) = text_of(&files).filter(is_run) {
+            // The usual files open without loading the worker.
+            cx.send(RunMsg::Load(text));
+        } else {
+            cx.ask(Client::Classify, Request::Classify(files.clone()));
+            self.waiting = files;
+        }
+    }
+
+    pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
+        let files = std::mem::take(&mut self.waiting);
+        match response {
+            Ok(Reply::Classified(Contents::Cluster)) => {
+                cx.send(RunMsg::ImportCluster);
+                cx.forward(ImportMsg::Read(files));
+            }
+            Ok(Reply::Classified(Contents::Answers)) => {
+                cx.send(Place::Answer(String::new()).open());
+                cx.forward(GradingMsg::Add(files));
+            }
+            _ => cx.send(text_of(&files).map_or(RunMsg::Foreign, RunMsg::Load)),
+        }
+    }
+}
+
+/// The hint that is shown while files are dragged over the page.
+pub fn view(files: &Files, lang: Lang) -> Html {
+    html! { if files.drag_events > 0 { <div class="drop-here" role="status" data-testid="drop-here">{ text("p", "", tr(lang, "files.drop")) }</div> } }
+}
+
+/// What a file chooser accepts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Accept {
+    One,
+    Many,
+    Folder,
+}
+
+/// A button, and the hidden field that it opens. `make` turns the chosen files into a message.
+pub(super) fn chooser(
+    [button_id, id]: [&'static str; 2],
+    label: String,
+    accept: Accept,
+    link: &Link,
+    make: fn(Vec<File>) -> AppMsg,
+) -> Html {
+    let link = link.clone();
+    let onchange = move |event: Event| {
+        let link = link.clone();
+        files::read(&files::chosen(&event), move |read| {
+            link.now(read.map_or_else(|why| RunMsg::Refused(why).into(), make))
+        });
+    };
+    html! {
+        <>
+            { button(button_id, "", label, Callback::from(move |_| crate::platform::dom::click(id))) }
+            <input type="file" hidden=true {id} data-testid={id} multiple={accept != Accept::One} webkitdirectory={accept == Accept::Folder} {onchange} />
+        </>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::screens::test_page::TestPage;
+
+    fn drop_file(bytes: &[u8]) -> TestPage {
+        let mut page = TestPage::open("sandbox");
+        page.send(FilesMsg::Read(Ok(vec![File { name: "a.txt".into(), bytes: bytes.into() }])));
+        page
+    }
+
+    #[test]
+    fn each_kind_of_file_reaches_its_screen() {
+        for run in ["brokers 5\n", "brokers 5\n----\nrun 1s\n"] {
+            assert_eq!(drop_file(run.as_bytes()).model.session.genesis().brokers, 5);
+        }
+        let topics = "Topic: a\tPartitionCount: 1\tReplicationFactor: 2\tConfigs:\n\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\n";
+        let page = drop_file(topics.as_bytes());
+        assert_eq!(
+            (&page.model.overlay, page.model.session.genesis().topics[0].name.as_str()),
+            (&Some(Overlay::Import), "a")
+        );
+        assert_eq!(
+            drop_file(b"\x89PNG\r\n\x1a\n\xff\0").model.notice.map(|it| it.key),
+            Some("files.foreign")
+        );
+    }
+}

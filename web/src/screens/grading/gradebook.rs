@@ -1,0 +1,98 @@
+//! The gradebook's column and maximum, and what the instructor should check before saving it.
+
+use super::{Grading, GradingMsg, Marks};
+use crate::i18n::{Lang, t, tr};
+use crate::screens::Link;
+use crate::widgets::{self, message, parent, row, share, tagged, text};
+use kraftscope_messages::grading::{Report, Sheet};
+use kraftscope_tutorials::task::Target;
+use yew::prelude::*;
+
+/// The number of notes whose list of students is filled at once. The others wait until they are used.
+const MAX_FILLED_LISTS: usize = 20;
+
+pub(super) fn view(grading: &Grading, marks: &Marks, report: &Report, lang: Lang, link: &Link) -> Html {
+    let Some((book, sheet)) = grading.inputs.gradebook.as_ref().zip(report.sheet.as_ref()) else {
+        return Html::default();
+    };
+    let parts = match sheet {
+        Err(why) => vec![message("alert", "error", "gradebook-error", format!("{}: {why}", book.file.name))],
+        Ok(sheet) => vec![
+            controls(sheet, (marks, report.max), &book.out_of, lang, link),
+            sheet
+                .question
+                .iter()
+                .map(|it| message("alert", "warning", "gradebook-question", it.clone()))
+                .collect(),
+            notes(grading, marks, sheet, lang, link),
+        ],
+    };
+    html! { <div class="group hw-gradebook" data-testid="gradebook" aria-busy={grading.is_stale.to_string()}>{ for parts }</div> }
+}
+
+fn controls(sheet: &Sheet, (marks, points): (&Marks, u32), typed: &str, lang: Lang, link: &Link) -> Html {
+    let title = if marks.task.title.is_empty() { tr(lang, "homework") } else { marks.task.title.clone() };
+    let mut targets =
+        Vec::from_iter(sheet.target.is_none().then(|| (None, tr(lang, "gradebook.choose-column"))));
+    targets.extend(
+        sheet.columns.iter().map(|(index, heading, _)| (Some(Target::Column(*index)), heading.clone())),
+    );
+    targets.push((Some(Target::New(title)), tr(lang, "gradebook.new")));
+    let value = |target: &Option<Target>| match target {
+        Some(Target::Column(index)) => index.to_string(),
+        Some(Target::New(_)) => "new".to_owned(),
+        None => String::new(),
+    };
+    let options = targets.iter().map(|(target, label)| (value(target), label.clone())).collect();
+    let onchange = link.on_change(move |chosen| {
+        GradingMsg::Column(targets.iter().find(|(it, _)| value(it) == chosen).and_then(|it| it.0.clone()))
+    });
+    let column = widgets::select(
+        "gradebook-column",
+        tr(lang, "gradebook.column"),
+        options,
+        &value(&sheet.target),
+        onchange,
+    );
+    let is_fixed = sheet.target.is_none()
+        || sheet
+            .columns
+            .iter()
+            .any(|(index, _, has_max)| *has_max && sheet.target == Some(Target::Column(*index)));
+    let grade = sheet.out_of.map(|grade| grade.to_string());
+    let scale = html! {
+        <input class="field" type="number" min="0.01" step="any" required=true data-testid="gradebook-max" disabled={is_fixed}
+            value={if is_fixed { grade.clone().unwrap_or_default() } else { typed.to_owned() }} oninput={link.on_input(GradingMsg::OutOf)} />
+    };
+    let count = grade.clone().map(|grade| {
+        let scaled = t(lang, "gradebook.scaled", &[("points", points.to_string()), ("grade", grade)]);
+        format!("{} · {scaled}", share(lang, "gradebook.count", sheet.graded, sheet.students.len()))
+    });
+    row(vec![
+        parent("label", "inline", vec![tr(lang, "gradebook.column").into(), column]),
+        parent("label", "inline", vec![tr(lang, "gradebook.max").into(), scale]),
+        html! { <button type="button" class="button primary" data-testid="gradebook-save" disabled={grade.is_none()} onclick={link.on_click(GradingMsg::Save(true))}>{ tr(lang, "gradebook.save") }</button> },
+        tagged("span", "note", "gradebook-count", count.unwrap_or_default().into()),
+    ])
+}
+
+fn notes(grading: &Grading, marks: &Marks, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
+    let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
+        let choice = answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
+            let assigned = marks.assigned(mark).unwrap_or_default();
+            let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
+            let students = sheet.students.iter().filter(|name| is_filled || **name == assigned).map(|name| (name.clone(), name.clone()));
+            let options = [(String::new(), tr(lang, "gradebook.assign"))].into_iter().chain(students).collect();
+            let select = widgets::select(&format!("gradebook-assign-{answer}"), words.clone(), options, &assigned, link.on_change(move |name| GradingMsg::Assign(answer, name)));
+            let offer = GradingMsg::OfferStudents(answer);
+            html! { <span onpointerover={(!is_filled).then(|| link.on(offer.clone().into()))} onfocusin={(!is_filled).then(|| link.on(offer.into()))}>{ select }</span> }
+        });
+        tagged(
+            "li",
+            "warning",
+            "gradebook-note",
+            [text("span", "", words)].into_iter().chain(choice).collect(),
+        )
+    };
+    html! { if !sheet.notes.is_empty() { <ul tabindex="0" aria-label={tr(lang, "grade.remark")}>{ for sheet.notes.iter().enumerate().map(note) }</ul> } }
+}

@@ -1,0 +1,365 @@
+//! Grading: the instructor supplies answers and a gradebook, and the worker replays them. Nothing leaves this machine.
+//!
+//! Scores for free-text replies and names assigned by hand are stored in this browser under the task's id.
+
+mod gradebook;
+mod inputs;
+mod results;
+#[cfg(test)]
+mod tests;
+mod view;
+
+pub use view::{back_button, view};
+
+use super::{Client, Command, Context, assign, json};
+use crate::address::Page;
+use crate::i18n::tr;
+use crate::model::RunMsg;
+use crate::platform::storage;
+use crate::widgets::share;
+use inputs::{Gradebook, Inputs};
+use kraftscope_messages::files::File;
+use kraftscope_messages::grading::{Graded, Report, ReportQuery, SheetQuery};
+use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::task::{Mark, Target, Task, Verdict};
+use serde_json::Value;
+
+/// The format of the stored decisions.
+const FORMAT: u64 = 1;
+
+/// Messages for grading.
+#[derive(Clone, Debug, PartialEq)]
+pub enum GradingMsg {
+    /// The pasted text so far.
+    Type(String),
+    /// Grade the pasted text.
+    Check,
+    /// Grade these files too.
+    Add(Vec<File>),
+    /// Use the first of these files as the gradebook.
+    Gradebook(Vec<File>),
+    /// Forget the answers, but not the task.
+    Clear,
+    /// Show the free-text replies instead of the table, or the reverse.
+    ShowReplies(bool),
+    /// Hide or show the answers that are solved.
+    ToggleUnsolved,
+    /// Show or hide this answer's details.
+    Expand(usize),
+    /// Show a student's run.
+    Look(String),
+    /// Give an answer's reply to a question this percentage of a point.
+    Score(usize, usize, Option<u8>),
+    /// Assign an answer to the named student, or to nobody.
+    Assign(usize, String),
+    /// Offer every student for this answer.
+    OfferStudents(usize),
+    /// Choose the gradebook's column.
+    Column(Option<Target>),
+    /// The grade for full points, as typed so far.
+    OutOf(String),
+    /// Save the table, or with `true` the gradebook.
+    Save(bool),
+}
+
+/// The replayed answers.
+#[derive(Debug)]
+struct Marks {
+    text: String,
+    task: Task,
+    all: Vec<Mark>,
+    /// The instructor's scores and assigned names.
+    decisions: Value,
+    report: Option<Box<Report>>,
+}
+
+/// The page's state.
+#[derive(Debug, Default)]
+pub struct Grading {
+    inputs: Inputs,
+    is_loaded: bool,
+    pasted: String,
+    status: String,
+    marks: Option<Marks>,
+    /// A newer report is on its way.
+    is_stale: bool,
+    /// The file to save once it has arrived.
+    saving: Option<bool>,
+    shows_replies: bool,
+    hides_solved: bool,
+    expanded: Vec<usize>,
+    /// The answers whose lists of students have been used.
+    offered: Vec<usize>,
+    /// A student's run is on the stage.
+    is_looking: bool,
+}
+
+impl Marks {
+    fn key(&self) -> String {
+        format!("grades.{}", self.task.id())
+    }
+
+    fn solved(&self) -> usize {
+        self.all.iter().filter(|mark| mark.verdict == Verdict::Solved).count()
+    }
+
+    /// Identifies a reply by its author and text, so that its score applies when the answers are loaded again.
+    fn reply_key(mark: &Mark, question: usize) -> String {
+        let who = if mark.who.is_empty() { &mark.from } else { &mark.who };
+        Value::Array(vec![who.clone().into(), question.into(), mark.replies[question].text.clone().into()])
+            .to_string()
+    }
+
+    fn name_key(mark: &Mark) -> String {
+        Value::Array(vec![mark.who.clone().into(), mark.from.clone().into()]).to_string()
+    }
+
+    fn assigned(&self, mark: &Mark) -> Option<String> {
+        self.decisions[Marks::name_key(mark)].as_str().map(str::to_owned)
+    }
+
+    fn load_decisions(&mut self) {
+        self.decisions = storage::load_entry(&self.key(), FORMAT)["decisions"].take();
+        for mark in &mut self.all {
+            for question in 0..mark.replies.len() {
+                let percent = json::index(&self.decisions[Marks::reply_key(mark, question)]);
+                mark.replies[question].percent = percent.filter(|it| *it <= 100).map(|it| it as u8);
+            }
+        }
+    }
+
+    fn decide(&mut self, key: &str, value: Value) {
+        self.load_decisions();
+        let others = self.decisions.as_object().into_iter().flatten().filter(|(other, _)| *other != key);
+        let all = others.map(|(key, value)| (key.as_str(), value.clone())).chain([(key, value)]);
+        storage::update_entry(&self.key(), FORMAT, vec![("decisions", json::object(all.collect()))]);
+        self.load_decisions();
+    }
+}
+
+impl Grading {
+    fn load(&mut self) -> bool {
+        let is_first = !std::mem::replace(&mut self.is_loaded, true);
+        if is_first {
+            self.inputs = Inputs::load();
+        }
+        is_first
+    }
+
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        self.is_looking &= cx.model.page.is_none() && !cx.model.activity().is_guided();
+        if cx.model.page == Some(Page::Grading) {
+            cx.load_catalog();
+            if self.load() {
+                self.add(Vec::new(), cx);
+            }
+        }
+    }
+
+    /// Grades the answer from a link, if any. `task` is the open task, if any.
+    pub(super) fn open(&mut self, answer: String, task: String, cx: &mut Context<'_>) {
+        let is_news = self.load() || !answer.is_empty() || self.marks.is_none();
+        if !task.is_empty() {
+            self.inputs.task = task;
+        }
+        if is_news {
+            self.add(pasted(&answer, cx), cx);
+        }
+    }
+
+    pub(super) fn update(&mut self, msg: GradingMsg, cx: &mut Context<'_>) {
+        match msg {
+            GradingMsg::Type(text) => self.pasted = text,
+            GradingMsg::Check => {
+                let files = pasted(&std::mem::take(&mut self.pasted), cx);
+                self.add(files, cx);
+            }
+            GradingMsg::Add(files) => self.add(files, cx),
+            GradingMsg::Gradebook(files) => {
+                files.into_iter().take(1).for_each(|file| self.use_gradebook(file, cx))
+            }
+            GradingMsg::Clear => {
+                let files: Vec<File> = self.inputs.files.iter().filter_map(inputs::task_in).collect();
+                let status =
+                    if files.is_empty() { String::new() } else { tr(cx.model.lang, "answers.known") };
+                let inputs = Inputs { files, task: self.inputs.task.clone(), ..Inputs::default() };
+                *self = Grading { inputs, status, is_loaded: true, ..Grading::default() };
+                self.inputs.save();
+                [Client::Grade, Client::Report].into_iter().for_each(|client| cx.cancel(client));
+            }
+            GradingMsg::ShowReplies(shows) => self.shows_replies = shows,
+            GradingMsg::ToggleUnsolved => self.hides_solved = !self.hides_solved,
+            GradingMsg::Expand(answer) if self.expanded.contains(&answer) => {
+                self.expanded.retain(|it| *it != answer)
+            }
+            GradingMsg::Expand(answer) => self.expanded.push(answer),
+            GradingMsg::OfferStudents(answer) => self.offered.push(answer),
+            GradingMsg::Look(run) => {
+                cx.send(RunMsg::Load(run));
+                self.is_looking = true;
+            }
+            GradingMsg::Score(answer, question, percent) => {
+                self.decide(answer, &|mark| Marks::reply_key(mark, question), percent.into(), cx)
+            }
+            GradingMsg::Assign(answer, name) => {
+                self.decide(answer, &Marks::name_key, Some(name).filter(|it| !it.is_empty()).into(), cx)
+            }
+            // Another column may have another maximum.
+            GradingMsg::Column(target) => {
+                self.choose(&|book| (book.target, book.out_of) = (target.clone(), String::new()), cx)
+            }
+            GradingMsg::OutOf(text) => self.choose(&|book| book.out_of.clone_from(&text), cx),
+            GradingMsg::Save(is_gradebook) => {
+                self.saving = Some(is_gradebook);
+                self.save(cx);
+            }
+        }
+    }
+
+    fn decide(&mut self, answer: usize, key: &dyn Fn(&Mark) -> String, value: Value, cx: &mut Context<'_>) {
+        if let Some(marks) = self.marks.as_mut().filter(|marks| answer < marks.all.len()) {
+            marks.decide(&key(&marks.all[answer]), value);
+            self.request_report(cx);
+        }
+    }
+
+    fn choose(&mut self, change: &dyn Fn(&mut Gradebook), cx: &mut Context<'_>) {
+        self.inputs.gradebook.iter_mut().for_each(change);
+        self.inputs.save();
+        self.request_report(cx);
+    }
+
+    fn use_gradebook(&mut self, file: File, cx: &mut Context<'_>) {
+        (self.inputs.gradebook, self.inputs.is_chosen) =
+            (Some(Gradebook { file: file.clone(), ..Gradebook::default() }), true);
+        if inputs::has_answer(&file) {
+            return self.add(vec![file], cx);
+        }
+        self.choose(&|_| (), cx);
+        if self.marks.is_none() {
+            self.status = tr(cx.model.lang, "gradebook.loaded");
+        }
+    }
+
+    fn add(&mut self, mut files: Vec<File>, cx: &mut Context<'_>) {
+        files.retain(|file| !self.inputs.files.contains(file));
+        self.inputs.files.extend(files);
+        self.inputs.save();
+        if self.inputs.files.is_empty() {
+            return;
+        }
+        self.status = tr(cx.model.lang, "answers.reading");
+        let open = Some(self.inputs.task.clone()).filter(|task| !task.is_empty());
+        cx.cancel(Client::Grade);
+        cx.ask(
+            Client::Grade,
+            Request::Grade {
+                tasks: open.into_iter().chain(assign::remembered()).collect(),
+                files: self.inputs.files.clone(),
+            },
+        );
+    }
+
+    fn request_report(&mut self, cx: &mut Context<'_>) {
+        let Some(marks) = &self.marks else { return };
+        let sheet = self.inputs.gradebook.as_ref().map(|book| SheetQuery {
+            bytes: book.file.bytes.clone(),
+            target: book.target.clone(),
+            // `str::parse::<f64>` would add 11 kB to the first load.
+            out_of: serde_json::from_str(book.out_of.trim()).ok(),
+            assigned: marks.all.iter().map(|mark| marks.assigned(mark)).collect(),
+        });
+        let mut brief = marks.all.clone();
+        // The runs are long, and the report does not need them.
+        for mark in &mut brief {
+            mark.run.clear();
+            mark.items.iter_mut().for_each(|item| item.run.clear());
+        }
+        self.is_stale = true;
+        cx.ask(
+            Client::Report,
+            Request::Report(Box::new(ReportQuery {
+                task: marks.text.clone(),
+                marks: brief,
+                sheet,
+                texts: cx.texts(),
+            })),
+        );
+    }
+
+    pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
+        let lang = cx.model.lang;
+        if let Ok(Reply::Graded(_)) = response {
+            cx.cancel(Client::Grade);
+        }
+        match response {
+            Ok(Reply::Replayed(done, of)) => self.status = share(lang, "answers.played", done, of),
+            Ok(Reply::Graded(Graded::Marks { task, marks, gradebook })) => {
+                self.show(task, marks, gradebook, cx)
+            }
+            Ok(Reply::Graded(Graded::UnknownTask)) => self.status = tr(lang, "answers.unknown"),
+            Ok(Reply::Graded(Graded::NoAnswers)) => {
+                let has_task = self.inputs.files.iter().any(|file| inputs::task_in(file).is_some());
+                self.status = tr(lang, if has_task { "answers.known" } else { "answers.none" });
+            }
+            Ok(Reply::Report(report)) => {
+                self.marks.iter_mut().zip([report]).for_each(|(marks, report)| marks.report = Some(report));
+                self.is_stale = false;
+                self.save(cx);
+            }
+            other => self.status = other.err().unwrap_or_default(),
+        }
+    }
+
+    fn show(&mut self, text: String, all: Vec<Mark>, gradebook: Option<usize>, cx: &mut Context<'_>) {
+        let inputs = &mut self.inputs;
+        if let Some(file) = gradebook.and_then(|index| inputs.files.get(index)).filter(|_| !inputs.is_chosen)
+            && inputs.gradebook.as_ref().is_none_or(|book| book.file.bytes != file.bytes)
+        {
+            inputs.gradebook = Some(Gradebook { file: file.clone(), ..Gradebook::default() });
+        }
+        let task = Task::read(&text).unwrap_or_default();
+        let marks = self.marks.insert(Marks { text, task, all, decisions: Value::Null, report: None });
+        marks.load_decisions();
+        let solved = share(cx.model.lang, "answers.solved", marks.solved(), marks.all.len());
+        self.status =
+            if marks.task.title.is_empty() { solved } else { format!("{}: {solved}", marks.task.title) };
+        (self.expanded, self.shows_replies) = (Vec::new(), false);
+        self.request_report(cx);
+    }
+
+    /// Saves the file that was asked for, once the report has every decision.
+    fn save(&mut self, cx: &mut Context<'_>) {
+        let Some((marks, report)) =
+            self.marks.as_ref().and_then(|marks| Some((marks, marks.report.as_ref()?)))
+        else {
+            return;
+        };
+        match (self.saving.take_if(|_| !self.is_stale), &report.sheet, &self.inputs.gradebook) {
+            (Some(false), ..) => {
+                let name: String = marks
+                    .task
+                    .title
+                    .chars()
+                    .filter(|it| it.is_alphanumeric() || " -".contains(*it))
+                    .collect();
+                cx.run(Command::Download(
+                    format!("{}.csv", if name.is_empty() { "answers" } else { &name }),
+                    report.csv.clone().into_bytes(),
+                ));
+            }
+            (Some(true), Some(Ok(sheet)), Some(book)) if !sheet.bytes.is_empty() => {
+                let name = book.file.name.rsplit(['/', '\\']).next().unwrap_or_default();
+                let (stem, extension) = name.split_at(name.rfind('.').unwrap_or(name.len()));
+                cx.run(Command::Download(format!("{stem}-graded{extension}"), sheet.bytes.clone()));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Pasted text as a file, unless it is empty.
+fn pasted(text: &str, cx: &Context<'_>) -> Vec<File> {
+    let file = File { name: tr(cx.model.lang, "answers.pasted"), bytes: text.trim().into() };
+    Vec::from_iter((!file.bytes.is_empty()).then_some(file))
+}

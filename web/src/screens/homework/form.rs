@@ -1,0 +1,152 @@
+//! A student's name and replies to a task's own questions, and the form that hands them in.
+
+use crate::i18n::{Lang, tr};
+use crate::model::task::file_of;
+use crate::screens::incident::IncidentMsg;
+use crate::screens::{AppMsg, Command, Link, json};
+use crate::widgets::{self, button, note, row, text};
+use kraftscope_tutorials::task::{Enter, Question, Reply, Task};
+use serde_json::Value;
+use yew::prelude::*;
+
+/// Messages for the form.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FormMsg {
+    /// The student's name or number, as typed so far.
+    Name(String),
+    /// Choose this option of this question.
+    Choose(usize, usize),
+    /// The free-text reply to this question, as typed so far.
+    Write(usize, String),
+    /// Create the link to the answer.
+    HandIn,
+    /// Save that link as a file.
+    Save,
+    /// Forget all work, for the next student on this computer.
+    Erase,
+}
+
+/// The form's contents.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Form {
+    /// The student's name or number.
+    pub who: String,
+    /// Each question's chosen option, or else the written text.
+    pub replies: Vec<(Option<usize>, String)>,
+}
+
+impl Form {
+    pub(in crate::screens) fn reply(&self, question: usize) -> (Option<usize>, &str) {
+        self.replies.get(question).map_or((None, ""), |(chosen, written)| (*chosen, written))
+    }
+
+    pub(in crate::screens) fn edit(&mut self, msg: FormMsg, questions: usize) {
+        let (question, reply) = match msg {
+            FormMsg::Name(who) => return self.who = who,
+            FormMsg::Choose(question, option) => (question, (Some(option), String::new())),
+            FormMsg::Write(question, words) => (question, (None, words)),
+            FormMsg::HandIn | FormMsg::Save | FormMsg::Erase => return,
+        };
+        self.replies.resize(questions.max(question + 1), Default::default());
+        self.replies[question] = reply;
+    }
+
+    /// The command that saves the link to an answer.
+    pub(in crate::screens) fn file(&self, link: &str) -> Command {
+        Command::Download(file_of(&self.who), format!("{link}\n").into_bytes())
+    }
+}
+
+pub(in crate::screens) fn read_form(value: &Value) -> Option<Form> {
+    let reply = |it: &Value| Some((json::index(&it[0]), it[1].as_str()?.to_owned()));
+    let replies = value["replies"].as_array()?.iter().map(reply).collect::<Option<_>>()?;
+    Some(Form { who: value["who"].as_str()?.to_owned(), replies })
+}
+
+pub(in crate::screens) fn write_form(form: &Form) -> Vec<(&'static str, Value)> {
+    let replies = form
+        .replies
+        .iter()
+        .map(|(chosen, written)| Value::Array(vec![(*chosen).into(), written.clone().into()]));
+    vec![("who", form.who.clone().into()), ("replies", replies.collect())]
+}
+
+pub(in crate::screens) fn to_replies(form: &Form, task: &Task) -> Vec<Reply> {
+    let reply = |question| match form.reply(question) {
+        (Some(choice), _) => Reply::Chose(choice),
+        (None, words) if words.trim().is_empty() => Reply::Nothing,
+        (None, words) => Reply::Wrote(words.to_owned()),
+    };
+    (0..task.questions.len()).map(reply).collect()
+}
+
+/// The name's field, the button that hands in, and then the link to the answer.
+pub(super) fn hand_in(
+    lang: Lang,
+    task: &Task,
+    form: &Form,
+    answer: Option<&str>,
+    look: &'static str,
+    (link, wrap): (&Link, fn(FormMsg) -> AppMsg),
+) -> Html {
+    let label = tr(lang, &format!("task.enter.{}", task.enter.name()));
+    let identity = (task.enter != Enter::Nothing).then(|| {
+        html! {
+            <input class="field" data-testid="task-who" required=true pattern=".*\\S.*" autocomplete={if task.enter == Enter::Name { "name" } else { "off" }}
+                aria-label={label.clone()} placeholder={label} value={form.who.clone()} oninput={link.on_input(move |who| wrap(FormMsg::Name(who)))} />
+        }
+    });
+    let receipt = answer.map(|answer| {
+        let save = button("answer-file", "", tr(lang, "task.save"), link.on(wrap(FormMsg::Save)));
+        [
+            note(tr(lang, "task.made")),
+            widgets::text_area("answer-link", tr(lang, "task.link"), answer, None),
+            row(vec![save]),
+        ]
+    });
+    html! {
+        <>
+            { row(identity.into_iter().chain([widgets::submit("task-hand-in", look, tr(lang, "task.make"))]).collect()) }
+            <div class="group" role="status">{ for receipt.into_iter().flatten() }</div>
+        </>
+    }
+}
+
+/// The whole form of a task that sets an incident.
+pub(in crate::screens) fn hand_in_form(
+    lang: Lang,
+    task: &Task,
+    form: &Form,
+    answer: Option<&str>,
+    link: &Link,
+) -> Html {
+    let wrap: fn(FormMsg) -> AppMsg = |msg| IncidentMsg::Form(msg).into();
+    let question = |(number, Question { text: asked, choices }): (usize, &Question)| {
+        let (chosen, written) = form.reply(number);
+        let mut fields = vec![text("legend", "", asked)];
+        fields.extend(choices.iter().enumerate().map(|(option, choice)| html! {
+            <label class="inline">
+                <input type="radio" name={format!("question-{number}")} data-testid={format!("answer-{option}")} checked={chosen == Some(option)}
+                    onchange={link.on(wrap(FormMsg::Choose(number, option)))} />{ &choice.text }
+            </label>
+        }));
+        let oninput = link.on_input(move |words| wrap(FormMsg::Write(number, words)));
+        fields.extend(
+            choices
+                .is_empty()
+                .then(|| widgets::text_area("task-words-field", asked.clone(), written, Some(oninput))),
+        );
+        widgets::parent("fieldset", "group", fields)
+    };
+    let title =
+        [tr(lang, "task.hand-in"), task.title.clone()].join(if task.title.is_empty() { "" } else { ": " });
+    let erase =
+        row(vec![button("task-anew", "quiet small", tr(lang, "task.anew"), link.on(wrap(FormMsg::Erase)))]);
+    let parts = vec![
+        text("h3", "", title),
+        task.questions.iter().enumerate().map(question).collect(),
+        hand_in(lang, task, form, answer, "primary", (link, wrap)),
+        erase,
+    ];
+    widgets::form("hand-in", "oc-section", link.on(wrap(FormMsg::HandIn)), parts)
+}

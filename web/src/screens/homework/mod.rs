@@ -1,0 +1,268 @@
+//! Homework from the student's side: the list of items with the progress in each, the task's questions, and handing in.
+//!
+//! The points shown here and reported to a course system trust the student's browser. Grading replays the work instead.
+
+mod form;
+mod state;
+#[cfg(test)]
+mod tests;
+mod view;
+
+pub use form::{Form, FormMsg};
+pub(super) use form::{hand_in_form, read_form, to_replies, write_form};
+pub use state::Progress;
+pub use view::{banner, list_button, view};
+
+use super::incident::Logbook;
+use super::lab::Notebook;
+use super::{Command, Context};
+use crate::address::Place;
+use crate::model::{Model, TaskMsg};
+use crate::platform::files;
+use crate::widgets::HEADING;
+use kraftscope_tutorials::task::{Enter, Item, ItemKind, Rubric, Task};
+use state::State;
+use std::rc::Rc;
+
+/// Messages for homework.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum HomeworkMsg {
+    /// Open this item.
+    Open(Item),
+    /// Fill in or hand in the form.
+    Form(FormMsg),
+    /// Ask whether to erase the work, or stop asking.
+    Confirm(bool),
+    /// Another tab has changed the stored work.
+    Reload,
+    /// The page runs in a course system, which has this student.
+    Connect(Student),
+    /// The key of the banner that explains why work is not graded, and the stored score. An empty key removes it.
+    Banner(String, String),
+}
+
+/// What a course system knows about the student.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Student {
+    /// In the form `Last, First`.
+    pub name: String,
+    /// The student's number.
+    pub id: String,
+    /// The work of earlier visits.
+    pub suspend_data: String,
+}
+
+/// What a course system is told after every change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CourseReport {
+    /// The points and the progress.
+    pub progress: Progress,
+    /// Whether any work has been done.
+    pub is_started: bool,
+    /// The work to store.
+    pub suspend_data: String,
+    /// Whether all of the work fits.
+    pub is_whole: bool,
+    /// Whether the work of earlier visits could be read.
+    pub is_restored: bool,
+}
+
+impl CourseReport {
+    /// The report as `static/later/lms.mjs` reads it.
+    pub fn json(self) -> String {
+        let Progress { points, max, done, total } = self.progress;
+        let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];
+        let flags =
+            [("isStarted", self.is_started), ("isWhole", self.is_whole), ("isRestored", self.is_restored)];
+        let fields = numbers
+            .map(|(name, it)| (name, it.into()))
+            .into_iter()
+            .chain(flags.map(|(name, it)| (name, it.into())));
+        super::json::object(fields.chain([("data", self.suspend_data.into())]).collect()).to_string()
+    }
+}
+
+/// The student's side of the open homework.
+#[derive(Debug, Default)]
+pub struct Homework {
+    task: Option<Rc<Task>>,
+    state: State,
+    answer_link: Option<String>,
+    is_confirming: bool,
+    is_listed: bool,
+    /// The item that was opened last, which gets the focus when the student returns.
+    last_item: Option<Item>,
+    /// The course system's student, until the work is restored.
+    connecting: Option<Student>,
+    /// In a course system, whether its stored work could be read.
+    course: Option<bool>,
+    banner: Option<(String, String)>,
+}
+
+/// The key of the logbook for an incident in this homework.
+pub(super) fn attempt_key(task: &Task, incident: &str) -> String {
+    format!("task-{}-{incident}", task.id())
+}
+
+fn item_id(item: &Item) -> String {
+    format!("item-{}-{}", item.kind.name(), item.name)
+}
+
+impl Homework {
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        let Some(homework) = &mut cx.model.homework else { return self.task = None };
+        let (task, reports) = (Rc::clone(&homework.task), std::mem::take(&mut homework.reports));
+        if !self.task.as_ref().is_some_and(|open| Rc::ptr_eq(open, &task)) {
+            (self.state, self.answer_link, self.task) = (State::load(&task), None, Some(Rc::clone(&task)));
+        }
+        cx.load_catalog();
+        if cx.model.catalog.entries.is_empty() {
+            return self.record(reports, cx);
+        }
+        if let Some(student) = self.connecting.take() {
+            self.connect(&task, &student, cx);
+        }
+        self.record(reports, cx);
+        if cx.model.shows_checklist() && !self.is_listed {
+            cx.focus(&self.last_item.as_ref().map_or(HEADING.to_owned(), item_id));
+        }
+        self.is_listed = cx.model.shows_checklist();
+    }
+
+    fn record(&mut self, reports: Vec<(Item, crate::model::homework::Work)>, cx: &mut Context<'_>) {
+        for (item, work) in reports {
+            self.change(cx, |state| state.record(&item, work));
+        }
+    }
+
+    fn connect(&mut self, task: &Task, student: &Student, cx: &mut Context<'_>) {
+        let data = student.suspend_data.trim();
+        let restored = if data.is_empty() { Some(State::default()) } else { State::resume(data, task) };
+        self.course = Some(restored.is_some());
+        self.state = restored.unwrap_or_default();
+        let who = match (task.enter, student.name.split_once(',')) {
+            (Enter::Number, _) => student.id.clone(),
+            (Enter::Nothing, _) => String::new(),
+            // A Chinese name keeps its order.
+            (_, Some((last, first))) if last.starts_with(|it| ('\u{3400}'..='\u{9fff}').contains(&it)) => {
+                format!("{last}{}", first.trim())
+            }
+            (_, Some((last, first))) => format!("{} {last}", first.trim()),
+            (_, None) => student.name.clone(),
+        };
+        if !who.trim().is_empty() {
+            self.state.form.who = who.trim().to_owned();
+        }
+        self.state.save(task);
+        self.report(task, cx);
+    }
+
+    /// Changes the stored state, which another tab may have changed too.
+    fn change(&mut self, cx: &mut Context<'_>, change: impl FnOnce(&mut State)) {
+        let Some(task) = self.task.clone() else { return };
+        let mut state = State::load(&task);
+        change(&mut state);
+        if state != self.state {
+            state.save(&task);
+            // The link no longer contains the latest work.
+            (self.state, self.answer_link) = (state, None);
+            self.report(&task, cx);
+        }
+    }
+
+    fn report(&self, task: &Task, cx: &mut Context<'_>) {
+        cx.run(Command::Render);
+        let Some(is_restored) = self.course else { return };
+        let (progress, (suspend_data, is_whole)) = (self.progress(cx.model), self.state.suspend(task));
+        let is_started = progress.done > 0 || !self.state.work.is_empty();
+        cx.run(Command::ReportToCourse(CourseReport {
+            progress,
+            is_started,
+            suspend_data,
+            is_whole,
+            is_restored,
+        }));
+    }
+
+    fn progress(&self, model: &Model) -> Progress {
+        self.task.as_ref().map(|task| self.state.progress(task, &model.catalog.entries)).unwrap_or_default()
+    }
+
+    pub(super) fn update(&mut self, msg: HomeworkMsg, cx: &mut Context<'_>) {
+        match msg {
+            HomeworkMsg::Open(item) => {
+                let address = self.address(&item, cx.model);
+                self.last_item = Some(item);
+                cx.send(TaskMsg::Item(address));
+            }
+            HomeworkMsg::Form(msg) => self.fill_in(msg, cx),
+            HomeworkMsg::Confirm(is_open) => {
+                self.is_confirming = is_open;
+                cx.focus(if is_open { "homework-keep" } else { "task-anew" });
+            }
+            HomeworkMsg::Reload => self.change(cx, |_| ()),
+            HomeworkMsg::Connect(student) => self.connecting = Some(student),
+            HomeworkMsg::Banner(key, score) => self.banner = (!key.is_empty()).then_some((key, score)),
+        }
+    }
+
+    fn fill_in(&mut self, msg: FormMsg, cx: &mut Context<'_>) {
+        let Some(task) = self.task.clone() else { return };
+        match msg {
+            FormMsg::HandIn => {
+                let link = files::link(&Place::Answer(State::load(&task).answer(&task).text()).to_string());
+                cx.copy(self.answer_link.insert(link).clone());
+                cx.run(Command::Scroll("homework", true));
+            }
+            FormMsg::Save => {
+                cx.commands.extend(self.answer_link.iter().map(|link| self.state.form.file(link)))
+            }
+            FormMsg::Erase => {
+                for Item { kind, name } in &task.items {
+                    match kind {
+                        ItemKind::Incident => Logbook::default().save(&attempt_key(&task, name)),
+                        ItemKind::Lab => Notebook::default().save(name),
+                        ItemKind::Lesson | ItemKind::Challenge => {}
+                    }
+                }
+                self.change(cx, |state| *state = State::default());
+                self.update(HomeworkMsg::Confirm(false), cx);
+            }
+            // A chosen option is final.
+            FormMsg::Choose(question, _) if State::load(&task).form.reply(question).0.is_some() => {}
+            edit => self.change(cx, |state| state.form.edit(edit, task.questions.len())),
+        }
+    }
+
+    /// The cards of a lesson that earn points, and whether each is finished.
+    fn cards(&self, item: &Item, model: &Model) -> Vec<(usize, bool)> {
+        let Some(Rubric::Cards { questions, goals }) = model.catalog.entry(item).map(|entry| &entry.rubric)
+        else {
+            return Vec::new();
+        };
+        let work = self.state.work_on(item).cloned().unwrap_or_default();
+        let questions = questions.iter().map(|(card, _)| (*card, work.choice(*card).is_some()));
+        questions.chain(goals.iter().map(|card| (*card, work.has_reached(*card)))).collect()
+    }
+
+    /// What opens an item. A lesson resumes after the last finished card before the first unfinished one.
+    fn address(&self, item: &Item, model: &Model) -> String {
+        let Some(entry) = model.catalog.entry(item).filter(|_| item.kind == ItemKind::Lesson) else {
+            return item.to_string();
+        };
+        let cards = self.cards(item, model);
+        let first_open = cards.iter().filter(|(_, is_finished)| !is_finished).map(|(card, _)| *card).min();
+        let card = cards
+            .iter()
+            .map(|(card, _)| card + 1)
+            .filter(|next| first_open.is_some_and(|open| *next <= open))
+            .max();
+        let choice = |card| {
+            self.state
+                .work_on(item)
+                .and_then(|work| work.choice(card))
+                .map_or("-".to_owned(), |it| it.to_string())
+        };
+        format!("{item} {} {}", card.unwrap_or(0), (0..entry.cards).map(choice).collect::<Vec<_>>().join(","))
+    }
+}

@@ -1,0 +1,224 @@
+//! A student's work on homework, as it is stored in the browser and in a course system.
+
+use super::form::{Form, read_form, to_replies, write_form};
+use crate::model::homework::Work;
+use crate::platform::storage;
+use crate::screens::json::{self, object};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use kraftscope_messages::catalog::Entry;
+use kraftscope_tutorials::task::{self, Answer, Item, Rubric, Score, Task};
+use serde_json::Value;
+
+/// The format of the state, in both places.
+const FORMAT: u64 = 1;
+/// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.mjs` may append.
+const MAX_SUSPEND_CHARS: usize = 4095;
+/// The most that suspend data may expand to.
+const MAX_STATE_BYTES: usize = 4_000_000;
+
+/// Everything that a student has entered.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct State {
+    pub(super) form: Form,
+    /// The work on each item that was started.
+    pub(super) work: Vec<(String, Work)>,
+}
+
+/// The points, without free-text questions, and the number of finished items and questions.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the type's comment covers them")]
+pub struct Progress {
+    pub points: u32,
+    pub max: u32,
+    pub done: usize,
+    pub total: usize,
+}
+
+pub(super) fn key(task: &Task) -> String {
+    format!("homework.{}", task.id())
+}
+
+fn by_card<T>(value: &Value, read: fn(&Value) -> Option<T>) -> Vec<(usize, T)> {
+    value
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter_map(|(card, value)| Some((card.parse().ok()?, read(value)?)))
+        .collect()
+}
+
+fn read_work(value: &Value) -> Work {
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    Work {
+        chose: by_card(&value["chose"], json::index),
+        goals: by_card(&value["goals"], text),
+        script: text(&value["script"]),
+        rule: text(&value["rule"]),
+        shift: value["shift"][0].as_u64().zip(json::texts(&value["shift"][1])),
+        solved: value["solved"].as_bool(),
+    }
+}
+
+fn write_work(work: &Work) -> Value {
+    let cards = |all: Vec<(usize, Value)>| {
+        let names: Vec<_> = all.iter().map(|(card, _)| card.to_string()).collect();
+        let fields = names.iter().zip(all).map(|(name, (_, value))| (name.as_str(), value)).collect();
+        if names.is_empty() { Value::Null } else { object(fields) }
+    };
+    object(vec![
+        ("chose", cards(work.chose.iter().map(|(card, option)| (*card, (*option).into())).collect())),
+        ("goals", cards(work.goals.iter().map(|(card, run)| (*card, run.clone().into())).collect())),
+        ("script", work.script.clone().into()),
+        ("rule", work.rule.clone().into()),
+        (
+            "shift",
+            work.shift
+                .clone()
+                .map(|(seed, commands)| Value::Array(vec![seed.into(), commands.into()]))
+                .into(),
+        ),
+        ("solved", work.solved.into()),
+    ])
+}
+
+impl State {
+    fn read(value: &Value) -> Option<State> {
+        let work =
+            value["work"].as_object()?.iter().map(|(item, work)| (item.clone(), read_work(work))).collect();
+        Some(State { form: read_form(value)?, work })
+    }
+
+    fn write(&self) -> Value {
+        let mut fields = write_form(&self.form);
+        fields.push((
+            "work",
+            object(self.work.iter().map(|(item, work)| (item.as_str(), write_work(work))).collect()),
+        ));
+        object(fields)
+    }
+
+    /// The stored state, which another tab may have changed. A damaged one reads as empty.
+    pub(super) fn load(task: &Task) -> State {
+        State::read(&storage::load_entry(&key(task), FORMAT)["state"]).unwrap_or_default()
+    }
+
+    pub(super) fn save(&self, task: &Task) {
+        storage::update_entry(&key(task), FORMAT, vec![("state", self.write())]);
+    }
+
+    pub(super) fn work_on(&self, item: &Item) -> Option<&Work> {
+        let name = item.to_string();
+        self.work.iter().find(|(known, _)| *known == name).map(|(_, work)| work)
+    }
+
+    /// Adds work on an item. An earlier choice in a lesson is kept, and a failure never replaces a success.
+    pub(super) fn record(&mut self, item: &Item, work: Work) {
+        let name = item.to_string();
+        let Some((_, old)) = self.work.iter_mut().find(|(known, _)| *known == name) else {
+            return self.work.push((name, work));
+        };
+        if work.solved.is_none() {
+            let choices: Vec<_> =
+                work.chose.into_iter().filter(|(card, _)| old.choice(*card).is_none()).collect();
+            old.chose.extend(choices);
+            old.goals.retain(|(card, _)| work.goals.iter().all(|(other, _)| other != card));
+            old.goals.extend(work.goals);
+        } else if work.solved == Some(true) || old.solved != Some(true) {
+            *old = work;
+        }
+    }
+
+    pub(super) fn score(&self, item: &Item, entry: Option<&Entry>) -> Score {
+        let nothing = Work::default();
+        let work = self.work_on(item).unwrap_or(&nothing);
+        let rubric = entry.map_or(&Rubric::Whole, |entry| &entry.rubric);
+        rubric.score(|card| work.choice(card), |card| work.has_reached(card), work.solved == Some(true))
+    }
+
+    pub(super) fn progress(&self, task: &Task, catalog: &[Entry]) -> Progress {
+        let items =
+            task.items.iter().map(|item| self.score(item, catalog.iter().find(|entry| entry.item == *item)));
+        let questions = task.questions.iter().enumerate().map(|(number, question)| {
+            let (chosen, written) = self.form.reply(number);
+            let points = chosen.is_some_and(|choice| question.is_right(choice)).into();
+            Score {
+                points,
+                max: (!question.choices.is_empty()).into(),
+                is_done: chosen.is_some() || !written.trim().is_empty(),
+            }
+        });
+        items.chain(questions).fold(Progress::default(), |sum, part| Progress {
+            points: sum.points + part.points,
+            max: sum.max + part.max,
+            done: sum.done + usize::from(part.is_done),
+            total: sum.total + 1,
+        })
+    }
+
+    pub(super) fn answer(&self, task: &Task) -> Answer {
+        let work = |item: &Item| {
+            let (stored, mut work) =
+                (self.work_on(item).cloned().unwrap_or_default(), task::Work::new(item.clone()));
+            stored.chose.iter().for_each(|(card, option)| work.choose(*card, *option));
+            stored.goals.iter().for_each(|(card, script)| work.reach(*card, script));
+            work.play(&stored.script.unwrap_or_default());
+            work.write_rule(&stored.rule.unwrap_or_default());
+            stored.shift.iter().for_each(|(seed, commands)| work.run_shift(*seed, commands));
+            work
+        };
+        Answer::of_work(
+            task,
+            &self.form.who,
+            to_replies(&self.form, task),
+            task.items.iter().map(work).collect(),
+        )
+    }
+
+    /// The state as a course system's suspend data, and whether all of it fits. Otherwise failed attempts and then the
+    /// longest runs, rules and texts are left out, which never changes the score.
+    pub(super) fn suspend(&self, task: &Task) -> (String, bool) {
+        let (mut state, mut is_whole) = (self.clone(), true);
+        loop {
+            let json = Value::Array(vec![FORMAT.into(), task.id().into(), state.write()]).to_string();
+            let data = STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9));
+            if data.len() <= MAX_SUSPEND_CHARS {
+                return (data, is_whole);
+            }
+            let items = state.work.len();
+            state.work.retain(|(_, work)| work.solved != Some(false));
+            if state.work.len() == items {
+                is_whole = false;
+                if !state.drop_longest() {
+                    return (String::new(), false);
+                }
+            }
+        }
+    }
+
+    /// Returns whether there was anything left to drop.
+    fn drop_longest(&mut self) -> bool {
+        let mut texts: Vec<&mut String> = self.form.replies.iter_mut().map(|(_, written)| written).collect();
+        let mut shifts = Vec::new();
+        for (_, Work { goals, script, rule, shift, .. }) in &mut self.work {
+            texts.extend(goals.iter_mut().map(|(_, run)| run).chain(script).chain(rule));
+            shifts.push((shift.as_ref().map_or(0, |(_, commands)| commands.concat().len()), shift));
+        }
+        let text = texts.into_iter().max_by_key(|text| text.len());
+        let length = text.as_ref().map_or(0, |text| text.len());
+        match shifts.into_iter().max_by_key(|(size, _)| *size).filter(|(size, _)| *size > length) {
+            Some((_, shift)) => shift.take().is_some(),
+            None => text.is_some_and(|text| !std::mem::take(text).is_empty()),
+        }
+    }
+
+    /// Reads suspend data. `None` if it is damaged or belongs to another task.
+    pub(super) fn resume(data: &str, task: &Task) -> Option<State> {
+        let bytes = miniz_oxide::inflate::decompress_to_vec_zlib_with_limit(
+            &STANDARD.decode(data).ok()?,
+            MAX_STATE_BYTES,
+        );
+        let saved = json::parse(String::from_utf8(bytes.ok()?).ok());
+        State::read(&saved[2]).filter(|_| saved[0] == FORMAT && saved[1] == task.id())
+    }
+}

@@ -1,0 +1,121 @@
+use super::*;
+use crate::model::homework::Work;
+use crate::model::{ActMsg, ChallengeMsg, LessonMsg, TimeMsg};
+use crate::platform::storage;
+use crate::screens::lab::LabMsg;
+use crate::screens::test_page::TestPage;
+use kraftscope_tutorials::task::{Grader, Submission};
+
+const TEXT: &str = "task 3\nenter name\n? Who?\n- [ ] a\n- [x] b\n? Why?\nitem lesson 04-isr\n\
+    item challenge 02-another-leader\nitem lab high-watermark\n";
+
+fn task() -> Task {
+    Task::read(TEXT).expect("a task")
+}
+
+fn student() -> TestPage {
+    TestPage::open(&Place::Task(task().text()).to_string())
+}
+
+fn open(page: &mut TestPage, item: usize) {
+    page.send(HomeworkMsg::Open(task().items[item].clone()));
+}
+
+/// The points in the student's list, which must be those that grading gives.
+fn points(page: &TestPage) -> u32 {
+    let homework = &page.screens.homework;
+    let handed = Submission {
+        from: String::new(),
+        who: String::new(),
+        text: Ok(homework.state.answer(&task()).text()),
+    };
+    let mark = Grader::new(task()).expect("known items").with_labs(|_, _| Ok(false)).grade(&handed);
+    assert_eq!(f64::from(homework.progress(&page.model).points), mark.points());
+    mark.points() as u32
+}
+
+/// Answers every question correctly, and calls `reach` with the solution of each goal.
+fn take_lesson(page: &mut TestPage, reach: fn(&mut TestPage, &[String])) {
+    open(page, 0);
+    while let Some(card) =
+        page.model.activity().lesson().filter(|it| it.has_next()).map(|it| it.now().clone())
+    {
+        let right = card.predict.iter().flat_map(|it| it.answers.iter().position(|answer| answer.right));
+        right.map(LessonMsg::Answer).chain([LessonMsg::Run, LessonMsg::Skip]).for_each(|msg| page.send(msg));
+        card.goal.iter().for_each(|goal| reach(page, &goal.solution));
+        page.send(LessonMsg::Next);
+    }
+}
+
+#[test]
+fn a_lessons_goal_earns_its_point_only_by_the_students_own_actions() {
+    let mut page = student();
+    take_lesson(&mut page, |page, _| {
+        [LessonMsg::Solve, LessonMsg::Skip].into_iter().for_each(|msg| page.send(msg))
+    });
+    assert_eq!(points(&page), 4);
+    take_lesson(&mut page, |page, lines| {
+        page.model.session.play(lines).expect("the script runs");
+        page.send(TimeMsg::Pause);
+    });
+    assert_eq!(points(&page), 5);
+}
+
+#[test]
+fn first_choices_are_final_and_a_shown_solution_or_a_refuted_rule_earns_nothing() {
+    let mut page = student();
+    [1, 0].into_iter().for_each(|option| page.send(HomeworkMsg::Form(FormMsg::Choose(0, option))));
+    open(&mut page, 2);
+    page.send(LabMsg::Check);
+    open(&mut page, 1);
+    page.send(ChallengeMsg::Solve);
+    page.send(LessonMsg::Skip);
+    assert_eq!((points(&page), page.screens.homework.state.work.len()), (1, 1));
+    page.send(ChallengeMsg::Again);
+    page.send(ActMsg::Line("crash broker-1".into()));
+    page.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
+    assert_eq!(points(&student()), 6, "the work survives a reload");
+    page.send(HomeworkMsg::Form(FormMsg::Erase));
+    assert_eq!((points(&page), Notebook::load("high-watermark")), (0, Notebook::default()));
+}
+
+#[test]
+fn work_stored_by_earlier_releases_is_read_whole() {
+    let old = r#"{"format":1,"state":{"who":"Anna","replies":[[1,""],[null,"So."]],"work":{
+        "lesson 04-isr":{"chose":{"1":0},"goals":{"7":"crash broker-2"}},"lab vote":{"rule":"a\nb","solved":false},
+        "incident 01-missing-copies":{"shift":[7,["changes"]],"solved":true}}}}"#;
+    storage::save(&state::key(&task()), old);
+    let state = State::load(&task());
+    state.save(&task());
+    let stored = storage::load(&state::key(&task())).expect("an entry");
+    let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).expect("JSON");
+    assert_eq!(json(&stored), json(old));
+}
+
+#[test]
+fn a_course_system_restores_the_work_and_gets_the_score_even_if_a_text_does_not_fit() {
+    let noise: String = (0..9000_u32)
+        .map(|at| char::from(b'!' + (at.wrapping_mul(at).wrapping_mul(2_654_435_761) >> 26) as u8))
+        .collect();
+    let mut state = State::default();
+    state.record(&task().items[1], Work { script: Some(noise), solved: Some(true), ..Work::default() });
+    let (suspend_data, is_whole) = state.suspend(&task());
+    assert!(!is_whole && State::resume(&suspend_data, &Task::default()).is_none());
+    for (name, who) in [("Schmidt, Anna", "Anna Schmidt"), ("张, 伟", "张伟")] {
+        let mut page = student();
+        page.send(HomeworkMsg::Connect(Student {
+            name: name.into(),
+            id: "7".into(),
+            suspend_data: suspend_data.clone(),
+        }));
+        let report = page
+            .commands
+            .iter()
+            .find_map(|it| if let Command::ReportToCourse(report) = it { Some(report) } else { None });
+        assert_eq!(
+            report.map(|it| (it.progress.points, it.progress.max, it.is_restored)),
+            Some((5, 16, true))
+        );
+        assert_eq!(page.screens.homework.state.form.who, who);
+    }
+}

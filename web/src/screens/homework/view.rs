@@ -1,0 +1,208 @@
+//! The student's list, the header's button that leads to it, and a course system's banner.
+
+use super::form::{FormMsg, hand_in};
+use super::{Homework, HomeworkMsg, item_id, state};
+use crate::i18n::{Lang, t, tr};
+use crate::model::{Model, TaskMsg};
+use crate::platform::storage;
+use crate::screens::{AppMsg, Link, practice};
+use crate::widgets::prose::{blocks, runs};
+use crate::widgets::{self, button, count, note, parent, row, share, tagged, text};
+use kraftscope_tutorials::read_prose;
+use kraftscope_tutorials::task::{Item, ItemKind, Question, Rubric, Task, line};
+use yew::prelude::*;
+
+fn wrap(msg: FormMsg) -> AppMsg {
+    HomeworkMsg::Form(msg).into()
+}
+
+/// The list.
+pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
+    let (Some(task), lang) = (&homework.task, model.lang) else { return Html::default() };
+    if let Some(waiting) = practice::waiting_for_catalog(model, link) {
+        return waiting;
+    }
+    let title = if task.title.is_empty() { tr(lang, "homework") } else { task.title.clone() };
+    let words = tagged("div", "hw-prose", "task-words", blocks(&read_prose(&task.say.join("\n\n"))));
+    let items = task.items.iter().enumerate().map(|(index, it)| item(homework, it, index, model, link));
+    let progress = homework.progress(model);
+    let (advice, look) = if progress.done == progress.total {
+        ("homework.complete", "primary")
+    } else {
+        ("homework.incomplete", "")
+    };
+    let form = hand_in(lang, task, &homework.state.form, homework.answer_link.as_deref(), look, (link, wrap));
+    let parts = vec![
+        parent("div", "group", vec![tagged("div", "", "task-title", widgets::heading(title)), words]),
+        summary(homework, task, model),
+        parent("div", "group", vec![parent("ol", "group", items.collect()), note(tr(lang, "homework.how"))]),
+        (0..task.questions.len()).map(|number| question(homework, task, number, lang, link)).collect(),
+        widgets::form(
+            "hand-in",
+            "hand-in",
+            link.on(wrap(FormMsg::HandIn)),
+            vec![text("h3", "caps", tr(lang, "task.hand-in")), note(tr(lang, advice)), form],
+        ),
+        footer(homework, lang, link),
+    ];
+    html! { <div class="hw-host" id="homework" data-testid="homework">{ parent("div", "hw-page", parts) }</div> }
+}
+
+fn summary(homework: &Homework, task: &Task, model: &Model) -> Html {
+    let (lang, progress) = (model.lang, homework.progress(model));
+    let mut parts = vec![
+        text("b", "", share(lang, "homework.done", progress.done, progress.total)),
+        text("span", "note", share(lang, "homework.points", progress.points as usize, progress.max as usize)),
+        html! { <progress aria-label={tr(lang, "homework")} max={progress.total.to_string()} value={progress.done.to_string()} /> },
+    ];
+    if homework.course.is_some() {
+        let states = [("hw-saved", "saved"), ("hw-saving", "saving")];
+        let states = states.map(|(class, name)| {
+            tagged("span", class, &format!("lms-{name}"), tr(lang, &format!("scorm.{name}")).into())
+        });
+        parts.push(parent("p", "note hw-in-course", states.into()));
+        parts.extend(
+            task.questions
+                .iter()
+                .any(|it| it.choices.is_empty())
+                .then(|| text("p", "note hw-written", tr(lang, "scorm.written"))),
+        );
+    } else if storage::is_entry_saved(&state::key(task)) {
+        parts.push(tagged("p", "note", "homework-stored", tr(lang, "homework.stored").into()));
+    } else {
+        parts.push(text("p", "warning", tr(lang, "homework.not-stored")));
+    }
+    tagged("div", "hw-progress", "homework-progress", parts.into_iter().collect())
+}
+
+fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Link) -> Html {
+    let (lang, entry) = (model.lang, model.catalog.entry(item));
+    let score = homework.state.score(item, entry);
+    let state = if score.is_done { "done" } else { homework.state.work_on(item).map_or("new", |_| "begun") };
+    let open: Vec<_> = homework
+        .cards(item, model)
+        .into_iter()
+        .filter(|(_, is_finished)| !is_finished)
+        .map(|(card, _)| card)
+        .collect();
+    let next = open.iter().min().map_or(0, |card| card + 1);
+    let detail = match (state, entry.map(|entry| (&entry.rubric, entry.minutes))) {
+        (_, None) => tr(lang, "homework.unknown"),
+        ("done", _) => tr(lang, "course.done"),
+        ("begun", Some((Rubric::Whole, _))) => tr(lang, "homework.unsolved"),
+        ("begun", Some((Rubric::Cards { goals, .. }, _))) if open.iter().all(|card| goals.contains(card)) => {
+            count(lang, "homework.goal-left", next)
+        }
+        ("begun", _) => count(lang, "homework.resume", next),
+        (_, Some((_, minutes))) if item.kind == ItemKind::Lesson => count(lang, "course.minutes", minutes),
+        _ => String::new(),
+    };
+    let kind = tr(lang, &format!("homework.kind.{}", item.kind.name()));
+    let points = share(
+        lang,
+        if state == "new" { "homework.worth" } else { "homework.points" },
+        score.points as usize,
+        score.max as usize,
+    );
+    html! {
+        <li><button class="hw-item" id={item_id(item)} data-testid={item_id(item)} data-state={state} disabled={entry.is_none()} onclick={link.on_click(HomeworkMsg::Open(item.clone()))}>
+            <span class="hw-sign" aria-hidden="true">{ if score.is_done { "✓".to_owned() } else { (index + 1).to_string() } }</span>
+            { text("b", "", model.catalog.title(item)) }
+            { text("span", "hw-points", points) }
+            { text("span", "note", if detail.is_empty() { kind } else { format!("{kind} · {detail}") }) }
+        </button></li>
+    }
+}
+
+fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &Link) -> Html {
+    let (Question { text: asked, choices }, (chosen, written)) =
+        (&task.questions[number], homework.state.form.reply(number));
+    let option = |at: usize| {
+        let verdict = if chosen.is_some() && choices[at].right {
+            "right"
+        } else if chosen == Some(at) {
+            "wrong"
+        } else {
+            "open"
+        };
+        html! {
+            <button class="answer" data-testid={format!("answer-{at}")} aria-pressed={(chosen == Some(at)).to_string()} aria-disabled={chosen.is_some().to_string()}
+                data-verdict={verdict} onclick={link.on(wrap(FormMsg::Choose(number, at)))}>{ runs(&line(&choices[at].text)) }</button>
+        }
+    };
+    let verdict = match chosen.and_then(|chosen| choices.get(chosen)) {
+        Some(choice) => [
+            text("b", "", tr(lang, if choice.right { "lesson.right" } else { "lesson.wrong" })),
+            " ".into(),
+            runs(&line(&choice.why)),
+        ]
+        .into_iter()
+        .collect(),
+        None => Html::from(tr(lang, "homework.first-counts")),
+    };
+    let body = if choices.is_empty() {
+        widgets::text_area(
+            "task-words-field",
+            tr(lang, "task.own-words"),
+            written,
+            Some(link.on_input(move |words| wrap(FormMsg::Write(number, words)))),
+        )
+    } else {
+        html! {
+            <>
+                <div class="group" role="group" aria-label={asked.clone()}>{ for (0..choices.len()).map(option) }</div>
+                <p class="note" role="status" data-testid="explanation">{ verdict }</p>
+            </>
+        }
+    };
+    let parts = [
+        text("h3", "caps", share(lang, "task.question", number + 1, task.questions.len())),
+        tagged("p", "question", "", runs(&line(asked))),
+        body,
+    ];
+    tagged("section", "predict", "task-question", parts.into_iter().collect())
+}
+
+/// The buttons that leave the homework and that, after a confirmation, erase it.
+fn footer(homework: &Homework, lang: Lang, link: &Link) -> Html {
+    let confirm = |id: &'static str, look, key, is_open| {
+        html! { <button class={classes!("button", look)} {id} data-testid={id} onclick={link.on_click(HomeworkMsg::Confirm(is_open))}>{ tr(lang, key) }</button> }
+    };
+    if homework.is_confirming {
+        let erase = button("homework-erase", "", tr(lang, "homework.erase"), link.on(wrap(FormMsg::Erase)));
+        return row(vec![
+            widgets::message("alert", "", "homework-warning", tr(lang, "homework.erase.what")),
+            erase,
+            confirm("homework-keep", "", "homework.keep", false),
+        ]);
+    }
+    let erase = homework.course.is_none().then(|| confirm("task-anew", "quiet", "task.anew", true));
+    row([button("homework-leave", "quiet", tr(lang, "homework.leave"), link.on_click(TaskMsg::Leave))]
+        .into_iter()
+        .chain(erase)
+        .collect())
+}
+
+/// The button that leads from an item, or from any other page, to the list. It shows the progress.
+pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
+    if model.shows_checklist() || (model.homework_item().is_none() && homework.course.is_none()) {
+        return Html::default();
+    }
+    let progress = homework.progress(model);
+    html! {
+        <button class="button" data-testid="to-homework" onclick={link.on_click(TaskMsg::List)}>
+            { tr(model.lang, "homework") }{ text("b", "", format!("{}/{}", progress.done, progress.total)) }
+        </button>
+    }
+}
+
+/// The explanation of why a course system does not grade this visit. It cannot be dismissed.
+pub fn banner(homework: &Homework, lang: Lang) -> Html {
+    let Some((key, score)) = &homework.banner else { return Html::default() };
+    html! {
+        <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
+            if key != "unsaved" { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
+            { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
+        </p>
+    }
+}

@@ -1,0 +1,361 @@
+//! On call: a shift and its debrief.
+//!
+//! An attempt is only a seed and commands, so a reload, a branch and a change of language all replay it in the worker.
+
+mod dashboard;
+mod debrief;
+mod logbook;
+mod prompt;
+mod shift;
+mod terminal;
+#[cfg(test)]
+mod tests;
+mod units;
+
+pub use logbook::Logbook;
+pub use shift::view;
+pub use units::duration;
+
+use super::homework::{FormMsg, attempt_key, to_replies};
+use super::{Client, Command, Context};
+use crate::address::Place;
+use crate::i18n::Lang;
+use crate::model::ExerciseMsg;
+use crate::model::exercise::Moment;
+use crate::model::homework::Work;
+use crate::platform::{dom, files};
+use crate::same::Same;
+use crate::widgets::HEADING;
+use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_messages::incident::{self, Attempt, Debrief, Outcome, Screen};
+use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::task::{Answer, Task};
+use logbook::Progress;
+use prompt::Prompt;
+
+/// The id of the terminal's field.
+const INPUT: &str = "oncall-input";
+/// The id of the terminal's output.
+const TRANSCRIPT: &str = "oncall-transcript";
+
+/// Messages for incidents.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum IncidentMsg {
+    /// Open the named incident. An attempt that has ended is replaced with a new one.
+    Open(String),
+    /// Play the attempt again after a failure.
+    Retry,
+    /// Start a new attempt.
+    Again,
+    /// Continue from this many seconds after the alert.
+    Branch(u64),
+    /// Move the slider that chooses that time.
+    Aim(u64),
+    /// Run this command.
+    Run(String),
+    /// The command line was edited.
+    Type(String),
+    /// Run the command line.
+    Enter,
+    /// Show the previous command, or with `false` the next one.
+    Recall(bool),
+    /// Complete the word that ends at this byte offset.
+    Complete(usize),
+    /// Insert this completion.
+    Insert(String),
+    /// Show this section of the dashboard.
+    Section(&'static str),
+    /// Give the dashboard or the terminal most of the space, or take it back.
+    Enlarge(&'static str),
+    /// Show the values of the sample with this index in all charts.
+    Point(Option<usize>),
+    /// Show all series of this chart, or only the highest.
+    Expand(String),
+    /// Ask whether to give up, or stop asking.
+    Confirm(bool),
+    /// Show a moment on the stage, with this caption.
+    Show(incident::Moment, String),
+    /// Fill in or hand in a task's form.
+    Form(FormMsg),
+}
+
+/// The open incident.
+#[derive(Debug)]
+pub struct Incident {
+    /// The address and the language that it was opened with.
+    opened: (Place, Lang),
+    name: String,
+    /// The key of its logbook.
+    key: String,
+    /// The task that sets it.
+    task: Option<Task>,
+    logbook: Logbook,
+    /// `None` while it is loading.
+    screen: Option<Result<Same<Screen>, String>>,
+    debrief: Option<Box<Debrief>>,
+    desk: Desk,
+}
+
+/// The state of the controls, which each attempt resets.
+#[derive(Debug, Default)]
+struct Desk {
+    prompt: Prompt,
+    /// The commands that the worker has not run yet.
+    pending: Vec<String>,
+    /// The command that the worker failed to run.
+    failed: Option<String>,
+    section: Option<&'static str>,
+    enlarged: Option<&'static str>,
+    sample: Option<usize>,
+    expanded: Vec<String>,
+    is_confirming: bool,
+    /// The moment on the stage.
+    moment: Option<incident::Moment>,
+    branch_seconds: u64,
+    answer_link: Option<String>,
+}
+
+pub(super) fn update(open: &mut Option<Incident>, msg: IncidentMsg, cx: &mut Context<'_>) {
+    match (msg, open) {
+        (IncidentMsg::Open(name), open) => {
+            let mut logbook = Logbook::load(&name);
+            if logbook.progress.as_ref().is_some_and(|progress| progress.ended) {
+                logbook.begin(Progress::new(None));
+                logbook.save(&name);
+            }
+            *open = None;
+            cx.send(Place::Incident(name, None).open());
+        }
+        (msg, Some(incident)) => incident.update(msg, cx),
+        (_, None) => {}
+    }
+}
+
+pub(super) fn sync(open: &mut Option<Incident>, cx: &mut Context<'_>) {
+    let exercise = cx.model.activity().exercise().filter(|it| !it.is_lab() && !cx.model.shows_checklist());
+    match (open.as_mut(), exercise) {
+        (None, None) => {}
+        (Some(incident), Some(exercise))
+            if (&exercise.place, cx.model.lang) == (&incident.opened.0, incident.opened.1) =>
+        {
+            if exercise.covered {
+                incident.reveal(cx);
+            }
+        }
+        (_, None) => {
+            *open = None;
+            cx.cancel(Client::Shift);
+        }
+        (_, Some(exercise)) => {
+            let incident = open.insert(Incident::of(exercise.place.clone(), cx));
+            incident.load(cx);
+        }
+    }
+}
+
+impl Incident {
+    fn of(place: Place, cx: &Context<'_>) -> Incident {
+        let (name, seed, task) = match &place {
+            Place::Task(text) => {
+                let task = Task::read(text).unwrap_or_default();
+                (task.challenge.clone(), None, Some(task))
+            }
+            Place::Incident(name, seed) => (name.clone(), *seed, None),
+            _ => Default::default(),
+        };
+        let key = match (&task, cx.model.homework_item().and(cx.model.homework.as_ref())) {
+            (Some(task), _) => format!("task-{}", task.id()),
+            (None, Some(homework)) => attempt_key(&homework.task, &name),
+            (None, None) => name.clone(),
+        };
+        let mut logbook = Logbook::load(&key);
+        if logbook.progress.as_ref().is_none_or(|progress| seed.is_some_and(|seed| seed != progress.seed)) {
+            logbook.begin(Progress::new(seed));
+        }
+        Incident {
+            opened: (place, cx.model.lang),
+            name,
+            key,
+            task,
+            logbook,
+            screen: None,
+            debrief: None,
+            desk: Desk::default(),
+        }
+    }
+
+    fn progress(&self) -> Progress {
+        self.logbook.progress.clone().unwrap_or_default()
+    }
+
+    /// The attempt, including the commands that are still running.
+    fn attempt(&self) -> Attempt {
+        let Progress { seed, commands, .. } = self.progress();
+        let commands = [commands, self.desk.pending.clone()].concat();
+        Attempt { name: self.name.clone(), seed: seed.into(), lang: self.opened.1, commands }
+    }
+
+    fn load(&mut self, cx: &mut Context<'_>) {
+        (self.screen, self.debrief, self.desk) = (None, None, Desk::default());
+        cx.cancel(Client::CommandWords);
+        cx.ask(Client::Shift, Request::Play(self.attempt()));
+        cx.run(Command::Render);
+    }
+
+    fn restart(&mut self, progress: Progress, cx: &mut Context<'_>) {
+        // The address must not keep a seed that is no longer played.
+        if matches!(self.opened.0, Place::Incident(_, Some(seed)) if seed != progress.seed) {
+            self.opened.0 = Place::Incident(self.name.clone(), None);
+            cx.send(self.opened.0.clone().open());
+        }
+        self.logbook.begin(progress);
+        self.logbook.save(&self.key);
+        cx.send(ExerciseMsg::Cover);
+        self.load(cx);
+    }
+
+    fn update(&mut self, msg: IncidentMsg, cx: &mut Context<'_>) {
+        let desk = &mut self.desk;
+        match msg {
+            IncidentMsg::Open(_) | IncidentMsg::Retry => self.load(cx),
+            IncidentMsg::Again => self.restart(Progress::new(None), cx),
+            IncidentMsg::Branch(seconds) => {
+                self.screen = None;
+                cx.ask(Client::Shift, Request::Branch(self.attempt(), seconds));
+            }
+            IncidentMsg::Aim(seconds) => desk.branch_seconds = seconds,
+            IncidentMsg::Run(command) => {
+                (desk.is_confirming, desk.failed) = (false, None);
+                desk.pending.push(command);
+                cx.ask(Client::Shift, Request::Play(self.attempt()));
+                cx.run(Command::Scroll(TRANSCRIPT, true));
+            }
+            IncidentMsg::Type(line) => {
+                desk.prompt.edit(line);
+                cx.cancel(Client::CommandWords);
+            }
+            IncidentMsg::Enter => {
+                desk.prompt.submit().into_iter().for_each(|line| self.update(IncidentMsg::Run(line), cx))
+            }
+            IncidentMsg::Recall(is_back) => desk.prompt.recall(is_back),
+            IncidentMsg::Complete(caret) => {
+                let before = desk.prompt.begin_completion(caret);
+                cx.ask(Client::CommandWords, Request::CompleteCommand(self.attempt(), before));
+            }
+            IncidentMsg::Insert(word) => self.complete(vec![word], cx),
+            IncidentMsg::Section(section) => {
+                desk.section = Some(section);
+                cx.run(Command::Scroll("oncall-charts", false));
+            }
+            IncidentMsg::Enlarge(part) => {
+                desk.enlarged = Some(part).filter(|_| desk.enlarged != Some(part));
+                cx.run(Command::Scroll(TRANSCRIPT, true));
+            }
+            IncidentMsg::Point(sample) => desk.sample = sample,
+            IncidentMsg::Expand(chart) if desk.expanded.contains(&chart) => {
+                desk.expanded.retain(|it| *it != chart)
+            }
+            IncidentMsg::Expand(chart) => desk.expanded.push(chart),
+            IncidentMsg::Confirm(is_open) => {
+                desk.is_confirming = is_open;
+                cx.focus(if is_open { "overlay-close" } else { HEADING });
+            }
+            IncidentMsg::Show(moment, caption) => {
+                let applications = moment.applications.iter().map(|(id, name)| (NodeId(*id), name.clone()));
+                cx.send(ExerciseMsg::Applications(applications.collect()));
+                let (event, scene) = (Some(StepId(moment.event)), moment.scene.clone());
+                cx.send(ExerciseMsg::Moment(Moment { event, scene, caption: [caption, String::new()] }));
+                desk.moment = Some(moment);
+            }
+            IncidentMsg::Form(msg) => self.fill_in(msg, cx),
+        }
+    }
+
+    fn fill_in(&mut self, msg: FormMsg, cx: &mut Context<'_>) {
+        let (Some(task), Progress { seed, commands, .. }) = (&self.task, self.progress()) else { return };
+        let form = &mut self.logbook.form;
+        match msg {
+            FormMsg::HandIn => {
+                let answer =
+                    Answer::of_shift(task, &form.who, to_replies(form, task), seed.into(), &commands);
+                let link = files::link(&Place::Answer(answer.text()).to_string());
+                cx.copy(self.desk.answer_link.insert(link).clone());
+            }
+            FormMsg::Save => cx.commands.extend(self.desk.answer_link.iter().map(|link| form.file(link))),
+            FormMsg::Erase => {
+                self.logbook = Logbook::default();
+                self.restart(Progress::new(None), cx);
+            }
+            edit => {
+                form.edit(edit, task.questions.len());
+                self.desk.answer_link = None;
+                self.logbook.save(&self.key);
+            }
+        }
+    }
+
+    fn complete(&mut self, words: Vec<String>, cx: &mut Context<'_>) {
+        let caret = self.desk.prompt.complete(words);
+        cx.run(Command::Select(INPUT, caret, caret));
+        cx.run(Command::Scroll(TRANSCRIPT, true));
+    }
+
+    pub(super) fn receive(&mut self, client: Client, response: Response, cx: &mut Context<'_>) {
+        match response {
+            Ok(Reply::Shift(screen, debrief)) => self.show(*screen, debrief, cx),
+            Ok(Reply::Completions(words)) => self.complete(words, cx),
+            Ok(Reply::Commands(commands)) => {
+                self.restart(
+                    Progress { commands, branched: true, ..Progress::new(Some(self.progress().seed)) },
+                    cx,
+                );
+            }
+            Err(_) if client == Client::CommandWords => self.complete(Vec::new(), cx),
+            Err(why) if self.desk.pending.is_empty() => self.screen = Some(Err(why)),
+            Err(_) => self.desk.failed = std::mem::take(&mut self.desk.pending).pop(),
+            Ok(_) => {}
+        }
+    }
+
+    fn show(&mut self, screen: Screen, debrief: Option<Box<Debrief>>, cx: &mut Context<'_>) {
+        let commands: Vec<_> = screen.entries.iter().map(|entry| entry.command.clone()).collect();
+        let progress = Progress { commands: commands.clone(), ended: debrief.is_some(), ..self.progress() };
+        let shift = Some((progress.seed.into(), commands.clone()));
+        self.logbook.progress = Some(progress);
+        self.desk.pending.clear();
+        if let Some(debrief) = &debrief {
+            self.logbook.finish(debrief);
+            cx.model.report_work(Work {
+                shift,
+                solved: Some(debrief.outcome == Outcome::Solved),
+                ..Work::default()
+            });
+            cx.focus(HEADING);
+        } else if self.screen.is_none() {
+            self.desk.prompt = Prompt::after(commands);
+            // On a touch screen, focusing the prompt would open the keyboard over the alert.
+            cx.focus(if dom::media("(pointer: coarse)") { HEADING } else { INPUT });
+        }
+        self.logbook.save(&self.key);
+        (self.screen, self.debrief) = (Some(Ok(Same::new(screen))), debrief);
+        cx.run(Command::Scroll(TRANSCRIPT, true));
+        self.reveal(cx);
+    }
+
+    /// Whether the debrief explains the cause. Homework withholds that until the incident is solved.
+    fn is_explained(&self, debrief: &Debrief, is_homework: bool) -> bool {
+        debrief.outcome == Outcome::Solved || !(is_homework || self.task.is_some())
+    }
+
+    /// Lifts the cover if the incident is over, and shows the first moment of the debrief.
+    fn reveal(&mut self, cx: &mut Context<'_>) {
+        let Some(debrief) = &self.debrief else { return };
+        cx.send(ExerciseMsg::Reveal(debrief.run.clone()));
+        let story =
+            debrief.story.iter().filter(|_| self.is_explained(debrief, cx.model.homework_item().is_some()));
+        let causes = story.filter_map(|chapter| Some((chapter.moment.clone()?, debrief::caption(chapter))));
+        let first =
+            causes.chain(debrief.decisions.iter().map(|it| (it.moment.clone(), String::new()))).next();
+        first.into_iter().for_each(|(moment, caption)| self.update(IncidentMsg::Show(moment, caption), cx));
+    }
+}

@@ -1,0 +1,101 @@
+use super::*;
+use crate::platform::storage;
+use crate::screens::test_page::TestPage;
+
+const NAME: &str = "01-missing-copies";
+const FIRST: &str = "incident=01-missing-copies&seed=7";
+
+fn incident(page: &TestPage) -> &Incident {
+    page.screens.incident.as_ref().expect("an incident is open")
+}
+
+fn is_covered(page: &TestPage) -> bool {
+    page.model.activity().exercise().expect("an exercise").covered
+}
+
+#[test]
+fn a_replay_is_shown_beside_the_earlier_attempt_also_after_a_reload() {
+    let mut page = TestPage::open(FIRST);
+    page.send(IncidentMsg::Run("machine restart broker-1".into()));
+    page.send(IncidentMsg::Run("give-up".into()));
+    assert!(
+        !is_covered(&page) && page.model.session.event().0 > 0 && incident(&page).logbook.earlier.is_none()
+    );
+    let solution = incident(&page).debrief.as_ref().expect("a debrief").solution.clone();
+    page.send(IncidentMsg::Branch(0));
+    assert!(is_covered(&page) && incident(&page).progress().commands.is_empty());
+    solution.into_iter().chain(["wait 30m".into()]).for_each(|command| page.send(IncidentMsg::Run(command)));
+    let later = TestPage::open(FIRST);
+    let Logbook { earlier: Some(earlier), last: Some(last), best: Some(best), .. } =
+        &incident(&later).logbook
+    else {
+        panic!("{:?}", incident(&later).logbook)
+    };
+    assert_eq!((earlier.result, last.result, best.result), ("time-up", "solved", "replayed"));
+    assert_eq!(earlier.decisions, ["machine restart broker-1"]);
+}
+
+#[test]
+fn a_stored_attempt_continues_and_damaged_parts_are_ignored() {
+    let old = r#"{"format":1,"progress":{"seed":7,"commands":["changes"],"branched":false,"ended":false},
+        "best":{"result":"costly","elapsed":310},"form":3}"#;
+    storage::save(&format!("oncall.{NAME}"), old);
+    let page = TestPage::open("incident=1");
+    let (open, best) = (incident(&page), Logbook::load(NAME).best.expect("the best result"));
+    assert_eq!(
+        (open.progress().seed, open.progress().commands, best.elapsed),
+        (7, vec!["changes".to_owned()], 310)
+    );
+    let Some(Ok(screen)) = &open.screen else { panic!("{:?}", open.screen) };
+    let overview: Vec<_> =
+        dashboard::charts_of(screen, "overview").into_iter().map(|at| &screen.charts[at].name).collect();
+    assert!(
+        *overview[0] == screen.alert_metric && overview.iter().any(|name| *name == "TotalTimeMs"),
+        "{overview:?}"
+    );
+    storage::save("oncall.other", r#"{"format":1,"progress":{"seed":7,"commands":[1]},"best":3}"#);
+    assert_eq!(Logbook::load("other"), Logbook::default());
+}
+
+#[test]
+fn the_prompt_completes_words_and_recalls_commands() {
+    let mut prompt = Prompt::after(vec!["changes".into()]);
+    prompt.edit("é | mach x".into());
+    assert_eq!(prompt.begin_completion(9), "é | mach");
+    prompt.complete(vec!["machine-a".into(), "machine-b".into()]);
+    assert_eq!(prompt.line, "é | machine- x");
+    assert_eq!(prompt.complete(vec!["machine-b".into()]), 15);
+    let lines = [true, true, false].map(|is_back| {
+        prompt.recall(is_back);
+        prompt.line.clone()
+    });
+    assert_eq!(lines, ["changes", "changes", "é | machine-b  x"]);
+    let unfinished = ["a \\", "cat <<'EOF'\n{}", "cat <<EOF\n{}\nEOF", "a << "].map(prompt::is_unfinished);
+    assert_eq!(unfinished, [true, true, false, false]);
+}
+
+#[test]
+fn quantities_have_three_digits_and_axes_have_round_ticks() {
+    let all = [(1_504_000.0, "B/s"), (999.7, "ms"), (12_345.0, "records"), (0.25, "records/s"), (52.0, "%")];
+    assert_eq!(
+        all.map(|(value, unit)| units::quantity(Some(value), unit)),
+        ["1.5 MB/s", "1 s", "12.3k", "0.25/s", "52%"]
+    );
+    assert_eq!(
+        (units::value_ticks(0.0, ""), units::value_ticks(130.0, "")),
+        (vec![0.0, 1.0], vec![0.0, 50.0, 100.0, 150.0])
+    );
+    assert_eq!(units::time_ticks(50, 400), [120, 240, 360]);
+}
+
+#[test]
+fn the_solution_in_each_debrief_solves_a_new_attempt() {
+    for name in test_support::sample(kraftscope_tutorials::incidents::INCIDENTS, 2) {
+        let mut page = TestPage::open(&format!("incident={name}&seed=3"));
+        page.send(IncidentMsg::Run("give-up".into()));
+        let solution = incident(&page).debrief.as_ref().expect("a debrief").solution.clone();
+        page.send(IncidentMsg::Branch(0));
+        solution.into_iter().chain(["wait 60m".into()]).for_each(|it| page.send(IncidentMsg::Run(it)));
+        assert_eq!(incident(&page).debrief.as_ref().map(|it| it.outcome), Some(Outcome::Solved), "{name}");
+    }
+}

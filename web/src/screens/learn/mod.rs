@@ -1,0 +1,125 @@
+//! The course: one track with a picture for each lesson, the other tracks, and the claims.
+
+mod claims;
+mod view;
+
+pub use claims::claims;
+pub use view::view;
+
+use super::{Command, Context};
+use crate::address::Page;
+use crate::i18n::Lang;
+use crate::i18n::words::Words;
+use crate::model::Model;
+use kraftscope_scenes::{Snapshot, Stage, svg};
+use kraftscope_tutorials::{Block, Chapter, Lesson, Step, TRACKS, Track, verb};
+use std::rc::Rc;
+
+/// The area that a thumbnail's scene is laid out for.
+const THUMBNAIL_ROOM: (f64, f64) = (1020.0, 520.0);
+/// The verbs of the faults that show in a picture.
+const FAULTS: [&str; 5] = ["crash", "cut", "isolate", "pause", "shutdown"];
+
+/// What the page shows of a lesson besides its title.
+#[derive(Debug)]
+struct Preview {
+    name: &'static str,
+    lang: Lang,
+    minutes: u32,
+    cards: usize,
+    summary: Vec<Block>,
+    /// SVG without any text.
+    picture: Rc<str>,
+}
+
+/// The previews that have been drawn.
+#[derive(Debug, Default)]
+pub struct Learn {
+    previews: Vec<Preview>,
+}
+
+/// The track to show: the named one, or else the one with the suggested lesson.
+fn track_of(name: &str, model: &Model) -> &'static Track {
+    let suggested = model.suggested_lesson();
+    let current = || TRACKS.iter().find(|track| track.chapters().any(|chapter| Some(chapter) == suggested));
+    TRACKS.iter().find(|track| track.name == name).or_else(current).unwrap_or(&TRACKS[0])
+}
+
+/// The lesson's first scene after its first fault, or after its last script if it has none.
+fn thumbnail(lesson: &Lesson, lang: Lang) -> Option<String> {
+    let is_fault =
+        |step: &Step| step.script.iter().any(|line| verb(line).is_some_and(|verb| FAULTS.contains(&verb)));
+    let card = lesson
+        .steps
+        .iter()
+        .position(is_fault)
+        .or_else(|| lesson.steps.iter().rposition(|step| !step.script.is_empty()))?;
+    let mut history = lesson.history(card).ok()?;
+    Lesson::play(&mut history, &lesson.steps[card].script).ok()?;
+    let names = history.names();
+    let (subject, hidden) = (lesson.scene(0, &names).ok()?.0, lesson.scene(card, &names).ok()?.1);
+    let words = Words { lang, mode: history.genesis().mode, topics: &names };
+    let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, THUMBNAIL_ROOM) };
+    Some(svg::thumbnail(&stage.still(&Snapshot::of(history.sim(), subject), history.now())))
+}
+
+impl Learn {
+    fn preview(&self, chapter: &Chapter, lang: Lang) -> Option<&Preview> {
+        self.previews.iter().find(|preview| (preview.name, preview.lang) == (chapter.name, lang))
+    }
+
+    /// Draws one missing preview, so that the page stays responsive.
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        let lang = cx.model.lang;
+        let track = match &cx.model.page {
+            Some(Page::Learn(name)) => track_of(name, cx.model),
+            Some(Page::Claims) => return drop(cx.text(&crate::model::claims::file(lang))),
+            _ => return,
+        };
+        let missing = track.chapters().filter(|chapter| self.preview(chapter, lang).is_none());
+        let loaded: Vec<_> =
+            missing.filter_map(|chapter| Some((chapter.name, cx.text(&chapter.file(lang))?))).collect();
+        if let Some((name, lesson)) =
+            loaded.iter().find_map(|(name, text)| Some((*name, Lesson::read(text).ok()?)))
+        {
+            let picture = thumbnail(&lesson, lang).unwrap_or_default().into();
+            self.previews.push(Preview {
+                name,
+                lang,
+                minutes: lesson.minutes(),
+                cards: lesson.steps.len(),
+                summary: lesson.summary,
+                picture,
+            });
+            cx.run(Command::Render);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::screens::Input;
+    use crate::screens::test_page::TestPage;
+
+    #[test]
+    fn every_lesson_has_its_own_picture() {
+        let mut page = TestPage::open("learn");
+        for track in TRACKS {
+            page.go(&format!("learn={}", track.name));
+            track.chapters().for_each(|_| page.feed(Input::Frame(0.0)));
+        }
+        let pictures: std::collections::BTreeSet<_> =
+            page.screens.learn.previews.iter().map(|it| &*it.picture).collect();
+        assert!(pictures.iter().all(|picture| picture.contains("<rect") && !picture.contains("<text")));
+        assert_eq!(pictures.len(), kraftscope_tutorials::CHAPTERS.len());
+    }
+
+    #[test]
+    fn the_page_opens_at_the_track_that_the_user_is_working_on() {
+        let mut page = TestPage::open("learn");
+        assert_eq!(track_of("", &page.model).name, "basics");
+        page.model.merge_records("24-consumer-lag 1 0,-");
+        assert_eq!(["", "storage"].map(|name| track_of(name, &page.model).name), ["consumers", "storage"]);
+    }
+}

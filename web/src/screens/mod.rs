@@ -1,0 +1,200 @@
+//! The screens. Each has a folder with its state, its messages and its view.
+//!
+//! A screen reads and updates the shared [`Model`] through a [`Context`], and asks for browser work with [`Command`]s, so
+//! it runs natively in tests. `sync` lets it follow the model: it opens when the address names it, and frees its worker
+//! when the user leaves.
+
+pub mod alerts;
+pub mod assign;
+pub mod clients;
+mod context;
+pub mod editor;
+pub mod export;
+pub mod files;
+pub mod grading;
+pub mod homework;
+pub mod import;
+pub mod incident;
+mod json;
+pub mod lab;
+pub mod learn;
+mod link;
+pub mod plan;
+pub mod practice;
+pub mod search;
+pub mod setup;
+pub mod teach;
+#[cfg(test)]
+mod test_page;
+pub mod tools;
+
+pub use context::{Client, Command, Context, Requests};
+pub use link::Link;
+
+use crate::model::{Handover, Model, Msg};
+use kraftscope_messages::{Envelope, Response};
+
+macro_rules! messages {
+    ($($variant:ident($msg:ty),)*) => {
+        /// A message to the model or to a screen.
+        #[derive(Clone, Debug, PartialEq)]
+        #[allow(missing_docs, reason = "each variant is named after its screen")]
+        pub enum AppMsg {
+            Model(Msg),
+            $($variant($msg),)*
+        }
+
+        $(impl From<$msg> for AppMsg {
+            fn from(msg: $msg) -> AppMsg {
+                AppMsg::$variant(msg)
+            }
+        })*
+    };
+}
+
+messages! {
+    Alert(alerts::Alert),
+    Assign(assign::AssignMsg),
+    Clients(crate::platform::live::Signal),
+    Editor(editor::EditorMsg),
+    Export(export::ExportMsg),
+    Files(files::FilesMsg),
+    Grading(grading::GradingMsg),
+    Homework(homework::HomeworkMsg),
+    Import(import::ImportMsg),
+    Incident(incident::IncidentMsg),
+    Lab(lab::LabMsg),
+    Plan(plan::PlanEditorMsg),
+    Search(search::SearchMsg),
+    Setup(setup::SetupMsg),
+    Tools(kraftscope_messages::files::Tool),
+}
+
+impl<M: Into<Msg>> From<M> for AppMsg {
+    fn from(msg: M) -> AppMsg {
+        AppMsg::Model(msg.into())
+    }
+}
+
+/// The state of all screens.
+#[derive(Debug, Default)]
+#[allow(missing_docs, reason = "each field is named after its screen")]
+pub struct Screens {
+    pub alerts: alerts::Alerts,
+    pub assign: assign::Assign,
+    pub clients: clients::Clients,
+    pub editor: editor::Editor,
+    pub export: export::Export,
+    pub files: files::Files,
+    pub grading: grading::Grading,
+    pub homework: homework::Homework,
+    pub import: import::Import,
+    pub incident: Option<incident::Incident>,
+    pub lab: Option<lab::Lab>,
+    pub learn: learn::Learn,
+    pub plan: plan::Plans,
+    pub search: search::Search,
+    pub setup: setup::Setup,
+    pub tools: tools::Tools,
+    requests: Requests,
+}
+
+/// What a screen reacts to.
+#[derive(Debug)]
+pub enum Input {
+    /// A message.
+    Message(AppMsg),
+    /// A response from a worker.
+    Response(Client, Envelope<Response>),
+    /// A frame, at this many milliseconds since the page was opened.
+    Frame(f64),
+}
+
+impl Screens {
+    /// Handles an input, and returns the work for the browser.
+    pub fn update(&mut self, model: &mut Model, input: Input) -> Vec<Command> {
+        let mut requests = std::mem::take(&mut self.requests);
+        let cx = &mut Context::new(model, &mut requests);
+        match input {
+            Input::Message(msg) => self.handle(msg, cx),
+            Input::Response(client, Envelope { id, body }) if cx.is_awaited(client, id) => {
+                self.receive(client, body, cx)
+            }
+            Input::Response(..) => {}
+            Input::Frame(wall) => {
+                self.tools.tick(wall, cx);
+                self.plan.tick(cx);
+            }
+        }
+        self.sync(cx);
+        let commands = std::mem::take(&mut cx.commands);
+        self.requests = requests;
+        commands
+    }
+
+    fn handle(&mut self, msg: AppMsg, cx: &mut Context<'_>) {
+        match msg {
+            AppMsg::Model(msg) => cx.send(msg),
+            AppMsg::Alert(alert) => self.alerts.update(alert),
+            AppMsg::Assign(msg) => self.assign.update(msg, cx),
+            AppMsg::Clients(signal) => self.clients.update(signal, cx),
+            AppMsg::Editor(msg) => self.editor.update(msg, cx),
+            AppMsg::Export(msg) => self.export.update(msg, cx),
+            AppMsg::Files(msg) => self.files.update(msg, cx),
+            AppMsg::Grading(msg) => self.grading.update(msg, cx),
+            AppMsg::Homework(msg) => self.homework.update(msg, cx),
+            AppMsg::Import(msg) => self.import.update(msg, cx),
+            AppMsg::Incident(msg) => incident::update(&mut self.incident, msg, cx),
+            AppMsg::Lab(msg) => self.lab.iter_mut().zip([msg]).for_each(|(lab, msg)| lab.update(msg, cx)),
+            AppMsg::Plan(msg) => self.plan.update(msg, cx),
+            AppMsg::Search(msg) => self.search.update(msg, cx),
+            AppMsg::Setup(msg) => self.setup.update(msg, cx),
+            AppMsg::Tools(tool) => self.tools.choose(tool),
+        }
+    }
+
+    fn receive(&mut self, client: Client, response: Response, cx: &mut Context<'_>) {
+        use Client::*;
+        match (client, &mut self.lab, &mut self.incident) {
+            (Catalog, ..) => cx.model.catalog.receive(response),
+            (Brief | Preview | RuleWords | Judge, Some(lab), _) => lab.receive(client, response, cx),
+            (Shift | CommandWords, _, Some(incident)) => incident.receive(client, response, cx),
+            (Brief | Preview | RuleWords | Judge | Shift | CommandWords, ..) => {}
+            (Publish | Questions, ..) => self.assign.receive(response, cx),
+            (Grade | Report, ..) => self.grading.receive(response, cx),
+            (Plans | Plan | Topic | Codes, ..) => self.plan.receive(client, response, cx),
+            (Classify, ..) => self.files.receive(response, cx),
+            (Import, ..) => self.import.receive(response, cx),
+            (Tools, ..) => self.tools.receive(response),
+            (Export, ..) => self.export.receive(response, cx),
+            (Search, ..) => self.search.receive(response, cx),
+        }
+    }
+
+    fn sync(&mut self, cx: &mut Context<'_>) {
+        while let Some(next) = cx.forwarded.pop() {
+            match next {
+                Ok(msg) => self.handle(msg, cx),
+                Err(Handover::Assign(start)) => self.assign.open(start),
+                Err(Handover::Grade { answer, task }) => self.grading.open(answer, task, cx),
+                Err(Handover::Export("lesson.edit")) => self.editor.open(),
+                Err(Handover::Export(format)) => self.export.start(format, cx),
+                Err(Handover::Listen) => self.clients.listen(cx),
+                Err(Handover::SendToCluster(command)) => self.clients.send(&command, cx),
+            }
+        }
+        lab::sync(&mut self.lab, cx);
+        incident::sync(&mut self.incident, cx);
+        self.homework.sync(cx);
+        self.assign.sync(cx);
+        self.grading.sync(cx);
+        self.plan.sync(cx);
+        self.learn.sync(cx);
+        self.editor.sync(cx);
+        self.export.sync(cx);
+        self.import.sync(cx);
+        self.search.sync(cx);
+        self.setup.sync(cx);
+        practice::sync(cx);
+    }
+}

@@ -1,0 +1,176 @@
+//! One run through a plan: what the audience sees in order, and the clock.
+
+use super::{homework, link_to, minutes_before};
+use crate::address::Place;
+use crate::model::plan::Cue;
+use crate::platform::{self, date, storage};
+use crate::screens::json::{self, object};
+use kraftscope_messages::QrCode;
+use kraftscope_messages::plan::{Material, OpenPlan};
+use kraftscope_tutorials::plan::{Plan, PlanStep, StepKind};
+
+pub(super) const MINUTE_MS: f64 = 60_000.0;
+/// A class that began longer ago than this cannot be continued.
+const MAX_CLASS_MS: f64 = 12.0 * 60.0 * MINUTE_MS;
+const BOOKMARK_KEY: &str = "teaching";
+
+/// What the audience sees of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Part {
+    Title,
+    /// The lesson, challenge or incident.
+    Material,
+    /// A break, or a link to open.
+    Sign,
+    Question(usize),
+    /// What the class has learned. It belongs to the homework's step.
+    Summary,
+}
+
+/// Where a class stopped.
+#[derive(Debug)]
+pub(super) struct Bookmark {
+    pub(super) step: usize,
+    /// The index of the part within the step.
+    offset: usize,
+    /// When the clock started.
+    began: f64,
+    /// The seed of the incidents.
+    pub(super) seed: u32,
+}
+
+impl Bookmark {
+    pub(super) fn at_step(plan: &Plan, step: usize) -> Option<Bookmark> {
+        let began = date() - f64::from(minutes_before(plan, step)) * MINUTE_MS;
+        plan.steps.get(step).map(|_| Bookmark { step, offset: 0, began, seed: platform::random(1000) })
+    }
+
+    /// The bookmark of this plan's last class in this tab, if its step is still taught.
+    pub(super) fn load(plan: &Plan) -> Option<Bookmark> {
+        let stored = json::parse(storage::load(BOOKMARK_KEY));
+        let step = plan.steps.iter().position(|step| !step.skipped && stored["step"] == *step.name)?;
+        let began = stored["began"]
+            .as_f64()
+            .filter(|began| date() - began < MAX_CLASS_MS && stored["plan"] == *plan.name)?;
+        Some(Bookmark {
+            step,
+            offset: json::index(&stored["offset"])?,
+            began,
+            seed: json::index(&stored["seed"])? as u32,
+        })
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Class {
+    pub(super) open: OpenPlan,
+    /// Each cue's step and part.
+    pub(super) parts: Vec<(usize, Part)>,
+    seed: u32,
+    /// When the clock started. It starts after the title slide.
+    pub(super) began: Option<f64>,
+    /// The seconds on the clock.
+    pub(super) seconds: u32,
+    cue: Option<usize>,
+    /// The step of the latest break, and when it ends.
+    pub(super) pause: (usize, f64),
+    /// The code of each of [`Class::links`].
+    pub(super) codes: Vec<Option<QrCode>>,
+}
+
+pub(super) fn material<'a>(open: &'a OpenPlan, step: &PlanStep) -> Option<&'a Material> {
+    open.material.iter().find(|material| material.step == step.name)
+}
+
+impl Class {
+    /// A class, and the index of its first cue.
+    pub(super) fn begin(open: OpenPlan, start: Option<&Bookmark>, seed: u32) -> (Class, usize) {
+        let mut parts = Vec::new();
+        for (index, step) in open.plan.steps.iter().enumerate().filter(|(_, step)| !step.skipped) {
+            let shown: &[Part] = match step.kind {
+                StepKind::Lesson(..) | StepKind::Challenge(_) => &[Part::Material],
+                StepKind::Incident(_) => &[Part::Sign, Part::Material],
+                StepKind::Discussion => &[],
+                StepKind::Break => &[Part::Sign],
+                StepKind::Homework => &[Part::Summary, Part::Sign],
+            };
+            let title = parts.is_empty().then_some(Part::Title);
+            let all = title
+                .into_iter()
+                .chain(shown.iter().copied())
+                .chain((0..step.questions.len()).map(Part::Question));
+            parts.extend(all.map(|part| (index, part)));
+        }
+        let class = Class {
+            open,
+            parts,
+            seed,
+            began: start.map(|it| it.began),
+            seconds: 0,
+            cue: None,
+            pause: (usize::MAX, 0.0),
+            codes: Vec::new(),
+        };
+        let first =
+            start.map_or(0, |start| (class.first_cue(start.step) + start.offset).min(class.parts.len() - 1));
+        (class, first)
+    }
+
+    fn first_cue(&self, step: usize) -> usize {
+        self.parts.iter().position(|(of, part)| *of == step && *part != Part::Title).unwrap_or(0)
+    }
+
+    pub(super) fn cues(&self) -> Vec<Cue> {
+        let cue = |&(index, part): &(usize, Part)| {
+            let step = &self.open.plan.steps[index];
+            let text = material(&self.open, step).map(|material| material.text.clone()).unwrap_or_default();
+            match (&step.kind, part) {
+                (StepKind::Lesson(name, cards), Part::Material) => {
+                    let name = if self.open.plan.topic.is_some() { String::new() } else { name.clone() };
+                    Cue::Lesson(name, text, cards.start().saturating_sub(1), cards.end().saturating_sub(1))
+                }
+                (StepKind::Challenge(_), Part::Material) => Cue::Challenge(text),
+                (StepKind::Incident(name), Part::Material) => Cue::Incident(name.clone(), self.seed),
+                _ => Cue::Slide,
+            }
+        };
+        self.parts.iter().map(cue).collect()
+    }
+
+    /// For each step, the link that the students open, or else an empty text.
+    pub(super) fn links(&self) -> Vec<String> {
+        let link = |step: &PlanStep| match &step.kind {
+            StepKind::Incident(name) => link_to(&Place::Incident(name.clone(), Some(self.seed))),
+            StepKind::Homework => link_to(&Place::Task(homework(&self.open.plan))),
+            _ => String::new(),
+        };
+        self.open.plan.steps.iter().map(link).collect()
+    }
+
+    /// Records that the class is at this cue.
+    pub(super) fn reach(&mut self, cue: usize) {
+        let Some(&(index, _)) = self.parts.get(cue).filter(|_| self.cue.replace(cue) != Some(cue) && cue > 0)
+        else {
+            return;
+        };
+        let (step, began) = (&self.open.plan.steps[index], *self.began.get_or_insert_with(date));
+        if step.kind == StepKind::Break && (self.pause.0 != index || self.pause.1 < date()) {
+            self.pause = (index, date() + f64::from(step.minutes) * MINUTE_MS);
+        }
+        let fields = vec![
+            ("plan", self.open.plan.name.clone().into()),
+            ("step", step.name.clone().into()),
+            ("offset", (cue - self.first_cue(index)).into()),
+            ("began", began.into()),
+            ("seed", self.seed.into()),
+        ];
+        storage::save(BOOKMARK_KEY, &object(fields).to_string());
+        self.tick();
+    }
+
+    /// Updates the clock. Returns whether it has changed.
+    pub(super) fn tick(&mut self) -> bool {
+        let seconds = self.began.map_or(0, |began| ((date() - began) / 1000.0) as u32);
+        std::mem::replace(&mut self.seconds, seconds) != seconds
+    }
+}

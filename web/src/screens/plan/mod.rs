@@ -1,0 +1,231 @@
+//! Teaching plans: their list, the editor in which a lecturer adapts one, and the class that presents it.
+//!
+//! Every edit becomes part of the page's address. `model::plan` steps through the class.
+
+mod class;
+mod editor;
+mod slides;
+#[cfg(test)]
+mod tests;
+
+pub use editor::{list, view};
+pub use slides::{notes, slide, takeaway};
+
+use super::{Client, Command, Context, assign};
+use crate::address::{Page, Place};
+use crate::i18n::Lang;
+use crate::model::{PageMsg, PlanMsg, PresentMsg};
+use crate::platform::{self, files};
+use class::{Bookmark, Class};
+use kraftscope_messages::plan::OpenPlan;
+use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::plan::{Edits, MAX_STEP_MINUTES, Plan, PlanStep, TOPIC, is_topic};
+use kraftscope_tutorials::task::Task;
+
+/// Messages for the editor. Steps are identified by their index.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PlanEditorMsg {
+    /// Skip a step, or include it again.
+    Toggle(usize),
+    /// Set a step's duration.
+    Minutes(usize, String),
+    /// Swap two neighbouring steps.
+    Swap(usize, usize),
+    /// The topic's name so far.
+    TypeTopic(String),
+    /// Check that name, and use it.
+    RenameTopic,
+    /// Copy the plan's link, or with `true` the link to its homework.
+    Copy(bool),
+    /// Start the class.
+    Present(Entry),
+}
+
+/// Where a class starts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Entry {
+    /// At the title, with or without the speaker window.
+    Title(bool),
+    /// At this step, with the clock at its planned start.
+    Step(usize),
+    /// Where the last class in this tab stopped.
+    Bookmark,
+}
+
+/// The state of plans.
+#[derive(Debug, Default)]
+pub struct Plans {
+    /// The built-in plans, and the language that they were requested in.
+    all: Option<Result<Vec<Plan>, String>>,
+    list_lang: Option<Lang>,
+    /// The address and the language of `open`.
+    key: Option<(String, Lang)>,
+    open: Option<Result<Box<OpenPlan>, String>>,
+    topic: String,
+    /// The address with a new topic, while the worker checks it.
+    checking: Option<String>,
+    /// The key of what is wrong with the topic's name.
+    topic_error: Option<&'static str>,
+    /// The class that starts once the name is checked.
+    waiting: Option<Entry>,
+    is_copied: bool,
+    class: Option<Class>,
+    /// Whether the last class used the speaker window, which then reopens.
+    had_notes: bool,
+}
+
+/// The planned minutes before the step at this index.
+fn minutes_before(plan: &Plan, index: usize) -> u32 {
+    plan.steps.iter().take(index).filter(|step| !step.skipped).map(|step| step.minutes).sum()
+}
+
+fn homework(plan: &Plan) -> String {
+    Task::read(&plan.homework).map_or_else(|_| plan.homework.clone(), |task| task.text())
+}
+
+fn link_to(place: &Place) -> String {
+    files::shared_link(&place.to_string())
+}
+
+impl Plans {
+    fn opened(&self) -> Option<&OpenPlan> {
+        self.open.as_ref()?.as_deref().ok()
+    }
+
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        let lang = cx.model.lang;
+        let needs_list = cx.model.page == Some(Page::Teach) || matches!(self.open, Some(Err(_)));
+        if needs_list && self.list_lang.replace(lang) != Some(lang) {
+            cx.ask(Client::Plans, Request::Plans(lang));
+        }
+        if cx.model.page.is_none() && matches!(self.all, Some(Err(_))) {
+            self.list_lang = None;
+        }
+        if let Some(Page::Plan(address)) = &cx.model.page
+            && self.key.as_ref().is_none_or(|(open, open_lang)| (open, *open_lang) != (address, lang))
+        {
+            let address = address.clone();
+            (self.key, self.open, self.checking) = (Some((address.clone(), lang)), None, None);
+            cx.cancel(Client::Topic);
+            cx.ask(Client::Plan, Request::Plan { address, lang, rehearse: false });
+            cx.load_catalog();
+        }
+        if let Some((class, cue)) = self.class.as_mut().zip(cx.model.cue_index()) {
+            class.reach(cue);
+            self.had_notes = cx.model.lecture.notes;
+        }
+    }
+
+    /// Keeps the speaker's clock running.
+    pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
+        if let Some(class) = self.class.as_mut().filter(|_| cx.model.lecture.notes)
+            && class.tick()
+        {
+            cx.run(Command::Render);
+        }
+    }
+
+    pub(super) fn update(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
+        let Some(Ok(open)) = &mut self.open else { return };
+        let steps = &mut open.plan.steps;
+        let mut edit =
+            |index: usize, edit: &dyn Fn(&mut PlanStep)| steps.get_mut(index).into_iter().for_each(edit);
+        match msg {
+            PlanEditorMsg::Toggle(index) => edit(index, &|step| step.skipped = !step.skipped),
+            PlanEditorMsg::Minutes(index, text) => {
+                let whole = text.trim().split('.').next().and_then(|it| it.parse::<i64>().ok());
+                if let Some(minutes) = whole.filter(|minutes| *minutes != 0) {
+                    edit(index, &|step| step.minutes = minutes.clamp(1, MAX_STEP_MINUTES.into()) as u32);
+                }
+            }
+            PlanEditorMsg::Swap(from, to) if from.max(to) < steps.len() => {
+                cx.focus(&format!("plan-{}-{}", if to < from { "up" } else { "down" }, steps[from].name));
+                steps.swap(from, to);
+            }
+            PlanEditorMsg::Swap(..) => return,
+            PlanEditorMsg::TypeTopic(name) => return self.topic = name,
+            PlanEditorMsg::RenameTopic => return self.check_topic(cx),
+            PlanEditorMsg::Copy(is_homework) => {
+                let place =
+                    if is_homework { Some(Place::Task(homework(&open.plan))) } else { cx.model.place() };
+                place.iter().for_each(|place| cx.copy(link_to(place)));
+                return self.is_copied = true;
+            }
+            PlanEditorMsg::Present(entry) => return self.present(entry, cx),
+        }
+        let address = Edits::of(&open.plan).text();
+        self.move_to(address, cx);
+        // The check was for the steps as they were.
+        if self.checking.is_some() {
+            self.check_topic(cx);
+        }
+    }
+
+    fn move_to(&mut self, address: String, cx: &mut Context<'_>) {
+        (self.key, self.is_copied) = (Some((address.clone(), cx.model.lang)), false);
+        cx.send(PageMsg::Show(Page::Plan(address)));
+    }
+
+    fn check_topic(&mut self, cx: &mut Context<'_>) {
+        let Some(OpenPlan { plan, .. }) = self.opened() else { return };
+        let topic = Some(self.topic.trim().to_owned()).filter(|name| !name.is_empty() && name != TOPIC);
+        let (is_new, is_valid) = (topic != plan.topic, topic.as_deref().is_none_or(is_topic));
+        let address = Edits { topic, ..Edits::of(plan) }.text();
+        (self.topic_error, self.checking) = ((!is_valid).then_some("plan.topic.invalid"), None);
+        cx.cancel(Client::Topic);
+        if is_new && is_valid {
+            self.checking = Some(address.clone());
+            cx.ask(Client::Topic, Request::Plan { address, lang: cx.model.lang, rehearse: true });
+        }
+    }
+
+    fn present(&mut self, entry: Entry, cx: &mut Context<'_>) {
+        if self.checking.is_some() {
+            return self.waiting = Some(entry);
+        }
+        if self.topic_error.is_some() {
+            return cx.focus("plan-topic");
+        }
+        let (Some(open), Some((address, _))) = (self.opened(), self.key.clone()) else { return };
+        let start = match entry {
+            Entry::Title(_) => None,
+            Entry::Step(index) => Bookmark::at_step(&open.plan, index),
+            Entry::Bookmark => Bookmark::load(&open.plan),
+        };
+        let seed = start.as_ref().map_or_else(|| platform::random(1000), |start| start.seed);
+        let (class, first) = Class::begin(open.clone(), start.as_ref(), seed);
+        cx.ask(Client::Codes, Request::Codes(class.links()));
+        cx.send(PlanMsg::Start(address, class.cues(), first));
+        self.class = Some(class);
+        if if let Entry::Title(notes) = entry { notes } else { self.had_notes } {
+            cx.send(PresentMsg::Notes);
+        }
+    }
+
+    pub(super) fn receive(&mut self, client: Client, response: Response, cx: &mut Context<'_>) {
+        match (client, response) {
+            (_, Ok(Reply::Plans(all))) => self.all = Some(Ok(all)),
+            (_, Ok(Reply::Codes(codes))) => {
+                self.class.iter_mut().zip([codes]).for_each(|(class, codes)| class.codes = codes)
+            }
+            (_, Ok(Reply::Plan(open))) => {
+                assign::remember(&homework(&open.plan));
+                (self.topic, self.topic_error) =
+                    (open.plan.topic.clone().unwrap_or_else(|| TOPIC.to_owned()), None);
+                self.open = Some(Ok(open));
+                match self.checking.take().filter(|_| matches!(cx.model.page, Some(Page::Plan(_)))) {
+                    Some(address) => self.move_to(address, cx),
+                    None => cx.focus(crate::widgets::HEADING),
+                }
+            }
+            (Client::Plans, Err(why)) => self.all = Some(Err(why)),
+            (Client::Plan, Err(why)) => self.open = Some(Err(why)),
+            (Client::Topic, _) => (self.checking, self.topic_error) = (None, Some("plan.topic.taken")),
+            // Without codes, the slides still show the links.
+            _ => {}
+        }
+        if let Some(entry) = self.waiting.take_if(|_| self.checking.is_none()) {
+            self.present(entry, cx);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! The slides between a plan's lessons, and the plan's part of the speaker window.
+
+use super::class::{Class, Part, material};
+use super::{Plans, minutes_before};
+use crate::i18n::{Lang, t, tr};
+use crate::model::Model;
+use crate::platform::{files, time_of_day};
+use crate::widgets::prose::{blocks, runs};
+use crate::widgets::{count, parent, qr_code, tagged, text};
+use kraftscope_messages::plan::OpenPlan;
+use kraftscope_tutorials::Run;
+use kraftscope_tutorials::plan::{PlanStep, StepKind};
+use kraftscope_tutorials::task::Task;
+use yew::prelude::*;
+
+fn current<'a>(plans: &'a Plans, model: &Model) -> Option<(&'a Class, usize, Part)> {
+    let class = plans.class.as_ref()?;
+    class.parts.get(model.cue_index()?).map(|(index, part)| (class, *index, *part))
+}
+
+fn taught(open: &OpenPlan) -> impl Iterator<Item = &PlanStep> {
+    open.plan.steps.iter().filter(|step| !step.skipped)
+}
+
+fn line(tag: &'static str, line: &[Run]) -> Html {
+    tagged(tag, "", "", runs(line))
+}
+
+/// What the audience sees instead of the stage.
+pub fn slide(plans: &Plans, model: &Model) -> Html {
+    let (Some((class, index, part)), lang) = (current(plans, model), model.lang) else {
+        return Html::default();
+    };
+    let (open, step) = (&class.open, &class.open.plan.steps[index]);
+    let (name, parts) = match (part, &step.kind) {
+        (Part::Title, _) => {
+            let topics =
+                taught(open).filter(|step| !matches!(step.kind, StepKind::Break | StepKind::Homework));
+            (
+                "title",
+                vec![
+                    text("h1", "", &open.plan.title),
+                    parent("ol", "", topics.map(|step| text("li", "", &step.title)).collect()),
+                ],
+            )
+        }
+        (Part::Summary, _) => {
+            let takeaways =
+                taught(open).filter_map(|step| material(open, step)).filter(|it| !it.takeaway.is_empty());
+            (
+                "summary",
+                vec![
+                    text("h1", "", tr(lang, "plan.summary")),
+                    parent("ul", "bullets", takeaways.map(|it| line("li", &it.takeaway)).collect()),
+                ],
+            )
+        }
+        (Part::Question(number), _) => {
+            ("question", vec![text("p", "plan-above", &step.title), line("h1", &step.questions[number].0)])
+        }
+        (_, StepKind::Break) => (
+            "break",
+            vec![
+                text("h1", "", &step.title),
+                text("p", "", t(lang, "plan.back-at", &[("time", time_of_day(class.pause.1))])),
+            ],
+        ),
+        (_, StepKind::Homework) => {
+            let items = Task::read(&open.plan.homework).map(|task| task.items).unwrap_or_default();
+            let titles: Vec<_> = items.iter().map(|item| model.catalog.title(item)).collect();
+            ("homework", invitation(class, index, titles.join(" · "), lang))
+        }
+        _ => ("incident", invitation(class, index, tr(lang, "plan.join"), lang)),
+    };
+    html! { <div class="plan-host"><section class="plan-slide" data-testid="plan-slide" data-show={name}>{ for parts }</section></div> }
+}
+
+/// What the presented challenge shows, once its solution has ended.
+pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Run> {
+    let Some(attempt) =
+        model.activity().challenge().filter(|it| it.solved.is_some() && model.player.stop_at.is_none())
+    else {
+        return Vec::new();
+    };
+    let planned = current(plans, model)
+        .and_then(|(class, index, _)| material(&class.open, &class.open.plan.steps[index])?.hints.last());
+    planned.unwrap_or(&attempt.words.shows).clone()
+}
+
+/// The QR code and the link of an incident or the homework.
+fn invitation(class: &Class, index: usize, about: String, lang: Lang) -> Vec<Html> {
+    let href = class.links().swap_remove(index);
+    let code = class.codes.get(index).and_then(Option::as_ref).map(|code| {
+        html! { <div class="plan-code" role="img" data-testid="plan-code" aria-label={tr(lang, "task.set.code")}>{ qr_code(code) }</div> }
+    });
+    vec![
+        text("h1", "", &class.open.plan.steps[index].title),
+        text("p", "", about),
+        code.unwrap_or_default(),
+        html! { <a href={href.clone()} target="_blank" data-testid="plan-link">{ &href }</a> },
+        if files::is_local(&href) { text("p", "warning", tr(lang, "plan.nowhere")) } else { Html::default() },
+    ]
+}
+
+fn captioned(lang: Lang, key: &str, class: &'static str, items: Vec<Html>) -> Html {
+    if items.is_empty() {
+        Html::default()
+    } else {
+        [text("p", "caps", tr(lang, key)), parent("ul", class, items)].into_iter().collect()
+    }
+}
+
+/// A step's questions with their answers. `shown` is the one on the screen.
+pub(super) fn questions(step: &PlanStep, shown: Option<usize>, lang: Lang) -> Html {
+    let item = |(number, (asked, answer)): (usize, &(Vec<Run>, Vec<Run>))| {
+        html! { <li data-here={(Some(number) == shown).to_string()}>{ line("b", asked) }{ " " }{ line("small", answer) }</li> }
+    };
+    captioned(lang, "plan.questions", "plan-questions", step.questions.iter().enumerate().map(item).collect())
+}
+
+/// A step's notes, and a challenge's hints.
+pub(super) fn introduction(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Html {
+    let hints =
+        material(open, step).into_iter().flat_map(|material| &material.hints).map(|hint| line("li", hint));
+    [
+        tagged("div", "plan-prose", "", blocks(&step.notes)),
+        captioned(lang, "plan.hints", "bullets", hints.collect()),
+    ]
+    .into_iter()
+    .collect()
+}
+
+/// The clock, and how far it is from the plan.
+fn clock(class: &Class, index: usize, lang: Lang) -> Html {
+    let (plan, seconds) = (&class.open.plan, class.seconds);
+    let (from, to) = (minutes_before(plan, index), minutes_before(plan, index + 1));
+    let (late, early) = ((seconds / 60).saturating_sub(to), (from * 60).saturating_sub(seconds) / 60);
+    let state = match (class.began, late, early) {
+        (None, ..) => "waiting",
+        (_, 1.., _) => "behind",
+        (_, _, 1..) => "ahead",
+        _ => "on-time",
+    };
+    let number = plan.steps[..=index].iter().filter(|step| !step.skipped).count() as u32;
+    let planned = [
+        ("n", number),
+        ("of", taught(&class.open).count() as u32),
+        ("from", from),
+        ("to", to),
+        ("total", plan.minutes()),
+    ];
+    html! {
+        <p class="notes-clock">
+            { tagged("b", "", "notes-clock", format!("{}:{:02}", seconds / 60, seconds % 60).into()) }
+            <span class="plan-pace" data-testid="plan-pace" data-state={state}>{ count(lang, &format!("plan.{state}"), late.max(early)) }</span>
+            { tagged("span", "", "plan-planned", t(lang, "plan.planned", &planned.map(|(name, it)| (name, it.to_string()))).into()) }
+        </p>
+    }
+}
+
+/// The speaker's notes for the current cue.
+pub fn notes(plans: &Plans, model: &Model) -> Html {
+    let (Some((class, index, part)), lang) = (current(plans, model), model.lang) else {
+        return Html::default();
+    };
+    let (steps, step) = (&class.open.plan.steps, &class.open.plan.steps[index]);
+    let card =
+        model.planned_cards().zip(model.activity().lesson()).map(|((first, _), lesson)| (first, lesson.step));
+    let question = if let Part::Question(number) = part { Some(number) } else { None };
+    // The window also holds the card, so a lesson's introduction appears only with its first card.
+    let opens = card.is_none_or(|(first, card)| first == card)
+        && (question.is_none() || step.kind == StepKind::Discussion);
+    let card_notes = step.card_notes.iter().filter(|(of, _)| card.is_some_and(|(_, card)| card + 1 == *of));
+    let own = [
+        text("h2", "", &step.title),
+        if opens { introduction(&class.open, step, lang) } else { Html::default() },
+    ];
+    let next = steps[index + 1..].iter().find(|step| !step.skipped).filter(|_| part != Part::Title);
+    let next = next.map(|next| {
+        tagged("p", "note", "plan-next", format!("{} · {}", tr(lang, "notes.next"), next.title).into())
+    });
+    let parts = vec![
+        clock(class, index, lang),
+        tagged(
+            "section",
+            "plan-notes",
+            "plan-notes",
+            own.into_iter().chain(card_notes.map(|(_, note)| line("p", note))).collect(),
+        ),
+        parent(
+            "section",
+            "plan-notes plan-later",
+            vec![questions(step, question, lang), next.unwrap_or_default()],
+        ),
+    ];
+    parent("div", "plan-speaker", parts)
+}

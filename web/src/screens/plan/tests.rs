@@ -1,0 +1,66 @@
+use super::class::Part;
+use super::*;
+use crate::model::TimeMsg;
+use crate::screens::test_page::TestPage;
+use kraftscope_tutorials::plan::PLANS;
+
+fn plan(page: &TestPage) -> &Plan {
+    &page.screens.plan.opened().expect("an open plan").plan
+}
+
+#[test]
+fn every_edit_is_in_the_address() {
+    let mut page = TestPage::open("plan=replication");
+    for msg in [
+        PlanEditorMsg::Toggle(1),
+        PlanEditorMsg::Minutes(2, "999".into()),
+        PlanEditorMsg::Swap(2, 3),
+        PlanEditorMsg::TypeTopic("grades".into()),
+        PlanEditorMsg::RenameTopic,
+    ] {
+        page.send(msg);
+    }
+    let other = TestPage::open(&page.model.place().expect("an address").to_string());
+    assert_eq!(plan(&other), plan(&page));
+    assert_eq!((plan(&other).steps[1].skipped, plan(&other).steps[3].minutes), (true, MAX_STEP_MINUTES));
+    assert_eq!(plan(&other).topic.as_deref(), Some("grades"));
+}
+
+#[test]
+fn a_class_does_not_start_with_an_invalid_topic() {
+    let mut page = TestPage::open("plan=replication");
+    for msg in [
+        PlanEditorMsg::TypeTopic("two words".into()),
+        PlanEditorMsg::RenameTopic,
+        PlanEditorMsg::Present(Entry::Title(false)),
+    ] {
+        page.send(msg);
+    }
+    assert_eq!((page.model.present, page.screens.plan.topic_error), (false, Some("plan.topic.invalid")));
+}
+
+#[test]
+fn every_class_ends_with_a_summary_and_its_homework() {
+    for name in PLANS {
+        let mut page = TestPage::open(&format!("plan={name}"));
+        page.send(PlanEditorMsg::Present(Entry::Title(false)));
+        let class = page.screens.plan.class.as_ref().expect("a class");
+        let last: Vec<_> = class.parts.iter().rev().take(2).map(|(_, part)| *part).collect();
+        assert_eq!(last, [Part::Sign, Part::Summary], "{name}");
+        assert!(class.open.material.iter().filter(|it| !it.takeaway.is_empty()).count() >= 3, "{name}");
+    }
+}
+
+#[test]
+fn a_class_continues_where_it_stopped_with_its_speaker_window() {
+    let mut page = TestPage::open("plan=replication");
+    page.send(PlanEditorMsg::Present(Entry::Title(true)));
+    (0..30).for_each(|_| page.send(PresentMsg::Advance(TimeMsg::Forward)));
+    let cue = page.model.cue_index();
+    page.send(PresentMsg::Toggle);
+    page.send(PlanEditorMsg::Present(Entry::Bookmark));
+    assert_eq!((page.model.cue_index(), page.model.lecture.notes), (cue, true));
+    page.send(PresentMsg::Toggle);
+    page.send(PlanEditorMsg::Present(Entry::Step(2)));
+    assert!(page.model.lecture.notes);
+}

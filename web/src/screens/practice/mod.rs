@@ -1,0 +1,208 @@
+//! The lists of challenges, labs and incidents, with the user's progress in each.
+
+use super::incident::{Logbook, duration};
+use super::lab::Notebook;
+use super::{Context, Link};
+use crate::address::{Page, Place};
+use crate::i18n::{Lang, tr};
+use crate::model::course::{State, challenges_file};
+use crate::model::{Model, TextMsg};
+use crate::widgets::{self, button, count, heading, page, parent, section, share, tagged, text};
+use kraftscope_messages::catalog::Entry;
+use kraftscope_tutorials::incidents::INCIDENTS;
+use kraftscope_tutorials::labs::NAMES;
+use kraftscope_tutorials::task::ItemKind;
+use kraftscope_tutorials::{Challenge, Group};
+use yew::prelude::*;
+
+pub(super) fn sync(cx: &mut Context<'_>) {
+    if let Some(Page::Challenges | Page::Labs | Page::Incidents) = cx.model.page {
+        cx.text(&challenges_file(cx.model.lang));
+    }
+    if cx.model.page == Some(Page::Incidents) {
+        cx.load_catalog();
+    }
+}
+
+/// The message that something is loading, or that it has failed for this reason.
+pub(super) fn waiting(lang: Lang, error: Option<&str>, link: &Link) -> Html {
+    let retry =
+        || vec![button("page-retry", "primary", tr(lang, "notice.try-again"), link.on_click(TextMsg::Retry))];
+    error.map_or_else(
+        || widgets::busy(tr(lang, "labs.loading")),
+        |why| widgets::failure(lang, "page-failed", why, retry()),
+    )
+}
+
+/// Like [`waiting`], for a text asset.
+pub(super) fn waiting_for(file: &str, model: &Model, link: &Link) -> Html {
+    waiting(
+        model.lang,
+        model.assets.is_lost(file).then(|| tr(model.lang, "notice.not-fetched")).as_deref(),
+        link,
+    )
+}
+
+/// Like [`waiting`], until the catalog has loaded.
+pub(super) fn waiting_for_catalog(model: &Model, link: &Link) -> Option<Html> {
+    model.catalog.entries.is_empty().then(|| waiting(model.lang, model.catalog.error.as_deref(), link))
+}
+
+/// The page, with one of its three lists.
+pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
+    let (lang, groups) = (model.lang, model.challenges());
+    let challenges = groups.iter().flat_map(|group| &group.challenges);
+    let solved = challenges.clone().filter(|it| model.state_of(&it.name) == State::Done).count();
+    let passed = NAMES.iter().filter(|name| Notebook::load(name).passed).count();
+    let resolved = INCIDENTS
+        .iter()
+        .filter(|name| Logbook::load(name).best.is_some_and(|best| best.result == "solved"))
+        .count();
+    let tab = |(page, name, key, progress): (Page, &str, &str, String)| {
+        let what = text("span", "tile-what", tr(lang, &format!("practice.{name}")));
+        let content = [
+            text("b", "", tr(lang, key)),
+            what,
+            tagged("span", "note", &format!("{name}-count"), progress.into()),
+        ];
+        link.to(
+            Place::Page(page.clone()),
+            &format!("practice-{name}"),
+            "tile is-tab",
+            page == *shown,
+            content.into_iter().collect(),
+        )
+    };
+    let tabs = [
+        (
+            Page::Challenges,
+            "challenges",
+            "course.levels",
+            share(lang, "homework.done", solved, challenges.count()),
+        ),
+        (Page::Labs, "labs", "labs.title", share(lang, "labs.passed", passed, NAMES.len())),
+        (
+            Page::Incidents,
+            "incidents",
+            "homework.kinds.incident",
+            share(lang, "homework.done", resolved, INCIDENTS.len()),
+        ),
+    ];
+    let (id, list) = match shown {
+        Page::Labs => ("labs-list", labs(lang, link)),
+        Page::Incidents => ("oncall-incidents", incidents(model, link)),
+        _ if groups.is_empty() => ("", waiting_for(&challenges_file(lang), model, link)),
+        _ => ("challenges", groups.iter().map(|group| challenge_group(group, model, link)).collect()),
+    };
+    let head = parent("div", "page-head", vec![heading(tr(lang, "practice.title"))]);
+    let tabs = html! { <nav class="tiles is-tabs" aria-label={tr(lang, "nav.practice")}>{ for tabs.map(tab) }</nav> };
+    page("practice", "", vec![head, tabs, tagged("div", "page-list", id, list)])
+}
+
+/// One entry of a list. `result` is `solved`, another outcome, or empty.
+fn card(place: Place, id: &str, [title, note]: [String; 2], result: &'static str, link: &Link) -> Html {
+    let sign = match result {
+        "" => "",
+        "solved" => "✓",
+        _ => "…",
+    };
+    let content = html! { <><span class="oc-number" aria-hidden="true">{ sign }</span>{ text("b", "", title) }{ text("span", "note", note) }</> };
+    html! { <li data-result={result}>{ link.to(place, id, "oc-card", false, content) }</li> }
+}
+
+fn challenge_group(group: &Group, model: &Model, link: &Link) -> Html {
+    let entry = |Challenge { name, title, .. }: &Challenge| {
+        let result = match model.state_of(name) {
+            State::New => "",
+            State::Begun => "begun",
+            State::Done => "solved",
+        };
+        let note = if result.is_empty() {
+            String::new()
+        } else {
+            tr(model.lang, &format!("course.{}", model.state_of(name).name()))
+        };
+        card(Place::Challenge(name.clone()), &format!("level-{name}"), [title.clone(), note], result, link)
+    };
+    section(
+        "stack",
+        group.title.clone(),
+        vec![parent("ol", "oc-cards", group.challenges.iter().map(entry).collect())],
+    )
+}
+
+/// What an exercise is, and its three steps.
+fn introduction(lang: Lang, prefix: &str, steps: [&str; 3]) -> Html {
+    let step = |step| {
+        parent(
+            "li",
+            "",
+            vec![
+                text("b", "", tr(lang, &format!("{prefix}.step.{step}"))),
+                text("p", "", tr(lang, &format!("{prefix}.step.{step}.what"))),
+            ],
+        )
+    };
+    parent("ol", "oc-steps", steps.map(step).into())
+}
+
+fn labs(lang: Lang, link: &Link) -> Html {
+    let entry = |name: &str| {
+        let notebook = Notebook::load(name);
+        let (key, result) = match notebook.attempts.is_empty() {
+            _ if notebook.passed => ("lab.passed", "solved"),
+            true => ("labs.new", ""),
+            false => ("labs.begun", "begun"),
+        };
+        card(
+            Place::Lab(name.to_owned(), None),
+            &format!("labs-{name}"),
+            [tr(lang, &format!("lab.title.{name}")), tr(lang, key)],
+            result,
+            link,
+        )
+    };
+    [
+        introduction(lang, "labs", ["write", "check", "learn"]),
+        parent("ol", "oc-cards", NAMES.map(entry).into()),
+    ]
+    .into_iter()
+    .collect()
+}
+
+fn incidents(model: &Model, link: &Link) -> Html {
+    let lang = model.lang;
+    let entry = |Entry { item, title, minutes, .. }: &Entry| {
+        let Logbook { best, progress, .. } = Logbook::load(&item.name);
+        let mut notes = vec![best.as_ref().map_or_else(
+            || count(lang, "oncall.limit", minutes),
+            |best| tr(lang, &format!("oncall.result.{}", best.result)),
+        )];
+        notes.extend(
+            best.iter().filter(|best| best.result == "solved").map(|best| duration(lang, best.elapsed)),
+        );
+        notes.extend(
+            progress.filter(|it| !it.ended && !it.commands.is_empty()).map(|_| tr(lang, "oncall.unfinished")),
+        );
+        let result = best.map_or("", |best| best.result);
+        card(
+            item.clone().into(),
+            &format!("incident-{}", item.name),
+            [title.clone(), notes.join(" · ")],
+            result,
+            link,
+        )
+    };
+    let level = |level: &str| {
+        let entries =
+            model.catalog.entries.iter().filter(|it| it.item.kind == ItemKind::Incident && it.group == level);
+        section(
+            "stack",
+            tr(lang, &format!("oncall.level.{level}")),
+            vec![parent("ol", "oc-cards", entries.map(entry).collect())],
+        )
+    };
+    let list =
+        waiting_for_catalog(model, link).unwrap_or_else(|| ["1", "2", "3"].map(level).into_iter().collect());
+    [introduction(lang, "oncall", ["look", "act", "learn"]), list].into_iter().collect()
+}

@@ -1,0 +1,420 @@
+//! The cluster configuration form: a genesis being edited, and its validation errors.
+//!
+//! A field with an invalid value keeps its text and its error, while the genesis keeps the last valid value.
+
+use kraftscope_core::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
+use kraftscope_core::config::{self, Acks, Warning};
+use kraftscope_core::id::Text;
+use kraftscope_core::net::Latency;
+use kraftscope_core::record::TopicConfig;
+use kraftscope_core::scenario::actions::parse_acks;
+use kraftscope_core::scenario::genesis::read_brokers;
+use kraftscope_core::scenario::print_genesis;
+use kraftscope_core::scenario::words::{log_setting, span};
+use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
+use kraftscope_core::time::Span;
+
+/// A field with an invalid value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct InvalidField {
+    field: String,
+    text: String,
+    error: String,
+}
+
+/// A genesis being edited.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Draft {
+    base: Genesis,
+    next: Genesis,
+    /// The fields with invalid values.
+    wrong: Vec<InvalidField>,
+    /// The search query for the list of settings.
+    pub(super) search: String,
+}
+
+impl Draft {
+    /// Creates a form for this genesis.
+    pub(super) fn of(genesis: &Genesis) -> Draft {
+        Draft { base: genesis.clone(), next: genesis.clone(), wrong: Vec::new(), search: String::new() }
+    }
+
+    /// The genesis with the last valid value of each field.
+    pub(super) const fn shape(&self) -> &Genesis {
+        &self.next
+    }
+
+    pub(super) fn is_based_on(&self, genesis: &Genesis) -> bool {
+        self.base == *genesis
+    }
+
+    /// The number of racks that `broker.rack` names.
+    pub(super) fn rack_count(&self) -> usize {
+        let racks = self.next.settings.broker_rack.to_string();
+        let letters = racks.split(',').enumerate().filter(|(_, rack)| *rack != "-");
+        letters
+            .filter(|(index, rack)| racks.split(',').position(|other| other == *rack) == Some(*index))
+            .count()
+    }
+
+    /// Whether a topic's placement is fixed although the brokers have racks.
+    pub(super) fn ignores_racks(&self) -> bool {
+        self.rack_count() > 1 && self.next.topics.iter().any(|topic| topic.first_broker.is_some())
+    }
+
+    /// Leaves placement to Kafka while there are racks, and restores the run's own without them.
+    fn follow_racks(&mut self) {
+        let is_kept = self.rack_count() == 0 && self.next.broker_ids().eq(self.base.broker_ids());
+        for topic in &mut self.next.topics {
+            let before = self.base.topics.iter().find(|before| before.name == topic.name);
+            topic.first_broker = before.and_then(|before| before.first_broker).filter(|_| is_kept);
+        }
+    }
+
+    /// Whether the form differs from the current run.
+    pub(super) fn is_changed(&self) -> bool {
+        self.base != self.next || !self.wrong.is_empty()
+    }
+
+    /// The text to show in a field.
+    pub(super) fn text(&self, field: &str, legal: impl ToString) -> String {
+        self.wrong(field).map_or_else(|| legal.to_string(), |wrong| wrong.text.clone())
+    }
+
+    /// A field's validation error.
+    pub(super) fn error(&self, field: &str) -> Option<&str> {
+        self.wrong(field).map(|wrong| wrong.error.as_str())
+    }
+
+    fn wrong(&self, field: &str) -> Option<&InvalidField> {
+        self.wrong.iter().find(|wrong| wrong.field == field)
+    }
+
+    /// The genesis if everything is valid, or else an error message.
+    pub(super) fn genesis(&self) -> Result<Genesis, String> {
+        if let Some(wrong) = self.wrong.first() {
+            return Err(wrong.error.clone());
+        }
+        self.next.validate_size().and_then(|()| self.next.validate()).map_err(|error| error.to_string())?;
+        Ok(self.next.clone())
+    }
+
+    /// The scenario lines in which this cluster's production settings differ from the teaching defaults.
+    pub(super) fn production(&self) -> Vec<String> {
+        let lines = |yes| print_genesis(&self.next.clone().in_production(yes));
+        let watched = lines(false);
+        let other = |line: &&str| !watched.lines().any(|known| known == *line);
+        lines(true).lines().filter(other).map(str::to_owned).collect()
+    }
+
+    /// Warnings about settings that are valid but unwise.
+    pub(super) fn warnings(&self) -> Vec<Warning> {
+        let mut warnings = Vec::new();
+        for topic in &self.next.topics {
+            let mut settings = self.next.settings;
+            settings.min_insync_replicas = topic.min_insync_replicas.unwrap_or(settings.min_insync_replicas);
+            for warning in settings.warnings(u32::from(topic.replicas)) {
+                if !warnings.contains(&warning) {
+                    warnings.push(warning);
+                }
+            }
+        }
+        warnings
+    }
+
+    /// Sets a field: `brokers`, `topic.0.partitions`, `producer.0.interval`, `set.replica.lag.time.max.ms`, `search`.
+    pub(super) fn set(&mut self, field: &str, text: &str) {
+        let (mut parts, racks) = (field.splitn(3, '.'), self.next.settings.broker_rack);
+        let result = match (parts.next().unwrap_or(""), parts.next(), parts.next()) {
+            ("search", ..) => {
+                self.search = text.to_owned();
+                return;
+            }
+            ("set", Some(_), _) => {
+                self.next.settings.set(&field[4..], text.trim()).map_err(|error| error.to_string())
+            }
+            ("topic", Some(number), Some(part)) => self.set_topic(number, part, text.trim()),
+            ("producer", Some(number), Some(part)) => self.set_producer(number, part, text.trim()),
+            _ => self.set_shape(field, text.trim()),
+        };
+        if field == "placement" || racks != self.next.settings.broker_rack {
+            self.follow_racks();
+        }
+        self.wrong.retain(|wrong| wrong.field != field);
+        if let Err(error) = result {
+            self.wrong.push(InvalidField { field: field.to_owned(), text: text.to_owned(), error });
+        }
+    }
+
+    fn set_shape(&mut self, field: &str, text: &str) -> Result<(), String> {
+        let (racks, next) = (self.rack_count(), &mut self.next);
+        match field {
+            "seed" => next.seed = number(text)?,
+            "controllers" => next.controllers = number(text)?,
+            "zookeepers" => next.zookeepers = number(text)?,
+            "spare" => next.spare_controllers = number(text)?,
+            "brokers" => {
+                let words: Vec<&str> = text.split_whitespace().collect();
+                let before: Vec<u16> = next.broker_ids().map(|id| id.number()).collect();
+                let is_alternating = next.settings.broker_rack == alternating(racks, next.brokers);
+                read_brokers(next, &words)?;
+                if is_alternating {
+                    next.settings.broker_rack = alternating(racks, next.brokers);
+                }
+                // Topics keep their broker positions when the broker ids change.
+                let after: Vec<u16> = next.broker_ids().map(|id| id.number()).collect();
+                for first in next.topics.iter_mut().map(|topic| &mut topic.first_broker) {
+                    let place = first.and_then(|first| before.iter().position(|&id| id == first));
+                    *first = place.and_then(|place| after.get(place).copied());
+                }
+            }
+            "racks" => next.settings.broker_rack = alternating(number(text)?, next.brokers),
+            "placement" => {}
+            "combined" => {
+                next.combined = text == "true";
+                if next.combined {
+                    next.spare_controllers = 0;
+                }
+            }
+            "production" => *next = next.clone().in_production(text == "true"),
+            "rule" if text.is_empty() => next.settings.rule = None,
+            "start-time" => next.start_time = span(text)?,
+            "latency" => next.latency = Latency::parse(text).unwrap_or(next.latency),
+            "producers" => {
+                let like = next.producers.first().cloned().unwrap_or_else(|| producer(&next.topics));
+                // A transactional id belongs to a single producer.
+                let like =
+                    ProducerSpec { transactional: Default::default(), reads: Default::default(), ..like };
+                next.producers.resize(number(text)?, like);
+            }
+            "consumers" => {
+                let topics = next.topics.iter().map(|topic| topic.name).collect();
+                let group = next.consumers.first().and_then(|like| like.group);
+                next.consumers
+                    .resize(number(text)?, ConsumerSpec { topics, group, ..ConsumerSpec::default() });
+            }
+            "group" => {
+                let name = Text::new(text).ok_or_else(|| format!("{text}?"))?;
+                let group = Some(name).filter(|name| !name.is_empty());
+                next.consumers.iter_mut().for_each(|consumer| consumer.group = group);
+            }
+            _ => return Err(format!("{field}?")),
+        }
+        Ok(())
+    }
+
+    fn set_topic(&mut self, place: &str, part: &str, text: &str) -> Result<(), String> {
+        let place: usize = number(place)?;
+        let Some(topic) = self.next.topics.get_mut(place) else { return Ok(()) };
+        match part {
+            "name" => {
+                let old = topic.name;
+                let new = Text::new(text).ok_or_else(|| format!("'{text}' is too long"))?;
+                topic.name = new;
+                self.rename(old, new);
+            }
+            "partitions" => topic.partitions = number(text)?,
+            "replicas" => topic.replicas = number(text)?,
+            "min" => topic.min_insync_replicas = Some(number(text)?),
+            "unclean" => topic.unclean_leader_election_enable = Some(text == "true"),
+            "cleanup" => {
+                topic
+                    .logs
+                    .set(TopicConfig::CleanupPolicy, Some(log_setting(TopicConfig::CleanupPolicy, text)?));
+            }
+            _ => return Err(format!("{part}?")),
+        }
+        Ok(())
+    }
+
+    fn rename(&mut self, old: Text, new: Text) {
+        let producers = self.next.producers.iter_mut().flat_map(|producer| producer.topics.iter_mut());
+        let consumers = self.next.consumers.iter_mut().flat_map(|consumer| consumer.topics.iter_mut());
+        for name in producers.chain(consumers).filter(|name| **name == old) {
+            *name = new;
+        }
+    }
+
+    fn set_producer(&mut self, place: &str, part: &str, text: &str) -> Result<(), String> {
+        let place: usize = number(place)?;
+        // A unique id.
+        let id = Text::new(&format!("producer-{}", place + 1)).unwrap_or_default();
+        let Some(producer) = self.next.producers.get_mut(place) else { return Ok(()) };
+        match part {
+            "interval" => producer.interval = Span::millis(number(text)?),
+            "acks" => producer.acks = Some(parse_acks(text)?),
+            "transactions" if text == "none" => *producer.transactional = None,
+            "transactions" => {
+                let id = producer.transactional.map_or(id, |own| own.id);
+                *producer.transactional = Some(TransactionalSpec { id, records: number(text)? });
+            }
+            _ => return Err(format!("{part}?")),
+        }
+        Ok(())
+    }
+
+    /// Adds a topic that all clients write to and read from.
+    pub(super) fn add_topic(&mut self) {
+        let free = |n: &usize| {
+            let name = format!("topic-{n}");
+            !self.next.topics.iter().any(|topic| topic.name.as_str() == name)
+        };
+        let name = (1..100).find(free).and_then(|n| Text::new(&format!("topic-{n}"))).unwrap_or_default();
+        self.next.topics.push(TopicSpec {
+            name,
+            partitions: 1,
+            replicas: u16::from(self.next.brokers.min(3)),
+            min_insync_replicas: Some(u32::from(self.next.brokers.clamp(1, 2))),
+            unclean_leader_election_enable: None,
+            first_broker: None,
+            logs: Default::default(),
+        });
+        for producer in &mut self.next.producers {
+            producer.topics.push(name);
+        }
+        for consumer in &mut self.next.consumers {
+            consumer.topics.push(name);
+        }
+    }
+
+    /// Removes the topic at this index.
+    pub(super) fn remove_topic(&mut self, number: usize) {
+        if number >= self.next.topics.len() {
+            return;
+        }
+        let name = self.next.topics.remove(number).name;
+        for producer in &mut self.next.producers {
+            producer.topics.retain(|topic| *topic != name);
+        }
+        for consumer in &mut self.next.consumers {
+            consumer.topics.retain(|topic| *topic != name);
+        }
+        self.wrong.retain(|wrong| !wrong.field.starts_with("topic."));
+    }
+
+    /// The settings whose keys contain every search word, in table order.
+    pub(super) fn found(&self) -> impl Iterator<Item = &'static config::Setting> + '_ {
+        let words: Vec<String> =
+            self.search.to_ascii_lowercase().split_whitespace().map(str::to_owned).collect();
+        config::settings().iter().filter(move |setting| words.iter().all(|word| setting.key.contains(word)))
+    }
+}
+
+/// Deals this many racks out to the brokers in turn.
+fn alternating(racks: usize, brokers: u8) -> config::Racks {
+    let names: Vec<String> =
+        ('a'..='z').take(racks).cycle().take(usize::from(brokers).max(racks)).map(String::from).collect();
+    config::Racks::parse(&names.join(",")).unwrap_or(config::Racks::NONE)
+}
+
+fn producer(topics: &[TopicSpec]) -> ProducerSpec {
+    let topics = topics.iter().map(|topic| topic.name).collect();
+    ProducerSpec {
+        topics,
+        interval: Span::millis(400),
+        keys: 6,
+        acks: Some(Acks::All),
+        ..ProducerSpec::default()
+    }
+}
+
+fn number<N: std::str::FromStr>(text: &str) -> Result<N, String> {
+    text.parse().map_err(|_| format!("'{text}' is not a valid number"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_invalid_field_keeps_its_text_and_its_error() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("brokers", "many");
+        assert_eq!(draft.text("brokers", draft.shape().brokers), "many");
+        assert!(draft.error("brokers").is_some() && draft.genesis().is_err());
+        draft.set("brokers", "5");
+        assert_eq!(draft.genesis().map(|genesis| genesis.brokers), Ok(5));
+    }
+
+    #[test]
+    fn a_run_whose_placement_ignores_its_racks_says_so() {
+        let mut genesis = Genesis::default();
+        genesis.settings.set("broker.rack", "a,a,b").expect("racks");
+        let mut draft = Draft::of(&genesis);
+        assert!(draft.ignores_racks() && draft.rack_count() == 2);
+        draft.set("placement", "");
+        assert!(!draft.ignores_racks() && draft.is_changed());
+    }
+
+    #[test]
+    fn brokers_can_have_custom_ids() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("brokers", "0,1001-1002");
+        assert_eq!(draft.genesis().map(|genesis| genesis.topics[0].first_broker), Ok(Some(0)));
+        assert_eq!(draft.shape().broker_ids().map(|id| id.number()).collect::<Vec<_>>(), [0, 1001, 1002]);
+        draft.set("brokers", "1001-");
+        assert!(draft.error("brokers").is_some());
+    }
+
+    #[test]
+    fn combined_nodes_allow_no_extra_controllers() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("spare", "1");
+        draft.set("combined", "true");
+        draft.set("start-time", "6s");
+        let genesis = draft.genesis().expect("the value is valid");
+        assert!(genesis.combined && genesis.spare_controllers == 0 && genesis.start_time == Span::secs(6));
+        draft.set("controllers", "5");
+        assert!(draft.genesis().expect_err("the value is rejected").contains("brokers 5"));
+    }
+
+    #[test]
+    fn the_production_preset_lists_its_changes_and_can_be_undone() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("production", "true");
+        assert!(draft.shape().is_in_production() && draft.genesis().is_ok());
+        let lines = draft.production();
+        for line in ["latency zones", "start-time 6s", "set offsets.topic.num.partitions 50"] {
+            assert!(lines.iter().any(|known| known == line), "{lines:?}");
+        }
+        draft.set("production", "false");
+        assert!(!draft.is_changed());
+    }
+
+    /// Source: KafkaConfig.validateValues.
+    #[test]
+    fn a_rejected_setting_shows_kafkas_constraint() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("set.replica.lag.time.max.ms", "400");
+        assert!(draft.genesis().expect_err("the value is rejected").contains("replica.lag.time.max.ms"));
+    }
+
+    #[test]
+    fn min_insync_replicas_equal_to_the_replication_factor_gives_a_warning() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("topic.0.min", "3");
+        assert!(draft.warnings().contains(&Warning::NoFaultTolerance { replicas: 3 }));
+    }
+
+    #[test]
+    fn clients_follow_a_topic_that_is_renamed_added_or_removed() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("topic.0.name", "invoices");
+        draft.add_topic();
+        draft.remove_topic(1);
+        let genesis = draft.genesis().expect("the value is valid");
+        let names: Vec<&str> = genesis.producers[0].topics.iter().map(Text::as_str).collect();
+        assert_eq!(names, ["invoices", "topic-1"]);
+        assert_eq!(genesis.consumers[0].topics, genesis.producers[0].topics);
+    }
+
+    #[test]
+    fn settings_are_found_by_parts_of_their_key() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set("search", "lag max");
+        assert_eq!(
+            draft.found().map(|setting| setting.key).collect::<Vec<_>>(),
+            ["replica.lag.time.max.ms", "log.cleaner.max.compaction.lag.ms"]
+        );
+    }
+}

@@ -1,0 +1,112 @@
+//! *Set up*: the form for the next cluster, random faults, and the list of settings.
+
+mod draft;
+mod form;
+mod network;
+mod settings;
+
+use super::{Context, Link};
+use crate::model::{Model, RunMsg};
+use crate::widgets::memo::memo;
+use draft::Draft;
+use network::NetworkConditions;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Messages for the form.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SetupMsg {
+    /// Set this field to this text.
+    Set(String, String),
+    /// Add a topic.
+    AddTopic,
+    /// Remove this topic.
+    RemoveTopic(usize),
+    /// Reset the form to match the run.
+    Reset,
+    /// Start a new run from the form.
+    Apply,
+    /// Replay the run's actions on the cluster in the form.
+    ApplyAgain,
+}
+
+/// The form, once it has been shown.
+#[derive(Debug, Default)]
+pub struct Setup(Option<Rc<Draft>>);
+
+impl Setup {
+    pub(super) fn sync(&mut self, cx: &Context<'_>) {
+        let genesis = cx.model.session.genesis();
+        if cx.model.shows_left() && self.0.as_ref().is_none_or(|draft| !draft.is_based_on(genesis)) {
+            self.0 = Some(Rc::new(Draft::of(genesis)));
+        }
+    }
+
+    pub(super) fn update(&mut self, msg: SetupMsg, cx: &mut Context<'_>) {
+        let Some(draft) = self.0.as_mut().map(Rc::make_mut) else { return };
+        match (&msg, draft.genesis().map(Box::new)) {
+            (SetupMsg::Set(field, text), _) => draft.set(field, text),
+            (SetupMsg::AddTopic, _) => draft.add_topic(),
+            (SetupMsg::RemoveTopic(number), _) => draft.remove_topic(*number),
+            (SetupMsg::Reset, _) => self.0 = None,
+            (SetupMsg::Apply, Ok(genesis)) => cx.send(RunMsg::Begin(genesis)),
+            (SetupMsg::ApplyAgain, Ok(genesis)) => cx.send(RunMsg::Again(genesis)),
+            // The form shows the error.
+            (_, Err(_)) => {}
+        }
+    }
+}
+
+#[derive(PartialEq)]
+struct Props {
+    lang: crate::i18n::Lang,
+    draft: Rc<Draft>,
+    conditions: NetworkConditions,
+    link: Link,
+}
+
+/// The panel's contents.
+pub fn view(setup: &Setup, model: &Model, link: &Link) -> Html {
+    let (Some(draft), sim) = (setup.0.clone(), model.session.history().sim()) else { return Html::default() };
+    let rates = sim.rates().iter().map(|(rate, parts)| (*rate, *parts)).collect();
+    let conditions = NetworkConditions { latency: sim.net().latency, rates };
+    let panel = |Props { lang, draft, conditions, link }: &Props| {
+        let parts = [form::basics, form::details, settings::settings].map(|part| part(*lang, draft, link));
+        parts
+            .into_iter()
+            .chain([network::network(*lang, conditions, link), form::verdict(*lang, draft, link)])
+            .collect()
+    };
+    memo(panel, Props { lang: model.lang, draft, conditions, link: link.clone() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::PageMsg;
+    use crate::screens::test_page::TestPage;
+
+    /// Source: KIP-36. Kafka's placer spreads each partition evenly over the racks.
+    #[test]
+    fn replicas_are_placed_by_rack_however_the_racks_are_entered() {
+        for (field, racks) in [("racks", "2"), ("set.broker.rack", "a,a,a,b,b,b")] {
+            let mut page = TestPage::open("sandbox");
+            page.send(PageMsg::ToggleLeft);
+            for (field, text) in
+                [(field, racks), ("brokers", "6"), ("topic.0.partitions", "4"), ("topic.0.replicas", "4")]
+            {
+                page.send(SetupMsg::Set(field.into(), text.into()));
+            }
+            page.send(SetupMsg::Apply);
+            let session = &page.model.session;
+            for row in session.view().partitions.iter().filter(|row| row.topic.as_str() == "orders") {
+                let first_rack = session.genesis().rack_of(row.replicas.iter().next().expect("a replica"));
+                assert_eq!(
+                    row.replicas.iter().filter(|id| session.genesis().rack_of(*id) == first_rack).count(),
+                    2,
+                    "{racks}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! The page for teachers: homework, grading, Present and the teaching plans.
+
+use super::{Link, Screens, plan};
+use crate::address::{Page, Place};
+use crate::i18n::{Lang, tr};
+use crate::model::{Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
+use crate::widgets::{heading, page, parent, section, text};
+use yew::prelude::*;
+
+fn words(lang: Lang, key: &str, what: &str) -> Html {
+    [text("b", "", tr(lang, key)), text("span", "tile-what", tr(lang, what))].into_iter().collect()
+}
+
+/// The page.
+pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
+    let lang = model.lang;
+    let to = |page, id, key, what| link.to(Place::Page(page), id, "tile", false, words(lang, key, what));
+    // These work on what the page covers.
+    let action = |id: &'static str, key, what, msg: Msg| html! { <button class="tile" data-testid={id} onclick={link.on_click(msg)}>{ words(lang, key, what) }</button> };
+    let homework = vec![
+        to(Page::Assign, "course-task", "task.set", "teach.assign.what"),
+        to(Page::Grading, "course-answers", "answers", "teach.grade.what"),
+    ];
+    let own = vec![
+        action("teach-present", "header.present", "teach.present.what", PresentMsg::Toggle.into()),
+        action("course-make", "make.title", "teach.make.what", PageMsg::Open(Overlay::Make).into()),
+        action("teach-lesson", "teach.lesson", "teach.lesson.what", RunMsg::Take("lesson.edit").into()),
+    ];
+    let parts = vec![
+        parent(
+            "div",
+            "page-head",
+            vec![heading(tr(lang, "teach.title")), text("p", "lead", tr(lang, "teach.what"))],
+        ),
+        section(
+            "stack",
+            tr(lang, "plan.list"),
+            vec![text("p", "note", tr(lang, "plan.list.what")), plan::list(&screens.plan, lang, link)],
+        ),
+        section("stack", tr(lang, "homework"), vec![parent("div", "tiles", homework)]),
+        section("stack", tr(lang, "teach.own"), vec![parent("div", "tiles", own)]),
+    ];
+    page("teach", "", parts)
+}
+
+/// A page below this one, with a link back.
+pub(super) fn subpage(
+    id: &'static str,
+    look: &'static str,
+    title: String,
+    body: Vec<Html>,
+    lang: Lang,
+    link: &Link,
+) -> Html {
+    let back = link.to(
+        Place::Page(Page::Teach),
+        "to-teach",
+        "page-up",
+        false,
+        format!("‹ {}", tr(lang, "nav.teach")).into(),
+    );
+    page(id, look, [parent("div", "page-head", vec![back, heading(title)])].into_iter().chain(body).collect())
+}

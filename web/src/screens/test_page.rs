@@ -1,0 +1,79 @@
+//! The model, the screens and the real worker without a browser. Storage is per thread, so it survives a `reload`.
+
+use super::{AppMsg, Client, Command, Input, Screens};
+use crate::address::Address;
+use crate::i18n::Lang;
+use crate::model::{Effect, LinkMsg, Model, TextMsg, Theme};
+use kraftscope_messages::Envelope;
+use kraftscope_worker::Worker;
+use std::cell::Cell;
+use std::collections::VecDeque;
+
+pub(super) struct TestPage {
+    pub(super) model: Model,
+    pub(super) screens: Screens,
+    /// The commands that need a browser.
+    pub(super) commands: Vec<Command>,
+    worker: Worker,
+}
+
+impl TestPage {
+    pub(super) fn open(fragment: &str) -> TestPage {
+        let model = Model::opening(Lang::English, Theme::Auto);
+        let mut page =
+            TestPage { model, screens: Screens::default(), commands: Vec::new(), worker: Worker::default() };
+        page.go(fragment);
+        page
+    }
+
+    pub(super) fn go(&mut self, link: &str) {
+        let fragment = link.rsplit('#').next().unwrap_or_default();
+        self.send(LinkMsg::Go(Box::new(
+            Address::read(fragment).expect("a fragment").expect("a valid address"),
+        )));
+    }
+
+    /// Dispatches a message, and completes every request, fetch, timer and job that follows from it.
+    pub(super) fn send(&mut self, msg: impl Into<AppMsg>) {
+        self.feed(Input::Message(msg.into()));
+    }
+
+    pub(super) fn feed(&mut self, input: Input) {
+        let mut inputs = VecDeque::from([input]);
+        while let Some(input) = inputs.pop_front() {
+            for command in self.screens.update(&mut self.model, input) {
+                match command {
+                    Command::Ask(client, request) => inputs.extend(self.work(client, &request.encode())),
+                    Command::After(_, msg) => inputs.push_back(Input::Message(msg)),
+                    Command::Effect(Effect::Progress(record)) => drop(self.model.add_record(record)),
+                    Command::Effect(Effect::Fetch(file)) => {
+                        let path = format!("{}/../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
+                        let text = std::fs::read_to_string(path).expect("an asset");
+                        inputs.push_back(Input::Message(TextMsg::Loaded(file, text).into()));
+                    }
+                    other => self.commands.push(other),
+                }
+            }
+            self.model.work(|| true);
+        }
+    }
+
+    fn work(&mut self, client: Client, request: &[u8]) -> Vec<Input> {
+        let (mut job, now) = (self.worker.accept(request), Cell::new(0.0));
+        let responses = std::iter::from_fn(|| job.advance(&|| now.replace(now.get() + 50.0)));
+        responses
+            .map(|it| Input::Response(client, Envelope::decode(&it.encode()).expect("a response")))
+            .collect()
+    }
+
+    /// The name and contents of the last file that was saved.
+    pub(super) fn download(&self) -> (&str, String) {
+        let last = self.commands.iter().rev().find_map(|command| match command {
+            Command::Download(name, bytes) => {
+                Some((name.as_str(), String::from_utf8_lossy(bytes).into_owned()))
+            }
+            _ => None,
+        });
+        last.expect("a file was saved")
+    }
+}

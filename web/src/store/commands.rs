@@ -1,0 +1,112 @@
+//! Performs the screens' commands and the model's effects in the browser.
+
+use super::{MAX_SAVE_DELAY_MS, Store};
+use crate::model::{Effect, Overlay, PageMsg, TaskMsg, TextMsg};
+use crate::platform::live::Signal;
+use crate::platform::{dom, field, files, focus, keyboard, later, live, storage, texts};
+use crate::screens::export::ExportMsg;
+use crate::screens::files::FilesMsg;
+use crate::screens::{Command, Input};
+use crate::startup::DEPTH;
+use gloo_timers::callback::Timeout;
+use std::rc::Rc;
+use wasm_bindgen::JsValue;
+
+impl Store {
+    /// Updates the model and the screens. Returns whether they had anything to do.
+    pub(super) fn feed(self: &Rc<Self>, input: Input) -> bool {
+        let had_overlay = self.model().overlay.is_some();
+        let commands = self.screens.borrow_mut().update(&mut self.model.borrow_mut(), input);
+        match (had_overlay, self.model().overlay.is_some()) {
+            (false, true) => focus::remember(),
+            (true, false) => keyboard::after_render(focus::restore),
+            _ => {}
+        }
+        let is_changed = !commands.is_empty();
+        commands.into_iter().for_each(|command| self.execute(command));
+        is_changed
+    }
+
+    /// Opens an array of files that the user chose or dropped on the page.
+    pub fn open_files(self: &Rc<Self>, chosen: &JsValue) {
+        let store = Rc::clone(self);
+        files::read(chosen, move |read| store.dispatch(FilesMsg::Read(read).into()));
+    }
+
+    fn execute(self: &Rc<Self>, command: Command) {
+        let store = Rc::clone(self);
+        match command {
+            Command::Effect(effect) => self.perform(effect),
+            Command::Ask(client, request) => self.ask(client, &request),
+            Command::Stop(client) => drop(self.stop_worker(client)),
+            Command::After(millis, msg) => drop(Timeout::new(millis, move || store.dispatch(msg)).forget()),
+            Command::Render => {}
+            Command::Focus(id) => keyboard::after_render(move || dom::focus(&id)),
+            Command::Select(id, from, to) => keyboard::after_render(move || field::select(id, from, to)),
+            Command::Scroll(id, to_end) => keyboard::after_render(move || dom::scroll(id, to_end)),
+            Command::Download(name, bytes) => files::download(&name, &bytes),
+            Command::Announce(name, detail) => dom::announce(name, &detail),
+            Command::Draw(format, html) => (self.export)(self, format, &html),
+            Command::FetchPage => later::call("scorm.page", &JsValue::NULL, move |page| {
+                store.dispatch(ExportMsg::Page(page.ok().and_then(|page| page.as_string())).into());
+            }),
+            Command::ReportToCourse(report) => dom::announce("kraftscope-course", &report.json()),
+            Command::Subscribe => live::subscribe(move |signal| store.dispatch(signal.into())),
+            Command::Post(text) => live::post(&text, move || store.dispatch(Signal::Unreachable.into())),
+        }
+    }
+
+    fn perform(self: &Rc<Self>, effect: Effect) {
+        match effect {
+            Effect::ApplyAppearance => {
+                self.apply_appearance();
+                let model = self.model.borrow();
+                storage::save("lang", model.lang.tag());
+                storage::save("theme", model.theme.name());
+                storage::save(DEPTH, if model.plain { "plain" } else { "full" });
+            }
+            Effect::Save => {
+                self.has_unsaved_changes.set(true);
+                self.next_save_time
+                    .set(self.next_save_time.get().min(self.frame_time.get() + MAX_SAVE_DELAY_MS));
+                self.router.turn(&self.model.borrow());
+            }
+            Effect::Copy(text) => files::copy(&text),
+            Effect::Download(name, text) => files::download(&name, text.as_bytes()),
+            Effect::PickFile => {
+                let store = Rc::clone(self);
+                files::pick(move |chosen| store.open_files(&chosen));
+            }
+            Effect::Progress(record) => self.save_record(record),
+            Effect::Link(address) => {
+                let link = files::public_link(&address.to_string());
+                if let Some(link) = &link {
+                    files::copy(link);
+                }
+                self.dispatch(PageMsg::Open(Overlay::Share(link)).into());
+            }
+            Effect::HandIn(answer) => {
+                let link = files::link(&answer.to_string());
+                files::copy(&link);
+                self.dispatch(TaskMsg::Handed(link).into());
+            }
+            Effect::Fetch(file) => {
+                let (store, name) = (Rc::clone(self), file.clone());
+                texts::fetch(&file, self.fetch_sync.get(), move |text| {
+                    store.dispatch(
+                        text.map_or(TextMsg::Lost(name.clone()), |text| TextMsg::Loaded(name, text)).into(),
+                    );
+                });
+            }
+            Effect::Focus(id) => keyboard::after_render(move || dom::focus(id)),
+            Effect::ShowHeading => keyboard::after_render(|| {
+                dom::focus(crate::widgets::HEADING);
+                dom::scroll("main", false);
+            }),
+            Effect::OpenNotes => self.open_notes(),
+            Effect::CloseNotes => drop(self.speaker.take()),
+            // The screens have taken it.
+            Effect::Handover(_) => {}
+        }
+    }
+}

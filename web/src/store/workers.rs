@@ -1,0 +1,74 @@
+//! Starts a worker when a screen first needs it, and routes its responses to the client that asked.
+
+use super::Store;
+use crate::platform::worker::Worker;
+use crate::screens::{Client, Input};
+use kraftscope_messages::{Envelope, Reply, Request, Response};
+use std::rc::Rc;
+
+/// A worker, and the requests that it has not finished.
+#[derive(Debug)]
+pub(super) struct Running {
+    owner: Client,
+    worker: Worker,
+    /// The requests to post once it is ready. `None` after that.
+    queue: Option<Vec<Vec<u8>>>,
+    pending: Vec<(Client, u32)>,
+}
+
+impl Store {
+    pub(super) fn ask(self: &Rc<Self>, client: Client, request: &Envelope<Request>) {
+        let (owner, store) = (client.worker(), Rc::clone(self));
+        let start = || Worker::start(move |message| store.hear(owner, message));
+        let mut running = match self.stop_worker(owner).ok_or(()).or_else(|()| {
+            start().map(|worker| Running { owner, worker, queue: Some(Vec::new()), pending: Vec::new() })
+        }) {
+            Ok(running) => running,
+            Err(why) => return self.respond(client, Envelope { id: request.id, body: Err(why) }),
+        };
+        running.pending.push((client, request.id));
+        match &mut running.queue {
+            Some(queue) => queue.push(request.encode()),
+            None => running.worker.post(&request.encode()),
+        }
+        self.workers.borrow_mut().push(running);
+    }
+
+    /// Removes a worker from the list. It ends when the result is dropped.
+    pub(super) fn stop_worker(&self, owner: Client) -> Option<Running> {
+        let mut workers = self.workers.borrow_mut();
+        let index = workers.iter().position(|running| running.owner == owner)?;
+        Some(workers.swap_remove(index))
+    }
+
+    fn hear(self: &Rc<Self>, owner: Client, message: Result<Vec<u8>, String>) {
+        let Some(mut running) = self.stop_worker(owner) else { return };
+        let response = match message
+            .and_then(|bytes| Envelope::<Response>::decode(&bytes).map_err(|error| error.body))
+        {
+            Ok(response) => response,
+            // The worker has failed, so the next request starts another.
+            Err(why) => {
+                let failure = |id| Envelope { id, body: Err(why.clone()) };
+                return running
+                    .pending
+                    .into_iter()
+                    .for_each(|(client, id)| self.respond(client, failure(id)));
+            }
+        };
+        running.queue.take().into_iter().flatten().for_each(|request| running.worker.post(&request));
+        let asked = running.pending.iter().find(|(_, id)| *id == response.id).copied();
+        if response.body.as_ref().ok().is_none_or(Reply::is_final) {
+            running.pending.retain(|(_, id)| *id != response.id);
+        }
+        self.workers.borrow_mut().push(running);
+        if let Some((client, _)) = asked {
+            self.respond(client, response);
+        }
+    }
+
+    fn respond(self: &Rc<Self>, client: Client, response: Envelope<Response>) {
+        self.feed(Input::Response(client, response));
+        self.redraw();
+    }
+}

@@ -1,0 +1,214 @@
+//! The menus of the shell's buttons.
+
+use super::super::props::Dispatcher;
+use super::super::transport::{paces, steps};
+use super::menu::{Popover, entry, line};
+use crate::i18n::{Lang, t, tr};
+use crate::menu;
+use crate::model::mode::releases;
+use crate::model::{
+    CompareMsg, LessonMsg, LinkMsg, Model, Msg, Overlay, PageMsg, Popup, PresentMsg, RunMsg, Theme, TimeMsg,
+    WidthClass,
+};
+use crate::platform::dom;
+use crate::select::WindowPoint;
+use crate::widgets::{self, parent, tagged, text};
+use kraftscope_core::mode::Mode;
+use kraftscope_core::release::Release;
+use yew::prelude::*;
+
+/// A button that opens a menu below itself.
+pub fn popup_button(
+    popup: Popup,
+    id: &'static str,
+    look: &'static str,
+    label: String,
+    content: Html,
+    send: &Dispatcher,
+) -> Html {
+    let send = send.clone();
+    let onclick = move |event: MouseEvent| {
+        let (x, y) = dom::below_button(&event);
+        send.now(PageMsg::Open(Overlay::Popup(popup, WindowPoint { x, y })));
+    };
+    html! { <button class={classes!("button", look)} data-testid={id} aria-haspopup="dialog" aria-label={label.clone()} title={label} {onclick}>{ content }</button> }
+}
+
+pub(super) fn popup(popup: Popup, at: WindowPoint, model: &Model, send: &Dispatcher) -> Html {
+    let mut list = List { lang: model.lang, send, entries: Vec::new() };
+    let (id, key) = match popup {
+        Popup::Language => ("languages", list.languages()),
+        Popup::More => ("more", list.more(model, at)),
+        Popup::Mode => ("modes", list.modes(model)),
+        Popup::Faults => ("faults", list.faults(model)),
+        Popup::Speed => ("speed", list.speed(model)),
+    };
+    html! { <Popover key={id} {id} is_menu=false label={tr(model.lang, key)} {at} entries={list.entries} send={send.clone()} /> }
+}
+
+/// A menu's entries. Each method that fills it returns the key of its name.
+struct List<'a> {
+    lang: Lang,
+    send: &'a Dispatcher,
+    entries: Vec<Html>,
+}
+
+impl List<'_> {
+    /// Adds an entry that closes the menu and sends a message.
+    fn action(&mut self, id: &str, key: &str, msg: impl Into<Msg>) {
+        self.choice(id, tr(self.lang, key).into(), None, msg.into());
+    }
+
+    fn choice(&mut self, id: &str, content: Html, is_chosen: Option<bool>, msg: Msg) {
+        let send = self.send.clone();
+        let onclick = Callback::from(move |_| {
+            send.now(PageMsg::Close);
+            send.now(msg.clone());
+        });
+        self.entries.push(entry(id, content, is_chosen, onclick));
+    }
+
+    fn field(&mut self, key: &str, field: Html) {
+        self.entries.push(parent(
+            "li",
+            "menu-field",
+            vec![parent("label", "pair", vec![text("span", "", tr(self.lang, key)), field])],
+        ));
+    }
+
+    fn title(&mut self, key: &str) {
+        self.entries.push(text("li", "caps", tr(self.lang, key)));
+    }
+
+    fn languages(&mut self) -> &'static str {
+        for lang in Lang::ALL {
+            let name = html! { <span lang={lang.tag()}>{ lang.own_name() }</span> };
+            self.choice(
+                &format!("language-{}", lang.tag()),
+                name,
+                Some(lang == self.lang),
+                PageMsg::SetLang(lang).into(),
+            );
+        }
+        "header.language"
+    }
+
+    fn modes(&mut self, model: &Model) -> &'static str {
+        let genesis = model.session.genesis();
+        for mode in Mode::ALL {
+            let key = format!("mode.{}", mode.name());
+            let content = [
+                text("b", "", tr(self.lang, &key)),
+                text("span", "note", tr(self.lang, &format!("{key}.what"))),
+            ];
+            self.choice(
+                &format!("mode-{}", mode.name()),
+                content.into_iter().collect(),
+                Some(mode == genesis.mode),
+                RunMsg::Mode(mode).into(),
+            );
+        }
+        let options = releases(genesis.mode)
+            .into_iter()
+            .map(|release| (release.name().to_owned(), format!("Kafka {release}")))
+            .collect();
+        let onchange = self.send.on_change(|name| RunMsg::Release(Release::parse(&name).unwrap_or_default()));
+        self.field(
+            "header.release",
+            widgets::select(
+                "release",
+                tr(self.lang, "header.release"),
+                options,
+                genesis.settings.release.name(),
+                onchange,
+            ),
+        );
+        "mode"
+    }
+
+    fn faults(&mut self, model: &Model) -> &'static str {
+        for item in menu::faults(model) {
+            let send = self.send.clone();
+            let (msg, close) = (item.msg(), PageMsg::Close);
+            let onclick = Callback::from(move |_| {
+                [close.clone().into(), msg.clone()].into_iter().for_each(|msg: Msg| send.now(msg))
+            });
+            self.entries.push(line(self.lang, &item, onclick, false));
+        }
+        "toolbar.break"
+    }
+
+    fn speed(&mut self, model: &Model) -> &'static str {
+        let (lang, session) = (self.lang, &model.session);
+        self.field("transport.pace", paces(lang, model.player.pace, session.follows(), self.send));
+        self.field("transport.step", steps(lang, model.step, self.send));
+        self.action("notable", "transport.notable", TimeMsg::ForwardNotable);
+        self.action("until", "transport.until", PageMsg::Open(Overlay::Until));
+        self.action("to-start", "transport.to-start", TimeMsg::ToStart);
+        let event = t(
+            lang,
+            "transport.event",
+            &[("n", session.event().0.to_string()), ("end", session.end().0.to_string())],
+        );
+        let seed = widgets::count(lang, "transport.seed", session.genesis().seed);
+        self.entries.push(parent(
+            "li",
+            "note",
+            vec![
+                tagged("span", "", "event", event.into()),
+                " · ".into(),
+                tagged("span", "", "seed", seed.into()),
+            ],
+        ));
+        "transport.pace"
+    }
+
+    fn more(&mut self, model: &Model, at: WindowPoint) -> &'static str {
+        let (activity, is_narrow) = (model.activity(), model.room == WidthClass::Narrow);
+        let has_stage = model.page.is_none() && activity.exercise().is_none_or(|exercise| !exercise.covered);
+        let has_tools = has_stage && activity.exercise().is_none();
+        if activity.lesson().is_some() && has_stage {
+            self.action("lesson-again", "lesson.again.title", LessonMsg::Again);
+            if model.is_quiet() {
+                self.action("more-tools", "header.tools", PageMsg::ToggleTools);
+            }
+        }
+        if has_stage && (model.is_quiet() || !has_tools) {
+            self.action("more-speed", "more.speed", PageMsg::Open(Overlay::Popup(Popup::Speed, at)));
+        }
+        // A phone's toolbar has no room for these.
+        if has_tools && is_narrow && !model.is_quiet() {
+            self.action("more-mode", "more.mode", PageMsg::Open(Overlay::Popup(Popup::Mode, at)));
+            self.action("more-compare", "toolbar.compare", CompareMsg::Toggle);
+        }
+        if has_tools {
+            self.action("present", "header.present", PresentMsg::Toggle);
+        }
+        if model.page.is_none() {
+            self.action("more-share", "header.share", LinkMsg::Share);
+        }
+        if is_narrow {
+            self.action("more-commands", "nav.search", PageMsg::Open(Overlay::Palette));
+        }
+        self.action("more-help", "help.title", PageMsg::Open(Overlay::Help));
+        if has_stage {
+            self.choice(
+                "depth",
+                tr(self.lang, "more.details").into(),
+                Some(!model.plain),
+                PageMsg::ToggleDepth.into(),
+            );
+        }
+        self.title("header.theme");
+        for theme in Theme::ALL {
+            let name = tr(self.lang, &format!("header.theme.{}", theme.name()));
+            self.choice(
+                &format!("theme-{}", theme.name()),
+                name.into(),
+                Some(theme == model.theme),
+                PageMsg::SetTheme(theme).into(),
+            );
+        }
+        "header.more"
+    }
+}

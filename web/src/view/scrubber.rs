@@ -1,0 +1,134 @@
+//! The scrubber: the run's time as a slider, with marks for faults and their consequences.
+
+use super::props::Dispatcher;
+use crate::i18n::{actions, tr};
+use crate::model::{Model, TimeMsg};
+use crate::platform::dom;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::Time;
+use yew::prelude::*;
+
+/// Only this many of the latest actions are marked.
+const MAX_FAULTS: usize = 40;
+/// The share of the width, in percent, that one character of a label takes on a laptop.
+const PERCENT_PER_CHAR: f64 = 0.65;
+
+/// A point on the scrubber.
+#[derive(Clone, Debug, PartialEq)]
+struct Flag {
+    time: Time,
+    label: String,
+    is_fault: bool,
+}
+
+/// The time at the right edge. It grows in steps, so that the marks hold still during playback.
+fn extent(end: Time) -> Time {
+    Time(
+        std::iter::successors(Some(15_000_000_u64), |micros| micros.checked_mul(2))
+            .find(|micros| *micros > end.0)
+            .unwrap_or(u64::MAX),
+    )
+}
+
+fn flags(model: &Model) -> Vec<Flag> {
+    let is_clients = |action: &Action| matches!(action, Action::Call(_, command) if command.is_external());
+    let done =
+        model.session.interventions().iter().rev().filter(|done| !is_clients(&done.action)).take(MAX_FAULTS);
+    let mut flags: Vec<Flag> = model.words(|words| {
+        done.map(|done| Flag {
+            time: done.time,
+            label: actions::label(words, &done.action).trim_end_matches(['.', '。']).to_owned(),
+            is_fault: true,
+        })
+        .collect()
+    });
+    flags.reverse();
+    let first = flags.first().map(|flag| flag.time);
+    for (mark, kind) in model
+        .session
+        .marks()
+        .milestones()
+        .iter()
+        .filter(|(mark, _)| first.is_some_and(|first| first <= mark.time))
+    {
+        let flag =
+            Flag { time: mark.time, label: tr(model.lang, &format!("scrubber.{kind}")), is_fault: false };
+        flags.insert(flags.partition_point(|other| other.time <= flag.time), flag);
+    }
+    flags
+}
+
+/// The scrubber of the displayed run.
+pub(super) fn scrubber(model: &Model, send: &Dispatcher) -> Html {
+    let extent = extent(model.session.end_time().max(model.player.time()));
+    html! { <Scrubber label={tr(model.lang, "transport.label")} {extent} flags={flags(model)} send={send.clone()} /> }
+}
+
+#[derive(Clone, Debug, PartialEq, Properties)]
+struct ScrubberProps {
+    label: String,
+    extent: Time,
+    flags: Vec<Flag>,
+    send: Dispatcher,
+}
+
+/// The thumb moves every frame, outside the virtual DOM.
+#[component]
+fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Html {
+    let (node, extent) = (use_node_ref(), *extent);
+    let percent = move |time: Time| time.0 as f64 / extent.0 as f64 * 100.0;
+    let (input, frames) = (node.clone(), send.store().frames.clone());
+    use_effect_with(extent, move |_| {
+        let guard = frames.subscribe(move |tick| {
+            if dom::set_value(&input, &(tick.time.0 / 1000).to_string()) {
+                dom::set_style(&input, "--played", &format!("{:.1}%", percent(tick.time)));
+            }
+        });
+        move || drop(guard)
+    });
+    let own = send.clone();
+    let oninput = move |event: InputEvent| {
+        let time = Time(dom::typed(&event).parse::<u64>().unwrap_or_default() * 1000);
+        let end = own.store().model().session.end_time();
+        own.now(TimeMsg::Pause);
+        own.now(TimeMsg::SeekTime(time.min(end)));
+    };
+    let mut free_from = 0.0;
+    let flag = |Flag { time, label, is_fault }: &Flag| {
+        let (left, width) = (percent(*time), crate::widgets::columns(label) as f64 * PERCENT_PER_CHAR + 1.0);
+        let has_room = left >= free_from && left + width <= 100.0;
+        if has_room {
+            free_from = left + width;
+        }
+        html! { <span class="scrubber-flag" data-testid="scrubber-flag" data-fault={is_fault.to_string()} style={format!("left:{left:.2}%")}>{ if has_room { label.as_str() } else { "" } }</span> }
+    };
+    html! {
+        <div class="scrubber">
+            <input type="range" data-testid="scrubber" ref={node} aria-label={label.clone()} min="0" max={(extent.0 / 1000).to_string()} {oninput} />
+            <div class="scrubber-flags" aria-hidden="true">{ flags.iter().map(flag).collect::<Html>() }</div>
+        </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+    use crate::model::{ActMsg, Theme};
+
+    #[test]
+    fn a_crash_is_marked_with_its_consequences_and_undo_removes_them() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        assert_eq!(flags(&model), []);
+        ["crash broker-1", "run 20s"].into_iter().for_each(|line| model.say(ActMsg::Line(line.into())));
+        let marked = flags(&model);
+        let labels: Vec<_> =
+            marked.iter().filter(|flag| !flag.is_fault).map(|flag| flag.label.as_str()).collect();
+        assert!(
+            marked[0].is_fault && labels.contains(&"fenced") && labels.contains(&"new leader"),
+            "{marked:?}"
+        );
+        model.say(ActMsg::Undo);
+        assert_eq!(flags(&model), []);
+    }
+}

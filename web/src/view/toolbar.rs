@@ -1,0 +1,100 @@
+//! The row above the stage: the scene on the left, and the sandbox's tools on the right.
+
+use super::overlay::popup_button;
+use super::picker::{PickerProps, picker};
+use super::props::Dispatcher;
+use crate::address::Place;
+use crate::i18n::{Lang, tr};
+use crate::model::{CompareMsg, LinkMsg, Model, Msg, PageMsg, Popup};
+use crate::widgets::memo::memo;
+use crate::widgets::{button, count};
+use yew::prelude::*;
+
+#[derive(Clone, Debug, PartialEq)]
+struct ToolbarProps {
+    lang: Lang,
+    scenes: PickerProps,
+    /// The mode and the release, if the user may change them here.
+    mode: Option<String>,
+    /// The key of the left panel's button, and whether the panel is open.
+    left: Option<(&'static str, bool)>,
+    is_comparing: bool,
+    is_inspecting: bool,
+    /// The number of violated invariants.
+    violations: u64,
+    /// The message that returns to a lesson, from its tools or to the card that the user left.
+    to_lesson: Option<Msg>,
+    send: Dispatcher,
+}
+
+/// The toolbar.
+pub(super) fn toolbar(model: &Model, send: &Dispatcher) -> Html {
+    let (activity, genesis) = (model.activity(), model.session.genesis());
+    let (is_comparing, is_lesson) = (activity.comparison().is_some(), activity.lesson().is_some());
+    let mode = format!(
+        "{} · Kafka {}",
+        tr(model.lang, &format!("mode.{}", genesis.mode.name())),
+        genesis.settings.release
+    );
+    let left = match (activity.challenge(), activity.claim()) {
+        (Some(_), _) => "level.caps",
+        (_, Some(_)) => "toolbar.claim",
+        _ => "toolbar.setup",
+    };
+    // A beginner's lesson that demonstrates a violation explains it itself.
+    let checker = model.session.history().sim().checker().filter(|_| !(model.plain && is_lesson));
+    let props = ToolbarProps {
+        lang: model.lang,
+        scenes: PickerProps::of(model, send),
+        mode: (!is_comparing && activity.challenge().is_none()).then_some(mode),
+        left: (!is_comparing && !is_lesson).then_some((left, model.shows_left())),
+        is_comparing,
+        is_inspecting: model.shows_dock() || model.shows_right(),
+        violations: checker.map_or(0, |checker| checker.broken_count()),
+        to_lesson: if is_lesson {
+            Some(PageMsg::ToggleTools.into())
+        } else {
+            model.suspended_card.clone().map(Place::open)
+        },
+        send: send.clone(),
+    };
+    memo(row, props)
+}
+
+fn row(props: &ToolbarProps) -> Html {
+    let &ToolbarProps { lang, is_comparing, ref send, .. } = props;
+    let panel = |id: &'static str, label: String, is_open: bool, msg: PageMsg| {
+        html! { <button class="button" data-testid={id} aria-expanded={is_open.to_string()} onclick={send.on_click(msg)}>{ label }</button> }
+    };
+    let menu = |popup, id, look, label: String| {
+        popup_button(
+            popup,
+            id,
+            look,
+            label.clone(),
+            html! { <>{ label }<span aria-hidden="true">{ "▾" }</span></> },
+            send,
+        )
+    };
+    let inspect = if props.violations > 0 {
+        format!("⚠ {}", count(lang, "dock.checks.sum", props.violations))
+    } else {
+        tr(lang, "chosen.inspect")
+    };
+    html! {
+        <div class="toolbar" role="toolbar" aria-label={tr(lang, "nav.sandbox")} data-violated={(props.violations > 0).to_string()}>
+            { picker(&props.scenes) }
+            { for props.to_lesson.clone().map(|msg| button("to-lesson", "primary", tr(lang, "header.to-lesson"), send.on_click(msg))) }
+            <span class="spring" />
+            { for props.mode.clone().map(|mode| menu(Popup::Mode, "mode-menu", "roomy", mode)) }
+            if props.mode.is_some() || is_comparing {
+                <button class="button roomy" data-testid="compare" aria-pressed={is_comparing.to_string()} title={tr(lang, "compare.open")}
+                    onclick={send.on_click(CompareMsg::Toggle)}>{ tr(lang, "toolbar.compare") }</button>
+            }
+            { menu(Popup::Faults, "break-menu", "is-harm", tr(lang, "toolbar.break")) }
+            { for props.left.map(|(key, is_open)| panel("toggle-left", tr(lang, key), is_open, PageMsg::ToggleLeft)) }
+            { panel("inspect", inspect, props.is_inspecting, PageMsg::ToggleInspect) }
+            <button class="button roomy" data-testid="share" title={tr(lang, "header.share.title")} onclick={send.on_click(LinkMsg::Share)}>{ tr(lang, "toolbar.share") }</button>
+        </div>
+    }
+}

@@ -1,0 +1,47 @@
+//! The first screen's text above and below its live partition.
+
+use super::caption::{Controls, caption, controls};
+use super::props::Dispatcher;
+use crate::i18n::{t, tr};
+use crate::model::{ActMsg, LessonMsg, Model, PageMsg};
+use kraftscope_core::node::Loss;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::view::Health;
+use kraftscope_tutorials::CHAPTERS;
+use yew::prelude::*;
+
+/// The line that introduces the page.
+pub(super) fn intro(model: &Model) -> Html {
+    html! { <p class="intro"><b>{ tr(model.lang, "welcome.title") }</b>{ " " }{ tr(model.lang, "welcome.text") }</p> }
+}
+
+/// The first screen's strip: the caption and three ways to continue.
+pub(super) fn welcome(model: &Model, send: &Dispatcher) -> Html {
+    let (lang, view) = (model.lang, model.session.view());
+    let row = model.subject().partitions(&view).next();
+    let down = row
+        .and_then(|row| row.copies.iter().find(|copy| copy.health == Health::Down))
+        .map(|copy| copy.broker);
+    let suggestion = match down {
+        Some(broker) => Some((
+            t(lang, "welcome.restart", &[("node", model.words(|words| words.node(broker)))]),
+            Action::Start(broker),
+        )),
+        None => row
+            .and_then(|row| row.leader)
+            .map(|leader| (tr(lang, "welcome.crash"), Action::Crash(leader, Loss::Nothing))),
+    };
+    html! {
+        <section class="teller is-welcome" data-testid="welcome" aria-label={tr(lang, "welcome.label")}>
+            { controls(lang, Controls { playing: model.player.playing, enabled: [true; 3] }, send) }
+            <div class="teller-words">{ for model.caption().as_ref().map(caption) }</div>
+            <div class="turn">
+                { for suggestion.map(|(text, action)| html! {
+                    <button class="button is-harm" data-testid="welcome-act" onclick={send.on_click(ActMsg::Do(vec![action]))}>{ text }</button>
+                }) }
+                <button class="button primary" data-testid="welcome-course" onclick={send.on_click(LessonMsg::Open(CHAPTERS[0].name.into()))}>{ tr(lang, "welcome.course") }</button>
+                <button class="button" data-testid="welcome-sandbox" onclick={send.on_click(PageMsg::Sandbox)}>{ tr(lang, "welcome.sandbox") }</button>
+            </div>
+        </section>
+    }
+}

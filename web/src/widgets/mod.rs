@@ -1,0 +1,206 @@
+//! Small pieces of markup that all screens use. An `id` here is both the element's id and its test id.
+
+pub mod icon;
+pub mod memo;
+pub mod prose;
+mod qr;
+
+pub use qr::qr_code;
+
+use crate::i18n::{Lang, t, tr};
+use icon::icon;
+use yew::prelude::*;
+
+/// A text with the placeholder `{n}`.
+pub fn count(lang: Lang, key: &str, n: impl ToString) -> String {
+    t(lang, key, &[("n", n.to_string())])
+}
+
+/// A text with the placeholders `{n}` and `{of}`.
+pub fn share(lang: Lang, key: &str, n: usize, of: usize) -> String {
+    t(lang, key, &[("n", n.to_string()), ("of", of.to_string())])
+}
+
+/// An element with a class and a test id, either of which may be empty.
+pub fn tagged(tag: &'static str, class: &'static str, id: &str, content: Html) -> Html {
+    let (class, id) =
+        (Some(class).filter(|it| !it.is_empty()), Some(id.to_owned()).filter(|it| !it.is_empty()));
+    html! { <@{tag} {class} data-testid={id}>{ content }</@> }
+}
+
+/// An element with a class, which may be empty, and a text.
+pub fn text(tag: &'static str, class: &'static str, text: impl Into<String>) -> Html {
+    tagged(tag, class, "", text.into().into())
+}
+
+/// An element with a class, which may be empty, and children.
+pub fn parent(tag: &'static str, class: &'static str, children: Vec<Html>) -> Html {
+    tagged(tag, class, "", children.into_iter().collect())
+}
+
+/// A paragraph of small print.
+pub fn note(words: String) -> Html {
+    text("p", "note", words)
+}
+
+/// Controls side by side.
+pub fn row(children: Vec<Html>) -> Html {
+    parent("div", "row", children)
+}
+
+/// Markup from the worker, which has escaped all text in it.
+pub fn markup(class: &'static str, markup: &str) -> Html {
+    tagged("div", class, "", Html::from_html_unchecked(markup.to_owned().into()))
+}
+
+/// A message that screen readers announce when it changes. `role` is `status` or `alert`.
+pub fn message(role: &'static str, class: &'static str, id: &'static str, words: String) -> Html {
+    html! { <p {role} {class} data-testid={id}>{ words }</p> }
+}
+
+/// A button. `look` holds further classes, such as `primary`.
+pub fn button(id: &str, look: &'static str, label: String, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button type="button" class={classes!("button", look)} data-testid={id.to_owned()} {onclick}>{ label }</button> }
+}
+
+/// A button that is either on or off.
+pub fn toggle(
+    id: &str,
+    look: &'static str,
+    label: String,
+    is_on: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! {
+        <button type="button" class={classes!("button", look)} id={id.to_owned()} data-testid={id.to_owned()} aria-pressed={is_on.to_string()} {onclick}>{ label }</button>
+    }
+}
+
+/// A button that shows only a sign. It stays focusable without `onclick`, but does nothing.
+pub fn sign_button(
+    id: &str,
+    sign: &'static str,
+    label: String,
+    onclick: Option<Callback<MouseEvent>>,
+) -> Html {
+    html! {
+        <button type="button" class="button quiet icon" id={id.to_owned()} data-testid={id.to_owned()} title={label.clone()} aria-label={label}
+            aria-disabled={onclick.is_none().to_string()} {onclick}>{ sign }</button>
+    }
+}
+
+/// A list to choose from. Each option has a value and a label.
+pub fn select(
+    id: &str,
+    label: String,
+    options: Vec<(String, String)>,
+    chosen: &str,
+    onchange: Callback<Event>,
+) -> Html {
+    let option = |(value, label): (String, String)| html! { <option selected={value == chosen} value={value.clone()}>{ label }</option> };
+    html! {
+        <select class="field" id={id.to_owned()} data-testid={id.to_owned()} aria-label={label} {onchange}>{ for options.into_iter().map(option) }</select>
+    }
+}
+
+/// A field for several lines. Without `oninput`, it holds a link to copy.
+pub fn text_area(
+    id: &'static str,
+    label: String,
+    value: &str,
+    oninput: Option<Callback<InputEvent>>,
+) -> Html {
+    html! {
+        <textarea class={classes!("field", oninput.is_none().then_some("link"))} data-testid={id} rows="3" aria-label={label.clone()} placeholder={label}
+            readonly={oninput.is_none()} value={value.to_owned()} {oninput} />
+    }
+}
+
+/// A form that does not leave the page when it is submitted.
+pub fn form(id: &'static str, class: &'static str, submit: Callback<()>, children: Vec<Html>) -> Html {
+    let onsubmit = move |event: SubmitEvent| {
+        event.prevent_default();
+        submit.emit(());
+    };
+    html! { <form {class} data-testid={id} {onsubmit}>{ for children }</form> }
+}
+
+/// The button that submits a form.
+pub fn submit(id: &'static str, look: &'static str, label: String) -> Html {
+    html! { <button class={classes!("button", look)} data-testid={id}>{ label }</button> }
+}
+
+/// The id of a screen's heading, which gets the focus when the screen opens.
+pub const HEADING: &str = "heading";
+
+/// A screen's heading.
+pub fn heading(title: String) -> Html {
+    html! { <h2 id={HEADING} tabindex="-1">{ title }</h2> }
+}
+
+/// A page without a stage. `look` holds further classes.
+pub fn page(id: &'static str, look: &'static str, children: Vec<Html>) -> Html {
+    html! { <div key={id} class={classes!("page", look)} data-testid={id}>{ for children }</div> }
+}
+
+/// A field with its label above it.
+pub fn labelled(label: String, field: Html) -> Html {
+    parent("label", "", vec![label.into(), field])
+}
+
+/// A table with these cells in its head, and these rows.
+pub fn table(id: &str, head: Vec<Html>, rows: Vec<Html>) -> Html {
+    let parts = [parent("thead", "", vec![parent("tr", "", head)]), parent("tbody", "", rows)];
+    tagged("table", "data", id, parts.into_iter().collect())
+}
+
+/// The width of a text in Latin letters. A Chinese character takes two.
+pub fn columns(text: &str) -> usize {
+    text.chars().map(|letter| if letter < '\u{2e80}' { 1 } else { 2 }).sum()
+}
+
+/// A number with a thin space between thousands.
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut out = String::new();
+    for (place, digit) in digits.chars().enumerate() {
+        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+            out.push('\u{202f}');
+        }
+        out.push(digit);
+    }
+    out
+}
+
+/// A part of a screen with a title.
+pub fn section(class: &'static str, title: String, children: Vec<Html>) -> Html {
+    html! { <section {class}><h3>{ title }</h3>{ for children }</section> }
+}
+
+/// A dialog in the centre of the page.
+pub fn dialog(lang: Lang, id: &'static str, title: String, close: Callback<MouseEvent>, body: Html) -> Html {
+    html! {
+        <div class="veil" onclick={close.clone()}>
+            <section class="dialogue" role="dialog" aria-modal="true" aria-label={title.clone()} data-testid={id}
+                onclick={|event: MouseEvent| event.stop_propagation()}>
+                <div class="dialogue-head">
+                    <h2>{ title }</h2>
+                    <button class="button quiet icon" id="overlay-close" data-testid="overlay-close" aria-label={tr(lang, "close")}
+                        onclick={close}>{ icon("close") }</button>
+                </div>
+                { body }
+            </section>
+        </div>
+    }
+}
+
+/// The message that the worker is busy.
+pub fn busy(words: String) -> Html {
+    message("status", "oc-message is-busy", "loading", words)
+}
+
+/// The message that the worker has failed, with ways to continue.
+pub fn failure(lang: Lang, id: &str, why: &str, buttons: Vec<Html>) -> Html {
+    let parts = [heading(tr(lang, "oncall.failed")), note(why.to_owned()), row(buttons)];
+    tagged("div", "oc-message", id, parts.into_iter().collect())
+}

@@ -1,0 +1,50 @@
+//! Generates files. A run is replayed from its text, so even a long one is exported in full and the page never blocks.
+
+mod events;
+mod handout;
+
+use crate::learn;
+use kraftscope_core::history::History;
+use kraftscope_core::id::StepId;
+use kraftscope_messages::files::{Export, Table};
+use kraftscope_tools::commands::commands;
+use kraftscope_tutorials::{Format, Lesson, html_text, scorm};
+
+/// The element of the single-file build after which a package has its task.
+const HEAD: &str = "<meta charset=\"utf-8\">";
+
+pub(crate) fn make(export: Export) -> Result<Vec<u8>, String> {
+    match export {
+        Export::Events { run, end, texts, table, shown } => {
+            events::table(&run, end, learn(&texts)?, table, shown.as_deref()).map(String::into_bytes)
+        }
+        Export::Handout { lesson, texts } => {
+            handout::write(&read(&lesson)?, learn(&texts)?).map(String::into_bytes)
+        }
+        Export::Commands { run, end } => Ok(commands(&at(&run, end)?).into_bytes()),
+        Export::Scorm { task, fragment, page } => {
+            let content = html_text(&serde_json::json!([task, fragment]).to_string());
+            let page = page.replacen(
+                HEAD,
+                &format!("{HEAD}<meta name=\"kraftscope-task\" content=\"{content}\">"),
+                1,
+            );
+            Ok(scorm::package(&crate::grading::read(&task)?.title, page))
+        }
+        Export::Questions { lesson, format } => {
+            let format = Format::named(&format).ok_or_else(|| format!("unknown export format '{format}'"))?;
+            Ok(format.write(&[read(&lesson)?.quiz()?]))
+        }
+    }
+}
+
+/// The run at this event.
+fn at(run: &str, event: u64) -> Result<History, String> {
+    let mut history = History::from_text(run).map_err(|error| error.to_string())?;
+    history.seek(StepId(event));
+    Ok(history)
+}
+
+fn read(lesson: &str) -> Result<Lesson, String> {
+    Lesson::read(lesson).map_err(|error| error.to_string())
+}

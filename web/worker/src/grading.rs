@@ -1,0 +1,105 @@
+//! Creates a task's link, and grades answers by replaying them one at a time.
+
+use kraftscope_messages::Reply;
+use kraftscope_messages::files::File;
+use kraftscope_messages::grading::{Graded, Published};
+use kraftscope_oncall::Shift;
+use kraftscope_tutorials::task::{
+    Found, Gradebook, GradebookError, Grader, ItemKind, Mark, Submission, Task,
+};
+use kraftscope_tutorials::{Level, level, pack};
+
+pub(crate) fn read(text: &str) -> Result<Task, String> {
+    Task::read(text).map_err(|error| error.to_string())
+}
+
+fn grader(task: Task) -> Result<Grader, String> {
+    Ok(Grader::with_incidents(task, Shift::grade)?.with_labs(kraftscope_labs::passes))
+}
+
+pub(crate) fn publish(text: &str, base: &str) -> Result<Published, String> {
+    let task = oldest_format(read(text)?)?;
+    grader(task.clone())?;
+    let (text, homework) = (task.text(), task.as_homework().map(|homework| homework.text()));
+    let link = format!("{base}#task={}", pack(&text));
+    Ok(Published { code: crate::qr_code(&link), text, homework, link })
+}
+
+/// A single challenge or incident has a format of its own, which earlier versions also open.
+fn oldest_format(mut task: Task) -> Result<Task, String> {
+    let [item] = &task.items[..] else { return Ok(task) };
+    match (item.kind, level(&item.name)) {
+        (ItemKind::Challenge, Some(text)) => {
+            task.level =
+                Level { solutions: Vec::new(), ..Level::read(text).map_err(|error| error.to_string())? };
+        }
+        (ItemKind::Incident, _) => {}
+        _ => return Ok(task),
+    }
+    task.challenge = task.items.remove(0).name;
+    Ok(task)
+}
+
+pub(crate) fn has_answers(files: &[File]) -> bool {
+    found(files).0.answers.iter().any(|handed| handed.text != Err(None))
+}
+
+/// Extracts the contents of these files, and finds the last gradebook among them. One without answers is preferred,
+/// because a table of answers also has names. A gradebook that cannot be filled in counts too, so that the report can
+/// explain why.
+fn found(files: &[File]) -> (Found, Option<usize>) {
+    let (mut found, mut roster, mut worksheet) = (Found::default(), None, None);
+    for (index, File { name, bytes }) in files.iter().enumerate() {
+        let before = found.answers.len();
+        let is_table = [".csv", ".tsv", ".xls", ".txt"].iter().any(|end| name.to_lowercase().ends_with(end));
+        let book =
+            (is_table && !name.contains("_assignsubmission_")).then(|| Gradebook::read(bytes).map(drop));
+        // The page passes only the start of a larger file.
+        if bytes.len() <= Gradebook::MAX_BYTES {
+            found.search(name, bytes);
+        }
+        if matches!(book, None | Some(Err(GradebookError::NotText | GradebookError::NoStudents))) {
+            continue;
+        }
+        if found.answers[before..].iter().all(|handed| handed.text == Err(None)) {
+            found.answers.truncate(before);
+            roster = Some(index);
+        } else {
+            worksheet = Some(index);
+        }
+    }
+    found.finish();
+    (found, roster.or(worksheet))
+}
+
+/// Grading in progress.
+#[derive(Debug)]
+pub(crate) struct Grading {
+    grader: Grader,
+    answers: Vec<Submission>,
+    marks: Vec<Mark>,
+    /// The index of the file that is a gradebook.
+    gradebook: Option<usize>,
+}
+
+impl Grading {
+    /// Finds the answers and their task. The inner error says why there is nothing to grade.
+    pub(crate) fn begin(tasks: &[String], files: &[File]) -> Result<Result<Grading, Graded>, String> {
+        let (found, gradebook) = found(files);
+        if found.answers.is_empty() {
+            return Ok(Err(Graded::NoAnswers));
+        }
+        let Some(task) = found.task(tasks) else { return Ok(Err(Graded::UnknownTask)) };
+        Ok(Ok(Grading { grader: grader(task)?, answers: found.answers, marks: Vec::new(), gradebook }))
+    }
+
+    /// Replays the next answer.
+    pub(crate) fn advance(&mut self) -> Reply {
+        let Some(handed) = self.answers.get(self.marks.len()) else {
+            let (task, marks) = (self.grader.task().text(), std::mem::take(&mut self.marks));
+            return Reply::Graded(Graded::Marks { task, marks, gradebook: self.gradebook });
+        };
+        self.marks.push(self.grader.grade(handed));
+        Reply::Replayed(self.marks.len(), self.answers.len())
+    }
+}

@@ -1,0 +1,53 @@
+//! Recognises files, converts a real cluster's description to a run, and simulates what stops if one more broker fails.
+
+use kraftscope_messages::files::{Advice, Contents, File, Impact, Imported};
+use kraftscope_tools::advice::{self, Advisor};
+use kraftscope_words::Lang;
+use regex_lite::Regex;
+
+/// Lines that identify the output of Kafka's tools, a deployment, or a broker's properties.
+const DESCRIPTION: &str = concat!(
+    r"(?m)^\s*(Topic: ?\S|LeaderId:|NodeId\s|GROUP\s+(TOPIC|CONSUMER-ID|COORDINATOR)|TOPIC\s+PARTITION\s+CURRENT)",
+    r#"|\bPartitionCount:|\bIsr: |^Metadata for .*\(from broker|[Cc]onfigs for (topic|broker)|"partitions"\s*:"#,
+    r"|^(services|apiVersion|replicaCount|extraConfig):|^\s+replicaCount:|\bKAFKA_(CFG_)?(PROCESS_ROLES|ZOOKEEPER_CONNECT)\b",
+    r"|^(process\.roles|broker\.id|node\.id|zookeeper\.connect|num\.partitions|default\.replication\.factor",
+    r"|min\.insync\.replicas)\s*[=:]",
+);
+/// Only the start of a file is searched for those lines.
+const MAX_SEARCHED_BYTES: usize = 200_000;
+
+pub(crate) fn classify(files: &[File]) -> Contents {
+    if crate::grading::has_answers(files) {
+        return Contents::Answers;
+    }
+    let description = Regex::new(DESCRIPTION).expect("the pattern is valid");
+    // Without its NUL bytes, UTF-16 reads like ASCII.
+    let text = |file: &File| -> String {
+        file.bytes
+            .iter()
+            .take(MAX_SEARCHED_BYTES)
+            .filter(|byte| (1..0x80).contains(*byte))
+            .map(|byte| char::from(*byte))
+            .collect()
+    };
+    if files.iter().any(|file| description.is_match(&text(file))) {
+        Contents::Cluster
+    } else {
+        Contents::Other
+    }
+}
+
+pub(crate) fn import(files: &[File], lang: Lang) -> Result<Imported, String> {
+    let files = files.iter().map(|file| (file.name.as_str(), file.bytes.as_slice()));
+    let found = kraftscope_tools::import(files).map_err(|why| why.say(lang.tag()))?;
+    let remarks = found.remarks.iter().map(|it| (it.kind.key().to_owned(), it.say(lang.tag()))).collect();
+    Ok(Imported { text: found.text, remarks })
+}
+
+pub(crate) fn advise(run: &str) -> Result<Advice, String> {
+    let advisor = Advisor::new(run)?;
+    let impact =
+        |advice::Impact { leaders, writes, controller, heirs }| Impact { leaders, writes, controller, heirs };
+    let brokers = advisor.outlooks()?.into_iter().map(|it| (it.broker, [it.restart, it.death].map(impact)));
+    Ok(Advice { brokers: brokers.collect(), unavailable: advisor.unavailable() })
+}
