@@ -238,6 +238,8 @@ impl<'a> Canvas<'a> {
     /// Adds a text that the scene can do without, unless it would touch another.
     pub(crate) fn annotate(&mut self, key: String, owner: Option<NodeId>, text: Shape) {
         let area = text.text_area().unwrap_or_default();
+        // Texts that nearly touch read as one.
+        let area = Rect { x: area.x - 8.0, w: area.w + 16.0, ..area };
         if !self.picture.items.iter().flat_map(Item::texts).any(|(_, other)| other.overlaps(&area)) {
             self.add(key, Layer::Note, owner, vec![text]);
         }

@@ -50,13 +50,15 @@ pub(crate) fn is_processing(scene: &Scene<'_, '_>, id: NodeId) -> bool {
     scene.machine(id).is_some_and(|it| it.task.is_some() && it.stuck_at.is_none())
 }
 
-/// A bar along the bottom edge of a client's `card`.
+/// A bar below the bottom edge of a client's `card`.
 pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Option<&Holdup>) {
     let Some(&Holdup { line: (_, paint), progress: Some(progress) }) = holdup else { return };
-    let track = Rect::new(card.x + 10.0, card.bottom() - 2.0, card.w - 20.0, 7.0);
+    // On a phone, the countdown comes right below the cards.
+    let below = if canvas.narrow { -1.0 } else { 3.0 };
+    let track = Rect::new(card.x + 10.0, card.bottom() + below, card.w - 20.0, 5.0);
     let shapes = vec![
-        Shape::rect(track, 3.5, Paint::Panel).edged(paint, 1.0),
-        Shape::rect(Rect { w: track.w * progress, ..track }, 3.5, paint),
+        Shape::rect(track, 2.0, Paint::Line),
+        Shape::rect(Rect { w: track.w * progress, ..track }, 2.0, paint),
     ];
     canvas.add(format!("{GAUGE_KEY} {id}"), Layer::Front, Some(id), shapes);
 }

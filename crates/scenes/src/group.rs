@@ -218,7 +218,9 @@ fn draw_member(
             if owned > 0 { Paint::Consumer } else { Paint::Quiet },
         ),
     });
-    let read = canvas.count("has-read", fit_number(&consumer.consumed.to_string(), area.w - 70.0, TEXT));
+    // It includes the partitions that the consumer had earlier.
+    let key = if canvas.narrow { "has-read" } else { "has-read.total" };
+    let read = canvas.count(key, fit_number(&consumer.consumed.to_string(), area.w - 70.0, TEXT));
     canvas.anchor(consumer.id, area, Port::Row(area.right() - 24.0), &[&text, &read]);
     let left = known.map(|known| {
         let left = |expires: Time| expires.since(scene.time).0 as f64 / known.session_timeout.0.max(1) as f64;
@@ -296,7 +298,7 @@ fn partition(
     let (from, end) = (committed.unwrap_or(read), lanes::high_watermark(row));
     let lag = if scene.shows(Sign::HighWatermark) { end.0.saturating_sub(from.0) } else { 0 };
     let area = Rect { w: port.x - area.x, ..area };
-    progress(canvas, &name, area, (committed, lag), (edge(from), edge(end)));
+    progress(canvas, &name, area, (committed, lag), (edge(from), edge(end)), from.0 < first);
     if scene.shows(Sign::HighWatermark) {
         high_watermark(canvas, &name, area, edge(end) - 3.0);
     }
@@ -336,6 +338,7 @@ fn progress(
     area: Rect,
     (committed, lag): (Option<Offset>, u64),
     (from, to): (f64, f64),
+    is_out_of_view: bool,
 ) {
     let label = |text: String, paint| Shape::text(Point::default(), text, TEXT, paint).bold();
     let width = |text: &Shape| text.text_area().map_or(0.0, |area| area.w);
@@ -344,15 +347,19 @@ fn progress(
     let last = area.right() - width(&lagging);
     let mut free = area.x;
     if let Some(committed) = committed {
-        let whole = label(canvas.count("committed-at", committed), Paint::Consumer);
+        let arrow = if is_out_of_view { "← " } else { "" };
+        let whole = label(format!("{arrow}{}", canvas.count("committed-at", committed)), Paint::Consumer);
         let brief = || label(canvas.count("committed-at.brief", committed), Paint::Consumer).fitted(area.w);
         let text = if width(&whole) <= area.w { whole } else { brief() };
         // A phone has no room for both in one line.
-        let (end, y) = if canvas.narrow { (area.right(), 105.0) } else { (last - 6.0, 88.0) };
+        let (end, y) = if canvas.narrow { (area.right(), 105.0) } else { (last - 18.0, 88.0) };
         let x = ((from - 8.0).min(end) - width(&text)).max(area.x);
-        free = if canvas.narrow { free } else { x + width(&text) + 6.0 };
+        free = if canvas.narrow { free } else { x + width(&text) + 18.0 };
         let line = Curve::line(Point::new(from - 3.0, area.y + 25.0), Point::new(from - 3.0, area.y + 79.0));
-        let shapes = vec![Shape::curve(line, Paint::Consumer, 3.5), place(text, x, y)];
+        let shapes = vec![
+            Shape::curve(line, Paint::Consumer, 3.5).faded(f64::from(u8::from(!is_out_of_view))),
+            place(text, x, y),
+        ];
         canvas.add(format!("committed {name}"), Layer::Marker, None, shapes);
     }
     if lag > 0 {

@@ -9,6 +9,8 @@ use crate::text::wrap_bold;
 
 /// How many square units of a record a label may cover to stay at the next better place.
 const PREFERENCE: f64 = 30.0;
+/// What it costs a label to cover a frame or another message's way: more than a ring of better places.
+const CROSSING: f64 = 13.5 * PREFERENCE;
 /// The distance between the places that are tried when none nearby is free.
 const GRID: (f64, f64) = (16.0, 8.0);
 
@@ -25,6 +27,10 @@ pub(crate) struct Space {
     taken: Vec<Rect>,
     /// Records, which it should not cover.
     records: Vec<Rect>,
+    /// The edges of frames, which it should not cover either.
+    lines: Vec<Rect>,
+    /// The ways of messages and assignments. A message's label should cover only its own.
+    pub(crate) ways: Vec<Curve>,
     /// The place and the name of each process.
     names: Vec<(Rect, String)>,
     /// Whether any lane has gauges.
@@ -37,6 +43,8 @@ impl Space {
             size: (picture.width, picture.height),
             taken: Vec::new(),
             records: Vec::new(),
+            lines: Vec::new(),
+            ways: Vec::new(),
             names: (picture.targets.iter().filter(|it| matches!(it.hit, Hit::Node(_))))
                 .map(|it| (it.area, it.label.split(", ").next().unwrap_or_default().to_owned()))
                 .collect(),
@@ -65,6 +73,13 @@ impl Space {
                 {
                     self.records.push(area)
                 }
+                Form::Box(area, _) if item.layer == Layer::Ground => {
+                    let corners = [(0.0, 0.0), (1.0, 0.0), (1.0, 1.0), (0.0, 1.0), (0.0, 0.0)]
+                        .map(|(x, y)| area.at(x, y));
+                    self.lines
+                        .extend(corners.windows(2).map(|ends| Rect::spanning(ends[0], ends[1]).grow(0.5)));
+                }
+                Form::Curve(way) if item.layer == Layer::Wire => self.ways.push(way),
                 _ => {}
             }
         }
@@ -103,15 +118,59 @@ impl Space {
         let is_short =
             (from.x - to.x).abs() < pill_width(text) * 0.8 + 40.0 && (from.y - to.y).abs() < 2.8 * PILL;
         let is_free = !is_short && !carries && matches!(way, Curve::Smooth(_));
-        let on = [0.55, 0.65, 0.45, 0.75, 0.35].into_iter().filter(|_| is_free).map(|along| way.at(along));
+        let on =
+            [0.55, 0.65, 0.45, 0.75, 0.35, 0.25].into_iter().filter(|_| is_free).map(|along| way.at(along));
         // Along a channel it stays next to its sender, and not to a lane that it passes.
         let near = way.at(if matches!(way, Curve::Bends(_)) { 0.0 } else { 0.5 });
-        let places: Vec<Point> = on.chain(around(Rect::around(near, 14.0, 14.0), text)).collect();
-        let shapes = pill(self.settle(text, &places, true)?, text, flight.tone, flight.filled);
+        let at_sender = self.at_sender(way, text);
+        let at_card = self.names.iter().map(|(area, _)| *area).filter(|area| {
+            is_short && area.w < HEAD && [from, to].iter().any(|end| area.grow(2.0).contains(*end))
+        });
+        let at_card = at_card.flat_map(|card| {
+            let side = f64::from(u8::from(card.x < near.x));
+            [-1.0, 1.0].map(|down| card.at(side, 0.5).by(0.0, down * (card.h + PILL + 6.0) / 2.0))
+        });
+        let beside = around(Rect::around(near, 14.0, 14.0), text);
+        let (close, far) = beside.split_at(12);
+        let places = at_sender.iter().copied().chain(on).chain(close.iter().copied()).chain(at_card);
+        let places: Vec<Point> = places.chain(far.iter().copied()).collect();
+        let frames = self.lines.len();
+        let others = self.ways.iter().filter(|other| other.at(0.5).distance(flight.way.at(0.5)) > 8.0);
+        self.lines.extend(others.flat_map(|other| points(*other)).map(|at| Rect::around(at, 4.0, 4.0)));
+        let centre = self.settle(text, &places, true);
+        self.lines.truncate(frames);
+        let body = Rect::around(centre?, pill_width(text) - PILL / 2.0, PILL);
+        let gap = |at: &Point| body.nearest(*at).distance(*at) as u32;
+        let nearest = points(way).min_by_key(gap).filter(|at| {
+            f64::from(gap(at)) > FAR * 0.75 && at_sender.is_empty() && self.size.0 >= NARROW_BELOW
+        });
+        let line = nearest.map(|at| Shape::curve(Curve::line(body.nearest(at), at), flight.tone, 1.5));
+        let shapes = line.into_iter().chain(pill(centre?, text, flight.tone, flight.filled)).collect();
         Some(Item {
             title: flight.api,
             ..Item::new(format!("flight {place} label"), Layer::Label, None, shapes)
         })
+    }
+
+    /// Places on the sender's lane for a message that passes other lanes, where its way has no room for a label.
+    fn at_sender(&self, way: Curve, text: &str) -> Vec<Point> {
+        let (from, to, half) = (way.at(0.0), way.end(), pill_width(text) / 2.0);
+        let lane = |end: Point| {
+            self.names
+                .iter()
+                .map(|(area, _)| *area)
+                .find(|area| area.w >= 1.5 * HEAD && area.grow(2.0).contains(end))
+        };
+        match (lane(from), lane(to), way) {
+            (Some(lane), Some(_), Curve::Bends(_)) => {
+                vec![lane.at(1.0, 0.0).by(-half - 4.0, PILL / 2.0 + 1.0)]
+            }
+            (Some(lane), Some(_), Curve::Smooth(_)) if way.at(0.5).x < lane.x => {
+                let towards = (to.y - from.y).signum() * (lane.h + PILL) / 2.0;
+                [towards, -towards].map(|dy| lane.at(0.0, 0.5).by(half + 4.0, dy)).into()
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The labels of these marks, each at a free place.
@@ -167,6 +226,7 @@ impl Space {
         let is_free = |at: Point| !self.taken.iter().any(|taken| taken.overlaps(&area(at)));
         let cost = |&(rank, at): &(usize, Point)| {
             (self.records.iter().map(|record| record.shared(&area(at))).sum::<f64>()
+                + if self.lines.iter().any(|line| line.overlaps(&area(at))) { CROSSING } else { 0.0 }
                 + rank as f64 * PREFERENCE) as u64
         };
         let near =
@@ -194,6 +254,11 @@ impl Space {
         self.reserve(area(best).grow(2.0));
         Some(best)
     }
+}
+
+/// Evenly spaced points of a way.
+fn points(way: Curve) -> impl Iterator<Item = Point> {
+    (0..=20).map(move |step| way.at(f64::from(step) / 20.0))
 }
 
 /// Places for this label next to `near`, the best first.

@@ -62,6 +62,7 @@ use canvas::{Answer, Canvas};
 use kraftscope_core::beats::{self, Beat, Countdown, Subject, Timeout};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
+use kraftscope_core::rule::Rule;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
@@ -184,6 +185,20 @@ struct Cues<'c> {
     answers: &'c [Answer],
     /// The partitions to highlight, the most important first.
     partitions: &'c [TopicPartition],
+}
+
+/// The caption of a beat in a scene that omits `hidden`. The page, screen readers, scripts and handouts all use it, so
+/// their wording is identical.
+pub fn caption(
+    words: &Words<'_>,
+    subject: Subject,
+    hidden: &[Sign],
+    rule: Option<Rule>,
+    beat: &Beat,
+) -> Caption {
+    // The size of the stage does not affect a caption.
+    let stage = Stage { hidden, ..Stage::new(*words, subject, (0.0, 0.0)) };
+    caption::under_rule(words, beat, rule).unwrap_or_else(|| stage.caption(beat))
 }
 
 impl<'a> Stage<'a> {

@@ -194,6 +194,7 @@ impl Take {
         space.reserve_slides(&stills[1], &stills[2]);
         for flight in &mut script.flights {
             flight.way = clear_of_text(flight.way, &stills[2]);
+            space.ways.push(flight.way);
             space.reserve(Rect::around(flight.way.at(flight.reach().min(0.97)), 18.0, 18.0));
             let legs = flight.way.legs().filter(|_| matches!(flight.way, Curve::Bends(_)));
             legs.for_each(|(a, b)| space.reserve(Rect::spanning(a, b).grow(4.0)));

@@ -374,6 +374,7 @@ pub(crate) fn consumer(
     if consumer.health != Health::Down {
         lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
     }
+    lines.extend(consumer.rack.map(|rack| (canvas.count("cluster.rack", rack), Paint::Quiet)));
     let position = consumer.positions.iter().find(|(partition, _)| Some(*partition) == of);
     lines.extend(position.map(|(_, offset)| {
         let key = if offset.0 < 100 { "next-offset" } else { "next-offset.brief" };

@@ -285,6 +285,11 @@ fn draw_log(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, end: u64)
         };
         canvas.add(format!("entry {} {offset}", voter.id), Layer::Record, Some(voter.id), shapes);
     }
+    if first > voter.log.start.0 && !canvas.narrow {
+        // The edge of a record shows that the log continues to the left.
+        let edge = Shape::rect(Rect::new(corner.x - 8.0, corner.y, 5.0, 28.0), 2.0, Paint::Faint);
+        canvas.add(format!("earlier {}", voter.id), Layer::Body, Some(voter.id), vec![edge]);
+    }
     let key =
         if canvas.narrow || canvas.stage.subject != Subject::Quorum { "log-length" } else { "metadata-log" };
     let label = Shape::text(corner.by(0.0, 42.0), canvas.count(key, voter.log.end), TEXT, Paint::Quiet);

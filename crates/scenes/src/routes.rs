@@ -89,11 +89,12 @@ fn route(a: Anchor, b: Anchor) -> Curve {
         {
             Curve::bent(a.area.at(0.5, 1.0), b.area.at(0.5, 1.0), 0.0, 40.0)
         }
+        // The two directions run side by side.
         _ if a.area.right() <= b.area.x && !is_panel => {
-            Curve::level(a.area.at(1.0, 0.5), b.area.at(0.0, 0.5))
+            Curve::level(a.area.at(1.0, 0.36), b.area.at(0.0, 0.36))
         }
         _ if b.area.right() <= a.area.x && !is_panel => {
-            Curve::level(a.area.at(0.0, 0.5), b.area.at(1.0, 0.5))
+            Curve::level(a.area.at(0.0, 0.68), b.area.at(1.0, 0.68))
         }
         // A message between cards in one column passes beside the column.
         (Port::Card, Port::Card)

@@ -1,7 +1,8 @@
 //! Writes pictures as SVG markup. All text is escaped here, and nowhere else.
 
-use crate::geometry::{Curve, Point};
-use crate::picture::{Form, Item, Paint, Picture, Shape};
+use crate::geometry::{Curve, Point, Rect};
+use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
+use kraftscope_core::id::NodeKind;
 use kraftscope_tutorials::html_text;
 use std::fmt::Write;
 
@@ -21,6 +22,43 @@ pub fn document(picture: &Picture) -> String {
         let _ = write!(text, "<g>{}</g>", markup(item));
     }
     text + "</svg>"
+}
+
+/// The picture without its text and labels, cropped to what is left. It takes the size of its parent.
+pub fn thumbnail(picture: &Picture) -> String {
+    let (mut least, mut most, mut body) =
+        (Point::new(f64::MAX, f64::MAX), Point::new(f64::MIN, f64::MIN), String::new());
+    for item in picture.painted().into_iter().filter(|item| !matches!(item.layer, Layer::Note | Layer::Label))
+    {
+        let is_text = |shape: &Shape| matches!(shape.form, Form::Text { .. });
+        let is_box = |shape: &Shape| matches!(shape.form, Form::Box(..));
+        // A card or a pill means nothing without its text.
+        if item.layer != Layer::Record
+            && item.shapes.iter().any(is_text)
+            && item.shapes.iter().all(|it| is_text(it) || is_box(it))
+            && item.owner.is_none_or(|owner| owner.kind() != NodeKind::Broker)
+            && item.layer != Layer::Ground
+        {
+            continue;
+        }
+        let mut item = item.clone();
+        item.shapes.retain(|shape| !is_text(shape));
+        for shape in item.shapes.iter().filter(|shape| shape.opacity * item.opacity > 0.0) {
+            let area = match shape.form {
+                Form::Box(area, _) => area,
+                Form::Arc(centre, radius, _) => Rect::around(centre, 2.0 * radius, 2.0 * radius),
+                _ => continue,
+            };
+            least = Point::new(least.x.min(area.x + item.shift.x), least.y.min(area.y + item.shift.y));
+            most =
+                Point::new(most.x.max(area.right() + item.shift.x), most.y.max(area.bottom() + item.shift.y));
+        }
+        let _ = write!(body, "<g>{}</g>", markup(&item));
+    }
+    let area = Rect::spanning(least, most).grow(8.0);
+    let view = [area.x, area.y, area.right() - area.x, area.bottom() - area.y]
+        .map(|number| short(number).to_string());
+    format!("<svg class=\"sc-svg\" viewBox=\"{}\">{DEFS}{body}</svg>", view.join(" "))
 }
 
 /// One item as a `<g>` element.

@@ -163,7 +163,8 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
     let all = view.flights.iter().filter(is_notable).chain(view.flights.iter().filter(|it| !is_notable(it)));
     let shown: Vec<(&FlightView, Curve)> =
         all.filter_map(|it| Some((it, way(&grid, it)?))).take(MAX_FLIGHTS).collect();
-    let mut obstacles = viewer.is_paused.then(|| Obstacles::of(&[&canvas.picture], grid.strip));
+    let mut obstacles =
+        (viewer.is_paused && viewer.details).then(|| Obstacles::of(&[&canvas.picture], grid.strip));
     for (flight, way) in &shown {
         let along = 1.0 - parts::remaining(flight.sent_at, flight.deliver_at, now);
         // The icon stays clear of the processes at both ends.

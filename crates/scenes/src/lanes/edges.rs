@@ -30,8 +30,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
         (control, top.collect(), parts::row(bottom, consumers.len(), 184.0).collect(), between_channels)
     } else {
         let above = if has_control && view.ensemble.is_some() { ensemble(canvas, view) } else { 0.0 };
-        let control = has_control.then(|| Rect::new(area.x, area.y + above, 184.0, 98.0));
-        let mut below = if has_control { above + 110.0 } else { 0.0 };
+        // In ZooKeeper mode, the card also names the controller's broker.
+        let height = if view.ensemble.is_some() { 118.0 } else { 98.0 };
+        let control = has_control.then(|| Rect::new(area.x, area.y + above, 184.0, height));
+        let mut below = if has_control { above + height + 12.0 } else { 0.0 };
         let is_apart = |it: &&BrokerView| has_control && row.is_some_and(|row| !row.replicas.contains(it.id));
         if let Some(stale) = parts::stale_controller(view).filter(is_apart) {
             let (title, line) =

@@ -252,6 +252,11 @@ fn broker(
         let key = if leads && !canvas.narrow { CROWN_KEY.to_owned() } else { format!("crown {id}") };
         canvas.add(key, Layer::Front, owner, vec![Shape::icon(CROWN, below.by(11.0, 0.0), 1.0, paint)]);
     }
+    if let Some(rack) = scene.view.brokers.iter().find(|it| it.id == id).and_then(|it| it.rack) {
+        let at = area.at(1.0, 0.0).by(-8.0, if canvas.narrow { 13.0 } else { -11.0 });
+        let tag = Shape::text(at, canvas.count("cluster.rack", rack), TEXT, Paint::Quiet).aligned(1.0);
+        canvas.annotate(format!("rack {id}"), owner, tag);
+    }
     if is_outside && !canvas.narrow {
         let tag = Shape::text(area.at(0.0, 0.0).by(16.0, -13.0), place, TEXT, Paint::Bad);
         canvas.add(format!("outside {id}"), Layer::Body, owner, vec![tag]);

@@ -6,9 +6,9 @@ use crate::geometry::Rect;
 use crate::machine::Machine;
 use crate::parts;
 use crate::picture::{Paint, Shape};
-use kraftscope_core::beats::{Fact, Kind, Part};
+use kraftscope_core::beats::{Fact, Kind, Part, Subject};
 use kraftscope_core::check::InvariantId;
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::{Action, Change};
@@ -201,17 +201,32 @@ impl Writer<'_> {
         let Note::InvariantBroken { invariant, partition, node, offset } = note else { return };
         let is_loss = [InvariantId::C1, InvariantId::S11].iter().any(|it| *it as u8 == invariant);
         let rows = self.before.partitions.iter().filter(|row| is_loss && Some(row.partition) == partition);
-        let mut cells = rows.flat_map(|row| &row.copies).flat_map(|copy| &copy.log.cells);
-        let lost = cells.find(|cell| Some(cell.offset) == offset && cell.ever_committed).map(|cell| {
+        let cells = rows.flat_map(|row| &row.copies).flat_map(|copy| &copy.log.cells);
+        let committed = |at| cells.clone().find(|cell| Some(cell.offset) == at && cell.ever_committed);
+        let lost = committed(offset).map(|cell| {
             let (first, second) = parts::record_lines(self.end, cell);
             if second.is_empty() { first } else { second }
         });
-        let label = match lost.filter(|name| !name.is_empty()) {
+        let lost = lost.filter(|name| !name.is_empty());
+        // Between lanes, a second warning about the same records would hide them. Once they are crossed out, their
+        // names say most.
+        let has_lanes = matches!(self.end.stage.subject, Subject::Partition(_));
+        let replaces = has_lanes && lost.is_some() && !self.script.covered.is_empty();
+        let label = match lost {
+            Some(name) if committed(offset.map(Offset::next)).is_some() => {
+                self.end.count("gone.several", name)
+            }
             Some(name) => self.end.count("gone", name),
             None => caption::label(&self.end.stage.words, &note).unwrap_or_default(),
         };
+        if let Some(mark) = self.script.marks.iter_mut().find(|mark| replaces && mark.label.starts_with('⚠'))
+        {
+            mark.label = label;
+            return;
+        }
         let said = self.script.marks.iter().filter(|mark| mark.label.starts_with('⚠'));
-        if said.clone().count() >= MAX_NOTICES || said.clone().any(|mark| mark.label == label) {
+        let most = if has_lanes { 1 } else { MAX_NOTICES };
+        if said.clone().count() >= most || said.clone().any(|mark| mark.label == label) {
             return;
         }
         let is_in_zookeeper =

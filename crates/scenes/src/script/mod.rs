@@ -13,7 +13,7 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::links;
 use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
-use kraftscope_core::beats::{Beat, Fact, Kind, Part};
+use kraftscope_core::beats::{Beat, Fact, Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::note::{Note, Value};
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView};
@@ -228,16 +228,20 @@ impl<'w> Writer<'w> {
         self.after.partitions.iter().find(|row| row.partition == partition)
     }
 
-    /// Adds a flight. A label is written only once in a beat, unless the flights are far apart.
+    /// Adds a flight. A label is written only once in a beat, unless the flights are far apart and not among lanes.
     fn fly(&mut self, mut flight: Flight) {
-        let is_near = |other: &&Flight| other.way.at(0.5).distance(flight.way.at(0.5)) < 130.0;
+        let has_lanes = matches!(self.end.stage.subject, Subject::Partition(_)) && !self.end.narrow;
+        let is_near = |other: &&Flight| has_lanes || other.way.at(0.5).distance(flight.way.at(0.5)) < 130.0;
         if self.script.flights.iter().any(|other| other.way == flight.way && other.span == flight.span) {
             return;
         }
-        if self.end.grid.is_none()
-            && self.script.flights.iter().filter(is_near).any(|other| other.label == flight.label)
-        {
-            flight.label.clear();
+        let twin =
+            self.script.flights.iter().position(|other| is_near(&other) && other.label == flight.label);
+        match twin.filter(|_| self.end.grid.is_none()).map(|place| &mut self.script.flights[place]) {
+            // Between neighbours, a label is right next to its arrow.
+            Some(twin) if has_lanes && twin.way.length() > flight.way.length() => twin.label.clear(),
+            Some(_) => flight.label.clear(),
+            None => {}
         }
         self.script.flights.push(flight);
     }

@@ -99,7 +99,7 @@ impl Writer<'_> {
             Subject::Partition(_) => canvas.route(client, broker),
             Subject::Group(_) => {
                 let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;
-                over(canvas, client, (partition, Rect::around(lane.at(1.0, 0.5), 0.0, 0.0)))
+                over(canvas, client, (partition, Rect::around(lane.at(1.0, 0.2).by(4.0, 0.0), 0.0, 0.0)))
             }
             Subject::Logs if canvas.narrow => {
                 let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;

@@ -159,8 +159,7 @@ fn a_violation_is_explained_by_its_cause() {
     let beats = story(&mut history, PARTITION, "crash broker-1; run 12s");
     let text = told(&history, &beats);
     assert!(
-        text.contains("to its own high watermark")
-            && text.contains("As a result, a committed record is deleted"),
+        text.contains("to its own high watermark") && text.contains("As a result, committed data is deleted"),
         "{text}"
     );
     assert!(says(&frame(&mut history, PARTITION, &beats[0], 1.0), "own high watermark 1"));
@@ -225,5 +224,8 @@ fn a_lost_record_is_named() {
             said.extend(texts(&picture).into_iter().map(|(text, _)| format!("{text}\n")));
         }
     }
-    assert!(said.contains("“rice” was acknowledged and is gone") && !said.contains("violated"), "{said}");
+    assert!(
+        said.contains("acknowledged records from “rice” on are lost") && !said.contains("violated"),
+        "{said}"
+    );
 }
