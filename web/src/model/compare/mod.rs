@@ -141,8 +141,8 @@ impl Model {
             | CompareMsg::Value(..) => self.change_differ(msg),
             CompareMsg::Do(line) => {
                 self.do_everywhere(&line);
-                // The panes differ only as time passes.
-                self.player.playing = true;
+                // The panes differ only as time passes. Playing moves the focus, which would replace a maximised pane.
+                self.player.playing |= self.activity.comparison().is_some_and(|compare| !compare.alone);
             }
             CompareMsg::Focus(pane) => self.focus_pane(pane),
             CompareMsg::Alone(pane) => {
