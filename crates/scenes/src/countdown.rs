@@ -1,11 +1,12 @@
 //! The timer that everything is waiting for: a bar that fills up to its limit, with its setting.
 
-use crate::canvas::{Canvas, TEXT};
+use crate::canvas::{Canvas, Port, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::parts::{halo, remaining};
 use crate::picture::{COUNTDOWN_KEY, Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::beats::{Countdown, Timeout};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_words::caption::rounded;
 
@@ -55,7 +56,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: T
     let is_overdue = is_session && now > countdown.due();
     let shapes = match canvas.grid {
         Some(_) => crate::cluster::traffic::countdown(canvas, &reading, setting, is_overdue),
-        None => large(canvas, reading, setting),
+        None => large(canvas, countdown.node, reading, setting),
     };
     canvas.add(COUNTDOWN_KEY, Layer::Marker, None, shapes);
     if let Some(anchor) = canvas.own(countdown.node).filter(|_| countdown.is_trouble()) {
@@ -69,9 +70,13 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: T
     }
 }
 
-/// The countdown of a close-up.
-fn large(canvas: &Canvas<'_>, Reading { title, limit, used, paint }: Reading, setting: &str) -> Vec<Shape> {
-    let area = canvas.countdown_area();
+/// The countdown of a close-up. In the Quorum scene it starts below the voter that it is about.
+fn large(canvas: &Canvas<'_>, node: NodeId, reading: Reading, setting: &str) -> Vec<Shape> {
+    let (Reading { title, limit, used, paint }, mut area) = (reading, canvas.countdown_area());
+    if let Some(voter) = canvas.own(node).filter(|it| matches!(it.port, Port::Circle) && !canvas.narrow) {
+        area.w = area.w.min(420.0);
+        area.x = (voter.area.x - 40.0).min(canvas.area.right() - area.w);
+    }
     let bar = Rect::new(area.x, area.y + 24.0, area.w - bold_width_of(&limit, TEXT) - 10.0, 14.0);
     let title =
         Shape::text(area.at(0.0, 0.0).by(0.0, 10.0), title, if canvas.narrow { TEXT } else { 18.0 }, paint);

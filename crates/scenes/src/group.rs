@@ -352,10 +352,14 @@ fn progress(
         let brief = || label(canvas.count("committed-at.brief", committed), Paint::Consumer).fitted(area.w);
         let text = if width(&whole) <= area.w { whole } else { brief() };
         // A phone has no room for both in one line.
-        let (end, y) = if canvas.narrow { (area.right(), 105.0) } else { (last - 18.0, 88.0) };
+        let (end, y) = match (canvas.narrow, lag) {
+            (true, _) => (area.right(), 105.0),
+            (false, 0) => (area.right(), 88.0),
+            (false, _) => (last - 18.0, 88.0),
+        };
         let x = ((from - 8.0).min(end) - width(&text)).max(area.x);
         free = if canvas.narrow { free } else { x + width(&text) + 18.0 };
-        let line = Curve::line(Point::new(from - 3.0, area.y + 25.0), Point::new(from - 3.0, area.y + 79.0));
+        let line = Curve::line(Point::new(from - 3.0, area.y + 25.0), Point::new(from - 3.0, area.y + 74.0));
         let shapes = vec![
             Shape::curve(line, Paint::Consumer, 3.5).faded(f64::from(u8::from(!is_out_of_view))),
             place(text, x, y),
@@ -363,9 +367,13 @@ fn progress(
         canvas.add(format!("committed {name}"), Layer::Marker, None, shapes);
     }
     if lag > 0 {
-        let (left, right) = (Point::new(from + 2.0, area.y + 78.0), Point::new(to - 7.0, area.y + 78.0));
-        let bracket = [(left, right), (left, left.by(0.0, -5.0)), (right, right.by(0.0, -5.0))];
-        let mut shapes = bracket.map(|(a, b)| Shape::curve(Curve::line(a, b), Paint::Bad, 2.0)).to_vec();
+        let (left, right) = (Point::new(from + 2.0, area.y + 76.0), Point::new(to - 7.0, area.y + 76.0));
+        // A bracket that starts out of view has an arrowhead instead of an end.
+        let (up, down) = if is_out_of_view { ((7.0, -4.0), (7.0, 4.0)) } else { ((0.0, -5.0), (0.0, 0.0)) };
+        let ends = [(left, up), (left, down), (right, (0.0, -5.0))].map(|(at, (dx, dy))| (at, at.by(dx, dy)));
+        let bracket = ends.into_iter().chain([(left, right)]);
+        let mut shapes: Vec<Shape> =
+            bracket.map(|(a, b)| Shape::curve(Curve::line(a, b), Paint::Bad, 2.0)).collect();
         let x = ((from + to - width(&lagging)) / 2.0).min(last).max(free);
         shapes.push(place(lagging, x, 88.0));
         canvas.add(format!("lag {name}"), Layer::Marker, None, shapes);

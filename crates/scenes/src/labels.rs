@@ -3,7 +3,7 @@
 use crate::canvas::{NARROW_BELOW, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{PILL, pill, pill_width};
-use crate::picture::{COUNTDOWN_KEY, Form, GAUGE_KEY, Hit, Item, Layer, Picture, Shape};
+use crate::picture::{COUNTDOWN_KEY, Form, GAUGE_KEY, Hit, Item, Layer, Paint, Picture, Shape};
 use crate::script::{Flight, Mark};
 use crate::text::wrap_bold;
 
@@ -15,7 +15,7 @@ const CROSSING: f64 = 13.5 * PREFERENCE;
 const GRID: (f64, f64) = (16.0, 8.0);
 
 /// A label that is farther than this from its subject gets a line to it.
-const FAR: f64 = 16.0;
+const FAR: f64 = 14.0;
 /// The width of the part of a lane that has its name.
 const HEAD: f64 = 200.0;
 
@@ -113,6 +113,37 @@ impl Space {
     pub(crate) fn label_flight(&mut self, place: usize, flight: &Flight, carries: bool) -> Option<Item> {
         let (text, way) =
             (Some(&flight.label).filter(|it| !it.is_empty())?, flight.way.until(flight.reach()));
+        let at_sender = self.at_sender(way, text);
+        let has_pointer = at_sender.is_empty() && self.size.0 >= NARROW_BELOW;
+        let aim = |centre: Point| {
+            let body = body(centre, text);
+            points(way).min_by_key(|at| body.nearest(*at).distance(*at) as u32).unwrap_or(centre)
+        };
+        let mut places = at_sender;
+        places.extend(self.along(way, text, carries));
+        places.retain(|at| !has_pointer || !self.is_behind_process(body(*at, text), aim(*at)));
+        let frames = self.lines.len();
+        let others = self.ways.iter().filter(|other| other.at(0.5).distance(flight.way.at(0.5)) > 8.0);
+        self.lines.extend(others.flat_map(|other| points(*other)).map(|at| Rect::around(at, 4.0, 4.0)));
+        let centre = self.settle(text, &places, true);
+        self.lines.truncate(frames);
+        let centre = centre?;
+        let line = pointer(centre, text, aim(centre), flight.tone).filter(|_| has_pointer);
+        let shapes = line.into_iter().chain(pill(centre, text, flight.tone, flight.filled)).collect();
+        Some(Item {
+            title: flight.api,
+            ..Item::new(format!("flight {place} label"), Layer::Label, None, shapes)
+        })
+    }
+
+    /// Whether the line from a label to `aim` would cross a process.
+    fn is_behind_process(&self, label: Rect, aim: Point) -> bool {
+        let processes = || self.names.iter().map(|(area, _)| area.grow(-8.0)).filter(|it| it.w < HEAD);
+        points(Curve::line(label.nearest(aim), aim)).take(16).any(|at| processes().any(|it| it.contains(at)))
+    }
+
+    /// Places on a way and around it, the best first. `carries` is whether a record travels on it.
+    fn along(&self, way: Curve, text: &str, carries: bool) -> Vec<Point> {
         let (from, to) = (way.at(0.0), way.end());
         // A label must not hide a record, a short arrow, or one in a channel.
         let is_short =
@@ -122,7 +153,6 @@ impl Space {
             [0.55, 0.65, 0.45, 0.75, 0.35, 0.25].into_iter().filter(|_| is_free).map(|along| way.at(along));
         // Along a channel it stays next to its sender, and not to a lane that it passes.
         let near = way.at(if matches!(way, Curve::Bends(_)) { 0.0 } else { 0.5 });
-        let at_sender = self.at_sender(way, text);
         let at_card = self.names.iter().map(|(area, _)| *area).filter(|area| {
             is_short && area.w < HEAD && [from, to].iter().any(|end| area.grow(2.0).contains(*end))
         });
@@ -132,24 +162,7 @@ impl Space {
         });
         let beside = around(Rect::around(near, 14.0, 14.0), text);
         let (close, far) = beside.split_at(12);
-        let places = at_sender.iter().copied().chain(on).chain(close.iter().copied()).chain(at_card);
-        let places: Vec<Point> = places.chain(far.iter().copied()).collect();
-        let frames = self.lines.len();
-        let others = self.ways.iter().filter(|other| other.at(0.5).distance(flight.way.at(0.5)) > 8.0);
-        self.lines.extend(others.flat_map(|other| points(*other)).map(|at| Rect::around(at, 4.0, 4.0)));
-        let centre = self.settle(text, &places, true);
-        self.lines.truncate(frames);
-        let body = Rect::around(centre?, pill_width(text) - PILL / 2.0, PILL);
-        let gap = |at: &Point| body.nearest(*at).distance(*at) as u32;
-        let nearest = points(way).min_by_key(gap).filter(|at| {
-            f64::from(gap(at)) > FAR * 0.75 && at_sender.is_empty() && self.size.0 >= NARROW_BELOW
-        });
-        let line = nearest.map(|at| Shape::curve(Curve::line(body.nearest(at), at), flight.tone, 1.5));
-        let shapes = line.into_iter().chain(pill(centre?, text, flight.tone, flight.filled)).collect();
-        Some(Item {
-            title: flight.api,
-            ..Item::new(format!("flight {place} label"), Layer::Label, None, shapes)
-        })
+        on.chain(close.iter().copied()).chain(at_card).chain(far.iter().copied()).collect()
     }
 
     /// Places on the sender's lane for a message that passes other lanes, where its way has no room for a label.
@@ -167,7 +180,8 @@ impl Space {
             }
             (Some(lane), Some(_), Curve::Smooth(_)) if way.at(0.5).x < lane.x => {
                 let towards = (to.y - from.y).signum() * (lane.h + PILL) / 2.0;
-                [towards, -towards].map(|dy| lane.at(0.0, 0.5).by(half + 4.0, dy)).into()
+                let places = [(4.0, towards), (4.0, -towards), (-14.0, towards), (-32.0, towards)];
+                places.map(|(dx, dy)| lane.at(0.0, 0.5).by(half + dx, dy)).into()
             }
             _ => Vec::new(),
         }
@@ -196,10 +210,10 @@ impl Space {
                 else {
                     continue;
                 };
-                let end = mark.near.nearest(at);
-                let start = Rect::around(at, pill_width(label) - PILL, PILL).nearest(end);
-                if start.distance(end) > FAR && mark.near.w > 0.0 && line == 0 && named.is_none() {
-                    let line = Shape::curve(Curve::line(start, end), mark.tone, 2.0);
+                let has_pointer = mark.near.w > 0.0 && line == 0 && named.is_none();
+                if let Some(line) =
+                    pointer(at, label, mark.near.nearest(at), mark.tone).filter(|_| has_pointer)
+                {
                     items.push(Item::new(format!("{name} {place} line"), Layer::Trail, None, vec![line]));
                 }
                 let shapes = pill(at, label, mark.tone, true);
@@ -254,6 +268,17 @@ impl Space {
         self.reserve(area(best).grow(2.0));
         Some(best)
     }
+}
+
+/// The label around `centre`, without its rounded ends.
+fn body(centre: Point, text: &str) -> Rect {
+    Rect::around(centre, pill_width(text) - PILL / 2.0, PILL)
+}
+
+/// The line from the label around `centre` to its subject at `aim`, unless they are close.
+pub(crate) fn pointer(centre: Point, text: &str, aim: Point, tone: Paint) -> Option<Shape> {
+    let start = body(centre, text).nearest(aim);
+    (start.distance(aim) > FAR).then(|| Shape::curve(Curve::line(start, aim), tone, 1.5))
 }
 
 /// Evenly spaced points of a way.

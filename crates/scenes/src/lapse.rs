@@ -3,7 +3,7 @@
 use crate::Stage;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
-use crate::labels::{Space, around};
+use crate::labels::{Space, around, pointer};
 use crate::parts::{self, RECORD};
 use crate::picture::{Layer, Paint, Shape};
 use crate::timing::time_at;
@@ -94,8 +94,10 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
             && let Some(centre) =
                 space.settle(&text, &around(Rect::around(point(labelled), 30.0, 26.0), &text), false)
         {
-            let pill = parts::pill(centre, &text, if is_blocked { Paint::Bad } else { tone }, false);
-            canvas.add(format!("pulse label {}", named.len()), Layer::Label, None, pill);
+            let tone = if is_blocked { Paint::Bad } else { tone };
+            let line = pointer(centre, &text, point(labelled), tone);
+            let shapes = line.into_iter().chain(parts::pill(centre, &text, tone, false)).collect();
+            canvas.add(format!("pulse label {}", named.len()), Layer::Label, None, shapes);
             named.push(text);
         }
     }

@@ -374,13 +374,13 @@ pub(crate) fn consumer(
     if consumer.health != Health::Down {
         lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
     }
-    lines.extend(consumer.rack.map(|rack| (canvas.count("cluster.rack", rack), Paint::Quiet)));
     let position = consumer.positions.iter().find(|(partition, _)| Some(*partition) == of);
     lines.extend(position.map(|(_, offset)| {
         let key = if offset.0 < 100 { "next-offset" } else { "next-offset.brief" };
         (canvas.count(key, offset), Paint::Consumer)
     }));
     lines.extend(consumer.reads_committed.then(|| ("read_committed".to_owned(), Paint::Quiet)));
+    lines.extend(consumer.rack.map(|rack| (canvas.count("cluster.rack", rack), Paint::Quiet)));
     let title = (canvas.name(consumer.id), Paint::Consumer);
     card(canvas, &consumer.id.to_string(), (Some(consumer.id), consumer.health), area, title, &lines);
 }

@@ -5,7 +5,7 @@ use crate::canvas::{Canvas, Port, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
 use crate::picture::{Layer, Paint, Shape};
-use crate::text::fit;
+use crate::text::{fit, fit_number};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::node::Timer;
@@ -268,7 +268,14 @@ fn longest_log(scene: &Scene<'_, '_>) -> u64 {
 fn draw_log(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, end: u64) {
     let count = if canvas.narrow { 3 } else { 5 };
     let first = end.saturating_sub(count);
-    for offset in first..first + count {
+    // The first box counts the earlier records, so that a log that scrolls does not seem to lose any.
+    let earlier = (first + 1).min(voter.log.end.0);
+    if first > 0 {
+        let text = fit_number(&format!("+{earlier}"), 38.0, TEXT);
+        let text = Shape::text(corner.by(17.0, 14.0), text, TEXT, Paint::Quiet).centred();
+        canvas.add(format!("earlier {}", voter.id), Layer::Record, Some(voter.id), vec![text]);
+    }
+    for offset in first + u64::from(first > 0)..first + count {
         let area = Rect::new(corner.x + (offset - first) as f64 * 38.0, corner.y, 34.0, 28.0);
         let cell = voter.log.cells.iter().find(|cell| cell.offset.0 == offset);
         let shapes = match cell {
@@ -284,11 +291,6 @@ fn draw_log(canvas: &mut Canvas<'_>, voter: &Voter<'_>, corner: Point, end: u64)
             None => vec![Shape::rect(area, 5.0, Paint::None).edged(Paint::Faint, 1.0).dashed()],
         };
         canvas.add(format!("entry {} {offset}", voter.id), Layer::Record, Some(voter.id), shapes);
-    }
-    if first > voter.log.start.0 && !canvas.narrow {
-        // The edge of a record shows that the log continues to the left.
-        let edge = Shape::rect(Rect::new(corner.x - 8.0, corner.y, 5.0, 28.0), 2.0, Paint::Faint);
-        canvas.add(format!("earlier {}", voter.id), Layer::Body, Some(voter.id), vec![edge]);
     }
     let key =
         if canvas.narrow || canvas.stage.subject != Subject::Quorum { "log-length" } else { "metadata-log" };

@@ -75,7 +75,9 @@ fn status(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -
         let is_stale = parts::controller_broker(state.view) != Some(broker.id);
         let role = canvas.say(if is_stale { "stale-controller" } else { "controller" });
         let both = |text: &String| canvas.tell("cluster.both", &[("a", role.clone()), ("b", text.clone())]);
-        let mut texts: Vec<String> = phrase.texts.iter().map(both).collect();
+        // "Controller, leads 0" would read as a partition's number.
+        let kept = if phrase.paint == Paint::Quiet { 1 } else { usize::MAX };
+        let mut texts: Vec<String> = phrase.texts.iter().take(kept).map(both).collect();
         if phrase.paint == Paint::Quiet || is_stale {
             texts.push(role.clone());
             phrase.paint = if is_stale { Paint::Bad } else { Paint::Heart };

@@ -292,6 +292,15 @@ impl Writer<'_> {
                 self.hand_over(partition, node, matches!(note, Note::PartitionAssigned { .. }));
                 return true;
             }
+            // The arrows of a revocation take the same way, and the offset is seen to move.
+            Note::OffsetCommitted { .. }
+                if self
+                    .beat
+                    .notes()
+                    .any(|it| matches!(it, (by, Note::PartitionRevoked { .. }) if by == node)) =>
+            {
+                return true;
+            }
             Note::OffsetCommitted { partition, offset, .. } => {
                 let broker = part.via.map_or(node, |via| via.from);
                 let last = self

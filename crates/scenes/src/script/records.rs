@@ -29,6 +29,10 @@ fn over(canvas: &Canvas<'_>, client: NodeId, (partition, slot): (TopicPartition,
     if let Some(&(_, lane)) = canvas.lanes.iter().find(|it| it.0 == partition)
         && matches!(canvas.stage.subject, Subject::Group(_))
     {
+        if card.x > lane.right() && !canvas.narrow {
+            // A member reads along the line of its assignment.
+            return Some(Curve::level(card.at(0.0, 0.5), to));
+        }
         // The rows are full of numbers, so a record passes to the right of them.
         let (x, from) = (lane.right() + 17.0, card.at(f64::from(u8::from(card.x < lane.right())), 0.5));
         return Some(Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]));
@@ -99,7 +103,9 @@ impl Writer<'_> {
             Subject::Partition(_) => canvas.route(client, broker),
             Subject::Group(_) => {
                 let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;
-                over(canvas, client, (partition, Rect::around(lane.at(1.0, 0.2).by(4.0, 0.0), 0.0, 0.0)))
+                let reads = canvas.own(client)?.area.x > lane.right() && !canvas.narrow;
+                let end = lane.at(1.0, if reads { 0.5 } else { 0.2 }).by(4.0, 0.0);
+                over(canvas, client, (partition, Rect::around(end, 0.0, 0.0)))
             }
             Subject::Logs if canvas.narrow => {
                 let lane = canvas.lanes.iter().find(|it| it.0 == partition)?.1;
