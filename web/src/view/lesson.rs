@@ -49,6 +49,8 @@ pub fn lesson(props: &LessonProps) -> Html {
             // A column has room to keep the premise.
             <><div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).blocks(&step.before.text) }</div>{ caption(beat_caption) }</>
         },
+        // The premise of a task that is done no longer holds.
+        (_, None) if step.goal.is_some() && progress.reached && step.after.text.is_empty() => Html::default(),
         (_, predict) if !progress.ran || *watching => html! {
             <>
                 { scene(lang, &step.before, &renderer, "before") }
@@ -164,8 +166,9 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
     let (lang, lesson_state) = (props.lang, &props.lesson_state);
     let progress = lesson_state.progress();
     // A single part without a count would only repeat the task.
-    let says_more =
-        goal.parts.len() > 1 || matches!(lesson_state.parts.as_slice(), [PartProgress::Count(..)]);
+    let says_more = progress.reached
+        || goal.parts.len() > 1
+        || matches!(lesson_state.parts.as_slice(), [PartProgress::Count(..)]);
     let parts = goal.parts.iter().zip(&lesson_state.parts).filter(|_| says_more);
     let part = |(part, far): (&kraftscope_tutorials::Part, &PartProgress)| {
         let count = match *far {
@@ -187,7 +190,7 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
         progress.hints.checked_sub(1).and_then(|last| goal.hints.get(last)).filter(|_| !progress.reached);
     html! {
         <div class="goal" data-testid="goal" data-reached={progress.reached.to_string()}>
-            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>{ " " }{ renderer.runs(&goal.text) }</p>
+            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>if !progress.reached { { " " }{ renderer.runs(&goal.text) } }</p>
             if says_more { <ul class="goal-parts">{ for parts.map(part) }</ul> }
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
             if let Some(text) = lesson_state.mistake() {

@@ -464,10 +464,7 @@ impl Model {
     pub(super) fn watched(&mut self) {
         self.player.stop_at = None;
         self.player.playing = false;
-        // The last frame of a wait has heartbeats frozen in mid-air, and a duration that is not the card's.
-        if self.activity.lesson().is_some()
-            && self.reel.shot().is_some_and(|it| it.beat.is_lapse() && it.beat.countdown.is_none())
-        {
+        if self.ends_with_idle_wait() {
             self.reel.clear();
         }
         if let Some(lesson_state) = self.activity.lesson_mut() {
@@ -475,5 +472,16 @@ impl Model {
             lesson_state.look(&self.session);
         }
         self.check_goal();
+    }
+
+    /// Whether a card has ended in a wait that it is not about. The last frame of such a wait has heartbeats frozen in
+    /// mid-air, and a duration or a timer that is not the card's.
+    fn ends_with_idle_wait(&self) -> bool {
+        let Some((lesson_state, shot)) = self.activity.lesson().zip(self.reel.shot()) else { return false };
+        let only_waits = matches!(lesson_state.now().script.as_slice(), [line] if line.starts_with("run "));
+        let is_timed =
+            shot.beat.countdown.is_some_and(|it| self.session.now().since(it.since).0 * 20 >= it.limit.0);
+        // A second pane has no frame of its own, and would seem to have no traffic.
+        shot.beat.is_lapse() && (!only_waits || self.beside.is_some()) && !is_timed
     }
 }

@@ -141,7 +141,7 @@ pub(in crate::screens) fn hand_in_form(
     let title =
         [tr(lang, "task.hand-in"), task.title.clone()].join(if task.title.is_empty() { "" } else { ": " });
     let erase =
-        row(vec![button("task-anew", "quiet small", tr(lang, "task.anew"), link.on(wrap(FormMsg::Erase)))]);
+        row(vec![button("task-erase", "quiet small", tr(lang, "task.erase"), link.on(wrap(FormMsg::Erase)))]);
     let parts = vec![
         text("h3", "", title),
         task.questions.iter().enumerate().map(question).collect(),

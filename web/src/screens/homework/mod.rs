@@ -198,7 +198,7 @@ impl Homework {
             HomeworkMsg::Form(msg) => self.fill_in(msg, cx),
             HomeworkMsg::Confirm(is_open) => {
                 self.is_confirming = is_open;
-                cx.focus(if is_open { "homework-keep" } else { "task-anew" });
+                cx.focus(if is_open { "homework-keep" } else { "task-erase" });
             }
             HomeworkMsg::Reload => self.change(cx, |_| ()),
             HomeworkMsg::Connect(student) => self.connecting = Some(student),

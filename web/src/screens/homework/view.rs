@@ -176,7 +176,7 @@ fn footer(homework: &Homework, lang: Lang, link: &Link) -> Html {
             confirm("homework-keep", "", "homework.keep", false),
         ]);
     }
-    let erase = homework.course.is_none().then(|| confirm("task-anew", "quiet", "task.anew", true));
+    let erase = homework.course.is_none().then(|| confirm("task-erase", "quiet", "task.erase", true));
     row([button("homework-leave", "quiet", tr(lang, "homework.leave"), link.on_click(TaskMsg::Leave))]
         .into_iter()
         .chain(erase)

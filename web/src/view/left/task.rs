@@ -60,7 +60,7 @@ pub(super) fn question(
 
 /// A button that clears the previous student's answers, for shared machines.
 fn reset_button(lang: Lang, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button type="button" class="button quiet small" data-testid="task-anew" {onclick}>{ tr(lang, "task.anew") }</button> }
+    html! { <button type="button" class="button quiet small" data-testid="task-erase" {onclick}>{ tr(lang, "task.erase") }</button> }
 }
 
 fn answer(lang: Lang, number: usize, given: &Choice, chosen: Option<usize>, send: &Dispatcher) -> Html {

@@ -153,7 +153,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
 
     // The next student on this computer must not inherit the rule.
     open(page)?;
-    page.click("task-anew")?;
+    page.click("task-erase")?;
     page.click("homework-erase")?;
     page.click("item-lab-high-watermark")?;
     page.wait_long_until("document.querySelector('[data-testid=lab-rule]')?.value === 'leader.logEnd'")
@@ -167,7 +167,7 @@ fn fills(page: &mut Page) -> Result<()> {
     solve_challenge(page)?;
     page.type_into("task-words-field", "=1+1 <b>x</b>")?;
     let anna = hand_in(page, "Someone Else")?;
-    page.click("task-anew")?;
+    page.click("task-erase")?;
     page.click("homework-erase")?;
     shows(page, "homework-progress", "0 of 6 done")?;
     page.click("answer-0")?;

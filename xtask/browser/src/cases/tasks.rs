@@ -99,7 +99,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=level]')?.dataset.solved === 'true'")?;
     // The next student at the same computer.
-    page.click("task-anew")?;
+    page.click("task-erase")?;
     page.wait_until("document.querySelector('[data-testid=task-question]')?.dataset.answered === 'false'")?;
     let ben = answer(page, &task, "Ben", "crash broker-3")?;
 
