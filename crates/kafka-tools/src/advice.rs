@@ -3,7 +3,7 @@
 //! The answer is read from the simulated cluster after the fault, and compared with a control run without the fault.
 
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::sim::Sim;
@@ -203,8 +203,7 @@ fn partition(world: &World, view: &PartitionView) -> Partition {
     let has_isr = world.genesis.mode.replication() == ReplicationPlane::Isr;
     let service = match leader {
         None => Service::None,
-        // The leader waits for every ISR member, and needs the controller to remove a dead one.
-        Some(leader) if has_isr && !leader.isr.iter().all(|member| is_up(world, member)) => {
+        Some(leader) if has_isr && waits_for_dead_member(world, view.partition, leader.isr) => {
             Service::NoAcksAll
         }
         Some(_) if !view.accepts_acks_all => Service::NoAcksAll,
@@ -212,6 +211,18 @@ fn partition(world: &World, view: &PartitionView) -> Partition {
     };
     let name = format!("{}-{}", view.topic, view.partition.partition);
     Partition { name, leader: leader.map(|leader| leader.broker), service }
+}
+
+/// Whether a dead member of the ISR blocks `acks=all` for good. Before 2.3 a new controller leaves its predecessor in
+/// the ISR, and the leader removes it once it lags, which on an idle partition it never does.
+fn waits_for_dead_member(world: &World, partition: TopicPartition, isr: NodeList) -> bool {
+    let running = isr.iter().filter(|&member| is_up(world, member)).count() as u32;
+    let settings = &world.genesis.settings;
+    let leader_shrinks = world.ensemble().is_some()
+        && !settings.features.failover_removes_dead_replicas
+        && has_controller(world)
+        && world.truth().is_some_and(|image| running >= image.effective_min_isr(partition, settings));
+    running < isr.len() && !leader_shrinks
 }
 
 /// Whether a controller can commit a change. Before 3.7 a quorum leader stays active without a majority.

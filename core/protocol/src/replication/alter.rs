@@ -141,10 +141,11 @@ impl ReplicaManager {
     fn submit(&mut self, id: TopicPartition, ctx: Ctx) {
         let Some(partition) = self.partitions.get(&id) else { return };
         let Role::Leader(leader) = &partition.role else { return };
+        let isr = leader.isr.proposed_in(&self.settings.features);
         let mut proposal = IsrProposal {
             partition: id,
             leader_epoch: partition.leader_epoch,
-            new_isr: leader.isr.proposed().iter().map(|member| (member, None)).collect(),
+            new_isr: isr.iter().map(|member| (member, None)).collect(),
             // A leader from an unclean election considers itself recovered from the start.
             leader_recovery_state: LeaderRecoveryState::Recovered,
             partition_epoch: partition.partition_epoch,

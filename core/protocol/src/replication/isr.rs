@@ -5,6 +5,8 @@
 //! of the request.
 //! Source: `PartitionState`, `PendingExpandIsr`, `PendingShrinkIsr`, `Partition.isReplicaIsrEligible` (KIP-841,
 //! KIP-903), `Partition.getOutOfSyncReplicas`.
+//!
+//! Left out: before 4.2, an ISR of more than four members is in the order of Scala's `HashSet`. Here it keeps its order.
 
 use super::leader::{FollowerState, LeaderState};
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
@@ -78,15 +80,21 @@ impl IsrState {
         }
     }
 
-    /// The proposed ISR, or the committed one if no change is pending. Kafka builds the list from a set, so lower ids
-    /// come first regardless of the leader (`Partition.prepareIsrExpand`, `prepareIsrShrink`).
+    /// The proposed ISR, sorted by id, or the committed one if no change is pending.
     pub fn proposed(&self) -> NodeList {
+        if self.is_in_flight() { self.members().sorted() } else { self.committed() }
+    }
+
+    /// The proposed ISR in the order in which the leader sends it. Since 4.2 Kafka builds the list from a hash set, so
+    /// lower ids come first; earlier releases use a Scala `Set` (`Partition.prepareIsrExpand`, `prepareIsrShrink`).
+    pub fn proposed_in(&self, features: &Features) -> NodeList {
+        if features.proposed_isr_sorted { self.proposed() } else { self.members() }
+    }
+
+    fn members(&self) -> NodeList {
         match *self {
-            IsrState::Committed { isr } => isr,
-            IsrState::PendingExpand { isr, joining } => isr.with(joining).sorted(),
-            IsrState::PendingShrink { isr, out } => {
-                isr.iter().filter(|&id| !out.contains(id)).collect::<NodeList>().sorted()
-            }
+            IsrState::PendingShrink { isr, out } => isr.iter().filter(|&id| !out.contains(id)).collect(),
+            IsrState::Committed { .. } | IsrState::PendingExpand { .. } => self.maximal(),
         }
     }
 

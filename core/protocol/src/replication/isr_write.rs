@@ -53,7 +53,7 @@ impl ReplicaManager {
             let state = PartitionState {
                 leader: Some(self.me),
                 leader_epoch: item.proposal.leader_epoch,
-                isr: item.state.proposed(),
+                isr: item.state.proposed_in(&self.settings.features),
                 controller_epoch,
                 recovery: LeaderRecoveryState::Recovered,
             };

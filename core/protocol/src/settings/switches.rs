@@ -193,6 +193,8 @@ switches! {
     maximal_isr: always, "KIP-497";
     /// A member whose removal is proposed still counts until the controller has agreed.
     shrink_waits_for_answer: always, "KIP-497";
+    /// A leader proposes an ISR sorted by broker id. Off: it keeps the order and appends a new member.
+    proposed_isr_sorted: from V4_2, "Partition.prepareIsrExpand";
     /// The high watermark is recomputed when an ISR change is accepted.
     hw_after_isr_change: from V3_1, "KAFKA-13091";
     /// The high watermark does not advance while the ISR is below min.insync.replicas.
@@ -276,7 +278,13 @@ switches! {
     /// Leaders request ISR changes from the controller (AlterPartition). Off (ZooKeeper only): they write them to the
     /// partition's znode directly.
     alter_isr: from V2_8, "KIP-497";
-
+    /// A new controller removes dead brokers from every ISR. Off: each leader does, after `replica.lag.time.max.ms`.
+    failover_removes_dead_replicas: from V2_3, "KAFKA-3143";
+    /// A stopping broker finds the controller in its metadata cache. Off: it asks ZooKeeper, and waits for the answer.
+    shutdown_uses_metadata_cache: from V3_0, "KafkaServer.controlledShutdown";
+    /// A starting broker exits if its znode still exists or ZooKeeper is unreachable. Off: it keeps trying, as if a
+    /// supervisor restarted it.
+    failed_startup_exits: always, "KafkaServer.startup";
     /// With ZooKeeper, preferred leader rebalancing also runs while partitions are being reassigned.
     rebalance_during_reassignment: from V3_4, "KAFKA-10149";
     /// A broker requests producer id blocks from the controller. Off (ZooKeeper only): it allocates them in ZooKeeper

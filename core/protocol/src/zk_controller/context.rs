@@ -208,9 +208,17 @@ impl ControllerContext {
         Some(PartitionInfo { partition, state, partition_epoch: version, assignment, is_new: false })
     }
 
-    /// Caches a state that was read from or written to ZooKeeper.
+    /// Whether the topic is marked for deletion, and no reassignment delays that.
+    pub(super) fn is_deleting(&self, topic: TopicId) -> bool {
+        self.deleting.contains_key(&topic) && !self.reassigning.iter().any(|id| id.topic == topic)
+    }
+
+    /// Caches a state that was read from or written to ZooKeeper. The states of a topic that is being deleted are not
+    /// cached, so brokers never hear of them.
     pub fn put_leadership(&mut self, partition: TopicPartition, state: PartitionState, version: u32) {
-        if let Some(known) = self.partitions.get_mut(&partition) {
+        if !self.is_deleting(partition.topic)
+            && let Some(known) = self.partitions.get_mut(&partition)
+        {
             known.leadership = Some(Leadership { state, version: PartitionEpoch(version) });
         }
     }
@@ -242,11 +250,13 @@ impl ControllerContext {
         })
     }
 
-    /// Partitions that need a leader: new or offline.
+    /// Partitions that need a leader: new or offline, and not being deleted.
     pub fn without_leader(&self) -> Vec<TopicPartition> {
-        self.partitions_where(|partition| {
+        let mut found = self.partitions_where(|partition| {
             matches!(partition.status, PartitionStatus::New | PartitionStatus::Offline)
-        })
+        });
+        found.retain(|id| !self.is_deleting(id.topic));
+        found
     }
 
     /// Partitions that this broker leads and that have more than one replica.

@@ -1,20 +1,20 @@
 //! Deletion of the topics marked in `/admin/delete_topics`.
 //!
-//! The partitions are first removed from client metadata, then every replica is asked to delete its log. The znodes are
-//! deleted only after all replicas have confirmed, so a topic with a replica on a dead broker stays marked until that
-//! broker returns.
+//! The partitions are first removed from client metadata, then every live replica is taken out of the ISR and asked to
+//! delete its log. The znodes are deleted only after all replicas have confirmed, so a topic with a replica on a dead
+//! broker stays marked, without leaders, until that broker returns.
 //!
 //! Invariant: no leader is elected for a partition that is being deleted.
 //! Source: `TopicDeletionManager` (`resumeDeletions`, `onPartitionDeletion`, `completeDeleteTopic`).
 //!
-//! Left out: `delete.topic.enable`; the ISR shrinks during deletion (`OfflineReplica`).
+//! Left out: `delete.topic.enable`; the StopReplica request that precedes the one that deletes the log.
 
 use super::KafkaController;
 use super::context::PartitionStatus;
 use super::thread::{Continuation, Event, Io, Step};
 use crate::id::{NodeId, NodeList, TopicId, TopicPartition};
 use crate::note::Note;
-use crate::short::ShortSet;
+use crate::short::{ShortMap, ShortSet};
 use crate::znode::{Op, Path};
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -43,8 +43,7 @@ impl KafkaController {
     pub(super) fn resume_deletions(&mut self) {
         let mut steps = Vec::new();
         for (&topic, deletion) in self.context.deleting.iter() {
-            let is_moving = self.context.reassigning.iter().any(|id| id.topic == topic);
-            if is_moving || deletion.asked.iter().next().is_some() {
+            if !self.context.is_deleting(topic) || deletion.asked.iter().next().is_some() {
                 continue;
             }
             let is_left = |replica| !deletion.gone.contains(replica);
@@ -61,21 +60,24 @@ impl KafkaController {
         partitions.flat_map(|(&id, known)| known.assignment.replicas.iter().map(move |at| (id, at))).collect()
     }
 
-    /// Removes the partitions from client metadata and asks the live replicas to delete their logs.
-    pub(super) fn delete_replicas(&mut self, topic: TopicId) {
+    /// Removes the partitions from client metadata, takes the live replicas offline and asks them to delete their logs.
+    pub(super) fn delete_replicas(&mut self, topic: TopicId, io: &mut Io<'_>) {
         let replicas = self.replicas_of(topic);
         for (_, partition) in self.context.partitions.iter_mut().filter(|(id, _)| id.topic == topic) {
             (partition.status, partition.leadership) = (PartitionStatus::NonExistent, None);
         }
         let brokers = self.context.live_or_shutting_down();
         self.batch.add_deleted(brokers, replicas.iter().map(|&(id, _)| id));
+        self.send_batch(io.out);
         let Some(deletion) = self.context.deleting.get(&topic) else { return };
         let left = replicas.into_iter().filter(|replica| !deletion.gone.contains(replica));
         let (asked, dead): (Vec<_>, Vec<_>) = left.partition(|&(_, broker)| self.context.is_live(broker));
         // Report dead replicas only if no response is pending; a response triggers another check.
         let waits = asked.is_empty();
+        let mut offline: ShortMap<NodeId, Vec<TopicPartition>> = ShortMap::new();
         for &(id, broker) in &asked {
             self.batch.add_stop_replica(&self.context, broker, id, true);
+            offline.entry(broker).or_default().push(id);
         }
         if let Some(deletion) = self.context.deleting.get_mut(&topic) {
             deletion.asked.extend(asked);
@@ -87,6 +89,8 @@ impl KafkaController {
             }
         }
         self.thread.push([Step::SendBatch, Step::TellDeletionWaits(topic, waits_for)]);
+        let shrinks = offline.into_iter().map(|(broker, partitions)| Step::RemoveFromIsr(broker, partitions));
+        self.thread.push(shrinks.collect::<Vec<Step>>());
     }
 
     /// Reports the brokers that are blocking a deletion.

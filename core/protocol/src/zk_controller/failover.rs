@@ -78,6 +78,9 @@ impl KafkaController {
                 }
             }
         }
+        if !self.settings.features.failover_removes_dead_replicas {
+            offline = ShortMap::new();
+        }
         self.thread.push([
             Step::SetFull,
             Step::Replicas(online.into_iter().collect(), ReplicaTarget::Online),

@@ -171,6 +171,9 @@ impl KafkaController {
 
     fn note_isr_shrunk(&self, read: &Read, state: &PartitionState, version: u32, out: &mut Out) {
         let (partition, old, reason) = (read.partition, read.known.state, self.thread.reason);
+        if self.context.is_deleting(partition.topic) {
+            return;
+        }
         if old.isr != state.isr {
             let partition_epoch = PartitionEpoch(version);
             let (old, new) = (old.isr, state.isr);

@@ -104,7 +104,7 @@ impl KafkaController {
             }
             Step::AllocateProducerIds(broker) => self.read_producer_ids(broker, io),
             Step::ResumeDeletions => self.resume_deletions(),
-            Step::DeleteReplicas(topic) => self.delete_replicas(topic),
+            Step::DeleteReplicas(topic) => self.delete_replicas(topic, io),
             Step::TellDeletionWaits(topic, brokers) => {
                 KafkaController::note_deletion_blocked(topic, brokers, io)
             }

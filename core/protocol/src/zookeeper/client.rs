@@ -11,7 +11,7 @@
 //!
 //! Source: ZooKeeper's `ClientCnxn.SendThread`, `StaticHostProvider`; Kafka's `ZooKeeperClient`, `KafkaZkClient`.
 //!
-//! Left out: read-only mode, authentication, chroot, `zookeeper.connection.timeout.ms`.
+//! Left out: read-only mode, authentication, chroot.
 
 use super::pending::{PendingRequests, WatchSet};
 use super::stream::Stream;

@@ -240,7 +240,10 @@ impl Classifier {
             Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => {
                 Some(Main(Kind::Activate))
             }
-            Note::BrokerStopped | Note::ControllerRefused { .. } | Note::SessionExpiryLearned { .. }
+            Note::BrokerStopped
+            | Note::StartupFailed { .. }
+            | Note::ControllerRefused { .. }
+            | Note::SessionExpiryLearned { .. }
                 if holds(node) =>
             {
                 Some(Main(Kind::Other))

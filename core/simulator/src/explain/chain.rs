@@ -199,7 +199,7 @@ fn background_of_replica(note: &Note, step: &StepRef, lookup: &impl Fn(StepId) -
         Note::BrokerRegistered { broker, .. } => {
             latest(step, lookup, |note| matches!(*note, Note::Started { node } if node == broker))
         }
-        Note::BrokerNodeCreated { .. } | Note::BrokerNodeExists { .. } => {
+        Note::BrokerNodeCreated { .. } | Note::BrokerNodeExists { .. } | Note::StartupFailed { .. } => {
             let me = step.node;
             latest(step, lookup, |note| matches!(*note, Note::Started { node } if Some(node) == me))
         }

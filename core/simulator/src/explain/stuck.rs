@@ -436,7 +436,7 @@ impl<'a> Diagnosis<'a> {
             found.push(Stuck::UnderMinIsr { partition, isr, min_isr });
         }
         if state.isr.is_in_flight() && self.controller.is_none_or(|id| !self.talk(leader, id)) {
-            let proposed = state.isr.proposed();
+            let proposed = state.isr.proposed_in(&settings.features);
             found.push(Stuck::IsrChangeWaitsForController { partition, leader, proposed });
         }
         let Some(hw) = broker.replicas.partition(partition).map(|known| known.hw) else { return };

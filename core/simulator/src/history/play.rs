@@ -11,6 +11,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, StepId};
 use kraftscope_protocol::mode::MetadataPlane;
+use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 
 /// The maximum number of events that one line may simulate, so that a faulty or malicious script cannot hang the page.
@@ -111,6 +112,13 @@ impl ScriptRunner {
                 Line::At(place, text) => {
                     let there = self.drift.reach_action(history, *place, &mut budget).map_err(error)?;
                     if there && let Err(message) = self.drift.act(history, *place, text) {
+                        if *number > 0
+                            && let Some(again) = with_supervisor(history)
+                        {
+                            *history = again;
+                            (self.next, self.began, self.drift) = (0, None, EventDrift::default());
+                            continue;
+                        }
                         history.unplayed.push(error(message));
                     }
                     there
@@ -125,6 +133,16 @@ impl ScriptRunner {
         }
         Ok(true)
     }
+}
+
+/// The same cluster with brokers that retry a failed startup, if a broker of this run has exited instead. A recording
+/// that cannot continue after such an exit was made when every broker retried.
+fn with_supervisor(history: &History) -> Option<History> {
+    let mut notes = history.notes(0..history.first_note(history.event().next()));
+    notes.find(|log| matches!(log.note, Note::StartupFailed { .. }))?;
+    let mut genesis = history.genesis().clone();
+    genesis.settings.features.failed_startup_exits = false;
+    History::new(genesis).ok()
 }
 
 /// The difference between this run's event numbers and those in the format 1 recording being replayed, as of the last

@@ -127,6 +127,7 @@ const fn own(note: &Note) -> Option<Transition> {
         | Note::ConsumerFailed { .. }
         | Note::LogDirFailed
         | Note::RegistrationTimedOut { .. }
+        | Note::StartupFailed { .. }
         | Note::ReplicaHalted { .. }
         | Note::QuorumHalted { .. } => Transition::Up(false),
         Note::BecameLeader { partition, epoch, .. } => Transition::Leads(partition, Some(epoch.0)),

@@ -113,7 +113,7 @@ fn copy(
         followers: leader.map(followers).unwrap_or_default(),
         epoch_start: leader.map(|leader| leader.epoch_start),
         isr: leader.map_or(NodeList::EMPTY, |leader| leader.isr.committed()),
-        pending_isr: leader.and_then(|leader| pending(&leader.isr)),
+        pending_isr: leader.and_then(|leader| pending(sim, &leader.isr)),
         waiting_produces: leader.map_or(0, |_| waiting(sim, id, partition)),
         failed: following.is_some_and(|following| following.fetch == FetchState::Failed),
         raft: broker(sim, id).and_then(|broker| super::rafts::one(sim, broker, partition)),
@@ -137,9 +137,10 @@ fn followers(leader: &LeaderState) -> Vec<FollowerView> {
     all.collect()
 }
 
-fn pending(isr: &IsrState) -> Option<PendingIsrView> {
+fn pending(sim: &Sim, isr: &IsrState) -> Option<PendingIsrView> {
     let expands = matches!(isr, IsrState::PendingExpand { .. });
-    isr.is_in_flight().then(|| PendingIsrView { proposed: isr.proposed(), expands })
+    let features = &sim.world().genesis.settings.features;
+    isr.is_in_flight().then(|| PendingIsrView { proposed: isr.proposed_in(features), expands })
 }
 
 fn waiting(sim: &Sim, id: NodeId, partition: TopicPartition) -> u32 {

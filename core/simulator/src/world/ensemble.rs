@@ -92,6 +92,11 @@ impl Ensemble {
         controller_epoch(self.database.tree())
     }
 
+    /// Whether the topic is marked for deletion. Its znodes remain until every replica has deleted its log.
+    pub fn is_deleting(&self, topic: TopicId) -> bool {
+        self.database.tree().get(Path::DeleteTopic(topic)).is_some()
+    }
+
     /// Clears the events at the start of a step.
     pub(crate) fn begin(&mut self) {
         self.events.clear();

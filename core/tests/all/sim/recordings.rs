@@ -116,3 +116,14 @@ fn an_old_recording_with_unlimited_retention_keeps_its_records() {
         assert_eq!(History::from_text(&again).expect("a run").digest(), history.digest());
     }
 }
+
+#[test]
+fn a_recording_in_which_a_broker_retried_its_startup_opens_whole() {
+    let text =
+        "format 3\nmode zookeeper\n----\n@10s crash broker-2\n@11s start broker-2\n@50s crash broker-2\n";
+    let history = History::from_text(text).expect("a run");
+    assert_eq!((history.unplayed(), history.interventions().len()), (&[][..], 3));
+    assert!(history.to_text().contains("switch failed_startup_exits off"));
+    let restarted = History::from_text(&text.replace("@50s crash", "@50s start")).expect("a run");
+    assert!(restarted.unplayed().is_empty() && restarted.genesis().settings.features.failed_startup_exits);
+}

@@ -2,6 +2,7 @@
 //!
 //! The output shows the cluster at the time of the response. Describing partitions requires an active controller, which
 //! is queried for reassignments since 2.6. Describing the quorum requires one too; groups need only their brokers.
+//! In ZooKeeper mode, brokers read topic configs from ZooKeeper, and before 2.2 the tool itself reads nothing else.
 //! Source: `TopicCommand.describeTopic`, `MetadataQuorumCommand`, `ConsumerGroupCommand`, `KafkaAdminClient`, and their
 //! output in these situations.
 //!
@@ -17,6 +18,8 @@ use kraftscope_core::world::Health;
 
 /// `default.api.timeout.ms`.
 pub(super) const API_TIMEOUT: Span = Span::secs(60);
+/// How long `kafka-topics --zookeeper` waits for a connection.
+const CONNECT_TIMEOUT: Span = Span::secs(30);
 
 /// A query by one of Kafka's tools.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,19 +80,43 @@ pub fn known(sim: &Sim, question: &Query) -> Result<Answer, DescribeError> {
 pub fn ask(sim: &Sim, question: &Query) -> Result<Answer, DescribeError> {
     let asked = sim.now();
     let Some(mut unanswered) = unanswered_request(sim, question) else { return known(sim, question) };
-    let (mut later, deadline) = (sim.clone(), asked + API_TIMEOUT);
+    let is_direct = reads_zookeeper(sim, question);
+    let timeout = if is_direct { CONNECT_TIMEOUT } else { API_TIMEOUT };
+    let (mut later, deadline) = (sim.clone(), asked + timeout);
     while later.next_due().is_some_and(|due| due <= deadline) && later.step().is_some() {
         match unanswered_request(&later, question) {
             Some(still) => unanswered = still,
             None => return Ok(Answer { waited: later.now().since(asked), ..known(&later, question)? }),
         }
     }
-    Ok(Answer {
-        waited: API_TIMEOUT,
-        printed: String::new(),
-        aside: timeout_message(question, &unanswered, deadline),
-        failed: true,
-    })
+    let aside = if is_direct {
+        String::from(
+            "Exception in thread \"main\" kafka.zookeeper.ZooKeeperClientTimeoutException: Timed out waiting for \
+             connection while in state: CONNECTING\n",
+        )
+    } else {
+        timeout_message(question, &unanswered, deadline)
+    };
+    Ok(Answer { waited: timeout, printed: String::new(), aside, failed: true })
+}
+
+/// Whether the tool connects to ZooKeeper instead of a broker.
+fn reads_zookeeper(sim: &Sim, question: &Query) -> bool {
+    let is_old = topics::asks_zookeeper(sim.world().genesis.settings.release);
+    is_old && sim.world().ensemble().is_some() && matches!(question, Query::Topics(_))
+}
+
+/// Whether a majority of the ZooKeeper servers is running.
+fn has_ensemble(sim: &Sim) -> bool {
+    let servers = || sim.world().of_kind(NodeKind::ZooKeeper);
+    servers().filter(|slot| slot.health == Health::Up).count() * 2 > servers().count()
+}
+
+/// Whether a running broker is connected to ZooKeeper.
+fn has_connected_broker(sim: &Sim) -> bool {
+    let running = sim.world().of_kind(NodeKind::Broker).filter(|slot| slot.health == Health::Up);
+    let mut planes = running.filter_map(|slot| slot.process.as_ref()?.broker()?.zookeeper());
+    planes.any(|plane| plane.client.is_connected())
 }
 
 /// The request that no node can currently answer, if any.
@@ -109,10 +136,17 @@ fn unanswered_request(sim: &Sim, question: &Query) -> Option<Unanswered> {
         Query::Groups(None) => "findAllBrokers",
         Query::Groups(Some(_)) => "findCoordinator",
     };
+    if reads_zookeeper(sim, question) {
+        return (!has_ensemble(sim)).then_some(Unanswered { call: first, is_lost: true });
+    }
     if !runs(NodeKind::Broker) {
         return Some(Unanswered { call: first, is_lost: true });
     }
+    let lacks_zookeeper = || world.ensemble().is_some() && !(has_ensemble(sim) && has_connected_broker(sim));
     let call = match question {
+        Query::Topics(_) if lacks_zookeeper() => {
+            return Some(Unanswered { call: "describeConfigs", is_lost: false });
+        }
         Query::Topics(_) if world.genesis.settings.release.is_before(Release::V2_6) => return None,
         Query::Topics(_) => "listPartitionReassignments",
         Query::Status | Query::Replication => "describeMetadataQuorum",
@@ -131,8 +165,8 @@ fn timeout_message(question: &Query, unanswered: &Unanswered, deadline: Time) ->
     };
     let error = format!("org.apache.kafka.common.errors.TimeoutException: {why}");
     match question {
-        // The tool itself waits only for the first request.
-        Query::Topics(_) if call == "listTopics" => {
+        // The tool itself waits for these requests.
+        Query::Topics(_) if matches!(call, "listTopics" | "describeConfigs") => {
             format!("Error while executing topic command : {why}\n")
         }
         Query::Topics(_) => {

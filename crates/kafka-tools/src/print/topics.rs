@@ -39,6 +39,8 @@ pub fn topics(sim: &Sim, filters: &[Filter]) -> Result<String, DescribeError> {
     let mut topics: Vec<(&TopicId, &TopicImage)> = image.topics.iter().collect();
     topics.sort_by_key(|(_, topic)| topic.name.as_str());
     if !asks_zookeeper(settings.release) {
+        // Brokers forget a topic as soon as its deletion starts (`ZkMetadataCache.updateMetadata`).
+        topics.retain(|(id, _)| !is_marked(sim, **id));
         let size = topics.len();
         hash_map::order(&mut topics, size, |(_, topic)| hash_map::text(topic.name.as_str()));
     }
@@ -51,8 +53,13 @@ pub fn topics(sim: &Sim, filters: &[Filter]) -> Result<String, DescribeError> {
 }
 
 /// Before KIP-377 the tool read ZooKeeper directly instead of querying a broker.
-fn asks_zookeeper(release: Release) -> bool {
+pub(super) fn asks_zookeeper(release: Release) -> bool {
     release.is_before(Release::V2_3)
+}
+
+/// Whether the topic is marked for deletion in ZooKeeper.
+fn is_marked(sim: &Sim, topic: TopicId) -> bool {
+    sim.world().ensemble().is_some_and(|ensemble| ensemble.is_deleting(topic))
 }
 
 struct Topic<'a> {
@@ -86,9 +93,10 @@ impl Topic<'_> {
             self.configs().into_iter().map(|(key, value)| format!("{key}={value}")).collect();
         let configs = configs.join(",");
         if release.is_before(Release::V2_4) {
+            let mark = if is_marked(self.sim, self.id) { "\tMarkedForDeletion:true" } else { "" };
             return writeln!(
                 text,
-                "Topic:{name}\tPartitionCount:{partitions}\tReplicationFactor:{factor}\tConfigs:{configs}"
+                "Topic:{name}\tPartitionCount:{partitions}\tReplicationFactor:{factor}\tConfigs:{configs}{mark}"
             );
         }
         write!(text, "Topic: {name}")?;
@@ -117,6 +125,9 @@ impl Topic<'_> {
             text,
             "\tTopic: {name}\tPartition: {number}\tLeader: {leader}\tReplicas: {replicas}\tIsr: {isr}"
         )?;
+        if is_marked(self.sim, self.id) {
+            write!(text, "\tMarkedForDeletion: true")?;
+        }
         // KAFKA-9688.
         if !release.is_before(Release::V2_6) && is_moving(partition) {
             let (adding, removing) = (ids(partition.adding), ids(partition.removing));

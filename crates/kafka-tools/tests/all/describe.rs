@@ -5,7 +5,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::view::ClusterView;
 use kraftscope_tools::import;
-use kraftscope_tools::print::{DescribeError, Filter, groups, quorum, topics};
+use kraftscope_tools::print::{DescribeError, Filter, Query, ask, groups, quorum, topics};
 
 fn play(text: &str) -> History {
     History::from_text(text).expect("a valid scenario")
@@ -355,4 +355,37 @@ fn printed_output_imports_as_the_same_cluster() {
         all
     };
     assert_eq!(state(&play(&imported.text)), state(&degraded), "{}", imported.text);
+}
+
+const ENSEMBLE: &str = "mode zookeeper\nzookeepers 1\ntopic orders replicas 3 first-broker 1\ntopic audit first-broker 1\n\
+                        ----\nuntil ready\nrun 3s\n";
+
+/// Recorded on Kafka 3.9.1. Source for 2.0: `TopicCommand.describeTopic`.
+#[test]
+fn a_topic_whose_deletion_waits_is_hidden_by_brokers_and_marked_in_zookeeper() {
+    let waiting = |release: &str| {
+        let text =
+            format!("release {release}\n{ENSEMBLE}shutdown broker-3\nrun 3s\ndelete-topic orders\nrun 3s\n");
+        described(play(&text).sim(), &[])
+    };
+    let new = waiting("3.9");
+    assert!(new.contains("audit") && !new.contains("orders"), "{new}");
+    let marked = "Configs:\tMarkedForDeletion:true\n\
+                  \tTopic: orders\tPartition: 0\tLeader: -1\tReplicas: 1,2,3\tIsr: 2\tMarkedForDeletion: true\n";
+    assert!(waiting("2.0").ends_with(marked), "{}", waiting("2.0"));
+}
+
+/// Recorded on Kafka 3.9.1 (`ConfigHelper.describeConfigs`). Source for 2.0: `TopicCommand.main`.
+#[test]
+fn describing_topics_times_out_without_zookeeper() {
+    let answer = |release: &str, fault: &str| {
+        let history = play(&format!("release {release}\n{ENSEMBLE}{fault}\nrun 1s\n"));
+        ask(history.sim(), &Query::Topics(Vec::new())).expect("a mode that Kafka's tools support")
+    };
+    let new = answer("3.9", "crash zookeeper-1");
+    let start = "Error while executing topic command : Call(callName=describeConfigs,";
+    assert!(new.failed && new.aside.starts_with(start), "{new:?}");
+    let old = answer("2.0", "crash zookeeper-1");
+    assert!(old.failed && old.aside.contains("ZooKeeperClientTimeoutException"), "{old:?}");
+    assert!(!answer("2.0", "crash broker-1\ncrash broker-2\ncrash broker-3").failed);
 }

@@ -267,8 +267,11 @@ notes! {
     ControlledShutdownTimedOut { timeout: Span } Isr notable "KIP-631, BrokerServer.shutdown";
     /// A broker registered in ZooKeeper by creating its znode.
     BrokerNodeCreated { broker_epoch: BrokerEpoch } Isr notable "KafkaZkClient.registerBroker, KIP-380";
-    /// A broker cannot register in ZooKeeper because the znode of its previous incarnation still exists.
+    /// A broker cannot register in ZooKeeper because the znode of its previous incarnation still exists. `retry` is
+    /// the time until its next attempt, or zero if it exits.
     BrokerNodeExists { retry: Span } Isr notable "KafkaZkClient.CheckedEphemeral";
+    /// A starting broker exited, because its znode exists or it could not connect to ZooKeeper in time.
+    StartupFailed { error: ZooKeeperError } Isr notable "KafkaServer.startup";
     /// A broker rejected a request with a stale controller epoch.
     ControllerRefused { controller: NodeId, epoch: u32, known: u32 }
         Isr notable "KAFKA-1188, ReplicaManager.becomeLeaderOrFollower";

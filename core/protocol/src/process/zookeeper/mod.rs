@@ -26,6 +26,7 @@ use crate::short::ShortMap;
 use crate::time::Time;
 use crate::wire::{ControlMessage, Envelope, Message, ZkRequest};
 use crate::zk_controller::KafkaController;
+use crate::znode::ZooKeeperError;
 use crate::zookeeper::client::{Caller, ClientEvent, ZooKeeperClient};
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -105,6 +106,7 @@ impl ZooKeeperPlane {
         self.state = BrokerState::Starting;
         self.isr.boot(now);
         self.client.boot(now, out);
+        self.await_first_session(out);
     }
 
     /// Sends requests to ZooKeeper on the broker's behalf.
@@ -157,6 +159,7 @@ impl Broker {
         let Plane::ZooKeeper(plane) = &mut self.plane else { return };
         match timer {
             Timer::Heartbeat => plane.register(now, out),
+            Timer::RegistrationTimeout => plane.fail_startup(now, ZooKeeperError::ConnectionLoss, out),
             Timer::ControlledShutdown => plane.on_shutdown_timer(now, out),
             Timer::IsrChangePropagation => plane.publish_isr_changes(now, out),
             Timer::MetadataWork => self.on_control_worked(now, out),
@@ -206,6 +209,7 @@ impl Broker {
             }
             let Plane::ZooKeeper(plane) = &mut self.plane else { return };
             plane.controller.on_event(now, &event, &mut plane.client, out);
+            plane.resume_stop(now, out);
         }
     }
 }

@@ -4,16 +4,18 @@
 //! every session.
 //! Source: `KafkaZkClient.registerBroker`, `CheckedEphemeral`, `KafkaController.processRegisterBrokerAndReelect`.
 //!
-//! Left out: in Kafka, a broker whose id is taken exits (`NodeExistsException`) and its supervisor restarts it; here it
-//! retries by itself. Deleting a znode left by an expired session of the same process (ZOOKEEPER-2985) is unnecessary,
-//! because expiry always removes it here. The znode is created with its data, whereas Kafka since 2.2 creates and fills
-//! it in one multi.
+//! A starting broker exits if its id is taken (`NodeExistsException`) or it cannot connect in time
+//! (`ZooKeeperClientTimeoutException`).
+//!
+//! Left out: `zookeeper.connection.timeout.ms` is always the session timeout, but at least 6 s. Deleting a znode left by
+//! an expired session of the same process (ZOOKEEPER-2985) is unnecessary, because expiry always removes it here. The
+//! znode is created with its data, whereas Kafka since 2.2 creates and fills it in one multi.
 
 use super::ZooKeeperPlane;
 use super::pending::{PendingRequest, ZkResult};
 use crate::id::BrokerEpoch;
 use crate::metadata::lifecycle::BrokerState;
-use crate::node::{Out, Timer};
+use crate::node::{Effect, Out, Timer};
 use crate::note::Note;
 use crate::replication::ReplicaManager;
 use crate::time::{Span, Time};
@@ -23,15 +25,33 @@ use alloc::vec;
 
 /// The time that a supervisor would take to restart the broker.
 const RESTART_DELAY: Span = Span::secs(2);
+/// The lowest `zookeeper.connection.timeout.ms` in the `server.properties` of any release.
+const MIN_CONNECTION_TIMEOUT: Span = Span::secs(6);
 
 impl ZooKeeperPlane {
+    /// Limits the wait for the first connection.
+    pub(super) fn await_first_session(&self, out: &mut Out) {
+        if self.settings.features.failed_startup_exits {
+            let timeout = self.settings.zookeeper_session_timeout.max(MIN_CONNECTION_TIMEOUT);
+            out.arm(Timer::RegistrationTimeout, timeout);
+        }
+    }
+
+    /// Closes the session, if there is one, and exits.
+    pub(super) fn fail_startup(&mut self, now: Time, error: ZooKeeperError, out: &mut Out) {
+        self.client.close(now, out);
+        out.note(Note::StartupFailed { error });
+        out.effects.push(Effect::Exit { clean: false });
+    }
+
     /// Called when a server accepts the session. A new session must set everything up again, starting with the topic
     /// configs, which `KafkaServer.startup` reads along with the logs.
     pub(super) fn on_session(&mut self, now: Time, is_new: bool, replicas: &ReplicaManager, out: &mut Out) {
-        if !is_new {
+        if !is_new || self.state == BrokerState::ShuttingDown {
             return;
         }
         if self.state == BrokerState::Starting {
+            out.disarm(Timer::RegistrationTimeout);
             self.read_configs_of_logs(now, replicas, out);
         }
         self.watch_configs(now, out);
@@ -63,6 +83,12 @@ impl ZooKeeperPlane {
         match answer {
             Some(Ok(ZkReply::Data(_, stat))) if Some(stat.ephemeral_owner) == self.client.session() => {
                 self.on_registered(now, stat, out);
+            }
+            Some(Ok(_))
+                if self.state == BrokerState::Starting && self.settings.features.failed_startup_exits =>
+            {
+                out.note(Note::BrokerNodeExists { retry: Span::ZERO });
+                self.fail_startup(now, ZooKeeperError::NodeExists, out);
             }
             Some(Ok(_)) => {
                 out.note(Note::BrokerNodeExists { retry: RESTART_DELAY });

@@ -1,11 +1,10 @@
 //! Controlled shutdown: the controller moves leadership off the broker, and then the broker closes its session.
 //!
-//! Invariant: the broker makes three attempts, five seconds apart, and then stops regardless.
-//! Source: `KafkaServer.controlledShutdown`, `KafkaServer.shutdown` (3.9).
+//! The broker makes three attempts, five seconds apart, and then stops regardless. Two waits for ZooKeeper have no
+//! timeout: the lookup of the controller before 3.0, and the event that the embedded controller is processing.
+//! Source: `KafkaServer.controlledShutdown`, `KafkaServer.shutdown`, `ControllerEventManager.close` (2.8, 3.9).
 //!
-//! Left out: in Kafka, a broker that cannot reach ZooKeeper hangs during shutdown; here each attempt ends after
-//! `controller.socket.timeout.ms`. Later releases find the controller in the metadata cache; here every release asks
-//! ZooKeeper.
+//! Left out: Kafka stops the replica fetchers before it waits for the embedded controller.
 
 use super::ZooKeeperPlane;
 use super::pending::{PendingRequest, ZkResult};
@@ -38,6 +37,8 @@ pub(super) struct ControlledShutdown {
     in_flight: Option<(NodeId, Correlation)>,
     /// Whether the broker is backing off before the next attempt.
     pauses: bool,
+    /// Whether the broker would have exited, but its embedded controller is waiting for ZooKeeper.
+    is_blocked: bool,
 }
 
 impl ZooKeeperPlane {
@@ -56,11 +57,13 @@ impl ZooKeeperPlane {
         }
     }
 
-    /// Starts an attempt by looking up the controller in ZooKeeper.
+    /// Starts an attempt by looking up the controller.
     fn try_to_stop(&mut self, now: Time, out: &mut Out) {
         self.shutdown.tries += 1;
         self.shutdown.pauses = false;
-        out.arm(Timer::ControlledShutdown, REQUEST_TIMEOUT);
+        if self.settings.features.shutdown_uses_metadata_cache {
+            return self.request_shutdown(now, self.known_controller, out);
+        }
         self.ask(
             now,
             PendingRequest::ControllerToStop,
@@ -78,17 +81,24 @@ impl ZooKeeperPlane {
         if !self.waits_for_controller() {
             return;
         }
-        let Some(Ok(ZkReply::Data(Data::Node(controller), _))) = answer else {
-            return self.on_try_failed(now, 0, out);
+        let controller = match answer {
+            Some(Ok(ZkReply::Data(Data::Node(controller), _))) => Some(*controller),
+            _ => None,
         };
+        self.request_shutdown(now, controller, out);
+    }
+
+    fn request_shutdown(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
+        let Some(controller) = controller else { return self.on_try_failed(now, 0, out) };
+        out.arm(Timer::ControlledShutdown, REQUEST_TIMEOUT);
         let correlation = Correlation(self.shutdown.tries);
-        self.shutdown.in_flight = Some((*controller, correlation));
+        self.shutdown.in_flight = Some((controller, correlation));
         let request = ControlledShutdownRequest {
             broker: self.me,
             broker_epoch: self.broker_epoch.filter(|_| self.settings.features.broker_epoch_in_requests),
         };
         let request = ControlMessage::ControlledShutdownRequest(request);
-        out.send(*controller, correlation, Message::Control(Box::new(request)));
+        out.send(controller, correlation, Message::Control(Box::new(request)));
     }
 
     pub(super) fn on_shutdown_response(&mut self, now: Time, envelope: &Envelope, out: &mut Out) {
@@ -137,9 +147,21 @@ impl ZooKeeperPlane {
         self.state = BrokerState::ShuttingDown;
         self.shutdown = ControlledShutdown::default();
         out.disarm(Timer::ControlledShutdown);
+        out.disarm(Timer::RegistrationTimeout);
+        self.shutdown.is_blocked = !self.client.is_connected() && !self.controller.is_idle();
+        if self.shutdown.is_blocked {
+            return;
+        }
         let events = self.client.close(now, out);
         if events.contains(&ClientEvent::Closed) {
             self.on_closed(out);
+        }
+    }
+
+    /// Continues a shutdown that was waiting for ZooKeeper.
+    pub(super) fn resume_stop(&mut self, now: Time, out: &mut Out) {
+        if self.shutdown.is_blocked {
+            self.stop(now, out);
         }
     }
 
