@@ -254,12 +254,11 @@ impl Consumer {
     /// (`prepareFetchRequests`).
     fn fetch(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let mut by_node: ShortMap<NodeId, Vec<FetchPartition>> = ShortMap::new();
+        let revoking: Vec<_> = self.positions.keys().copied().filter(|at| self.is_revoking(*at)).collect();
         let metadata = &mut self.network.metadata;
         for (&partition, position) in &mut self.positions {
-            let Some(fetch_offset) = position.fetchable().filter(|_| !self.pace.has_buffered(partition))
-            else {
-                continue;
-            };
+            let is_paused = self.pace.has_buffered(partition) || revoking.contains(&partition);
+            let Some(fetch_offset) = position.fetchable().filter(|_| !is_paused) else { continue };
             let Some(LeaderAndEpoch { leader: Some(leader), epoch }) = position.current_leader else {
                 metadata.request_update();
                 continue;
@@ -330,7 +329,7 @@ impl Consumer {
                 .positions
                 .get(&partition)
                 .is_some_and(|p| p.offset == Some(offset) && !p.awaits_validation);
-            if still_there {
+            if still_there && !self.is_revoking(partition) {
                 self.on_fetched_partition(offset, fetched, now, out);
             }
         }

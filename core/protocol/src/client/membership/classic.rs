@@ -70,6 +70,17 @@ impl Consumer {
         self.ask_group(membership, (GroupRequest::Heartbeat, message), settings.request_timeout, now, out);
     }
 
+    fn strategies<'s>(&'s self, settings: &'s Settings) -> &'s [Strategy] {
+        match self.spec.strategies.as_slice() {
+            [] => core::slice::from_ref(&settings.partition_assignment_strategy),
+            own => own,
+        }
+    }
+
+    pub(super) fn is_cooperative(&self, settings: &Settings) -> bool {
+        self.strategies(settings).iter().all(|strategy| strategy.is_cooperative())
+    }
+
     /// Commits offsets, revokes partitions as required, and joins (`onJoinPrepare`, `sendJoinGroupRequest`).
     fn prepare_to_join(
         &mut self,
@@ -81,11 +92,8 @@ impl Consumer {
         if !membership.has_committed && self.commit_before_revoking(membership, settings, now, out) {
             return;
         }
-        let strategies = match self.spec.strategies.as_slice() {
-            [] => Vec::from([settings.partition_assignment_strategy]),
-            own => own.to_vec(),
-        };
-        let is_cooperative = strategies.iter().all(|strategy| strategy.is_cooperative());
+        let (strategies, is_cooperative) =
+            (self.strategies(settings).to_vec(), self.is_cooperative(settings));
         if !is_cooperative {
             self.revoke(membership, |_| true, out);
         }

@@ -184,6 +184,18 @@ impl Membership {
 }
 
 impl Consumer {
+    /// Whether a partition will be revoked once its position is committed. Records that were read in the meantime would
+    /// be read again by its next owner (`SubscriptionState.markPendingRevocation`, KAFKA-14196).
+    pub(super) fn is_revoking(&self, partition: TopicPartition) -> bool {
+        let Some(membership) = self.membership.as_ref().filter(|it| it.has_committed) else { return false };
+        match self.settings.group_protocol {
+            GroupProtocol::Classic => {
+                membership.phase == Phase::Unjoined && !self.is_cooperative(&self.settings)
+            }
+            GroupProtocol::Consumer => !membership.target.contains(&partition),
+        }
+    }
+
     /// Runs the group's part of the poll loop and sends any requests that are due.
     pub(super) fn poll_group(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let Some(mut membership) = self.membership.take() else { return };
