@@ -1,4 +1,4 @@
-//! Before its first fetch, a follower asks where its last epoch ends in the leader's log. Releases before 2.7 use a
+//! Before its first fetch, a follower asks where its last epoch ends in the leader's log. Releases before 2.8 use a
 //! separate request (`OffsetForLeaderEpoch`); later ones ask in every fetch.
 //!
 //! Invariants: a follower in [`FetchState::Truncating`] fetches nothing. A response is applied only if the leader,

@@ -38,7 +38,7 @@ pub(super) fn target_of(own: &ReplicaLog, hw: Offset, answer: &EpochEndAnswer) -
 }
 
 impl Partition {
-    /// Prepares the first fetch from a leader. 0.10.2 truncates to the high watermark; 0.11 to 2.6 ask the leader
+    /// Prepares the first fetch from a leader. 0.10.2 truncates to the high watermark; 0.11 to 2.7 ask the leader
     /// first; later releases ask in the first fetch. A log with an empty epoch cache cannot be compared by epoch, so
     /// every release truncates it to the high watermark.
     pub(super) fn prepare_to_fetch(

@@ -32,7 +32,7 @@ kinds! {
     TooLong "too-long" "A rule can have at most 500 characters. Shorten it.";
     TooDeep "too-deep" "A rule can be nested at most 24 levels deep. Simplify it.";
     Character "character" "Rules cannot contain '{text}'. Use names, numbers and ASCII operators.";
-    Statement "statement" "A rule is one expression, without '{text}'. To choose, write: condition ? a : b";
+    Statement "statement" "A rule is one expression, without '{text}'. Remove it. Write a function as x => x.id, and a choice as condition ? a : b";
     Spelling "spelling" "Write '{choices}' instead of '{text}'.";
     Unfinished "unfinished" "The rule ends too early. Add a name or a number.";
     Unexpected "unexpected" "Expected a name or a number instead of '{text}'.";

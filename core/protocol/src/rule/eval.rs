@@ -192,7 +192,8 @@ impl Machine<'_> {
             }
             Method::At => item(from_end(self.number(&arguments[0])?)).unwrap_or(Value::Null),
             Method::Slice => {
-                let start = from_end(self.number(&arguments[0])?).clamp(0, length);
+                let start = if let Some(start) = arguments.first() { self.number(start)? } else { 0.0 };
+                let start = from_end(start).clamp(0, length);
                 let end = if let Some(end) = arguments.get(1) { from_end(self.number(end)?) } else { length };
                 Value::object(&items[start as usize..end.clamp(start, length) as usize])
             }

@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 /// Longer symbols come before their prefixes.
-const SYMBOLS: &str = "=== !== ... == != <= >= => && || ?? ?. ( ) [ ] , . ? : ! < > + - * / %";
+const SYMBOLS: &str = "=== !== ... == != <= >= => && || ?? ?. ** >> << // /* ( ) [ ] , . ? : ! < > + - * / %";
 /// Common spellings from other languages and keyboards, each followed by the right one.
 const SPELLINGS: &str = "= == & && | || and && or || not ! True true False false None null ≥ >= ≤ <= ≠ != \
-                         （ ( ） ) ， , ？ ? ： : ！ ! 。 .";
-const STATEMENTS: &str = "if else return let const var for while function { } ;";
+                         （ ( ） ) ， , ？ ? ： : ！ ! 。 . ** a*a >> floor(a/2) << a*2";
+const STATEMENTS: &str = "if else return let const var for while function { } ; // /*";
 
 /// The byte ranges of the tokens. A semicolon at the end is ignored.
 pub(super) fn tokens(source: &str) -> Result<Vec<Range<usize>>, RuleError> {
@@ -23,7 +23,16 @@ pub(super) fn tokens(source: &str) -> Result<Vec<Range<usize>>, RuleError> {
                 at += first.len_utf8();
                 continue;
             }
-            '0'..='9' => Some(run(|letter| letter.is_ascii_digit() || matches!(letter, '.' | '_'))),
+            _ if is_number(rest) => {
+                let digits = run(|letter| letter.is_ascii_digit() || matches!(letter, '.' | '_'));
+                Some(digits + exponent_length(&rest[digits..]))
+            }
+            // In `a?.5:1`, the dot belongs to the number.
+            '?' if is_number(&rest[1..]) => Some(1),
+            // `x | 0` rounds, so `||` would be the wrong advice.
+            '|' if rest[1..].trim_start().starts_with('0') => {
+                return Err(RuleError::new(ErrorKind::Spelling, source, at..at + 1).offering(&["floor(a)"]));
+            }
             _ if is_name(rest) => Some(run(|letter| letter.is_ascii_alphanumeric() || letter == '_')),
             _ => SYMBOLS.split(' ').find(|symbol| rest.starts_with(symbol)).map(str::len),
         };
@@ -49,13 +58,31 @@ pub(super) fn is_name(token: &str) -> bool {
     token.starts_with(|letter: char| letter.is_ascii_alphabetic() || letter == '_')
 }
 
-/// Parses a decimal number such as `30_000` or `1.5`. The standard library's parser would add 20 kB to the page.
+fn is_number(text: &str) -> bool {
+    text.strip_prefix('.').unwrap_or(text).starts_with(|letter: char| letter.is_ascii_digit())
+}
+
+/// The length of the exponent, such as `e3` or `E-3`, at the start of `text`; 0 if there is none.
+fn exponent_length(text: &str) -> usize {
+    let Some(signed) = text.strip_prefix(['e', 'E']) else { return 0 };
+    let digits = signed.strip_prefix(['+', '-']).unwrap_or(signed);
+    let rest = digits.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    if rest.len() < digits.len() { text.len() - rest.len() } else { 0 }
+}
+
+/// Parses a decimal number such as `30_000`, `.5` or `1e3`. The standard library's parser would add 20 kB to the page.
 pub(super) fn number(token: &str) -> Option<f64> {
+    if !is_number(token) {
+        return None;
+    }
+    let (token, exponent) = token.split_once(['e', 'E']).unwrap_or((token, "0"));
     let (whole, fraction) = token.split_once('.').unwrap_or((token, ""));
     let mut digits: u64 = 0;
     for digit in whole.chars().chain(fraction.chars()).filter(|&digit| digit != '_') {
         digits = digits.checked_mul(10)?.checked_add(digit.to_digit(10)?.into())?;
     }
-    let scale = 10u64.checked_pow(fraction.chars().filter(|&digit| digit != '_').count() as u32)?;
-    (!whole.is_empty()).then(|| digits as f64 / scale as f64)
+    let decimals = fraction.chars().filter(|&digit| digit != '_').count() as i32;
+    let power = exponent.parse::<i32>().ok()?.checked_sub(decimals)?;
+    let scale = 10u64.checked_pow(power.unsigned_abs())? as f64;
+    Some(if power < 0 { digits as f64 / scale } else { digits as f64 * scale })
 }

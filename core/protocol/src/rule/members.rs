@@ -3,7 +3,7 @@
 use super::error::ErrorKind;
 use super::lexer;
 use super::parser::{Expression, Operation, Parsed, Parser};
-use super::point::{BOOLEAN, NUMBER, Scalar, Type};
+use super::point::{BOOLEAN, NULL, NUMBER, Scalar, Type};
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -149,18 +149,14 @@ impl Parser<'_> {
         let result = match method {
             Method::Reverse => list,
             Method::Sort if item == Scalar::Number && self.peek() == ")" => list,
-            Method::Sort | Method::Reduce => {
-                let is_sort = method == Method::Sort;
-                let function = self.lambda([if is_sort { one } else { NUMBER }, one])?;
+            Method::Sort => {
+                let function = self.lambda([one, one])?;
                 self.numeric(&function.operands[0])?;
                 arguments.push(function);
-                if !is_sort && self.eat(",") {
-                    arguments.push(self.number_argument()?);
-                } else if !is_sort && item != Scalar::Number {
-                    return Err(self.error(ErrorKind::Arguments, name));
-                }
-                if is_sort { list } else { NUMBER }
+                list
             }
+            Method::Reduce => return self.reduce(one),
+            Method::Slice if self.peek() == ")" => list,
             Method::At | Method::Slice => {
                 arguments.push(self.number_argument()?);
                 if method == Method::Slice && self.eat(",") {
@@ -197,6 +193,26 @@ impl Parser<'_> {
             }
         };
         Ok((arguments, result))
+    }
+
+    /// Parses the arguments of `reduce`. The initial value is read first, because it gives the accumulator's type.
+    fn reduce(&mut self, item: Type) -> Parsed<(Vec<Expression>, Type)> {
+        let start = self.at;
+        self.at = self.end_of_argument();
+        let initial = if self.eat(",") { Some(self.expression()?) } else { None };
+        let total = match &initial {
+            Some(initial) if initial.of != NULL => Type::One(self.single(initial)?),
+            _ => item,
+        };
+        let end = core::mem::replace(&mut self.at, start);
+        let function = self.lambda([total, item])?;
+        self.single(&function.operands[0])?;
+        let result = self.join(function.span.start, total, &function)?;
+        if initial.is_some() {
+            self.expect(",")?;
+            self.at = end;
+        }
+        Ok(([function].into_iter().chain(initial).collect(), result))
     }
 
     fn number_argument(&mut self) -> Parsed {

@@ -143,6 +143,21 @@ impl<'a> Parser<'a> {
         &self.source[self.span()]
     }
 
+    /// The position of the token after the first argument of the current call, which is `,` or `)`, or else the end.
+    pub(super) fn end_of_argument(&self) -> usize {
+        let mut depth = 0;
+        let ends = |at: &usize| {
+            match &self.source[self.tokens[*at].clone()] {
+                "," | ")" if depth == 0 => return true,
+                "(" | "[" => depth += 1,
+                ")" | "]" => depth -= 1,
+                _ => {}
+            }
+            false
+        };
+        (self.at..self.tokens.len()).find(ends).unwrap_or(self.tokens.len())
+    }
+
     pub(super) fn eat(&mut self, token: &str) -> bool {
         let found = self.peek() == token;
         self.at += usize::from(found);
@@ -331,6 +346,10 @@ impl<'a> Parser<'a> {
             return Err(error.offering(others).offering(&FUNCTIONS.map(|(name, _)| name)));
         };
         self.at += 1;
+        if self.eat(".") {
+            let error = self.error(ErrorKind::Spelling, &(span.start..self.span().end));
+            return Err(error.offering(&[&[name, "(...list)"].concat()]));
+        }
         self.expect("(")?;
         let mut arguments = Vec::new();
         while arguments.is_empty() || self.eat(",") {

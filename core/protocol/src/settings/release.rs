@@ -50,7 +50,7 @@ releases! {
     V2_5 "2.5" ZooKeeper;
     /// Kafka 2.6: StopReplica carries the leader epoch (KIP-570).
     V2_6 "2.6" ZooKeeper;
-    /// Kafka 2.7 and 2.8: truncation on fetch, AlterIsr (KIP-595, KIP-497).
+    /// Kafka 2.7 and 2.8: AlterIsr (KIP-497), and truncation on fetch, which 2.7 lacks (KAFKA-10554).
     V2_8 "2.8" ZooKeeper;
     /// Kafka 3.0: acks=all and idempotence by default; the metadata log refuses to truncate below its HW; a diverging
     /// fetch does not count as progress (KAFKA-13141).

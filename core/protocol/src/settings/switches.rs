@@ -27,9 +27,9 @@ pub enum Truncation {
     HighWatermark,
     /// 0.11 to 1.1 (KIP-101): asks for the end offset of its last epoch; the response has no epoch.
     LeaderEpoch,
-    /// 2.0 to 2.6 (KIP-279): the response includes the epoch, and the follower asks again if needed.
+    /// 2.0 to 2.7 (KIP-279): the response includes the epoch, and the follower asks again if needed.
     EpochAndEndOffset,
-    /// From 2.7 (KIP-595): no separate request; a fetch carries the last fetched epoch, and the response a diverging
+    /// From 2.8 (KAFKA-10554): no separate request; a fetch carries the last fetched epoch, and the response a diverging
     /// epoch.
     OnFetch,
 }

@@ -22,6 +22,20 @@ fn expressions_mean_what_they_mean_in_javascript() {
     }
 }
 
+/// Each of these gives another value, or a syntax error, in Node.js. Stored rules may depend on them.
+#[test]
+fn the_documented_differences_from_javascript_hold() {
+    for (rule, expected) in [
+        ("isr.find(r => r.id > 5) !== null ? 1 : 0", "0"),
+        ("(1 < 2 && 5) == true ? 1 : 0", "1"),
+        ("010", "10"),
+        ("1--1", "2"),
+        ("null ?? 1 || 2", "1"),
+    ] {
+        assert_eq!(value(rule), expected, "{rule}");
+    }
+}
+
 #[test]
 fn errors_give_the_location_and_the_remedy() {
     let (deep, long) = ("(".repeat(30) + "1", "1+".repeat(251));
@@ -36,7 +50,19 @@ fn errors_give_the_location_and_the_remedy() {
         ("leader.id = 1 ? 2 : 3", "«=» Write '==' instead of '='."),
         ("min（1）", "«（» Write '(' instead"),
         ("😀 + 1", "«😀» Rules cannot contain"),
-        ("return 1", "«return» A rule is one expression"),
+        ("return 1", "«return» A rule is one expression, without 'return'. Remove it."),
+        (
+            "min(isr.map(({id}) => id))",
+            "«{» A rule is one expression, without '{'. Remove it. Write a function as",
+        ),
+        ("1 // note", "«//» A rule is one expression, without '//'. Remove it."),
+        ("7 / 2 | 0", "«|» Write 'floor(a)' instead"),
+        ("1 > 2 | 2 > 1", "«|» Write '||' instead"),
+        ("2 ** 3", "«**» Write 'a*a' instead"),
+        ("7 >> 1", "«>>» Write 'floor(a/2)' instead"),
+        ("Math.min.apply(null, [1])", "«min.apply» Write 'min(...list)' instead of 'min.apply'."),
+        ("isr.reduce((sum, r) => sum + r.id)", "«sum» 'sum' is not a number"),
+        ("isr.reduce((a, r) => r, 0).id", "«(a, r) => r» '(a, r) => r' mixes"),
         (
             "isr.filter(r => r.id > 5) ? 1 : 2",
             "«isr.filter(r => r.id > 5)» 'isr.filter(r => r.id > 5)' is a list",

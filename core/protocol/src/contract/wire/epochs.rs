@@ -1,6 +1,6 @@
 //! `OffsetForLeaderEpoch`: finds where an epoch ends in the leader's log.
 //!
-//! Before 2.7, followers send it before fetching from a new leader (KIP-101, KIP-279, KIP-320). Consumers send it to
+//! Before 2.8, followers send it before fetching from a new leader (KIP-101, KIP-279, KIP-320). Consumers send it to
 //! detect truncation below their position (KIP-320).
 
 use super::{ErrorCode, Fetcher};
