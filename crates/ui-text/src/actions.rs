@@ -225,8 +225,8 @@ fn topic_parts(words: &Words<'_>, command: &Command, args: &mut Args) -> &'stati
             args.push(("topic", words.topic(topic)));
             args.push(("value", value.to_string()));
             match key {
-                TopicConfig::MinInsyncReplicas => "min-isr",
-                TopicConfig::UncleanLeaderElectionEnable => "unclean",
+                TopicConfig::MinInsyncReplicas if !key.is_unset(value) => "min-isr",
+                TopicConfig::UncleanLeaderElectionEnable if !key.is_unset(value) => "unclean",
                 key => {
                     args.push(("key", key.names().0.to_owned()));
                     args.push(("setting", key.show(value)));

@@ -73,12 +73,13 @@ impl TopicImage {
 
     /// Sets a topic-level config.
     pub fn configure(&mut self, key: TopicConfig, value: u32) {
+        let value = Some(value).filter(|&value| !key.is_unset(value));
         match key {
-            TopicConfig::MinInsyncReplicas => self.min_insync_replicas = Some(value),
+            TopicConfig::MinInsyncReplicas => self.min_insync_replicas = value,
             TopicConfig::UncleanLeaderElectionEnable => {
-                self.unclean_leader_election_enable = Some(value != 0)
+                self.unclean_leader_election_enable = value.map(|value| value != 0)
             }
-            key => self.logs.set(key, Some(value).filter(|&value| !key.is_unset(value))),
+            key => self.logs.set(key, value),
         }
     }
 

@@ -68,12 +68,12 @@ impl TopicConfig {
         first
     };
 
-    /// The value that removes a topic's override of a log setting, restoring the broker default.
+    /// The value that removes a topic's override, restoring the broker default.
     pub const UNSET: u32 = u32::MAX;
 
     /// Whether this value removes the override.
-    pub fn is_unset(self, value: u32) -> bool {
-        value == TopicConfig::UNSET && self.place().is_some()
+    pub const fn is_unset(self, value: u32) -> bool {
+        value == TopicConfig::UNSET
     }
 
     fn place(self) -> Option<usize> {

@@ -260,7 +260,11 @@ fn of_topic(line: &str, parts: &[&str], names: &Names) -> Result<Command, String
             },
         }),
         ["config", topic, key, value] => {
-            let setting = TopicConfig::of_log(key).ok_or_else(|| {
+            // These two are set with `min-isr` and `unclean`.
+            let mut others =
+                [TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable].into_iter();
+            let removed = others.find(|other| *value == "-" && other.names().0 == *key);
+            let setting = TopicConfig::of_log(key).or(removed).ok_or_else(|| {
                 let known = TopicConfig::LOG_SETTINGS.map(|key| key.names().0);
                 format!("{}; expected one of {}", words::unsupported_key(key), known.join(", "))
             })?;
@@ -290,8 +294,8 @@ fn show_destination(topic: TopicId, partition: Option<u16>, names: &Names) -> St
 
 fn show_setting(topic: &str, key: TopicConfig, value: u32) -> String {
     match key {
-        TopicConfig::MinInsyncReplicas => format!("min-isr {topic} {value}"),
-        TopicConfig::UncleanLeaderElectionEnable => {
+        TopicConfig::MinInsyncReplicas if !key.is_unset(value) => format!("min-isr {topic} {value}"),
+        TopicConfig::UncleanLeaderElectionEnable if !key.is_unset(value) => {
             format!("unclean {topic} {}", if value == 0 { "off" } else { "on" })
         }
         _ => format!("config {topic} {} {}", key.names().0, key.show(value)),
