@@ -208,7 +208,7 @@ impl ReplicaManager {
     /// Handles one message. Messages that [`ReplicaManager::handles_message`] rejects are ignored.
     pub fn on_message(&mut self, now: Time, image: &Image, ctx: Ctx, envelope: Envelope, out: &mut Out) {
         self.forget_answers(now);
-        self.update_throttle_clock(now);
+        self.update_throttle(now, image);
         let Envelope { from, correlation, message, .. } = envelope;
         match message {
             Message::FetchRequest(request) => {
@@ -250,7 +250,7 @@ impl ReplicaManager {
     /// Handles a timer. Timers that [`ReplicaManager::handles`] rejects are ignored.
     pub fn on_timer(&mut self, now: Time, image: &Image, ctx: Ctx, timer: Timer, out: &mut Out) {
         self.forget_answers(now);
-        self.update_throttle_clock(now);
+        self.update_throttle(now, image);
         match timer {
             Timer::IsrCheck => self.on_isr_check(now, image, ctx, out),
             Timer::HwCheckpoint => self.on_hw_checkpoint(image, out),

@@ -3,7 +3,7 @@
 //! Reading order: `disk` (durable state), `partition` (one hosted partition), `leader` and `isr` (leader-only state),
 //! `watermark`, `read` and `fetch` (serving fetches), `fetcher`, `follower`, `truncation`, `offset_for_epoch` and
 //! `offsets` (the follower's loop), `produce` and `purgatory` (delayed requests), `retention` and `cleaner` (deleting
-//! records), `quota` (throttled replication), `read_replica` (preferred read replicas, KIP-392), `producer_state`
+//! records), `throttled` and `quota` (throttled replication), `read_replica` (preferred read replicas, KIP-392), `producer_state`
 //! (idempotent producers), `alter` (ISR changes through the controller), `isr_write` (ISR changes through ZooKeeper),
 //! `metadata` (leader and follower roles), `control` (roles set by a ZooKeeper-based controller), `manager` (all
 //! replicas of one broker).
@@ -42,6 +42,7 @@ mod read;
 mod read_replica;
 mod retention;
 mod rule_hooks;
+mod throttled;
 pub mod transactions;
 mod truncation;
 mod validation;
@@ -55,3 +56,4 @@ pub use manager::{Ctx, ReplicaManager};
 pub(crate) use offsets::listed;
 pub use partition::{FetchState, Following, Partition, Role};
 pub use rafts::RaftReplicas;
+pub use throttled::ThrottledPartitions;

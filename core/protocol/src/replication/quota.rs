@@ -1,15 +1,17 @@
 //! Replication throttling: a limit in records per second for out-of-sync replicas.
 //!
 //! Invariant: an ISR member is never throttled, but its traffic counts against the quota and leaves less for the
-//! others.
+//! others. A partition that is not in the broker's [`ThrottledPartitions`] is neither throttled nor counted.
 //! Source: `ReplicationQuotaManager`, `ReplicaManager.shouldLeaderThrottle`,
 //! `RemoteLeaderEndPoint.shouldFollowerThrottle` (KIP-73).
 //!
-//! Left out: `*.replication.throttled.replicas`; every replica is throttled, as with `*`.
+//! Unlike in Kafka, a broker that has no list throttles every partition, as with `*` in every topic.
 
 use super::manager::ReplicaManager;
+use super::throttled::ThrottledPartitions;
 use crate::config::ThrottledRate;
-use crate::id::{NodeId, TopicPartition};
+use crate::id::{NodeId, TopicId, TopicPartition};
+use crate::metadata::image::Image;
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::{FetchedPartition, Fetcher};
@@ -43,11 +45,39 @@ impl WindowedRate {
     }
 }
 
+/// The partitions that the leader's or the follower's quota applies to.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
+struct Coverage {
+    /// `None` covers every partition.
+    list: Option<ThrottledPartitions>,
+    /// The items of the list whose topics exist.
+    items: Vec<(TopicId, Option<u16>)>,
+}
+
+impl Coverage {
+    fn resolve(&mut self, image: &Image) {
+        self.items.clear();
+        for (name, partition) in self.list.iter().flat_map(ThrottledPartitions::items) {
+            self.items.extend(image.topic_named(name).map(|topic| (topic, partition)));
+        }
+    }
+
+    fn contains(&self, id: TopicPartition) -> bool {
+        let fits = |&(topic, number): &(TopicId, Option<u16>)| {
+            topic == id.topic && number.is_none_or(|number| number == id.partition)
+        };
+        self.list.is_none() || self.items.iter().any(fits)
+    }
+}
+
 /// A broker's throttle state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Throttle {
     now: Time,
+    leader: Coverage,
+    follower: Coverage,
     sent: WindowedRate,
     fetched: WindowedRate,
     /// The partitions that were caught up in the leader's last response.
@@ -57,12 +87,16 @@ pub(super) struct Throttle {
 impl Throttle {
     /// Whether a follower leaves this partition out of its next fetch.
     pub(super) fn leaves_out(&self, id: TopicPartition, rate: ThrottledRate) -> bool {
-        rate.limit().is_some_and(|limit| !self.in_sync.contains(&id) && self.fetched.exceeds(self.now, limit))
+        rate.limit().is_some_and(|limit| {
+            self.follower.contains(id) && !self.in_sync.contains(&id) && self.fetched.exceeds(self.now, limit)
+        })
     }
 
     /// Records a fetch response that this follower received.
     pub(super) fn on_fetched(&mut self, id: TopicPartition, bytes: u64, lacks_nothing: bool) {
-        self.fetched.record(self.now, bytes);
+        if self.follower.contains(id) {
+            self.fetched.record(self.now, bytes);
+        }
         if lacks_nothing {
             self.in_sync.insert(id);
         } else {
@@ -72,20 +106,31 @@ impl Throttle {
 }
 
 impl ReplicaManager {
-    /// Updates the throttle's clock for a new input.
-    pub(super) fn update_throttle_clock(&mut self, now: Time) {
+    /// Limits the leader's and the follower's throttle to these partitions. `None` means all partitions.
+    pub fn set_throttled_partitions(&mut self, [leader, follower]: [Option<ThrottledPartitions>; 2]) {
+        (self.throttle.leader.list, self.throttle.follower.list) = (leader, follower);
+    }
+
+    /// Updates the throttle's clock and topic ids for a new input.
+    pub(super) fn update_throttle(&mut self, now: Time, image: &Image) {
         let rates = [
             self.settings.leader_replication_throttled_rate,
             self.settings.follower_replication_throttled_rate,
         ];
         if rates.iter().any(|rate| rate.limit().is_some()) {
             self.throttle.now = now;
+            self.throttle.leader.resolve(image);
+            self.throttle.follower.resolve(image);
         }
     }
 
     /// Whether this leader is currently throttling the follower on this partition.
     pub(super) fn holds_back(&self, id: TopicPartition, follower: NodeId) -> bool {
-        let limit = self.settings.leader_replication_throttled_rate.limit();
+        let limit = self
+            .settings
+            .leader_replication_throttled_rate
+            .limit()
+            .filter(|_| self.throttle.leader.contains(id));
         let in_sync = || self.partitions.get(&id).is_some_and(|partition| partition.isr().contains(follower));
         limit.is_some_and(|limit| self.throttle.sent.exceeds(self.throttle.now, limit) && !in_sync())
     }
@@ -96,7 +141,8 @@ impl ReplicaManager {
         if !throttled || !matches!(fetcher, Fetcher::Replica(..)) {
             return;
         }
-        let sum = answers.iter().map(FetchedPartition::bytes).sum();
+        let covered = answers.iter().filter(|answer| self.throttle.leader.contains(answer.partition));
+        let sum = covered.map(FetchedPartition::bytes).sum();
         let now = self.throttle.now;
         self.throttle.sent.record(now, sum);
     }

@@ -34,15 +34,19 @@ impl Sim {
         Ok(())
     }
 
-    /// Passes on the limits that the node enforces itself: its log directories, or its application's speed.
+    /// Passes on the limits that the node enforces itself: its log directories and throttled partitions, or its
+    /// application's speed.
     pub(super) fn install_limits(&mut self, node: NodeId) {
         let limit = |limit| self.world.machines.configs.limit(node, limit);
         let (dirs, size, record_time) =
             (limit(Limit::LogDirs), limit(Limit::DiskSize), limit(Limit::RecordTime));
+        let throttled = self.world.machines.configs.throttled_partitions(node);
         let Some(slot) = self.world.slot_mut(node) else { return };
         slot.logs_mut().set_dirs(dirs.unwrap_or(1) as u8, size);
-        if let Some(Process::Consumer(consumer)) = &mut slot.process {
-            consumer.pace.record_time = Span(record_time.unwrap_or(0));
+        match &mut slot.process {
+            Some(Process::Consumer(consumer)) => consumer.pace.record_time = Span(record_time.unwrap_or(0)),
+            Some(Process::Broker(broker)) => broker.replicas.set_throttled_partitions(throttled),
+            _ => {}
         }
     }
 
@@ -56,10 +60,12 @@ impl Sim {
         self.must_exist(node)?;
         self.world.machines.configs.set(node, key, value);
         let settings = self.settings_of(node);
+        let throttled = self.world.machines.configs.throttled_partitions(node);
         if let Some(Process::Broker(broker)) =
             self.world.slot_mut(node).and_then(|slot| slot.process.as_mut())
         {
             broker.replicas.set_throttles(&settings);
+            broker.replicas.set_throttled_partitions(throttled);
         }
         step.notes.push(Note::SettingChanged { node, key, value });
         Ok(())

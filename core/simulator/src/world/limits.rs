@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::config::{Scope, Settings, find};
 use kraftscope_protocol::directories::MAX_LOG_DIRS;
 use kraftscope_protocol::id::{NodeId, NodeKind, Text};
+use kraftscope_protocol::replication::ThrottledPartitions;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Span;
 use serde::Serialize;
@@ -18,6 +19,8 @@ const MAX_TIME: Span = Span::secs(3600);
 /// The settings that can change while a broker runs.
 const DYNAMIC_BROKER_KEYS: [&str; 2] =
     ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
+/// The key of a client's id. Clients with the same id share their quotas.
+pub const CLIENT_ID: &str = "client.id";
 
 /// A limit of one node. Sizes are in bytes, speeds in bytes per second and times in microseconds; 0 means none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -167,6 +170,23 @@ impl NodeConfigs {
         self.settings.iter().filter(move |own| own.0 == node).map(|own| (own.1, own.2))
     }
 
+    /// The value of a key that is set for this node alone.
+    pub fn setting(&self, node: NodeId, key: &str) -> Option<Text> {
+        self.settings_of(node).find(|own| own.0.as_str() == key).map(|own| own.1)
+    }
+
+    /// The partitions that this broker throttles as a leader and as a follower; `None` means all of them.
+    pub fn throttled_partitions(&self, broker: NodeId) -> [Option<ThrottledPartitions>; 2] {
+        ThrottledPartitions::KEYS.map(|key| ThrottledPartitions::parse(self.setting(broker, key)?))
+    }
+
+    /// The other clients that have the same `client.id` as this one.
+    pub(super) fn namesakes(&self, client: NodeId) -> impl Iterator<Item = NodeId> + '_ {
+        let id = self.setting(client, CLIENT_ID);
+        let same = self.settings.iter().filter(move |own| Some(own.2) == id && own.1.as_str() == CLIENT_ID);
+        same.map(|own| own.0).filter(move |&other| other != client)
+    }
+
     /// Sets a key for this node alone. The value `-` restores the cluster's.
     pub fn set(&mut self, node: NodeId, key: Text, value: Text) {
         self.settings.retain(|own| (own.0, own.1) != (node, key));
@@ -216,15 +236,24 @@ fn is_per_node(kind: NodeKind, key: &str) -> bool {
 
 /// Checks a key and a value for one node of this kind.
 pub fn parse_setting(kind: NodeKind, key: &str, value: &str) -> Result<(Text, Text), String> {
-    if !is_per_node(kind, key) {
-        return Err(format!(
-            "'{key}' cannot be set for this node alone; a broker accepts {}, and a client accepts its own settings \
-             except acks, such as linger.ms or max.poll.records",
-            DYNAMIC_BROKER_KEYS.join(" and ")
-        ));
-    }
-    if value != "-" {
-        Settings::default().set(key, value).map_err(|error| format!("{error}"))?;
+    match kind {
+        NodeKind::Broker if ThrottledPartitions::KEYS.contains(&key) => {
+            if value != "-" && ThrottledPartitions::parse(words::short(value)?).is_none() {
+                return Err(format!(
+                    "{key} '{value}': expected 'none' or a list such as orders:0,2,archive:*"
+                ));
+            }
+        }
+        NodeKind::Producer | NodeKind::Consumer if key == CLIENT_ID => {}
+        _ if !is_per_node(kind, key) => {
+            return Err(format!(
+                "'{key}' cannot be set for this node alone; a broker accepts {}, and a client accepts its own \
+                 settings except acks, such as linger.ms or max.poll.records",
+                [DYNAMIC_BROKER_KEYS, ThrottledPartitions::KEYS].concat().join(", ")
+            ));
+        }
+        _ if value == "-" => {}
+        _ => Settings::default().set(key, value).map_err(|error| format!("{error}"))?,
     }
     Ok((words::short(key)?, words::short(value)?))
 }

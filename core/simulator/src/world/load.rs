@@ -270,6 +270,16 @@ impl Machines {
     ) {
         let limit = if produces { Limit::ProducerByteRate } else { Limit::ConsumerByteRate };
         let Some(rate) = self.configs.limit(client, limit) else { return };
+        // Clients with the same id share their usage, but the broker mutes each connection on its own.
+        for other in self.configs.namesakes(client) {
+            self.loads
+                .entry(broker)
+                .or_default()
+                .quotas
+                .entry((other, produces))
+                .or_default()
+                .count(at, bytes);
+        }
         let quota = self.loads.entry(broker).or_default().quotas.entry((client, produces)).or_default();
         let time = quota.record(at, bytes, rate, MAX_WAIT);
         if time > Span::ZERO {

@@ -30,14 +30,20 @@ impl Quota {
         self.muted_until.max(now).since(now)
     }
 
-    /// Records `bytes` against a quota of `rate` bytes per second. Returns the throttle time, which is at most `most`.
-    pub(super) fn record(&mut self, now: Time, bytes: u64, rate: u64, most: Span) -> Span {
+    /// Adds `bytes` to the usage without muting the client. Returns the time at which they were counted.
+    pub(super) fn count(&mut self, now: Time, bytes: u64) -> Time {
         let now = self.samples.last().map_or(now, |last| last.0.max(now));
         self.samples.retain(|(start, _)| now.since(*start).0 < WINDOWS * WINDOW.0);
         match self.samples.last_mut() {
             Some((start, sum)) if now.since(*start) < WINDOW => *sum += bytes,
             _ => self.samples.push((now, bytes)),
         }
+        now
+    }
+
+    /// Records `bytes` against a quota of `rate` bytes per second. Returns the throttle time, which is at most `most`.
+    pub(super) fn record(&mut self, now: Time, bytes: u64, rate: u64, most: Span) -> Span {
+        let now = self.count(now, bytes);
         let elapsed = now.since(self.samples[0].0).0;
         let window = elapsed + (WINDOWS - 1).saturating_sub(elapsed / WINDOW.0) * WINDOW.0;
         let total: u64 = self.samples.iter().map(|sample| sample.1).sum();

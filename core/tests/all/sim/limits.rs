@@ -157,6 +157,46 @@ fn an_overloaded_broker_recovers_once_the_limit_is_lifted() {
     assert!(seconds(cluster, script, "send producer-1 orders-0 - 1\nuntil note ProduceAcknowledged") < 0.2);
 }
 
+/// Source: `ReplicationQuotaManagerTest.shouldThrottleAllDefinedReplicas`, `shouldSupportWildcardThrottledReplicas`.
+#[test]
+fn a_throttle_applies_only_to_the_listed_partitions() {
+    let cluster = format!("{BULK}topic orders replicas 1 first-broker 1\nproducer topics orders");
+    for side in ["leader", "follower"] {
+        for (list, is_throttled) in
+            [("none", false), ("orders:1,other:0", false), ("other:*,orders:1,0", true), ("orders:*", true)]
+        {
+            // The restart shows that a new process keeps the list.
+            let before = format!(
+                "{}\nset brokers {side}.replication.throttled.rate 5000000\n\
+                 set brokers {side}.replication.throttled.partitions {list}\ncrash broker-2\nstart broker-2\nrun 12s",
+                send_100_mb()
+            );
+            let taken = seconds(&cluster, &before, "reassign orders-0 2\nuntil isr orders-0 has broker-2");
+            assert!(if is_throttled { taken > 15.0 } else { taken < 2.0 }, "{side} {list}: {taken} s");
+        }
+    }
+    for list in ["0", "orders", "orders:x", "orders:0,", ":1"] {
+        let text = format!("----\nset broker-1 leader.replication.throttled.partitions {list}\n");
+        let error = History::from_text(&text).expect_err(list).to_string();
+        assert!(error.starts_with("line 2") && error.contains("such as orders:0,2"), "{error}");
+    }
+}
+
+/// Source: KIP-13; `ClientQuotaManager.getOrCreateQuotaSensors` has one sensor per client id.
+#[test]
+fn clients_with_the_same_id_share_a_quota() {
+    let acked = |second_id: &str| {
+        let cluster = format!(
+            "topic orders replicas 1 first-broker 1\nproducer topics orders interval 20ms\n\
+             producer topics orders interval 20ms\nlimit producers producer_byte_rate 20kB/s\n\
+             set producer-1 client.id shop\nset producer-2 client.id {second_id}"
+        );
+        load(&run(&cluster, "run 100s"), 1).traffic.produced as f64 / 100e3
+    };
+    assert_near("separate quotas", acked("other"), 44.0, 0.15);
+    assert_near("a shared quota", acked("shop"), 22.0, 0.15);
+}
+
 #[test]
 fn a_throttle_applies_to_a_running_broker() {
     let cluster = format!("{BULK}topic orders replicas 1 first-broker 1\nproducer topics orders");
