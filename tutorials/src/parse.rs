@@ -17,6 +17,7 @@
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Section, Syntax};
 use crate::{prose, script};
+use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::fmt;
 
 /// The maximum size of a lesson's file, in bytes. The longest built-in lesson has about a hundredth of it.
@@ -33,7 +34,7 @@ pub struct LessonError {
 
 impl fmt::Display for LessonError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.message)
+        write!(f, "line {}: {}", self.line, abridge(&self.message, MAX_ERROR_CHARS))
     }
 }
 

@@ -205,6 +205,17 @@ mod tests {
     }
 
     #[test]
+    fn an_error_does_not_repeat_a_long_line() {
+        let long = "x".repeat(40_000);
+        let of_scenario = Scenario::parse(&long).expect_err("not a scenario").to_string();
+        for error in
+            [of_scenario, wrong(&format!("```{long}\n```")), wrong(&format!("```scenario\n{long}\n```"))]
+        {
+            assert!(error.len() < 800 && error.starts_with("line ") && !error.ends_with('x'), "{error}");
+        }
+    }
+
+    #[test]
     fn every_error_is_reported_at_its_line() {
         let all = [
             ("```scenario\nrun 1s\nfly away\n```", "line 16: "),

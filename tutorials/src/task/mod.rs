@@ -344,16 +344,10 @@ fn plain_spaces(text: &str) -> String {
     text.replace(is_space, " ")
 }
 
-/// Leaves out the middle of a message that quotes a very long input. The end is kept, because it has the remedy.
+/// Shortens a message that quotes a very long input, so that it fits a cell of the grading table.
 fn abridge(message: &str) -> String {
-    const HEAD_CHARS: usize = 60;
-    const TAIL_CHARS: usize = 200;
     const MAX_MESSAGE_CHARS: usize = 600;
-    let length = message.chars().count();
-    if length <= MAX_MESSAGE_CHARS {
-        return message.to_owned();
-    }
-    message.chars().take(HEAD_CHARS).chain(['…']).chain(message.chars().skip(length - TAIL_CHARS)).collect()
+    kraftscope_core::scenario::abridge(message, MAX_MESSAGE_CHARS)
 }
 
 /// Collapses the text to one line.

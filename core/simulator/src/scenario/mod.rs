@@ -51,12 +51,23 @@ pub struct ScenarioError {
 
 impl fmt::Display for ScenarioError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.line == 0 {
-            f.write_str(&self.message)
-        } else {
-            write!(f, "line {}: {}", self.line, self.message)
-        }
+        let message = abridge(&self.message, MAX_ERROR_CHARS);
+        if self.line == 0 { f.write_str(&message) } else { write!(f, "line {}: {message}", self.line) }
     }
+}
+
+/// The length above which an error is abridged when it is displayed. It leaves room for a long list of choices.
+pub const MAX_ERROR_CHARS: usize = 1500;
+
+/// Leaves out the middle of a message that is longer than `max_chars`, because it quotes a very long input. The end is
+/// kept, because it has the remedy.
+pub fn abridge(message: &str, max_chars: usize) -> String {
+    let length = message.chars().count();
+    let is_kept = |at: usize| length <= max_chars || at < max_chars / 10 || at >= length - max_chars / 3;
+    let abridged = message.chars().enumerate().filter_map(|(at, sign)| {
+        if is_kept(at) { Some(sign) } else { (at == max_chars / 10).then_some('…') }
+    });
+    abridged.collect()
 }
 
 impl core::error::Error for ScenarioError {}
