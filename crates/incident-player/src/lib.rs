@@ -17,6 +17,7 @@
 
 mod damage;
 mod incident;
+mod latency;
 mod logs;
 mod metrics;
 mod outages;

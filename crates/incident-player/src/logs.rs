@@ -9,11 +9,15 @@ use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::time::Time;
+use kraftscope_core::time::{Span, Time};
+use kraftscope_core::wire::ErrorCode;
+use kraftscope_tools::print::{member_identity, timestamp};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The number of lines that each log keeps.
 const MAX_LINES: usize = 3000;
+/// The class that logs the start and the end of a client. The clients' own lines for those are at DEBUG.
+const APP_INFO: &str = "org.apache.kafka.common.utils.AppInfoParser";
 
 /// The time of day. A run starts at midnight.
 pub(crate) fn clock(time: Time) -> String {
@@ -44,21 +48,31 @@ impl Logs {
     }
 
     pub(crate) fn observe(&mut self, (sim, names, apps): (&Sim, &Names, &[App]), node: NodeId, note: &Note) {
-        let line = match node.kind() {
+        let client_id = apps.iter().find(|app| app.nodes.contains(&node)).map(|app| app.name.as_str());
+        let client_id = || client_id.map_or_else(|| node.to_string(), str::to_owned);
+        let text = match node.kind() {
             NodeKind::Broker => lifecycle(node, note)
+                .or_else(|| disks(sim, node, names, note))
+                .or_else(|| errors(node, names, note))
                 .or_else(|| replication(node, names, note))
-                .or_else(|| groups(node, note)),
-            NodeKind::Controller => controller(names, note),
+                .or_else(|| groups(sim, node, note)),
+            NodeKind::Controller => fencing(sim, note).or_else(|| controller(names, note)),
+            NodeKind::Producer | NodeKind::Consumer if matches!(note, Note::Started { .. }) => {
+                Some(format!("INFO Kafka startTimeMs: {} ({APP_INFO})", timestamp(sim.now())))
+            }
+            NodeKind::Consumer if matches!(note, Note::Stopped) => {
+                Some(format!("INFO App info kafka.consumer for {} unregistered ({APP_INFO})", client_id()))
+            }
             NodeKind::Producer => producer(names, note)
-                .map(|(level, text)| format!("{level} [Producer clientId={}] {text}", name_of(apps, node))),
+                .map(|(level, text)| format!("{level} [Producer clientId={}] {text}", client_id())),
             NodeKind::Consumer => consumer(names, note).map(|(level, text)| {
                 let group = group_of(sim, node).map_or_else(|| "null".to_owned(), |group| group.to_string());
-                format!("{level} [Consumer clientId={}, groupId={group}] {text}", name_of(apps, node))
+                format!("{level} [Consumer clientId={}, groupId={group}] {text}", client_id())
             }),
             NodeKind::ZooKeeper => None,
         };
-        if let Some(line) = line {
-            self.write(&name_of(apps, node), sim.now(), &line);
+        for line in text.iter().flat_map(|text| text.lines()) {
+            self.write(&name_of(apps, node), sim.now(), line);
         }
     }
 }
@@ -66,20 +80,92 @@ impl Logs {
 fn lifecycle(node: NodeId, note: &Note) -> Option<String> {
     let id = node.number();
     Some(match *note {
-        Note::Starting { .. } => format!("INFO [BrokerServer id={id}] Starting broker (kafka.server.BrokerServer)"),
+        Note::Starting { .. } => {
+            format!("INFO [BrokerServer id={id}] Starting broker (kafka.server.BrokerServer)")
+        }
         Note::LogsRecovering { logs, .. } => format!(
             "INFO Recovering {logs} logs from /data1 since no clean shutdown file was found (kafka.log.LogManager)"
         ),
-        Note::BrokerRunning { .. } => format!("INFO [KafkaRaftServer nodeId={id}] Kafka Server started (kafka.server.KafkaRaftServer)"),
-        Note::BrokerStopped => format!("INFO [BrokerServer id={id}] shut down completed (kafka.server.BrokerServer)"),
-        Note::LogDirOffline { dir, full, .. } => format!(
-            "ERROR Stopping serving replicas in dir /data{dir} because the log directory has failed. java.io.IOException: {} \
-             (kafka.server.ReplicaManager)",
-            if full { "No space left on device" } else { "Input/output error" }
-        ),
-        Note::LogDirFailed => "ERROR Shutdown broker because the metadata log dir /data1 has failed (kafka.server.ReplicaManager)".to_owned(),
+        Note::BrokerRunning { .. } => {
+            format!("INFO [KafkaRaftServer nodeId={id}] Kafka Server started (kafka.server.KafkaRaftServer)")
+        }
+        Note::BrokerStopped => {
+            format!("INFO [BrokerServer id={id}] shut down completed (kafka.server.BrokerServer)")
+        }
         _ => return None,
     })
+}
+
+/// Source: `LogDirFailureChannel.maybeAddOfflineLogDir`, `handleLogDirFailure` of `ReplicaManager` and `LogManager`.
+fn disks(sim: &Sim, node: NodeId, names: &Names, note: &Note) -> Option<String> {
+    let disk = || sim.world().slot(node).map(|slot| slot.logs());
+    Some(match *note {
+        Note::LogDirOffline { dir, full, .. } => {
+            // The note does not say which write failed, so this names the directory's largest log.
+            let log = disk()?.logs_in(dir - 1).max_by_key(|(_, log)| log.disk_bytes());
+            format!(
+                "ERROR Error while appending records to {} in dir /data{dir}: java.io.IOException: {} \
+                 (org.apache.kafka.storage.internals.log.LogDirFailureChannel)\n\
+                 WARN [ReplicaManager broker={}] Stopping serving replicas in dir /data{dir} because the log directory has \
+                 failed. (kafka.server.ReplicaManager)",
+                log.map_or_else(|| "__cluster_metadata-0".to_owned(), |(id, _)| names.show(id)),
+                if full { "No space left on device" } else { "Input/output error" },
+                node.number()
+            )
+        }
+        Note::LogDirFailed if disk()?.dirs.len() <= 1 => {
+            "ERROR Shutdown broker because all log dirs in /data1 have failed (kafka.log.LogManager)".to_owned()
+        }
+        Note::LogDirFailed => {
+            "ERROR Shutdown broker because the metadata log dir /data1 has failed (kafka.server.ReplicaManager)".to_owned()
+        }
+        _ => return None,
+    })
+}
+
+/// Kafka logs the errors of a normal leader change at DEBUG, or not at all.
+///
+/// Source: `AbstractFetcherThread.processFetchRequest`, `ReplicaManager.appendToLocalLog`.
+fn errors(node: NodeId, names: &Names, note: &Note) -> Option<String> {
+    use ErrorCode as E;
+    let id = node.number();
+    match *note {
+        Note::FetcherBackedOff { leader, error, .. } => {
+            let (level, text) = match error {
+                E::NotLeaderOrFollower | E::UnknownLeaderEpoch | E::FencedLeaderEpoch => return None,
+                E::NetworkException | E::RequestTimedOut => {
+                    ("WARN", format!("Error in response for fetch request: {}", error.name()))
+                }
+                E::UnknownTopicOrPartition | E::UnknownTopicId => {
+                    ("WARN", format!("Received {} from the leader", error.name()))
+                }
+                _ => ("ERROR", format!("Error for partition: {}", error.name())),
+            };
+            Some(format!(
+                "{level} [ReplicaFetcher replicaId={id}, leaderId={}, fetcherId=0] {text} (kafka.server.ReplicaFetcherThread)",
+                leader.number()
+            ))
+        }
+        Note::ProduceRefused { partition, error, .. } => {
+            let level = match error {
+                E::UnknownTopicOrPartition
+                | E::UnknownTopicId
+                | E::NotLeaderOrFollower
+                | E::MessageTooLarge
+                | E::RecordListTooLarge
+                | E::KafkaStorageError => return None,
+                E::InvalidProducerEpoch => "INFO",
+                _ => "ERROR",
+            };
+            Some(format!(
+                "{level} [ReplicaManager broker={id}] Error processing append operation on partition {}: {} \
+                 (kafka.server.ReplicaManager)",
+                names.show(partition),
+                error.name()
+            ))
+        }
+        _ => None,
+    }
 }
 
 fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
@@ -107,18 +193,6 @@ fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
         Note::LogTruncated { partition, to, .. } => {
             format!("INFO {} Truncating to offset {to} (kafka.log.UnifiedLog)", log(partition))
         }
-        Note::FetcherBackedOff { leader, error, .. } => format!(
-            "WARN [ReplicaFetcher replicaId={id}, leaderId={}, fetcherId=0] Error in response for fetch request: {} \
-             (kafka.server.ReplicaFetcherThread)",
-            leader.number(),
-            error.name()
-        ),
-        Note::ProduceRefused { partition, error, .. } => format!(
-            "ERROR [ReplicaManager broker={id}] Error processing append operation on partition {}: {} \
-             (kafka.server.ReplicaManager)",
-            names.show(partition),
-            error.name()
-        ),
         Note::SegmentsExpired { partition, segments, retention, .. } => format!(
             "INFO {} Deleting {segments} segment(s) due to log retention time {}ms breach based on the largest record \
              timestamp in the segment (kafka.log.UnifiedLog)",
@@ -133,7 +207,8 @@ fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
     })
 }
 
-fn groups(node: NodeId, note: &Note) -> Option<String> {
+fn groups(sim: &Sim, node: NodeId, note: &Note) -> Option<String> {
+    let id = |member| member_identity(sim, member, true).id;
     let text = match *note {
         Note::RebalanceBegan { group, generation } => {
             format!(
@@ -144,10 +219,10 @@ fn groups(node: NodeId, note: &Note) -> Option<String> {
             format!("Stabilized group {group} generation {generation} with {members} members.")
         }
         Note::GroupMemberLeft { group, member } => {
-            format!("Member {member} has left group {group} through explicit `LeaveGroup` request")
+            format!("Member {} has left group {group} through explicit `LeaveGroup` request", id(member))
         }
         Note::GroupMemberExpired { group, member } => {
-            format!("Member {member} in group {group} has failed, removing it from the group.")
+            format!("Member {} in group {group} has failed, removing it from the group.", id(member))
         }
         _ => return None,
     };
@@ -157,9 +232,22 @@ fn groups(node: NodeId, note: &Note) -> Option<String> {
     ))
 }
 
+/// The controller logs a fencing only if the session has expired.
+///
+/// Source: `ReplicationControlManager.maybeFenceOneStaleBroker`.
+fn fencing(sim: &Sim, note: &Note) -> Option<String> {
+    let Note::BrokerFenced { broker, silent, .. } = *note else { return None };
+    let registration = sim.world().truth()?.brokers.get(&broker).filter(|_| silent > Span::ZERO)?;
+    Some(format!(
+        "INFO [QuorumController] Fencing broker {} at epoch {} because its session has timed out. \
+         (org.apache.kafka.controller.ReplicationControlManager)",
+        broker.number(),
+        registration.broker_epoch.0
+    ))
+}
+
 fn controller(names: &Names, note: &Note) -> Option<String> {
     let (level, text) = match *note {
-        Note::BrokerFenced { broker, .. } => ("INFO", format!("Fencing broker {}.", broker.number())),
         Note::BrokerUnfenced { broker } => {
             ("INFO", format!("The request from broker {} to unfence has been granted.", broker.number()))
         }
@@ -184,10 +272,13 @@ fn controller(names: &Names, note: &Note) -> Option<String> {
         Note::TopicConfigured { topic, key, value } => (
             "INFO",
             format!(
-                "Replayed ConfigRecord for ConfigResource(type=TOPIC, name='{}') which set configuration {} to {}",
+                "Replayed ConfigRecord for ConfigResource(type=TOPIC, name='{}') which {}",
                 names.name(topic),
-                key.names().0,
-                key.show(value)
+                if key.is_unset(value) {
+                    format!("removed configuration {}", key.names().0)
+                } else {
+                    format!("set configuration {} to {}", key.names().0, key.show(value))
+                }
             ),
         ),
         Note::ReassignmentBegan { partition, adding, removing, .. } => (
@@ -215,8 +306,9 @@ fn controller(names: &Names, note: &Note) -> Option<String> {
 fn producer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
     const TIMEOUT: &str = "org.apache.kafka.common.errors.TimeoutException";
     Some(match *note {
-        Note::Started { .. } => ("INFO", "Kafka producer started".to_owned()),
-        Note::Stopped => ("INFO", "Closing the Kafka producer".to_owned()),
+        Note::Stopped => {
+            ("INFO", format!("Closing the Kafka producer with timeoutMillis = {} ms.", i64::MAX))
+        }
         Note::ProduceRetried { partition, error, .. } => (
             "WARN",
             format!(
@@ -254,8 +346,6 @@ fn producer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
 
 fn consumer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
     Some(match *note {
-        Note::Started { .. } => ("INFO", "Kafka consumer started".to_owned()),
-        Note::Stopped => ("INFO", "Kafka consumer has been closed".to_owned()),
         Note::PartitionAssigned { partition, .. } => ("INFO", format!("Adding newly assigned partitions: [{}]", names.show(partition))),
         Note::PartitionRevoked { partition, .. } => ("INFO", format!("Revoke previously assigned partitions [{}]", names.show(partition))),
         Note::PollTimedOut { .. } => (

@@ -2,6 +2,7 @@
 
 use crate::damage::group_of;
 use crate::incident::{App, Incident};
+use crate::latency::LatencyTimer;
 use crate::requests::RequestTimer;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
@@ -73,21 +74,34 @@ metrics! {
         SendRate "record-send-rate" "records/s" "kafka.producer:type=producer-metrics";
         ErrorRate "record-error-rate" "records/s" "kafka.producer:type=producer-metrics";
         RetryRate "record-retry-rate" "records/s" "kafka.producer:type=producer-metrics";
+        AckRate "acknowledged-record-rate" "records/s" "the application's send callbacks";
+        ProduceThrottle "produce-throttle-time-max" "ms" "kafka.producer:type=producer-metrics";
         Throttled "throttle-time-max" "ms" "produce-throttle-time-max, fetch-throttle-time-max";
     }
     "consumers" {
         GroupLag "kafka_consumergroup_lag_sum" "records" "kafka_exporter";
         PartitionLag "kafka_consumergroup_lag" "records" "kafka_exporter";
         ConsumeRate "records-consumed-rate" "records/s" "kafka.consumer:type=consumer-fetch-manager-metrics";
+        FetchThrottle "fetch-throttle-time-max" "ms" "kafka.consumer:type=consumer-fetch-manager-metrics";
         PollGap "time-between-poll-max" "ms" "kafka.consumer:type=consumer-metrics";
         Rebalances "rebalance-total" "" "kafka.consumer:type=consumer-coordinator-metrics";
     }
 }
 
 impl Metric {
+    /// Whether it is offered to the player. `throttle-time-max` is not Kafka's, and remains for existing incidents and
+    /// stored commands.
+    pub(crate) fn is_listed(self) -> bool {
+        self != Metric::Throttled
+    }
+
+    pub(crate) fn listed() -> impl Iterator<Item = &'static Definition> {
+        METRICS.iter().filter(|it| it.metric.is_listed())
+    }
+
     pub(crate) fn parse(name: &str) -> Result<Metric, String> {
         METRICS.iter().find(|it| it.name.eq_ignore_ascii_case(name)).map(|it| it.metric).ok_or_else(|| {
-            let known: Vec<&str> = METRICS.iter().map(|it| it.name).collect();
+            let known: Vec<&str> = Metric::listed().map(|it| it.name).collect();
             format!("'{name}' is not a metric; expected one of {}", known.join(", "))
         })
     }
@@ -109,7 +123,10 @@ pub(crate) fn name_of(apps: &[App], node: NodeId) -> String {
 /// What one client has done since the last sample.
 #[derive(Clone, Copy, Debug, Default)]
 struct Activity {
+    /// The records that were acknowledged or consumed.
     records: u64,
+    /// The records in requests, counted once for each attempt.
+    sent: u64,
     failed: u64,
     retried: u64,
     responses: u64,
@@ -131,8 +148,11 @@ pub(crate) struct Dashboard {
     /// The clients that report no metrics.
     unmonitored: BTreeSet<NodeId>,
     clients: BTreeMap<NodeId, Activity>,
-    /// When each unanswered batch was first sent, by producer and first record.
-    unanswered: BTreeMap<(NodeId, u32), Time>,
+    latencies: LatencyTimer,
+    /// The bytes that each broker has appended as a leader since the last sample.
+    bytes_in: BTreeMap<NodeId, u64>,
+    /// The records that leaders have appended since the last sample.
+    messages_in: BTreeMap<TopicPartition, u64>,
     rebalances: BTreeMap<String, u64>,
     /// For each partition in which a group is behind, its committed offset and the first sample that had it.
     commits: BTreeMap<(Text, TopicPartition), (Offset, Time)>,
@@ -141,27 +161,34 @@ pub(crate) struct Dashboard {
 }
 
 impl Dashboard {
-    pub(crate) fn observe(&mut self, now: Time, node: NodeId, note: &Note) {
+    /// Records the notes of one event on a producer. `is_response` tells whether it handled a produce response.
+    pub(crate) fn time_requests<'a>(
+        &mut self,
+        sim: &Sim,
+        (producer, is_response): (NodeId, bool),
+        notes: impl Iterator<Item = &'a Note>,
+    ) {
+        if let Some(latency) = self.latencies.observe(sim, producer, notes).filter(|_| is_response) {
+            let activity = self.clients.entry(producer).or_default();
+            (activity.responses, activity.waited) = (activity.responses + 1, activity.waited + latency);
+        }
+    }
+
+    pub(crate) fn observe(&mut self, sim: &Sim, node: NodeId, note: &Note) {
         let client = if let Note::ClientThrottled { client, .. } = *note { client } else { node };
         let activity = self.clients.entry(client).or_default();
         match *note {
-            Note::BatchSent { count, acks: Acks::Zero, .. } => activity.records += u64::from(count),
-            Note::BatchSent { first, count, attempt, .. } => {
+            // Source: `SenderMetrics.updateProduceRequestMetrics` counts the records of every request.
+            Note::BatchSent { count, attempt, acks, .. } => {
+                activity.sent += u64::from(count);
                 activity.retried += if attempt > 1 { u64::from(count) } else { 0 };
-                self.unanswered.entry((node, first)).or_insert(now);
+                activity.records += if acks == Acks::Zero { u64::from(count) } else { 0 };
             }
-            Note::ProduceAcknowledged { first, count, .. } => {
-                let waited = now.since(self.unanswered.remove(&(node, first)).unwrap_or(now));
-                activity.records += u64::from(count);
-                (activity.responses, activity.waited) = (activity.responses + 1, activity.waited + waited);
-            }
-            Note::ProduceFailed { first, count, .. } | Note::DeliveryTimedOut { first, count, .. } => {
-                activity.failed += u64::from(count);
-                self.unanswered.remove(&(node, first));
-            }
-            Note::BufferExhausted { count, .. } | Note::RecordTooLarge { count, .. } => {
-                activity.failed += u64::from(count)
-            }
+            Note::ProduceAcknowledged { count, .. } => activity.records += u64::from(count),
+            Note::ProduceFailed { count, .. }
+            | Note::DeliveryTimedOut { count, .. }
+            | Note::BufferExhausted { count, .. }
+            | Note::RecordTooLarge { count, .. } => activity.failed += u64::from(count),
             Note::RecordsConsumed { from, to, .. } => activity.records += to.saturating_sub(from),
             Note::ClientThrottled { time, .. } => activity.throttled = activity.throttled.max(time),
             Note::RebalanceBegan { group, .. } => *self.rebalances.entry(group.to_string()).or_default() += 1,
@@ -175,7 +202,14 @@ impl Dashboard {
                     *self.isr_changes.entry((leader, metric)).or_default() += 1;
                 }
             }
-            Note::Started { node } => self.unanswered.retain(|(producer, _), _| *producer != node),
+            // Source: `ReplicaManager.appendToLocalLog` marks both rates only after a successful append.
+            Note::RecordsAppended { partition, base, count, .. } => {
+                let log = sim.world().slot(node).and_then(|slot| slot.logs().replicas.get(&partition));
+                let series = log.into_iter().flat_map(|it| it.log.series(base, base.plus(u64::from(count))));
+                *self.bytes_in.entry(node).or_default() +=
+                    series.map(|(_, entry)| entry.body.bytes()).sum::<u64>();
+                *self.messages_in.entry(partition).or_default() += u64::from(count);
+            }
             _ => {}
         }
     }
@@ -215,9 +249,7 @@ impl Dashboard {
             match slot.id.kind() {
                 _ if self.unmonitored.contains(&slot.id) => {}
                 NodeKind::Broker => self.sample_broker(sim, slot, now),
-                NodeKind::Producer | NodeKind::Consumer => {
-                    self.sample_client(slot, &name_of(apps, slot.id), now)
-                }
+                NodeKind::Producer | NodeKind::Consumer => self.sample_client(slot, &name_of(apps, slot.id)),
                 NodeKind::Controller | NodeKind::ZooKeeper => {}
             }
         }
@@ -239,6 +271,8 @@ impl Dashboard {
             }
         }
         self.clients.clear();
+        self.bytes_in.clear();
+        self.messages_in.clear();
         self.isr_changes.clear();
         self.series.values_mut().for_each(|values| values.resize(self.times.len(), None));
     }
@@ -264,20 +298,23 @@ impl Dashboard {
             let of = |id| image.partitions[&id];
             let min_isr = |id| image.effective_min_isr(id, &sim.world().genesis.settings);
             let is_short = |id| of(id).isr.len() < of(id).replicas.len() - of(id).adding.len();
-            self.set(Metric::UnderReplicated, found.name.as_str(), count(&is_short));
-            self.set(Metric::UnderMinIsr, found.name.as_str(), count(&|id| of(id).isr.len() < min_isr(id)));
-            self.set(
-                Metric::Offline,
-                found.name.as_str(),
-                count(&|id| sim.world().high_watermark(id).is_none()),
-            );
+            // Source: `Partition.isUnderReplicated` and `isUnderMinIsr` hold only on the leader.
+            let is_led = |id| sim.world().high_watermark(id).is_some();
+            let name = found.name.as_str();
+            self.set(Metric::UnderReplicated, name, count(&|id| is_led(id) && is_short(id)));
+            self.set(Metric::UnderMinIsr, name, count(&|id| is_led(id) && of(id).isr.len() < min_isr(id)));
+            self.set(Metric::Offline, name, count(&|id| !is_led(id)));
             if found.is_internal() {
                 continue;
             }
             let ends = ids.iter().filter_map(|&id| Some((id, sim.world().high_watermark(id)?.0)));
             let mut unstable = 0;
             for (id, end) in ends {
-                self.set_rate(Metric::MessagesIn, names.show(id), end, 1.0);
+                self.set(
+                    Metric::MessagesIn,
+                    names.show(id),
+                    per_second(self.messages_in.get(&id).copied().unwrap_or(0)),
+                );
                 unstable += end.saturating_sub(Count::LastStable(id).of(sim).unwrap_or(end));
             }
             self.set(Metric::StableLag, found.name.as_str(), unstable as f64);
@@ -328,9 +365,9 @@ impl Dashboard {
                 per_second(self.isr_changes.get(&(slot.id, metric)).copied().unwrap_or(0)),
             );
         }
+        self.set(Metric::BytesIn, name(), per_second(self.bytes_in.get(&slot.id).copied().unwrap_or(0)));
         let load = machines.loads.get(&slot.id).cloned().unwrap_or_default();
         for (metric, total, scale) in [
-            (Metric::BytesIn, load.traffic.produced, 1.0),
             (Metric::BytesOut, load.traffic.consumed, 1.0),
             (Metric::ReplicationIn, load.traffic.replicated_in, 1.0),
             (Metric::ReplicationOut, load.traffic.replicated_out, 1.0),
@@ -345,9 +382,16 @@ impl Dashboard {
         }
     }
 
-    fn sample_client(&mut self, slot: &Slot, name: &str, now: Time) {
+    fn sample_client(&mut self, slot: &Slot, name: &str) {
         let activity = self.clients.get(&slot.id).copied().unwrap_or_default();
-        self.set(Metric::Throttled, name, activity.throttled.as_millis() as f64);
+        let own = if slot.id.kind() == NodeKind::Consumer {
+            Metric::FetchThrottle
+        } else {
+            Metric::ProduceThrottle
+        };
+        for metric in [own, Metric::Throttled] {
+            self.set(metric, name, activity.throttled.as_millis() as f64);
+        }
         if let Some(Process::Consumer(consumer)) = &slot.process {
             // A poll that is processed over several intervals counts in each of them.
             let gap = consumer.work.until.since(consumer.work.since);
@@ -356,17 +400,11 @@ impl Dashboard {
             self.set(Metric::PollGap, name, gap.as_millis() as f64);
             return;
         }
-        self.set(Metric::SendRate, name, per_second(activity.records));
+        self.set(Metric::SendRate, name, per_second(activity.sent));
+        self.set(Metric::AckRate, name, per_second(activity.records));
         self.set(Metric::ErrorRate, name, per_second(activity.failed));
         self.set(Metric::RetryRate, name, per_second(activity.retried));
-        // A producer that gets no response at all shows how long it has been waiting.
-        let oldest = self
-            .unanswered
-            .iter()
-            .filter(|((id, _), _)| *id == slot.id)
-            .map(|(_, sent)| now.since(*sent).0)
-            .max();
-        if let Some(micros) = activity.waited.0.checked_div(activity.responses).or(oldest) {
+        if let Some(micros) = activity.waited.0.checked_div(activity.responses) {
             self.set(Metric::Latency, name, micros as f64 / 1000.0);
         }
     }

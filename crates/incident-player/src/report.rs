@@ -168,7 +168,8 @@ impl Shift {
             let (metric, unit, series) = (definition.name, definition.unit, goal.series.clone());
             GoalState { metric, series, unit, at_least: goal.at_least, bound: goal.bound, value, met }
         });
-        let charts = METRICS.iter().map(|it| {
+        let has_goal = |metric| self.incident.goals.iter().any(|goal| goal.metric == metric);
+        let charts = METRICS.iter().filter(|it| it.metric.is_listed() || has_goal(it.metric)).map(|it| {
             let series =
                 self.dashboard.all(it.metric).map(|(name, values)| (name.to_owned(), values.to_vec()));
             Chart {

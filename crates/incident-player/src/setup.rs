@@ -4,7 +4,9 @@ use crate::incident::{Incident, fill};
 use crate::logs::clock;
 use crate::shift::Shift;
 use kraftscope_core::history::History;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{self, Line, genesis};
+use kraftscope_core::world::limits::{CLIENT_ID, parse_setting};
 use kraftscope_tutorials::LessonError;
 
 /// The number of events that an `until` line may take.
@@ -17,6 +19,15 @@ pub(crate) fn cluster(incident: &Incident) -> Result<History, LessonError> {
     let mut genesis =
         genesis::parse(&lines).map_err(|error| LessonError { line: error.line, message: error.message })?;
     genesis.seed = incident.seed;
+    // The instances of an application share its name as their client id, and so its quotas.
+    let clients: Vec<NodeId> = genesis.producer_ids().chain(genesis.consumer_ids()).collect();
+    for app in &incident.apps {
+        for &node in app.nodes.iter().filter(|node| clients.contains(node)) {
+            let (key, value) = parse_setting(node.kind(), CLIENT_ID, &app.name)
+                .map_err(|message| LessonError { line: 1, message })?;
+            genesis.nodes.set(node, key, value);
+        }
+    }
     let mut history = History::new(genesis).map_err(|error| LessonError { line: 1, message: error.0 })?;
     history.stay_small();
     Ok(history)

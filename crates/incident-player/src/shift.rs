@@ -265,8 +265,12 @@ impl Shift {
             (NodeKind::Producer, Some(cause)) => requests.on_response(cause, notes),
             _ => {}
         }
+        if node.kind() == NodeKind::Producer {
+            let is_response = step.delivered.is_some_and(|it| it.api == "Produce");
+            self.dashboard.time_requests(sim, (node, is_response), self.history.notes_of(event));
+        }
         for note in self.history.notes_of(event) {
-            self.dashboard.observe(sim.now(), node, note);
+            self.dashboard.observe(sim, node, note);
             self.ledger.observe(sim, node, note);
             self.logs.observe((sim, &self.names, &self.incident.apps), node, note);
             if let Note::CommandRefused { error, .. } = *note {

@@ -66,6 +66,11 @@ impl Args {
         format!("{problem}\n\n{}", self.tool.help())
     }
 
+    /// A line that the real tool does not print. It is left out of a pipe.
+    pub(super) fn remark(&self, text: &str) -> String {
+        if self.is_piped { String::new() } else { format!("# {text}\n") }
+    }
+
     pub(super) fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }

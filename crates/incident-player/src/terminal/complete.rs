@@ -1,9 +1,9 @@
 //! Tab completion.
 
 use super::filters::FILTERS;
-use super::shell::tool_named;
-use super::{TOOLS, configs};
-use crate::metrics::METRICS;
+use super::shell::{WRAPPERS, tool_named};
+use super::{TOOLS, configs, ssh};
+use crate::metrics::Metric;
 use crate::shift::Shift;
 
 fn strings<T: ToString>(all: impl IntoIterator<Item = T>) -> Vec<String> {
@@ -19,7 +19,9 @@ impl Shift {
         let is_filter = line[..line.len() - command.len()].ends_with('|');
         let mut found = match before[..] {
             [] if is_filter => strings(FILTERS),
-            [] | ["help"] => strings(TOOLS.iter().map(|tool| tool.name).chain(["help", "ssh", "echo"])),
+            [] | ["help"] => strings(
+                TOOLS.iter().map(|tool| tool.name).chain(WRAPPERS.map(|it| it.0)).chain(["help", "echo"]),
+            ),
             _ => self.arguments(&before),
         };
         found.retain(|word| word.starts_with(start));
@@ -42,7 +44,7 @@ impl Shift {
             )
         };
         match *before {
-            [.., "--topic" | "--topic-list"] => topics(),
+            [.., "--topic" | "--topic-list" | "-t"] => topics(),
             [.., "--group"] => strings(genesis.consumers.iter().filter_map(|consumer| consumer.group)),
             [.., "--broker" | "--broker-id" | "--broker-list"] => brokers(),
             [.., "--entity-type"] => strings(["topics", "brokers", "clients"]),
@@ -52,15 +54,15 @@ impl Shift {
             [.., "--add-config" | "--delete-config"] => strings(configs::keys()),
             [.., "--election-type"] => strings(["preferred", "unclean"]),
             [.., "--bootstrap-server"] => strings(["broker-1:9092"]),
-            [.., "--reassignment-json-file" | "--topics-to-move-json-file"] | ["cat"] => {
-                strings(self.workstation.files.keys())
-            }
+            [.., "--reassignment-json-file" | "--topics-to-move-json-file" | "--offset-json-file"]
+            | ["cat"] => strings(self.workstation.files.keys()),
             ["machine", _] | ["ssh"] => strings(genesis.broker_ids()),
+            ["ssh", _] => strings(ssh::COMMANDS),
             ["app", "set", _, ..] => {
                 strings(super::apps::client_settings().map(|setting| format!("{}=", setting.key)))
             }
             ["logs"] => self.log_sources(),
-            ["metrics"] => strings(METRICS.iter().map(|it| it.name)),
+            ["metrics"] => strings(Metric::listed().map(|it| it.name)),
             _ => {
                 let names =
                     tool_named(before[0]).into_iter().flat_map(|tool| tool.names()).map(|(name, _)| name);

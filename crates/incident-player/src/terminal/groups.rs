@@ -3,13 +3,12 @@
 use super::args::Args;
 use super::topics::ask;
 use super::{Printed, Tool, table};
-use crate::metrics::name_of;
 use crate::shift::Shift;
-use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::scenario::Count;
 use kraftscope_core::view::GroupView;
-use kraftscope_tools::print::Query;
+use kraftscope_tools::print::{MemberIdentity, Query, member_identity};
 
 pub(super) const GROUPS: Tool = Tool {
     name: "kafka-consumer-groups",
@@ -23,7 +22,7 @@ pub(super) const GROUPS: Tool = Tool {
         ("--state", "Describes the state and the coordinator instead."),
         ("--members", "Describes the members instead."),
         ("--offsets", "Describes the offsets, which is the default."),
-        ("--verbose", "Has no effect."),
+        ("--verbose", "Adds the assignments to --members."),
         ("--topic TOPIC[:PARTITIONS]", "What to reset, such as orders or orders:0,2."),
         ("--all-topics", "Resets every topic of the group."),
         ("--to-earliest", "Resets to the start of the log."),
@@ -57,8 +56,7 @@ fn groups(shift: &mut Shift, args: &Args) -> Printed {
         return reset(shift, group, args);
     }
     if action == "--describe" && !args.has("--state") && !args.has("--members") {
-        let printed = ask(shift, &Query::Groups(name.map(str::to_owned)))?;
-        return Ok(printed.lines().map(|line| with_client_id(shift, line) + "\n").collect());
+        return ask(shift, &Query::Groups(name.map(str::to_owned)));
     }
     shift.look();
     let groups = wanted(shift)?;
@@ -73,25 +71,58 @@ fn groups(shift: &mut Shift, args: &Args) -> Printed {
         };
         table(["GROUP", "COORDINATOR (ID)", "STATE", "#MEMBERS"], groups.iter().map(row))
     } else if args.has("--members") {
-        let members =
-            groups.iter().flat_map(|group| group.members.iter().map(move |member| (group.group, member)));
-        let rows = members.map(|(group, member)| {
-            let assigned: Vec<String> = member.assigned.iter().map(|&id| shift.names.show(id)).collect();
-            [group.to_string(), member.member.to_string(), assigned.len().to_string(), assigned.join(",")]
-        });
-        table(["GROUP", "CONSUMER-ID", "#PARTITIONS", "ASSIGNMENT"], rows)
+        members(shift, &groups, args.has("--verbose"))
     } else {
         groups.iter().map(|group| format!("{}\n", group.group)).collect()
     })
 }
 
-/// Replaces the simulator's name for a consumer, in the last column, with that of its application.
-fn with_client_id(shift: &Shift, line: &str) -> String {
-    let client = line.trim_end().rsplit_once(' ').filter(|(_, last)| last.starts_with("consumer-"));
-    match client.and_then(|(rest, last)| Some((rest, NodeId::parse(last).ok()?))) {
-        Some((rest, node)) => format!("{rest} {}", name_of(&shift.incident.apps, node)),
-        None => line.to_owned(),
+/// Partitions in the form `orders:0,1;clicks:2`, or `-`.
+fn assignment(shift: &Shift, partitions: &[TopicPartition]) -> String {
+    let mut partitions = partitions.to_vec();
+    partitions.sort_unstable();
+    let topics = partitions.chunk_by(|one, other| one.topic == other.topic).map(|same| {
+        let numbers: Vec<String> = same.iter().map(|id| id.partition.to_string()).collect();
+        format!("{}:{}", shift.names.name(same[0].topic), numbers.join(","))
+    });
+    if partitions.is_empty() { "-".to_owned() } else { topics.collect::<Vec<_>>().join(";") }
+}
+
+/// Source: `ConsumerGroupCommand.printMembers`.
+fn members(shift: &Shift, groups: &[GroupView], is_verbose: bool) -> String {
+    const HEADER: [&str; 9] = [
+        "GROUP",
+        "CONSUMER-ID",
+        "HOST",
+        "CLIENT-ID",
+        "#PARTITIONS",
+        "CURRENT-EPOCH",
+        "CURRENT-ASSIGNMENT",
+        "TARGET-EPOCH",
+        "TARGET-ASSIGNMENT",
+    ];
+    let or_dash = |epoch: Option<u32>| epoch.map_or_else(|| "-".to_owned(), |epoch| epoch.to_string());
+    let members = groups.iter().flat_map(|group| group.members.iter().map(move |member| (group, member)));
+    let rows = members.map(|(group, member)| {
+        let is_classic = group.protocol == "classic";
+        let MemberIdentity { id, host, client } = member_identity(shift.sim(), member.member, is_classic);
+        [
+            group.group.to_string(),
+            id,
+            host,
+            client,
+            member.assigned.len().to_string(),
+            or_dash(member.epoch.filter(|_| !is_classic)),
+            assignment(shift, &member.assigned),
+            or_dash(group.target_epoch),
+            assignment(shift, if is_classic { &[] } else { &member.target }),
+        ]
+    });
+    if is_verbose {
+        return table(HEADER, rows);
     }
+    let [header @ .., _, _, _, _] = HEADER;
+    table(header, rows.map(|[row @ .., _, _, _, _]| row))
 }
 
 /// The partitions named by `--topic` and `--all-topics`.

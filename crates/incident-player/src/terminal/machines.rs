@@ -17,7 +17,7 @@ const PROVISIONING: Span = Span::secs(90);
 
 pub(super) const MACHINE: Tool = Tool {
     name: "machine",
-    about: "Shows, restarts and replaces the brokers' machines. 'ssh broker-1 df' and 'ssh broker-1 systemctl …' also work.",
+    about: "Shows, restarts and replaces the brokers' machines.",
     options: &[
         ("list", "The state, rack and disks of every machine."),
         ("status BROKER", "The same for one machine."),
@@ -39,29 +39,6 @@ pub(super) const MACHINE: Tool = Tool {
     run: machine,
 };
 
-/// Translates `ssh broker-1 COMMAND` into the equivalent command of this terminal.
-pub(super) fn from_ssh(words: &[String]) -> Result<Vec<String>, String> {
-    let [ssh, host, remote @ ..] = words else { return Ok(words.to_vec()) };
-    if ssh != "ssh" {
-        return Ok(words.to_vec());
-    }
-    let host = host.rsplit('@').next().unwrap_or(host);
-    let remote: Vec<&str> =
-        remote.iter().flat_map(|word| word.split_whitespace()).filter(|word| *word != "sudo").collect();
-    let local: &[&str] = match remote[..] {
-        ["systemctl", verb @ ("start" | "stop" | "restart" | "status" | "kill"), ..] => &["machine", verb, host],
-        ["df" | "lsblk", ..] => &["machine", "status", host],
-        ["dmesg", ..] => &["machine", "dmesg", host],
-        ["journalctl" | "tail" | "less", ..] => match remote.windows(2).find(|pair| pair[0] == "-n") {
-            Some(count) => &["logs", host, "-n", count[1]],
-            None => &["logs", host],
-        },
-        ["iostat", ..] => &["metrics", "disk-utilization"],
-        _ => return Err("ssh supports one command at a time: df, dmesg, iostat, journalctl, or systemctl start|stop|restart|status kafka.".into()),
-    };
-    Ok(local.iter().map(|&word| word.to_owned()).collect())
-}
-
 fn machine(shift: &mut Shift, args: &Args) -> Printed {
     let (verb, broker, dir) = match args.word_list()[..] {
         [] | ["list" | "status"] => return Ok(list(shift, None)),
@@ -69,8 +46,8 @@ fn machine(shift: &mut Shift, args: &Args) -> Printed {
         ["replace-disk", name, dir] => ("replace-disk", shift.broker(name)?, Some(dir)),
         _ => return Err(args.usage("Expected a subcommand and a broker.")),
     };
-    if let Some(reason) = outage(shift, broker).filter(|_| verb != "status") {
-        return Err(format!("{broker} is unreachable: {reason}"));
+    if verb != "status" {
+        shift.must_be_reachable(broker)?;
     }
     match verb {
         "status" => return Ok(list(shift, Some(broker))),
@@ -112,7 +89,16 @@ fn outage(shift: &Shift, broker: NodeId) -> Option<String> {
     Some(found.reason.replace("{until}", &clock(alert + found.until)))
 }
 
+/// The name of the disk under the log directory with this index, such as `sdb`.
+pub(super) fn device(dir: u8) -> String {
+    format!("sd{}", char::from(b'b' + dir))
+}
+
 impl Shift {
+    pub(super) fn must_be_reachable(&self, broker: NodeId) -> Result<(), String> {
+        outage(self, broker).map_or(Ok(()), |reason| Err(format!("{broker} is unreachable: {reason}")))
+    }
+
     /// Stops processes gracefully, and kills those that take too long or are still starting.
     pub(super) fn stop(&mut self, nodes: &[NodeId]) -> Result<(), String> {
         let alive = |shift: &Shift| -> Vec<NodeId> {
@@ -168,11 +154,11 @@ fn replace(shift: &mut Shift, broker: NodeId, dir: Option<u8>) -> Result<(), Str
 
 fn kernel_errors(shift: &mut Shift, broker: NodeId) -> String {
     shift.look();
-    let dirs =
-        shift.sim().world().slot(broker).into_iter().flat_map(|slot| ('b'..).zip(1..).zip(&slot.logs().dirs));
-    let error = |((device, number), _)| {
+    let dirs = shift.sim().world().slot(broker).into_iter().flat_map(|slot| (0..).zip(&slot.logs().dirs));
+    let error = |(index, _)| {
+        let (device, number) = (device(index), index + 1);
         format!(
-            "I/O error, dev sd{device}, op WRITE\nXFS (sd{device}): Shutting down filesystem on /data{number}\n"
+            "I/O error, dev {device}, op WRITE\nXFS ({device}): Shutting down filesystem on /data{number}\n"
         )
     };
     let errors: String = dirs.filter(|(_, dir)| dir.broken).map(error).collect();

@@ -5,15 +5,19 @@
 
 mod apps;
 mod args;
+mod cluster;
 mod complete;
 mod configs;
+mod dump;
 mod filters;
 mod groups;
 mod machines;
 mod observe;
 mod partitions;
 mod reassign;
+mod records;
 mod shell;
+mod ssh;
 mod topics;
 mod transactions;
 
@@ -24,6 +28,7 @@ use kraftscope_core::metadata::image::Image;
 use kraftscope_core::node::Command;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::wire::ErrorCode;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use shell::is_complete;
@@ -35,6 +40,8 @@ const LOOK: Span = Span::secs(30);
 const ACT: Span = Span::secs(60);
 /// The time that the cluster gets to accept or reject an admin request.
 const ROUND_TRIP: Span = Span::secs(2);
+/// `default.api.timeout.ms`, after which a tool gives up.
+const API_TIMEOUT: Span = Span::secs(60);
 
 /// What a tool prints, or why it failed.
 type Printed = Result<String, String>;
@@ -49,7 +56,7 @@ struct Tool {
     run: fn(&mut Shift, &Args) -> Printed,
 }
 
-const TOOLS: [&Tool; 20] = [
+const TOOLS: [&Tool; 26] = [
     &topics::TOPICS,
     &groups::GROUPS,
     &configs::CONFIGS,
@@ -57,9 +64,14 @@ const TOOLS: [&Tool; 20] = [
     &partitions::ELECTION,
     &partitions::LOG_DIRS,
     &partitions::OFFSETS,
-    &partitions::CONSOLE,
+    &records::CONSOLE,
     &transactions::TRANSACTIONS,
     &topics::QUORUM,
+    &cluster::CLUSTER,
+    &cluster::API_VERSIONS,
+    &records::DELETE,
+    &dump::DUMP,
+    &records::KCAT,
     &machines::MACHINE,
     &apps::APP,
     &observe::LOGS,
@@ -70,12 +82,14 @@ const TOOLS: [&Tool; 20] = [
     &observe::GIVE_UP,
     &shell::FILES,
     &shell::CAT,
+    &shell::HISTORY,
 ];
 
 /// The state of the operator's own machine.
 #[derive(Debug, Default)]
 pub(crate) struct Workstation {
     files: BTreeMap<String, String>,
+    configs: configs::ConfigStore,
     /// The brokers whose disks have been enlarged, which is possible once.
     grown: BTreeSet<NodeId>,
     /// The number of instances that each application runs when it is started.
@@ -102,6 +116,7 @@ impl Workstation {
         let jobs = jobs.filter(|(job, (_, due))| job.is_needed && due.is_some()).map(|(job, _)| &job.name);
         Workstation {
             needed: running.map(|app| &app.name).chain(jobs).cloned().collect(),
+            configs: configs::ConfigStore::of(shift),
             files: reassign::first_files(shift),
             instances: instances.collect(),
             ..Workstation::default()
@@ -134,12 +149,35 @@ impl Shift {
 
     /// Sends admin commands and waits for the responses.
     fn request(&mut self, commands: impl IntoIterator<Item = Command>) -> Result<(), String> {
-        self.refusals.clear();
-        self.change(commands.into_iter().map(Action::Ask))?;
-        self.pass(ROUND_TRIP);
-        self.refusals.first().map_or(Ok(()), |error| {
+        self.send(commands.into_iter().map(Action::Ask))?.map_or(Ok(()), |error| {
             Err(format!("Error: the cluster rejected the request with {}", error.name()))
         })
+    }
+
+    /// Performs actions that nodes respond to, and returns the first error in their responses.
+    fn send(&mut self, actions: impl IntoIterator<Item = Action>) -> Result<Option<ErrorCode>, String> {
+        self.refusals.clear();
+        self.change(actions)?;
+        self.pass(ROUND_TRIP);
+        Ok(self.refusals.first().copied())
+    }
+
+    /// The brokers that are running and not fenced.
+    fn live_brokers(&self) -> Result<Vec<NodeId>, String> {
+        let unfenced = self.metadata()?.alive_brokers();
+        let is_live = |&id: &NodeId| unfenced.contains(id) && self.sim().world().process(id).is_some();
+        Ok(self.history.genesis().broker_ids().filter(is_live).collect())
+    }
+
+    /// Times out as the admin client does if a call has to go to a broker that is down.
+    fn reach(&mut self, brokers: &[NodeId], call: &str) -> Result<(), String> {
+        let live = self.live_brokers()?;
+        let Some(down) = brokers.iter().find(|broker| !live.contains(broker)) else { return Ok(()) };
+        self.pass(API_TIMEOUT);
+        Err(format!(
+            "Error: org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: \
+             {call}\n# The tool sends this request to {down}, which is down."
+        ))
     }
 
     /// The metadata that Kafka's tools see. They need a running broker.
@@ -158,10 +196,11 @@ impl Shift {
 
     /// The partition named by `--topic` and `--partition`.
     fn partition(&self, args: &Args) -> Result<TopicPartition, String> {
-        let id = TopicPartition {
-            topic: self.topic(args.required("--topic")?)?,
-            partition: args.number("--partition")?,
-        };
+        let topic = self.topic(args.required("--topic")?)?;
+        self.existing(TopicPartition { topic, partition: args.number("--partition")? })
+    }
+
+    fn existing(&self, id: TopicPartition) -> Result<TopicPartition, String> {
         let exists = self.metadata()?.partitions.contains_key(&id);
         exists.then_some(id).ok_or_else(|| format!("Partition {} does not exist", self.names.show(id)))
     }

@@ -4,7 +4,7 @@ use super::args::Args;
 use super::{Printed, Tool, short, table};
 use crate::incident::fill;
 use crate::logs::clock;
-use crate::metrics::{self, Metric, name_of};
+use crate::metrics::{Metric, name_of};
 use crate::shift::{HOLD, Shift};
 use kraftscope_core::scenario::words;
 use kraftscope_core::time::Span;
@@ -115,16 +115,21 @@ fn logs(shift: &mut Shift, args: &Args) -> Printed {
     }
     let count = args.number_or("-n", if args.is_piped { usize::MAX } else { DEFAULT_LINES })?;
     shift.look();
-    let mut lines: Vec<&str> = sources.iter().flat_map(|source| shift.logs.lines(source)).collect();
-    lines.sort_by_key(|line| line.split_once(']').map(|(time, _)| time));
-    Ok(lines[lines.len().saturating_sub(count)..].iter().map(|line| format!("{line}\n")).collect())
+    let mut lines: Vec<(&String, &str)> =
+        sources.iter().flat_map(|source| shift.logs.lines(source).map(move |line| (source, line))).collect();
+    lines.sort_by_key(|(_, line)| line.split_once(']').map(|(time, _)| time));
+    // Instances share a client id, so a merged log names the instance before each line.
+    let show = |(source, line): &(&String, &str)| {
+        if sources.len() > 1 { format!("{source} | {line}\n") } else { format!("{line}\n") }
+    };
+    Ok(lines[lines.len().saturating_sub(count)..].iter().map(show).collect())
 }
 
 fn metrics(shift: &mut Shift, args: &Args) -> Printed {
     let (dashboard, show) =
         (&shift.dashboard, |value: Option<f64>| value.map_or_else(|| "-".to_owned(), short));
     let Some(name) = args.words.first() else {
-        let rows = metrics::METRICS.iter().map(|it| {
+        let rows = Metric::listed().map(|it| {
             let values: Vec<String> =
                 dashboard.latest(it.metric).map(|(name, value)| format!("{name}={}", show(value))).collect();
             [it.name.to_owned(), it.unit.to_owned(), values.join(" ")]

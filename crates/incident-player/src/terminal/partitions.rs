@@ -1,17 +1,13 @@
-//! The tools for single partitions: leader election, log directories, offsets and records.
+//! The tools for single partitions: leader election, log directories and offsets.
 
 use super::args::Args;
 use super::{Printed, Tool};
 use crate::shift::Shift;
-use kraftscope_core::id::{NodeId, Offset, TopicId, TopicPartition};
+use kraftscope_core::id::{NodeId, TopicId, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::replication::ReplicaLog;
 use kraftscope_core::scenario::Count;
 use serde_json::json;
-
-/// The number of records that the console consumer prints by default, and at most.
-const DEFAULT_RECORDS: u64 = 20;
-const MAX_RECORDS: u64 = 1000;
 
 pub(super) const ELECTION: Tool = Tool {
     name: "kafka-leader-election",
@@ -44,22 +40,6 @@ pub(super) const OFFSETS: Tool = Tool {
         ("--time WHICH", "earliest (-2) or latest (-1, the default)."),
     ],
     run: offsets,
-};
-
-pub(super) const CONSOLE: Tool = Tool {
-    name: "kafka-console-consumer",
-    about: "Prints records with their partition, offset and key. It shows the newest ones instead of waiting for more.",
-    options: &[
-        ("--topic NAME", "The topic."),
-        ("--partition NUMBER", "Only this partition."),
-        ("--offset OFFSET", "Starts at this offset, or at earliest."),
-        ("--from-beginning", "Starts at the first record."),
-        ("--max-messages COUNT", "The number of records; 20 by default."),
-        ("--property KEY=VALUE", "Has no effect."),
-        ("--formatter-property KEY=VALUE", "Has no effect."),
-        ("--timeout-ms MILLIS", "Has no effect."),
-    ],
-    run: console,
 };
 
 impl Shift {
@@ -193,39 +173,4 @@ fn offsets(shift: &mut Shift, args: &Args) -> Printed {
         }
     };
     Ok(partitions.into_iter().map(line).collect())
-}
-
-fn console(shift: &mut Shift, args: &Args) -> Printed {
-    args.required("--topic")?;
-    let (partitions, most) =
-        (shift.partitions_in(args)?, args.number_or("--max-messages", DEFAULT_RECORDS)?.min(MAX_RECORDS));
-    let from = match args.get("--offset") {
-        Some("earliest") => Some(0),
-        Some("latest") | None => args.has("--from-beginning").then_some(0),
-        Some(_) => Some(args.number::<u64>("--offset")?),
-    };
-    shift.look();
-    let mut records = Vec::new();
-    for id in partitions {
-        let Some((log, end)) = shift.leader_log(id).zip(shift.sim().world().high_watermark(id)) else {
-            continue;
-        };
-        let first = from.unwrap_or(end.0.saturating_sub(most)).max(log.log.start().0);
-        let found = (first..end.0.min(first.saturating_add(most)))
-            .filter_map(|at| Some((at, log.log.record(Offset(at))?.body)));
-        records.extend(
-            found.filter(|(_, record)| !record.is_no_op()).map(|(at, record)| (id.partition, at, record)),
-        );
-    }
-    records.sort_by_key(|(.., record)| record.timestamp);
-    let surplus = records.len().saturating_sub(most as usize);
-    records.drain(if from.is_some() { records.len() - surplus..records.len() } else { 0..surplus });
-    let lines = records.iter().map(|(partition, at, record)| {
-        let (key, value) = (
-            if record.key.is_empty() { "null" } else { record.key.as_str() },
-            shift.sim().value_of(record.producer, record.value),
-        );
-        format!("Partition:{partition}\tOffset:{at}\t{key}\t{value}\n")
-    });
-    Ok(format!("{}Processed a total of {} messages\n", lines.collect::<String>(), records.len()))
 }

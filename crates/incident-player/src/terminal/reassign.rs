@@ -1,16 +1,16 @@
 //! `kafka-reassign-partitions`.
 
 use super::args::Args;
-use super::configs::{THROTTLES, alter_brokers};
+use super::configs::throttles::set_for_reassignment;
 use super::{Printed, Tool};
 use crate::logs::ids;
 use crate::shift::Shift;
-use kraftscope_core::id::{NODE_LIST_CAPACITY, NodeId, NodeList, TopicPartition};
+use kraftscope_core::id::{NODE_LIST_CAPACITY, NodeList, TopicId, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::record::PartitionRegistration;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Where `--generate` saves its proposal.
 const PROPOSAL: &str = "proposed.json";
@@ -30,7 +30,10 @@ pub(super) const REASSIGN: Tool = Tool {
             "--reassignment-json-file FILE",
             r#"{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}"#,
         ),
-        ("--throttle BYTES", "Limits the copying to this many bytes per second and broker."),
+        (
+            "--throttle BYTES",
+            "Limits the copying to this many bytes per second and broker. All brokers involved must be up.",
+        ),
         (
             "--additional",
             "Allows --execute while a reassignment is in progress, for example to change its throttle.",
@@ -126,23 +129,54 @@ fn reassign(shift: &mut Shift, args: &Args) -> Printed {
         action => {
             let plan = read_plan(shift, args)?;
             let printed = if action == "--verify" { verify(shift, &plan) } else { cancel(shift, &plan) }?;
-            let configs = &shift.sim().world().machines.configs;
-            let throttled: Vec<NodeId> = shift
-                .history
-                .genesis()
-                .broker_ids()
-                .filter(|&id| configs.settings_of(id).next().is_some())
-                .collect();
-            if throttled.is_empty()
-                || args.has("--preserve-throttles")
-                || shift.metadata()?.partitions.values().any(is_moving)
-            {
+            let is_ongoing = action == "--verify" && shift.metadata()?.partitions.values().any(is_moving);
+            if is_ongoing || args.has("--preserve-throttles") {
                 return Ok(printed);
             }
-            alter_brokers(shift, &throttled, &THROTTLES.map(|key| (key, None)))?;
-            Ok(printed + "Clearing broker-level throttles\n")
+            clear_throttles(shift, &plan, printed)
         }
     }
+}
+
+/// Throttles the old replicas as leaders and the new ones as followers, in this plan and in all moves in progress.
+///
+/// Source: `ReassignPartitionsCommand.calculateProposedMoveMap` and `modifyReassignmentThrottle`.
+fn throttle_moves(shift: &mut Shift, plan: &Plan, rate: u32) -> Result<(), String> {
+    let (mut lists, mut brokers) = (BTreeMap::<TopicId, [BTreeSet<String>; 2]>::new(), Vec::new());
+    for (id, found) in &shift.metadata()?.partitions {
+        let planned = plan.iter().find(|(other, _)| other == id).map(|&(_, replicas)| replicas);
+        let Some(wanted) = planned.or(is_moving(found).then_some(found.adding)) else { continue };
+        let is_source = |broker| found.replicas.contains(broker) && !found.adding.contains(broker);
+        for broker in found.replicas.iter().filter(|&it| is_source(it)).chain(wanted.iter()) {
+            let side = usize::from(!is_source(broker));
+            lists.entry(id.topic).or_default()[side].insert(format!("{}:{}", id.partition, broker.number()));
+            brokers.push(broker);
+        }
+    }
+    let join = |items: BTreeSet<String>| Some(Vec::from_iter(items).join(","));
+    let lists: Vec<_> = lists.into_iter().map(|(topic, sides)| (topic, sides.map(join))).collect();
+    set_for_reassignment(shift, &lists, &brokers, Some(rate))
+}
+
+/// Removes the rates of all live brokers and of the plan's targets, and the lists of the plan's topics.
+///
+/// Source: `ReassignPartitionsCommand.clearAllThrottles`.
+fn clear_throttles(shift: &mut Shift, plan: &Plan, mut printed: String) -> Printed {
+    let targets = plan.iter().flat_map(|(_, replicas)| replicas.iter());
+    let brokers = Vec::from_iter(shift.live_brokers()?.into_iter().chain(targets).collect::<BTreeSet<_>>());
+    let topics: BTreeSet<TopicId> = plan.iter().map(|(id, _)| id.topic).collect();
+    let line = |noun: &str, names: Vec<String>| {
+        format!("Clearing {noun}-level throttles on {noun}{} {}\n", plural(names.len()), names.join(","))
+    };
+    printed += &line("broker", brokers.iter().map(|id| id.number().to_string()).collect());
+    set_for_reassignment(shift, &[], &brokers, None).map_err(|error| printed.clone() + &error)?;
+    printed += &line("topic", topics.iter().map(|&id| shift.names.name(id)).collect());
+    let lists: Vec<_> = topics.into_iter().map(|topic| (topic, [None, None])).collect();
+    set_for_reassignment(shift, &lists, &[], None).map(|()| printed)
+}
+
+const fn plural(count: usize) -> &'static str {
+    if count == 1 { "" } else { "s" }
 }
 
 fn list(shift: &mut Shift) -> Printed {
@@ -229,19 +263,18 @@ fn execute(shift: &mut Shift, plan: &Plan, args: &Args) -> Printed {
         "Current partition replica assignment\n\n{current}\nSave this to use as the --reassignment-json-file option during rollback\n"
     );
     if throttle > 0 {
-        let is_involved = |&broker: &NodeId| {
-            plan.iter().any(|(id, to)| to.contains(broker) || image.partitions[id].replicas.contains(broker))
-        };
-        let (brokers, rate): (Vec<NodeId>, _) =
-            (shift.history.genesis().broker_ids().filter(is_involved).collect(), throttle.to_string());
-        alter_brokers(shift, &brokers, &THROTTLES.map(|key| (key, Some(rate.as_str()))))?;
         printed += "Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.\n";
-        printed += &format!("The inter-broker throttle limit was set to {rate} B/s\n");
+        throttle_moves(shift, plan, throttle).map_err(|error| printed.clone() + &error)?;
+        printed += &format!("The inter-broker throttle limit was set to {throttle} B/s\n");
     }
     shift.request(
         plan.iter().map(|&(partition, replicas)| Command::Reassign { partition, target: Some(replicas) }),
     )?;
-    Ok(format!("{printed}Successfully started partition reassignments for {}\n", names(shift, plan)))
+    Ok(format!(
+        "{printed}Successfully started partition reassignment{} for {}\n",
+        plural(plan.len()),
+        names(shift, plan)
+    ))
 }
 
 fn names(shift: &Shift, plan: &Plan) -> String {
@@ -278,5 +311,9 @@ fn cancel(shift: &mut Shift, plan: &Plan) -> Printed {
         return Ok("None of the specified partition reassignments are active.\n".to_owned());
     }
     shift.request(active.iter().map(|&(partition, _)| Command::Reassign { partition, target: None }))?;
-    Ok(format!("Successfully cancelled partition reassignments for: {}\n", names(shift, &active)))
+    Ok(format!(
+        "Successfully cancelled partition reassignment{} for: {}\n",
+        plural(active.len()),
+        names(shift, &active)
+    ))
 }

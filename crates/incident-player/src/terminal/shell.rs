@@ -2,12 +2,36 @@
 
 use super::args::Args;
 use super::filters::{FILTERS, filter};
-use super::{ACT, Printed, TOOLS, Tool, machines, table};
+use super::{ACT, Printed, TOOLS, Tool, ssh, table};
+use crate::logs::clock;
 use crate::shift::Shift;
 use kraftscope_core::time::Span;
 
 const MAX_LINE_BYTES: usize = 20_000;
 const MAX_FILES: usize = 50;
+/// The commands that run another command.
+pub(super) const WRAPPERS: [(&str, &str); 3] = [
+    ("ssh", "Runs df, du, iostat, systemctl and more on a broker's machine: ssh broker-1 df -h."),
+    ("watch", "Runs a command twice, to show what changes: watch -n 10 'COMMAND'."),
+    ("kafka-run-class", "Runs one of Kafka's tools by its class name, such as kafka.tools.GetOffsetShell."),
+];
+/// The main class of each of Kafka's tools, without its package.
+const CLASSES: [(&str, &str); 14] = [
+    ("BrokerApiVersionsCommand", "kafka-broker-api-versions"),
+    ("ClusterTool", "kafka-cluster"),
+    ("ConfigCommand", "kafka-configs"),
+    ("ConsoleConsumer", "kafka-console-consumer"),
+    ("ConsumerGroupCommand", "kafka-consumer-groups"),
+    ("DeleteRecordsCommand", "kafka-delete-records"),
+    ("DumpLogSegments", "kafka-dump-log"),
+    ("GetOffsetShell", "kafka-get-offsets"),
+    ("LeaderElectionCommand", "kafka-leader-election"),
+    ("LogDirsCommand", "kafka-log-dirs"),
+    ("MetadataQuorumCommand", "kafka-metadata-quorum"),
+    ("ReassignPartitionsCommand", "kafka-reassign-partitions"),
+    ("TopicCommand", "kafka-topics"),
+    ("TransactionsCommand", "kafka-transactions"),
+];
 
 pub(super) const FILES: Tool = Tool {
     name: "ls",
@@ -21,6 +45,15 @@ pub(super) const CAT: Tool = Tool {
     about: "Prints a file.",
     options: &[],
     run: |shift, args| args.words.iter().map(|name| shift.file(name).map(str::to_owned)).collect(),
+};
+
+pub(super) const HISTORY: Tool = Tool {
+    name: "history",
+    about: "Lists the commands that you have entered.",
+    options: &[],
+    run: |shift, _| {
+        Ok((1..).zip(shift.entries()).map(|(number, it)| format!("{number:5}  {}\n", it.command)).collect())
+    },
 };
 
 impl Shift {
@@ -123,8 +156,56 @@ fn here_document(line: &str) -> Option<(&str, &str, &str)> {
     Some((name, text, rest))
 }
 
+/// Splits the arguments of `ssh` or `watch` again, because both hand them to another shell.
+fn resplit(line: &[Token]) -> Result<Vec<Token>, String> {
+    let words =
+        line.iter().map_while(|token| if let Token::Word(word) = token { Some(word.as_str()) } else { None });
+    let words: Vec<&str> = words.collect();
+    let inner = tokens(&words.join(" "))?;
+    if inner.iter().any(|token| matches!(token, Token::Operator(';' | '&'))) {
+        return Err(format!("{0} runs one command or pipeline here. Repeat {0} for each of them.", words[0]));
+    }
+    Ok([&inner, &line[words.len()..]].concat())
+}
+
+/// Runs a pipeline twice. There is no Ctrl-C here to end a real `watch`.
+fn watch(shift: &mut Shift, mut command: &[Token]) -> Printed {
+    const USAGE: &str = "Usage: watch [-n SECONDS] COMMAND";
+    let mut seconds = Ok(2);
+    while let [Token::Word(option), rest @ ..] = command
+        && option.starts_with('-')
+    {
+        command = rest;
+        match (option.as_str(), rest) {
+            ("-n", [Token::Word(value), rest @ ..]) => (seconds, command) = (value.parse::<u16>(), rest),
+            ("-d" | "-t", _) => {}
+            ("--help", _) => return Ok(format!("{USAGE}\n")),
+            _ => seconds = option.strip_prefix("-n").ok_or(USAGE)?.parse(),
+        }
+    }
+    let is_command = matches!(command.first(), Some(Token::Word(name)) if name != "watch");
+    let seconds = seconds.ok().filter(|_| is_command).ok_or(USAGE)?;
+    let (began, actions, mut text) = (shift.now, shift.workstation.actions, String::new());
+    for round in 0..2 {
+        if round > 0 {
+            shift.pass(Span(Span::secs(seconds.into()).0.saturating_sub(shift.now.since(began).0)));
+        }
+        // A command that changes the cluster is not repeated.
+        if shift.workstation.actions == actions && shift.outcome().is_none() {
+            let printed = run_pipeline(shift, command)?;
+            text += &format!("Every {seconds}.0s: {}\n\n{printed}\n", clock(shift.now));
+        }
+    }
+    Ok(text)
+}
+
 fn run_pipeline(shift: &mut Shift, tokens: &[Token]) -> Printed {
-    let (tokens, file) = match tokens {
+    let tokens = match tokens.first() {
+        Some(Token::Word(name)) if name == "watch" => return watch(shift, &resplit(tokens)?[1..]),
+        Some(Token::Word(name)) if name == "ssh" => resplit(tokens)?,
+        _ => tokens.to_vec(),
+    };
+    let (tokens, file) = match &tokens[..] {
         [command @ .., Token::Operator('>'), Token::Word(file)] => (command, Some(file)),
         all => (all, None),
     };
@@ -145,21 +226,39 @@ fn run_pipeline(shift: &mut Shift, tokens: &[Token]) -> Printed {
     }
 }
 
-/// The tool with this name, which may have a path and `.sh`.
-pub(super) fn tool_named(name: &str) -> Option<&'static Tool> {
-    let name = name.rsplit('/').next().unwrap_or(name).trim_end_matches(".sh");
-    TOOLS.into_iter().find(|tool| tool.name == name || (name, tool.name) == ("sleep", "wait"))
+/// A command's name without its path and `.sh`.
+pub(super) fn base_name(name: &str) -> &str {
+    name.rsplit('/').next().unwrap_or(name).trim_end_matches(".sh")
 }
 
-fn run_command(shift: &mut Shift, words: &[String], is_piped: bool) -> Printed {
-    let words = machines::from_ssh(words)?;
-    let [name, rest @ ..] = &words[..] else {
+pub(super) fn tool_named(name: &str) -> Option<&'static Tool> {
+    let name = match base_name(name) {
+        "sleep" => "wait",
+        "kafkacat" => "kcat",
+        name => name,
+    };
+    TOOLS.into_iter().find(|tool| tool.name == name)
+}
+
+/// Replaces the class name at the start of the arguments of `kafka-run-class` with the name of its tool.
+pub(super) fn class_command(words: &[String]) -> Result<Vec<String>, String> {
+    let class = words.first().and_then(|name| name.rsplit('.').next());
+    let (_, tool) = CLASSES.iter().find(|(known, _)| Some(*known) == class).ok_or_else(|| {
+        format!("kafka-run-class needs one of these classes: {}.", CLASSES.map(|(class, _)| class).join(", "))
+    })?;
+    Ok([&[(*tool).to_owned()], &words[1..]].concat())
+}
+
+pub(super) fn run_command(shift: &mut Shift, words: &[String], is_piped: bool) -> Printed {
+    let [name, rest @ ..] = words else {
         return Err("A command is missing before '|' or '>'.".to_owned());
     };
-    match (name.as_str(), rest.first().and_then(|topic| tool_named(topic))) {
+    match (base_name(name), rest.first().and_then(|topic| tool_named(topic))) {
         ("help" | "man", Some(tool)) => return Ok(tool.help()),
         ("help" | "man" | "?", _) => return Ok(help()),
         ("echo", _) => return Ok(rest.join(" ") + "\n"),
+        ("ssh", _) => return ssh::ssh(shift, rest, is_piped),
+        ("kafka-run-class", _) => return run_command(shift, &class_command(rest)?, is_piped),
         _ => {}
     }
     let tool =
@@ -176,7 +275,8 @@ fn run_command(shift: &mut Shift, words: &[String], is_piped: bool) -> Printed {
 }
 
 fn help() -> String {
-    let rows = TOOLS.iter().map(|tool| [format!("  {}", tool.name), tool.about.to_owned()]);
+    let all = TOOLS.iter().map(|tool| (tool.name, tool.about)).chain(WRAPPERS);
+    let rows = all.map(|(name, about)| [format!("  {name}"), about.to_owned()]);
     format!(
         "Looking at the cluster takes 30 s and changing it a minute. Help, metrics and mistyped commands take no time.\n{}\n\
          Add --help to a command for its options. Output can be piped into {}.\n",

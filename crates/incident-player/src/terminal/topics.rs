@@ -1,6 +1,7 @@
 //! `kafka-topics` and `kafka-metadata-quorum`.
 
 use super::args::Args;
+use super::filters::grep::regex;
 use super::{Printed, Tool};
 use crate::shift::Shift;
 use kraftscope_core::node::Command;
@@ -22,7 +23,7 @@ pub(super) const TOPICS: Tool = Tool {
         ("--list", "Lists the topics."),
         ("--describe", "Prints the leader, replicas and ISR of each partition."),
         ("--alter", "Changes the number of partitions."),
-        ("--topic NAME", "Only this topic."),
+        ("--topic NAME", "Only this topic. --list and --describe also take a regular expression."),
         ("--partitions COUNT", "The new number of partitions, with --alter."),
         ("--exclude-internal", "Leaves out Kafka's own topics."),
         ("--under-replicated-partitions", "Only partitions with a replica outside the ISR."),
@@ -61,10 +62,16 @@ pub(super) fn ask(shift: &mut Shift, query: &Query) -> Printed {
 
 fn topics(shift: &mut Shift, args: &Args) -> Printed {
     let (action, only) = (args.one_of(&["--list", "--describe", "--alter"])?, args.get("--topic"));
-    only.map(|name| shift.topic(name)).transpose()?;
-    let is_wanted = |name: &str| {
-        only.is_none_or(|only| only == name) && !(args.has("--exclude-internal") && name.starts_with("__"))
-    };
+    // Source: `TopicFilter.IncludeList`, in which a comma separates alternatives.
+    let pattern =
+        regex(&format!("^(?:{})$", only.unwrap_or(".*").replace(',', "|").replace(' ', "")), false)?;
+    let is_wanted =
+        |name: &str| pattern.is_match(name) && !(args.has("--exclude-internal") && name.starts_with("__"));
+    if let Some(name) = only.filter(|_| action != "--list")
+        && !shift.metadata()?.topics.values().any(|topic| pattern.is_match(topic.name.as_str()))
+    {
+        return Err(format!("Topic '{name}' does not exist as expected"));
+    }
     match action {
         "--list" => {
             shift.look();

@@ -5,6 +5,8 @@ use super::{Printed, Tool, table};
 use crate::shift::Shift;
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::node::Command;
+use kraftscope_core::replication::transactions::Transactions;
+use kraftscope_core::sequence::ProducerId;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::TransactionView;
 use kraftscope_tools::print::timestamp;
@@ -80,13 +82,20 @@ fn describe(shift: &mut Shift, id: &str) -> Printed {
         format!("Failed to describe transaction state of transactional-id `{id}`: it does not exist")
     })?;
     let partitions: Vec<String> = it.partitions.iter().map(|&id| shift.names.show(id)).collect();
+    let genesis = shift.history.genesis();
+    let mut producers = genesis.producer_ids().zip(&genesis.producers);
+    let producer = producers.find(|(_, spec)| spec.transactional.is_some_and(|own| own.id == it.id));
+    let timeout = producer.map(|(node, _)| u64::from(shift.sim().settings_of(node).transaction_timeout.0));
+    let or_none = |number: Option<u64>| number.map_or_else(|| "None".to_owned(), |number| number.to_string());
     let row = [
         it.coordinator.number().to_string(),
         it.id.to_string(),
         it.producer_id.0.to_string(),
         it.epoch.0.to_string(),
         format!("{:?}", it.state),
-        it.started.map_or_else(|| "None".to_owned(), |time| timestamp(time).to_string()),
+        or_none(timeout),
+        or_none(it.started.map(timestamp)),
+        or_none(it.started.map(|time| shift.now.since(time).as_millis())),
         partitions.join(","),
     ];
     Ok(table(
@@ -96,11 +105,20 @@ fn describe(shift: &mut Shift, id: &str) -> Printed {
             "ProducerId",
             "ProducerEpoch",
             "TransactionState",
+            "TransactionTimeoutMs",
             "CurrentTransactionStartTimeMs",
+            "TransactionDurationMs",
             "TopicPartitions",
         ],
         [row],
     ))
+}
+
+/// The epoch of the coordinator that wrote the producer's last marker, or -1.
+fn coordinator_epoch(transactions: &Transactions, producer: ProducerId) -> String {
+    transactions
+        .last_marker(producer)
+        .map_or_else(|| "-1".to_owned(), |marker| marker.coordinator_epoch.to_string())
 }
 
 fn describe_producers(shift: &mut Shift, id: TopicPartition) -> Printed {
@@ -117,13 +135,21 @@ fn describe_producers(shift: &mut Shift, id: TopicPartition) -> Printed {
         [
             producer.0.to_string(),
             entry.epoch.0.to_string(),
+            coordinator_epoch(state.transactions(), *producer),
             sequence,
             timestamp(entry.last_timestamp).to_string(),
             open,
         ]
     });
     Ok(table(
-        ["ProducerId", "ProducerEpoch", "LastSequence", "LastTimestamp", "CurrentTransactionStartOffset"],
+        [
+            "ProducerId",
+            "ProducerEpoch",
+            "LatestCoordinatorEpoch",
+            "LastSequence",
+            "LastTimestamp",
+            "CurrentTransactionStartOffset",
+        ],
         rows,
     ))
 }
@@ -149,15 +175,26 @@ fn find_hanging(shift: &mut Shift, args: &Args) -> Printed {
                 known.iter().any(|it| it.producer_id == *producer && it.partitions.contains(&id)),
             );
             if !is_known && age > Span::secs(60 * u64::from(minutes)) {
+                let coordinator = coordinator_epoch(state.transactions(), *producer);
                 let numbers = [
                     u64::from(id.partition),
                     u64::from(producer.0),
                     u64::from(entry.epoch.0),
                     first.0,
+                    timestamp(entry.last_timestamp),
                     age.as_millis() / 60_000,
                 ];
-                let [partition, producer, epoch, first, age] = numbers.map(|number| number.to_string());
-                rows.push([shift.names.name(id.topic), partition, producer, epoch, first, age]);
+                let [partition, producer, epoch, first, last, age] = numbers.map(|number| number.to_string());
+                rows.push([
+                    shift.names.name(id.topic),
+                    partition,
+                    producer,
+                    epoch,
+                    coordinator,
+                    first,
+                    last,
+                    age,
+                ]);
             }
         }
     }
@@ -165,6 +202,15 @@ fn find_hanging(shift: &mut Shift, args: &Args) -> Printed {
         "# Only transactions older than {minutes} minutes are listed; see --max-transaction-timeout.\n"
     );
     let note = if rows.is_empty() { note } else { String::new() };
-    Ok(table(["Topic", "Partition", "ProducerId", "ProducerEpoch", "StartOffset", "Duration(min)"], rows)
-        + &note)
+    let header = [
+        "Topic",
+        "Partition",
+        "ProducerId",
+        "ProducerEpoch",
+        "CoordinatorEpoch",
+        "StartOffset",
+        "LastTimestamp",
+        "Duration(min)",
+    ];
+    Ok(table(header, rows) + &note)
 }

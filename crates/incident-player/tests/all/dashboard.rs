@@ -1,11 +1,11 @@
 //! The dashboard's metrics.
 
-use crate::terminal::start;
-use kraftscope_oncall::{INCIDENTS, Incident, Shift, builtin};
+use crate::terminal::{output, start};
+use kraftscope_oncall::{INCIDENTS, Incident, Outcome, Shift, builtin};
 use kraftscope_tutorials::Language;
 
 /// The current value of each series of a metric that has one, as `metrics` prints it.
-fn latest(shift: &mut Shift, metric: &str) -> Vec<f64> {
+pub(crate) fn latest(shift: &mut Shift, metric: &str) -> Vec<f64> {
     let output = shift.enter("metrics").output;
     let row = output.lines().find(|row| row.split(' ').next() == Some(metric)).unwrap_or_default();
     row.split(' ').filter_map(|cell| cell.split_once('=')?.1.parse().ok()).collect()
@@ -87,4 +87,68 @@ fn the_dashboard_does_not_name_an_unmonitored_reader() {
     let metrics = shift.enter("metrics").output;
     assert!(!metrics.contains("search") && !metrics.contains("reports"), "{metrics}");
     assert!(latest(&mut shift, "LocalTimeMs")[0] > 100.0, "{metrics}");
+}
+
+/// Source: `Sender.handleProduceResponse`, KIP-219. With this quota, Kafka 4.2.0 reports 10.5 ms.
+#[test]
+fn request_latency_excludes_the_throttle_time() {
+    let mut shift = start("5");
+    for client in ["acme", "globex"] {
+        output(
+            &mut shift,
+            &format!("kafka-configs --alter --client {client} --add-config producer_byte_rate=3000"),
+        );
+    }
+    shift.enter("wait 1m");
+    let peak = |name: &str| {
+        let charts = shift.screen().charts.into_iter().filter(|chart| chart.name == name);
+        charts.flat_map(|chart| chart.series).flat_map(|series| series.1).flatten().fold(0.0, f64::max)
+    };
+    assert!(peak("produce-throttle-time-max") > 5000.0);
+    assert!((1.0..50.0).contains(&peak("request-latency-avg")), "{}", peak("request-latency-avg"));
+}
+
+/// Source: `SenderMetrics.updateProduceRequestMetrics`, `ReplicaManager.appendToLocalLog`.
+#[test]
+fn rejected_records_count_as_sent_but_not_as_bytes_in() {
+    let mut shift = start("7");
+    let [sent, acknowledged, latency] =
+        ["record-send-rate", "acknowledged-record-rate", "request-latency-avg"]
+            .map(|it| latest(&mut shift, it)[0]);
+    assert!(sent > 10.0 && acknowledged < 10.0 && latency < 50.0, "{sent} {acknowledged} {latency}");
+    let bytes: f64 = latest(&mut shift, "BytesInPerSec").iter().sum();
+    assert!((bytes / (1000.0 * acknowledged) - 1.0).abs() < 0.2, "{bytes} B/s for {acknowledged} records/s");
+}
+
+/// Source: `ReplicaManager.underReplicatedPartitionCount`, `Partition.isUnderMinIsr`.
+#[test]
+fn an_offline_partition_is_not_under_replicated() {
+    let mut shift = start("12");
+    assert_eq!(latest(&mut shift, "OfflinePartitionsCount"), [1.0, 1.0]);
+    for metric in ["UnderReplicatedPartitions", "UnderMinIsrPartitionCount"] {
+        assert_eq!(latest(&mut shift, metric), [0.0, 0.0], "{metric}");
+    }
+}
+
+/// Source: `SenderMetricsRegistry`, `FetchMetricsRegistry`.
+#[test]
+fn throttle_times_have_kafkas_names_and_the_old_name_still_works() {
+    let mut shift = start("2");
+    let sizes =
+        ["produce-", "fetch-", ""].map(|it| latest(&mut shift, &format!("{it}throttle-time-max")).len());
+    assert_eq!(sizes, [2, 3, 0]);
+    assert_eq!(output(&mut shift, "metrics throttle-time-max").lines().count(), 1 + 2 + 3);
+}
+
+#[test]
+fn low_latency_is_not_healthy_if_writes_are_throttled_or_rejected() {
+    for command in [
+        "kafka-configs --alter --client checkout --add-config producer_byte_rate=10000",
+        "kafka-configs --alter --topic orders --add-config max.message.bytes=10",
+    ] {
+        let mut shift = start("8");
+        let fix = shift.solution().remove(0);
+        output(&mut shift, &format!("{command}; {fix}; wait 60m"));
+        assert_eq!(shift.outcome(), Some(Outcome::TimeUp), "{command}");
+    }
 }

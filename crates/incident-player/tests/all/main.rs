@@ -2,7 +2,10 @@
 //!
 //! They share one binary, which compiles faster than many.
 
+mod configs;
 mod dashboard;
 mod incidents;
+mod logs;
 mod score;
 mod terminal;
+mod tools;

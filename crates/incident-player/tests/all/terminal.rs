@@ -13,6 +13,14 @@ pub(crate) fn start(number: &str) -> Shift {
     Shift::start(incident(number)).expect("it starts")
 }
 
+/// What a command prints. It has to succeed.
+#[track_caller]
+pub(crate) fn output(shift: &mut Shift, command: &str) -> String {
+    let entry = shift.enter(command);
+    assert!(!entry.failed, "{command}: {}", entry.output);
+    entry.output
+}
+
 /// Source: the output of the same commands on Kafka 4.2.0.
 #[test]
 fn tool_output_matches_kafkas() {
@@ -79,7 +87,7 @@ fn queries_and_actions_take_time_but_a_mistyped_command_does_not() {
         ("kafka-topics --help", 0, false),
         ("kubectl get pods", 0, true),
         ("kafka-topics --delete --topic orders", 0, true),
-        ("kafka-topics --describe | awk 1", 0, true),
+        ("kafka-topics --describe | sed 1d", 0, true),
         ("ssh broker-9 df -h", 0, true),
         ("app set billing heartbeat.interval.ms=90000", 0, true),
         ("ssh root@broker-1 'df -h'", 30, false),

@@ -3,11 +3,12 @@
 //! Source: `ConsumerGroupCommand`, in Java and in Scala.
 
 use super::{DescribeError, hash_map, synthetic};
-use kraftscope_core::id::{Text, TopicPartition};
+use kraftscope_core::id::{NodeId, Text, TopicPartition};
 use kraftscope_core::process::Process;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::view::{GroupMemberView, GroupView};
+use kraftscope_core::world::limits::CLIENT_ID;
 use std::collections::BTreeSet;
 
 /// The output for one group.
@@ -48,15 +49,19 @@ struct Row {
     partition: u16,
     committed: Option<u64>,
     end: Option<u64>,
-    consumer: Consumer,
+    /// `-` in every column if the partition has no consumer.
+    consumer: MemberIdentity,
 }
 
-/// A group member, or `-` in every column.
-#[derive(Clone)]
-struct Consumer {
-    id: String,
-    host: String,
-    client: String,
+/// The columns that identify a group member.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MemberIdentity {
+    /// The member id, under `CONSUMER-ID`.
+    pub id: String,
+    /// The address that it connects from.
+    pub host: String,
+    /// Its `client.id`.
+    pub client: String,
 }
 
 fn describe(sim: &Sim, group: &GroupView) -> GroupDescription {
@@ -81,31 +86,46 @@ fn rows(sim: &Sim, group: &GroupView) -> Vec<Row> {
         members.iter().flat_map(|member| member.assigned.iter().copied()).collect();
     let free: Vec<TopicPartition> =
         group.offsets.iter().map(|(partition, _)| *partition).filter(|at| !taken.contains(at)).collect();
-    let nobody = Consumer { id: "-".into(), host: "-".into(), client: "-".into() };
+    let nobody = MemberIdentity { id: "-".into(), host: "-".into(), client: "-".into() };
     let mut rows = Vec::new();
     for member in members {
-        rows.extend(partitions(sim, group, &member.assigned, &consumer(sim, group, member)));
+        rows.extend(partitions(
+            sim,
+            group,
+            &member.assigned,
+            &member_identity(sim, member.member, group.protocol == "classic"),
+        ));
     }
     rows.extend(partitions(sim, group, &free, &nobody));
     rows
 }
 
-/// A simulated member id such as `consumer-1-9763` consists of the client id and a number in place of the UUID.
-fn consumer(sim: &Sim, group: &GroupView, member: &GroupMemberView) -> Consumer {
-    let (seed, id) = (sim.world().genesis.seed, member.member.as_str());
-    let client = id.rsplit_once('-').map_or(id, |(client, _)| client);
-    let number: u16 = client.rsplit_once('-').and_then(|(_, number)| number.parse().ok()).unwrap_or_default();
-    Consumer {
-        id: match group.protocol {
-            "classic" => format!("{client}-{}", synthetic::long_id(seed, &("member", id))),
-            _ => synthetic::id(seed, &("member", id)),
+/// How Kafka would name a member of a classic or a consumer group.
+///
+/// A simulated member id such as `consumer-1-9763` consists of the client's name and a number in place of the UUID.
+pub fn member_identity(sim: &Sim, member: Text, is_classic: bool) -> MemberIdentity {
+    let (seed, id) = (sim.world().genesis.seed, member.as_str());
+    let name = id.rsplit_once('-').map_or(id, |(client, _)| client);
+    let number: u16 = name.rsplit_once('-').and_then(|(_, number)| number.parse().ok()).unwrap_or_default();
+    let own = NodeId::parse(name).ok().and_then(|node| sim.world().machines.configs.setting(node, CLIENT_ID));
+    let client = own.as_ref().map_or(name, Text::as_str);
+    MemberIdentity {
+        id: if is_classic {
+            format!("{client}-{}", synthetic::long_id(seed, &("member", id)))
+        } else {
+            synthetic::id(seed, &("member", id))
         },
         host: format!("/10.0.{}.{}", number / 256, number % 256),
         client: client.into(),
     }
 }
 
-fn partitions(sim: &Sim, group: &GroupView, partitions: &[TopicPartition], consumer: &Consumer) -> Vec<Row> {
+fn partitions(
+    sim: &Sim,
+    group: &GroupView,
+    partitions: &[TopicPartition],
+    consumer: &MemberIdentity,
+) -> Vec<Row> {
     let (world, names) = (sim.world(), sim.world().names());
     let end = |partition: TopicPartition| {
         let leader = world.leader_of(partition)?.0?;

@@ -28,7 +28,7 @@ mod replay;
 mod synthetic;
 mod topics;
 
-pub use groups::{GroupDescription, groups};
+pub use groups::{GroupDescription, MemberIdentity, groups, member_identity};
 pub use outcome::outcome;
 pub(crate) use outcome::{Reply, reply};
 pub use query::{Answer, Query, ask, known};

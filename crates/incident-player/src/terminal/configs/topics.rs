@@ -1,0 +1,142 @@
+//! The configs of topics.
+//!
+//! Source: `LogConfig`, `ServerTopicConfigSynonyms`.
+//! Left out: checks that involve two configs, and the validation of most configs that are not simulated.
+
+use super::throttles::{self, REPLICAS};
+use super::{Changes, ConfigStore, config_line, put};
+use crate::shift::Shift;
+use crate::terminal::Printed;
+use kraftscope_core::config::{find, key_use};
+use kraftscope_core::id::TopicId;
+use kraftscope_core::node::Command;
+use kraftscope_core::record::TopicConfig;
+use kraftscope_core::release::Release;
+use kraftscope_core::scenario::words;
+use std::collections::BTreeMap;
+
+const COMPRESSION_TYPES: [&str; 6] = ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"];
+
+/// The topic configs that the simulator has.
+pub(super) fn simulated() -> impl Iterator<Item = TopicConfig> {
+    [TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable]
+        .into_iter()
+        .chain(TopicConfig::LOG_SETTINGS)
+}
+
+fn invalid(why: &str) -> String {
+    format!("InvalidConfigurationException: {why}")
+}
+
+/// Validates a value as this release does. `name` is the key as typed, for a topic or for the brokers.
+pub(super) fn parse_value(shift: &Shift, key: TopicConfig, name: &str, text: &str) -> Result<u32, String> {
+    // KIP-1030 raised the minimum, and KAFKA-19080 began to enforce it for topics.
+    let is_old = shift.history.genesis().settings.release.is_before(Release::V4_1);
+    let min_segment_bytes = if is_old { 14 } else { 1 << 20 };
+    if key == TopicConfig::SegmentBytes && text.parse::<i32>().is_ok_and(|bytes| bytes < min_segment_bytes) {
+        return Err(invalid(&format!(
+            "Invalid value {text} for configuration {name}: Value must be at least {min_segment_bytes}"
+        )));
+    }
+    words::log_setting(key, text).map_err(|why| invalid(&why.replace(key.names().1, name)))
+}
+
+fn check_unsimulated(name: &str, value: Option<&str>) -> Result<(), String> {
+    if !key_use(name).is_some_and(|uses| uses.topic) {
+        let known: Vec<&str> = simulated().map(|key| key.names().0).chain(REPLICAS).collect();
+        return Err(invalid(&format!(
+            "Unknown topic config name: {name}\nSimulated here: {}",
+            known.join(", ")
+        )));
+    }
+    match value.filter(|value| name == "compression.type" && !COMPRESSION_TYPES.contains(value)) {
+        Some(value) => Err(invalid(&format!(
+            "Invalid value {value} for configuration {name}: String must be one of: {}",
+            COMPRESSION_TYPES.join(", ")
+        ))),
+        None => Ok(()),
+    }
+}
+
+impl ConfigStore {
+    /// The command that makes a topic follow the brokers' default for this key.
+    pub(super) fn inherit(&mut self, topic: TopicId, key: TopicConfig) -> Command {
+        let (name, broker_key) = key.names();
+        let default = self.brokers.get(&(None, broker_key.to_owned())).and_then(|text| key.read(text).ok());
+        if default.is_some() {
+            self.inherited.insert((topic, name));
+        } else {
+            self.inherited.remove(&(topic, name));
+        }
+        Command::ConfigureTopic { topic, key, value: default.unwrap_or(TopicConfig::UNSET) }
+    }
+}
+
+/// Applies all changes or none. Returns remarks on those that have no effect.
+pub(super) fn alter(shift: &mut Shift, topic: TopicId, changes: &Changes<'_>) -> Printed {
+    let (mut store, mut commands, mut remarks) =
+        (shift.workstation.configs.clone(), Vec::new(), String::new());
+    for &(name, value) in changes {
+        match (simulated().find(|key| key.names().0 == name), value) {
+            (Some(key), None) => commands.push(store.inherit(topic, key)),
+            (Some(key), Some(text)) => {
+                commands.push(Command::ConfigureTopic {
+                    topic,
+                    key,
+                    value: parse_value(shift, key, name, text)?,
+                });
+                store.inherited.remove(&(topic, key.names().0));
+            }
+            (None, _) => {
+                if REPLICAS.contains(&name) {
+                    throttles::check_replicas(name, value.unwrap_or_default())
+                        .map_err(|why| invalid(&why))?;
+                } else {
+                    check_unsimulated(name, value)?;
+                    remarks.extend(value.map(|_| format!("# {name} is stored, but is not simulated.\n")));
+                }
+                put(&mut store.topics, (topic, name.to_owned()), value.map(str::to_owned));
+            }
+        }
+    }
+    let changes_throttles = changes.iter().any(|(name, _)| REPLICAS.contains(name));
+    if changes_throttles {
+        throttles::commit(shift, store)?;
+    } else {
+        shift.workstation.configs = store;
+    }
+    shift.request(commands).map(|()| remarks)
+}
+
+/// Describes the named topic, or all of them.
+pub(super) fn describe(shift: &mut Shift, name: Option<&str>, with_defaults: bool) -> Printed {
+    let only = name.map(|name| shift.topic(name)).transpose()?;
+    shift.look();
+    let (store, settings, mut text) =
+        (&shift.workstation.configs, &shift.history.genesis().settings, String::new());
+    for (&id, topic) in shift.metadata()?.topics.iter().filter(|(id, _)| only.is_none_or(|only| only == **id))
+    {
+        let own = |name: &str, value: &str| config_line(name, value, Some(("DYNAMIC_TOPIC_CONFIG", name)));
+        let stored = store.topics.iter().filter(|((of, _), _)| *of == id);
+        let mut lines: BTreeMap<&str, String> =
+            stored.map(|((_, name), value)| (name.as_str(), own(name, value))).collect();
+        for key in simulated() {
+            let (name, broker_key) = key.names();
+            let line = match topic.config(key).map(|value| key.show(value)) {
+                Some(value) if !store.inherited.contains(&(id, name)) => Some(own(name, &value)),
+                _ if !with_defaults => None,
+                Some(value) => {
+                    Some(config_line(name, &value, Some(("DYNAMIC_DEFAULT_BROKER_CONFIG", broker_key))))
+                }
+                None => find(broker_key)
+                    .zip(settings.get(broker_key))
+                    .map(|(setting, value)| config_line(name, &setting.show(value), None)),
+            };
+            put(&mut lines, name, line);
+        }
+        let scope = if with_defaults { "All" } else { "Dynamic" };
+        text += &format!("{scope} configs for topic {} are:\n", topic.name);
+        text.extend(lines.into_values());
+    }
+    Ok(text)
+}
