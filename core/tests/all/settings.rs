@@ -620,6 +620,9 @@ fn an_unsupported_topic_key_lists_the_log_settings_too() {
 #[test]
 fn a_ratio_is_parsed_into_hundredths() {
     let parse = kraftscope_core::config::parse_ratio;
-    assert_eq!(["0", "0.5", "0.259", "1", "1.000"].map(parse), [0, 50, 25, 100, 100].map(Some));
-    assert_eq!(["", ".5", "0.", "1.001", "2", "-0.5", "0.5x"].map(parse), [None; 7]);
+    assert_eq!(
+        ["0", "0.", "0.5", ".5", "0.259", "1", "1.000"].map(parse),
+        [0, 0, 50, 50, 25, 100, 100].map(Some)
+    );
+    assert_eq!(["", ".", "1.001", "2", "-0.5", "0.5x"].map(parse), [None; 6]);
 }

@@ -96,9 +96,10 @@ impl Batch {
         self.records.push(record);
     }
 
-    /// Whether the batch accepts no more records, given `batch.size` (`isFull`).
+    /// Whether the batch accepts no more records, given `batch.size` (`isFull`). A larger record gets a buffer of its
+    /// estimated size, which it does not quite fill.
     pub fn is_full(&self, batch_size: u32) -> bool {
-        self.room(1, batch_size) == 0
+        self.room(1, batch_size.max(self.memory)) == 0
     }
 
     /// How many more records of `size` bytes fit within `limit` (`hasRoomFor`), as one series of equal sizes.
@@ -119,10 +120,11 @@ impl Batch {
         (limit.saturating_sub(header) / record.size.unwrap_or(1).max(1)).clamp(1, most)
     }
 
-    /// Splits a batch that was too large into batches of `batch_size`, or into halves if it was split before. The parts
+    /// Splits a batch that was too large into batches of `batch.size`, or into halves if it was split before. The parts
     /// keep their sequence numbers and their deadline (`RecordAccumulator.splitAndReenqueue`, KAFKA-8350).
-    pub(super) fn split(&self, batch_size: u32) -> Vec<Batch> {
-        let limit = if self.was_split { (self.bytes() / 2) as u32 } else { batch_size };
+    pub(super) fn split(&self, settings: &Settings) -> Vec<Batch> {
+        let halves = self.was_split && settings.features.split_batches_halved;
+        let limit = if halves { (self.bytes() / 2) as u32 } else { settings.batch_records };
         let (mut parts, mut before) = (Vec::<Batch>::new(), 0);
         for series in &self.records {
             let series = &Record { size: series.size.map(|size| size - offset_delta(before).0), ..*series };

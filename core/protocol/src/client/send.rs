@@ -97,6 +97,11 @@ impl Producer {
         self.blocked = waiting;
     }
 
+    /// Whether a send is waiting for `buffer.memory`. No batch lingers then (`RecordAccumulator.batchReady`).
+    pub(super) fn waits_for_memory(&self) -> bool {
+        self.blocked.iter().any(|send| self.resolve(send).is_some())
+    }
+
     /// The topic of `send`, once its metadata is known and the requested partition exists.
     fn resolve(&self, send: &BlockedSend) -> Option<TopicId> {
         let metadata = &self.network.metadata;

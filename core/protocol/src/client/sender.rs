@@ -99,7 +99,8 @@ impl Producer {
             self.network.maybe_update(settings, now, out);
             return self.arm_while_waiting(settings, now, out);
         }
-        let flushing = self.flushes().then(|| Producer::without_linger(settings));
+        let flushing =
+            (self.flushes() || self.waits_for_memory()).then(|| Producer::without_linger(settings));
         let settings = flushing.as_ref().unwrap_or(settings);
         loop {
             let muted = self.muted();
@@ -301,7 +302,7 @@ impl Producer {
 
     /// Replaces a batch that was too large with smaller ones. This does not count as a retry.
     fn split(&mut self, batch: &Batch, out: &mut Out) {
-        let parts = batch.split(self.settings.batch_records);
+        let parts = batch.split(&self.settings);
         out.note(Note::BatchSplit {
             partition: batch.partition,
             count: batch.count(),

@@ -4,7 +4,8 @@
 //! returned as placeholders, so that the reader can advance past them.
 //! Source: `LocalLog.read`, `UnifiedLog.fetchOffsetByTimestamp`, `FileRecords.searchForTimestamp`; KIP-74, KIP-734.
 //!
-//! Left out: the offset and time indexes. A lookup by timestamp scans the log.
+//! Left out: the offset and time indexes. A lookup by timestamp scans the log. Kafka finds the largest timestamp per
+//! segment, so it can return a record below the log start offset; here only the remaining records count.
 
 use super::disk::ReplicaLog;
 use crate::id::Offset;

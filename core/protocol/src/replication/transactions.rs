@@ -13,6 +13,7 @@
 use super::disk::ReplicaLog;
 use super::manager::ReplicaManager;
 use super::purgatory::CommitStatus;
+use super::validation;
 use crate::config::Acks;
 use crate::id::{Correlation, LeaderEpoch, NodeId, Offset, TopicPartition};
 use crate::log::Log;
@@ -236,6 +237,7 @@ impl ReplicaManager {
         if *same_epoch {
             record.marks = record.marks.with(RecordAttributes::SAME_EPOCH);
         }
+        validation::complete(&mut record, self.settings.has_record_sizes(), now);
         let mut waiting = Vec::with_capacity(partitions.len());
         for &partition in partitions {
             let batch = ProduceBatch { partition, records: Vec::from([record]) };

@@ -306,6 +306,12 @@ switches! {
     /// A leader accepts any sequence number from a producer that it does not know. Off: it answers UNKNOWN_PRODUCER_ID
     /// unless the number is 0.
     unknown_producers_accepted: from V2_5, "KIP-360";
+    /// A batch that is still too large after a split is halved. Off: it is split by `batch.size` again, until it expires.
+    split_batches_halved: from V4_2, "KAFKA-8350";
+    /// A fetch that exceeds a quota gets no records. Off: it gets them.
+    throttled_fetch_is_empty: from V2_0, "KIP-219";
+    /// A consumer's fetch is limited to ten seconds of its quota, so that it can succeed.
+    fetch_capped_by_quota: from V2_5, "KAFKA-9677";
 
     // Transactions.
     /// A leader verifies with the coordinator that a batch belongs to a transaction before accepting the first one.

@@ -70,9 +70,19 @@ impl Sim {
         from: NodeId,
         to: NodeId,
         correlation: Correlation,
-        message: Message,
+        mut message: Message,
         step: &mut Step,
     ) {
+        if self.world.machines.configs.has_limits() {
+            let features = &self.world.genesis.settings.features;
+            self.world.machines.limit_fetch(
+                self.world.now,
+                (from, to),
+                &mut message,
+                features,
+                &mut step.notes,
+            );
+        }
         if let Some(meter) = &mut self.meter {
             meter.sent(from, to, &message);
         }

@@ -17,6 +17,7 @@ use kraftscope_protocol::id::{NodeId, NodeKind, Text};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::{Entry, Record, RecordAttributes};
 use kraftscope_protocol::short::ShortMap;
+use kraftscope_protocol::switches::Features;
 use kraftscope_protocol::time::{Span, Time, Timestamp};
 use kraftscope_protocol::wire::{Fetched, Message, PartitionRaftBody, RaftMessage};
 
@@ -220,6 +221,35 @@ impl Machines {
             self.charge_quota(at, (client, broker, is_request), bytes, notes);
         }
         Some(wait)
+    }
+
+    /// Applies a consumer's quota to a fetch: limits the size that a request asks for, and removes the records from a
+    /// response that exceeds the quota.
+    pub(crate) fn limit_fetch(
+        &mut self,
+        now: Time,
+        (from, to): (NodeId, NodeId),
+        message: &mut Message,
+        features: &Features,
+        notes: &mut Vec<Note>,
+    ) {
+        let client = if message.is_request() { from } else { to };
+        let Some(rate) = self.configs.limit(client, Limit::ConsumerByteRate) else { return };
+        let bytes = record_bytes(message, |_| true).unwrap_or(0);
+        match message {
+            Message::FetchRequest(request) if features.fetch_capped_by_quota => {
+                request.max_bytes = request.max_bytes.min(Quota::max_bytes(rate));
+            }
+            Message::FetchResponse(response) if features.throttled_fetch_is_empty && bytes > 0 => {
+                let quota = self.loads.entry(from).or_default().quotas.entry((client, false)).or_default();
+                let time = quota.probe(now, bytes, rate, MAX_WAIT);
+                if time > Span::ZERO {
+                    notes.push(Note::ClientThrottled { client, broker: from, time });
+                    response.partitions.iter_mut().for_each(|it| it.data = Fetched::Records(Vec::new()));
+                }
+            }
+            _ => {}
+        }
     }
 
     /// Writes the records of a message that a broker has just received.

@@ -5,8 +5,11 @@
 //! client's next request until the rate would be back at the quota.
 //! Source: `ClientQuotaManager`, `Rate.windowSize`, `QuotaUtils.throttleTime`, KIP-13, KIP-219.
 //!
-//! Left out: request rate quotas. The response that exceeds a fetch quota still carries its records. A client does not
-//! extend its request timeout by the throttle time.
+//! A fetch response that would exceed the quota is sent without its records, which then do not count
+//! (`KafkaApis.handleFetchRequest`).
+//!
+//! Left out: request rate quotas. A client does not extend its request timeout by the throttle time. Before 2.0, Kafka
+//! delays the response instead of the next request.
 
 use alloc::vec::Vec;
 use kraftscope_protocol::time::{Span, Time};
@@ -28,6 +31,21 @@ impl Quota {
     /// How long the broker still ignores the client.
     pub(super) fn muted_for(&self, now: Time) -> Span {
         self.muted_until.max(now).since(now)
+    }
+
+    /// The most that a client with no recent usage can fetch without being throttled (`getMaxValueInQuotaWindow`).
+    pub(super) fn max_bytes(rate: u64) -> u32 {
+        u32::try_from(rate.saturating_mul(WINDOWS - 1)).unwrap_or(u32::MAX)
+    }
+
+    /// Throttles the client if `bytes` would exceed the quota, without recording them (`unrecordQuotaSensor`). Returns
+    /// the throttle time.
+    pub(super) fn probe(&mut self, now: Time, bytes: u64, rate: u64, most: Span) -> Span {
+        let throttle = self.record(now, bytes, rate, most);
+        if let Some((_, sum)) = self.samples.last_mut() {
+            *sum -= bytes;
+        }
+        throttle
     }
 
     /// Adds `bytes` to the usage without muting the client. Returns the time at which they were counted.

@@ -142,15 +142,15 @@ impl fmt::Display for Value {
     }
 }
 
-/// Parses a ratio from 0 to 1, such as `0.5`, into hundredths. Further digits are ignored.
+/// Parses a ratio from 0 to 1, such as `0.5` or `.5`, into hundredths. Further digits are ignored.
 pub fn parse_ratio(text: &str) -> Option<u32> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
-    if fraction.is_empty() || !fraction.bytes().all(|digit| digit.is_ascii_digit()) {
+    if ["", "."].contains(&text) || !fraction.bytes().all(|digit| digit.is_ascii_digit()) {
         return None;
     }
     let digits = fraction.bytes().chain(*b"00").take(2);
     match whole {
-        "0" => Some(digits.fold(0, |sum, digit| 10 * sum + u32::from(digit - b'0'))),
+        "" | "0" => Some(digits.fold(0, |sum, digit| 10 * sum + u32::from(digit - b'0'))),
         "1" if fraction.bytes().all(|digit| digit == b'0') => Some(100),
         _ => None,
     }
