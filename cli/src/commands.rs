@@ -18,6 +18,7 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let (text, file) = (read(&options.file)?, options.file.display());
     let history = History::from_text(&text).map_err(|error| format!("{file}: {error}"))?;
+    crate::run::warn(&options.file, &history);
     for error in history.unplayed() {
         tell!("{file}: {error}; this action is omitted from the script");
     }

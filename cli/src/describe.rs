@@ -72,6 +72,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = arguments::read(&options.file)?;
     let named = |error: &dyn std::fmt::Display| format!("{}: {error}", options.file.display());
     let mut history = History::from_text(&text).map_err(|error| named(&error))?;
+    crate::run::warn(&options.file, &history);
     for error in history.unplayed() {
         tell!("{}; continuing with the remaining actions", named(error));
     }

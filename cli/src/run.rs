@@ -2,16 +2,17 @@
 
 use crate::arguments::read;
 use kraftscope_core::beats::{self, Position, Subject};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, ScriptRunner};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Runs a scenario file and prints what happened, one note per line
 ///
-/// If the file has `show` commands with no '----' line below them, their output is printed instead.
+/// If the file has `show` commands with no '----' line below them, their output is printed instead. If an `expect`
+/// fails, the output up to that line is printed before the error.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// A scenario file, such as one exported from the page
@@ -46,12 +47,18 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = read(&options.file)?;
     let named = |error: ScenarioError| format!("{}: {error}", options.file.display());
     let asks_for_notes = !(options.trace || options.json || options.digest || options.beats);
-    let history = match History::from_text(&text) {
+    let (mut history, mut script) = match ScriptRunner::begin(&text) {
         Err(error) if asks_for_notes && error.message.starts_with(UNANSWERED) => {
-            return print_shown(&text).map_err(named);
+            warn_about_cluster(&options.file, &text);
+            return print_shown_until_failure(&text).map_err(named);
         }
-        played => played.map_err(named)?,
+        begun => begun.map_err(named)?,
     };
+    let played = script.go_on(&mut history, u64::MAX).map(drop);
+    warn(&options.file, &history);
+    if played.as_ref().is_err_and(|error| options.json || options.digest || !is_expectation(&text, error)) {
+        return played.map_err(named);
+    }
     for error in history.unplayed() {
         tell!("{}: {error}; continuing with the remaining actions", options.file.display());
     }
@@ -67,7 +74,37 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     } else {
         print_notes(&history);
     }
-    Ok(())
+    played.map_err(named)
+}
+
+/// Reports the settings and limits of a run that a real cluster would treat differently.
+pub(crate) fn warn(file: &Path, history: &History) {
+    for caveat in history.caveats() {
+        tell!("{}: warning: {caveat}", file.display());
+    }
+}
+
+/// Like [`warn`], for the cluster description alone.
+pub(crate) fn warn_about_cluster(file: &Path, text: &str) {
+    let cluster: Vec<&str> = text.lines().take_while(|line| line.trim() != "----").collect();
+    if let Ok(history) = History::from_text(&cluster.join("\n")) {
+        warn(file, &history);
+    }
+}
+
+/// Whether the error is about an `expect` line. The run up to that line is then worth printing.
+fn is_expectation(text: &str, error: &ScenarioError) -> bool {
+    let line = (1..).zip(text.lines()).find(|(number, _)| *number == error.line);
+    line.is_some_and(|(_, line)| line.trim_start().starts_with("expect "))
+}
+
+/// Like [`print_shown`], but if a line fails, it still prints the output of the lines before it.
+fn print_shown_until_failure(text: &str) -> Result<(), ScenarioError> {
+    print_shown(text).inspect_err(|error| {
+        let before: Vec<&str> = text.lines().take(error.line.saturating_sub(1) as usize).collect();
+        // The first error is the one to report.
+        let _ = print_shown(&before.join("\n"));
+    })
 }
 
 /// Prints the output of the file's `show` commands, by running it as a case file with empty expected output.

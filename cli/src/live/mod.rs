@@ -113,6 +113,9 @@ fn start(options: &Options, format: Format, end: Sender<End>) -> Result<Live, St
         ));
     }
     let text = options.file.as_deref().map(read).transpose()?;
+    if let Some((file, text)) = options.file.as_deref().zip(text.as_deref()) {
+        crate::run::warn_about_cluster(file, text);
+    }
     let log = options.log;
     let listener = Arc::new(move |news| match news {
         Notification::Request(what) if log => format.note(&what),

@@ -19,7 +19,7 @@ fn command(line: &str) -> Command {
 }
 
 /// Runs a command and returns its standard output, standard error and whether it succeeded. It must not panic.
-fn call(line: &str) -> (String, String, bool) {
+pub(crate) fn call(line: &str) -> (String, String, bool) {
     let output = command(line).output().expect("the program starts");
     let [stdout_text, wrong] =
         [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("the output is UTF-8"));
@@ -40,7 +40,7 @@ fn data(line: &str) -> Value {
 }
 
 /// Writes a temporary file and returns its path.
-fn file(name: &str, text: &str) -> String {
+pub(crate) fn file(name: &str, text: &str) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, text).expect("it can be written");
     path.display().to_string()

@@ -8,3 +8,4 @@ mod grade;
 mod lab;
 mod live;
 mod oncall;
+mod run;

@@ -148,8 +148,8 @@ impl State {
     pub(crate) fn expect(&mut self, condition: Result<Condition, String>, text: &str) -> Result<(), Failure> {
         let failure = match condition {
             Ok(condition) if self.history.holds(&condition) => return Ok(()),
-            Ok(condition) => {
-                let message = format!("expectation '{text}' failed{}", self.actual_values(&condition, text));
+            Ok(_) => {
+                let message = format!("expectation '{text}' failed{}", self.actual_values(text));
                 Failure { kind: FailureKind::Expectation, message }
             }
             Err(error) => error.into(),
@@ -159,15 +159,12 @@ impl State {
     }
 
     /// The end of the message for a condition that does not hold, such as `: it is broker-2`. It may be empty.
-    pub(crate) fn actual_values(&self, condition: &Condition, text: &str) -> String {
-        let sim = self.history.sim();
-        match condition.found(sim) {
-            found if !found.is_empty() => format!(": {found}"),
-            _ if sim.checker().is_none() && text.contains("lost ") => {
-                ": lost records are not counted; remove 'checks off' from the scenario".into()
-            }
-            _ => String::new(),
+    pub(crate) fn actual_values(&self, text: &str) -> String {
+        let found = self.history.mismatch(text);
+        if self.history.sim().checker().is_none() && text.contains("lost ") {
+            return found + ": lost records are not counted; remove 'checks off' from the scenario";
         }
+        found
     }
 
     pub(crate) fn expectations(&self) -> Expectations {

@@ -93,7 +93,7 @@ impl State {
 
     fn timed_out(&self, text: &str, timeout: Span) -> Failure {
         let detail = match Condition::parse(text, &self.history.names()) {
-            Ok(condition) => self.actual_values(&condition, text),
+            Ok(_) => self.actual_values(text),
             Err(error) => format!(": {error}"),
         };
         let remedy = if self.clock.is_held() { "; the cluster is paused: resume it with 'go'" } else { "" };

@@ -7,9 +7,11 @@
 //! Invariant: event n of a branch is the same on every replay.
 
 mod branch;
+mod caveats;
 mod chunk;
 mod effective;
 mod event_log;
+mod mismatch;
 mod play;
 mod recording;
 mod replay;

@@ -287,16 +287,17 @@ fn part_of(history: &mut History, line: &Line, began: LineStart, budget: &mut u6
         Line::Until(condition, text) => {
             let came = wait(history, &as_of_now(history, condition, text), text, &mut left)?;
             if !came && is_over(history) {
-                return Err(format!("'{text}' did not become true within {MAX_EVENTS_PER_LINE} events"));
+                let found = history.mismatch(text);
+                return Err(format!(
+                    "'{text}' did not become true within {MAX_EVENTS_PER_LINE} events{found}"
+                ));
             }
             came
         }
         Line::Expect(condition, text) => {
             let condition = &as_of_now(history, condition, text);
             if !history.holds(condition) {
-                let found = condition.found(history.sim());
-                let because = if found.is_empty() { "" } else { ": " };
-                return Err(format!("'{text}' does not hold{because}{found}"));
+                return Err(format!("'{text}' does not hold{}", history.mismatch(text)));
             }
             true
         }

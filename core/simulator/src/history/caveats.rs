@@ -1,0 +1,164 @@
+//! Reports the parts of a run that a real cluster of its release and mode would treat differently.
+//!
+//! They are warnings and not errors, so that every saved run opens.
+
+use super::History;
+use crate::world::action::{Action, Change};
+use crate::world::genesis::Genesis;
+use crate::world::limits::Limit;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use kraftscope_protocol::mode::Mode;
+use kraftscope_protocol::node::Command;
+use kraftscope_protocol::record::TopicConfig;
+use kraftscope_protocol::release::Release;
+
+/// The settings that some releases lack, by the first release that has them. Topic configs are under their broker key.
+const ADDED: [(Release, &str); 13] = [
+    // KIP-98, KIP-134, KIP-144, KIP-214.
+    (
+        Release::V1_1,
+        "enable.idempotence isolation.level transaction.timeout.ms group.initial.rebalance.delay.ms \
+         reconnect.backoff.max.ms zookeeper.max.in.flight.requests",
+    ),
+    // KIP-91, KIP-354, KIP-389, KIP-392, KIP-402.
+    (
+        Release::V2_3,
+        "delivery.timeout.ms log.cleaner.max.compaction.lag.ms group.max.size client.rack max.connections",
+    ),
+    // KIP-392.
+    (Release::V2_4, "replica.selector.class"),
+    // KIP-601.
+    (Release::V2_8, "socket.connection.setup.timeout.ms socket.connection.setup.timeout.max.ms"),
+    // KIP-794.
+    (Release::V3_3, "partitioner.adaptive.partitioning.enable partitioner.ignore.keys"),
+    // KIP-854.
+    (Release::V3_4, "producer.id.expiration.ms producer.id.expiration.check.interval.ms"),
+    // KIP-937.
+    (Release::V3_6, "log.message.timestamp.before.max.ms log.message.timestamp.after.max.ms"),
+    // KIP-580.
+    (Release::V3_7, "retry.backoff.max.ms"),
+    // KIP-848.
+    (Release::V3_7, "group.protocol group.consumer.session.timeout.ms group.consumer.heartbeat.interval.ms"),
+    // KAFKA-12670.
+    (Release::V3_9, "unclean.leader.election.interval.ms"),
+    // KIP-853.
+    (Release::V4_2, "controller.quorum.auto.join.enable"),
+    // KIP-1263.
+    (Release::V4_3, "group.consumer.assignment.interval.ms"),
+    // KIP-1123.
+    (Release::V4_4, "partitioner.rack.aware"),
+];
+
+impl History {
+    /// Warnings about the settings and limits of this run that its release lacks or its mode does not simulate. Each
+    /// is a sentence with a remedy.
+    pub fn caveats(&self) -> Vec<String> {
+        let genesis = self.genesis();
+        let mut found = genesis.caveats();
+        for done in self.interventions() {
+            let caveat = match done.action {
+                Action::Configure(Change::Setting(_, key, _)) => of_setting(genesis, key.as_str()),
+                Action::Configure(Change::Limit(_, limit, value)) => of_limit(genesis, limit, value),
+                Action::Call(_, Command::ConfigureTopic { key, .. })
+                | Action::Ask(Command::ConfigureTopic { key, .. }) => of_setting(genesis, key.names().0),
+                _ => None,
+            };
+            add(&mut found, caveat);
+        }
+        found
+    }
+}
+
+impl Genesis {
+    /// Like [`History::caveats`], for a run without actions.
+    pub fn caveats(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for (key, _) in self.settings.changed() {
+            add(&mut found, of_setting(self, key));
+        }
+        for topic in &self.topics {
+            topic.logs.iter().for_each(|(key, _)| add(&mut found, of_setting(self, key.names().0)));
+        }
+        for node in self.nodes.nodes() {
+            self.nodes.settings_of(node).for_each(|(key, _)| add(&mut found, of_setting(self, key.as_str())));
+            self.nodes
+                .limits_of(node)
+                .for_each(|(limit, value)| add(&mut found, of_limit(self, limit, value)));
+        }
+        found
+    }
+}
+
+fn add(found: &mut Vec<String>, caveat: Option<String>) {
+    let new = caveat.filter(|caveat| !found.contains(caveat));
+    found.extend(new);
+}
+
+fn of_setting(genesis: &Genesis, key: &str) -> Option<String> {
+    if genesis.mode == Mode::KafkaRaft && key.contains(".replication.throttled.") {
+        return Some(format!("{key} has no effect in mode kafkaraft; remove it, or use mode kraft"));
+    }
+    let broker_key = TopicConfig::of_log(key).map_or(key, |config| config.names().1);
+    let (first, _) = ADDED.iter().find(|(_, keys)| keys.split(' ').any(|added| added == broker_key))?;
+    let release = genesis.settings.release;
+    release.is_before(*first).then(|| {
+        format!(
+            "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove it, or use \
+             release {first} or later"
+        )
+    })
+}
+
+fn of_limit(genesis: &Genesis, limit: Limit, value: u64) -> Option<String> {
+    let has_jbod = genesis.mode == Mode::KRaft && genesis.settings.features.directory_assignment;
+    (limit == Limit::LogDirs && value > 1 && !has_jbod).then(|| {
+        String::from(
+            "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
+             has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kraftscope_protocol::config::find;
+
+    fn caveats(text: &str) -> Vec<String> {
+        History::from_text(text).expect("a scenario").caveats()
+    }
+
+    #[test]
+    fn every_listed_key_is_a_setting() {
+        for key in ADDED.iter().flat_map(|(_, keys)| keys.split(' ')) {
+            assert!(find(key).is_some(), "{key}");
+        }
+    }
+
+    /// Source: KIP-91 (2.1), KIP-354 (2.3), KIP-937 (3.6).
+    #[test]
+    fn a_setting_that_the_release_lacks_is_reported_once_wherever_it_is_set() {
+        let run = "topic a max.compaction.lag.ms 5000\ntopic b max.compaction.lag.ms 5000\n\
+                   set delivery.timeout.ms 90000\n----\nuntil ready\nconfig a message.timestamp.after.max.ms 1000\n";
+        let old = caveats(&format!("release 2.0\nmode zookeeper\n{run}"));
+        let keys = ["delivery.timeout.ms", "max.compaction.lag.ms", "message.timestamp.after.max.ms"];
+        assert_eq!(old.len(), keys.len(), "{old:?}");
+        for (caveat, key) in old.iter().zip(keys) {
+            assert!(caveat.starts_with(&format!("Kafka 2.0 has no setting {key},")), "{caveat}");
+        }
+        assert_eq!(caveats(&format!("release 3.5\n{run}")).len(), 1);
+        assert_eq!(caveats(&format!("release 3.6\n{run}")), [""; 0]);
+    }
+
+    /// Source: `LogManager.handleLogDirFailure` halts only when no directory is left.
+    #[test]
+    fn a_limit_that_the_mode_does_not_simulate_is_reported() {
+        assert!(caveats("mode zookeeper\nlimit brokers log-dirs 2\n----\n")[0].contains("KIP-112"));
+        assert_eq!(caveats("limit brokers log-dirs 2\n----\n"), [""; 0]);
+        let throttled =
+            "mode kafkaraft\n----\nuntil ready\nset brokers leader.replication.throttled.rate 10\n";
+        assert!(caveats(throttled)[0].contains("has no effect in mode kafkaraft"));
+    }
+}
