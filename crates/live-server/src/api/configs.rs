@@ -196,6 +196,10 @@ pub(super) fn configure(state: &mut State, topic: &str, key: &str, value: Option
         Some(value) if !is_simulated => state.stored_configs.set((TOPIC, topic), key, value),
         // A client reads back the number that it set, even if the simulation holds only the nearest one.
         Some(value) if is_rounded(value) => state.stored_configs.store((TOPIC, topic), key, value.trim()),
+        // The same goes for the order of a list.
+        Some(value) if topic_configs::is_list(key) && !topic_configs::items(value).is_sorted() => {
+            state.stored_configs.store((TOPIC, topic), key, &topic_configs::items(value).join(","));
+        }
         _ => state.stored_configs.remove((TOPIC, topic), key),
     }
 }

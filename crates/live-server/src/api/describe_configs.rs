@@ -2,7 +2,7 @@
 //!
 //! Source: `ConfigHelper.describeConfigs`.
 //!
-//! Left out: loggers, metrics and groups have no configs.
+//! Left out: loggers, metrics and groups have no configs. `IncludeDocumentation` is ignored.
 
 use super::admin::settings::{self, BROKER, ConfigEntry, OTHER_RESOURCE_TYPES, TOPIC};
 use super::admin::{ApiError, check_name, error_fields};

@@ -31,9 +31,7 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     let known = fetch(caller, &call)?;
     // Version 0 has no null list, and asks for all topics with an empty one.
     let wanted = request.topics.as_ref().filter(|topics| call.version > 0 || !topics.is_empty());
-    let mut seen = BTreeSet::new();
-    let wanted: Option<Vec<&MetadataRequestTopic>> =
-        wanted.map(|topics| topics.iter().filter(|it| seen.insert((&it.name, it.topic_id))).collect());
+    let wanted = wanted.map(|topics| requested(topics));
     let mut creations = if request.allow_auto_topic_creation { MAX_AUTO_CREATED_TOPICS } else { 0 };
     let mut answer = caller.cluster.with(|state| {
         let topics = match wanted {
@@ -51,7 +49,7 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
                     });
                     match found {
                         Some(&(id, name)) => describe(state, caller.broker, &known, id, name.as_str()),
-                        None => missing(state, asked, &mut creations),
+                        None => missing(state, &asked, &mut creations),
                     }
                 })
                 .collect(),
@@ -77,6 +75,18 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         }
     }
     write(&answer, call.version, format!("{} brokers, {} topics", answer.brokers.len(), answer.topics.len()))
+}
+
+/// The distinct topics of a request. If any of them has an id, only ids count: the Java client sends an empty name with
+/// each.
+fn requested(topics: &[MetadataRequestTopic]) -> Vec<MetadataRequestTopic> {
+    let by_id = topics.iter().any(|topic| !topic.topic_id.is_nil());
+    let topics = topics.iter().filter(|topic| !by_id || !topic.topic_id.is_nil()).cloned();
+    let mut seen = BTreeSet::new();
+    topics
+        .map(|topic| if by_id { topic.with_name(None) } else { topic })
+        .filter(|topic| seen.insert((topic.name.clone(), topic.topic_id)))
+        .collect()
 }
 
 /// Asks the simulated broker for its metadata.

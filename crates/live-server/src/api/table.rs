@@ -162,7 +162,7 @@ pub(super) const APIS: [Api; 44] = [
         describe_configs::handle,
     ),
     api(ApiKey::AlterConfigs, 2, &[(0, "[bs[ss]]b"), (2, "(bS(SSt)t)bt")], configs::alter),
-    api(ApiKey::DescribeLogDirs, 3, &[(1, "[s[i]]"), (2, "(S(i)t)t")], describe_log_dirs::handle),
+    api(ApiKey::DescribeLogDirs, 4, &[(1, "[s[i]]"), (2, "(S(i)t)t")], describe_log_dirs::handle),
     api(ApiKey::CreatePartitions, 3, &[(0, "[si[[i]]]ib"), (2, "(Si((i)t)t)ibt")], create_partitions::handle),
     api(ApiKey::DeleteGroups, 2, &[(0, "[s]"), (2, "(S)t")], delete_groups::handle),
     api(

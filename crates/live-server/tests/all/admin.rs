@@ -236,3 +236,47 @@ fn a_resource_that_is_listed_twice_is_not_altered() {
     assert_eq!(answer.responses.iter().map(|it| it.error_code).collect::<Vec<_>>(), [42, 42]);
     live.stop();
 }
+
+/// Source: `KafkaApis.handleTopicMetadataRequest`; `MetadataRequest.Builder.forTopicIds` leaves each name empty.
+#[test]
+fn metadata_by_topic_id_ignores_names() {
+    let (live, addresses) = start("brokers 1\ntopic orders\ntopic audit\n");
+    let id = topic(&addresses, "orders").topic_id;
+    let unknown = "ffffffff-ffff-ffff-ffff-ffffffffffff".parse().expect("a UUID");
+    let mut request = metadata(&["", "", "audit"]);
+    let topics = request.topics.as_mut().expect("a list");
+    (topics[0].topic_id, topics[1].topic_id) = (id, unknown);
+    let answer: MetadataResponse = Client::to(addresses[0], "ids").ask(ApiKey::Metadata, 12, &request);
+    let found: Vec<_> = answer.topics.into_iter().map(|it| (it.error_code, it.name, it.topic_id)).collect();
+    assert_eq!(found, [(0, Some(named("orders")), id), (100, None, unknown)]);
+    assert_replays(&live.stop());
+}
+
+/// Source: `ReplicaManager.describeLogDirs`, KIP-827.
+#[test]
+fn each_log_directory_reports_its_space_or_its_failure() {
+    let (live, addresses) = start(
+        "brokers 1\ntopic orders partitions 2\nproducer topics orders\nlimit brokers log-dirs 2 disk-size 1MB\n",
+    );
+    topic(&addresses, "orders");
+    let (mut client, all) =
+        (Client::to(addresses[0], "dirs"), DescribeLogDirsRequest::default().with_topics(None));
+    let mut dirs = || client.ask::<DescribeLogDirsResponse>(ApiKey::DescribeLogDirs, 4, &all).results;
+    let write = || {
+        for partition in 0..2 {
+            wait_for(|| live.act(&format!("send producer-1 orders-{partition}")).ok());
+        }
+    };
+    write();
+    let written = wait_for(|| Some(dirs()).filter(|all| all.iter().all(|dir| dir.usable_bytes < 1_000_000)));
+    assert_eq!(written.len(), 2);
+    for dir in &written {
+        let used: i64 = dir.topics.iter().flat_map(|it| &it.partitions).map(|it| it.partition_size).sum();
+        assert_eq!((dir.total_bytes, dir.usable_bytes), (1_000_000, 1_000_000 - used));
+    }
+    live.act("fail-disk broker-1 dir 2").expect("the action is enabled");
+    write();
+    let failed = wait_for(|| dirs().pop().filter(|dir| dir.error_code != 0));
+    assert_eq!((failed.error_code, failed.topics.len()), (56, 0), "KAFKA_STORAGE_ERROR");
+    assert_replays(&live.stop());
+}

@@ -34,7 +34,6 @@ const MAY_DIFFER: &[Row] = &[
     ("Fetch v11: an open transaction", "last_stable_offset", "who reads all does not look at it"),
     ("Produce v8: before the partition", "partition_responses", "the number is that of newer clients"),
     ("DescribeQuorum", "leader_epoch", "how many elections there were"),
-    ("after a list grew", "value", "a list has no order here"),
     ("", "topic_id", "an id"),
     ("ConsumerGroupHeartbeat", "error_message", "the number says it"),
     ("ConsumerGroupHeartbeat v1: no group", "error_code", "an empty name is one that is not allowed"),

@@ -82,6 +82,9 @@ pub(in crate::api) fn to_simulated_value(name: &str, value: &str) -> String {
     match value.trim().parse::<i64>() {
         Ok(..0) => UNLIMITED.to_string(),
         Ok(number) if number == i64::from(UNLIMITED) => (UNLIMITED - 1).to_string(),
+        _ if simulated(name) == Some(TopicConfig::MinCleanableDirtyRatio) => {
+            value.trim().parse::<f64>().map_or_else(|_| value.into(), |ratio| ratio.to_string())
+        }
         _ if simulated(name) == Some(TopicConfig::CleanupPolicy) => {
             let policies: BTreeSet<&str> = items(value).into_iter().collect();
             Vec::from_iter(policies).join(",")
@@ -235,6 +238,17 @@ const fn form(of: Type) -> ConfigType {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Source: `ConfigDef.parseType` uses `Double.parseDouble`.
+    #[test]
+    fn a_ratio_takes_effect_in_any_notation() {
+        let key = TopicConfig::MinCleanableDirtyRatio;
+        for value in [".5", "5e-1", "+0.50"] {
+            assert_eq!(key.read(&to_simulated_value(key.names().0, value)), Ok(50), "{value}");
+        }
+        assert_eq!((key.read(".5"), key.read("1.")), (Ok(50), Ok(100)));
+        assert!(key.read(".").is_err() && key.read("").is_err());
+    }
 
     #[test]
     fn simulated_topic_configs_are_defined_and_large_limits_stay_finite() {
