@@ -65,7 +65,7 @@ pub fn import<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>) -> Resul
     let is_reason = |it: &Remark| {
         (it.kind == Kind::Wrong && it.key != "more")
             || it.key.ends_with("_config")
-            || it.key == "missing_files"
+            || ["missing_files", "disabled_chart"].contains(&it.key)
     };
     let reason = remark::grouped(known.remarks).into_iter().filter(is_reason).min_by_key(rank);
     Err(reason.unwrap_or_else(if known.has_client { remark::only_a_client } else { remark::nothing }))

@@ -71,6 +71,8 @@ remarks! {
     Wrong replica_twice(partition, broker);
     Wrong isr_not_replica(partition, broker);
     Wrong two_answers(names);
+    Wrong two_member_lists(names);
+    Wrong two_voter_lists();
     Wrong cut_off(line, what);
     Wrong bad_setting(why);
     Wrong refused(why);
@@ -108,6 +110,7 @@ remarks! {
     Assumed added_producer();
     Assumed release(release);
     Assumed near_release(stated, release);
+    Assumed tagged_release(names);
     Assumed controllers(n);
     Assumed zookeepers(n);
     Assumed controller_numbers(nodes);
@@ -149,6 +152,7 @@ remarks! {
     Left computed_topics(names);
     Left services(names);
     Left no_replicas(names);
+    Left disabled_chart(field);
     Left unused_zookeepers(names);
     Left documents(names);
     Left fields(names);

@@ -160,10 +160,15 @@ fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Ser
         }
     }
     unnumbered.sort_by_key(|server| !server.is_controller());
-    for server in unnumbered {
+    for mut server in unnumbered {
         let is_free = |id: &u16| nodes.iter().all(|(other, _)| other != id);
+        if let Some(id) = server.own_voter().filter(|id| known.node(id).is_some_and(|id| is_free(&id))) {
+            server.config.insert("node.id".into(), id.to_owned());
+        }
         let mut voters = server.voters();
-        voters.sort_by_key(|(_, address)| !server.hosts.iter().any(|own| own == host(address)));
+        voters.sort_by_key(|(id, address)| {
+            (server.id() != Some(id), !server.hosts.iter().any(|own| own == host(address)))
+        });
         let voters: Vec<u16> = voters.iter().filter_map(|(id, _)| known.node(id)).collect();
         let as_voter = voters.iter().copied().find(is_free).filter(|_| server.is_controller());
         // Tool output may already have named the brokers.

@@ -5,7 +5,7 @@
 use super::server::{Config, Server, ZooKeeper};
 use super::settings::{is_broker_only, is_secret};
 use super::{Input, image, properties, shell, variables};
-use crate::remark;
+use crate::remark::{self, Remark};
 use kraftscope_core::config::{is_vendor_key, key_use};
 
 /// Larger than any simulated cluster, so that exceeding the simulator's limit is still reported.
@@ -262,6 +262,16 @@ impl Container {
         }
     }
 
+    /// The Kafka version of the image. A guess from the tag of an unknown image is reported.
+    fn release(&self, config: &Config, remarks: &mut Vec<Remark>) -> Option<String> {
+        let is_kraft =
+            ["process.roles", "controller.quorum.voters"].iter().any(|key| config.contains_key(*key));
+        image::release(&self.image).or_else(|| {
+            image::tagged_release(&self.image, is_kraft)
+                .inspect(|_| remarks.push(remark::tagged_release(&self.image)))
+        })
+    }
+
     fn add_server(mut self, input: &mut Input) {
         self.create_topics(input);
         shell::create_topics(&self.name, &self.script(), input);
@@ -296,6 +306,7 @@ impl Container {
             config.insert("process.roles".into(), "broker,controller".into());
             config.entry("node.id".into()).or_insert("1".into());
         }
+        let release = self.release(&config, &mut known.remarks);
         if self.replicas > 1 {
             // Replicas cannot share an id.
             config.retain(|key, _| key != "node.id" && key != "broker.id");
@@ -307,7 +318,7 @@ impl Container {
                 cluster: is_standalone.then(|| name.clone()),
                 name,
                 config: config.clone(),
-                release: image::release(&self.image),
+                release: release.clone(),
                 is_deployed: true,
                 is_isolated: self.is_isolated,
                 uses_zookeeper,

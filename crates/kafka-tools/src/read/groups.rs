@@ -4,7 +4,7 @@
 use super::settings;
 use crate::known::ClusterDescription;
 use crate::remark;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Column names of earlier releases and of `ConsumerOffsetChecker`, and names that contain a space.
 const SYNONYMS: [(&str, &str); 7] = [
@@ -31,6 +31,8 @@ pub(super) struct Groups {
     columns: Vec<String>,
     /// The group of the last command or notice; before 2.3 the tables do not name it.
     named: Option<String>,
+    /// For each group in the current table, the members that earlier output listed, with their topics.
+    earlier: BTreeMap<String, BTreeMap<String, BTreeSet<String>>>,
 }
 
 impl Groups {
@@ -38,6 +40,22 @@ impl Groups {
     pub(super) fn command(&mut self, group: Option<&str>) {
         self.columns.clear();
         self.named = group.map(str::to_owned);
+    }
+
+    /// Ends a table. It lists all members of its groups, so it replaces an earlier list of other members.
+    pub(super) fn end(&mut self, known: &mut ClusterDescription) {
+        for (group, earlier) in std::mem::take(&mut self.earlier) {
+            let members = known.groups.entry(group.clone()).or_default();
+            if members.keys().eq(earlier.keys()) {
+                members
+                    .values_mut()
+                    .zip(earlier.into_values())
+                    .for_each(|(topics, more)| topics.extend(more));
+            } else if !earlier.is_empty() {
+                known.group_sizes.remove(&group);
+                known.remarks.push(remark::two_member_lists(group));
+            }
+        }
     }
 
     /// Whether the line is the header of the offsets table or looks like one of its rows.
@@ -74,6 +92,7 @@ impl Groups {
             || (has("CONSUMER-ID") && has("#PARTITIONS"))
             || (has("COORDINATOR") && has("#MEMBERS"))
         {
+            self.end(known);
             self.columns = header.iter().map(|name| (*name).to_owned()).collect();
             if header[0] == "TOPIC" && has("CONSUMER-ID") {
                 known.layout = Some("2.3");
@@ -92,7 +111,11 @@ impl Groups {
             if notice.contains("rebalancing") {
                 known.remarks.push(remark::rebalancing(&group));
             }
-            known.groups.entry(group).or_default();
+            known.groups.entry(group.clone()).or_default();
+            if notice.contains("no active members") {
+                self.end(known);
+                empty(&group, known);
+            }
             return true;
         }
         let words = line.replace(", ", if self.has("LAG") { " " } else { "," });
@@ -114,19 +137,22 @@ impl Groups {
         words.get(self.columns.iter().position(|own| own == column)?).copied()
     }
 
-    fn group(&self, words: &[&str], known: &mut ClusterDescription) -> String {
+    fn group(&mut self, words: &[&str], known: &mut ClusterDescription) -> String {
         let only = known.groups.keys().next().filter(|_| known.groups.len() == 1).cloned();
         let name = self.cell(words, "GROUP").or(self.named.as_deref()).or(only.as_deref());
         if name.is_none() {
             known.remarks.push(remark::unnamed_group());
         }
         let name = known.legal_name(name.unwrap_or("group"));
-        known.groups.entry(name.clone()).or_default();
+        let members = known.groups.entry(name.clone()).or_default();
+        if self.has("CONSUMER-ID") {
+            self.earlier.entry(name.clone()).or_insert_with(|| std::mem::take(members));
+        }
         name
     }
 
     /// A member without partitions has `-` as its topic, and an unassigned partition has `-` as its member.
-    fn offsets(&self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
+    fn offsets(&mut self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
         let (topic, partition, lag) =
             (self.cell(words, "TOPIC")?, self.cell(words, "PARTITION")?, self.cell(words, "LAG")?);
         let is_figure = |cell: &str| ["-", "unknown"].contains(&cell) || cell.parse::<i64>().is_ok();
@@ -152,7 +178,7 @@ impl Groups {
 
     /// The assignment is `a(0,1), b(0)`, or `a:0,1;b:0` since 4.0. `GROUP-INSTANCE-ID` may be blank, so the cells are
     /// counted from the host.
-    fn member(&self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
+    fn member(&mut self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
         let host = words.iter().position(|word| word.contains('/'))?;
         let count = host + 1 + words[host + 1..].iter().position(|word| word.parse::<u32>().is_ok())?;
         let member = self.cell(words, "CONSUMER-ID")?;
@@ -176,10 +202,13 @@ impl Groups {
     }
 
     /// `billing host:9092 (1) range Stable 4`; an empty group has no strategy.
-    fn state(&self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
+    fn state(&mut self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
         let coordinator = words.iter().position(|word| word.ends_with(')'))?;
         let members = words.last()?.parse::<usize>().ok()?;
         let group = self.group(words, known);
+        if members == 0 {
+            empty(&group, known);
+        }
         known.group_sizes.insert(group, members.min(MAX_MEMBERS));
         let strategy = words.get(coordinator + 1).filter(|_| words.len() > coordinator + 3 && members > 0);
         let setting = match strategy.copied() {
@@ -189,5 +218,13 @@ impl Groups {
         };
         settings::of_clients([setting].into(), known);
         Some(())
+    }
+}
+
+/// Records that a group has no members, whatever earlier output said.
+fn empty(group: &str, known: &mut ClusterDescription) {
+    let listed = known.groups.get_mut(group).map_or(0, |members| std::mem::take(members).len());
+    if listed + known.group_sizes.remove(group).unwrap_or(0) > 0 {
+        known.remarks.push(remark::two_member_lists(group));
     }
 }

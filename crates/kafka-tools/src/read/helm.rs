@@ -88,8 +88,14 @@ fn is_since_24(values: &Value) -> bool {
     SINCE_24.iter().any(|pointer| has(values, pointer)) && !is_empty
 }
 
-/// Converts `numPartitions`, as used by Bitnami's chart before version 24, to `num.partitions`.
+/// Converts `numPartitions`, as used by Bitnami's chart before version 24, to `num.partitions`. Two fields are not named
+/// after their settings.
 fn dotted(field: &str) -> String {
+    match field {
+        "maxMessageBytes" => return "message.max.bytes".into(),
+        "logsDirs" => return "log.dirs".into(),
+        _ => {}
+    }
     field
         .chars()
         .flat_map(|c| c.is_ascii_uppercase().then_some('.').into_iter().chain([c.to_ascii_lowercase()]))
@@ -163,8 +169,8 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
     let mut values =
         if field.is_empty() { document.take() } else { take(&mut document, &field).unwrap_or_default() };
     if take_text(&mut values, "enabled").as_deref() == Some("false") {
-        input.known.remarks.push(remark::no_replicas(&field));
-        return false;
+        input.known.remarks.push(remark::disabled_chart(format!("{field}.enabled").trim_start_matches('.')));
+        return true;
     }
     let image = match image_of(&values) {
         image if !image.is_empty() => image,

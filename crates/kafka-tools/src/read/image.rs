@@ -71,6 +71,21 @@ pub(super) fn release(image: &str) -> Option<String> {
     if is_confluent(image) { of_confluent(version) } else { Some(version.to_owned()) }
 }
 
+/// The tag of any other image named `kafka`, if Kafka has such a version in this mode. Debezium has its own versions.
+pub(super) fn tagged_release(image: &str, is_kraft: bool) -> Option<String> {
+    let (repository, tag) = parts(image);
+    // Scala's version may come first, as in `2.13-2.8.1`.
+    let mut pieces = tag.trim_start_matches('v').split(['-', '_']).take(2);
+    let tagged = pieces.find(|piece| piece.split('.').count() >= 3)?;
+    let exists = match crate::known::version(tagged) {
+        (0, 10 | 11) | (1, 1) | (2, 0..=8) => !is_kraft,
+        (3, 0..=9) => true,
+        (4, 0..=9) => is_kraft,
+        _ => false,
+    };
+    (exists && name(image) == "kafka" && !repository.contains("debezium")).then(|| tagged.to_owned())
+}
+
 /// Source: "Supported Versions and Interoperability" in Confluent's documentation.
 pub(super) fn of_confluent(version: &str) -> Option<String> {
     let mut numbers = version.split(['.', '-']).map(|part| part.parse::<u32>().ok());

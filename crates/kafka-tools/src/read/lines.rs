@@ -57,6 +57,7 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
             unread(number, line, known);
         }
     }
+    groups.end(&mut input.known);
     replication.end(&mut input.known);
     plans.end(&mut input.known);
     sections.end(input);

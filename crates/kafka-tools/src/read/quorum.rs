@@ -2,6 +2,7 @@
 
 use crate::known::ClusterDescription;
 use crate::remark;
+use std::collections::BTreeSet;
 
 /// A node that has not fetched for this many milliseconds is considered down, since healthy nodes fetch twice a second.
 const MAX_FETCH_AGE_MS: u64 = 5_000;
@@ -14,7 +15,12 @@ pub(super) fn line(line: &str, known: &mut ClusterDescription) -> bool {
         "LeaderId" => known.quorum.leader = known.node(value),
         "LeaderEpoch" => known.quorum.epoch = value.parse().ok(),
         "CurrentVoters" => {
-            let voters = ids(value, known);
+            let voters: BTreeSet<u16> = ids(value, known).into_iter().collect();
+            // A line that was cut off or wrapped lists only some of them.
+            if value.ends_with(']') && !voters.is_empty() && !known.quorum.voters.is_subset(&voters) {
+                known.remarks.push(remark::two_voter_lists());
+                known.quorum.voters.clear();
+            }
             known.quorum.voters.extend(voters);
         }
         // Every broker that is not a voter is an observer.
@@ -29,6 +35,7 @@ pub(super) fn line(line: &str, known: &mut ClusterDescription) -> bool {
             known.quorum.has_lagging_voter = true;
         }
         "ClusterId" | "HighWatermark" | "MaxFollowerLag" | "MaxFollowerLagTimeMs" => {
+            known.quorum.has_lagging_voter &= label != "MaxFollowerLagTimeMs";
             known.remarks.push(remark::columns(label));
         }
         "Feature" => {

@@ -109,6 +109,18 @@ impl Server {
         self.list("controller.quorum.voters").into_iter().filter_map(|voter| voter.split_once('@')).collect()
     }
 
+    /// The id of the voter whose host and port are this server's. An image may set the id and the roles itself.
+    pub(super) fn own_voter(&self) -> Option<&str> {
+        let port = |address: &str| address.rsplit_once(':').map(|(_, port)| port.to_owned());
+        let is_own = |address: &str| {
+            let is_local = self.is_isolated && ["localhost", "127.0.0.1"].contains(&host(address));
+            (is_local || self.hosts.iter().any(|own| own == host(address)))
+                && self.list("listeners").into_iter().any(|listener| port(listener) == port(address))
+        };
+        let may_vote = self.roles().is_empty() && !self.is_zookeeper_mode();
+        self.voters().into_iter().find(|(_, address)| may_vote && is_own(address)).map(|(id, _)| id)
+    }
+
     /// Addresses in `controller.quorum.bootstrap.servers`.
     pub(super) fn bootstrap_controllers(&self) -> Vec<&str> {
         self.list("controller.quorum.bootstrap.servers")

@@ -261,3 +261,56 @@ fn the_only_zookeeper_may_be_reached_through_the_docker_host() {
     );
     has_lines(&imported, &["brokers 1001,1002"]);
 }
+
+const OLD_CHART: &str =
+    "{image: {repository: bitnami/kafka, tag: 3.3.2}, replicaCount: 3, zookeeper: {enabled: true}}";
+
+/// Source: Bitnami's chart before 24 passes `maxMessageBytes` as `KAFKA_CFG_MESSAGE_MAX_BYTES`.
+#[test]
+fn a_chart_field_that_is_not_named_after_its_setting_is_imported() {
+    let imported = read(
+        "image: {repository: bitnami/kafka}\nreplicaCount: 3\nmaxMessageBytes: _5000000\nzookeeper: {enabled: true}\n",
+    );
+    has_lines(&imported, &["set message.max.bytes 5000000"]);
+    assert_eq!(remarked(&imported, "fields"), "");
+}
+
+#[test]
+fn a_disabled_subchart_is_refused_by_the_name_of_its_switch() {
+    let values =
+        format!("shop:\n  replicas: 2\nkafka: {}\n", OLD_CHART.replacen('{', "{enabled: false, ", 1));
+    let refusal =
+        kraftscope_tools::import([("values.yaml", values.as_bytes())]).expect_err("the chart is off");
+    assert!(refusal.to_string().contains("kafka.enabled is false"), "{refusal}");
+    has_lines(&read(&values.replace("enabled: false", "enabled: true")), &["brokers 0,1,2"]);
+}
+
+/// Source: `QuorumConfig`: a voter's address is the controller listener of the node with that id.
+#[test]
+fn a_service_at_the_address_of_a_voter_is_that_voter() {
+    let imported = read(
+        "services:\n  queue:\n    build: .\n    environment:\n      \
+         KAFKA_LISTENERS: PLAINTEXT://queue:9092,CONTROLLER://queue:9093\n      \
+         KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://queue:9092\n      KAFKA_CONTROLLER_QUORUM_VOTERS: 7@queue:9093\n",
+    );
+    has_lines(&imported, &["controllers 1 combined"]);
+    assert_eq!(remarked(&imported, "assumed_ids"), "queue=7");
+}
+
+#[test]
+fn the_tag_of_an_unknown_image_is_its_version_if_kafka_has_it() {
+    let with = |image: &str| {
+        read(&format!(
+            "services:\n  kafka:\n    image: {image}\n    environment: {{KAFKA_BROKER_ID: 1, KAFKA_ZOOKEEPER_CONNECT: zk}}\n"
+        ))
+    };
+    for image in ["example/kafka:2.5.1", "example/kafka:2.12-2.5.1"] {
+        has_lines(&with(image), &["release 2.5"]);
+        assert_eq!(remarked(&with(image), "tagged_release"), image);
+    }
+    for image in
+        ["debezium/kafka:2.5.1", "example/kafka:7.1.0", "example/kafka:4.0.0", "example/kafka:latest"]
+    {
+        assert_eq!(remarked(&with(image), "release"), "3.9", "{image}");
+    }
+}

@@ -223,3 +223,37 @@ fn the_first_shortened_row_is_not_part_of_the_topics_line() {
     );
     has_lines(&imported, &["topic t partitions 1 replicas 2 first-broker 7"]);
 }
+
+/// Source: `ConsumerGroupCommand.printOffsets` lists every member of a group.
+#[test]
+fn the_last_description_of_a_group_decides_its_members() {
+    let table = |member: &str| {
+        format!(
+            "GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID\n\
+             billing orders 0 10 10 0 {member}\n\n"
+        )
+    };
+    let first = table("app-1 /192.0.2.1 app");
+    for (later, members, remark) in [
+        (first.clone(), 1, ""),
+        (table("app-2 /192.0.2.2 app"), 1, "billing"),
+        (table("- - -"), 0, "billing"),
+        ("Consumer group 'billing' has no active members.\n".to_owned(), 0, "billing"),
+    ] {
+        let imported = read(&format!("{first}{later}"));
+        assert_eq!(imported.text.matches("consumer topics orders group billing").count(), members, "{later}");
+        assert_eq!(remarked(&imported, "two_member_lists"), remark, "{later}");
+    }
+}
+
+/// Source: `MetadataQuorumCommand.describeStatus`.
+#[test]
+fn the_last_description_of_the_quorum_decides_its_voters() {
+    let status = |lag, voters| {
+        format!("MaxFollowerLagTimeMs: {lag}\nCurrentVoters: {voters}\nCurrentObservers: [7]\n")
+    };
+    let imported = read(&(status(90_000, "[1,2,3,4]") + &status(0, "[1,2,3]")));
+    assert!(imported.text.lines().any(|line| line.starts_with("controllers 3")), "{}", imported.text);
+    let has = |key| imported.remarks.iter().any(|remark| remark.key == key);
+    assert!(has("two_voter_lists") && !has("lagging_voter"), "{:?}", imported.remarks);
+}
