@@ -61,7 +61,7 @@ fn compare(text: &str) {
         ];
         for (metric, shown) in shown {
             // A controller reports a write only after ZooKeeper has acknowledged it.
-            let told = [Span::ZERO, Span::millis(20)].map(|later| metrics.value(metric, view.now + later));
+            let told = [0, 5, 20].map(|later| metrics.value(metric, view.now + Span::millis(later)));
             assert!(told.contains(&shown), "{metric}: {told:?}, not {shown:?}, at {} of\n{text}", view.event);
         }
     }

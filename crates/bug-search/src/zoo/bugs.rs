@@ -129,7 +129,7 @@ pub const BUGS: &[Bug] = &[
         .breaks(&["Z2"]).on(SearchProfile::partition(&[Pause, Cut, Crash, Operator]).in_zookeeper().brokers(3).with(SLOW_CONTROLLER)).within(60),
     bug("b28", "a broker accepts requests from a stale controller", "KAFKA-1188", V2_3, &[("controller_epoch_in_requests", "off")])
         .breaks(&["Z3"]).on(SearchProfile::partition(&[Pause, Cut, Delay, Slow, Resign]).in_zookeeper().brokers(3).with(SHORT_SESSIONS)).within(10),
-    bug("b29", "a broker restart goes unnoticed", "KIP-380", V2_3, &[("broker_epoch_in_requests", "off")])
+    bug("b29", "a broker restart goes unnoticed", "KIP-380", V2_3, &[("broker_epoch_in_requests", "off"), ("failed_startup_exits", "off")])
         .breaks(&["V8", "V15"]).on(SearchProfile::partition(&[Crash, Fence, Slow]).in_zookeeper().brokers(3).with(SLOW_CONTROLLER)).within(300),
     bug("b31", "a stale controller responds to a leader", "KAFKA-14154", V3_3, &[("diverging_answer_hw_ignored", "on"), ("ineligible_replicas_ignored_by_hw", "on")])
         .breaks(&["V7"]).on(SearchProfile::partition(&[Cut, Fence]).brokers(3).controllers(3).promising(1).slowly(1000).with(OLD_CONTROLLER)).within(800),

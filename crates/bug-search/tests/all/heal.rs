@@ -191,6 +191,8 @@ fn a_leader_with_a_stale_zk_version_is_restarted() {
     let again = [Act::Do(Action::Crash(BROKERS[1], Loss::Nothing))];
     assert_eq!(restarts(&sim, &BROKERS), again);
     act(&mut sim, Action::Crash(BROKERS[1], Loss::Nothing));
+    // It cannot start until its old session has expired.
+    pass(&mut sim, Span::secs(25));
     act(&mut sim, Action::Start(BROKERS[1]));
     pass(&mut sim, Span::secs(30));
     assert_eq!(restarts(&sim, &BROKERS), [], "the partition has a new leader epoch");
@@ -236,6 +238,7 @@ fn a_broker_is_restarted_when_all_missed_the_controller_deletion() {
     let mut sim = History::from_text(text).expect("the scenario runs to its end").sim().clone();
     assert_eq!(restarts(&sim, &BROKERS[..1]), [Act::Do(Action::Crash(BROKERS[0], Loss::Nothing))]);
     act(&mut sim, Action::Crash(BROKERS[0], Loss::Nothing));
+    pass(&mut sim, Span::secs(25));
     act(&mut sim, Action::Start(BROKERS[0]));
     pass(&mut sim, Span::secs(60));
     assert_eq!(restarts(&sim, &BROKERS[..1]), [], "the broker runs for controller");
