@@ -240,12 +240,10 @@ impl KafkaController {
         };
         let exists = before.is_some();
         let mut config = before.unwrap_or_default();
-        // Several log settings are usually changed at once, and this read did not see the writes still in flight.
-        let of_logs = |key: &TopicConfig| TopicConfig::LOG_SETTINGS.contains(key);
+        // Kafka changes several configs in one write. Here each has its own, and this read missed those in flight.
         for task in &self.admin.tasks {
             if let Stage::WriteConfig(of, other, value) = task.stage
                 && of == topic
-                && (of_logs(&key) || of_logs(&other))
             {
                 config.retain(|&(known, _)| known != other);
                 config.extend(Some((other, value)).filter(|_| !other.is_unset(value)));
