@@ -38,6 +38,28 @@ jobs:
       - run: rustup toolchain install
       - name: Search for every historical bug, including those that are too slow for the tests
         run: cargo run --release --package kraftscope-cli -- zoo
+  twin:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        mode: [kraft, zookeeper]
+    env:
+      MODE: ${{ matrix.mode }}
+      SCRIPTS: 10
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install
+      - name: Play random scripts that no other night gets on a real Kafka cluster
+        run: cargo xtask twin --random "$SCRIPTS" --seed $(( 1000 + GITHUB_RUN_NUMBER * SCRIPTS )) --mode "$MODE" --shrink
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: twin-${{ matrix.mode }}
+          path: |
+            target/twin/cases
+            target/twin/logs
   fuzz:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

@@ -24,10 +24,13 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                              run all checks and tests, or one suite. --clients runs kcat, kafka-python
                                              and Kafka's Java client and tools against a simulated cluster; --dist
                                              builds and smoke-tests dist/. --full runs long sweeps whole instead of a
-                                             sample, and includes dist/. CI=true implies --full and lets nothing be
-                                             skipped; --strict also disables retries of failed browser cases
+                                             sample, and includes dist/ and the twin. CI=true implies --full and lets
+                                             nothing be skipped; --strict also disables retries of failed browser cases
   mutants [FILTER] [--minutes N] [--fuzz-only] [--json]
                                              remove guards from the core one at a time and check that a test fails
+  twin [SCENARIO...] [--lesson NAME] [--random N]
+                                             play scenarios on a real Apache Kafka cluster and print the differences;
+                                             `twin --help` lists its options
   tidy                                       check the project rules that the compiler cannot
   scripts [--write]                          check the types, lints and format of the JavaScript
   clients                                    install any missing Kafka clients that the tests use

@@ -21,7 +21,7 @@ const BUDGET_SECONDS: u64 = 20 * 60;
 /// The budget of a full run in a fresh clone.
 const FULL_BUDGET_SECONDS: u64 = 50 * 60;
 /// What a default run leaves out.
-const NOT_FULL: &str = "dist, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
+const NOT_FULL: &str = "dist, the twins of real Kafka clusters, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 
 /// The parts of the suite that can be run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

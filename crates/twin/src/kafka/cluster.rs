@@ -1,0 +1,305 @@
+//! Sets up the processes of a cluster, and stops and starts them.
+
+use super::config::{self, Properties, join};
+use super::install::{Kafka, home};
+use super::links::Links;
+use super::process::Process;
+use super::report::{Acknowledgement, Metadata, Report};
+use super::state::State;
+use anyhow::{Context, Result, bail, ensure};
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::mode::Mode;
+use kraftscope_core::scenario::truth;
+use kraftscope_core::world::genesis::Genesis;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+/// The time between two looks at the processes.
+pub(crate) const POLL: Duration = Duration::from_millis(20);
+/// The longest that a step of the setup may take on a busy machine.
+const SETUP: Duration = Duration::from_secs(180);
+
+/// A running cluster. Dropping it kills its processes and deletes their data.
+#[derive(Debug)]
+pub(crate) struct Cluster {
+    pub(crate) genesis: Genesis,
+    pub(crate) links: Links,
+    kafka: Kafka,
+    folder: PathBuf,
+    processes: BTreeMap<NodeId, Process>,
+    admin: Option<Process>,
+    /// Two controllers that have exchanged their names, so that the same one is active as in the simulator.
+    swapped: Option<(NodeId, NodeId)>,
+    replaced_disks: BTreeSet<NodeId>,
+    /// The newest metadata that any process has reported.
+    metadata: Metadata,
+    /// The last report of each stopped broker, and what was acknowledged to producers that have stopped.
+    stopped: BTreeMap<NodeId, Report>,
+    acknowledged: Vec<Acknowledgement>,
+}
+
+impl Cluster {
+    /// Sets up the same cluster as `simulated`, which has finished its own setup.
+    pub(crate) fn boot(kafka: &Kafka, simulated: &History) -> Result<Cluster> {
+        let genesis = simulated.genesis().clone();
+        let links = Links::open(config::nodes(&genesis))?;
+        let folder = home().join(format!("cluster-{}", links.net));
+        // An interrupted run leaves its folder behind.
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder)?;
+        let mut cluster = Cluster {
+            genesis,
+            links,
+            kafka: kafka.clone(),
+            folder,
+            processes: BTreeMap::new(),
+            admin: None,
+            swapped: None,
+            replaced_disks: BTreeSet::new(),
+            metadata: Metadata::default(),
+            stopped: BTreeMap::new(),
+            acknowledged: Vec::new(),
+        };
+        let set_up = cluster.start_servers(simulated.sim().world().active_controller());
+        let set_up = set_up.and_then(|()| cluster.create_topics(simulated));
+        set_up.and_then(|()| cluster.start_clients()).map_err(|error| cluster.with_logs(error))?;
+        Ok(cluster)
+    }
+
+    fn start_servers(&mut self, controller: Option<NodeId>) -> Result<()> {
+        let brokers: Vec<NodeId> = self.genesis.first_broker_ids().collect();
+        let mut first: Vec<NodeId> =
+            self.genesis.controller_ids().chain(self.genesis.zookeeper_ids()).collect();
+        // With ZooKeeper, the first broker to start becomes the controller.
+        first.extend(controller.filter(|_| self.genesis.mode == Mode::ZooKeeper));
+        first.iter().try_for_each(|node| self.spawn(*node))?;
+        self.admin = Some(self.launch("admin", "AdminNode", None, &config::of_admin(&self.genesis), &[])?);
+        self.set_up("a controller", |state| state.controller().is_some())?;
+        brokers.iter().filter(|node| !first.contains(node)).try_for_each(|node| self.spawn(*node))?;
+        self.clients().into_iter().try_for_each(|node| self.spawn(node))?;
+        self.set_up("the brokers", |state| {
+            state.metadata.unfenced.len() == brokers.len() && state.running.values().all(|it| it.started)
+        })?;
+        if self.genesis.mode == Mode::KRaft {
+            self.swapped = controller.zip(self.state()?.controller());
+        }
+        Ok(())
+    }
+
+    /// Kafka places the topics that the scenario does not place. Internal topics get the simulator's placement.
+    fn create_topics(&mut self, simulated: &History) -> Result<()> {
+        let (image, names) = (truth(simulated.sim()).context("no metadata")?, simulated.names());
+        for topic in self.genesis.all_topics() {
+            let is_internal = topic.name.as_str().starts_with("__");
+            let own = image.partitions.iter().filter(|(id, _)| names.name(id.topic) == topic.name.as_str());
+            let own: Vec<String> = own.map(|(_, it)| join(it.replicas.iter().map(NodeId::number))).collect();
+            let mut command = match is_internal || topic.first_broker.is_some() {
+                true => format!("create-topic {} on {}", topic.name, own.join("/")),
+                false => format!("create-topic {} {} {}", topic.name, topic.partitions, topic.replicas),
+            };
+            command
+                .extend(config::topic_configs(&topic).iter().map(|(key, value)| format!(" {key}={value}")));
+            let answer = self.administer(&command)?;
+            ensure!(answer == "NONE", "Kafka refused to create the topic {}: {answer}", topic.name);
+        }
+        let count = image.partitions.len();
+        self.set_up("the topics", |state| {
+            state.metadata.partitions.len() == count && state.has_all_replicas()
+        })
+    }
+
+    fn start_clients(&mut self) -> Result<()> {
+        self.clients().into_iter().try_for_each(|node| self.tell(node, "start"))?;
+        self.admin.as_mut().context("no administrator")?.tell("watch")?;
+        let genesis = self.genesis.clone();
+        self.set_up("the clients", |state| state.are_clients_ready(&genesis))
+    }
+
+    fn clients(&self) -> Vec<NodeId> {
+        self.genesis.producer_ids().chain(self.genesis.consumer_ids()).collect()
+    }
+
+    /// Waits for a step of the setup, during which no process may exit.
+    fn set_up(&mut self, what: &str, is_done: impl Fn(&State) -> bool) -> Result<()> {
+        let (deadline, nodes) = (Instant::now() + SETUP, self.processes.keys().copied().collect::<Vec<_>>());
+        while !is_done(&self.state()?) {
+            if let Some(node) = nodes.iter().find(|node| !self.processes.contains_key(node)) {
+                bail!("{node} exited while the twin was waiting for {what}");
+            }
+            ensure!(Instant::now() < deadline, "the twin waited {} s for {what}", SETUP.as_secs());
+            std::thread::sleep(POLL);
+        }
+        Ok(())
+    }
+
+    /// The process that has this name in the script, or the reverse.
+    pub(crate) fn alias(&self, node: NodeId) -> NodeId {
+        match self.swapped {
+            Some((a, b)) if node == a => b,
+            Some((a, b)) if node == b => a,
+            _ => node,
+        }
+    }
+
+    pub(crate) fn spawn(&mut self, node: NodeId) -> Result<()> {
+        let node = self.alias(node);
+        ensure!(!self.processes.contains_key(&node), "the process is still running");
+        let (disk, mut arguments) = (self.folder.join(node.to_string()), Vec::new());
+        let program = match node.kind() {
+            NodeKind::Producer => "ProducerNode",
+            NodeKind::Consumer => "ConsumerNode",
+            NodeKind::ZooKeeper => {
+                fs::create_dir_all(&disk)?;
+                fs::write(disk.join("myid"), node.number().to_string())?;
+                "ZooKeeperNode"
+            }
+            NodeKind::Broker | NodeKind::Controller => {
+                if self.genesis.mode == Mode::KRaft {
+                    arguments =
+                        config::format_options(&self.genesis, node, !self.replaced_disks.contains(&node));
+                }
+                "KafkaNode"
+            }
+        };
+        let properties = config::of_node(&self.genesis, node, self.links.address(None, node), &disk);
+        let process = self.launch(&node.to_string(), program, Some(node), &properties, &arguments)?;
+        self.processes.insert(node, process);
+        Ok(())
+    }
+
+    fn launch(
+        &self,
+        name: &str,
+        program: &str,
+        node: Option<NodeId>,
+        properties: &Properties,
+        arguments: &[String],
+    ) -> Result<Process> {
+        let file = |extension: &str| self.folder.join(name).with_extension(extension);
+        fs::write(file("hosts"), self.links.hosts(node))?;
+        let lines: Vec<String> = properties.iter().map(|(key, value)| format!("{key}={value}\n")).collect();
+        fs::write(file("properties"), lines.concat())?;
+        let mut java = self.kafka.java(&file("classes"));
+        java.arg(format!("-Djdk.net.hosts.file={}", file("hosts").display()));
+        Process::spawn(java.arg(program).arg(file("properties")).args(arguments), &file("log"))
+    }
+
+    fn process(&mut self, node: NodeId) -> Result<&mut Process> {
+        let node = self.alias(node);
+        self.processes.get_mut(&node).context("the process is not running")
+    }
+
+    pub(crate) fn tell(&mut self, node: NodeId, command: &str) -> Result<()> {
+        self.process(node)?.tell(command)
+    }
+
+    pub(crate) fn terminate(&mut self, node: NodeId) -> Result<()> {
+        self.process(node)?.signal("TERM")
+    }
+
+    pub(crate) fn pause(&mut self, node: NodeId, is_paused: bool) -> Result<()> {
+        let process = self.process(node)?;
+        process.is_paused = is_paused;
+        process.signal(if is_paused { "STOP" } else { "CONT" })
+    }
+
+    pub(crate) fn kill(&mut self, node: NodeId) -> Result<()> {
+        self.process(node)?.poll()?;
+        self.retire(self.alias(node));
+        // The proxies must see its connections close before the next action heals a link.
+        std::thread::sleep(POLL / 4);
+        Ok(())
+    }
+
+    fn retire(&mut self, node: NodeId) {
+        if let Some(mut process) = self.processes.remove(&node) {
+            self.acknowledged.append(&mut process.report.acknowledged);
+            self.stopped.insert(node, std::mem::take(&mut process.report));
+        }
+    }
+
+    pub(crate) fn replace_disk(&mut self, node: NodeId) -> Result<()> {
+        let node = self.alias(node);
+        self.retire(node);
+        self.stopped.remove(&node);
+        self.replaced_disks.insert(node);
+        Ok(fs::remove_dir_all(self.folder.join(node.to_string()))?)
+    }
+
+    /// Performs a command of `AdminNode.java`, and returns Kafka's error code.
+    pub(crate) fn administer(&mut self, command: &str) -> Result<String> {
+        let admin = self.admin.as_mut().context("no administrator")?;
+        let earlier = admin.report.answers.len();
+        admin.tell(command)?;
+        while admin.report.answers.len() == earlier {
+            ensure!(admin.poll()?, "the admin client exited");
+            std::thread::sleep(POLL);
+        }
+        Ok(admin.report.answers[earlier].clone())
+    }
+
+    /// What the processes have reported so far.
+    pub(crate) fn state(&mut self) -> Result<State> {
+        for node in self.processes.keys().copied().collect::<Vec<_>>() {
+            let Some(process) = self.processes.get_mut(&node) else { continue };
+            let is_running = process.poll().with_context(|| node.to_string())?;
+            if let Some(metadata) = process.report.metadata.take_if(|it| it.version >= self.metadata.version)
+            {
+                self.metadata = metadata;
+            }
+            if !is_running {
+                self.retire(node);
+            }
+        }
+        let admin = self.admin.as_mut().context("no administrator")?;
+        ensure!(admin.poll()?, "the admin client exited");
+        let (admin, processes) = (admin.report.clone(), || self.processes.iter());
+        Ok(State {
+            nodes: config::nodes(&self.genesis),
+            metadata: self.metadata.clone(),
+            running: processes().map(|(node, it)| (self.alias(*node), it.report.clone())).collect(),
+            paused: processes().filter(|(_, it)| it.is_paused).map(|(node, _)| self.alias(*node)).collect(),
+            stopped: self.stopped.clone(),
+            earlier_acknowledgements: self.acknowledged.clone(),
+            admin,
+        })
+    }
+
+    /// Copies the log of every process to `target/twin/logs/NAME`, and returns that folder.
+    pub(crate) fn save_logs(&self, name: &str) -> Result<PathBuf> {
+        let folder = home().join("logs").join(name);
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder)?;
+        for entry in fs::read_dir(&self.folder)?.flatten() {
+            if entry.path().extension().is_some_and(|it| it == "log") {
+                fs::copy(entry.path(), folder.join(entry.file_name()))?;
+            }
+        }
+        Ok(folder)
+    }
+
+    pub(crate) fn with_logs(&self, error: anyhow::Error) -> anyhow::Error {
+        match self.save_logs("failed") {
+            Ok(folder) => anyhow::anyhow!("{error:#}; the logs are in {}", folder.display()),
+            Err(_) => error,
+        }
+    }
+
+    /// Stops every process after a complete run.
+    pub(crate) fn finish(mut self) -> Result<()> {
+        self.processes.clear();
+        let broker = self.genesis.broker_ids().last().context("no broker")?;
+        self.kafka.archive_classes(&self.folder.join(format!("{broker}.classes")))
+    }
+}
+
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        self.processes.clear();
+        self.admin = None;
+        let _ = fs::remove_dir_all(&self.folder);
+    }
+}

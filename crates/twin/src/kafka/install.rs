@@ -1,0 +1,119 @@
+//! Downloads a Kafka release from Maven, and compiles the programs in `java/` against it.
+
+use anyhow::{Context, Result, bail};
+use kraftscope_core::mode::Mode;
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The programs that every release needs.
+const PROGRAMS: [&str; 6] = ["Wire", "Peek", "KafkaNode", "ProducerNode", "ConsumerNode", "AdminNode"];
+
+/// An installed release of Apache Kafka.
+#[derive(Clone, Debug)]
+pub struct Kafka {
+    /// The version of its Maven artifacts.
+    pub version: &'static str,
+    pub(super) folder: PathBuf,
+}
+
+impl Kafka {
+    /// The version that the twin runs in this mode.
+    pub fn version_for(mode: Mode) -> &'static str {
+        if mode == Mode::ZooKeeper { "3.9.1" } else { "4.4.0" }
+    }
+
+    /// Installs the release for this mode below `target/twin`, unless it is there already.
+    ///
+    /// # Errors
+    /// Fails if Maven or a JDK is missing, or the download fails.
+    pub fn install(mode: Mode) -> Result<Kafka> {
+        let version = Kafka::version_for(mode);
+        let (sources, folder) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("java"), home().join(version));
+        fs::create_dir_all(&folder)?;
+        let lock = File::create(folder.join("lock"))?;
+        lock.lock()?;
+        let pom = sources.join("pom.xml");
+        once(&folder.join("downloaded-for"), std::slice::from_ref(&pom), || {
+            let mut maven = Command::new("mvn");
+            maven.args(["--batch-mode", "--quiet", "dependency:copy-dependencies", "--file"]).arg(&pom);
+            maven.arg(format!("-Dkafka.version={version}"));
+            run(maven.arg(format!("-DoutputDirectory={}", folder.join("libs").display())))
+        })?;
+        let programs = PROGRAMS.into_iter().chain((mode == Mode::ZooKeeper).then_some("ZooKeeperNode"));
+        let programs: Vec<PathBuf> = programs.map(|name| sources.join(name).with_extension("java")).collect();
+        let kafka = Kafka { version, folder };
+        once(&kafka.folder.join("compiled-for"), &programs, || {
+            let classes = kafka.folder.join("classes");
+            let mut javac = Command::new("javac");
+            javac.args(["-proc:none", "-nowarn", "-cp"]).arg(kafka.folder.join("libs/*"));
+            run(javac.arg("-d").arg(&classes).args(&programs))
+        })?;
+        Ok(kafka)
+    }
+
+    /// A JVM that starts quickly and stays small. If there is no class archive yet, it lists its classes in `list`.
+    pub(super) fn java(&self, list: &Path) -> Command {
+        let mut java = Command::new("java");
+        java.args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]);
+        java.args(["-Xlog:disable", "-Dorg.slf4j.simpleLogger.showDateTime=true"]);
+        java.arg("-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
+        java.arg(match self.archive() {
+            archive if archive.exists() => format!("-XX:SharedArchiveFile={}", archive.display()),
+            _ => format!("-XX:DumpLoadedClassList={}", list.display()),
+        });
+        let mut path = OsString::from(self.folder.join("libs/*"));
+        path.push(":");
+        path.push(self.folder.join("classes"));
+        java.arg("-cp").arg(path);
+        java
+    }
+
+    /// Archives the classes that a broker has loaded, which halves the time that later processes take to start.
+    pub(super) fn archive_classes(&self, list: &Path) -> Result<()> {
+        if self.archive().exists() || !list.exists() {
+            return Ok(());
+        }
+        // The broker was killed, so the last line may be incomplete.
+        let classes = fs::read_to_string(list)?;
+        fs::write(list, classes.rsplit_once('\n').map_or("", |(whole, _)| whole))?;
+        let (mut java, unfinished) = (Command::new("java"), list.with_extension("jsa"));
+        java.arg("-Xshare:dump").arg(format!("-XX:SharedClassListFile={}", list.display()));
+        java.arg(format!("-XX:SharedArchiveFile={}", unfinished.display()));
+        run(java.arg("-cp").arg(self.folder.join("libs/*")))?;
+        Ok(fs::rename(unfinished, self.archive())?)
+    }
+
+    fn archive(&self) -> PathBuf {
+        self.folder.join("classes.jsa")
+    }
+}
+
+/// The folder for the releases and the running clusters.
+pub(super) fn home() -> PathBuf {
+    let default = || Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).map(|root| root.join("target"));
+    std::env::var_os("CARGO_TARGET_DIR").map(PathBuf::from).or_else(default).unwrap_or_default().join("twin")
+}
+
+/// Does `work` unless `stamp` shows that it was done for the same `sources`.
+fn once(stamp: &Path, sources: &[PathBuf], work: impl FnOnce() -> Result<()>) -> Result<()> {
+    let text = sources.iter().map(fs::read_to_string).collect::<Result<String, _>>()?;
+    if fs::read_to_string(stamp).is_ok_and(|before| before == text) {
+        return Ok(());
+    }
+    work()?;
+    Ok(fs::write(stamp, text)?)
+}
+
+fn run(command: &mut Command) -> Result<()> {
+    let name = command.get_program().to_string_lossy().into_owned();
+    let output = command
+        .output()
+        .with_context(|| format!("cannot run `{name}`; install Maven and a JDK, 17 or later"))?;
+    if !output.status.success() {
+        let printed = [output.stdout, output.stderr].concat();
+        bail!("`{name}` failed:\n{}", String::from_utf8_lossy(&printed));
+    }
+    Ok(())
+}

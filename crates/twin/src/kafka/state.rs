@@ -1,0 +1,226 @@
+//! The state of a real cluster, in the terms of the scenario language.
+
+use super::config::join;
+use super::report::{Acknowledgement, Metadata, Registration, Replica, Report};
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::world::genesis::Genesis;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What every process has reported at one moment.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct State {
+    pub(crate) nodes: Vec<NodeId>,
+    pub(crate) metadata: Metadata,
+    pub(crate) running: BTreeMap<NodeId, Report>,
+    pub(crate) paused: BTreeSet<NodeId>,
+    /// The last reports of processes that have stopped.
+    pub(crate) stopped: BTreeMap<NodeId, Report>,
+    /// What was acknowledged to producers that have stopped.
+    pub(crate) earlier_acknowledgements: Vec<Acknowledgement>,
+    pub(crate) admin: Report,
+}
+
+/// Whether [`State::holds`] can evaluate a condition. Notes and events exist only in the simulator, a candidate lasts
+/// too short to be seen, and the quorum's epochs and offsets depend on how long the JVMs took to start.
+pub(crate) fn is_observable(condition: &str) -> bool {
+    condition.split(" and ").all(|clause| match clause.split_whitespace().collect::<Vec<_>>()[..] {
+        ["note" | "event" | "broken" | "time" | "removed" | "disk-used" | "offline-dirs", ..] => false,
+        ["epoch" | "hw" | "leo", node, _, _] => NodeId::parse(node).is_err(),
+        ["role", node, _, role] => role != "candidate" && NodeId::parse(node).is_ok_and(is_controller),
+        _ => !clause.contains(" __"),
+    })
+}
+
+fn is_controller(node: NodeId) -> bool {
+    node.kind() == NodeKind::Controller
+}
+
+impl State {
+    /// The active controller with the highest epoch.
+    pub(crate) fn controller(&self) -> Option<NodeId> {
+        let controls = self.running.iter().filter_map(|(node, it)| Some((it.control.as_ref()?, *node)));
+        controls.filter(|(it, _)| it.active).max_by_key(|(it, _)| it.epoch).map(|(_, node)| node)
+    }
+
+    /// The partitions of the scenario's own topics.
+    pub(crate) fn partitions(&self) -> impl Iterator<Item = (&String, &Registration)> {
+        self.metadata.partitions.iter().filter(|(name, _)| !name.starts_with("__"))
+    }
+
+    pub(crate) fn leader(&self, partition: &str) -> Option<NodeId> {
+        self.metadata.partitions.get(partition)?.leader().map(NodeId::broker)
+    }
+
+    /// The replica on a running broker.
+    pub(crate) fn replica(&self, partition: &str, broker: NodeId) -> Option<&Replica> {
+        self.running.get(&broker)?.replicas.get(partition)
+    }
+
+    /// The replica on the leader, once that broker knows that it leads.
+    pub(crate) fn leading(&self, partition: &str) -> Option<&Replica> {
+        self.replica(partition, self.leader(partition)?).filter(|it| it.leads)
+    }
+
+    /// Whether a broker is starting, or closing its logs.
+    pub(crate) fn has_starting_broker(&self) -> bool {
+        self.running.iter().any(|(node, it)| node.kind() == NodeKind::Broker && !it.ready)
+    }
+
+    pub(super) fn has_all_replicas(&self) -> bool {
+        self.partitions().all(|(name, it)| {
+            self.leading(name).is_some()
+                && it.replicas.iter().all(|id| self.replica(name, NodeId::broker(*id)).is_some())
+        })
+    }
+
+    /// Whether every client has its partitions. A group may have more members than partitions.
+    pub(super) fn are_clients_ready(&self, genesis: &Genesis) -> bool {
+        let is_ready = |node: &NodeId| self.running.get(node).is_some_and(|it| it.ready);
+        let consumers = || genesis.consumer_ids().zip(&genesis.consumers);
+        genesis.producer_ids().all(|node| is_ready(&node))
+            && consumers().all(|(node, spec)| {
+                let topics = genesis.topics.iter().filter(|topic| spec.topics.contains(&topic.name));
+                let members = consumers()
+                    .filter(|(id, it)| it.group.is_some() && it.group == spec.group && is_ready(id));
+                is_ready(&node) || members.count() >= topics.map(|it| usize::from(it.partitions)).sum()
+            })
+    }
+
+    /// The IDs of the acknowledged records that a leader should have, but lacks.
+    pub(crate) fn missing(&self) -> impl Iterator<Item = &String> {
+        let all = self.running.values().flat_map(|it| &it.acknowledged).chain(&self.earlier_acknowledgements);
+        let is_missing = |it: &&Acknowledgement| {
+            self.leading(&it.partition)
+                .is_some_and(|log| it.offset >= log.start && !log.records.contains(&it.id))
+        };
+        all.filter(is_missing).map(|it| &it.id)
+    }
+
+    /// The number of records in the leader's log that repeat an earlier one.
+    pub(crate) fn duplicates(&self, partition: &str) -> Option<usize> {
+        let records = &self.leading(partition)?.records;
+        Some(records.len() - records.iter().collect::<BTreeSet<_>>().len())
+    }
+
+    /// The value of the left-hand side of a numeric condition, such as `hw orders-0`.
+    pub(crate) fn number(&self, words: &[&str]) -> Option<u64> {
+        let total = |count: fn(&Report) -> u64| Some(self.running.values().map(count).sum());
+        let registration = |partition: &str| self.metadata.partitions.get(partition);
+        let on_disk = |partition: &str, node: &str| {
+            let node = NodeId::parse(node).ok()?;
+            self.replica(partition, node).or_else(|| self.stopped.get(&node)?.replicas.get(partition))
+        };
+        match *words {
+            ["isr", partition, "size"] => Some(registration(partition)?.isr.len() as u64),
+            ["epoch", partition] => Some(registration(partition)?.leader_epoch.into()),
+            ["hw", partition] => Some(self.leading(partition)?.hw),
+            ["hw", partition, node] => Some(self.replica(partition, NodeId::parse(node).ok()?)?.hw),
+            ["leo", partition, node] => Some(on_disk(partition, node)?.end),
+            ["start", partition] => Some(self.leading(partition)?.start),
+            ["start", partition, node] => Some(on_disk(partition, node)?.start),
+            ["stable", partition] => Some(self.leading(partition)?.stable),
+            ["acked"] => total(|it| it.acknowledged.len() as u64),
+            ["failed"] => total(|it| it.failed),
+            ["consumed"] => total(|it| it.consumed),
+            ["lost"] => Some(self.missing().count() as u64),
+            ["lag", group] => {
+                let offsets = self.admin.committed.get(group).filter(|it| !it.is_empty())?.iter();
+                offsets
+                    .map(|(partition, offset)| Some(self.leading(partition)?.hw.saturating_sub(*offset)))
+                    .sum()
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether a condition holds. It must be valid, and pass [`is_observable`].
+    pub(crate) fn holds(&self, condition: &str) -> bool {
+        let holds = |clause: &str| self.clause(&clause.split_whitespace().collect::<Vec<_>>());
+        condition.split(" and ").all(|clause| holds(clause) == Some(true))
+    }
+
+    fn clause(&self, words: &[&str]) -> Option<bool> {
+        let node = |text: &str| NodeId::parse(text).ok();
+        let members = |list: &str, partition: &str| {
+            let it = self.metadata.partitions.get(partition)?;
+            let ids = if list == "isr" { &it.isr } else { &it.elr };
+            Some(ids.iter().map(|id| NodeId::broker(*id)).collect::<BTreeSet<_>>())
+        };
+        Some(match *words {
+            ["ready"] => true,
+            ["leader", partition, "exists"] => self.leader(partition).is_some(),
+            ["leader", partition, operator, who] => {
+                self.metadata.partitions.contains_key(partition)
+                    && compare(self.leader(partition), operator, node(who))
+            }
+            ["controller", "exists"] => self.controller().is_some(),
+            ["controller", operator, who] => compare(self.controller(), operator, node(who)),
+            [list @ ("isr" | "elr"), partition, test @ ("has" | "lacks"), who] => {
+                members(list, partition)?.contains(&node(who)?) == (test == "has")
+            }
+            [list @ ("isr" | "elr"), partition, operator, ids] => {
+                compare(members(list, partition)?, operator, ids.split(',').filter_map(node).collect())
+            }
+            ["leads", who, partition] => self.replica(partition, node(who)?)?.leads,
+            ["role", who, _, role] => {
+                self.running.get(&node(who)?)?.control.as_ref()?.role.eq_ignore_ascii_case(role)
+            }
+            [test @ ("fenced" | "unfenced"), who] => {
+                self.metadata.unfenced.contains(&node(who)?.number()) == (test == "unfenced")
+            }
+            [test @ ("running" | "down"), who] => {
+                self.running.contains_key(&node(who)?) == (test == "running")
+            }
+            ["transaction", id, "is", state] => self.admin.transactions.get(id)? == state,
+            [ref left @ .., operator, right] => compare(self.number(left)?, operator, right.parse().ok()?),
+            _ => return None,
+        })
+    }
+
+    /// The nodes that a selector names, or `None` if the word is not one that the twin supports.
+    pub(crate) fn select(&self, word: &str, genesis: &Genesis) -> Option<Vec<NodeId>> {
+        let is_up = |node: &NodeId| self.running.contains_key(node) && !self.paused.contains(node);
+        let nodes = self.nodes.iter().copied();
+        Some(match word.split_once(':').unwrap_or((word, "")) {
+            ("controller", "") => self.controller().into_iter().collect(),
+            ("brokers" | "producers" | "consumers", "") => genesis.nodes_named(word).ok()?,
+            ("down", "") => {
+                nodes.filter(|it| !self.running.contains_key(it) && self.stopped.contains_key(it)).collect()
+            }
+            ("leader", partition) if self.metadata.partitions.contains_key(partition) => {
+                self.leader(partition).into_iter().collect()
+            }
+            ("leader", topic) => {
+                let leaders = (0..self.metadata.partitions.len())
+                    .filter_map(|it| self.leader(&format!("{topic}-{it}")));
+                leaders.filter(|it| Some(*it) != self.controller()).take(1).collect()
+            }
+            ("follower", partition) => {
+                let replicas =
+                    self.metadata.partitions.get(partition).into_iter().flat_map(|it| &it.replicas);
+                let replicas = replicas.map(|id| NodeId::broker(*id));
+                replicas.filter(|it| Some(*it) != self.leader(partition) && is_up(it)).take(1).collect()
+            }
+            _ => return None,
+        })
+    }
+
+    /// A consumer's partitions, with its position in each if `has_offsets`.
+    pub(crate) fn assignment(&self, consumer: NodeId, has_offsets: bool) -> Option<String> {
+        let positions = self.running.get(&consumer)?.positions.iter();
+        Some(join(
+            positions.map(|(name, at)| if has_offsets { format!("{name}@{at}") } else { name.clone() }),
+        ))
+    }
+}
+
+fn compare<T: PartialOrd>(left: T, operator: &str, right: T) -> bool {
+    match operator {
+        "!=" => left != right,
+        ">=" => left >= right,
+        "<=" => left <= right,
+        ">" => left > right,
+        "<" => left < right,
+        _ => left == right,
+    }
+}

@@ -1,0 +1,20 @@
+//! The twin plays a scenario on a real Apache Kafka cluster and compares the result with the simulator's.
+//!
+//! A [`Script`] is a scenario that has been checked against what Kafka can play. [`record`] plays it on a new cluster,
+//! and [`compare`] searches for a run of the simulator that matches the [`Recording`]. See `docs/twin.md`.
+
+mod case;
+mod compare;
+pub mod course;
+mod kafka;
+mod operation;
+mod player;
+pub mod random;
+mod recording;
+mod script;
+
+pub use compare::{Comparison, compare};
+pub use kafka::install::Kafka;
+pub use player::record;
+pub use recording::Recording;
+pub use script::{Script, fingerprint};

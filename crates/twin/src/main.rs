@@ -1,0 +1,145 @@
+//! `cargo xtask twin`: plays scenarios on a real Apache Kafka cluster and prints how the simulator differs.
+
+use anyhow::{Context, Result};
+use clap::Parser;
+use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::{Chapter, Language};
+use kraftscope_twin::{Comparison, Kafka, Script, compare, course, random, record};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// Plays scenarios on a real Apache Kafka cluster on loopback, and prints how the simulator differs
+///
+/// The exit status is 0 if both agree, 1 if they differ, and 2 if something could not be played. See docs/twin.md.
+#[derive(Debug, Parser)]
+#[command(bin_name = "cargo xtask twin")]
+struct Options {
+    /// Scenario files
+    #[arg(value_name = "SCENARIO", required_unless_present_any = ["random", "lesson"])]
+    files: Vec<PathBuf>,
+    /// Plays a lesson's runs, such as 03-leader-dies, or only the run that contains a card, such as 03-leader-dies:4
+    #[arg(long, value_name = "NAME[:CARD]")]
+    lesson: Vec<String>,
+    /// Plays N random scripts
+    #[arg(long, value_name = "N")]
+    random: Option<u64>,
+    /// The seed of the first random script
+    #[arg(long, value_name = "N", default_value = "1", requires = "random")]
+    seed: u64,
+    /// The mode of the random scripts
+    #[arg(long, value_parser = ["kraft", "zookeeper"], default_value = "kraft", requires = "random")]
+    mode: String,
+    /// Shrinks each random script that differs, which plays it once more for each of its actions
+    #[arg(long, requires = "random")]
+    shrink: bool,
+    /// Only reports the lines that cannot be played
+    #[arg(long)]
+    dry_run: bool,
+    /// The folder for the case files
+    #[arg(long, value_name = "DIR", default_value = "target/twin/cases")]
+    out: PathBuf,
+}
+
+/// The result of a scenario, from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Outcome {
+    Agrees,
+    Differs,
+    Unplayable,
+}
+
+fn main() -> ExitCode {
+    // `cargo xtask` passes its own command on.
+    let arguments = std::env::args_os().enumerate().filter(|(place, it)| *place != 1 || it != "twin");
+    let options = Options::parse_from(arguments.map(|(_, it)| it));
+    let files = options.files.iter().map(|file| {
+        let text = std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        let text = kraftscope_core::scenario::decode(&text).map_err(anyhow::Error::msg)?;
+        options.play(&file.file_stem().unwrap_or_default().to_string_lossy(), &text)
+    });
+    let lessons = options.lesson.iter().flat_map(|name| match lesson_runs(name) {
+        Ok(runs) => runs.into_iter().map(Ok).collect(),
+        Err(error) => vec![Err(error)],
+    });
+    let files = files.chain(lessons.map(|run| run.and_then(|(name, text)| options.play(&name, &text))));
+    let seeds = (0..options.random.unwrap_or(0)).map(|number| options.seed.wrapping_add(number));
+    let report = |result: Result<Outcome>| {
+        result.inspect_err(|error| eprintln!("error: {error:#}")).unwrap_or(Outcome::Unplayable)
+    };
+    let outcomes: Vec<Outcome> =
+        files.chain(seeds.map(|seed| options.play_random(seed))).map(report).collect();
+    if outcomes.len() > 1 && !options.dry_run {
+        let count = |outcome| outcomes.iter().filter(|it| **it == outcome).count();
+        let [agree, differ, other] = [Outcome::Agrees, Outcome::Differs, Outcome::Unplayable].map(count);
+        println!("{agree} agree, {differ} differ, {other} could not be played");
+    }
+    ExitCode::from(outcomes.into_iter().max().unwrap_or(Outcome::Agrees) as u8)
+}
+
+/// The name and the scenario of each run that `NAME[:CARD]` selects.
+fn lesson_runs(selection: &str) -> Result<Vec<(String, String)>> {
+    let (name, card) = selection.split_once(':').map_or((selection, None), |(name, card)| (name, Some(card)));
+    let chapter = Chapter::named(name).with_context(|| {
+        format!("there is no lesson '{name}'; use the name of a folder in tutorials/chapters")
+    })?;
+    let lesson = chapter.lesson(Language::English)?;
+    let mut runs = course::runs(&lesson);
+    if let Some(card) = card {
+        let cards = lesson.steps.len();
+        let card = card.parse().ok().filter(|it| (1..=cards).contains(it));
+        let card = card.with_context(|| format!("'{selection}': expected a card from 1 to {cards}"))?;
+        runs = runs.into_iter().rfind(|run| run.card <= card).into_iter().collect();
+    }
+    Ok(runs.into_iter().map(|run| (format!("{name}-{}", run.card), run.scenario)).collect())
+}
+
+/// Plays a script on Kafka and compares the result. Returns the folder with Kafka's logs too.
+fn twin(script: &Script, name: &str) -> Result<(Comparison, PathBuf)> {
+    let recording = record(&Kafka::install(script.genesis.mode)?, script, name)?;
+    Ok((compare(&script.genesis, &recording, name)?, recording.logs))
+}
+
+impl Options {
+    fn play(&self, name: &str, text: &str) -> Result<Outcome> {
+        let script = Script::read(text).with_context(|| name.to_owned())?;
+        println!("{name}: Apache Kafka {}", Kafka::version_for(script.genesis.mode));
+        script.remarks.iter().for_each(|remark| println!("note: {remark}"));
+        script.unplayable.iter().for_each(|line| println!("cannot be played: {line}"));
+        let best = if script.unplayable.is_empty() { Outcome::Agrees } else { Outcome::Unplayable };
+        if self.dry_run || (best == Outcome::Unplayable && !script.has_actions()) {
+            return Ok(best);
+        }
+        if best == Outcome::Unplayable {
+            println!("The twin stops before the first of these lines.");
+        }
+        let (comparison, logs) = twin(&script, name).with_context(|| name.to_owned())?;
+        let file = self.out.join(format!("{name}.txt"));
+        std::fs::create_dir_all(&self.out)
+            .and_then(|()| std::fs::write(&file, &comparison.case))
+            .with_context(|| format!("cannot write {}", file.display()))?;
+        println!(
+            "{comparison}The case is in {}, and Kafka's logs are in {}.\n",
+            file.display(),
+            logs.display()
+        );
+        Ok(if comparison.agrees() { best } else { Outcome::Differs })
+    }
+
+    fn play_random(&self, seed: u64) -> Result<Outcome> {
+        let mode = if self.mode == "zookeeper" { Mode::ZooKeeper } else { Mode::KRaft };
+        let (name, text) = (format!("{}-{seed}", self.mode), random::script(mode, seed)?);
+        let outcome = self.play(&name, &text)?;
+        if outcome == Outcome::Differs {
+            let differs = |text: &str| {
+                let played =
+                    Script::read(text).and_then(|script| twin(&script, &format!("{name}-shrinking")));
+                played.is_ok_and(|(comparison, _)| !comparison.agrees())
+            };
+            let text = if self.shrink { random::shrink(&text, differs) } else { text };
+            let file = self.out.join(format!("{name}.scenario"));
+            std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))?;
+            println!("The script is in {}.\n", file.display());
+        }
+        Ok(outcome)
+    }
+}

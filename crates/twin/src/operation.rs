@@ -1,0 +1,148 @@
+//! Translates the simulator's actions into what the twin does to a real cluster.
+
+use crate::kafka::config::{check_key, join};
+use kraftscope_core::id::{NodeId, NodeKind, Text};
+use kraftscope_core::net::Link;
+use kraftscope_core::node::{Command, Loss};
+use kraftscope_core::scenario::actions;
+use kraftscope_core::scenario::words::Names;
+use kraftscope_core::time::Span;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::limits::Limit;
+
+/// Something that can be done to a real cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Operation {
+    Kill(NodeId),
+    Terminate(NodeId),
+    Start(NodeId),
+    ReplaceDisk(NodeId),
+    Pause(NodeId, Option<Span>),
+    Resume(NodeId),
+    /// Cuts a link, or heals it if the flag is false.
+    Cut(Link, bool),
+    /// The same for every link of a process.
+    Isolate(NodeId, bool),
+    HealAll,
+    Delay(Link, Span),
+    Slow(NodeId, Span),
+    /// Changes a client's setting for its next start.
+    Set(NodeId, Text, Text),
+    /// Changes the time that a consumer spends on a record, in microseconds.
+    RecordTime(NodeId, u64),
+    /// Changes the time between a producer's records.
+    Interval(NodeId, Span),
+    /// A command of `ProducerNode.java` or `ConsumerNode.java`.
+    Client(NodeId, String),
+    /// A command of `AdminNode.java`.
+    Admin(String),
+}
+
+/// The operations of a line without selectors, or the reason why it cannot be played.
+pub(crate) fn of_line(line: &str, names: &Names, genesis: &Genesis) -> Result<Vec<Operation>, String> {
+    let actions = actions::parse(line, names, NodeId::controller(1))?;
+    actions.into_iter().map(|action| of_action(action, names, genesis)).collect()
+}
+
+pub(crate) fn is_client(node: NodeId) -> bool {
+    matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)
+}
+
+const UNSUPPORTED: &str = "the twin does not support this action";
+
+fn of_action(action: Action, names: &Names, genesis: &Genesis) -> Result<Operation, String> {
+    Ok(match action {
+        Action::Crash(node, Loss::Nothing) => Operation::Kill(node),
+        Action::Crash(..) => {
+            return Err("a process on a shared machine cannot lose the page cache".to_owned());
+        }
+        Action::Start(node) => Operation::Start(node),
+        Action::ReplaceDisk(node) => Operation::ReplaceDisk(node),
+        Action::Pause(node) => Operation::Pause(node, None),
+        Action::PauseFor(node, span) => Operation::Pause(node, Some(span)),
+        Action::Resume(node) => Operation::Resume(node),
+        Action::Cut(link) => Operation::Cut(link, true),
+        Action::Heal(link) => Operation::Cut(link, false),
+        Action::Isolate(node) => Operation::Isolate(node, true),
+        Action::Rejoin(node) => Operation::Isolate(node, false),
+        Action::HealAll => Operation::HealAll,
+        Action::Configure(Change::LinkDelay(link, span)) => Operation::Delay(link, span),
+        Action::Configure(Change::Slow(node, span)) => Operation::Slow(node, span),
+        Action::Configure(Change::Limit(node, Limit::RecordTime, time)) => Operation::RecordTime(node, time),
+        Action::Configure(Change::Setting(node, key, value)) if is_client(node) => {
+            check_key(key.as_str())?;
+            Operation::Set(node, key, value)
+        }
+        Action::Call(node, Command::ShutDown) if !is_client(node) => Operation::Terminate(node),
+        Action::Call(node, Command::SetRate { interval }) => Operation::Interval(node, interval),
+        Action::Call(node, command) if is_client(node) => Operation::Client(node, of_client(command, names)?),
+        Action::Call(_, command) | Action::Ask(command) => {
+            Operation::Admin(of_admin(command, names, genesis)?)
+        }
+        Action::Deliver(_) | Action::Drop(_) | Action::Duplicate(_) | Action::Delay(..) => {
+            return Err("single messages of a real cluster cannot be selected".to_owned());
+        }
+        Action::Fire(..) | Action::SetTimer(..) => return Err("Kafka's timers cannot be set".to_owned()),
+        _ => return Err(UNSUPPORTED.to_owned()),
+    })
+}
+
+/// A command as the scenario language writes it.
+fn text(command: Command, names: &Names) -> String {
+    actions::show(&Action::Ask(command), names).trim_start_matches("ask ").to_owned()
+}
+
+fn of_client(command: Command, names: &Names) -> Result<String, String> {
+    let place = |topic, partition: Option<u16>, key: Text| {
+        let partition = partition.map_or("-".to_owned(), |it| it.to_string());
+        format!("{} {partition} {}", names.name(topic), if key.is_empty() { "-" } else { key.as_str() })
+    };
+    Ok(match command {
+        Command::Send { topic, partition, key, count } => {
+            format!("send {} {count}", place(topic, partition, key))
+        }
+        Command::SendValue { topic, partition, key, value } => {
+            format!("send {} 1 {value}", place(topic, partition, key))
+        }
+        Command::SendTombstone { topic, partition, key } => {
+            format!("tombstone {}", place(topic, partition, key))
+        }
+        Command::Busy(span) => format!("busy {}", span.0),
+        Command::ShutDown | Command::Transaction(_) => text(command, names),
+        _ => return Err(UNSUPPORTED.to_owned()),
+    })
+}
+
+fn of_admin(command: Command, names: &Names, genesis: &Genesis) -> Result<String, String> {
+    Ok(match command {
+        Command::CreateTopic { name, partitions, replication_factor, first_broker: Some(first) } => {
+            let ring = genesis.first_broker_ids().collect::<Vec<_>>();
+            let start = ring.iter().position(|it| *it == first).ok_or("that broker has not started")?;
+            let replicas = |partition: u16| {
+                let brokers = ring.iter().cycle().skip(start + usize::from(partition));
+                join(brokers.take(replication_factor.into()).map(|it| it.number()))
+            };
+            format!("create-topic {name} on {}", (0..partitions).map(replicas).collect::<Vec<_>>().join("/"))
+        }
+        Command::ConfigureTopic { .. } => match text(command, names).split(' ').collect::<Vec<_>>()[..] {
+            ["min-isr", topic, value] => format!("config {topic} min.insync.replicas {value}"),
+            ["unclean", topic, value] => {
+                format!("config {topic} unclean.leader.election.enable {}", value == "on")
+            }
+            [_, topic, key, value] => check_key(key).map(|()| format!("config {topic} {key} {value}"))?,
+            _ => return Err(UNSUPPORTED.to_owned()),
+        },
+        Command::UnregisterBroker(node) => format!("unregister {}", node.number()),
+        Command::CreateTopic { .. }
+        | Command::CreateTopicOn { .. }
+        | Command::DeleteTopic(_)
+        | Command::AddPartitions { .. }
+        | Command::ElectLeader { .. }
+        | Command::Reassign { .. }
+        | Command::DeleteRecords { .. }
+        | Command::DeleteGroup(_)
+        | Command::ResetOffsets { .. } => text(command, names),
+        _ => return Err("Kafka's admin client has no such command".to_owned()),
+    })
+}

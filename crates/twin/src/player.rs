@@ -1,0 +1,335 @@
+//! Plays a script on a real cluster, in real time.
+
+use crate::course::{CONFIRMED, NOT_SEEN};
+use crate::kafka::cluster::{Cluster, POLL};
+use crate::kafka::install::Kafka;
+use crate::kafka::links::Faults;
+use crate::kafka::state::State;
+use crate::operation::{self, Operation, is_client};
+use crate::recording::{Detail, Entry, Fact, Recording, Stage, facts};
+use crate::script::{Script, Step};
+use anyhow::{Result, anyhow, bail, ensure};
+use kraftscope_core::history::History;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::scenario::{Line, play_line};
+use kraftscope_core::time::Span;
+use kraftscope_core::world::limits::Limit;
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// A cluster has settled when nothing has changed for this long. Clients and followers back off for up to 1.2 s.
+const QUIET: Duration = Duration::from_millis(1400);
+/// The longest wait for that.
+const MAX_SETTLING: Duration = Duration::from_secs(8);
+/// A new client that has no partitions after this long is waiting for its group.
+const CLIENT_STARTUP: Duration = Duration::from_secs(4);
+/// After this long without a change, consumers have committed their positions.
+const COMMITS: Duration = Duration::from_secs(6);
+/// How much longer than in the simulator a condition may take before the twin gives up.
+const PATIENCE: Duration = Duration::from_secs(45);
+
+/// Plays a script on a new cluster. The logs of its processes are kept in `target/twin/logs/NAME`.
+///
+/// # Errors
+/// Fails if the cluster cannot be set up.
+pub fn record(kafka: &Kafka, script: &Script, name: &str) -> Result<Recording> {
+    let mut simulated = History::new(script.genesis.clone())?;
+    for line in ["until ready", "run 1s"] {
+        let line = Line::parse(line, &script.names).map_err(|error| anyhow!(error))?;
+        play_line(&mut simulated, &line)
+            .map_err(|error| anyhow!("the simulated cluster is not set up: {error}"))?;
+    }
+    let (cluster, now) = (Cluster::boot(kafka, &simulated)?, Instant::now());
+    let mut player = Player {
+        cluster,
+        script,
+        stages: Vec::new(),
+        stage: Stage::default(),
+        state: State::default(),
+        recorded: now,
+        changed: now,
+        seen: Vec::new(),
+        has_offsets: script.genesis.producers.iter().all(|it| it.interval == Span::ZERO),
+        expectations: Vec::new(),
+        lost: BTreeSet::new(),
+        resumptions: Vec::new(),
+        notes: 0,
+        new_client: None,
+    };
+    let interruption = player.play().err().map(|error| format!("line {}: {error:#}", player.stage.line));
+    player.settle().map_err(|error| player.cluster.with_logs(error))?;
+    let logs = player.cluster.save_logs(name)?;
+    player.cluster.finish()?;
+    let ending =
+        script.unplayable.first().or(interruption.as_ref()).map(|it| format!("# It ends early, at {it}"));
+    let preamble = [script.fingerprint.clone()].into_iter().chain(ending).collect();
+    Ok(Recording { version: kafka.version, interruption, logs, preamble, stages: player.stages })
+}
+
+struct Player<'s> {
+    cluster: Cluster,
+    script: &'s Script,
+    stages: Vec<Stage>,
+    stage: Stage,
+    state: State,
+    /// The moment up to which the entries account for the time that has passed.
+    recorded: Instant,
+    /// The last action or change of the facts, and the facts since then.
+    changed: Instant,
+    seen: Vec<Fact>,
+    has_offsets: bool,
+    /// The conditions of this stage's `expect` lines, and whether each has held since its line.
+    expectations: Vec<(String, bool)>,
+    /// The acknowledged records that some leader has lacked.
+    lost: BTreeSet<String>,
+    /// When paused processes resume.
+    resumptions: Vec<(Instant, NodeId)>,
+    /// How many notes of the next awaited kind there were at the last action.
+    notes: u64,
+    /// The client that was started last, and when.
+    new_client: Option<(Instant, NodeId)>,
+}
+
+fn duration(span: Span) -> Duration {
+    Duration::from_micros(span.0)
+}
+
+impl Player<'_> {
+    fn play(&mut self) -> Result<()> {
+        self.settle()?;
+        let mut has_waited = false;
+        for (place, (line, step)) in self.script.steps.iter().enumerate() {
+            let is_action = matches!(step, Step::Act(_));
+            if (is_action && has_waited)
+                || (!self.expectations.is_empty() && !matches!(step, Step::Expect(_)))
+            {
+                self.settle()?;
+            }
+            (self.stage.line, has_waited) = (*line, !is_action);
+            match step {
+                Step::Act(text) => {
+                    self.notes = self.count_next_note(place);
+                    self.act(text).map_err(|error| anyhow!("'{text}': {error:#}"))?;
+                }
+                Step::Run(span) => drop(self.wait(duration(*span), |_| false)?),
+                Step::Until(condition, took) => {
+                    self.record_time();
+                    let (limit, is_timed) = (duration(*took) + PATIENCE, !self.is_starting());
+                    let came = self.wait(limit, |it| it.state.holds(condition))?;
+                    ensure!(came, "'{condition}' did not become true on Kafka within {} s", limit.as_secs());
+                    let took = self.take_time();
+                    let until = Entry::Until(*line, condition.clone(), took);
+                    // No setting decides how long a JVM takes to finish starting or to exit.
+                    let is_timed = is_timed && !condition.contains("down ");
+                    self.stage.entries.push(if is_timed { until } else { Entry::Run(took) });
+                }
+                Step::UntilNote(note, took) => {
+                    let came = self.wait(duration(*took) + PATIENCE, |it| it.count(note) > it.notes)?;
+                    ensure!(came, "no consumer reported {note} on Kafka");
+                    (self.notes, self.changed) = (self.count_next_note(place + 1), Instant::now());
+                }
+                Step::Expect(condition) => {
+                    self.expectations.push((condition.clone(), self.state.holds(condition)))
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a process is still loading its classes, which the simulator's do not have to.
+    fn is_starting(&self) -> bool {
+        let is_new = |(since, node): (Instant, NodeId)| {
+            since.elapsed() < CLIENT_STARTUP && self.state.running.get(&node).is_some_and(|it| !it.ready)
+        };
+        self.state.has_starting_broker() || self.new_client.is_some_and(is_new)
+    }
+
+    fn count(&self, note: &str) -> u64 {
+        self.state
+            .running
+            .values()
+            .chain(self.state.stopped.values())
+            .filter_map(|it| it.notes.get(note))
+            .sum()
+    }
+
+    /// The count of the first note that the script waits for from this step on.
+    fn count_next_note(&self, place: usize) -> u64 {
+        let count = |(_, step): &(u32, Step)| match step {
+            Step::UntilNote(note, _) => Some(self.count(note)),
+            _ => None,
+        };
+        self.script.steps[place..].iter().find_map(count).unwrap_or_default()
+    }
+
+    /// Watches the cluster until `is_over` or for at most `limit`. Returns whether the wait ended early.
+    fn wait(&mut self, limit: Duration, is_over: impl Fn(&Self) -> bool) -> Result<bool> {
+        let deadline = Instant::now() + limit;
+        loop {
+            for (_, node) in self.resumptions.extract_if(.., |(due, _)| *due <= Instant::now()) {
+                self.cluster.pause(node, false)?;
+            }
+            self.state = self.cluster.state()?;
+            let now = facts(&self.state, Detail { has_offsets: self.has_offsets, has_commits: false });
+            if now != self.seen {
+                (self.seen, self.changed) = (now, Instant::now());
+            }
+            self.expectations.iter_mut().for_each(|(condition, held)| *held |= self.state.holds(condition));
+            let left = deadline.saturating_duration_since(Instant::now());
+            if is_over(self) || left.is_zero() {
+                return Ok(is_over(self));
+            }
+            std::thread::sleep(left.min(POLL));
+        }
+    }
+
+    /// The time that no entry accounts for yet, in whole milliseconds.
+    fn take_time(&mut self) -> Span {
+        let span = Span::millis(self.recorded.elapsed().as_millis() as u64);
+        self.recorded += duration(span);
+        span
+    }
+
+    /// Adds the time that has passed. The few milliseconds between two actions of one instant are left out.
+    fn record_time(&mut self) {
+        let span = self.take_time();
+        self.stage.entries.extend((duration(span) >= POLL).then_some(Entry::Run(span)));
+    }
+
+    /// Waits until the cluster has settled, and ends the stage.
+    fn settle(&mut self) -> Result<()> {
+        self.wait(MAX_SETTLING, |it| it.changed.elapsed() >= QUIET && !it.is_starting())?;
+        self.stage.wait = self.take_time();
+        let detail = Detail { has_offsets: self.has_offsets, has_commits: self.changed.elapsed() >= COMMITS };
+        self.stage.facts = facts(&self.state, detail);
+        // While records flow, an acknowledgement can be reported before the leader's log is.
+        let missing: BTreeSet<String> = self.state.missing().cloned().collect();
+        if !missing.is_empty() && !self.has_offsets {
+            self.wait(QUIET / 4, |_| false)?;
+        }
+        self.lost.extend(self.state.missing().filter(|id| missing.contains(*id)).cloned());
+        let lost = match self.lost.len() {
+            1.. if !self.has_offsets => "lost > 0".to_owned(),
+            count => format!("lost = {count}"),
+        };
+        self.stage.facts.push(Fact::Holds(lost, true));
+        for (condition, has_held) in std::mem::take(&mut self.expectations) {
+            let holds = self.state.holds(&condition);
+            let verdict = if has_held { CONFIRMED } else { NOT_SEEN };
+            self.stage.entries.push(Entry::Comment(format!("{verdict}{condition}")));
+            // With a steady producer, its counts depend on the clock.
+            self.stage.facts.extend(self.has_offsets.then_some(Fact::Holds(condition, holds)));
+        }
+        let next = Stage { line: self.stage.line, ..Stage::default() };
+        self.stages.push(std::mem::replace(&mut self.stage, next));
+        Ok(())
+    }
+
+    /// The line once for each node that its selector names.
+    fn resolve(&self, line: &str) -> Result<Vec<String>> {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        let with =
+            |place: usize, word: String| [&words[..place], &[&word], &words[place + 1..]].concat().join(" ");
+        if let ["reset-offsets", _, partition, "latest"] = words[..] {
+            let end =
+                self.state.number(&["hw", partition]).ok_or_else(|| anyhow!("{partition} has no leader"))?;
+            return Ok(vec![with(3, end.to_string())]);
+        }
+        let places = (1..words.len()).filter(|_| !["send", "tombstone", "create-topic"].contains(&words[0]));
+        let select = |place: usize| Some((place, self.state.select(words[place], &self.script.genesis)?));
+        match places.filter_map(select).next() {
+            Some((place, nodes)) if nodes.is_empty() => bail!("no node matches '{}' on Kafka", words[place]),
+            Some((place, nodes)) => Ok(nodes.iter().map(|node| with(place, node.to_string())).collect()),
+            None => Ok(vec![line.to_owned()]),
+        }
+    }
+
+    fn act(&mut self, text: &str) -> Result<()> {
+        for line in self.resolve(text)? {
+            let operations = operation::of_line(&line, &self.script.names, &self.script.genesis);
+            for operation in operations.map_err(|error| anyhow!(error))? {
+                self.perform(operation)?;
+            }
+            // Starting a JVM and connecting an admin client take time that the simulator's actions do not.
+            self.record_time();
+            self.stage.entries.push(Entry::Act(line));
+            self.changed = Instant::now();
+        }
+        Ok(())
+    }
+
+    fn perform(&mut self, operation: Operation) -> Result<()> {
+        let cluster = &mut self.cluster;
+        match operation {
+            Operation::Kill(node) | Operation::ReplaceDisk(node) | Operation::Resume(node) => {
+                self.resumptions.retain(|(_, paused)| *paused != node);
+                match operation {
+                    Operation::Kill(_) => cluster.kill(node)?,
+                    Operation::ReplaceDisk(_) => cluster.replace_disk(node)?,
+                    _ => cluster.pause(node, false)?,
+                }
+            }
+            Operation::Terminate(node) => cluster.terminate(node)?,
+            Operation::Start(node) => self.start(node)?,
+            Operation::Pause(node, span) => {
+                cluster.pause(node, true)?;
+                self.resumptions.extend(span.map(|span| (Instant::now() + duration(span), node)));
+            }
+            Operation::Set(node, key, value) => cluster.genesis.nodes.set(node, key, value),
+            Operation::RecordTime(node, time) => {
+                cluster.genesis.nodes.set_limit(node, Limit::RecordTime, time);
+                if self.state.running.contains_key(&node) {
+                    cluster.tell(node, &format!("record-time {time}"))?;
+                }
+            }
+            Operation::Interval(node, span) => {
+                self.has_offsets &= span == Span::ZERO;
+                cluster.tell(node, &format!("interval {}", span.0))?;
+            }
+            Operation::Client(node, command) => cluster.tell(node, &command)?,
+            Operation::Admin(command) => match cluster.administer(&command)?.as_str() {
+                "NONE" => {}
+                "REQUEST_TIMED_OUT" => bail!("Kafka's admin client timed out"),
+                error => self
+                    .stage
+                    .entries
+                    .push(Entry::Comment(format!("Kafka answered the next action with {error}"))),
+            },
+            _ => cluster.links.change(|faults| change_links(cluster, &operation, faults)),
+        }
+        Ok(())
+    }
+
+    /// Returns once the new process has come as far as the simulator's is at its start, or has exited.
+    fn start(&mut self, node: NodeId) -> Result<()> {
+        // A JVM takes a moment to exit after its last message.
+        self.wait(PATIENCE, |it| !it.state.running.contains_key(&node))?;
+        self.cluster.spawn(node)?;
+        let came = self.wait(PATIENCE, |it| it.state.running.get(&node).is_none_or(|it| it.started))?;
+        ensure!(came, "the process did not finish starting within {} s", PATIENCE.as_secs());
+        if is_client(node) {
+            self.new_client = Some((Instant::now(), node));
+            self.cluster.tell(node, "start")?;
+        }
+        Ok(())
+    }
+}
+
+fn change_links(cluster: &Cluster, operation: &Operation, faults: &mut Faults) {
+    let mut cut = |link, is_cut| if is_cut { faults.cut.insert(link) } else { faults.cut.remove(&link) };
+    match *operation {
+        Operation::Cut(link, is_cut) => drop(cut((cluster.alias(link.from), cluster.alias(link.to)), is_cut)),
+        Operation::Isolate(node, is_cut) => {
+            for link in
+                cluster.links.pairs().into_iter().filter(|it| [it.0, it.1].contains(&cluster.alias(node)))
+            {
+                cut(link, is_cut);
+            }
+        }
+        Operation::Delay(link, span) => {
+            faults.delays.insert((cluster.alias(link.from), cluster.alias(link.to)), duration(span));
+        }
+        Operation::Slow(node, span) => drop(faults.slow.insert(cluster.alias(node), duration(span))),
+        _ => *faults = Faults::default(),
+    }
+}

@@ -1,0 +1,200 @@
+//! What Kafka did, as a sequence of actions, waits and observations.
+
+use crate::kafka::config::join;
+use crate::kafka::state::State;
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::scenario::{Condition, leader_of, parts};
+use kraftscope_core::time::Span;
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+/// A run of a real cluster.
+#[derive(Clone, Debug, Default)]
+pub struct Recording {
+    /// The version of Kafka.
+    pub version: &'static str,
+    /// The reason why the script was not played to its end, if Kafka did not do what a line needs.
+    pub interruption: Option<String>,
+    /// The folder with the log of each process.
+    pub logs: PathBuf,
+    /// The comments at the top of the case file.
+    pub(crate) preamble: Vec<String>,
+    pub(crate) stages: Vec<Stage>,
+}
+
+/// Some lines of the script, and the state that Kafka settled in after them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Stage {
+    pub(crate) entries: Vec<Entry>,
+    /// The time from the last entry to the observation.
+    pub(crate) wait: Span,
+    /// The number of the last line.
+    pub(crate) line: u32,
+    pub(crate) facts: Vec<Fact>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Entry {
+    Run(Span),
+    /// An action, with its selectors resolved.
+    Act(String),
+    /// The line of a condition, the condition, and how long Kafka took to reach it.
+    Until(u32, String, Span),
+    Comment(String),
+}
+
+/// One observation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Fact {
+    /// A condition, and whether it held.
+    Holds(String, bool),
+    /// The output of `show partitions` for the scenario's own topics.
+    Partitions(Vec<String>),
+    /// The records in a partition's log that repeat an earlier one.
+    Duplicates(String, usize),
+    /// The error that a producer's last failed record got.
+    Error(NodeId, String),
+    /// A consumer's partitions, with its positions if the flag is set.
+    Assignment(NodeId, bool, String),
+}
+
+/// Which offsets and counts are worth comparing.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Detail {
+    /// False once a producer has sent at an interval, because its count depends on the clock.
+    pub(crate) has_offsets: bool,
+    /// Whether nothing has changed for so long that every consumer has committed its position.
+    pub(crate) has_commits: bool,
+}
+
+/// Everything that the twin compares, except for lost records, which depend on earlier states too.
+pub(crate) fn facts(state: &State, Detail { has_offsets, has_commits }: Detail) -> Vec<Fact> {
+    let mut facts = vec![Fact::Partitions(state.partitions().map(|(name, it)| it.show(name)).collect())];
+    let mut conditions =
+        vec![format!("controller = {}", state.controller().map_or("none".to_owned(), |it| it.to_string()))];
+    for &node in &state.nodes {
+        conditions
+            .push(format!("{} {node}", if state.running.contains_key(&node) { "running" } else { "down" }));
+        let is_fenced = !state.metadata.unfenced.contains(&node.number());
+        let fencing = format!("{} {node}", if is_fenced { "fenced" } else { "unfenced" });
+        conditions.extend((node.kind() == NodeKind::Broker).then_some(fencing));
+    }
+    let mut numbers = Vec::new();
+    for (name, registration) in state.partitions() {
+        facts.extend(
+            state.duplicates(name).filter(|_| has_offsets).map(|it| Fact::Duplicates(name.clone(), it)),
+        );
+        numbers.extend(["hw", "start", "stable"].map(|what| format!("{what} {name}")));
+        let brokers = registration.replicas.iter().map(|id| NodeId::broker(*id));
+        numbers.extend(
+            brokers.filter(|it| state.replica(name, *it).is_some()).map(|it| format!("leo {name} {it}")),
+        );
+    }
+    numbers.extend(["acked", "failed", "consumed"].map(String::from));
+    numbers.extend(state.admin.committed.keys().filter(|_| has_commits).map(|group| format!("lag {group}")));
+    let value =
+        |left: &String| Some(format!("{left} = {}", state.number(&left.split(' ').collect::<Vec<_>>())?));
+    if has_offsets {
+        conditions.extend(numbers.iter().filter_map(value));
+        let transactions = state.admin.transactions.iter();
+        conditions.extend(transactions.map(|(id, state)| format!("transaction {id} is {state}")));
+    } else {
+        conditions.push(if state.holds("failed = 0") { "failed = 0" } else { "failed > 0" }.to_owned());
+    }
+    for (&node, report) in &state.running {
+        facts.extend((report.failed > 0).then(|| Fact::Error(node, report.error.clone())));
+        let assignment = state.assignment(node, has_offsets).filter(|_| node.kind() == NodeKind::Consumer);
+        facts.extend(assignment.map(|it| Fact::Assignment(node, has_offsets, it)));
+    }
+    facts.extend(conditions.into_iter().map(|it| Fact::Holds(it, true)));
+    facts
+}
+
+/// The most records of a log that are searched for duplicates.
+const MAX_RECORDS: u32 = 10_000;
+
+impl Fact {
+    /// What Kafka showed, in words.
+    pub(crate) fn describe(&self) -> String {
+        match self {
+            Fact::Holds(condition, true) => condition.clone(),
+            Fact::Holds(condition, false) => format!("not {condition}"),
+            Fact::Partitions(lines) => lines.join("; "),
+            Fact::Duplicates(partition, count) => format!("duplicates in {partition}: {count}"),
+            Fact::Error(producer, error) => format!("{producer} reported {error}"),
+            Fact::Assignment(consumer, _, list) => format!("{consumer} reads [{list}]"),
+        }
+    }
+
+    /// Each way in which the simulator differs: what Kafka showed, and what the simulator shows.
+    pub(crate) fn differences(&self, history: &History) -> Vec<(String, String)> {
+        let (names, view) = (history.names(), |records| history.sim().view(records));
+        let own = match self {
+            Fact::Holds(text, is_true) => {
+                let other = match Condition::parse(text, &names) {
+                    Ok(condition) if history.holds(&condition) == *is_true => return Vec::new(),
+                    Ok(condition) if *is_true => condition.found(history.sim()),
+                    Ok(_) => text.clone(),
+                    Err(error) => error,
+                };
+                return vec![(self.describe(), if other.is_empty() { format!("not {text}") } else { other })];
+            }
+            Fact::Partitions(lines) => return partition_differences(lines, history),
+            Fact::Duplicates(name, _) => {
+                let partition = names.partition(name).ok();
+                let (leader, view) =
+                    (partition.and_then(|it| leader_of(history.sim(), it)?.0), view(MAX_RECORDS));
+                let copies = view
+                    .partitions
+                    .iter()
+                    .filter(|it| Some(it.partition) == partition)
+                    .flat_map(|it| &it.copies);
+                let cells = copies.filter(|it| Some(it.broker) == leader).flat_map(|it| &it.log.cells);
+                let records =
+                    cells.filter(|it| it.marker.is_none() && !it.removed).filter_map(|it| it.record);
+                let ids: Vec<_> = records.map(|it| (it.producer, it.value)).collect();
+                Fact::Duplicates(name.clone(), ids.len() - ids.iter().collect::<BTreeSet<_>>().len())
+            }
+            Fact::Error(node, _) => {
+                let error = view(0).producers.iter().find(|it| it.id == *node).map(|it| it.last_error.name());
+                Fact::Error(*node, error.unwrap_or_default().to_owned())
+            }
+            Fact::Assignment(node, has_offsets, _) => {
+                let view = view(0);
+                let positions =
+                    view.consumers.iter().filter(|it| it.id == *node).flat_map(|it| &it.positions);
+                let show = |(partition, at): &(_, _)| match names.show(*partition) {
+                    name if *has_offsets => format!("{name}@{at}"),
+                    name => name,
+                };
+                Fact::Assignment(*node, *has_offsets, join(positions.map(show).collect::<BTreeSet<_>>()))
+            }
+        };
+        if own == *self { Vec::new() } else { vec![(self.describe(), own.describe())] }
+    }
+}
+
+/// The partition that a line of `show partitions` describes.
+pub(crate) fn partition_of(line: &str) -> &str {
+    line.split(' ').next().unwrap_or_default()
+}
+
+/// The lines of `show partitions` for the scenario's own topics.
+pub(crate) fn simulated_partitions(history: &History) -> Vec<String> {
+    let shown = parts::show(history, "partitions", &mut 0).unwrap_or_default();
+    shown.lines().filter(|line| !line.starts_with("__")).map(String::from).collect()
+}
+
+fn partition_differences(real: &[String], history: &History) -> Vec<(String, String)> {
+    let simulated = simulated_partitions(history);
+    let names: BTreeSet<&str> = real.iter().chain(&simulated).map(|line| partition_of(line)).collect();
+    let find = |lines: &[String], name: &str| {
+        lines
+            .iter()
+            .find(|line| partition_of(line) == name)
+            .cloned()
+            .unwrap_or(format!("{name} does not exist"))
+    };
+    names.into_iter().map(|name| (find(real, name), find(&simulated, name))).filter(|(a, b)| a != b).collect()
+}

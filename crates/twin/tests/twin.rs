@@ -1,0 +1,143 @@
+//! The twin, with and without Kafka. Only a full run starts real clusters.
+
+use kraftscope_core::mode::Mode;
+use kraftscope_core::scenario::check;
+use kraftscope_tutorials::{CHAPTERS, Language};
+use kraftscope_twin::{Kafka, Script, compare, course, fingerprint, random, record};
+use std::path::Path;
+
+/// It only waits for conditions, so a busy machine changes its times and not its states.
+const FAILOVER: &str = "brokers 2
+topic orders partitions 1 replicas 2 min.insync.replicas 2 first-broker 1
+producer topics orders
+----
+until running producer-1
+send producer-1 orders-0 - 3
+until acked = 3
+crash broker-1
+until leads broker-2 orders-0
+";
+
+/// Kafka must agree with the simulator, and differ from it once `switch` is added.
+fn agrees_until_a_switch_is_wrong(plane: &str, switch: &str, symptom: &str) {
+    let text = format!("{plane}\n{FAILOVER}start broker-1\nuntil isr orders-0 size = 2\n");
+    let script = Script::read(&text).expect("a script");
+    assert!(script.remarks.is_empty() && script.unplayable.is_empty(), "{script:?}");
+    if !launch::is_full() {
+        return;
+    }
+    let kafka = match Kafka::install(script.genesis.mode) {
+        Ok(kafka) => kafka,
+        Err(error) => return launch::skip("the twin", &format!("{error:#}")).expect("Kafka"),
+    };
+    let recording = record(&kafka, &script, &format!("test-{}", kafka.version)).expect("a recording");
+    let comparison = compare(&script.genesis, &recording, "a failover").expect("a comparison");
+    assert_eq!(comparison.differences, [""; 0], "{}", comparison.case);
+    assert!(comparison.case.contains("leo orders-0 broker-2 = 3"), "{}", comparison.case);
+    let wrong = Script::read(&format!("{switch}\n{text}")).expect("a script");
+    let comparison = compare(&wrong.genesis, &recording, "a failover").expect("a comparison");
+    assert!(comparison.differences.concat().contains(symptom), "{comparison}");
+    assert!(!check(&comparison.case).is_ok_and(|report| report.passed()), "{}", comparison.case);
+}
+
+#[test]
+fn kafka_agrees_in_each_mode_unless_a_switch_is_wrong() {
+    agrees_until_a_switch_is_wrong("controllers 1", "switch elr off", "elr=[1]");
+    agrees_until_a_switch_is_wrong(
+        "mode zookeeper\nzookeepers 1",
+        "switch proposed_isr_sorted on",
+        "isr=[2, 1]",
+    );
+}
+
+#[test]
+fn every_line_that_kafka_cannot_play_is_reported_and_ends_the_script() {
+    let text =
+        format!("{FAILOVER}crash broker-2 unflushed\nrun 1s\nstart broker-2\nrun 1s\nclock broker-2 50%\n");
+    let script = Script::read(&text).expect("a script");
+    let lines: Vec<&str> = script.unplayable.iter().filter_map(|it| it.split(':').next()).collect();
+    assert_eq!(lines, ["line 10", "line 14"]);
+    assert!(script.unplayable[0].contains("page cache"), "{:?}", script.unplayable);
+}
+
+#[test]
+fn a_wait_that_only_the_simulator_can_observe_is_reported() {
+    let script =
+        Script::read(&format!("{FAILOVER}start broker-1\nuntil note BecameFollower\n")).expect("a script");
+    assert!(matches!(&script.remarks[..], [remark] if remark.starts_with("line 11: the twin waits")));
+}
+
+#[test]
+fn a_cluster_that_kafka_cannot_be_is_an_error_with_the_reason() {
+    for (line, reason) in [
+        ("mode kafkaraft", "does not exist in Kafka"),
+        ("release 3.3", "runs Kafka 4.4.0 in this mode, not 3.3"),
+        ("set batch.size 4", "`batch.size` is a size"),
+        ("limit brokers bandwidth 1MB/s", "`bandwidth` is not supported"),
+    ] {
+        let error = Script::read(&format!("{line}\n{FAILOVER}")).expect_err(line).to_string();
+        assert!(error.contains(reason), "{line}: {error}");
+    }
+}
+
+#[test]
+fn random_scripts_differ_and_can_be_played_whole() {
+    let scripts =
+        [Mode::KRaft, Mode::ZooKeeper].map(|mode| (1..=6).map(move |seed| random::script(mode, seed)));
+    let mut seen = std::collections::BTreeSet::new();
+    for text in scripts.into_iter().flatten().map(|text| text.expect("a script")) {
+        let script = Script::read(&text).expect(&text);
+        assert!(script.has_actions() && script.unplayable.is_empty() && script.remarks.is_empty(), "{text}");
+        seen.insert(text.split_once("----").map(|(_, lines)| lines.to_owned()));
+    }
+    assert!(seen.len() >= 6);
+}
+
+#[test]
+fn shrinking_keeps_only_the_actions_that_a_difference_needs() {
+    let head = "brokers 3\n----\nuntil ready\nrun 1s\n";
+    let text = format!("{head}crash broker-1\nrun 11s\npause broker-2\nrun 11s\nstart broker-1\nrun 11s\n");
+    let shrunk = random::shrink(&text, |text| text.contains("crash") && text.contains("start"));
+    assert_eq!(shrunk, format!("{head}crash broker-1\nrun 11s\nstart broker-1\nrun 11s\n"));
+}
+
+#[test]
+fn each_recording_of_a_lesson_is_of_its_current_script_and_passes() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tutorials/recordings");
+    let (mut table, mut files) = (String::from(INTRODUCTION), 1);
+    for chapter in CHAPTERS {
+        let (mut confirmed, mut others) = (Vec::new(), Vec::new());
+        for run in course::runs(&chapter.lesson(Language::English).expect("a lesson")) {
+            let file = format!("{}-{}.txt", chapter.name, run.card);
+            let case = std::fs::read_to_string(folder.join(&file)).ok();
+            if let Some(case) = &case {
+                let again = format!(
+                    "cargo xtask twin --lesson {}:{} --out tutorials/recordings",
+                    chapter.name, run.card
+                );
+                assert!(case.contains(&fingerprint(&run.scenario)), "the script has changed; run `{again}`");
+                let report = check(case).unwrap_or_else(|error| panic!("{file}: {error}"));
+                assert!(report.passed(), "{file}:\n{}", report.diff(case));
+                files += 1;
+            }
+            let cards = case.map(|case| run.confirmed_cards(&case)).unwrap_or_default();
+            confirmed.extend(cards.iter().map(|card| format!("[{card}]({file})")));
+            others.extend(run.outcomes.iter().filter(|it| !cards.contains(&it.0)).map(|it| it.0.to_string()));
+        }
+        table += &format!("| {} | {} | {} |\n", chapter.name, confirmed.join(", "), others.join(", "));
+    }
+    assert_eq!(files, folder.read_dir().expect("the recordings").count(), "a recording belongs to no run");
+    expect_test::expect_file![folder.join("README.md")].assert_eq(&table);
+}
+
+const INTRODUCTION: &str = "# Lessons on a real Kafka cluster
+
+<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-twin --test twin -->
+
+Each file is a run of a lesson as [the twin](../../docs/twin.md) recorded it on Apache Kafka, named after its first card.
+A card is confirmed if everything that it states about its outcome held on Kafka. The other cards cannot be played there
+(`cargo xtask twin --lesson NAME --dry-run` says why), describe a moment too short to observe, or have no recording.
+
+| Lesson | Confirmed cards | Other cards with an outcome |
+|---|---|---|
+";
