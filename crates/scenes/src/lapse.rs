@@ -95,7 +95,8 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
                 space.settle(&text, &around(Rect::around(point(labelled), 30.0, 26.0), &text), false)
         {
             let tone = if is_blocked { Paint::Bad } else { tone };
-            let line = pointer(centre, &text, point(labelled), tone);
+            // On a phone, the line would cross the lanes.
+            let line = pointer(centre, &text, point(labelled), tone).filter(|_| !canvas.narrow);
             let shapes = line.into_iter().chain(parts::pill(centre, &text, tone, false)).collect();
             canvas.add(format!("pulse label {}", named.len()), Layer::Label, None, shapes);
             named.push(text);
