@@ -49,20 +49,20 @@ impl Core {
         let mut members = subset(keepers, majority, whole_quorum, rng);
         members.extend(subset(brokers, 1, whole || rng.percent(50), rng));
         members.sort_unstable();
-        let servers = sim.world().slots.iter().map(|slot| slot.id).filter(|id| !is_client(*id));
+        let servers = sim.world().slots.iter().map(|slot| slot.id).filter(|id| !id.is_client());
         let dead = servers.filter(|id| !members.contains(id) && rng.percent(50)).collect();
         Core { members, dead }
     }
 
     /// A core that contains every node.
     pub fn whole(sim: &Sim) -> Core {
-        let servers = sim.world().slots.iter().map(|slot| slot.id).filter(|id| !is_client(*id));
+        let servers = sim.world().slots.iter().map(|slot| slot.id).filter(|id| !id.is_client());
         Core { members: servers.collect(), dead: Vec::new() }
     }
 
     /// Whether this node is in the core. Clients always are.
     pub fn has(&self, id: NodeId) -> bool {
-        is_client(id) || self.members.binary_search(&id).is_ok()
+        id.is_client() || self.members.binary_search(&id).is_ok()
     }
 
     /// Returns this core without `nodes`.
@@ -135,7 +135,7 @@ impl Core {
                     acts.push(Act::Do(Action::Crash(slot.id, Loss::Nothing)));
                 }
                 // The setup starts the clients.
-                Health::Down if is_client(slot.id) && !sim.is_set_up() => {}
+                Health::Down if slot.id.is_client() && !sim.is_set_up() => {}
                 Health::Down => acts.push(Act::Do(Action::Start(slot.id))),
                 Health::Paused => acts.push(Act::Do(Action::Resume(slot.id))),
                 Health::Up if slot.process.as_ref().is_some_and(is_producing) => {
@@ -194,11 +194,6 @@ fn voters_change(sim: &Sim) -> bool {
         slot.directory != DirectoryId::first_of(slot.id) || voters != first
     };
     world.genesis.spare_controllers > 0 || world.of_kind(NodeKind::Controller).any(moved)
-}
-
-/// Whether this is a producer or consumer. Every other node is a server.
-pub(crate) const fn is_client(id: NodeId) -> bool {
-    matches!(id.kind(), NodeKind::Producer | NodeKind::Consumer)
 }
 
 /// All of the nodes if `whole` is set, otherwise a random subset of at least `least`.

@@ -66,7 +66,7 @@ impl Classifier {
     /// Whether this intervention is relevant to the subject.
     fn follows(&self, step: &Step, action: Action) -> bool {
         match action {
-            _ if self.is_election() && step.node.is_some_and(is_client) => false,
+            _ if self.is_election() && step.node.is_some_and(NodeId::is_client) => false,
             // External clients issue these commands constantly.
             Action::Call(_, command) if command.is_external() => false,
             Action::Call(_, command) => {
@@ -90,7 +90,7 @@ impl Classifier {
     fn role(&self, step: &Step, note: &Note) -> Option<Role> {
         if let Some(role) = fault(note) {
             let is_about_client =
-                note.fields().iter().any(|field| matches!(field.1, Value::Node(node) if is_client(node)));
+                note.fields().iter().any(|field| matches!(field.1, Value::Node(node) if node.is_client()));
             return (role == Main(Kind::Violation) || !(self.is_election() && is_about_client))
                 .then_some(role);
         }
@@ -354,10 +354,6 @@ fn partition_of(note: &Note) -> Option<TopicPartition> {
     note.fields()
         .into_iter()
         .find_map(|(_, value)| if let Value::Partition(partition) = value { Some(partition) } else { None })
-}
-
-pub(super) const fn is_client(node: NodeId) -> bool {
-    matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)
 }
 
 /// The topic and the partition that a command sends records to.

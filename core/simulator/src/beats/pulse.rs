@@ -1,6 +1,6 @@
 //! Picks the routine messages that a scene shows while time passes.
 
-use super::classify::{Classifier, is_client};
+use super::classify::Classifier;
 use super::{Cargo, Pulse, Subject};
 use crate::world::step::{Delivered, Step};
 use kraftscope_protocol::id::{NodeId, NodeKind};
@@ -12,7 +12,7 @@ impl Classifier {
     fn involves(&self, node: NodeId) -> bool {
         match self.subject {
             Subject::Cluster => true,
-            Subject::Quorum if self.view.ensemble.is_some() => !is_client(node),
+            Subject::Quorum if self.view.ensemble.is_some() => !node.is_client(),
             Subject::Quorum => node.kind() == NodeKind::Controller,
             Subject::Partition(_) if node.kind() != NodeKind::Broker => true,
             Subject::Partition(own) | Subject::Voters(own) => {

@@ -408,7 +408,6 @@ const fn is_fault(action: &Action) -> bool {
 /// Whether two nodes ever exchange messages. Clients talk only to brokers, and ZooKeeper servers talk to brokers and to
 /// each other.
 pub(crate) fn talks(a: NodeId, b: NodeId) -> bool {
-    let client = |id: NodeId| matches!(id.kind(), NodeKind::Producer | NodeKind::Consumer);
     let broker = |id: NodeId| id.kind() == NodeKind::Broker;
-    (!client(a) || broker(b)) && (!client(b) || broker(a))
+    (!a.is_client() || broker(b)) && (!b.is_client() || broker(a))
 }

@@ -25,7 +25,7 @@ impl Sim {
             .world
             .slots
             .iter()
-            .filter(|slot| !matches!(slot.id.kind(), NodeKind::Producer | NodeKind::Consumer))
+            .filter(|slot| !slot.id.is_client())
             .map(|slot| (slot.id, slot.health))
             .collect();
         for &(node, health) in &servers {

@@ -3,7 +3,6 @@
 
 use super::Driver;
 use crate::fault::Fault;
-use crate::heal::is_client;
 use crate::script::Act;
 use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::mode::ReplicationPlane;
@@ -17,7 +16,7 @@ use kraftscope_core::world::limits::Limit;
 
 /// The servers that are up.
 pub(super) fn servers(sim: &Sim, kind: Option<NodeKind>) -> Vec<NodeId> {
-    let wanted = |id: NodeId| kind.map_or(!is_client(id), |kind| id.kind() == kind);
+    let wanted = |id: NodeId| kind.map_or(!id.is_client(), |kind| id.kind() == kind);
     let up = sim.world().slots.iter().filter(|slot| slot.health == Health::Up && wanted(slot.id));
     up.map(|slot| slot.id).collect()
 }
@@ -28,7 +27,7 @@ fn has_several_dirs(node: NodeId, sim: &Sim) -> bool {
 
 /// The number of servers that are down or paused.
 fn broken(sim: &Sim) -> u32 {
-    sim.world().slots.iter().filter(|slot| !is_client(slot.id) && slot.health != Health::Up).count() as u32
+    sim.world().slots.iter().filter(|slot| !slot.id.is_client() && slot.health != Health::Up).count() as u32
 }
 
 impl Driver {
@@ -36,7 +35,7 @@ impl Driver {
     /// server.
     pub(super) fn choose_server(&mut self, near: Option<NodeId>, sim: &Sim) -> Option<NodeId> {
         let up = |id: &NodeId| sim.world().health(*id) == Health::Up;
-        if let Some(node) = near.filter(|id| !is_client(*id)).filter(up)
+        if let Some(node) = near.filter(|id| !id.is_client()).filter(up)
             && self.rng.percent(60)
         {
             return Some(node);

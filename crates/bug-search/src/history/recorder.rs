@@ -4,7 +4,6 @@
 //! the client's own state.
 
 use super::{BatchKey, History, HistoryEvent, WrittenRecord};
-use crate::heal::is_client;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::note::Note;
@@ -47,7 +46,7 @@ impl History {
                 | Note::MessageDelayed { .. }
                 | Note::MessageDropped { .. }
                 | Note::NetworkChanged => self.network_fault(sim, step, note),
-                Note::Started { node } if is_client(node) => Some(HistoryEvent::Began(node)),
+                Note::Started { node } if node.is_client() => Some(HistoryEvent::Began(node)),
                 Note::HighWatermarkAdvanced { partition, to, .. }
                 | Note::RaftCommitted { partition, to, .. } => Some(HistoryEvent::Committed(partition, to)),
                 Note::LogStartMoved { partition, to, .. } => Some(HistoryEvent::Deleted(partition, to)),

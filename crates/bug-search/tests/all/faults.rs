@@ -78,8 +78,7 @@ fn f7_does_not_replace_controller_disks() {
 
 #[test]
 fn f23_clients_crash_or_pause() {
-    let is_client = |id: NodeId| matches!(id.kind(), NodeKind::Producer | NodeKind::Consumer);
     let of_client =
-        |note: &Note| matches!(note, Note::Crashed { node, .. } | Note::Paused { node } if is_client(*node));
+        |note: &Note| matches!(note, Note::Crashed { node, .. } | Note::Paused { node } if node.is_client());
     assert!(notes_of(Fault::Client, 4).iter().any(of_client));
 }

@@ -45,10 +45,6 @@ pub(crate) struct Grid {
     pub(super) signs: Vec<super::legend::Entry>,
 }
 
-pub(super) const fn is_client(node: NodeId) -> bool {
-    matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)
-}
-
 fn find<T: Copy>(all: &[(NodeId, T)], node: NodeId) -> Option<T> {
     all.iter().find(|(id, _)| *id == node).map(|(_, place)| *place)
 }
@@ -108,7 +104,7 @@ impl Grid {
                 Some(on_own_side(start, y, end))
             }
             (NodeKind::Broker, _) => self.route((to, from), partition).map(Curve::reversed),
-            (_, NodeKind::Broker) if is_client(from) => {
+            (_, NodeKind::Broker) if from.is_client() => {
                 lane(to).and_then(|(end, y)| self.via_bus(from, y, end, 0.0))
             }
             (_, NodeKind::Broker) => match find(&self.servers, from) {

@@ -5,7 +5,7 @@
 //! point of the beat.
 
 use super::SMALL;
-use super::grid::{SIDE, is_client};
+use super::grid::SIDE;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
@@ -245,9 +245,9 @@ impl Placer<'_> {
         let (canvas, ends) = (self.canvas, || alike.iter().filter_map(|it| it.ends));
         let is_broker = |node: &NodeId| node.kind() == NodeKind::Broker;
         let senders =
-            distinct(ends().filter(|(_, to)| !is_client(*to)).map(|(from, _)| from).filter(is_broker));
+            distinct(ends().filter(|(_, to)| !to.is_client()).map(|(from, _)| from).filter(is_broker));
         let receivers =
-            distinct(ends().filter(|(from, _)| !is_client(*from)).map(|(_, to)| to).filter(is_broker));
+            distinct(ends().filter(|(from, _)| !from.is_client()).map(|(_, to)| to).filter(is_broker));
         // "Broker 2: You lead" would sound as if broker 2 were to lead.
         let is_order = first.filled && !crate::parts::is_about_records(first.api);
         let (key, nodes) = if senders.len() >= receivers.len() && (!is_order || receivers.is_empty()) {

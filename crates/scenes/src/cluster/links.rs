@@ -1,7 +1,6 @@
 //! Links that are cut, slow or lossy.
 
 use super::Phrase;
-use super::grid::is_client;
 use super::state::State;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
@@ -21,7 +20,7 @@ fn faults<'s>(state: &'s State<'_, '_, '_>) -> impl Iterator<Item = &'s LinkView
 /// The fault of one of a process's links, in words.
 pub(super) fn fault_of(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, node: NodeId) -> Option<Phrase> {
     let other = |link: &LinkView| if link.from == node { link.to } else { link.from };
-    let is_own = |link: &&LinkView| (link.from == node || link.to == node) && !is_client(other(link));
+    let is_own = |link: &&LinkView| (link.from == node || link.to == node) && !other(link).is_client();
     let link = faults(state).filter(is_own).min_by_key(|link| !link.cut)?;
     let (kind, paint) = match state.is_cut(link.from, link.to) {
         true => ("cut", Paint::Bad),
@@ -46,7 +45,7 @@ pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>) {
         let pair = (link.from.min(link.to), link.from.max(link.to));
         let is_drawn = |(broker, other): (NodeId, NodeId)| {
             other.kind() != NodeKind::Broker
-                && !is_client(other)
+                && !other.is_client()
                 && lines.iter().any(|(ends, _)| ends.0 == broker)
         };
         if pairs.len() <= MAX_LINES

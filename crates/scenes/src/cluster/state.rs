@@ -131,7 +131,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     fn find_isolated(&self) -> Vec<NodeId> {
         let brokers = self.view.brokers.iter().map(|it| it.id);
         let is_alone = |node: &NodeId| {
-            let servers = self.servers().filter(|_| !super::grid::is_client(*node));
+            let servers = self.servers().filter(|_| !node.is_client());
             let mut others = brokers.clone().chain(servers).filter(|other| other != node);
             others.all(|other| self.is_cut(*node, other))
         };

@@ -2,7 +2,7 @@
 
 use super::{Draft, distinct, rounded};
 use kraftscope_core::beats::{Fact, Kind, Part};
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
@@ -77,8 +77,7 @@ impl Draft<'_> {
             | Fact::Note(Note::Crashed { node, lost: 1.. }) => Some(node),
             _ => None,
         });
-        let has_client =
-            all.iter().any(|node| matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer));
+        let has_client = all.iter().any(|node| node.is_client());
         let key = match () {
             () if !disks.is_empty() => "crash.disk",
             () if unpowered == all => "crash.power",

@@ -93,6 +93,11 @@ impl NodeId {
         NodeKind::Consumer.range().id(n)
     }
 
+    /// Whether this is a producer or a consumer. Every other node is a server.
+    pub const fn is_client(self) -> bool {
+        matches!(self.kind(), NodeKind::Producer | NodeKind::Consumer)
+    }
+
     /// What kind of process this is.
     pub const fn kind(self) -> NodeKind {
         match self.0 {
