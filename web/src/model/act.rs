@@ -118,7 +118,7 @@ impl Model {
         if was_fed && self.send_to_cluster(lines) {
             return;
         }
-        let before = self.session.history().sim().clone();
+        let (before, gaps) = (self.session.history().sim().clone(), self.session.history().gaps().len());
         match self.session.act(self.player.time(), actions) {
             Err(refusal) => self.tell(Notice::refusal(refusal)),
             Ok(done) => {
@@ -140,6 +140,7 @@ impl Model {
                     self.tell(notice);
                 }
                 self.explain_delayed_close(actions);
+                self.report_gap(gaps);
             }
         }
     }

@@ -11,6 +11,7 @@ use crate::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{Dimension, Inapplicable};
 use kraftscope_core::config::{Racks, Settings};
+use kraftscope_core::history::Gap;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
@@ -148,8 +149,25 @@ impl Model {
         let unplayed = self.session.unplayed();
         if let Some(first) = unplayed.first() {
             let args = vec![("n", unplayed.len().to_string()), ("what", first.message.clone())];
-            self.tell(Notice::good("notice.unplayed", args));
+            return self.tell(Notice::good("notice.unplayed", args));
         }
+        self.report_gap(0);
+    }
+
+    /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
+    /// `known` such gaps.
+    pub(super) fn report_gap(&mut self, known: usize) {
+        let (key, args) = match self.session.history().gaps().into_iter().nth(known) {
+            Some(Gap::Setting(key, release, first)) => (
+                "gap.setting",
+                vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
+            ),
+            Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
+            Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
+            _ => return,
+        };
+        let back = self.notice.take().and_then(|notice| notice.back);
+        self.tell(Notice { back, ..Notice::good(key, args) });
     }
 
     /// Whether there is a previous run.
@@ -203,6 +221,7 @@ impl Model {
                 self.show(session, "notice.new-run");
                 self.show_scene(Subject::Cluster);
                 self.player.playing = true;
+                self.report_gap(0);
             }
             Err(what) => self.tell(Notice::refusal(what)),
         }
@@ -235,6 +254,7 @@ impl Model {
                 self.tell(Notice::good(key, args).with_button("notice.previous.back", RunMsg::Swap));
             }
         }
+        self.report_gap(0);
     }
 
     /// Returns to the previous run and discards the current one.
@@ -303,6 +323,20 @@ mod tests {
     use super::*;
     use crate::i18n::Lang;
     use crate::model::Theme;
+
+    #[test]
+    fn a_run_that_depends_on_a_gap_says_so() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        let notice = |model: &Model| model.notice.as_ref().map(|notice| notice.key);
+        model.say(RunMsg::Load(
+            "release 3.5\nlimit brokers log-dirs 2\ntopic orders\n----\nuntil ready\n".into(),
+        ));
+        assert_eq!(notice(&model), Some("gap.log-dirs"));
+        model.say(ActMsg::Line("config orders message.timestamp.after.max.ms 1000".into()));
+        assert_eq!(notice(&model), Some("gap.setting"));
+        model.say(ActMsg::Line("crash broker-1".into()));
+        assert_ne!(notice(&model), Some("gap.setting"));
+    }
 
     #[test]
     fn a_file_opens_in_the_activity_that_matches_its_format() {

@@ -6,9 +6,9 @@ use super::History;
 use crate::world::action::{Action, Change};
 use crate::world::genesis::Genesis;
 use crate::world::limits::Limit;
-use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::fmt;
 use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
@@ -51,12 +51,46 @@ const ADDED: [(Release, &str); 13] = [
     (Release::V4_4, "partitioner.rack.aware"),
 ];
 
+/// A setting or a limit that a run's release lacks, or that its mode does not simulate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Gap {
+    /// A setting, the run's release, and the first release that has the setting.
+    Setting(String, Release, Release),
+    /// A setting for replication throttles, in kafkaraft mode.
+    Throttle(String),
+    /// Several log directories, where a broker cannot survive the failure of one.
+    LogDirs,
+}
+
+/// A sentence with a remedy.
+impl fmt::Display for Gap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Gap::Setting(key, release, first) => write!(
+                f,
+                "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove it, or use \
+                 release {first} or later"
+            ),
+            Gap::Throttle(key) => write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft"),
+            Gap::LogDirs => f.write_str(
+                "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
+                 has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
+            ),
+        }
+    }
+}
+
 impl History {
-    /// Warnings about the settings and limits of this run that its release lacks or its mode does not simulate. Each
-    /// is a sentence with a remedy.
+    /// A sentence for each of the run's [`History::gaps`].
     pub fn caveats(&self) -> Vec<String> {
+        self.gaps().iter().map(Gap::to_string).collect()
+    }
+
+    /// The gaps that this run depends on, each once.
+    pub fn gaps(&self) -> Vec<Gap> {
         let genesis = self.genesis();
-        let mut found = genesis.caveats();
+        let mut found = genesis.gaps();
         for done in self.interventions() {
             let caveat = match done.action {
                 Action::Configure(Change::Setting(_, key, _)) => of_setting(genesis, key.as_str()),
@@ -74,6 +108,10 @@ impl History {
 impl Genesis {
     /// Like [`History::caveats`], for a run without actions.
     pub fn caveats(&self) -> Vec<String> {
+        self.gaps().iter().map(Gap::to_string).collect()
+    }
+
+    fn gaps(&self) -> Vec<Gap> {
         let mut found = Vec::new();
         for (key, _) in self.settings.changed() {
             add(&mut found, of_setting(self, key));
@@ -91,39 +129,30 @@ impl Genesis {
     }
 }
 
-fn add(found: &mut Vec<String>, caveat: Option<String>) {
+fn add(found: &mut Vec<Gap>, caveat: Option<Gap>) {
     let new = caveat.filter(|caveat| !found.contains(caveat));
     found.extend(new);
 }
 
-fn of_setting(genesis: &Genesis, key: &str) -> Option<String> {
+fn of_setting(genesis: &Genesis, key: &str) -> Option<Gap> {
     if genesis.mode == Mode::KafkaRaft && key.contains(".replication.throttled.") {
-        return Some(format!("{key} has no effect in mode kafkaraft; remove it, or use mode kraft"));
+        return Some(Gap::Throttle(key.into()));
     }
     let broker_key = TopicConfig::of_log(key).map_or(key, |config| config.names().1);
     let (first, _) = ADDED.iter().find(|(_, keys)| keys.split(' ').any(|added| added == broker_key))?;
     let release = genesis.settings.release;
-    release.is_before(*first).then(|| {
-        format!(
-            "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove it, or use \
-             release {first} or later"
-        )
-    })
+    release.is_before(*first).then(|| Gap::Setting(key.into(), release, *first))
 }
 
-fn of_limit(genesis: &Genesis, limit: Limit, value: u64) -> Option<String> {
+fn of_limit(genesis: &Genesis, limit: Limit, value: u64) -> Option<Gap> {
     let has_jbod = genesis.mode == Mode::KRaft && genesis.settings.features.directory_assignment;
-    (limit == Limit::LogDirs && value > 1 && !has_jbod).then(|| {
-        String::from(
-            "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
-             has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
-        )
-    })
+    (limit == Limit::LogDirs && value > 1 && !has_jbod).then_some(Gap::LogDirs)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use alloc::format;
     use kraftscope_protocol::config::find;
 
     fn caveats(text: &str) -> Vec<String> {

@@ -18,6 +18,7 @@ mod replay;
 mod snapshots;
 
 pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
+pub use caveats::Gap;
 pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, play_line, print, read};
 pub use recording::{is_whole, seal, write};
 
