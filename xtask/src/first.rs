@@ -7,7 +7,8 @@
 /// files for embedding.
 const LATER: [&str; 4] = ["kraftscope-worker", "icons/icon-", "kraft-scope.js", "embed.html"];
 /// Directories of texts that load when their list is opened, and of rarely needed modules.
-const LATER_TEXTS: [&str; 5] = ["/chapters/", "/claims/", "/glossary/", "/later/", "/levels/"];
+const LATER_TEXTS: [&str; 6] =
+    ["/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];
 /// The lazy modules that a hosted page always loads.
 const EARLY: [&str; 2] = ["/later/offline.mjs", "/later/page.mjs"];
 /// The directory of language files. A visit loads one of them.

@@ -184,6 +184,11 @@ impl Shift {
         &self.incident
     }
 
+    /// The cluster's run so far.
+    pub const fn history(&self) -> &History {
+        &self.history
+    }
+
     /// The command lines so far.
     pub fn entries(&self) -> &[Entry] {
         &self.entries

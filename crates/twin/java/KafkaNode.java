@@ -23,7 +23,8 @@ public final class KafkaNode {
     public static void main(String[] args) throws Exception {
         Wire.open(() -> server == null ? null : Peek.ifAvailable(KafkaNode::state));
         Properties properties = Wire.load(args[0]);
-        if (args.length > 1 && !new File(properties.getProperty("log.dirs"), "meta.properties").exists()) {
+        Wire.background(KafkaNode::obey);
+        if (args.length > 1 && Arrays.stream(properties.getProperty("log.dirs").split(",")).anyMatch(dir -> !new File(dir).exists())) {
             List<String> format = new ArrayList<>(List.of("format", "--config", args[0]));
             format.addAll(Arrays.asList(args).subList(1, args.length));
             kafka.tools.StorageTool.execute(format.toArray(String[]::new), System.err);
@@ -41,6 +42,22 @@ public final class KafkaNode {
             System.exit(1);
         }
         System.exit(0);
+    }
+
+    /** Performs `close-files DIR`. A failed disk also fails the files that are open on it, at their next use. */
+    private static Void obey() throws Exception {
+        while (true) {
+            String dir = Wire.COMMANDS.take()[1];
+            Object broker = server.getClass().getSimpleName().equals("KafkaRaftServer") ? Peek.at(server, "broker") : server;
+            for (Object partition : Peek.list(Peek.at(broker, "replicaManager", "onlinePartitionsIterator"))) {
+                Object log = Peek.at(partition, "log");
+                if (log != null && new File(Peek.<String>at(log, "parentDir")).getName().equals(dir)) {
+                    // Kafka reads this on the next append. On a failed disk it would come from the page cache.
+                    Peek.at(log, "activeSegment", "getFirstBatchTimestamp");
+                    Peek.<java.io.Closeable>at(log, "activeSegment", "log", "channel").close();
+                }
+            }
+        }
     }
 
     private static Map<String, Object> state() throws ReflectiveOperationException {

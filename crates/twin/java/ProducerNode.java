@@ -45,7 +45,7 @@ public final class ProducerNode {
         for (int turn = 0; ; ) {
             String[] command = Wire.COMMANDS.poll(interval > 0 ? due - System.nanoTime() : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
             if (command == null) {
-                send(topics[turn % topics.length], null, keys > 0 ? "key-" + turn % keys : null, generated());
+                produce(topics[turn % topics.length], keys > 0 ? "key-" + turn % keys : null);
                 turn++;
                 due = Math.max(due, System.nanoTime() - 1_000_000) + interval * 1000;
             } else if (command[0].equals("interval")) {
@@ -91,13 +91,18 @@ public final class ProducerNode {
         String id = ProcessHandle.current().pid() + "." + serial++;
         record.headers().add("id", id.getBytes());
         try {
-            if (commitEvery > 0 && open < 0) {
-                perform(new String[] {"begin"});
-            }
             producer.send(record, (place, failure) -> complete(id, place, failure));
         } catch (KafkaException | IllegalStateException failure) {
             complete(id, null, failure);
         }
+    }
+
+    /** Sends a record of the steady load. Only these begin transactions and count towards `commit-every`. */
+    private static void produce(String topic, String key) {
+        if (commitEvery > 0 && open < 0) {
+            attempt(() -> perform(new String[] {"begin"}));
+        }
+        send(topic, null, key, generated());
         if (commitEvery > 0 && ++open >= commitEvery && !attempt(() -> end(producer::commitTransaction))) {
             attempt(() -> end(producer::abortTransaction));
         }

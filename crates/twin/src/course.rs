@@ -1,13 +1,91 @@
-//! The runs of the lessons, as scenarios whose `expect` lines are the statements of their cards.
+//! The runs of the lessons, claims and incident solutions, as scenarios whose `expect` lines state their outcome.
 
+use anyhow::{Context, Result, bail};
 use kraftscope_core::scenario::case::RULE;
-use kraftscope_tutorials::Lesson;
+use kraftscope_core::scenario::{Line, Scenario};
+use kraftscope_oncall::INCIDENTS;
+use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Language, MARK};
+use std::ops::RangeInclusive;
 
-/// The cards of a lesson that share one cluster.
+/// The main cards of each lesson, and the reason for everything that Kafka has not confirmed.
+const OUTCOMES: &str = include_str!("../../../tutorials/recordings/outcomes.txt");
+
+/// A lesson, a claim's run, or an incident.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Subject {
+    /// `03-leader-dies`, `claim-05-stale-reads` or `incident-07-rejected-orders`.
+    pub name: String,
+    /// The cards that state its main outcome. A claim or an incident has only card 1.
+    pub main_cards: Vec<usize>,
+    /// Why Kafka has not confirmed them.
+    pub obstacle: Option<&'static str>,
+}
+
+/// Every lesson, claim and incident.
+pub fn subjects() -> Vec<Subject> {
+    let lessons = CHAPTERS.iter().map(|it| it.name.to_owned());
+    let claims = CLAIMS.iter().map(|it| format!("claim-{}", it.name));
+    let incidents = INCIDENTS.iter().map(|name| format!("incident-{name}"));
+    let subject = |name: String| {
+        let line =
+            OUTCOMES.lines().find_map(|line| line.strip_prefix(&format!("{name} "))).unwrap_or_default();
+        let (cards, obstacle) =
+            line.split_once(":: ").map_or((line, None), |(cards, why)| (cards, Some(why)));
+        let main_cards = match Chapter::named(&name) {
+            Some(_) => cards.split(' ').filter_map(|it| it.parse().ok()).collect(),
+            None => vec![1],
+        };
+        Subject { name, main_cards, obstacle }
+    };
+    lessons.chain(claims).chain(incidents).map(subject).collect()
+}
+
+impl Subject {
+    /// Its runs, in order.
+    ///
+    /// # Errors
+    /// Fails if its file is invalid, or it is an incident that Kafka cannot play.
+    pub fn runs(&self) -> Result<Vec<Run>> {
+        if let Some(chapter) = Chapter::named(&self.name) {
+            return of_lesson(chapter);
+        }
+        if let Some(claim) = self.name.strip_prefix("claim-").and_then(ClaimRun::named) {
+            return Ok(vec![of_case(&self.name, claim.text)?]);
+        }
+        if let Some(obstacle) = self.obstacle {
+            bail!("{} cannot be played on Kafka. {obstacle}", self.name);
+        }
+        let name = self.name.strip_prefix("incident-").context("not an incident")?;
+        Ok(vec![of_case(&self.name, &crate::incident::solution(name)?)?])
+    }
+}
+
+/// The run of a case whose outcome is the first `expect` line after [`MARK`]. Comments and `show` lines are left out, so
+/// they can change without a new recording.
+fn of_case(name: &str, case: &str) -> Result<Run> {
+    let lines: Vec<&str> = case.lines().collect();
+    let genesis = lines.iter().take_while(|line| **line != RULE).filter(|line| !line.starts_with('#'));
+    let mut scenario: String = genesis.chain([&RULE]).map(|line| format!("{line}\n")).collect();
+    let mut mark = lines.iter().position(|line| *line == MARK);
+    let (mut outcomes, mut statements) = (Vec::new(), Vec::new());
+    for (number, line) in Scenario::parse(case)?.lines.into_iter().filter(|it| !matches!(it.1, Line::Show)) {
+        scenario += &format!("{}\n", lines[number as usize - 1]);
+        if let Line::Expect(_, text) = line {
+            let is_outcome = mark.take_if(|mark| *mark < number as usize).is_some();
+            outcomes.extend(is_outcome.then(|| (1, vec![text.clone()])));
+            statements.push((usize::from(is_outcome), text));
+        }
+    }
+    Ok(Run { name: name.to_owned(), cards: 1..=1, scenario, outcomes, statements })
+}
+
+/// The cards that share one cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The number of its first card, counted from 1.
-    pub card: usize,
+    /// The name of its recording: `03-leader-dies-1`.
+    pub name: String,
+    /// The numbers of its cards, counted from 1.
+    pub cards: RangeInclusive<usize>,
     /// The cluster, the script of each card, and the solution of each task.
     pub scenario: String,
     /// Each card that does something and states the outcome, with its statements.
@@ -43,17 +121,19 @@ impl Run {
     }
 }
 
-/// Every run of a lesson.
-pub fn runs(lesson: &Lesson) -> Vec<Run> {
+fn of_lesson(chapter: &Chapter) -> Result<Vec<Run>> {
+    let lesson = chapter.lesson(Language::English)?;
     let mut runs: Vec<Run> = Vec::new();
     for (place, step) in lesson.steps.iter().enumerate() {
         if place == 0 || !step.genesis.is_empty() {
             let genesis = if step.genesis.is_empty() { &lesson.genesis } else { &step.genesis }.trim_end();
             let rule = if genesis.lines().any(|line| line == RULE) { "" } else { "----\n" };
             let scenario = format!("{genesis}\n{rule}");
-            runs.push(Run { card: place + 1, scenario, outcomes: Vec::new(), statements: Vec::new() });
+            let (name, cards) = (format!("{}-{}", chapter.name, place + 1), place + 1..=place + 1);
+            runs.push(Run { name, cards, scenario, outcomes: Vec::new(), statements: Vec::new() });
         }
         let Some(run) = runs.last_mut() else { continue };
+        run.cards = *run.cards.start()..=place + 1;
         let solution = step.goal.iter().flat_map(|goal| &goal.solution);
         let reached: Vec<String> =
             step.goal.iter().flat_map(|goal| &goal.parts).map(|it| it.condition.clone()).collect();
@@ -74,5 +154,5 @@ pub fn runs(lesson: &Lesson) -> Vec<Run> {
         let outcome = [&step.after.holds[..], &reached].concat();
         run.outcomes.extend((!outcome.is_empty()).then_some((place + 1, outcome)));
     }
-    runs
+    Ok(runs)
 }

@@ -6,6 +6,7 @@
 mod case;
 mod compare;
 pub mod course;
+mod incident;
 mod kafka;
 mod operation;
 mod player;

@@ -3,7 +3,7 @@
 use anyhow::{Context, Result};
 use clap::Parser;
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::{Chapter, Language};
+use kraftscope_twin::course::Run;
 use kraftscope_twin::{Comparison, Kafka, Script, compare, course, random, record};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -15,11 +15,17 @@ use std::process::ExitCode;
 #[command(bin_name = "cargo xtask twin")]
 struct Options {
     /// Scenario files
-    #[arg(value_name = "SCENARIO", required_unless_present_any = ["random", "lesson"])]
+    #[arg(value_name = "SCENARIO", required_unless_present_any = ["random", "lesson", "claim", "incident"])]
     files: Vec<PathBuf>,
     /// Plays a lesson's runs, such as 03-leader-dies, or only the run that contains a card, such as 03-leader-dies:4
     #[arg(long, value_name = "NAME[:CARD]")]
     lesson: Vec<String>,
+    /// Plays a claim's run, such as 05-stale-reads
+    #[arg(long, value_name = "NAME")]
+    claim: Vec<String>,
+    /// Plays an incident and its solution, such as 07-rejected-orders
+    #[arg(long, value_name = "NAME")]
+    incident: Vec<String>,
     /// Plays N random scripts
     #[arg(long, value_name = "N")]
     random: Option<u64>,
@@ -57,11 +63,13 @@ fn main() -> ExitCode {
         let text = kraftscope_core::scenario::decode(&text).map_err(anyhow::Error::msg)?;
         options.play(&file.file_stem().unwrap_or_default().to_string_lossy(), &text)
     });
-    let lessons = options.lesson.iter().flat_map(|name| match lesson_runs(name) {
+    let selections = [("", &options.lesson), ("claim-", &options.claim), ("incident-", &options.incident)];
+    let selections = selections.into_iter().flat_map(|(prefix, all)| all.iter().map(move |it| (prefix, it)));
+    let runs = selections.flat_map(|(prefix, name)| match selected_runs(prefix, name) {
         Ok(runs) => runs.into_iter().map(Ok).collect(),
         Err(error) => vec![Err(error)],
     });
-    let files = files.chain(lessons.map(|run| run.and_then(|(name, text)| options.play(&name, &text))));
+    let files = files.chain(runs.map(|run| run.and_then(|run| options.play(&run.name, &run.scenario))));
     let seeds = (0..options.random.unwrap_or(0)).map(|number| options.seed.wrapping_add(number));
     let report = |result: Result<Outcome>| {
         result.inspect_err(|error| eprintln!("error: {error:#}")).unwrap_or(Outcome::Unplayable)
@@ -76,21 +84,17 @@ fn main() -> ExitCode {
     ExitCode::from(outcomes.into_iter().max().unwrap_or(Outcome::Agrees) as u8)
 }
 
-/// The name and the scenario of each run that `NAME[:CARD]` selects.
-fn lesson_runs(selection: &str) -> Result<Vec<(String, String)>> {
+/// The runs that `NAME[:CARD]` selects among the subjects whose names start with `prefix`.
+fn selected_runs(prefix: &str, selection: &str) -> Result<Vec<Run>> {
     let (name, card) = selection.split_once(':').map_or((selection, None), |(name, card)| (name, Some(card)));
-    let chapter = Chapter::named(name).with_context(|| {
-        format!("there is no lesson '{name}'; use the name of a folder in tutorials/chapters")
-    })?;
-    let lesson = chapter.lesson(Language::English)?;
-    let mut runs = course::runs(&lesson);
-    if let Some(card) = card {
-        let cards = lesson.steps.len();
-        let card = card.parse().ok().filter(|it| (1..=cards).contains(it));
-        let card = card.with_context(|| format!("'{selection}': expected a card from 1 to {cards}"))?;
-        runs = runs.into_iter().rfind(|run| run.card <= card).into_iter().collect();
-    }
-    Ok(runs.into_iter().map(|run| (format!("{name}-{}", run.card), run.scenario)).collect())
+    let subject = course::subjects().into_iter().find(|it| it.name == format!("{prefix}{name}"));
+    let unknown = || format!("there is no '{prefix}{name}'; tutorials/recordings/README.md lists the names");
+    let runs = subject.with_context(unknown)?.runs()?;
+    let Some(card) = card else { return Ok(runs) };
+    let has_card = |run: &Run| run.cards.clone().any(|it| it.to_string() == card);
+    let cards = runs.last().map_or(0, |run| *run.cards.end());
+    let run = runs.into_iter().find(has_card);
+    Ok(vec![run.with_context(|| format!("'{selection}': expected a card from 1 to {cards}"))?])
 }
 
 /// Plays a script on Kafka and compares the result. Returns the folder with Kafka's logs too.

@@ -1,7 +1,7 @@
 //! Translates the simulator's actions into what the twin does to a real cluster.
 
 use crate::kafka::config::{check_key, join};
-use kraftscope_core::id::{NodeId, NodeKind, Text};
+use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::actions;
@@ -15,18 +15,16 @@ use kraftscope_core::world::limits::Limit;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Operation {
     Kill(NodeId),
+    /// Kills a process, and discards the records that it had not flushed.
+    CutPower(NodeId),
     Terminate(NodeId),
     Start(NodeId),
-    ReplaceDisk(NodeId),
+    /// Kills a process and empties its disks, or only the log directory with this index.
+    ReplaceDisk(NodeId, Option<u8>),
+    FailDisk(NodeId, u8),
     Pause(NodeId, Option<Span>),
     Resume(NodeId),
-    /// Cuts a link, or heals it if the flag is false.
-    Cut(Link, bool),
-    /// The same for every link of a process.
-    Isolate(NodeId, bool),
-    HealAll,
-    Delay(Link, Span),
-    Slow(NodeId, Span),
+    Network(Network),
     /// Changes a client's setting for its next start.
     Set(NodeId, Text, Text),
     /// Changes the time that a consumer spends on a record, in microseconds.
@@ -39,14 +37,22 @@ pub(crate) enum Operation {
     Admin(String),
 }
 
+/// A change to the links between the processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Network {
+    /// Cuts a link, or heals it if the flag is false.
+    Cut(Link, bool),
+    /// The same for every link of a process.
+    Isolate(NodeId, bool),
+    HealAll,
+    Delay(Link, Span),
+    Slow(NodeId, Span),
+}
+
 /// The operations of a line without selectors, or the reason why it cannot be played.
 pub(crate) fn of_line(line: &str, names: &Names, genesis: &Genesis) -> Result<Vec<Operation>, String> {
     let actions = actions::parse(line, names, NodeId::controller(1))?;
     actions.into_iter().map(|action| of_action(action, names, genesis)).collect()
-}
-
-pub(crate) fn is_client(node: NodeId) -> bool {
-    matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)
 }
 
 const UNSUPPORTED: &str = "the twin does not support this action";
@@ -54,29 +60,36 @@ const UNSUPPORTED: &str = "the twin does not support this action";
 fn of_action(action: Action, names: &Names, genesis: &Genesis) -> Result<Operation, String> {
     Ok(match action {
         Action::Crash(node, Loss::Nothing) => Operation::Kill(node),
-        Action::Crash(..) => {
-            return Err("a process on a shared machine cannot lose the page cache".to_owned());
-        }
+        Action::Crash(node, Loss::Unflushed) => Operation::CutPower(node),
+        Action::Crash(..) => return Err("a power loss discards all unflushed records or none".to_owned()),
         Action::Start(node) => Operation::Start(node),
-        Action::ReplaceDisk(node) => Operation::ReplaceDisk(node),
+        Action::ReplaceDisk(node) => Operation::ReplaceDisk(node, None),
+        Action::ReplaceDir(node, dir) => Operation::ReplaceDisk(node, Some(dir)),
+        Action::FailDisk(node, dir) => Operation::FailDisk(node, dir),
         Action::Pause(node) => Operation::Pause(node, None),
         Action::PauseFor(node, span) => Operation::Pause(node, Some(span)),
         Action::Resume(node) => Operation::Resume(node),
-        Action::Cut(link) => Operation::Cut(link, true),
-        Action::Heal(link) => Operation::Cut(link, false),
-        Action::Isolate(node) => Operation::Isolate(node, true),
-        Action::Rejoin(node) => Operation::Isolate(node, false),
-        Action::HealAll => Operation::HealAll,
-        Action::Configure(Change::LinkDelay(link, span)) => Operation::Delay(link, span),
-        Action::Configure(Change::Slow(node, span)) => Operation::Slow(node, span),
+        Action::Cut(link) => Operation::Network(Network::Cut(link, true)),
+        Action::Heal(link) => Operation::Network(Network::Cut(link, false)),
+        Action::Isolate(node) => Operation::Network(Network::Isolate(node, true)),
+        Action::Rejoin(node) => Operation::Network(Network::Isolate(node, false)),
+        Action::HealAll => Operation::Network(Network::HealAll),
+        Action::Configure(Change::LinkDelay(link, span)) => Operation::Network(Network::Delay(link, span)),
+        // TCP retransmits what a link loses, so only a total loss has an equivalent.
+        Action::Configure(Change::LinkLoss(link, ppm @ (0 | 1_000_000))) => {
+            Operation::Network(Network::Cut(link, ppm > 0))
+        }
+        Action::Configure(Change::Slow(node, span)) => Operation::Network(Network::Slow(node, span)),
         Action::Configure(Change::Limit(node, Limit::RecordTime, time)) => Operation::RecordTime(node, time),
-        Action::Configure(Change::Setting(node, key, value)) if is_client(node) => {
-            check_key(key.as_str())?;
+        Action::Configure(Change::Setting(node, key, value)) if node.is_client() => {
+            check_key(key.as_str(), genesis)?;
             Operation::Set(node, key, value)
         }
-        Action::Call(node, Command::ShutDown) if !is_client(node) => Operation::Terminate(node),
+        Action::Call(node, Command::ShutDown) if !node.is_client() => Operation::Terminate(node),
         Action::Call(node, Command::SetRate { interval }) => Operation::Interval(node, interval),
-        Action::Call(node, command) if is_client(node) => Operation::Client(node, of_client(command, names)?),
+        Action::Call(node, command) if node.is_client() => {
+            Operation::Client(node, of_client(command, names)?)
+        }
         Action::Call(_, command) | Action::Ask(command) => {
             Operation::Admin(of_admin(command, names, genesis)?)
         }
@@ -130,7 +143,9 @@ fn of_admin(command: Command, names: &Names, genesis: &Genesis) -> Result<String
             ["unclean", topic, value] => {
                 format!("config {topic} unclean.leader.election.enable {}", value == "on")
             }
-            [_, topic, key, value] => check_key(key).map(|()| format!("config {topic} {key} {value}"))?,
+            [_, topic, key, value] => {
+                check_key(key, genesis).map(|()| format!("config {topic} {key} {value}"))?
+            }
             _ => return Err(UNSUPPORTED.to_owned()),
         },
         Command::UnregisterBroker(node) => format!("unregister {}", node.number()),

@@ -1,18 +1,16 @@
 //! Plays a script on a real cluster, in real time.
 
 use crate::course::{CONFIRMED, NOT_SEEN};
-use crate::kafka::cluster::{Cluster, POLL};
+use crate::kafka::cluster::{Cluster, POLL, duration};
 use crate::kafka::install::Kafka;
-use crate::kafka::links::Faults;
-use crate::kafka::state::State;
-use crate::operation::{self, Operation, is_client};
+use crate::kafka::state::{State, is_about_time};
+use crate::operation::{self, Operation};
 use crate::recording::{Detail, Entry, Fact, Recording, Stage, facts};
 use crate::script::{Script, Step};
 use anyhow::{Result, anyhow, bail, ensure};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::scenario::{Line, play_line};
-use kraftscope_core::time::Span;
+use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::limits::Limit;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -35,8 +33,7 @@ const PATIENCE: Duration = Duration::from_secs(45);
 pub fn record(kafka: &Kafka, script: &Script, name: &str) -> Result<Recording> {
     let mut simulated = History::new(script.genesis.clone())?;
     for line in ["until ready", "run 1s"] {
-        let line = Line::parse(line, &script.names).map_err(|error| anyhow!(error))?;
-        play_line(&mut simulated, &line)
+        crate::compare::act(&mut simulated, line)
             .map_err(|error| anyhow!("the simulated cluster is not set up: {error}"))?;
     }
     let (cluster, now) = (Cluster::boot(kafka, &simulated)?, Instant::now());
@@ -55,6 +52,7 @@ pub fn record(kafka: &Kafka, script: &Script, name: &str) -> Result<Recording> {
         resumptions: Vec::new(),
         notes: 0,
         new_client: None,
+        clock: (simulated.now(), now),
     };
     let interruption = player.play().err().map(|error| format!("line {}: {error:#}", player.stage.line));
     player.settle().map_err(|error| player.cluster.with_logs(error))?;
@@ -88,10 +86,8 @@ struct Player<'s> {
     notes: u64,
     /// The client that was started last, and when.
     new_client: Option<(Instant, NodeId)>,
-}
-
-fn duration(span: Span) -> Duration {
-    Duration::from_micros(span.0)
+    /// The simulator's time at the last action, and when Kafka performed it. Conditions on `time` count from there.
+    clock: (Time, Instant),
 }
 
 impl Player<'_> {
@@ -99,7 +95,7 @@ impl Player<'_> {
         self.settle()?;
         let mut has_waited = false;
         for (place, (line, step)) in self.script.steps.iter().enumerate() {
-            let is_action = matches!(step, Step::Act(_));
+            let (is_action, began) = (matches!(step, Step::Act(..)), Instant::now());
             if (is_action && has_waited)
                 || (!self.expectations.is_empty() && !matches!(step, Step::Expect(_)))
             {
@@ -107,11 +103,15 @@ impl Player<'_> {
             }
             (self.stage.line, has_waited) = (*line, !is_action);
             match step {
-                Step::Act(text) => {
+                Step::Act(text, time) => {
                     self.notes = self.count_next_note(place);
                     self.act(text).map_err(|error| anyhow!("'{text}': {error:#}"))?;
+                    self.clock = (*time, Instant::now());
                 }
-                Step::Run(span) => drop(self.wait(duration(*span), |_| false)?),
+                // The time that the cluster took to settle after an `expect` is part of the wait.
+                Step::Run(span) => {
+                    drop(self.wait(duration(*span).saturating_sub(began.elapsed()), |_| false)?)
+                }
                 Step::Until(condition, took) => {
                     self.record_time();
                     let (limit, is_timed) = (duration(*took) + PATIENCE, !self.is_starting());
@@ -169,7 +169,8 @@ impl Player<'_> {
             for (_, node) in self.resumptions.extract_if(.., |(due, _)| *due <= Instant::now()) {
                 self.cluster.pause(node, false)?;
             }
-            self.state = self.cluster.state()?;
+            let time = self.clock.0 + Span(self.clock.1.elapsed().as_micros() as u64);
+            self.state = State { time, ..self.cluster.state()? };
             let now = facts(&self.state, Detail { has_offsets: self.has_offsets, has_commits: false });
             if now != self.seen {
                 (self.seen, self.changed) = (now, Instant::now());
@@ -214,11 +215,14 @@ impl Player<'_> {
         };
         self.stage.facts.push(Fact::Holds(lost, true));
         for (condition, has_held) in std::mem::take(&mut self.expectations) {
-            let holds = self.state.holds(&condition);
             let verdict = if has_held { CONFIRMED } else { NOT_SEEN };
             self.stage.entries.push(Entry::Comment(format!("{verdict}{condition}")));
-            // With a steady producer, its counts depend on the clock.
-            self.stage.facts.extend(self.has_offsets.then_some(Fact::Holds(condition, holds)));
+            // The simulator's run has another clock, on which the counts of a steady producer depend too.
+            let clauses: Vec<&str> = condition.split(" and ").filter(|it| !is_about_time(it)).collect();
+            if self.has_offsets && !clauses.is_empty() {
+                let condition = clauses.join(" and ");
+                self.stage.facts.push(Fact::Holds(condition.clone(), self.state.holds(&condition)));
+            }
         }
         let next = Stage { line: self.stage.line, ..Stage::default() };
         self.stages.push(std::mem::replace(&mut self.stage, next));
@@ -259,16 +263,17 @@ impl Player<'_> {
     }
 
     fn perform(&mut self, operation: Operation) -> Result<()> {
+        use Operation::{CutPower, Kill, ReplaceDisk, Resume};
+        if let Kill(node) | CutPower(node) | ReplaceDisk(node, _) | Resume(node) = operation {
+            self.resumptions.retain(|(_, paused)| *paused != node);
+        }
         let cluster = &mut self.cluster;
         match operation {
-            Operation::Kill(node) | Operation::ReplaceDisk(node) | Operation::Resume(node) => {
-                self.resumptions.retain(|(_, paused)| *paused != node);
-                match operation {
-                    Operation::Kill(_) => cluster.kill(node)?,
-                    Operation::ReplaceDisk(_) => cluster.replace_disk(node)?,
-                    _ => cluster.pause(node, false)?,
-                }
-            }
+            Operation::Kill(node) => cluster.kill(node)?,
+            Operation::CutPower(node) => cluster.cut_power(node)?,
+            Operation::ReplaceDisk(node, dir) => cluster.replace_disk(node, dir)?,
+            Operation::FailDisk(node, dir) => cluster.fail_disk(node, dir)?,
+            Operation::Resume(node) => cluster.pause(node, false)?,
             Operation::Terminate(node) => cluster.terminate(node)?,
             Operation::Start(node) => self.start(node)?,
             Operation::Pause(node, span) => {
@@ -295,7 +300,7 @@ impl Player<'_> {
                     .entries
                     .push(Entry::Comment(format!("Kafka answered the next action with {error}"))),
             },
-            _ => cluster.links.change(|faults| change_links(cluster, &operation, faults)),
+            Operation::Network(change) => cluster.change_network(change),
         }
         Ok(())
     }
@@ -307,29 +312,10 @@ impl Player<'_> {
         self.cluster.spawn(node)?;
         let came = self.wait(PATIENCE, |it| it.state.running.get(&node).is_none_or(|it| it.started))?;
         ensure!(came, "the process did not finish starting within {} s", PATIENCE.as_secs());
-        if is_client(node) {
+        if node.is_client() {
             self.new_client = Some((Instant::now(), node));
             self.cluster.tell(node, "start")?;
         }
         Ok(())
-    }
-}
-
-fn change_links(cluster: &Cluster, operation: &Operation, faults: &mut Faults) {
-    let mut cut = |link, is_cut| if is_cut { faults.cut.insert(link) } else { faults.cut.remove(&link) };
-    match *operation {
-        Operation::Cut(link, is_cut) => drop(cut((cluster.alias(link.from), cluster.alias(link.to)), is_cut)),
-        Operation::Isolate(node, is_cut) => {
-            for link in
-                cluster.links.pairs().into_iter().filter(|it| [it.0, it.1].contains(&cluster.alias(node)))
-            {
-                cut(link, is_cut);
-            }
-        }
-        Operation::Delay(link, span) => {
-            faults.delays.insert((cluster.alias(link.from), cluster.alias(link.to)), duration(span));
-        }
-        Operation::Slow(node, span) => drop(faults.slow.insert(cluster.alias(node), duration(span))),
-        _ => *faults = Faults::default(),
     }
 }

@@ -15,6 +15,7 @@ const WAIT: &str = "run 11s";
 const TIMEOUTS: &str = "set replica.lag.time.max.ms 5000\n";
 const KRAFT_TIMEOUTS: &str = "set broker.session.timeout.ms 4000\nset broker.heartbeat.interval.ms 500\n";
 const ZOOKEEPER_TIMEOUTS: &str = "set zookeeper.session.timeout.ms 6000\n";
+const GROUP: &str = "consumer topics orders group billing\nset auto.offset.reset earliest\n";
 
 fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> T {
     items[rng.below(items.len() as u32) as usize]
@@ -33,11 +34,19 @@ pub fn script(mode: Mode, seed: u64) -> Result<String> {
     let (partitions, replicas) = (pick(rng, &[1, 2]), pick(rng, &[2, 3, 3]));
     let (min_isr, unclean, acks) =
         (pick(rng, &[1, 2, 2]), pick(rng, &[false, false, true]), pick(rng, &["all", "all", "1"]));
+    let kind = rng.below(6);
+    let mut in_transaction = kind == 0;
+    let begin = if in_transaction { "begin producer-1\nrun 1s\n" } else { "" };
+    let clients = match kind {
+        0 => "producer topics orders transactional.id shop commit-every 0\n".to_owned(),
+        1 | 2 => format!("producer topics orders acks {acks}\n{GROUP}"),
+        _ => format!("producer topics orders acks {acks}\n"),
+    };
     let mut text = format!(
         "{plane}{TIMEOUTS}seed {seed}\nbrokers 3\n\
          topic orders partitions {partitions} replicas {replicas} first-broker 1 min.insync.replicas {min_isr} \
          unclean.leader.election.enable {unclean}\n\
-         producer topics orders acks {acks}\n----\nuntil ready\nrun 1s\nsend producer-1 orders-0 - 2\nrun 1s\n"
+         {clients}----\nuntil ready\nrun 1s\n{begin}send producer-1 orders-0 - 2\nrun 1s\n"
     );
     let mut history = History::from_text(&text)?;
     let mut add = |history: &mut History, lines: &[&str]| {
@@ -54,7 +63,10 @@ pub fn script(mode: Mode, seed: u64) -> Result<String> {
         let (action, partition) = (action(rng, &history, partitions), rng.below(partitions));
         if add(&mut history, &[&action, WAIT]) {
             done += 1;
-            if rng.below(2) == 0 {
+            if in_transaction && done == ACTIONS / 2 {
+                add(&mut history, &[pick(rng, &["commit producer-1", "abort producer-1"]), WAIT]);
+                in_transaction = false;
+            } else if rng.below(2) == 0 && (kind != 0 || in_transaction) {
                 add(&mut history, &[&format!("send producer-1 orders-{partition} - 2"), "run 2s"]);
             }
         }
@@ -77,7 +89,8 @@ fn action(rng: &mut Rng, history: &History, partitions: u32) -> String {
     // The admin client needs every broker and the controller, or it may wait for the wrong one.
     let is_whole = ailing.is_empty() && !history.to_text().contains("isolate");
     match rng.below(if is_whole { 14 } else { 10 }) {
-        0 | 1 => format!("crash broker-{a}"),
+        0 => format!("crash broker-{a}"),
+        1 => format!("crash broker-{a}{}", pick(rng, &["", " unflushed"])),
         2 => format!("shutdown broker-{a}"),
         3 => format!("pause broker-{a}"),
         4 => format!("replace-disk broker-{a}"),

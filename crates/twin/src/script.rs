@@ -2,7 +2,7 @@
 
 use crate::kafka::config::obstacles;
 use crate::kafka::install::Kafka;
-use crate::kafka::state::{State, is_observable};
+use crate::kafka::state::{State, is_about_time, is_observable};
 use crate::operation;
 use anyhow::{Result, anyhow, bail};
 use kraftscope_core::digest::Digest;
@@ -24,7 +24,8 @@ const CLIENT_NOTES: [&str; 2] = ["PartitionAssigned", "PartitionRevoked"];
 /// A line of the script, as the twin plays it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    Act(String),
+    /// An action, and its time in the simulator.
+    Act(String, Time),
     Run(Span),
     /// Waits for a condition, which took this long in the simulator.
     Until(String, Span),
@@ -84,7 +85,7 @@ impl Script {
 
     /// Whether the lines that can be played do anything to the cluster.
     pub fn has_actions(&self) -> bool {
-        self.steps.iter().any(|(_, step)| matches!(step, Step::Act(_)))
+        self.steps.iter().any(|(_, step)| matches!(step, Step::Act(..)))
     }
 
     /// The step for a line that the simulator has just played from `began` on, or the reason why it cannot be played.
@@ -109,7 +110,7 @@ impl Script {
             }
             Line::Act(text) => {
                 self.check(&text).map_err(|reason| format!("'{text}': {reason}"))?;
-                Step::Act(text)
+                Step::Act(text, began)
             }
             Line::Until(_, text) if text == "ready" => return Ok(None),
             Line::Expect(_, text) if !was_set_up || !is_observable(&text) => {
@@ -118,7 +119,9 @@ impl Script {
             }
             Line::Expect(_, text) => Step::Expect(text),
             Line::Run(span) => Step::Run(span),
-            Line::Until(condition, text) if is_observable(&text) && lasts(&condition, history) => {
+            Line::Until(condition, text)
+                if is_observable(&text) && !is_about_time(&text) && lasts(&condition, history) =>
+            {
                 Step::Until(text, took)
             }
             Line::Until(_, text) if CLIENT_NOTES.iter().any(|it| text.strip_prefix("note ") == Some(it)) => {

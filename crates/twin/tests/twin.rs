@@ -2,9 +2,7 @@
 
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::check;
-use kraftscope_tutorials::{CHAPTERS, Language};
-use kraftscope_twin::{Kafka, Script, compare, course, fingerprint, random, record};
-use std::path::Path;
+use kraftscope_twin::{Kafka, Script, compare, random, record};
 
 /// It only waits for conditions, so a busy machine changes its times and not its states.
 const FAILOVER: &str = "brokers 2
@@ -53,11 +51,11 @@ fn kafka_agrees_in_each_mode_unless_a_switch_is_wrong() {
 #[test]
 fn every_line_that_kafka_cannot_play_is_reported_and_ends_the_script() {
     let text =
-        format!("{FAILOVER}crash broker-2 unflushed\nrun 1s\nstart broker-2\nrun 1s\nclock broker-2 50%\n");
+        format!("{FAILOVER}crash broker-2 at-most 1\nrun 1s\nstart broker-2\nrun 1s\nclock broker-2 50%\n");
     let script = Script::read(&text).expect("a script");
     let lines: Vec<&str> = script.unplayable.iter().filter_map(|it| it.split(':').next()).collect();
     assert_eq!(lines, ["line 10", "line 14"]);
-    assert!(script.unplayable[0].contains("page cache"), "{:?}", script.unplayable);
+    assert!(script.unplayable[0].contains("power loss"), "{:?}", script.unplayable);
 }
 
 #[test]
@@ -100,44 +98,3 @@ fn shrinking_keeps_only_the_actions_that_a_difference_needs() {
     let shrunk = random::shrink(&text, |text| text.contains("crash") && text.contains("start"));
     assert_eq!(shrunk, format!("{head}crash broker-1\nrun 11s\nstart broker-1\nrun 11s\n"));
 }
-
-#[test]
-fn each_recording_of_a_lesson_is_of_its_current_script_and_passes() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tutorials/recordings");
-    let (mut table, mut files) = (String::from(INTRODUCTION), 1);
-    for chapter in CHAPTERS {
-        let (mut confirmed, mut others) = (Vec::new(), Vec::new());
-        for run in course::runs(&chapter.lesson(Language::English).expect("a lesson")) {
-            let file = format!("{}-{}.txt", chapter.name, run.card);
-            let case = std::fs::read_to_string(folder.join(&file)).ok();
-            if let Some(case) = &case {
-                let again = format!(
-                    "cargo xtask twin --lesson {}:{} --out tutorials/recordings",
-                    chapter.name, run.card
-                );
-                assert!(case.contains(&fingerprint(&run.scenario)), "the script has changed; run `{again}`");
-                let report = check(case).unwrap_or_else(|error| panic!("{file}: {error}"));
-                assert!(report.passed(), "{file}:\n{}", report.diff(case));
-                files += 1;
-            }
-            let cards = case.map(|case| run.confirmed_cards(&case)).unwrap_or_default();
-            confirmed.extend(cards.iter().map(|card| format!("[{card}]({file})")));
-            others.extend(run.outcomes.iter().filter(|it| !cards.contains(&it.0)).map(|it| it.0.to_string()));
-        }
-        table += &format!("| {} | {} | {} |\n", chapter.name, confirmed.join(", "), others.join(", "));
-    }
-    assert_eq!(files, folder.read_dir().expect("the recordings").count(), "a recording belongs to no run");
-    expect_test::expect_file![folder.join("README.md")].assert_eq(&table);
-}
-
-const INTRODUCTION: &str = "# Lessons on a real Kafka cluster
-
-<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-twin --test twin -->
-
-Each file is a run of a lesson as [the twin](../../docs/twin.md) recorded it on Apache Kafka, named after its first card.
-A card is confirmed if everything that it states about its outcome held on Kafka. The other cards cannot be played there
-(`cargo xtask twin --lesson NAME --dry-run` says why), describe a moment too short to observe, or have no recording.
-
-| Lesson | Confirmed cards | Other cards with an outcome |
-|---|---|---|
-";

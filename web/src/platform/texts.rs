@@ -11,14 +11,11 @@ const FOLDER: &str = "./texts";
 
 /// Fetches a file and passes its text or an error to `tell`. With `is_sync` the request is synchronous.
 pub fn fetch(file: &str, is_sync: bool, tell: impl FnOnce(Result<String, String>) + 'static) {
-    let place = global("kraftscopeTexts");
-    if let Some(text) = Reflect::get(&place, &file.into()).ok().and_then(|text| text.as_string()) {
+    if let Some(text) = embedded(file) {
         return tell(Ok(text));
     }
-    let folder = place.as_string().unwrap_or_else(|| FOLDER.to_owned());
-    let request = XmlHttpRequest::new().and_then(|request| {
-        request.open_with_async("GET", &format!("{folder}/{file}"), !is_sync).map(|()| request)
-    });
+    let request = XmlHttpRequest::new()
+        .and_then(|request| request.open_with_async("GET", &address(file), !is_sync).map(|()| request));
     let Ok(request) = request else { return tell(Err(file.to_owned())) };
     if is_sync {
         // A failed request throws and has no response.
@@ -29,6 +26,16 @@ pub fn fetch(file: &str, is_sync: bool, tell: impl FnOnce(Result<String, String>
     let on_end = Closure::once_into_js(move || tell(answer(&done, &file)));
     request.set_onloadend(Some(on_end.unchecked_ref()));
     let _ = request.send();
+}
+
+/// The URL of a file, unless it is [`embedded`].
+pub fn address(file: &str) -> String {
+    format!("{}/{file}", global("kraftscopeTexts").as_string().as_deref().unwrap_or(FOLDER))
+}
+
+/// The text of a file in the single-file build.
+pub fn embedded(file: &str) -> Option<String> {
+    Reflect::get(&global("kraftscopeTexts"), &file.into()).ok()?.as_string()
 }
 
 fn answer(request: &XmlHttpRequest, file: &str) -> Result<String, String> {

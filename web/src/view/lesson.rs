@@ -96,6 +96,7 @@ fn finish(LessonProps { lang, lesson_state, is_homework, .. }: &LessonProps) -> 
         <p class="finish" data-testid="lesson-finished">
             <b>{ "✓ " }{ tr(*lang, "lesson.finished") }</b>
             if !options.is_empty() { <span>{ crate::widgets::share(*lang, "lesson.predicted", right, options.len()) }</span> }
+            { for lesson_state.chapter.reproduction().map(|it| crate::widgets::reproduction(*lang, it)) }
             if let Some(next) = next { <span class="finish-next">{ t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]) }</span> }
         </p>
     }
@@ -166,7 +167,7 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
     let (lang, lesson_state) = (props.lang, &props.lesson_state);
     let progress = lesson_state.progress();
     // A single part without a count would only repeat the task.
-    let says_more = progress.reached
+    let says_more = (progress.reached && goal.parts.iter().any(|part| !part.text.is_empty()))
         || goal.parts.len() > 1
         || matches!(lesson_state.parts.as_slice(), [PartProgress::Count(..)]);
     let parts = goal.parts.iter().zip(&lesson_state.parts).filter(|_| says_more);
@@ -190,7 +191,7 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
         progress.hints.checked_sub(1).and_then(|last| goal.hints.get(last)).filter(|_| !progress.reached);
     html! {
         <div class="goal" data-testid="goal" data-reached={progress.reached.to_string()}>
-            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>if !progress.reached { { " " }{ renderer.runs(&goal.text) } }</p>
+            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>if !progress.reached || !says_more { { " " }{ renderer.runs(&goal.text) } }</p>
             if says_more { <ul class="goal-parts">{ for parts.map(part) }</ul> }
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
             if let Some(text) = lesson_state.mistake() {

@@ -4,8 +4,10 @@ pub mod icon;
 pub mod memo;
 pub mod prose;
 mod qr;
+mod reproduction;
 
 pub use qr::qr_code;
+pub use reproduction::reproduction;
 
 use crate::i18n::{Lang, t, tr};
 use icon::icon;

@@ -1,16 +1,20 @@
 //! Sets up the processes of a cluster, and stops and starts them.
 
 use super::config::{self, Properties, join};
+use super::disk;
 use super::install::{Kafka, home};
-use super::links::Links;
+use super::links::{Faults, Links};
 use super::process::Process;
 use super::report::{Acknowledgement, Metadata, Report};
 use super::state::State;
+use crate::operation::Network;
 use anyhow::{Context, Result, bail, ensure};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
+use kraftscope_core::net::Link;
 use kraftscope_core::scenario::truth;
+use kraftscope_core::time::Span;
 use kraftscope_core::world::genesis::Genesis;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -22,11 +26,15 @@ pub(crate) const POLL: Duration = Duration::from_millis(20);
 /// The longest that a step of the setup may take on a busy machine.
 const SETUP: Duration = Duration::from_secs(180);
 
+pub(crate) fn duration(span: Span) -> Duration {
+    Duration::from_micros(span.0)
+}
+
 /// A running cluster. Dropping it kills its processes and deletes their data.
 #[derive(Debug)]
 pub(crate) struct Cluster {
     pub(crate) genesis: Genesis,
-    pub(crate) links: Links,
+    links: Links,
     kafka: Kafka,
     folder: PathBuf,
     processes: BTreeMap<NodeId, Process>,
@@ -136,7 +144,7 @@ impl Cluster {
     }
 
     /// The process that has this name in the script, or the reverse.
-    pub(crate) fn alias(&self, node: NodeId) -> NodeId {
+    fn alias(&self, node: NodeId) -> NodeId {
         match self.swapped {
             Some((a, b)) if node == a => b,
             Some((a, b)) if node == b => a,
@@ -221,12 +229,54 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn replace_disk(&mut self, node: NodeId) -> Result<()> {
-        let node = self.alias(node);
+    fn disk(&self, node: NodeId) -> PathBuf {
+        self.folder.join(self.alias(node).to_string())
+    }
+
+    /// Only a broker loses records: controllers and ZooKeeper flush whatever they acknowledge.
+    pub(crate) fn cut_power(&mut self, node: NodeId) -> Result<()> {
+        self.kill(node)?;
+        let ends = disk::discard_unflushed(&self.disk(node))?;
+        for (name, replica) in self.stopped.get_mut(&node).into_iter().flat_map(|it| &mut it.replicas) {
+            replica.end = ends.get(name).map_or(replica.end, |end| replica.end.min(*end));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn fail_disk(&mut self, node: NodeId, dir: u8) -> Result<()> {
+        let dir = disk::log_dir(&self.disk(node), dir);
+        disk::fail(&dir)?;
+        let command = format!("close-files {}", dir.file_name().unwrap_or_default().display());
+        self.processes.get_mut(&node).map_or(Ok(()), |process| process.tell(&command))
+    }
+
+    pub(crate) fn replace_disk(&mut self, node: NodeId, dir: Option<u8>) -> Result<()> {
+        let (disk, node) = (self.disk(node), self.alias(node));
         self.retire(node);
         self.stopped.remove(&node);
         self.replaced_disks.insert(node);
-        Ok(fs::remove_dir_all(self.folder.join(node.to_string()))?)
+        disk::remove(&dir.map_or(disk.clone(), |dir| disk::log_dir(&disk, dir)))
+    }
+
+    pub(crate) fn change_network(&self, change: Network) {
+        let ends = |link: Link| (self.alias(link.from), self.alias(link.to));
+        self.links.change(|faults| {
+            let mut cut =
+                |link, is_cut| if is_cut { faults.cut.insert(link) } else { faults.cut.remove(&link) };
+            match change {
+                Network::Cut(link, is_cut) => drop(cut(ends(link), is_cut)),
+                Network::Isolate(node, is_cut) => {
+                    for link in
+                        self.links.pairs().into_iter().filter(|it| [it.0, it.1].contains(&self.alias(node)))
+                    {
+                        cut(link, is_cut);
+                    }
+                }
+                Network::Delay(link, span) => drop(faults.delays.insert(ends(link), duration(span))),
+                Network::Slow(node, span) => drop(faults.slow.insert(self.alias(node), duration(span))),
+                Network::HealAll => *faults = Faults::default(),
+            }
+        });
     }
 
     /// Performs a command of `AdminNode.java`, and returns Kafka's error code.
@@ -265,6 +315,7 @@ impl Cluster {
             stopped: self.stopped.clone(),
             earlier_acknowledgements: self.acknowledged.clone(),
             admin,
+            ..State::default()
         })
     }
 

@@ -1,5 +1,6 @@
 //! The properties of each process. Whatever a scenario does not set keeps Kafka's own default.
 
+use super::disk::log_dir;
 use super::links::PORT;
 use kraftscope_core::config::{self, Group, Kind};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
@@ -43,23 +44,29 @@ pub(crate) fn obstacles(genesis: &Genesis) -> Vec<String> {
     let keys = own.map(|(key, _)| key.to_string());
     let keys = keys.chain(genesis.settings.changed().into_iter().map(|(key, _)| key.to_owned()));
     let keys = keys.chain(genesis.topics.iter().flat_map(|topic| topic_configs(topic).into_keys()));
-    found.extend(keys.filter_map(|key| check_key(&key).err()));
+    found.extend(keys.filter_map(|key| check_key(&key, genesis).err()));
     let limits = nodes(genesis).into_iter().flat_map(|node| genesis.nodes.limits_of(node));
-    let limit = limits.map(|(limit, _)| limit).find(|limit| *limit != Limit::RecordTime);
+    let limit =
+        limits.map(|(limit, _)| limit).find(|limit| ![Limit::RecordTime, Limit::LogDirs].contains(limit));
     found.extend(limit.map(|limit| format!("the limit `{}` is not supported", limit.name())));
     found
 }
 
 /// Fails for a setting or a topic config that does not mean the same to Kafka.
-pub(crate) fn check_key(key: &str) -> Result<(), String> {
+pub(crate) fn check_key(key: &str, genesis: &Genesis) -> Result<(), String> {
     match config::find(key) {
         _ if key == RECORD_BYTES => Ok(()),
         _ if key.starts_with("kraftscope.") => Err(format!("`{key}` does not exist in Kafka")),
+        _ if record_size(genesis).is_some() => Ok(()),
         setting if setting.map_or(key.ends_with(".bytes"), |it| it.kind == Kind::Records) => {
-            Err(format!("`{key}` is a size, and the twin's records have other sizes than the simulator's"))
+            Err(format!("`{key}` is a size, which counts records unless you set `{RECORD_BYTES}`"))
         }
         _ => Ok(()),
     }
+}
+
+fn record_size(genesis: &Genesis) -> Option<String> {
+    genesis.settings.changed().into_iter().find(|(key, _)| *key == RECORD_BYTES).map(|it| it.1)
 }
 
 /// Every process of the cluster, servers first.
@@ -87,7 +94,7 @@ pub(super) fn format_options(genesis: &Genesis, node: NodeId, is_first_disk: boo
         true => format!("--initial-controllers={}", join(genesis.controller_ids().map(voter))),
         false => "--no-initial-controllers".to_owned(),
     };
-    vec!["--cluster-id=kraftscopeTwinClusterA".to_owned(), voters]
+    vec!["--cluster-id=kraftscopeTwinClusterA".to_owned(), "--ignore-formatted".to_owned(), voters]
 }
 
 fn kafka_id(node: NodeId) -> u32 {
@@ -102,7 +109,7 @@ pub(super) fn of_node(genesis: &Genesis, node: NodeId, address: Ipv4Addr, disk: 
         NodeKind::Producer => producer(genesis, node),
         NodeKind::Consumer => consumer(genesis, node),
     };
-    let is_client = matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer);
+    let is_client = node.is_client();
     if is_client {
         properties
             .extend(of([("client.id", &node), ("bootstrap.servers", &addresses(genesis.broker_ids()))]));
@@ -145,10 +152,11 @@ fn assignor(name: &str) -> String {
 fn server(genesis: &Genesis, node: NodeId, address: Ipv4Addr, disk: &Path) -> Properties {
     let (role, listener) =
         if node.kind() == NodeKind::Broker { ("broker", "PLAINTEXT") } else { ("controller", "CONTROLLER") };
+    let dirs = 0..genesis.nodes.limit(node, Limit::LogDirs).unwrap_or(1) as u8;
     let mut properties = of([
         ("listeners", &format!("{listener}://{address}:{PORT}")),
         ("advertised.listeners", &format!("{listener}://{node}:{PORT}")),
-        ("log.dirs", &disk.display()),
+        ("log.dirs", &join(dirs.map(|dir| log_dir(disk, dir).display().to_string()))),
         ("log.cleaner.dedupe.buffer.size", &4_194_304),
         // Simulated clients never create a topic.
         ("auto.create.topics.enable", &false),
@@ -196,12 +204,11 @@ fn zookeeper(genesis: &Genesis, address: Ipv4Addr, disk: &Path) -> Properties {
 
 fn producer(genesis: &Genesis, node: NodeId) -> Properties {
     let spec = &genesis.producers[usize::from(node.number()) - 1];
-    let size = genesis.settings.changed().into_iter().find(|(key, _)| *key == RECORD_BYTES).map(|it| it.1);
     let mut properties = of([
         ("twin.topics", &join(&spec.topics)),
         ("twin.interval", &spec.interval.0),
         ("twin.keys", &spec.keys),
-        ("twin.size", &spec.size.map(|it| it.to_string()).or(size).unwrap_or("0".to_owned())),
+        ("twin.size", &spec.size.map(|it| it.to_string()).or(record_size(genesis)).unwrap_or("0".to_owned())),
     ]);
     let acks = spec.acks.map(kraftscope_core::scenario::actions::show_acks);
     properties.extend(acks.map(|acks| ("acks".to_owned(), acks.to_owned())));

@@ -2,6 +2,7 @@
 
 pub(crate) mod cluster;
 pub(crate) mod config;
+mod disk;
 pub(crate) mod install;
 pub(crate) mod links;
 mod process;

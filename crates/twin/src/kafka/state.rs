@@ -3,6 +3,8 @@
 use super::config::join;
 use super::report::{Acknowledgement, Metadata, Registration, Replica, Report};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::scenario::words;
+use kraftscope_core::time::Time;
 use kraftscope_core::world::genesis::Genesis;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,17 +20,24 @@ pub(crate) struct State {
     /// What was acknowledged to producers that have stopped.
     pub(crate) earlier_acknowledgements: Vec<Acknowledgement>,
     pub(crate) admin: Report,
+    /// The script's clock.
+    pub(crate) time: Time,
 }
 
 /// Whether [`State::holds`] can evaluate a condition. Notes and events exist only in the simulator, a candidate lasts
 /// too short to be seen, and the quorum's epochs and offsets depend on how long the JVMs took to start.
 pub(crate) fn is_observable(condition: &str) -> bool {
     condition.split(" and ").all(|clause| match clause.split_whitespace().collect::<Vec<_>>()[..] {
-        ["note" | "event" | "broken" | "time" | "removed" | "disk-used" | "offline-dirs", ..] => false,
+        ["note" | "event" | "broken" | "removed" | "disk-used" | "offline-dirs", ..] => false,
         ["epoch" | "hw" | "leo", node, _, _] => NodeId::parse(node).is_err(),
         ["role", node, _, role] => role != "candidate" && NodeId::parse(node).is_ok_and(is_controller),
         _ => !clause.contains(" __"),
     })
+}
+
+/// Whether any clause of a condition compares the time.
+pub(crate) fn is_about_time(condition: &str) -> bool {
+    condition.split(" and ").any(|clause| clause.trim_start().starts_with("time "))
 }
 
 fn is_controller(node: NodeId) -> bool {
@@ -148,6 +157,7 @@ impl State {
         };
         Some(match *words {
             ["ready"] => true,
+            ["time", operator, time] => compare(self.time, operator, words::time(time).ok()?),
             ["leader", partition, "exists"] => self.leader(partition).is_some(),
             ["leader", partition, operator, who] => {
                 self.metadata.partitions.contains_key(partition)

@@ -34,6 +34,7 @@ pub(super) fn claim(lang: Lang, open: &ClaimState, send: &Dispatcher) -> Html {
                     <div class="row">
                         <button class="button small" data-testid="claim-again" title={tr(lang, "claims.again.title")}
                             onclick={send.on_click(ClaimMsg::Open(shown.name.clone()))}>{ tr(lang, "claims.again") }</button>
+                        { for shown.reproduction().map(|it| crate::widgets::reproduction(lang, it)) }
                     </div>
                 </section>
             }
