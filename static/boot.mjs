@@ -83,8 +83,51 @@ export default function initializer() {
     if (!isTyped && text.trim().includes('\n')) globalThis.kraftscope?.open([new File([text], '')]);
   });
 
+  /** The last click on the placeholder: a button's test id, or a point in the picture. @type {string | number[] | null} */
+  let clicked = null;
+  document.querySelector('.still')?.addEventListener('click', (event) => {
+    const { target, clientX, clientY } = /** @type {MouseEvent & { target: HTMLElement }} */ (event);
+    // A link changes the URL, which the page reads when it starts.
+    const control = target.closest('a, button');
+    if (!control && !target.closest('.stage')) return;
+    document.querySelector('.is-pressed')?.classList.remove('is-pressed');
+    control?.classList.add('is-pressed');
+    clicked = control ? (target.dataset.click ?? null) : root.dataset.boot ? [clientX, clientY] : null;
+  });
+
+  /** Repeats that click once the page has replaced the placeholder. */
+  const repeatClick = async () => {
+    while (document.getElementById('boot')) await new Promise(requestAnimationFrame);
+    // The scene is drawn once the stage has been measured.
+    for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+    if (typeof clicked === 'string') {
+      /** @type {HTMLElement | null} */ (document.querySelector(`[data-testid=${clicked}]`))?.click();
+    } else if (clicked) {
+      const [clientX, clientY] = clicked;
+      const click = new MouseEvent('click', { bubbles: true, clientX, clientY });
+      document.elementFromPoint(clientX, clientY)?.dispatchEvent(click);
+    }
+  };
+
+  /** Writes the placeholder's labels. The page reports a language file that does not load. @param {string} file */
+  const label = async (file) => {
+    const words = await (await fetch(file)).json();
+    for (const part of document.querySelectorAll('.still [data-text]')) {
+      part.textContent = words[part.getAttribute('data-text') ?? ''];
+    }
+  };
+
+  /** Shows how much of a response has arrived. @param {Response} response @param {number} size its decoded length */
+  const showProgress = async (response, size) => {
+    const bar = /** @type {HTMLProgressElement | null} */ (document.getElementById('boot-progress'));
+    const reader = response.body?.getReader();
+    for (let part = await reader?.read(); bar && part?.value; part = await reader?.read()) {
+      bar.value += part.value.length / size;
+    }
+  };
+
   return {
-    /** Chooses the language and theme before any text is shown, and preloads the translations while the module loads. */
+    /** Chooses the language and theme before any text is shown, and fetches the translations while the module loads. */
     onStart() {
       // An embedding page can set the appearance, and a link can set the language.
       const asked = new URLSearchParams(location.search);
@@ -94,14 +137,11 @@ export default function initializer() {
       const lang = languages.find((tag) => wanted.startsWith(tag)) ?? languages[0];
       root.lang = lang;
       root.dataset.theme = asked.get('theme') ?? kept('theme') ?? '';
-      root.dataset.boot = '';
+      // Only a first visit without a link begins with the first screen.
+      root.dataset.boot = location.hash || kept('session') || root.dataset.embed ? '' : 'welcome';
       // The single-file build bundles its texts; other builds serve them from a folder.
       const texts = globalThis.kraftscopeTexts ?? './texts';
-      if (typeof texts === 'string') {
-        const words = document.createElement('link');
-        Object.assign(words, { rel: 'preload', as: 'fetch', crossOrigin: '', href: `${texts}/i18n/${lang}.json` });
-        document.head.append(words);
-      }
+      if (typeof texts === 'string') label(`${texts}/i18n/${lang}.json`).catch(() => {});
       globalThis.kraftscopeFailed = fail;
     },
     onProgress() {},
@@ -114,20 +154,22 @@ export default function initializer() {
         }
       }).observe(document, { subtree: true, attributeFilter: ['selected'] });
       if (root.dataset.embed) globalThis.kraftscopeLater('embed.live');
+      else repeatClick();
     },
     /**
      * The Wasm module's source. Frames on the same page share one compiled module, provided by the embedding element.
      * @param {URL} url
+     * @param {number} size its length in bytes, before compression
      */
-    async module(url) {
+    async module(url, size) {
       const frame = /** @type {{ kraftscopeModule?: (url: string) => Promise<WebAssembly.Module> } | null} */ (
         /** @type {unknown} */ (globalThis.frameElement)
       );
-      try {
-        return (await frame?.kraftscopeModule?.(url.href)) ?? url;
-      } catch {
-        return url;
-      }
+      const shared = await frame?.kraftscopeModule?.(url.href).catch(() => null);
+      if (shared) return shared;
+      const response = await fetch(url);
+      showProgress(response.clone(), size).catch(() => {});
+      return response;
     },
     /** Caches a hosted page for offline use. */
     onHosted() {

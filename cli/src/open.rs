@@ -9,6 +9,7 @@ use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::History;
 use kraftscope_tutorials::{Level, pack};
 use page_server::{Server, Site, open_browser};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The default port. Browser storage is per origin, so a fixed port keeps the user's saved state between visits.
@@ -18,7 +19,7 @@ const RUN: &str = "run.html";
 
 /// Opens the page in a browser, with your last session or a given run
 ///
-/// The page is served locally until you press Ctrl-C, and works offline.
+/// The page and the articles are served locally until you press Ctrl-C, and work offline.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// A scenario, saved run or challenge, as a file or a link
@@ -40,8 +41,9 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         site.add(RUN, redirect_page(&fragment(what)?)?);
         name = RUN;
     }
-    site.add("index.html", page()?);
+    add_page(&mut site, &page()?);
     let server = Server::start(site, options.port).map_err(|error| error.to_string())?;
+    server.generate("articles/", kraftscope_articles::files_for);
     let url = format!("{}{name}", server.url());
     say!("kraftscope: {url}   (Ctrl-C stops)");
     if !options.no_browser && !open_browser(&url) {
@@ -50,6 +52,16 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     loop {
         std::thread::park();
     }
+}
+
+/// Adds the single-file page, with links to the articles, and the files that it carries for them. Both conventions are
+/// those of `xtask/src/page/single.rs`.
+fn add_page(site: &mut Site, page: &str) {
+    let files = page.lines().find_map(|line| line.strip_prefix("const bootFiles = ")?.strip_suffix(';'));
+    let files: BTreeMap<String, String> =
+        files.and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default();
+    files.into_iter().for_each(|(name, text)| site.add(&name, text));
+    site.add("index.html", page.replace("<!--articles ", "").replace(" articles-->", ""));
 }
 
 /// The URL fragment that opens this file or link.

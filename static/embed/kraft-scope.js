@@ -1,5 +1,5 @@
 /**
- * `<kraft-scope>` embeds a Kafka cluster in any page. See docs/hosting.md for its attributes, events and methods.
+ * `<kraft-scope>` embeds a Kafka cluster in any page. See docs/embedding.md for its attributes, events and methods.
  *
  * Each element is an iframe that loads the page next to this script, with its own run, styles and keyboard shortcuts.
  * Frames share one compiled module when they are served over HTTP from the embedding page's origin. This is a classic

@@ -23,6 +23,7 @@
 //! module, such as the command line and the tests; the web app fetches the files that it needs and parses them with
 //! this crate.
 
+mod articles;
 mod beginning;
 mod cards;
 mod challenges;
@@ -56,6 +57,7 @@ mod track;
 
 mod deprecated;
 
+pub use articles::{ARTICLES, Article, ArticleIndex};
 pub use beginning::Beginning;
 pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};

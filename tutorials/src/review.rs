@@ -162,8 +162,8 @@ impl Lesson {
         found
     }
 
-    /// The checks that require running the lesson.
-    fn check_run(&self) -> Vec<String> {
+    /// The problems that only running the lesson shows, such as a statement that is false.
+    pub fn check_run(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut history = match self.history(0) {
             Ok(history) => history,

@@ -50,7 +50,7 @@ export class KraftScope extends HTMLElement {
 
   /**
    * Calls a method of the page's API by name, such as `until` with `'leader orders-0 != broker-1'`. Waits until the
-   * page is ready. See docs/hosting.md for the methods.
+   * page is ready. See docs/embedding.md for the methods.
    */
   call(name: string, ...given: unknown[]): Promise<any>;
   /** Starts playback. */

@@ -5,6 +5,9 @@
 //! This module is independent of the browser and the model; `model::link` navigates to an address.
 
 use crate::i18n::Lang;
+use kraftscope_core::history::{is_whole, seal};
+use kraftscope_core::scenario::moment::Moment;
+use kraftscope_core::time::Time;
 use kraftscope_tutorials::task::{Item, ItemKind};
 use kraftscope_tutorials::{Broken, pack, unpack};
 use percent_encoding::percent_decode_str;
@@ -229,12 +232,13 @@ impl Address {
         let mut parts = fragment.split('&');
         let first = parts.next().unwrap_or_default();
         let (mut card, mut seed, mut scene, mut lang, mut plain) = (None, None, None, None, None);
-        let mut rule = None;
+        let (mut rule, mut at) = (None, None);
         for part in parts.filter(|part| !part.is_empty()) {
             let known = match part.split_once('=') {
                 Some(("card", number)) => set(&mut card, number.parse().ok()),
                 Some(("seed", number)) => set(&mut seed, number.parse().ok()),
                 Some(("rule", letters)) => set(&mut rule, Some(text(letters))),
+                Some(("at", moment)) => set(&mut at, read_moment(moment)),
                 Some(("scene", name)) => set(&mut scene, Some(name.replace('=', ":"))),
                 Some(("lang", tag)) => {
                     set(&mut lang, Lang::ALL.into_iter().find(|lang| lang.tag().eq_ignore_ascii_case(tag)))
@@ -253,10 +257,29 @@ impl Address {
                 Ok(rule) => Ok(Address { place: Place::Lab(name, rule), scene, lang, plain }),
                 Err(broken) => Err(AddressError::Broken(broken)),
             },
+            Some(Ok(Place::Run(text))) => {
+                Ok(Address { place: Place::Run(with_cursor(text, at)), scene, lang, plain })
+            }
             Some(Ok(place)) => Ok(Address { place, scene, lang, plain }),
             Some(Err(broken)) => Err(AddressError::Broken(broken)),
             None => Err(unknown(first)),
         })
+    }
+}
+
+/// Parses `MICROSECONDS-N`: the moment after N events at that time.
+fn read_moment(text: &str) -> Option<Moment> {
+    let (time, nth) = text.split_once('-')?;
+    Some(Moment { time: Time(time.parse().ok()?), nth: nth.parse().ok()? })
+}
+
+/// Moves the cursor of a saved run. An article links to every step of a figure this way, with one copy of its run.
+fn with_cursor(run: String, at: Option<Moment>) -> String {
+    match (run.rsplit_once("\nseek "), at) {
+        (Some((script, _)), Some(at)) if is_whole(&run) == Some(true) => {
+            seal(format!("{script}\nseek {at}\n"))
+        }
+        _ => run,
     }
 }
 
@@ -282,6 +305,7 @@ fn is_letter(letter: char) -> bool {
 fn is_cut(part: &str) -> bool {
     let langs = Lang::ALL.map(|lang| format!("lang={}", lang.tag()));
     let all = langs.iter().map(String::as_str).chain([
+        "at=",
         "card=",
         "seed=",
         "rule=",
@@ -326,6 +350,13 @@ mod tests {
             assert_eq!(Place::from(item.clone()).item(), Some(item));
         }
         assert_eq!([Place::Page(Page::Labs).item(), Place::Claim("1".into()).item()], [None, None]);
+    }
+
+    #[test]
+    fn a_link_can_move_the_cursor_of_its_run() {
+        let run = |cursor: &str| Place::Run(seal(format!("format 3\nbrokers 3\n----\nseek {cursor}\n")));
+        assert_eq!(read(&format!("{}&at=1500000-2", run("9s"))).map(|it| it.place), Ok(run("1500ms+2")));
+        assert!(read(&format!("{}&at=soon&lang=en", run("9s"))).is_err());
     }
 
     #[test]

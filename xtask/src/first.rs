@@ -3,9 +3,10 @@
 //! Any file not listed here counts towards the first load. A browser test compares this with the page's actual
 //! requests.
 
-/// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, and the
-/// files for embedding.
-const LATER: [&str; 4] = ["kraftscope-worker", "icons/icon-", "kraft-scope.js", "embed.html"];
+/// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, the
+/// files for embedding, and the articles.
+const LATER: [&str; 6] =
+    ["kraftscope-worker", "icons/icon-", "kraft-scope.js", "embed.html", "articles/", "sitemap.xml"];
 /// Directories of texts that load when their list is opened, and of rarely needed modules.
 const LATER_TEXTS: [&str; 6] =
     ["/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];

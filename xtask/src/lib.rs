@@ -9,6 +9,7 @@
 //! `index.html` lists the page's assets in Trunk's syntax. This library reads it, compiles the crates, generates their
 //! bindings, and produces either a directory of files or a single file that opens from disk. It does not link any
 //! kraftscope crate.
+pub mod articles;
 mod first;
 pub mod install;
 mod package;

@@ -5,6 +5,7 @@ use page_server::{Server, open_browser};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
+use xtask::articles::{self, Generator};
 use xtask::{Parts, Profile};
 
 const PORT: u16 = 8080;
@@ -28,7 +29,12 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
     args.finish()?;
     let mut seen = snapshot();
-    let server = Server::start(Parts::build(profile)?.reloading_folder()?, port)?;
+    let build = || articles::add_to(Parts::build(profile)?.reloading_folder()?);
+    let server = Server::start(build()?, port)?;
+    articles::serve(&server, |path| {
+        println!("articles: generating {path} (the first one compiles the generator)");
+        Generator::build()?.file(path)
+    });
     if server.port() != port {
         println!("port {port} is in use; using the next free port");
     }
@@ -43,7 +49,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
             continue;
         }
         seen = settle(now);
-        match Parts::build(profile).and_then(|parts| parts.reloading_folder()) {
+        match build() {
             Ok(site) => {
                 server.replace(site);
                 println!("page: reloaded");

@@ -362,8 +362,13 @@ fn help_version_and_completions_are_available() {
 
 /// Opens `what` with a stub page. Returns the response bodies for the printed URL and for the page itself.
 fn opened(what: &str) -> (String, String) {
+    opened_at(what, "the page", "")
+}
+
+/// The same with this page, and for this path instead of the page.
+fn opened_at(what: &str, page: &str, path: &str) -> (String, String) {
     let mut program = command(&format!("open {what} --port 0 --no-browser"))
-        .env("KRAFTSCOPE_PAGE", file("page.html", "the page"))
+        .env("KRAFTSCOPE_PAGE", file(&format!("page-{}.html", page.len()), page))
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program starts");
@@ -380,9 +385,18 @@ fn opened(what: &str) -> (String, String) {
         stream.read_to_string(&mut answer).expect("it answers");
         answer.split_once("\r\n\r\n").expect("a head and a body").1.to_owned()
     };
-    let got = (get(name), get(""));
+    let got = (get(name), get(path));
     program.kill().and_then(|()| program.wait()).expect("the program exits");
     got
+}
+
+#[test]
+fn open_serves_the_articles_and_the_files_that_the_page_carries_for_them() {
+    let page =
+        "<!--articles <a>read</a> articles-->\nconst bootFiles = {\"articles/style.css\":\"h1 {}\"};\n";
+    let (linked, style) = opened_at("", page, "articles/style.css");
+    assert!(linked.starts_with("<a>read</a>\n") && style == "h1 {}", "{linked} {style}");
+    assert!(opened_at("", page, "articles/en/claim-8.html").1.contains("<h1>Are Kafka brokers stateless?"));
 }
 
 #[test]

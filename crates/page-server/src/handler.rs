@@ -1,5 +1,5 @@
 //! Handles HTTP requests: serves static files with suitable caching headers, and the event channel.
-use crate::{Shared, site};
+use crate::{Generator, Shared, site};
 use hyper::body::{Body, Bytes, Frame, Incoming, SizeHint};
 use hyper::header::{self, HeaderMap, HeaderValue};
 use hyper::{Method, Request, Response, StatusCode};
@@ -66,7 +66,10 @@ pub(crate) async fn handle(
             respond(StatusCode::OK, Content::Events(events), "text/event-stream", "no-cache")
         }
         (EVENTS_PATH, Method::POST) => receive_message(request.into_body(), shared).await,
-        (name, Method::GET | Method::HEAD) => file(if name.is_empty() { "index.html" } else { name }, shared),
+        (name, Method::GET | Method::HEAD) => {
+            let index = if name.is_empty() || name.ends_with('/') { "index.html" } else { "" };
+            file(&format!("{name}{index}"), shared).await
+        }
         _ => error_response(
             StatusCode::METHOD_NOT_ALLOWED,
             "method not allowed: this server only serves files",
@@ -74,9 +77,21 @@ pub(crate) async fn handle(
     })
 }
 
-fn file(name: &str, shared: &Shared) -> Response<Content> {
-    let site = shared.lock().site.clone();
-    let Some(file) = site.get(name) else {
+async fn file(name: &str, shared: &Shared) -> Response<Content> {
+    let find = || {
+        let state = shared.lock();
+        state.site.get(name).or(state.generated.get(name)).cloned()
+    };
+    let generator = shared.lock().generator.clone().filter(|it| name.starts_with(it.0));
+    if let Some(Generator(_, generate)) = generator.filter(|_| find().is_none()) {
+        let path = name.to_owned();
+        let files = tokio::task::spawn_blocking(move || generate(&path)).await;
+        match files.unwrap_or_else(|error| Err(error.to_string())) {
+            Ok(files) => files.into_iter().for_each(|(name, text)| shared.lock().generated.add(&name, text)),
+            Err(why) => return error_response(StatusCode::INTERNAL_SERVER_ERROR, &why),
+        }
+    }
+    let Some(file) = find() else {
         return error_response(StatusCode::NOT_FOUND, &format!("{name}: no such file"));
     };
     let cache_control = if file.hashed { "public, max-age=31536000, immutable" } else { "no-cache" };

@@ -38,6 +38,7 @@ use channel::EventChannel;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
+use std::collections::BTreeMap;
 use std::io;
 use std::net::TcpListener;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
@@ -63,6 +64,20 @@ struct Shared(Mutex<State>);
 struct State {
     site: Arc<Site>,
     channel: EventChannel,
+    generator: Option<Generator>,
+    /// The files that it has generated for the current site.
+    generated: Site,
+}
+
+/// The prefix of some paths, and the function that generates their files.
+#[derive(Clone)]
+struct Generator(&'static str, Arc<Generate>);
+type Generate = dyn Fn(&str) -> Result<BTreeMap<String, String>, String> + Send + Sync;
+
+impl std::fmt::Debug for Generator {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.0)
+    }
 }
 
 impl Server {
@@ -79,8 +94,12 @@ impl Server {
             let _inside = runtime.enter();
             tokio::net::TcpListener::from_std(listener)?
         };
-        let shared =
-            Arc::new(Shared(Mutex::new(State { site: Arc::new(site), channel: EventChannel::new() })));
+        let shared = Arc::new(Shared(Mutex::new(State {
+            site: Arc::new(site),
+            channel: EventChannel::new(),
+            generator: None,
+            generated: Site::default(),
+        })));
         let answering = shared.clone();
         std::thread::Builder::new()
             .name("page-server".into())
@@ -100,8 +119,18 @@ impl Server {
     /// Replaces the site and notifies every open page of the new build.
     pub fn replace(&self, site: Site) {
         let mut state = self.shared.lock();
-        state.site = Arc::new(site);
+        (state.site, state.generated) = (Arc::new(site), Site::default());
         state.channel.next_build();
+    }
+
+    /// Calls `generate` with each requested path that starts with `prefix` and that the site lacks. The text files that
+    /// it returns, by path, are served until the site is replaced. Other requests do not wait for it.
+    pub fn generate(
+        &self,
+        prefix: &'static str,
+        generate: impl Fn(&str) -> Result<BTreeMap<String, String>, String> + Send + Sync + 'static,
+    ) {
+        self.shared.lock().generator = Some(Generator(prefix, Arc::new(generate)));
     }
 
     /// Sends `text` to every open page.

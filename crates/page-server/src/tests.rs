@@ -143,3 +143,22 @@ fn oversized_and_non_utf8_posts_are_rejected() {
     assert_eq!(status(&ask(&server, "POST /events", "", &"a".repeat(1 << 20))), "204");
     assert_eq!(said.recv().unwrap().len(), 1 << 20);
 }
+
+#[test]
+fn missing_files_are_generated_once_until_the_site_is_replaced() {
+    let (server, _) = serve("hello");
+    let calls = std::sync::atomic::AtomicU32::new(1);
+    server.generate("made/", move |path| match path {
+        "made/broken" => Err("it is broken".into()),
+        _ => Ok([(
+            "made/index.html".into(),
+            calls.fetch_add(1, std::sync::atomic::Ordering::SeqCst).to_string(),
+        )]
+        .into()),
+    });
+    let get = |path: &str| ask(&server, &format!("GET /{path}"), "", "");
+    assert_eq!([get("made/").1, get("made/index.html").1], [b"1", b"1"]);
+    server.replace(Site::default());
+    assert_eq!(get("made/").1, b"2");
+    assert_eq!(["made/broken", "made/other", "other"].map(get).each_ref().map(status), ["500", "404", "404"]);
+}

@@ -50,11 +50,15 @@ mod routes;
 mod script;
 mod timing;
 
+pub mod choice;
+pub mod clip;
+
 pub use canvas::{NARROW_BELOW, WIDE};
 pub use journey::thumbnail;
 pub use lag::lag_history;
 pub use machine::Machine;
 pub use motion::Take;
+pub use parts::{CROWN, HEART};
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use timing::{hold_millis, motion_millis, time_at};
 

@@ -12,16 +12,22 @@ pub const DEFS: &str = "<defs><pattern id=\"sc-hatch\" width=\"9\" height=\"9\" 
 
 /// A whole `<svg>` element.
 pub fn document(picture: &Picture) -> String {
-    let (width, height) = (short(picture.width), short(picture.height));
     let size = (short(picture.width * picture.scale), short(picture.height * picture.scale));
     let mut text = format!(
-        "<svg class=\"sc-svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {width} {height}\">{DEFS}",
-        size.0, size.1
+        "<svg class=\"sc-svg\" width=\"{}\" height=\"{}\" viewBox=\"{}\">{DEFS}",
+        size.0,
+        size.1,
+        view_box(picture)
     );
     for item in picture.painted() {
         let _ = write!(text, "<g>{}</g>", markup(item));
     }
     text + "</svg>"
+}
+
+/// The value of a picture's `viewBox` attribute.
+pub fn view_box(picture: &Picture) -> String {
+    format!("0 0 {} {}", short(picture.width), short(picture.height))
 }
 
 /// The picture without its text and labels, cropped to what is left. It takes the size of its parent.

@@ -109,8 +109,8 @@ public final class ProducerNode {
     }
 
     private static void complete(String id, RecordMetadata place, Exception failure) {
+        error = failure == null ? "NONE" : Errors.forException(failure).name();
         if (failure != null) {
-            error = Errors.forException(failure).name();
             FAILED.incrementAndGet();
         } else if (place.hasOffset()) {
             ACKNOWLEDGED.add(Map.of("id", id, "partition", place.topic() + "-" + place.partition(), "offset", place.offset()));

@@ -110,7 +110,7 @@ impl Player<'_> {
                 }
                 // The time that the cluster took to settle after an `expect` is part of the wait.
                 Step::Run(span) => {
-                    drop(self.wait(duration(*span).saturating_sub(began.elapsed()), |_| false)?)
+                    self.wait(duration(*span).saturating_sub(began.elapsed()), |_| false)?;
                 }
                 Step::Until(condition, took) => {
                     self.record_time();

@@ -46,7 +46,7 @@ pub fn script(mode: Mode, seed: u64) -> Result<String> {
         "{plane}{TIMEOUTS}seed {seed}\nbrokers 3\n\
          topic orders partitions {partitions} replicas {replicas} first-broker 1 min.insync.replicas {min_isr} \
          unclean.leader.election.enable {unclean}\n\
-         {clients}----\nuntil ready\nrun 1s\n{begin}send producer-1 orders-0 - 2\nrun 1s\n"
+         {clients}----\nuntil ready\nrun 1s\n{begin}send producer-1 orders-0 - 2\nrun 3s\n"
     );
     let mut history = History::from_text(&text)?;
     let mut add = |history: &mut History, lines: &[&str]| {
@@ -61,7 +61,9 @@ pub fn script(mode: Mode, seed: u64) -> Result<String> {
     let mut done = 0;
     while done < ACTIONS {
         let (action, partition) = (action(rng, &history, partitions), rng.below(partitions));
-        if add(&mut history, &[&action, WAIT]) {
+        // Kafka may have made another broker the controller, so no later action could name the right one.
+        let is_too_early = mode == Mode::ZooKeeper && action.ends_with(" controller") && done + 1 < ACTIONS;
+        if !is_too_early && add(&mut history, &[&action, WAIT]) {
             done += 1;
             if in_transaction && done == ACTIONS / 2 {
                 add(&mut history, &[pick(rng, &["commit producer-1", "abort producer-1"]), WAIT]);

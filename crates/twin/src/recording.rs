@@ -53,7 +53,7 @@ pub(crate) enum Fact {
     Partitions(Vec<String>),
     /// The records in a partition's log that repeat an earlier one.
     Duplicates(String, usize),
-    /// The error that a producer's last failed record got.
+    /// The error of a producer's last record, once any has failed.
     Error(NodeId, String),
     /// A consumer's partitions, with its positions if the flag is set.
     Assignment(NodeId, bool, String),

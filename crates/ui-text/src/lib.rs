@@ -47,6 +47,12 @@ pub fn file(lang: Lang) -> String {
     format!("i18n/{}.json", lang.tag())
 }
 
+/// The contents of this language's file.
+#[cfg(feature = "embedded")]
+pub const fn source(lang: Lang) -> &'static str {
+    FILES[lang as usize]
+}
+
 /// Loads a language from the contents of its file. Fails if the JSON is not a flat map of strings.
 pub fn learn(lang: Lang, json: &str) -> Result<(), String> {
     let texts = serde_json::from_str(json).map_err(|error| error.to_string())?;

@@ -147,6 +147,12 @@ pub fn public_link(fragment: &str) -> Option<String> {
     published.map(|address| format!("{address}#{fragment}")).or_else(|| served.then(|| link(fragment)))
 }
 
+/// The URL of the articles' folder, ending in a slash. A single file that is not published has none.
+pub fn articles() -> Option<String> {
+    let index = document()?.query_selector("link[rel=help]").ok()??.get_attribute("href")?;
+    index.strip_suffix("en/index.html").map(str::to_owned)
+}
+
 /// Calls `changed` whenever the user edits the fragment or follows a link to another one.
 pub fn on_fragment(changed: impl Fn(String) + 'static) {
     let Some(window) = window() else { return };

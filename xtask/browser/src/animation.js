@@ -7,10 +7,9 @@ const BYTES_PER_MILLI = 45;
 const MAX_BEATS = 16;
 const CLUSTER = 'seed 7\ncontrollers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 min.insync.replicas 2 first-broker 1\n'
   + 'producer topics orders interval 0ms\nconsumer topics orders\n----\nuntil ready\nuntil time >= 4s\nsend producer-1 orders-0 - 2\nrun 2s\n';
-const active = () => k.view().controllers.find((it) => it.active && it.health === 'Up');
 const PARTS = [
-  { scene: 'quorum', action: () => `crash controller-${active().id - 100}`, isOver: () => Boolean(active()) },
   { scene: 'partition orders-0', action: () => 'send producer-1 orders-0', isOver: () => k.view().consumers[0].consumed > 2 },
+  { scene: 'partition orders-0', action: () => 'crash broker-1', isOver: () => ![null, 1].includes(k.view().partitions[0].leader) },
 ];
 
 let now = performance.now();

@@ -1,4 +1,4 @@
-//! `cargo xtask animation`: records the README's animation, an election and a commit, beat by beat with captions.
+//! `cargo xtask animation`: records the README's animation, a commit and a failover, beat by beat with captions.
 //!
 //! The page plays on a fake clock, so the result does not depend on the speed of the machine.
 use crate::page::View;

@@ -1,8 +1,8 @@
 //! `cargo xtask browser-bench`: measures the page's performance in a real browser and prints JSON.
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
-//! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, and `--labs`
-//! only the verdicts.
+//! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
+//! only the verdicts, and `--loading` only a first visit to `dist/`.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -25,7 +25,13 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let figure = args.flag("--space-time");
     let only_scenes = args.flag("--scenes");
     let only_labs = args.flag("--labs");
+    let only_loading = args.flag("--loading");
     args.finish()?;
+    if only_loading {
+        let stage = Stage::of_dist()?;
+        println!("{:#}", crate::loading::measure(&mut stage.browser()?)?);
+        return Ok(());
+    }
     let stage = Stage::new(profile)?;
     let page = &mut stage.browser()?;
     page.reset()?;

@@ -31,6 +31,7 @@ struct State {
     files: BTreeMap<String, File>,
     health: Health,
     max_age_seconds: u32,
+    is_precompressed: bool,
     stopped: bool,
 }
 
@@ -78,6 +79,15 @@ impl Host {
         Ok(())
     }
 
+    /// Serves the site unchanged, with the brotli version of each file that has one.
+    pub(crate) fn precompressed(self) -> Self {
+        let files = self.site.iter().map(|(name, file)| (name.to_owned(), file.clone())).collect();
+        let mut state = lock(&self.state);
+        (state.files, state.is_precompressed) = (files, true);
+        drop(state);
+        self
+    }
+
     /// The name of a version's style sheet.
     pub(crate) fn style_sheet(version: u32) -> String {
         format!("style-{version:016}.css")
@@ -119,7 +129,10 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         (Health::Failing, _) => (503, String::new(), "unavailable".into()),
         (Health::Up, Some(file)) => {
             let (kind, age) = (content_type(&name), state.max_age_seconds);
-            (200, format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n"), file.bytes.clone())
+            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.is_precompressed);
+            let encoding = if packed.is_some() { "Content-Encoding: br\r\n" } else { "" };
+            let headers = format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n{encoding}");
+            (200, headers, packed.unwrap_or(file).bytes.clone())
         }
         (Health::Up, None) if state.files.contains_key(&format!("{name}/index.html")) => {
             (301, format!("Location: {path}/\r\n"), "moved".into())

@@ -11,6 +11,7 @@ mod engine;
 mod firefox;
 mod host;
 mod install;
+mod loading;
 mod menus;
 mod page;
 mod picture;

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use xtask::Profile;
 
 /// Each moment's name and the script that reaches it from the opening state; `k` is `window.kraftscope`.
-const MOMENTS: [(&str, &str); 31] = [
+const MOMENTS: [(&str, &str); 33] = [
     ("opening", "k.until('acked >= 3')"),
     (
         "mid-election",
@@ -55,6 +55,8 @@ const MOMENTS: [(&str, &str); 31] = [
     ),
     ("learn", "click('nav-learn'); return wait(3000)"),
     ("practice", "click('nav-practice'); return wait(500)"),
+    ("lab", "location.hash = 'lab=high-watermark'; return wait(5000)"),
+    ("on-call", "location.hash = 'incident=02-stalled-invoices&seed=1'; return wait(15000)"),
     ("teach", "click('nav-teach'); return wait(1500)"),
     ("claim", "k.claim('05-stale-reads')"),
     ("claims", "location.hash = 'claims'"),

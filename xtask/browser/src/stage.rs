@@ -7,6 +7,7 @@ use page_server::{File, Server, Site};
 use serde_json::json;
 use std::path::PathBuf;
 use std::sync::Arc;
+use xtask::articles::{self, Generator};
 use xtask::{Parts, Profile, shell};
 
 /// Cases use the full view, unless they open the page as a first-time visitor.
@@ -42,10 +43,11 @@ impl Stage {
         let driver = Driver::start()?;
         let parts = Parts::build(profile)?;
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
-        let (html, mut site) = (parts.single_file()?, with_example(parts.folder()?)?);
+        let (html, mut site) = (parts.single_file()?, with_example(articles::add_to(parts.folder()?)?)?);
         shell::write(&single, &html)?;
         site.add("kraftscope.html", html);
-        let server = Server::start(site, 0)?;
+        let (server, generator) = (Server::start(site, 0)?, Generator::build()?);
+        articles::serve(&server, move |path| generator.file(path));
         Ok(Self { driver, server, single, hosted: Arc::new(parts.hosted_folder()?) })
     }
 

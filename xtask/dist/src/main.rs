@@ -1,18 +1,22 @@
 //! `cargo xtask dist`: builds the files for a static host, and a single-file build for local use.
 //!
-//! `KRAFTSCOPE_URL` is the URL where the page will be published; share links from the single file point there. The
-//! build fails if a first visit loads more than [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
+//! `KRAFTSCOPE_URL` is the URL where the page will be published; the articles' canonical links, their
+//! sitemap and share links from the single file point there. The build fails if a first visit loads more than [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
 mod package;
+mod preview;
 mod verify;
 
 use anyhow::{Context, Result, ensure};
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use xtask::articles::{self, Generator};
 use xtask::{Parts, Profile, shell};
 
 /// The limit on the total size of the files fetched before the first click, in bytes after brotli: twelve seconds at
 /// 1 Mbit/s. Do not raise it. If a feature would exceed it, load something else on demand.
 const MAX_FIRST_LOAD_BYTES: usize = 1_500_000;
+/// The folder of the articles.
+const ARTICLES: &str = "articles";
 
 fn main() {
     if let Err(error) = run() {
@@ -27,14 +31,15 @@ fn run() -> Result<()> {
     let verifies = command.as_deref() == Some("package") && args.flag("--verify");
     args.finish()?;
     let mut parts = Parts::build(Profile::Release)?;
-    if let Some(address) = std::env::var("KRAFTSCOPE_URL").ok().filter(|address| !address.is_empty()) {
+    let address = std::env::var("KRAFTSCOPE_URL").ok().filter(|address| !address.is_empty());
+    if let Some(address) = address.clone() {
         parts.publish_at(address).context("KRAFTSCOPE_URL")?;
     }
     if command.as_deref() == Some("package") {
         let folder = package::run(&parts)?;
         return if verifies { verify::run(&folder) } else { Ok(()) };
     }
-    let (site, single) = (parts.hosted_folder()?, parts.single_file()?);
+    let (site, single) = (articles::add_to(parts.hosted_folder()?)?, parts.single_file()?);
     let dist = shell::root().join("dist");
     if dist.exists() {
         std::fs::remove_dir_all(&dist).with_context(|| format!("cannot empty {}", dist.display()))?;
@@ -42,8 +47,9 @@ fn run() -> Result<()> {
     let mut weights = Vec::new();
     for (name, file) in site.iter() {
         let weight = write(&dist.join(name), &file.bytes).with_context(|| name.to_string())?;
-        weights.push((name, weight));
+        weights.extend((!name.starts_with(ARTICLES)).then_some((name, weight)));
     }
+    write_articles(&dist, address.as_deref())?;
     shell::write(&dist.join("kraftscope.html"), &single)?;
     let [gzip, first_load] = report(&weights);
     println!("{:<42}{:>10}", "kraftscope.html (all in one)", single.len());
@@ -56,13 +62,30 @@ fn run() -> Result<()> {
     Ok(())
 }
 
+/// Writes the generated files of the articles.
+fn write_articles(dist: &Path, address: Option<&str>) -> Result<()> {
+    let (files, painter) = (Generator::build()?.all(address)?, preview::Painter::new()?);
+    for (name, text) in &files {
+        match name.strip_suffix(".svg") {
+            Some(stem) => {
+                shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)?
+            }
+            None => drop(write(&dist.join(name), text.as_bytes())?),
+        }
+    }
+    println!("{ARTICLES}: {} pages", files.keys().filter(|name| name.ends_with(".html")).count());
+    Ok(())
+}
+
 /// Writes a file, plus its compressed versions if they are smaller. Returns the raw, gzip and brotli sizes.
 fn write(path: &Path, bytes: &[u8]) -> Result<[usize; 3]> {
     shell::write(path, bytes)?;
     if !is_text(path) {
         return Ok([bytes.len(); 3]);
     }
-    let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes));
+    // The highest quality would take minutes for the articles.
+    let is_article = path.iter().any(|part| part == ARTICLES);
+    let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes, if is_article { 9 } else { 11 }));
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
     shell::write(&beside("gz"), &gzip)?;
     shell::write(&beside("br"), &brotli)?;
@@ -89,9 +112,9 @@ fn is_text(path: &Path) -> bool {
     path.extension().and_then(|extension| extension.to_str()).is_some_and(|kind| compressible.contains(&kind))
 }
 
-fn brotli(bytes: &[u8]) -> Vec<u8> {
+fn brotli(bytes: &[u8], quality: u32) -> Vec<u8> {
     let mut out = Vec::new();
-    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, 11, 24);
+    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, quality, 24);
     encoder.write_all(bytes).expect("writing to a Vec cannot fail");
     drop(encoder);
     out

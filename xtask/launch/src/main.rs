@@ -15,8 +15,8 @@ use std::process::ExitCode;
 const USAGE: &str = "usage: cargo xtask COMMAND
 
   serve [--port N] [--no-open] [--release]   build the page, serve it locally and rebuild on change
-  dist                                       build dist/: files for a static host, and a single-file build whose
-                                             share links point to the public URL in KRAFTSCOPE_URL
+  dist                                       build dist/: the page and the articles for a static host, and a single-file
+                                             build; KRAFTSCOPE_URL is their public URL, for share links and the sitemap
   package [--verify]                         build the npm package and the crates in target/package/; --verify then
                                              installs the command from those crates outside the clone, and runs it
   page FILE                                  write only the single-file build
@@ -40,11 +40,12 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   shots DIR --film MOMENT [--frames N]       capture consecutive frames during playback
   picture                                    regenerate the placeholder that index.html shows while the page loads
   animation                                  record the README's animation
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --loading]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
                                              --scenes measures only the frame times of the scenes, and --labs only
-                                             the time to each lab's verdict";
+                                             the time to each lab's verdict; --loading measures a first visit to dist/
+                                             on a slow connection";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

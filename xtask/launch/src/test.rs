@@ -169,7 +169,16 @@ impl<'a> Options<'a> {
 
     fn tools(&self) -> Job {
         let mut build = cargo(&["build", "--workspace"]);
-        build.args(["--bin", "xtask", "--bin", "xtask-browser", "--bin", "kraftscope"]);
+        build.args([
+            "--bin",
+            "xtask",
+            "--bin",
+            "xtask-browser",
+            "--bin",
+            "kraftscope",
+            "--bin",
+            "kraftscope-articles",
+        ]);
         if self.builds_dist() {
             build.args(["--bin", "xtask-dist"]);
         }

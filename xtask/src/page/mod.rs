@@ -111,7 +111,7 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let boot = site.add_hashed(
         "boot",
         "js",
-        boot_script([&bindings, &initializer, &wasm, &texts], folder).into_bytes(),
+        boot_script([&bindings, &initializer, &wasm, &texts], parts.bindings.wasm.len(), folder).into_bytes(),
     );
     let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
     let script = site.add_hashed(WORKER, "js", parts.worker.js.clone().into_bytes());
@@ -157,7 +157,7 @@ fn worker_script(script: &str, module: &str) -> String {
 
 /// The boot script, equivalent to Trunk's: loads the bindings and reports the result to the initializer. It also sets
 /// the directory of this build's texts.
-fn boot_script([bindings, initializer, wasm, texts]: [&str; 4], folder: Folder) -> String {
+fn boot_script([bindings, initializer, wasm, texts]: [&str; 4], size: usize, folder: Folder) -> String {
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
     format!(
         "import initializer from './{initializer}';\n\
@@ -165,8 +165,9 @@ fn boot_script([bindings, initializer, wasm, texts]: [&str; 4], folder: Folder) 
          const hooks = initializer();\n\
          hooks.onStart();\n\
          try {{\n  \
-           const {{ default: init }} = await import('./{bindings}');\n  \
-           const wasm = await init({{ module_or_path: await hooks.module(new URL('./{wasm}', import.meta.url)) }});\n  \
+           const module = hooks.module(new URL('./{wasm}', import.meta.url), {size});\n  \
+           const [{{ default: init }}, source] = await Promise.all([import('./{bindings}'), module]);\n  \
+           const wasm = await init({{ module_or_path: source }});\n  \
            hooks.onComplete();\n  \
            hooks.onSuccess(wasm);\n\
          {hosted}}} catch (error) {{\n  \
@@ -198,6 +199,11 @@ pub(crate) fn check_address(address: &str) -> Result<()> {
     bail!("`{address}` is not a valid page URL: it must start with https:// and contain no `?` or `#`")
 }
 
+/// The folder of a published page, ending in a slash.
+fn root_of(address: &str) -> String {
+    format!("{}/", address.trim_end_matches("index.html").trim_end_matches('/'))
+}
+
 /// Inserts the content security policy at the start of the head, so that it applies to everything after it, followed by
 /// the public URL.
 fn with_head(html: &str, policy: &str, published: Option<&str>) -> Result<String> {
@@ -211,6 +217,8 @@ fn with_head(html: &str, policy: &str, published: Option<&str>) -> Result<String
     let mut meta = format!("{head}\n    <meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\">");
     if let Some(address) = published {
         check_address(address)?;
+        let preview = format!("{}articles/previews/index.png", root_of(address));
+        meta.push_str(&format!("\n    <meta property=\"og:image\" content=\"{preview}\">"));
         meta.push_str(&format!("\n    <link rel=\"canonical\" href=\"{address}\">"));
     }
     Ok(html.replacen(head, &meta, 1))

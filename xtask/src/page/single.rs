@@ -6,8 +6,8 @@
 //!
 //! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.mjs`.
 use super::index::Link;
-use super::{Parts, site, with_head};
-use crate::shell;
+use super::{Parts, WORKER, root_of, site, with_head};
+use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -42,6 +42,7 @@ pub(crate) fn single_file(parts: &Parts) -> Result<String> {
             Link::Worker(_) | Link::CopyFile(_) | Link::CopyDir(_) | Link::Texts(..) => String::new(),
         })
     })?;
+    let html = parts.published.as_ref().map_or(html.clone(), |it| articles::linked(&html, &root_of(it)));
     with_head(&without_links(&html)?, &policy, parts.published.as_deref())
 }
 
@@ -59,10 +60,14 @@ fn script(parts: &Parts) -> Result<String> {
     let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, parts.compression));
     let module = packed(&parts.bindings.wasm);
     let texts = packed(&serde_json::to_vec(&parts.texts)?);
-    let worker = serde_json::to_string(&worker_script(&parts.worker.js, &packed(&parts.worker.wasm)))?;
+    // `kraftscope open` reads this line, and serves its files beside the articles.
+    let (mut files, loader) = (articles::assets()?, format!("{WORKER}_loader.js"));
+    files.insert(loader.clone(), worker_script(&parts.worker.js, &packed(&parts.worker.wasm)));
+    let files = serde_json::to_string(&files)?;
     let text = format!(
         "\n{hooks}\n{bindings}\n\
-         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob([{worker}], {{ type: 'text/javascript' }}));\n\
+         const bootFiles = {files};\n\
+         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob([bootFiles['{loader}']], {{ type: 'text/javascript' }}));\n\
          const bootUnpack = (packed) => {{\n  \
            const bytes = Uint8Array.from(atob(packed), (c) => c.charCodeAt(0));\n  \
            return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')));\n\

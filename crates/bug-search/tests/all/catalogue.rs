@@ -71,7 +71,7 @@ When a search has healed all faults, the cluster must reach these goals.
 const FAULTS: &str = "
 ## Faults
 
-A search injects these faults; `kraftscope fuzz` accepts them by name. Comments in the source code refer to them by
+A search injects these faults. Comments in the source code refer to them by
 their F numbers.
 
 | Name | Effect |

@@ -2,7 +2,7 @@
 //!
 //! The tests inspect the run's notes, and use seeds that are known to generate the fault.
 
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
 use kraftscope_search::driver::Driver;

@@ -100,7 +100,12 @@ impl Cluster {
     /// Kafka places the topics that the scenario does not place. Internal topics get the simulator's placement.
     fn create_topics(&mut self, simulated: &History) -> Result<()> {
         let (image, names) = (truth(simulated.sim()).context("no metadata")?, simulated.names());
-        for topic in self.genesis.all_topics() {
+        for mut topic in self.genesis.all_topics() {
+            // Kafka sets this when it creates the topic itself.
+            if topic.name.as_str() == "__transaction_state" {
+                let least = self.genesis.settings.transaction_log_min_isr(topic.replicas.into());
+                topic.min_insync_replicas = Some(least);
+            }
             let is_internal = topic.name.as_str().starts_with("__");
             let own = image.partitions.iter().filter(|(id, _)| names.name(id.topic) == topic.name.as_str());
             let own: Vec<String> = own.map(|(_, it)| join(it.replicas.iter().map(NodeId::number))).collect();
@@ -155,6 +160,7 @@ impl Cluster {
     pub(crate) fn spawn(&mut self, node: NodeId) -> Result<()> {
         let node = self.alias(node);
         ensure!(!self.processes.contains_key(&node), "the process is still running");
+        self.links.change(|faults| faults.unpowered.retain(|it| *it != node));
         let (disk, mut arguments) = (self.folder.join(node.to_string()), Vec::new());
         let program = match node.kind() {
             NodeKind::Producer => "ProducerNode",
@@ -235,6 +241,7 @@ impl Cluster {
 
     /// Only a broker loses records: controllers and ZooKeeper flush whatever they acknowledge.
     pub(crate) fn cut_power(&mut self, node: NodeId) -> Result<()> {
+        self.links.change(|faults| faults.unpowered.extend([self.alias(node)]));
         self.kill(node)?;
         let ends = disk::discard_unflushed(&self.disk(node))?;
         for (name, replica) in self.stopped.get_mut(&node).into_iter().flat_map(|it| &mut it.replicas) {

@@ -23,7 +23,15 @@ pub(crate) struct Faults {
     pub(crate) delays: BTreeMap<(NodeId, NodeId), Duration>,
     /// The delay of everything that a process receives.
     pub(crate) slow: BTreeMap<NodeId, Duration>,
+    /// The machines without power. Their peers hear nothing, not even that a connection has closed.
+    pub(crate) unpowered: BTreeSet<NodeId>,
     is_closed: bool,
+}
+
+impl Faults {
+    fn holds(&self, link: (NodeId, NodeId)) -> bool {
+        self.cut.contains(&link) || self.unpowered.contains(&link.0) || self.unpowered.contains(&link.1)
+    }
 }
 
 #[derive(Debug, Default)]
@@ -108,7 +116,7 @@ impl Shared {
     }
 
     fn wait_until_healed(&self, link: (NodeId, NodeId)) {
-        drop(self.changed.wait_while(self.lock(), |faults| faults.cut.contains(&link)));
+        drop(self.changed.wait_while(self.lock(), |faults| faults.holds(link)));
     }
 
     fn delay(&self, link: (NodeId, NodeId)) -> Duration {
@@ -145,7 +153,7 @@ fn forward(mut source: &TcpStream, mut sink: &TcpStream, link: (NodeId, NodeId),
                     break;
                 }
             }
-            is_reset.store(shared.lock().cut.contains(&link), Ordering::SeqCst);
+            is_reset.store(shared.lock().holds(link), Ordering::SeqCst);
         });
         for (due, bytes) in queued {
             thread::sleep(due.saturating_duration_since(Instant::now()));

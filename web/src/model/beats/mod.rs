@@ -11,8 +11,8 @@ use crate::reel::{self, Next, Reel};
 use crate::select::Selection;
 use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, StepId};
-use kraftscope_core::view::ClusterView;
 use kraftscope_scenes::Viewer;
+use kraftscope_scenes::choice;
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
@@ -104,25 +104,17 @@ impl Model {
 
     /// Opens the scene that suits a challenge with these goals, or a claim, which has no goals.
     pub(super) fn show_fitting_scene(&mut self, goals: &[String]) {
-        let last = self
-            .session
-            .interventions()
-            .last()
-            .and_then(|done| self.session.history().step_log(done.event)?.node);
         let names = self.session.names();
         let is_named =
             |word: &str| goals.iter().any(|goal| goal.split_whitespace().any(|other| other == word));
         let view = self.session.view();
         let named: Vec<_> =
             Subject::Logs.partitions(&view).filter(|row| is_named(&names.show(row.partition))).collect();
-        let about_controllers = match goals {
-            [] => last.is_some_and(|node| node.kind() == NodeKind::Controller),
-            _ => named.is_empty() && goals.iter().any(|goal| goal.contains("controller")),
-        };
         let subject = match named.as_slice() {
-            _ if about_controllers => Subject::Quorum,
+            _ if goals.is_empty() => choice::for_claim(self.session.history(), &view),
+            [] if goals.iter().any(|goal| goal.contains("controller")) => Subject::Quorum,
             [row] if view.groups.is_empty() => Subject::Partition(row.partition),
-            _ => whole(&view),
+            _ => choice::whole(&view),
         };
         self.show_scene(subject);
         self.zoomed = false;
@@ -275,19 +267,5 @@ impl Model {
         let workload = self.stretch().workload;
         let time = self.reel.show_before(&mut self.session, until, floor, workload);
         self.player.jump(time);
-    }
-}
-
-/// The close-up that shows everything relevant in this cluster, or the Cluster scene if there is none.
-fn whole(view: &ClusterView) -> Subject {
-    let rows: Vec<_> = Subject::Logs.partitions(view).collect();
-    match (rows.as_slice(), view.consumers.iter().find_map(|consumer| consumer.group)) {
-        ([row], _) if row.copies.iter().any(|copy| copy.log.segments.len() > 1) => {
-            Subject::Log(row.partition)
-        }
-        (_, Some(group)) => Subject::Group(group),
-        ([row], None) => Subject::Partition(row.partition),
-        ([_, ..], None) if rows.iter().all(|row| row.copies.len() == 1) => Subject::Logs,
-        _ => Subject::Cluster,
     }
 }

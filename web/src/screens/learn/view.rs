@@ -5,11 +5,12 @@ use crate::address::{Page, Place};
 use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::course::State;
+use crate::platform::files;
 use crate::screens::Link;
 use crate::widgets::prose::blocks;
 use crate::widgets::{count, heading, markup, page, parent, section, share, text};
 use kraftscope_tutorials::task::{Item, ItemKind};
-use kraftscope_tutorials::{Chapter, TRACKS, Track, course, incidents};
+use kraftscope_tutorials::{Article, Chapter, TRACKS, Track, course, incidents};
 use yew::prelude::*;
 
 /// The page, showing the named track.
@@ -32,10 +33,23 @@ pub fn view(learn: &Learn, name: &str, model: &Model, link: &Link) -> Html {
         section(
             "stack",
             tr(lang, "learn.more"),
-            vec![parent("div", "tiles", others.chain([claims]).collect())],
+            vec![parent("div", "tiles", others.chain([claims]).chain(articles(model)).collect())],
         ),
     ];
     page("course", "", parts)
+}
+
+/// The links to the essay and to all articles, if the site has them.
+fn articles(model: &Model) -> Vec<Html> {
+    let (Some(root), lang) = (files::articles(), model.lang) else { return Vec::new() };
+    let tile = |(name, key): (&str, &str)| {
+        html! {
+            <a class="tile" data-testid={key.replace('.', "-")} href={format!("{root}{}/{name}.html", lang.of_lessons().tag())}>
+                { text("b", "", tr(lang, key)) }{ text("span", "tile-what", tr(lang, &format!("{key}.what"))) }
+            </a>
+        }
+    };
+    [(Article::ESSAY, "article.essay"), ("index", "article.all")].map(tile).into()
 }
 
 fn open(chapter: &Chapter) -> Place {

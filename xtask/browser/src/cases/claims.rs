@@ -7,6 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a link opens the list, and another one a run", run: links },
     Case { name: "a reload keeps the claim open at its moment", run: reloads },
     Case { name: "on a phone the claim keeps the partition visible", run: on_a_phone },
+    Case { name: "a claim that was reproduced on Kafka links to its recording", run: reproduced },
 ];
 
 const LOOK: &str = "document.querySelector('[data-testid=look]')?.innerText ?? ''";
@@ -70,5 +71,21 @@ fn on_a_phone(page: &mut Page) -> Result<()> {
         (edge(SCENE_SHAPES, "bottom")?, edge(".bottom", "top")?.min(edge(".side.left", "top")?));
     ensure!(card <= sheet, "the partition ends at {card}, the claim begins at {sheet}");
     ensure!(page.sees("play")? && page.sees("sentence")?, "the run cannot be played with its captions");
+    Ok(())
+}
+
+fn reproduced(page: &mut Page) -> Result<()> {
+    page.run("kraftscope.claim('01-kraft')", &[])?;
+    ensure!(page.text_of("reproduced")? == "Reproduced on Apache Kafka 4.4", "the mark is missing");
+    let link =
+        "return fetch(document.querySelector('[data-testid=reproduced]').href).then((it) => it.text())";
+    let recording = page.run(link, &[])?;
+    ensure!(
+        recording.as_str().is_some_and(|it| it.starts_with("# Recorded on Apache Kafka 4.4")),
+        "{recording}"
+    );
+    page.run("kraftscope.claim('15-kafkaraft')", &[])?;
+    page.wait_until("document.querySelector('[data-testid=claim]')?.dataset.run === '15-kafkaraft'")?;
+    ensure!(!page.sees("reproduced")?, "a run that Kafka cannot have is marked");
     Ok(())
 }

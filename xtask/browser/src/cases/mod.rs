@@ -24,6 +24,7 @@
 //! [`verdict`] for the retry policy.
 mod accessibility;
 mod actions;
+mod articles;
 mod busy;
 mod charts;
 mod claims;
@@ -123,6 +124,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),
+    ("articles", articles::CASES),
     ("logs", logs::CASES),
     ("claims", claims::CASES),
     ("readability", readability::CASES),
@@ -140,5 +142,5 @@ const AREAS: &[(&str, &[Case])] = &[
 const SWEEPS: [(&str, usize); 3] = [("scorm::", 1), ("the single file", 2), ("axe finds", 3)];
 
 /// The areas that also run on `dist/`. They cover what the release build or its packaging could break: loading, the
-/// simulator's results, the search worker, the service worker and the SCORM package.
-const DIST_AREAS: [&str; 5] = ["smoke", "script_api", "search", "offline", "scorm"];
+/// simulator's results, the search worker, the service worker, the SCORM package and the articles.
+const DIST_AREAS: [&str; 6] = ["smoke", "script_api", "search", "offline", "scorm", "articles"];

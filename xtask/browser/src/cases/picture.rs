@@ -7,6 +7,10 @@ use anyhow::{Result, ensure};
 pub(super) const CASES: &[Case] = &[
     Case { name: "the placeholder picture is up to date", run: is_of_today },
     Case { name: "the layout does not shift when the page replaces its placeholder", run: stays_in_place },
+    Case {
+        name: "the placeholder shows the download's progress, and a click on it is carried out",
+        run: keeps_a_click,
+    },
 ];
 
 fn is_of_today(page: &mut Page) -> Result<()> {
@@ -41,4 +45,24 @@ fn stays_in_place(page: &mut Page) -> Result<()> {
         ensure!(distance.as_f64().is_some_and(|pixels| pixels < 3.0), "{view:?}: off by {distance} pixels");
     }
     Ok(())
+}
+
+fn keeps_a_click(page: &mut Page) -> Result<()> {
+    // The development build's module is large, so this leaves several seconds.
+    page.throttle(5_000_000, 0)?;
+    let url = page.js_text("location.origin")?;
+    let host = page.host(0)?;
+    let clicked = (|| {
+        page.run("location.href = arguments[0]", &[format!("{}?newcomer", host.url()).into()])?;
+        page.wait_until(&format!(
+            "location.origin !== '{url}' && document.getElementById('boot-progress')?.value > 0"
+        ))?;
+        page.wait_until(
+            "document.querySelector('[data-click=welcome-course]').textContent === 'Start the course'",
+        )?;
+        page.click_css("[data-click=welcome-course]")
+    })();
+    page.throttle(0, 0)?;
+    clicked?;
+    page.wait_long_until("window.kraftscope?.ready && kraftscope.at().lesson === '01-partition'")
 }

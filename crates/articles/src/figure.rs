@@ -1,0 +1,183 @@
+//! A figure: a stretch of a run, with one picture and one caption for each beat.
+
+use crate::document::{ROOT, text};
+use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::history::History;
+use kraftscope_core::time::Time;
+use kraftscope_scenes::clip::{Clip, ClipSource, Items};
+use kraftscope_scenes::{Picture, WIDE, svg};
+use kraftscope_tutorials::html_text;
+use kraftscope_words::Lang;
+use kraftscope_words::caption::{Caption, Phrase};
+use serde_json::json;
+use std::fmt;
+
+/// Every figure is laid out twice, and the style sheet shows the one that fits the window.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Layout {
+    Wide,
+    Narrow,
+}
+
+impl Layout {
+    pub(crate) const ALL: [Layout; 2] = [Layout::Wide, Layout::Narrow];
+
+    /// The room for the Cluster scene, which fills whatever it gets.
+    const fn room(self) -> (f64, f64) {
+        match self {
+            Layout::Wide => (WIDE, 560.0),
+            Layout::Narrow => (384.0, 560.0),
+        }
+    }
+}
+
+impl fmt::Display for Layout {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if *self == Layout::Wide { "wide" } else { "narrow" })
+    }
+}
+
+/// A figure's pictures in one layout.
+#[derive(Debug)]
+struct Strip {
+    room: (f64, f64),
+    /// The start, and the end of each beat.
+    pictures: Vec<Picture>,
+}
+
+/// A figure.
+#[derive(Debug)]
+pub(crate) struct Figure {
+    source: ClipSource,
+    lang: Lang,
+    strips: [Strip; 2],
+    /// For each picture, its caption and its moment as a link names it.
+    steps: Vec<(Caption, String)>,
+}
+
+/// The icon of the forward button at the last step, where it starts again.
+const REPLAY: &str = "M8 2a6.5 6.5 0 1 1-6.5 6.5h2A4.5 4.5 0 1 0 8 4v2.6L3.6 3 8-.6z";
+/// A height that is too small for any scene, which then reports the height that it needs.
+const PROBE_HEIGHT: f64 = 200.0;
+
+impl Strip {
+    fn draw(clip: &Clip, cursor: &mut History, lang: Lang, layout: Layout) -> Strip {
+        let mut room = layout.room();
+        let probe = clip.stage(lang, (room.0, PROBE_HEIGHT));
+        if probe.subject != Subject::Cluster {
+            let positions = clip.ends.into_iter().chain(clip.beats.iter().map(|beat| beat.to));
+            room.1 = positions.map(|at| clip.still(cursor, &probe, at).height.ceil()).fold(0.0, f64::max);
+        }
+        let stage = clip.stage(lang, room);
+        let mut pictures = vec![clip.still(cursor, &stage, opening(clip))];
+        for beat in &clip.beats {
+            pictures.extend(stage.sample(cursor, beat, [1.0].into_iter()));
+        }
+        Strip { room, pictures }
+    }
+}
+
+/// The position of the first picture. Without beats it is the only one, and shows what the text describes.
+fn opening(clip: &Clip) -> Position {
+    clip.ends[usize::from(clip.beats.is_empty())]
+}
+
+impl Figure {
+    pub(crate) fn new(source: ClipSource, lang: Lang) -> Result<Figure, String> {
+        let clip = source.open()?;
+        let mut cursor = clip.history.clone();
+        let strips = Layout::ALL.map(|layout| Strip::draw(&clip, &mut cursor, lang, layout));
+        let stage = clip.stage(lang, Layout::Wide.room());
+        let start = stage
+            .words
+            .tell("article.moment", &[("time", stage.words.span(opening(&clip).time.since(Time::ZERO)))]);
+        let start =
+            Caption { phrases: vec![Phrase { text: start, strong: false, node: None }], why: String::new() };
+        let beats = clip.beats.iter().map(|beat| (stage.caption(beat), beat.to));
+        let step = |(caption, at): (Caption, Position)| {
+            cursor.seek(at.event);
+            let moment = cursor.moment();
+            (caption, format!("{}-{}", moment.time.0, moment.nth))
+        };
+        let steps = [(start, opening(&clip))].into_iter().chain(beats).map(step).collect();
+        Ok(Figure { source, lang, strips, steps })
+    }
+
+    /// The last picture in the wide layout.
+    pub(crate) fn outcome(&self) -> &Picture {
+        &self.strips[0].pictures[self.steps.len() - 1]
+    }
+
+    /// The figure as HTML, showing its last picture. After a question, readers with JavaScript see the first instead.
+    pub(crate) fn html(&self, number: usize, title: &str, is_asked: bool) -> String {
+        let (lang, last) = (self.lang, self.steps.len() - 1);
+        let picture = |class: &str, step: usize| {
+            let label = html_text(&self.steps[step].0.sentence());
+            let draw = |layout: Layout| {
+                let picture = &self.strips[layout as usize].pictures[step];
+                let items: String = picture.painted().into_iter().map(svg::markup).collect();
+                format!(
+                    "<svg class=\"sc-svg is-{layout}\" viewBox=\"{}\">{items}</svg>",
+                    svg::view_box(picture)
+                )
+            };
+            let both = Layout::ALL.map(draw).concat();
+            format!("<div class=\"{class}\" role=\"img\" aria-label=\"{label}\">{both}</div>\n")
+        };
+        let pictures =
+            picture("picture", last) + &if is_asked { picture("picture is-start", 0) } else { String::new() };
+        let captions: String = self.steps.iter().map(|(it, _)| caption(it)).collect();
+        let button = |name: &str, paths: &[&str]| {
+            let paths: String = paths.iter().map(|path| format!("<path d=\"{path}\"/>")).collect();
+            format!(
+                "<button class=\"{name}\" aria-label=\"{0}\" title=\"{0}\"><svg viewBox=\"0 0 16 16\">{paths}\
+                 </svg></button>",
+                text(lang, &format!("article.{name}"))
+            )
+        };
+        let controls = if last == 0 {
+            String::new()
+        } else {
+            let buttons = button("back", &["M11 3v10L3 8z"]) + &button("forward", &["M5 3v10l8-5z", REPLAY]);
+            format!(
+                "<div class=\"controls\">{buttons}</div><span class=\"dots\">{}</span>",
+                "<i></i>".repeat(last + 1)
+            )
+        };
+        let (run, scene) = (&self.source.run, html_text(&self.source.scene.replacen(' ', "=", 1)));
+        format!(
+            "<figure id=\"figure-{number}\">\n{title}{pictures}<figcaption><ol class=\"captions\">{captions}</ol>\
+             {controls}<a class=\"take-over\" href=\"{ROOT}#run={run}&amp;scene={scene}&amp;lang={}&amp;at={}\">{}</a>\
+             </figcaption>\n</figure>\n",
+            lang.tag(),
+            self.steps[last].1,
+            text(lang, "article.take-over"),
+        )
+    }
+}
+
+fn caption(caption: &Caption) -> String {
+    let phrase = |Phrase { text, strong, node }: &Phrase| {
+        let (text, strong) = (html_text(text), if *strong { " is-strong" } else { "" });
+        match node {
+            Some(node) => format!("<span class=\"phrase{strong}\" data-node=\"{node}\">{text}</span>"),
+            None if strong.is_empty() => text,
+            None => format!("<span class=\"phrase{strong}\">{text}</span>"),
+        }
+    };
+    let sentence: String = caption.phrases.iter().map(phrase).collect();
+    format!("<li><b>{sentence}</b> <span class=\"why\">{}</span></li>", html_text(&caption.why))
+}
+
+/// What `static/articles/figure.mjs` needs to step through these figures, as JSON.
+pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
+    let mut items = Items::default();
+    let figure = |figure: &Figure| {
+        let Strip { room, pictures } = &figure.strips[layout as usize];
+        let frames: Vec<_> = pictures.iter().map(|picture| items.frame(picture)).collect();
+        let moments: Vec<_> = figure.steps.iter().map(|step| &step.1).collect();
+        json!({ "source": figure.source, "room": room, "frames": frames, "moments": moments })
+    };
+    let figures: Vec<_> = figures.iter().map(figure).collect();
+    json!({ "figures": figures, "items": items.into_list() }).to_string()
+}

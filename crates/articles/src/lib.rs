@@ -1,0 +1,130 @@
+//! Turns the lessons, the claims, the glossary and the written articles into static web pages.
+//!
+//! ```
+//! let files = kraftscope_articles::files_for("articles/en/claim-8.html").unwrap();
+//! assert!(files["articles/en/claim-8.html"].contains("<h1>Are Kafka brokers stateless?</h1>"));
+//! ```
+//!
+//! | File in `articles/` | Contents |
+//! |---|---|
+//! | `LANG/NAME.html` | A page with all its text, and a picture for each figure |
+//! | `LANG/NAME.wide.json`, `LANG/NAME.narrow.json` | The last frame of each beat of its figures |
+//! | `LANG/words.json` | The language file, for the worker that animates them |
+//! | `previews/NAME.svg` | The link preview, which `cargo xtask dist` converts to PNG |
+//!
+//! The bundler adds the style sheet, the scripts and the twin's recordings. All links are relative, so the site works from any
+//! folder.
+
+mod body;
+mod document;
+mod figure;
+mod pages;
+mod preview;
+mod prose;
+
+pub use pages::Topic;
+
+use kraftscope_words::Lang;
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+/// Text files by their path from the site's root.
+pub type Files = BTreeMap<String, String>;
+
+/// How the articles are published.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Site<'a> {
+    /// The public URL of the simulator's page. Canonical links and the sitemap need it.
+    pub address: Option<&'a str>,
+    /// Whether pages have a preview image.
+    pub has_previews: bool,
+}
+
+/// The file at this path and those that are generated with it, for a local server. It is empty if there is no such file.
+///
+/// # Errors
+/// Fails if a text cannot be parsed or run.
+pub fn files_for(path: &str) -> Result<Files, String> {
+    let in_language = |lang| Some((lang, path.strip_prefix(&folder(lang))?.split('.').next()?));
+    let Some((lang, name)) = Lang::WRITTEN.into_iter().find_map(in_language) else { return Ok(Files::new()) };
+    match Topic::all().into_iter().find(|topic| topic.name() == name) {
+        Some(topic) => Site::default().page(topic, lang),
+        None => Ok([words(lang)].into()),
+    }
+}
+
+fn folder(lang: Lang) -> String {
+    format!("articles/{}/", lang.tag())
+}
+
+fn words(lang: Lang) -> (String, String) {
+    (format!("{}words.json", folder(lang)), kraftscope_words::source(lang).to_owned())
+}
+
+impl Site<'_> {
+    /// Every file, generated on all cores.
+    ///
+    /// # Errors
+    /// Fails if a text cannot be parsed or run.
+    pub fn all(&self) -> Result<Files, String> {
+        let pages = Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| (topic, lang)));
+        let (pages, done) = (Mutex::new(pages), Mutex::new(Vec::new()));
+        let next = || pages.lock().ok()?.next();
+        std::thread::scope(|scope| {
+            for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
+                scope.spawn(|| {
+                    let own: Vec<_> =
+                        std::iter::from_fn(next).map(|(topic, lang)| self.page(topic, lang)).collect();
+                    done.lock().expect("no thread panics while it holds the lock").extend(own);
+                });
+            }
+        });
+        let mut files: Files = Lang::WRITTEN.map(words).into_iter().chain(self.sitemap()).collect();
+        for page in done.into_inner().map_err(|error| error.to_string())? {
+            files.extend(page?);
+        }
+        Ok(files)
+    }
+
+    /// The files of one page.
+    ///
+    /// # Errors
+    /// Fails if its text cannot be parsed or run.
+    pub fn page(&self, topic: Topic, lang: Lang) -> Result<Files, String> {
+        let (name, stem) = (topic.name(), folder(lang) + &topic.name());
+        let page = topic.page(lang).map_err(|error| format!("{stem}: {error}"))?;
+        let mut files = Files::from([(format!("{stem}.html"), document::write(self, &page))]);
+        if !page.body.figures.is_empty() {
+            let frames =
+                |layout| (format!("{stem}.{layout}.json"), figure::frames(&page.body.figures, layout));
+            files.extend(figure::Layout::ALL.map(frames));
+        }
+        if self.has_previews && lang == Lang::English {
+            files.insert(format!("articles/previews/{name}.svg"), preview::draw(&page)?);
+        }
+        Ok(files)
+    }
+
+    /// The URL of the site's root as a page refers to it. It ends in a slash.
+    fn root(&self) -> String {
+        let root =
+            |address: &str| format!("{}/", address.trim_end_matches("index.html").trim_end_matches('/'));
+        self.address.map_or_else(|| document::ROOT.to_owned(), root)
+    }
+
+    fn url(&self, topic: Topic, lang: Lang) -> String {
+        format!("{}{}{}.html", self.root(), folder(lang), topic.name())
+    }
+
+    fn sitemap(&self) -> Option<(String, String)> {
+        let pages =
+            Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| self.url(topic, lang)));
+        let urls = [self.address?.to_owned()].into_iter().chain(pages);
+        let urls: String = urls.map(|url| format!("<url><loc>{url}</loc></url>\n")).collect();
+        let text = format!(
+            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
+             <urlset xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n{urls}</urlset>\n"
+        );
+        Some(("sitemap.xml".into(), text))
+    }
+}

@@ -1,0 +1,230 @@
+//! The kinds of page, and where each gets its text.
+
+use crate::body::Body;
+use crate::document::{ROOT, text};
+use crate::prose::plain;
+use kraftscope_core::beats::{self, Position};
+use kraftscope_core::id::StepId;
+use kraftscope_scenes::clip::ClipSource;
+use kraftscope_scenes::{CELLS, choice};
+use kraftscope_tutorials::{
+    ARTICLES, Article, ArticleIndex, Block, CHAPTERS, Chapter, Claim, ClaimRun, Lesson, Reproduction, TRACKS,
+    claims, html, html_line, html_text,
+};
+use kraftscope_words::{Lang, t, tr};
+
+/// The lesson that a claim's page leads to.
+const CLAIMS_LESSON: &str = "14-claims-checked";
+
+/// What a page is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Topic {
+    /// The list of all pages.
+    Index,
+    /// The essay, a term or an error.
+    Article(&'static Article),
+    /// A lesson.
+    Lesson(&'static Chapter),
+    /// The claim with this number.
+    Claim(u32),
+    /// The glossary.
+    Glossary,
+}
+
+/// A page without its frame.
+#[derive(Debug)]
+pub(crate) struct Page {
+    pub(crate) topic: Topic,
+    pub(crate) title: String,
+    pub(crate) description: String,
+    pub(crate) body: Body,
+}
+
+impl Topic {
+    /// Every page, in the order of the index.
+    pub fn all() -> Vec<Topic> {
+        let claims = claims(Lang::English).map(|(_, all)| all).unwrap_or_default();
+        let pages = [Topic::Index].into_iter().chain(ARTICLES.iter().map(Topic::Article));
+        let pages = pages.chain(kraftscope_tutorials::course().map(Topic::Lesson));
+        pages.chain(claims.iter().map(|claim| Topic::Claim(claim.number))).chain([Topic::Glossary]).collect()
+    }
+
+    /// The page's file name without `.html`.
+    pub fn name(self) -> String {
+        match self {
+            Topic::Index => "index".into(),
+            Topic::Article(article) => article.name.into(),
+            Topic::Lesson(chapter) => chapter.name.into(),
+            Topic::Claim(number) => format!("claim-{number}"),
+            Topic::Glossary => "glossary".into(),
+        }
+    }
+
+    /// The lesson on the same subject.
+    pub(crate) fn lesson(self) -> &'static str {
+        match self {
+            Topic::Article(article) => article.lesson,
+            Topic::Lesson(chapter) => chapter.name,
+            Topic::Claim(_) => CLAIMS_LESSON,
+            Topic::Index | Topic::Glossary => CHAPTERS[0].name,
+        }
+    }
+
+    /// The key of the index's heading above this page.
+    pub(crate) fn section(self) -> Option<String> {
+        Some(match self {
+            Topic::Index => return None,
+            Topic::Article(article) if article.name == Article::ESSAY => "article.essay".into(),
+            Topic::Article(_) | Topic::Glossary => "article.terms".into(),
+            Topic::Lesson(chapter) => {
+                let track = TRACKS.iter().find(|track| track.chapters().any(|it| it == chapter))?;
+                format!("course.track.{}", track.name)
+            }
+            Topic::Claim(_) => "claims.title".into(),
+        })
+    }
+
+    pub(crate) fn title(self, lang: Lang) -> Result<String, String> {
+        let (index, name) = (ArticleIndex::of(lang), self.name());
+        match self {
+            Topic::Index => Ok(index.title.into()),
+            Topic::Article(article) => Ok(article.read(lang).map_err(|error| error.to_string())?.title),
+            Topic::Glossary => Ok(tr(lang, "article.glossary")),
+            Topic::Lesson(_) | Topic::Claim(_) => {
+                let title = index.titles.iter().find(|it| it.0 == name).map(|it| it.1.to_owned());
+                title.ok_or_else(|| format!("add a title for {name} to tutorials/articles/{}.md", lang.tag()))
+            }
+        }
+    }
+
+    /// A link to this page from another in the same language.
+    pub(crate) fn link(self, lang: Lang) -> Result<String, String> {
+        Ok(format!("<a href=\"{}.html\">{}</a>", self.name(), html_text(&self.title(lang)?)))
+    }
+
+    pub(crate) fn page(self, lang: Lang) -> Result<Page, String> {
+        let mut body = Body::new(lang)?;
+        let description = match self {
+            Topic::Index => index(&mut body)?,
+            Topic::Article(article) => lesson(&mut body, self, |lang| article.read(lang))?,
+            Topic::Lesson(chapter) => lesson(&mut body, self, |lang| chapter.lesson(lang))?,
+            Topic::Claim(number) => claim(&mut body, number)?,
+            Topic::Glossary => glossary(&mut body)?,
+        };
+        if self != Topic::Index {
+            further_reading(&mut body, self)?;
+        }
+        Ok(Page { topic: self, title: self.title(lang)?, description, body })
+    }
+}
+
+// Each of these writes a body, and returns the page's description.
+
+fn lesson<E: ToString>(
+    body: &mut Body,
+    topic: Topic,
+    read: impl Fn(Lang) -> Result<Lesson, E>,
+) -> Result<String, String> {
+    let read = |lang| read(lang).map_err(|error| error.to_string());
+    let lesson = read(body.lang)?;
+    body.text(&lesson.summary);
+    body.cards(&lesson, &read(Lang::English)?, topic.lesson())?;
+    if let Topic::Lesson(chapter) = topic {
+        body.html += &reproduced(chapter.reproduction(), body.lang);
+    }
+    Ok(plain(&lesson.summary))
+}
+
+fn claim(body: &mut Body, number: u32) -> Result<String, String> {
+    let read = |lang| -> Result<Claim, String> {
+        let (_, all) = claims(lang).map_err(|error| error.to_string())?;
+        all.into_iter().find(|it| it.number == number).ok_or_else(|| format!("there is no claim {number}"))
+    };
+    let (lang, claim, english) = (body.lang, read(body.lang)?, read(Lang::English)?);
+    let verdict = text(lang, &format!("claims.{}", claim.verdict.name()));
+    body.html += &format!("<p class=\"claim\"><q>{}</q> <b>{verdict}</b></p>\n", html_line(&claim.said));
+    body.text(&claim.why);
+    for (shown, english) in claim.runs.iter().zip(english.runs) {
+        body.heading(html_line(&shown.title), &plain(&[Block::Paragraph(english.title)]));
+        let run = ClaimRun::named(&shown.name).ok_or_else(|| format!("there is no run {}", shown.name))?;
+        let history = run.history()?;
+        let (end, subject) =
+            (Position::of(&history), choice::for_claim(&history, &history.sim().view(CELLS)));
+        let first =
+            history.interventions().first().map_or(end.event, |done| StepId(done.event.0 - 1).min(end.event));
+        let first = Position { event: first, time: history.time_of(first).unwrap_or_default() };
+        let all = beats::between(&history, subject, (first, end), false);
+        let from = all.get(all.len().saturating_sub(CLAIM_BEATS)).map_or(end, |beat| beat.from);
+        body.figure(ClipSource::new(&history, from, subject, &[]), "", false)?;
+        body.text(&[Block::Paragraph(shown.look.clone())]);
+        body.html += &reproduced(shown.reproduction(), lang);
+    }
+    Ok(plain(&claim.why))
+}
+
+/// The most beats that a claim's figure shows before its point of interest.
+const CLAIM_BEATS: usize = 6;
+
+fn reproduced(recording: Option<Reproduction>, lang: Lang) -> String {
+    let link = |Reproduction { release, file }| {
+        let label = html_text(&t(lang, "reproduced", &[("release", str::to_owned(release))]));
+        format!("<p class=\"reproduced\"><a href=\"../{file}\">{label}</a></p>\n")
+    };
+    recording.map(link).unwrap_or_default()
+}
+
+fn glossary(body: &mut Body) -> Result<String, String> {
+    let (lang, description) = (body.lang, tr(body.lang, "article.glossary.what"));
+    body.html += &format!("<p>{}</p>\n", html_text(&description));
+    let mut terms: Vec<_> = body.prose.english.clone().into_iter().zip(body.prose.terms.clone()).collect();
+    terms.sort_by_key(|(english, _)| english.to_lowercase());
+    for (english, term) in terms {
+        let chapter = Chapter::named(&term.chapter).ok_or_else(|| format!("'{english}' has no lesson"))?;
+        let article = ARTICLES.iter().find(|article| article.term == Some(&english));
+        let link = article.map_or(Topic::Lesson(chapter), Topic::Article).link(lang)?;
+        body.heading(html_text(&term.name), &english);
+        body.html += &format!("{}<p class=\"see\">{link}</p>\n", html(&term.meaning));
+    }
+    Ok(description)
+}
+
+fn index(body: &mut Body) -> Result<String, String> {
+    let (lang, intro, all) = (body.lang, ArticleIndex::of(body.lang).intro, Topic::all());
+    body.html += &html(&intro);
+    let mut sections = Vec::new();
+    for key in all.iter().filter_map(|topic| topic.section()) {
+        if !sections.contains(&key) {
+            body.heading(text(lang, &key), &tr(Lang::English, &key));
+            body.html += &links(all.iter().copied().filter(|it| it.section().as_ref() == Some(&key)), lang)?;
+            sections.push(key);
+        }
+    }
+    Ok(plain(&intro))
+}
+
+fn links(topics: impl Iterator<Item = Topic>, lang: Lang) -> Result<String, String> {
+    let items = topics.map(|topic| Ok(format!("<li>{}</li>", topic.link(lang)?)));
+    Ok(format!("<ul class=\"links\">{}</ul>\n", items.collect::<Result<String, String>>()?))
+}
+
+/// Ends a page with its lesson, the next page, the other pages on its subject, and the essay.
+fn further_reading(body: &mut Body, topic: Topic) -> Result<(), String> {
+    let (lang, all) = (body.lang, Topic::all());
+    let next = all.iter().copied().skip_while(|it| *it != topic).nth(1);
+    let is_related = |it: &Topic| match it {
+        Topic::Article(article) if article.name == Article::ESSAY => true,
+        Topic::Article(_) | Topic::Lesson(_) => it.lesson() == topic.lesson(),
+        _ => false,
+    };
+    let related = all.iter().copied().filter(|it| is_related(it) && *it != topic && Some(*it) != next);
+    body.heading(text(lang, "article.further"), &tr(Lang::English, "article.further"));
+    body.html += &links(next.into_iter().chain(related), lang)?;
+    body.html += &lesson_button(topic, lang);
+    Ok(())
+}
+
+/// The link to a page's lesson.
+pub(crate) fn lesson_button(topic: Topic, lang: Lang) -> String {
+    let (lesson, label) = (topic.lesson(), text(lang, "article.lesson"));
+    format!("<a class=\"button\" href=\"{ROOT}#lesson={lesson}&amp;lang={}\">{label}</a>\n", lang.tag())
+}

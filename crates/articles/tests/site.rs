@@ -1,0 +1,242 @@
+//! The published articles, checked as a crawler or a reader without JavaScript gets them. What needs a browser is in
+//! `xtask/browser/src/cases/articles.rs`.
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use kraftscope_articles::{Files, Site, Topic, files_for};
+use kraftscope_core::history::History;
+use kraftscope_scenes::clip::{ClipSource, Items};
+use kraftscope_tutorials::{ARTICLES, Chapter, Run, count_words, unpack};
+use kraftscope_words::Lang;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+const ADDRESS: &str = "https://example.org/kafka/";
+static SITE: LazyLock<Files> = LazyLock::new(|| {
+    Site { address: Some(ADDRESS), has_previews: true }.all().expect("the site is generated")
+});
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
+    SITE.iter().filter(|(name, _)| name.ends_with(".html")).map(|(name, html)| (name.as_str(), html.as_str()))
+}
+
+fn pages_with_figures() -> impl Iterator<Item = (&'static str, &'static str)> {
+    pages().filter(|(name, _)| !name.ends_with("/index.html") && !name.ends_with("/glossary.html"))
+}
+
+/// Each text that follows `start`, up to the next `end`.
+fn between<'a>(html: &'a str, start: &'a str, end: &'a str) -> impl Iterator<Item = &'a str> {
+    html.split(start).skip(1).filter_map(move |rest| rest.split(end).next())
+}
+
+fn only<'a>(html: &'a str, start: &'a str, end: &'a str) -> &'a str {
+    let found: Vec<_> = between(html, start, end).collect();
+    assert_eq!(found.len(), 1, "{start}");
+    found[0]
+}
+
+fn words(html: &str) -> f64 {
+    let text: String = html.split('<').map(|part| part.split_once('>').map_or(part, |it| it.1)).collect();
+    count_words(&[&Run::Text(text.replace('\n', " "))])
+}
+
+fn assert_none(problems: impl Iterator<Item = String>) {
+    let problems: Vec<_> = problems.collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn the_statements_of_every_article_hold_in_its_runs() {
+    for (article, lang) in ARTICLES.iter().flat_map(|it| Lang::WRITTEN.map(|lang| (it, lang))) {
+        let lesson = article.read(lang).expect(article.name);
+        assert_none(
+            lesson.check_run().into_iter().map(|it| format!("{} {}: {it}", article.name, lang.tag())),
+        );
+        let english = article.read(Lang::English).expect(article.name);
+        assert_eq!(lesson.steps.len(), english.steps.len(), "{}", article.name);
+        for (card, english) in lesson.steps.iter().zip(&english.steps) {
+            assert!(
+                card.script.is_empty() || !card.after.holds.is_empty(),
+                "{}: state the outcome",
+                card.title
+            );
+            assert_eq!(card.after.holds, english.after.holds, "{}", english.title);
+        }
+    }
+    assert_eq!(root().join("tutorials/articles").read_dir().expect("the folder").count(), ARTICLES.len() + 2);
+}
+
+#[test]
+fn every_figure_has_a_picture_a_caption_an_anchor_and_at_most_three_controls() {
+    for (name, html) in pages_with_figures() {
+        let figures: Vec<_> = between(html, "<figure", "</figure>").collect();
+        assert!(!figures.is_empty(), "{name}");
+        for figure in figures {
+            assert!(figure.starts_with(" id=\"figure-") && figure.contains("</text>"), "{name}");
+            let captions = only(figure, "<ol class=\"captions\"", "</ol>");
+            assert!(between(captions, "<li><b>", "</b>").all(|it| words(it) >= 2.0), "{name}: {captions}");
+            assert!(figure.matches("<button").count() + figure.matches("<a ").count() <= 3, "{name}");
+        }
+        assert_eq!(html.matches("<h2").count(), html.matches("<h2 id=").count(), "{name}");
+        let article = only(html, "<article>", "</article>");
+        assert!(!article.contains(['{', '}']), "{name} has a placeholder");
+    }
+}
+
+#[test]
+fn the_title_names_kafka_and_the_introduction_has_at_most_sixty_words() {
+    assert_none(pages().filter_map(|(name, html)| {
+        let (heading, description) =
+            (only(html, "<h1>", "</h1>"), only(html, "\"description\" content=\"", "\""));
+        assert!(heading.contains("Kafka") && html.contains(&format!("<title>{heading} |")), "{name}");
+        (!(5.0..=60.0).contains(&words(description))).then(|| format!("{name}: {} words", words(description)))
+    }));
+}
+
+#[test]
+fn the_first_figure_comes_within_100_words_and_the_median_gap_is_at_most_120() {
+    assert_none(pages_with_figures().filter_map(|(name, html)| {
+        let parts: Vec<_> = only(html, "</h1>", "</article>").split("<figure").collect();
+        let text = |part: &&str| words(part.rsplit("</figure>").next().expect("a part"));
+        let mut gaps: Vec<f64> = parts[..parts.len() - 1].iter().map(text).collect();
+        let first = gaps[0];
+        gaps.sort_by(f64::total_cmp);
+        let median = gaps[(gaps.len() - 1) / 2];
+        (first > 100.0 || median > 120.0)
+            .then(|| format!("{name}: first after {first:.0}, median {median:.0}"))
+    }));
+}
+
+#[test]
+fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
+    let size = |text: &str| {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish()).expect("it is in memory").len()
+    };
+    let read = |path: PathBuf| std::fs::read_to_string(root().join("static").join(path)).expect("an asset");
+    let own = root().join("static/articles").read_dir().expect("the folder").flatten().map(|it| it.path());
+    let shared = ["font", "tokens", "base", "header", "scene"].map(|name| format!("css/{name}.css").into());
+    let assets: usize = own.chain(shared).map(|path| size(&read(path))).sum();
+    let frames = |name: &str| ["wide.json", "narrow.json"].map(|it| size(&SITE[&name.replace("html", it)]));
+    let sizes = pages_with_figures()
+        .map(|(name, html)| (assets + size(html) + frames(name)[0].max(frames(name)[1]), name));
+    let largest = sizes.max().expect("a page");
+    println!("the largest page with gzip: {largest:?}");
+    assert!(largest.0 <= 120_000, "{largest:?}");
+}
+
+#[test]
+fn every_page_has_its_own_metadata_and_is_in_the_sitemap() {
+    let mut descriptions = BTreeSet::new();
+    for (name, html) in pages() {
+        assert!(descriptions.insert(only(html, "\"description\" content=\"", "\"")), "{name}");
+        assert_eq!(only(html, "\"canonical\" href=\"", "\""), format!("{ADDRESS}{name}"));
+        assert!(SITE["sitemap.xml"].contains(&format!("<loc>{ADDRESS}{name}</loc>")), "{name}");
+        let preview =
+            only(html, "\"og:image\" content=\"", "\"").replace(ADDRESS, "").replace(".png", ".svg");
+        assert!(
+            SITE[&preview].contains("</text>") && name[12..].starts_with(&preview[18..preview.len() - 3])
+        );
+        assert_eq!(
+            between(html, "\"alternate\" hreflang=\"", "\"").collect::<Vec<_>>(),
+            ["en", "zh", "x-default"]
+        );
+    }
+    assert_eq!(descriptions.len(), Topic::all().len() * Lang::WRITTEN.len());
+}
+
+/// The path from the site's root that a link on this page leads to.
+fn resolve(page: &str, link: &str) -> String {
+    if link.is_empty() || link.starts_with(ADDRESS) {
+        return link.strip_prefix(ADDRESS).unwrap_or(page).to_owned();
+    }
+    let mut path: Vec<&str> = page.split('/').collect();
+    path.pop();
+    for part in link.split('/') {
+        if part == ".." { path.truncate(path.len() - 1) } else { path.push(part) }
+    }
+    path.join("/")
+}
+
+fn check_link_to_the_simulator(fragment: &str) {
+    match fragment.split('&').next().and_then(|first| first.split_once('=')) {
+        Some(("run", run)) => assert!(unpack(run).is_ok_and(|text| text.starts_with("format "))),
+        Some(("lesson", name)) => assert!(Chapter::named(name).is_some(), "{name}"),
+        Some(other) => panic!("{other:?} may give away a solution"),
+        None => assert!(
+            ["home", "learn", "practice", "sandbox", "teach"].iter().any(|it| fragment.starts_with(it))
+        ),
+    }
+}
+
+#[test]
+fn every_link_leads_somewhere_and_every_page_can_be_reached() {
+    let (mut reached, mut next) = (BTreeSet::new(), vec!["articles/en/index.html".to_owned()]);
+    while let Some(page) = next.pop() {
+        if !reached.insert(page.clone()) {
+            continue;
+        }
+        let html = &SITE[&page];
+        assert!(html.contains("#lesson="), "{page} leads to no lesson");
+        for link in
+            between(html, " href=\"", "\"").chain(between(html, " src=\"", "\"")).collect::<BTreeSet<_>>()
+        {
+            let (file, fragment) = link.split_once('#').unwrap_or((link, ""));
+            match resolve(&page, file).as_str() {
+                "" => check_link_to_the_simulator(fragment),
+                // The bundler adds these.
+                "articles/style.css" | "articles/article.mjs" | "articles/icon.svg" => {}
+                path if path.starts_with("articles/recordings/") => {
+                    assert!(root().join(path.replace("articles", "tutorials")).is_file(), "{page}: {link}");
+                }
+                path => {
+                    let target = SITE.get(path).unwrap_or_else(|| panic!("{page}: {link}"));
+                    let anchors = target.matches(&format!(" id=\"{fragment}\"")).count();
+                    assert!(fragment.is_empty() || anchors == 1, "{page}: {link}");
+                    next.push(path.to_owned());
+                }
+            }
+        }
+    }
+    assert_eq!(reached.len(), pages().count());
+}
+
+#[test]
+fn terms_have_their_symbol_and_link_to_the_glossary_once() {
+    for (lang, term) in [("en", "high watermark"), ("zh", "高水位")] {
+        let html = &SITE[&format!("articles/{lang}/high-watermark.html")];
+        assert!(html.contains(&format!("<use href=\"#symbol-bar\"/></svg>{term}</span>")));
+        assert_eq!(html.matches("glossary.html#high-watermark\"").count(), 1);
+    }
+}
+
+#[test]
+fn the_motion_of_a_beat_ends_in_the_frame_that_the_build_drew() {
+    let frames: Value = serde_json::from_str(&SITE["articles/en/03-leader-dies.wide.json"]).expect("JSON");
+    for figure in frames["figures"].as_array().expect("the figures") {
+        let source: ClipSource = serde_json::from_value(figure["source"].clone()).expect("a source");
+        let (clip, room) = (source.open().expect("a run"), serde_json::from_value(figure["room"].clone()));
+        let (Some(beat), mut items) = (clip.beats.first(), Items::default()) else { continue };
+        let motion = clip.motion(&clip.stage(Lang::English, room.expect("a size")), beat);
+        let ((_, own), items) = (items.frame(motion.last().expect("a frame")), items.into_list());
+        let drawn = figure["frames"][1][1].as_array().expect("the items").iter();
+        let drawn = drawn.map(|number| &frames["items"][number.as_u64().expect("a number") as usize]);
+        assert!(drawn.eq(own.iter().map(|number| items[*number].as_str())));
+        assert!(History::from_text(&unpack(&source.run).expect("a run")).is_ok());
+    }
+}
+
+#[test]
+fn a_local_server_gets_a_page_with_its_frames_and_no_canonical_link() {
+    let files = files_for("articles/zh/claim-8.narrow.json").expect("a page");
+    assert!(files.contains_key("articles/zh/claim-8.narrow.json"));
+    assert!(!files["articles/zh/claim-8.html"].contains("canonical"));
+    assert!(files_for("articles/pt/index.html").expect("no page").is_empty());
+}

@@ -1,0 +1,31 @@
+//! Chooses a scene for a run that names none.
+
+use kraftscope_core::beats::Subject;
+use kraftscope_core::history::{History, Intervention};
+use kraftscope_core::id::NodeKind;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::view::ClusterView;
+
+/// The scene for a claim's run: the quorum if the last fault before its cursor concerns a controller, and otherwise [`whole`].
+pub fn for_claim(history: &History, view: &ClusterView) -> Subject {
+    // A call, such as an election, goes to a controller but is about something else.
+    let is_fault =
+        |done: &&Intervention| done.event <= history.event() && !matches!(done.action, Action::Call(..));
+    let last =
+        history.interventions().iter().rfind(is_fault).and_then(|done| history.step_log(done.event)?.node);
+    if last.is_some_and(|node| node.kind() == NodeKind::Controller) { Subject::Quorum } else { whole(view) }
+}
+
+/// The close-up that shows everything relevant in this cluster, or the Cluster scene if there is none.
+pub fn whole(view: &ClusterView) -> Subject {
+    let rows: Vec<_> = Subject::Logs.partitions(view).collect();
+    match (rows.as_slice(), view.consumers.iter().find_map(|consumer| consumer.group)) {
+        ([row], _) if row.copies.iter().any(|copy| copy.log.segments.len() > 1) => {
+            Subject::Log(row.partition)
+        }
+        (_, Some(group)) => Subject::Group(group),
+        ([row], None) => Subject::Partition(row.partition),
+        ([_, ..], None) if rows.iter().all(|row| row.copies.len() == 1) => Subject::Logs,
+        _ => Subject::Cluster,
+    }
+}

@@ -1,0 +1,130 @@
+//! A stretch of a run in one scene, as an article's figure shows it.
+//!
+//! The build draws the last frame of each beat, and the page's worker draws the frames between them. Both open the
+//! same [`ClipSource`], so they find the same beats.
+
+use crate::{Picture, Snapshot, Stage, Viewer, lag_history, motion_millis, svg};
+use kraftscope_core::beats::{self, Beat, Position, Subject};
+use kraftscope_core::history::History;
+use kraftscope_core::id::StepId;
+use kraftscope_core::scenario::words::Names;
+use kraftscope_core::time::Time;
+use kraftscope_tutorials::{Sign, pack, unpack};
+use kraftscope_words::Lang;
+use kraftscope_words::words::Words;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The time between two frames of a motion, in milliseconds.
+pub const FRAME_MILLIS: f64 = 20.0;
+
+/// Everything that is needed to compute a [`Clip`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClipSource {
+    /// The run as in a link, with its cursor at the clip's end.
+    pub run: String,
+    /// The scene: `partition orders-0`.
+    pub scene: String,
+    /// The words of the signs that the scene leaves out.
+    hidden: Vec<String>,
+    /// The event and the microsecond at which the clip starts.
+    from: (u64, u64),
+}
+
+impl ClipSource {
+    /// The stretch from `from` to the cursor of `history`.
+    pub fn new(history: &History, from: Position, subject: Subject, hidden: &[Sign]) -> ClipSource {
+        ClipSource {
+            run: pack(&history.to_text()),
+            scene: subject.show(&history.names()),
+            hidden: hidden.iter().map(|sign| sign.word().to_owned()).collect(),
+            from: (from.event.0, from.time.0),
+        }
+    }
+
+    /// Simulates the run and finds the clip's beats.
+    pub fn open(&self) -> Result<Clip, String> {
+        let text = unpack(&self.run).map_err(|error| error.to_string())?;
+        let history = History::from_text(&text).map_err(|error| error.to_string())?;
+        let names = history.names();
+        let subject = Subject::parse(&self.scene, &names)?;
+        let is_hidden = |sign: &Sign| self.hidden.iter().any(|word| word == sign.word());
+        let (from, to) =
+            (Position { event: StepId(self.from.0), time: Time(self.from.1) }, Position::of(&history));
+        Ok(Clip {
+            beats: beats::between(&history, subject, (from, to), false),
+            lag: if let Subject::Group(group) = subject { lag_history(&history, group) } else { Vec::new() },
+            hidden: Sign::ALL.iter().copied().filter(is_hidden).collect(),
+            history,
+            names,
+            subject,
+            ends: [from, to],
+        })
+    }
+}
+
+/// A stretch of a run that is ready to be drawn.
+#[derive(Debug)]
+pub struct Clip {
+    /// The run.
+    pub history: History,
+    /// The beats of the stretch.
+    pub beats: Vec<Beat>,
+    /// Its start and its end.
+    pub ends: [Position; 2],
+    names: Names,
+    subject: Subject,
+    hidden: Vec<Sign>,
+    lag: Vec<(Time, u64)>,
+}
+
+impl Clip {
+    /// The stage that draws this clip.
+    pub fn stage(&self, lang: Lang, room: (f64, f64)) -> Stage<'_> {
+        Stage {
+            words: Words { lang, mode: self.history.genesis().mode, topics: &self.names },
+            subject: self.subject,
+            room,
+            hidden: &self.hidden,
+            viewer: Viewer { lag: &self.lag, ..Viewer::default() },
+        }
+    }
+
+    /// The cluster at a position, without the marks of a beat. `cursor` is a copy of the run, which this moves.
+    pub fn still(&self, cursor: &mut History, stage: &Stage<'_>, at: Position) -> Picture {
+        cursor.seek(at.event);
+        stage.still(&Snapshot::of(cursor.sim(), self.subject), at.time)
+    }
+
+    /// All frames of a beat, [`FRAME_MILLIS`] apart.
+    pub fn motion(&self, stage: &Stage<'_>, beat: &Beat) -> Vec<Picture> {
+        let count = (motion_millis(beat) / FRAME_MILLIS) as u32;
+        let progress = (1..=count).map(|frame| f64::from(frame) / f64::from(count));
+        stage.sample(&mut self.history.clone(), beat, progress)
+    }
+}
+
+/// A frame as an SVG `viewBox`, and the numbers of its items in an [`Items`] table.
+pub type Frame = (String, Vec<usize>);
+
+/// The markup of the distinct items of some pictures. Consecutive frames share most of them.
+#[derive(Debug, Default)]
+pub struct Items(BTreeMap<String, usize>);
+
+impl Items {
+    /// Adds the items of a picture.
+    pub fn frame(&mut self, picture: &Picture) -> Frame {
+        let number = |item| {
+            let next = self.0.len();
+            *self.0.entry(svg::markup(item)).or_insert(next)
+        };
+        (svg::view_box(picture), picture.painted().into_iter().map(number).collect())
+    }
+
+    /// The markup of all items, by number.
+    pub fn into_list(self) -> Vec<String> {
+        let mut list = vec![String::new(); self.0.len()];
+        self.0.into_iter().for_each(|(markup, number)| list[number] = markup);
+        list
+    }
+}

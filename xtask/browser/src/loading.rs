@@ -1,0 +1,49 @@
+//! Measures a first visit on a slow connection: 1.6 Mbit/s with a latency of 150 ms.
+use crate::host::Host;
+use crate::page::Page;
+use anyhow::Result;
+use serde_json::{Value, json};
+
+const BYTES_PER_SECOND: u32 = 200_000;
+const LATENCY_MILLIS: u32 = 150;
+const FIRST_PAINT: &str = "performance.getEntriesByName('first-contentful-paint')[0].startTime";
+const LAYOUT_SHIFT: &str = "return new Promise((done) => {
+    new PerformanceObserver((list) => done(list.getEntries().reduce((sum, it) => sum + it.value, 0)))
+      .observe({ type: 'layout-shift', buffered: true });
+    setTimeout(done, 200, 0);
+  })";
+
+/// Milliseconds from the request for a page of `dist/`, served with brotli and an empty cache.
+pub(crate) fn measure(page: &mut Page) -> Result<Value> {
+    // Each host is an origin of its own, so nothing is cached.
+    let hosts: [Host; 2] = [page.host(600)?.precompressed(), page.host(600)?.precompressed()];
+    page.throttle(BYTES_PER_SECOND, LATENCY_MILLIS)?;
+    let time_until = |page: &Page, condition: &str| {
+        page.wait_long_until(condition)?;
+        page.js_number("performance.now()").map(f64::round)
+    };
+    page.visit_url(&format!("{}?newcomer", hosts[0].url()))?;
+    let running = time_until(page, "window.kraftscope?.ready")?;
+    let first_screen = json!({
+        "picture_ms": page.js_number(FIRST_PAINT)?.round(),
+        "running_ms": running,
+        "layout_shift": page.run(LAYOUT_SHIFT, &[])?,
+    });
+    page.visit_url(&format!("{}articles/en/how-kafka-keeps-your-data.html", hosts[1].url()))?;
+    let steps =
+        time_until(page, "performance.getEntriesByType('resource').some((it) => it.name.endsWith('.json'))")?;
+    let (before, step) = (page.js(TRANSFERRED)?, "document.querySelector('.forward').click()");
+    page.run(step, &[])?;
+    page.wait_long_until("document.documentElement.dataset.simulator")?;
+    page.run(step, &[])?;
+    let moves = time_until(page, "document.querySelector('.is-moving')")?;
+    let essay = json!({
+        "picture_ms": page.js_number(FIRST_PAINT)?.round(),
+        "steps_ms": steps,
+        "bytes_before_the_simulator": before,
+        "animation_ms": moves,
+    });
+    Ok(json!({ "first_screen": first_screen, "essay": essay }))
+}
+
+const TRANSFERRED: &str = "performance.getEntries().reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)";

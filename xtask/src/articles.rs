@@ -1,0 +1,92 @@
+//! Adds the articles to a site. `kraftscope-articles` generates the pages; their style sheet and scripts are in
+//! `static/articles`.
+use crate::shell;
+use anyhow::{Context, Result};
+use page_server::{Server, Site};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::process::Command;
+
+const GENERATOR: &str = "kraftscope-articles";
+/// The page's style sheets that the articles share.
+const STYLES: [&str; 5] = ["font", "tokens", "base", "header", "scene"];
+
+/// The program that generates the pages.
+#[derive(Debug)]
+pub struct Generator(PathBuf);
+
+impl Generator {
+    /// Compiles it, if it is out of date.
+    ///
+    /// # Errors
+    /// Fails if compilation fails.
+    pub fn build() -> Result<Self> {
+        // With the whole workspace selected, it shares its compiled dependencies with the tests.
+        shell::run(shell::cargo().args(["build", "--quiet", "--workspace", "--bin", GENERATOR]))?;
+        Ok(Self(shell::target_dir()?.join("debug").join(GENERATOR)))
+    }
+
+    /// Every page for a static host, with its preview as SVG. `address` is the public URL of the site.
+    ///
+    /// # Errors
+    /// Fails if a text cannot be parsed or run.
+    pub fn all(&self, address: Option<&str>) -> Result<BTreeMap<String, String>> {
+        self.files(Command::new(&self.0).arg("all").args(address))
+    }
+
+    /// The file at this path, and those that are generated with it.
+    ///
+    /// # Errors
+    /// Fails if its text cannot be parsed or run.
+    pub fn file(&self, path: &str) -> Result<BTreeMap<String, String>> {
+        self.files(Command::new(&self.0).args(["file", path]))
+    }
+
+    fn files(&self, command: &mut Command) -> Result<BTreeMap<String, String>> {
+        serde_json::from_str(&shell::output(command)?)
+            .with_context(|| format!("{GENERATOR} printed invalid JSON"))
+    }
+}
+
+/// Makes a server generate each page when it is first requested, so that it starts without waiting for them.
+pub fn serve(
+    server: &Server,
+    file: impl Fn(&str) -> Result<BTreeMap<String, String>> + Send + Sync + 'static,
+) {
+    server.generate("articles/", move |path| file(path).map_err(|error| format!("{error:#}")));
+}
+
+/// The style sheet, the scripts and the recordings that pages link to, by their path in the site.
+pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
+    let read = |path: &str| shell::read(&shell::root().join("static").join(path));
+    let shared: Result<String> = STYLES.iter().map(|name| read(&format!("css/{name}.css"))).collect();
+    let mut files =
+        BTreeMap::from([("articles/style.css".to_owned(), shared? + &read("articles/article.css")?)]);
+    files.insert("articles/icon.svg".into(), read("icons/icon.svg")?);
+    for path in ["articles/article.mjs", "articles/figure.mjs", "articles/simulator.mjs"] {
+        files.insert(path.into(), read(path)?);
+    }
+    for path in read("../tutorials/recordings/index.txt")?.lines().filter_map(|line| line.rsplit(' ').next())
+    {
+        files.insert(format!("articles/{path}"), read(&format!("../tutorials/{path}"))?);
+    }
+    Ok(files)
+}
+
+/// Adds those files to a site, and makes its page link to the articles.
+///
+/// # Errors
+/// Fails if a file cannot be read.
+pub fn add_to(mut site: Site) -> Result<Site> {
+    assets()?.into_iter().for_each(|(name, text)| site.add(&name, text));
+    let page = site.get("index.html").context("the site has no index.html")?;
+    site.add("index.html", linked(&String::from_utf8_lossy(&page.bytes), ""));
+    Ok(site)
+}
+
+/// The page with its links to the articles, which `index.html` has in comments. `root` is the site's URL, or empty.
+pub(crate) fn linked(html: &str, root: &str) -> String {
+    html.replace("<!--articles ", "")
+        .replace(" articles-->", "")
+        .replace("href=\"articles/", &format!("href=\"{root}articles/"))
+}
