@@ -2,7 +2,7 @@
  * A figure of an article. It steps through the frames that the build has drawn, and shows the motion between them once
  * the simulator has loaded.
  */
-import { motionOf } from './simulator.mjs';
+import { isReady, motionOf } from './simulator.mjs';
 
 /** @typedef {import('./simulator.mjs').Frame} Frame */
 /** @typedef {{ source: object, room: number[], frames: Frame[], moments: string[] }} Strip */
@@ -101,7 +101,9 @@ export class Figure {
     const svg = /** @type {Element} */ (this.element.querySelector(`.picture .is-${name}`));
     this.mark();
     this.link(strip);
-    const request = mayMove && !motion.isPaused ? motionOf(strip, step - 1) : undefined;
+    const request = mayMove && !motion.isPaused && isReady() ? motionOf(strip, step - 1) : undefined;
+    // The next step is drawn in advance, so that it starts at once.
+    if (!motion.isPaused) motionOf(strip, step % this.last);
     const film = await (request && Promise.race([request, sleep(PATIENCE_MS).then(() => undefined)]));
     const began = performance.now();
     while (film && turn === this.turn && this.isVisible && !motion.isPaused) {

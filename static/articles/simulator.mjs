@@ -2,38 +2,43 @@
 
 /** A `viewBox`, and the numbers of the items that are drawn. @typedef {[string, number[]]} Frame */
 /** @typedef {{ items: string[], frames: Frame[], interval: number }} Motion */
+/** @typedef {(request: object) => Promise<Motion | undefined>} Ask */
 
-/** @type {'absent' | 'loading' | 'ready'} */
-let state = 'absent';
-/** @type {Worker} */
-let worker;
-/** The language file, until the worker has received it. */
-let words = '';
-/** The worker replies in order. @type {((motion: Motion | undefined) => void)[]} */
-const waiting = [];
+/** @type {Promise<Ask | undefined> | undefined} */
+let simulator;
+/** The motions that have been requested, by figure and beat. @type {WeakMap<object, Promise<Motion | undefined>[]>} */
+const motions = new WeakMap();
 
+/** Whether the simulator has loaded. */
+export const isReady = () => 'simulator' in document.documentElement.dataset;
+
+/** @returns {Promise<Ask>} */
 async function start() {
-  state = 'loading';
-  worker = new Worker(new URL('../kraftscope-worker_loader.js', import.meta.url));
+  const worker = new Worker(new URL('../kraftscope-worker_loader.js', import.meta.url));
+  /** The worker replies in order. @type {((motion: Motion | undefined) => void)[]} */
+  const waiting = [];
   const hasStarted = new Promise((done, fail) => {
     worker.onerror = fail;
     worker.onmessage = ({ data }) => (typeof data === 'string' ? waiting.shift()?.(JSON.parse(data).Ok) : done(null));
   });
-  [words] = await Promise.all([fetch('words.json').then((response) => response.text()), hasStarted]);
-  state = 'ready';
-  document.documentElement.dataset.simulator = state;
+  let [words] = await Promise.all([fetch('words.json').then((response) => response.text()), hasStarted]);
+  document.documentElement.dataset.simulator = 'ready';
+  return (request) => {
+    worker.postMessage(JSON.stringify({ ...request, words, lang: document.documentElement.lang }));
+    words = '';
+    return new Promise((done) => waiting.push(done));
+  };
 }
 
 /**
- * The frames of a beat, or nothing while the simulator is loading. If it cannot load, figures go on without motion.
+ * The frames of a beat. If the simulator cannot load there are none, and figures go on without motion.
  * @param {{ source: object, room: number[] }} figure
  * @param {number} beat
- * @returns {Promise<Motion | undefined> | undefined}
  */
-export function motionOf({ source, room }, beat) {
-  if (state === 'absent') start().catch((error) => console.warn('kraftscope: figures stay still:', error));
-  if (state !== 'ready') return undefined;
-  worker.postMessage(JSON.stringify({ source, room, beat, words, lang: document.documentElement.lang }));
-  words = '';
-  return new Promise((done) => waiting.push(done));
+export function motionOf(figure, beat) {
+  simulator ??= start().catch((error) => void console.warn('kraftscope: figures stay still:', error));
+  const own = motions.get(figure) ?? [];
+  motions.set(figure, own);
+  own[beat] ??= simulator.then((ask) => ask?.({ source: figure.source, room: figure.room, beat }));
+  return own[beat];
 }
