@@ -39,7 +39,7 @@ pub(crate) fn solution(name: &str) -> Result<String> {
         while time.since(now) >= Span::millis(1) {
             let span = Span::millis(time.since(now).min(LONGEST_RUN).as_millis());
             *text += &format!("run {}\n", show_span(span));
-            now = now + span;
+            now += span;
         }
     };
     for step in history.interventions().iter().filter(|it| it.action != Action::Baseline) {

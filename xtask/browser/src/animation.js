@@ -7,9 +7,10 @@ const BYTES_PER_MILLI = 45;
 const MAX_BEATS = 16;
 const CLUSTER = 'seed 7\ncontrollers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 min.insync.replicas 2 first-broker 1\n'
   + 'producer topics orders interval 0ms\nconsumer topics orders\n----\nuntil ready\nuntil time >= 4s\nsend producer-1 orders-0 - 2\nrun 2s\n';
+const SEND = 'send producer-1 orders-0';
 const PARTS = [
-  { scene: 'partition orders-0', action: () => 'send producer-1 orders-0', isOver: () => k.view().consumers[0].consumed > 2 },
-  { scene: 'partition orders-0', action: () => 'crash broker-1', isOver: () => ![null, 1].includes(k.view().partitions[0].leader) },
+  { script: '', action: SEND, isOver: () => k.view().consumers[0].consumed > 2 },
+  { script: `${SEND}\nrun 2s\n`, action: 'crash broker-1', isOver: () => k.at().beat.text.includes('the leader of') },
 ];
 
 let now = performance.now();
@@ -89,12 +90,12 @@ window.recording = (async function* record() {
   document.documentElement.dataset.theme = 'light';
   const camera = await kraftscopeLater('camera.create', { width: WIDTH, height: HEIGHT, scale: 1, caption: CAPTION });
   const check = (refusal) => { if (refusal) throw new Error(refusal); };
-  for (const { scene, action, isOver } of PARTS) {
-    check(k.load(CLUSTER));
+  for (const { script, action, isOver } of PARTS) {
+    check(k.load(CLUSTER + script));
     k.pause();
-    check(k.scene(scene));
+    check(k.scene('partition orders-0'));
     for (let passed = 0; passed < 1000; passed += FRAME, now += FRAME) await paint();
-    check(k.act(action()));
+    check(k.act(action));
     for (let beats = 1; ; beats += 1) {
       for (let passed = 0; passed < MOTION; passed += FRAME) {
         now += FRAME;
@@ -111,7 +112,7 @@ window.recording = (async function* record() {
       frames.at(-1).duration += HOLD;
       yield k.at().beat.text;
       if (isOver()) break;
-      check(beats === MAX_BEATS && `${scene}: not over after ${beats} beats`);
+      check(beats === MAX_BEATS && `${action}: not over after ${beats} beats`);
       document.querySelector('[data-testid=forward]').click();
     }
     frames.at(-1).duration += HOLD;

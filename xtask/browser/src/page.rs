@@ -1,4 +1,6 @@
 //! A page under test, with methods for user actions and for waiting on conditions.
+mod conditions;
+
 use crate::host::Host;
 use crate::shell;
 use crate::webdriver::{Element, Pointer, Session, file_url};
@@ -187,36 +189,6 @@ impl Page {
     /// Starts a new host that serves the page with its service worker.
     pub(crate) fn host(&self, max_age_seconds: u32) -> Result<Host> {
         Host::start(self.hosted.clone(), max_age_seconds)
-    }
-
-    /// Blocks further requests to URLs that match these patterns.
-    pub(crate) fn block(&self, patterns: &[&str]) -> Result<()> {
-        self.session.devtools("Network.enable", json!({}))?;
-        self.session
-            .devtools("Network.setCacheDisabled", json!({ "cacheDisabled": !patterns.is_empty() }))?;
-        self.session.devtools("Network.setBypassServiceWorker", json!({ "bypass": !patterns.is_empty() }))?;
-        self.session.devtools("Network.setBlockedURLs", json!({ "urls": patterns })).map(drop)
-    }
-
-    /// Slows down all further requests. A rate of 0 removes the limit.
-    pub(crate) fn throttle(&self, bytes_per_second: u32, latency_millis: u32) -> Result<()> {
-        let conditions = json!({
-            "offline": false,
-            "latency": latency_millis,
-            "downloadThroughput": bytes_per_second,
-            "uploadThroughput": bytes_per_second,
-        });
-        self.session.devtools("Network.enable", json!({}))?;
-        self.session.devtools("Network.emulateNetworkConditions", conditions).map(drop)
-    }
-
-    /// Runs `check` while pages cannot run their own scripts.
-    pub(crate) fn without_scripts(&self, check: impl FnOnce(&Self) -> Result<()>) -> Result<()> {
-        let disable =
-            |value| self.session.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": value }));
-        disable(true)?;
-        let checked = check(self);
-        disable(false).and(checked)
     }
 
     /// Opens the single-file build from disk.

@@ -31,4 +31,4 @@ const tree = bare(svg);
 if (!other) return tree;
 const box = svg.getAttribute('viewBox');
 const lines = common(tree.inside, other.inside).map(markup).filter(Boolean).join('\n');
-return `<svg class="sc-svg ${picture}" viewBox="${box}" preserveAspectRatio="xMidYMin">\n${lines}\n</svg>\n`;
+return `<svg class="sc-svg ${picture}" viewBox="${box}">\n${lines}\n</svg>\n`;

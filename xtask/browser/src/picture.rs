@@ -14,8 +14,15 @@ use xtask::Profile;
 pub(crate) const FILE: &str = "static/opening.html";
 
 /// The CSS class that `index.html` shows for each window size, and the size at which it is rendered.
-const WINDOWS: [(&str, u32, u32); 3] =
-    [("still-wide", 1440, 900), ("still-middle", 1024, 768), ("still-narrow", 390, 844)];
+const WINDOWS: [(&str, u32, u32); 6] = [
+    ("still-wide", 1440, 900),
+    ("still-laptop", 1366, 768),
+    // From this shape on, a wider window only adds margins to the scene.
+    ("still-flat", 1440, 770),
+    ("still-middle", 1024, 768),
+    ("still-narrow", 390, 844),
+    ("still-short", 390, 664),
+];
 
 /// Returns the stage as a tree or, given the tree for another language, the markup that both share.
 const SCRIPT: &str = include_str!("picture.js");

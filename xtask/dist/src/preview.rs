@@ -7,7 +7,7 @@ use xtask::shell;
 
 /// Draws with the page's typeface and the colours of its light theme.
 #[derive(Debug)]
-pub(crate) struct Painter(usvg::Options, usvg::FontdbResolver);
+pub(crate) struct Painter(usvg::Options, usvg::FontData);
 
 impl Painter {
     pub(crate) fn new() -> Result<Self> {
@@ -21,21 +21,31 @@ impl Painter {
         let font =
             wuff::decompress_woff2(&STANDARD.decode(font)?).ok().context("font.css has no WOFF2 font")?;
         let style_sheet = Some(in_light_theme(&css("scene")?, &css("tokens")?));
-        let mut fonts = usvg::fontdb::Database::new();
-        fonts.load_font_data(font);
-        let font_family = fonts.faces().next().context("the font cannot be read")?.families[0].0.clone();
-        let options = usvg::Options { font_family, style_sheet, ..usvg::Options::default() };
-        Ok(Self(options, usvg::FontdbResolver::new(|| fonts)))
+        Ok(Self(usvg::Options { style_sheet, ..usvg::Options::default() }, usvg::FontData::new(font, 0)))
     }
 
     pub(crate) fn png(&self, svg: &str) -> Result<Vec<u8>> {
-        let tree =
-            usvg::Tree::from_str(svg, &self.0, &usvg::Resolvers { font: &self.1, ..Default::default() })?;
+        let tree = usvg::Tree::from_str(svg, &self.0, &usvg::Resolvers { font: self, ..Default::default() })?;
         let size = tree.size().to_int_size();
         let mut image =
             tiny_skia::Pixmap::new(size.width(), size.height()).context("the preview is empty")?;
         resvg::render(&tree, tiny_skia::Transform::identity(), &mut image.as_mut());
         Ok(image.encode_png()?)
+    }
+}
+
+/// Every text has the page's typeface.
+impl usvg::FontResolver for Painter {
+    fn select_font(&self, _: &usvg::Font) -> Option<usvg::FontKey> {
+        Some(usvg::FontKey(0))
+    }
+
+    fn select_fallback(&self, _: char, _: &usvg::Font, _: &[usvg::FontKey]) -> Option<usvg::FontKey> {
+        None
+    }
+
+    fn load(&self, _: usvg::FontKey) -> Option<usvg::FontData> {
+        Some(self.1.clone())
     }
 }
 
