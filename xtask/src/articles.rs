@@ -66,8 +66,8 @@ pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
     for path in ["articles/article.mjs", "articles/figure.mjs", "articles/simulator.mjs"] {
         files.insert(path.into(), read(path)?);
     }
-    for path in read("../tutorials/recordings/index.txt")?.lines().filter_map(|line| line.rsplit(' ').next())
-    {
+    let index = read("../tutorials/recordings/index.txt")?;
+    for path in index.lines().filter_map(|line| line.rsplit(' ').next()).filter(|path| !is_solution(path)) {
         files.insert(format!("articles/{path}"), read(&format!("../tutorials/{path}"))?);
     }
     Ok(files)
@@ -89,4 +89,21 @@ pub(crate) fn linked(html: &str, root: &str) -> String {
     html.replace("<!--articles ", "")
         .replace(" articles-->", "")
         .replace("href=\"articles/", &format!("href=\"{root}articles/"))
+}
+
+/// Whether this is the recording of an incident, which is not published because it contains the solution.
+pub(crate) fn is_solution(path: &str) -> bool {
+    path.starts_with("recordings/incident-")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_recordings_of_claims_are_published_but_not_those_of_incidents() {
+        let names: Vec<String> = assets().unwrap().into_keys().collect();
+        assert!(names.iter().any(|name| name.starts_with("articles/recordings/claim-")));
+        assert!(!names.iter().any(|name| name.contains("incident")), "{names:?}");
+    }
 }

@@ -7,6 +7,7 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::compare::Variant;
 use kraftscope_core::compare::target::here;
 use kraftscope_core::history::History;
+use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::MAX_EVENTS_PER_LINE;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::ClipSource;
@@ -90,11 +91,16 @@ impl Body {
         let (subject, hidden) = lesson.scene(number, &history.names())?;
         let other =
             lesson.compared(number).map(|variant| repeat(&history, &variant, from.time)).transpose()?;
-        let is_compared = other.is_some();
+        let other_mode = other.as_ref().map(|(other, _)| other.genesis().mode);
         for (history, from) in [(history, from)].into_iter().chain(other) {
-            let mode = text(self.lang, &format!("mode.{}", history.genesis().mode.name()));
-            let title =
-                if is_compared { format!("<p class=\"figure-title\">{mode}</p>") } else { String::new() };
+            // "KRaft" above "kafkaraft" does not tell a beginner which one is real.
+            let key = other_mode.map(|other| match (history.genesis().mode, other) {
+                (Mode::KafkaRaft, _) => "compare.side.raft".to_owned(),
+                (_, Mode::KafkaRaft) => "compare.side.kafka".to_owned(),
+                (own, _) => format!("mode.{}", own.name()),
+            });
+            let title = key.map(|key| format!("<p class=\"figure-title\">{}</p>", text(self.lang, &key)));
+            let title = title.unwrap_or_default();
             self.figure(ClipSource::new(&history, from, subject, &hidden), &title, step.predict.is_some())?;
         }
         Ok(())

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 /// Each host has its own port, and so its own service worker and caches. It stops when it is dropped.
 #[derive(Debug)]
@@ -31,7 +32,8 @@ struct State {
     files: BTreeMap<String, File>,
     health: Health,
     max_age_seconds: u32,
-    is_precompressed: bool,
+    /// If set, files are served with brotli, and those of the worker wait as long as this says for their size.
+    worker_delay: Option<fn(usize) -> Duration>,
     stopped: bool,
 }
 
@@ -79,11 +81,12 @@ impl Host {
         Ok(())
     }
 
-    /// Serves the site unchanged, with the brotli version of each file that has one.
-    pub(crate) fn precompressed(self) -> Self {
+    /// Serves the site unchanged, with the brotli version of each file that has one. A browser's own throttling
+    /// does not apply to a worker's requests, so the host delays those.
+    pub(crate) fn precompressed(self, worker_delay: fn(usize) -> Duration) -> Self {
         let files = self.site.iter().map(|(name, file)| (name.to_owned(), file.clone())).collect();
         let mut state = lock(&self.state);
-        (state.files, state.is_precompressed) = (files, true);
+        (state.files, state.worker_delay) = (files, Some(worker_delay));
         drop(state);
         self
     }
@@ -129,7 +132,7 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         (Health::Failing, _) => (503, String::new(), "unavailable".into()),
         (Health::Up, Some(file)) => {
             let (kind, age) = (content_type(&name), state.max_age_seconds);
-            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.is_precompressed);
+            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.worker_delay.is_some());
             let encoding = if packed.is_some() { "Content-Encoding: br\r\n" } else { "" };
             let headers = format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n{encoding}");
             (200, headers, packed.unwrap_or(file).bytes.clone())
@@ -139,8 +142,10 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         }
         (Health::Up, None) => (404, String::new(), "not found".into()),
     };
+    let delay = state.worker_delay.filter(|_| name.starts_with("kraftscope-worker"));
     drop(state);
     let length = body.len();
+    std::thread::sleep(delay.map_or(Duration::ZERO, |delay| delay(length)));
     let head =
         format!("HTTP/1.1 {status} \r\n{headers}Content-Length: {length}\r\nConnection: close\r\n\r\n");
     stream.write_all(head.as_bytes())?;

@@ -3,6 +3,7 @@ use crate::host::Host;
 use crate::page::Page;
 use anyhow::Result;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 const BYTES_PER_SECOND: u32 = 200_000;
 const LATENCY_MILLIS: u32 = 150;
@@ -13,10 +14,15 @@ const LAYOUT_SHIFT: &str = "return new Promise((done) => {
     setTimeout(done, 200, 0);
   })";
 
+fn download_time(bytes: usize) -> Duration {
+    Duration::from_millis(LATENCY_MILLIS.into()) + Duration::from_secs(bytes as u64) / BYTES_PER_SECOND
+}
+
 /// Milliseconds from the request for a page of `dist/`, served with brotli and an empty cache.
 pub(crate) fn measure(page: &mut Page) -> Result<Value> {
     // Each host is an origin of its own, so nothing is cached.
-    let hosts: [Host; 2] = [page.host(600)?.precompressed(), page.host(600)?.precompressed()];
+    let hosts: [Host; 2] =
+        [page.host(600)?.precompressed(download_time), page.host(600)?.precompressed(download_time)];
     page.throttle(BYTES_PER_SECOND, LATENCY_MILLIS)?;
     let time_until = |page: &Page, condition: &str| {
         page.wait_long_until(condition)?;

@@ -83,6 +83,7 @@ fn texts(index: &Index) -> Result<BTreeMap<String, String>> {
             texts.insert(format!("{to}/{}", inside(&path, &folder)), shell::read(&path)?);
         }
     }
+    texts.retain(|path, _| !crate::articles::is_solution(path));
     Ok(texts)
 }
 
