@@ -78,7 +78,7 @@ impl Body {
         Ok(())
     }
 
-    /// Adds the figure of a card that shows anything new, and that of the cluster which the card compares it with.
+    /// Adds a figure if the card shows anything new, and a second one if it compares two clusters.
     fn card_figures(&mut self, lesson: &Lesson, number: usize) -> Result<(), String> {
         let step = &lesson.steps[number];
         let is_same = step.script.is_empty() && step.genesis.is_empty() && step.staging.is_empty();

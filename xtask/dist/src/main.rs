@@ -1,7 +1,8 @@
 //! `cargo xtask dist`: builds the files for a static host, and a single-file build for local use.
 //!
-//! `KRAFTSCOPE_URL` is the URL where the page will be published; the articles' canonical links, their
-//! sitemap and share links from the single file point there. The build fails if a first visit loads more than [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
+//! `KRAFTSCOPE_URL` is the URL where the page will be published; the articles' canonical links, their sitemap and
+//! share links from the single file point there. The build fails if a first visit loads more than
+//! [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
 mod package;
 mod preview;
 mod verify;
@@ -46,7 +47,7 @@ fn run() -> Result<()> {
     }
     let mut weights = Vec::new();
     for (name, file) in site.iter() {
-        let weight = write(&dist.join(name), &file.bytes).with_context(|| name.to_string())?;
+        let weight = write(&dist, name, &file.bytes).with_context(|| name.to_string())?;
         weights.extend((!name.starts_with(ARTICLES)).then_some((name, weight)));
     }
     write_articles(&dist, address.as_deref())?;
@@ -70,7 +71,7 @@ fn write_articles(dist: &Path, address: Option<&str>) -> Result<()> {
             Some(stem) => {
                 shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)?
             }
-            None => drop(write(&dist.join(name), text.as_bytes())?),
+            None => drop(write(dist, name, text.as_bytes())?),
         }
     }
     println!("{ARTICLES}: {} pages", files.keys().filter(|name| name.ends_with(".html")).count());
@@ -78,14 +79,15 @@ fn write_articles(dist: &Path, address: Option<&str>) -> Result<()> {
 }
 
 /// Writes a file, plus its compressed versions if they are smaller. Returns the raw, gzip and brotli sizes.
-fn write(path: &Path, bytes: &[u8]) -> Result<[usize; 3]> {
+fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
+    let path = &dist.join(name);
     shell::write(path, bytes)?;
     if !is_text(path) {
         return Ok([bytes.len(); 3]);
     }
     // The highest quality would take minutes for the articles.
-    let is_article = path.iter().any(|part| part == ARTICLES);
-    let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes, if is_article { 9 } else { 11 }));
+    let quality = if name.starts_with(ARTICLES) { 9 } else { 11 };
+    let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes, quality));
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
     shell::write(&beside("gz"), &gzip)?;
     shell::write(&beside("br"), &brotli)?;
