@@ -254,7 +254,13 @@ impl Consumer {
     /// (`prepareFetchRequests`).
     fn fetch(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let mut by_node: ShortMap<NodeId, Vec<FetchPartition>> = ShortMap::new();
-        let revoking: Vec<_> = self.positions.keys().copied().filter(|at| self.is_revoking(*at)).collect();
+        let mut revoking = Vec::new();
+        if self.membership.is_some() {
+            revoking.extend(self.positions.keys().copied().filter(|at| self.is_revoking(*at)));
+        }
+        // One bit per small broker id. Searching the fetches instead takes over twice as long with 50 brokers.
+        let bit = |node: NodeId| 1_u64.checked_shl(node.0.into()).unwrap_or(0);
+        let busy = self.fetches.iter().fold(0, |busy, fetch| busy | bit(fetch.node));
         let metadata = &mut self.network.metadata;
         for (&partition, position) in &mut self.positions {
             let is_paused = self.pace.has_buffered(partition) || revoking.contains(&partition);
@@ -270,7 +276,9 @@ impl Consumer {
                 metadata.request_update();
             }
             let node = if is_known { preferred } else { leader };
-            if self.fetches.iter().any(|fetch| fetch.node == node) {
+            if busy & bit(node) != 0
+                || (bit(node) == 0 && self.fetches.iter().any(|fetch| fetch.node == node))
+            {
                 continue;
             }
             by_node.entry(node).or_default().push(FetchPartition {

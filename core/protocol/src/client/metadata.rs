@@ -85,6 +85,12 @@ impl Metadata {
 
     /// The number of partitions in `topic`; 0 if unknown.
     pub fn partition_count(&self, topic: TopicId) -> u16 {
+        // A producer asks for every record, and counting 60 partitions takes a seventh of its time. Most clusters have
+        // only one topic.
+        let is_of_topic = |end: Option<(&TopicPartition, _)>| end.is_some_and(|(id, _)| id.topic == topic);
+        if is_of_topic(self.partitions.first_key_value()) && is_of_topic(self.partitions.last_key_value()) {
+            return self.partitions.len() as u16;
+        }
         self.partitions_of(topic).count() as u16
     }
 

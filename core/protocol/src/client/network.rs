@@ -342,8 +342,10 @@ impl NetworkClient {
     /// Arms the network timers: request timeouts, reconnects and the next metadata update.
     pub fn arm(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let reconnects = self.alarms.timers().any(|timer| matches!(timer, Timer::Reconnect(_)));
+        // Reconnect timers sort after request timers, so setting them does not move the cursor's place.
+        let mut cursor = 0;
         for (&node, connection) in &self.connections {
-            self.alarms.set(Timer::ClientRequest(node), connection.deadline(), now, out);
+            self.alarms.set_next(&mut cursor, (Timer::ClientRequest(node), connection.deadline()), now, out);
             let backoff = connection.backs_off_until(now);
             if reconnects || backoff.is_some() {
                 self.alarms.set(Timer::Reconnect(node), backoff, now, out);

@@ -14,7 +14,7 @@ use crate::config::Settings;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
-use crate::short::ShortMap;
+use crate::short::{ShortMap, ShortSet};
 use crate::time::Time;
 use crate::wire::{
     EpochEndAnswer, Fetcher, ListOffsetsRequest, ListOffsetsResponse, Message, OffsetForLeaderEpochRequest,
@@ -84,9 +84,9 @@ impl Consumer {
 
     /// Requests the beginning or end offset of each partition that has no position (`resetPositionsIfNeeded`).
     fn look_up(&mut self, settings: &Settings, now: Time, out: &mut Out) {
-        let asked = |partition| self.lookups.iter().any(|lookup| lookup.partition == partition);
+        let asked: ShortSet<TopicPartition> = self.lookups.iter().map(|lookup| lookup.partition).collect();
         let due = |(&partition, position): (&TopicPartition, &Position)| {
-            let due = position.awaits_reset() && position.retry_at <= now && !asked(partition);
+            let due = position.awaits_reset() && position.retry_at <= now && !asked.contains(&partition);
             due.then_some((partition, position.reset_to.unwrap_or(OffsetReset::Earliest)))
         };
         let waiting: Vec<(TopicPartition, OffsetReset)> = self.positions.iter().filter_map(due).collect();

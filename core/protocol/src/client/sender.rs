@@ -104,7 +104,8 @@ impl Producer {
         let settings = flushing.as_ref().unwrap_or(settings);
         loop {
             let muted = self.muted();
-            let ready = self.accumulator.ready(&self.network.metadata, &muted, settings, now);
+            let (ready, expiry) =
+                self.accumulator.ready_and_expiry(&self.network.metadata, &muted, settings, now);
             if ready.unknown_leader {
                 self.network.metadata.request_update();
             }
@@ -114,7 +115,7 @@ impl Producer {
                 sent_any |= self.maybe_send_to(node, &muted, settings, now, out);
             }
             if !sent_any {
-                return self.arm(ready.next, settings, now, out);
+                return self.arm((ready.next, expiry), settings, now, out);
             }
         }
     }
@@ -393,12 +394,19 @@ impl Producer {
         alarms.set(Timer::Workload, self.next_record, now, out);
     }
 
-    fn arm(&mut self, next_ready: Option<Time>, settings: &Settings, now: Time, out: &mut Out) {
+    /// Arms the timers, given when the next queued batch becomes ready and when the next one expires.
+    fn arm(
+        &mut self,
+        (next_ready, next_expiry): (Option<Time>, Option<Time>),
+        settings: &Settings,
+        now: Time,
+        out: &mut Out,
+    ) {
         self.network.arm(settings, now, out);
         let in_flight = self.in_flight.iter().flat_map(|request| &request.batches);
         let expiry = in_flight
             .filter_map(|sent| Some(sent.batch.as_ref()?.deadline(settings)))
-            .chain(self.accumulator.next_expiry(settings))
+            .chain(next_expiry)
             .chain(self.blocked.iter().map(|send| send.since + settings.max_block))
             .min();
         let next_ready = next_ready.into_iter().chain(self.coordinator_retry_at(now)).min();

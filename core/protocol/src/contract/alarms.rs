@@ -18,16 +18,41 @@ pub struct Alarms {
 
 impl Alarms {
     /// Arms `timer` for `due`, or disarms it if `due` is `None`. A time in the past fires immediately.
+    #[inline]
     pub fn set(&mut self, timer: Timer, due: Option<Time>, now: Time, out: &mut Out) {
+        // Few calls change anything. Inlining the check lets the compiler search for a known kind of timer, which saves
+        // a quarter of its cost.
+        if self.due(timer) != due {
+            self.change(timer, due, now, out);
+        }
+    }
+
+    /// Like [`Alarms::set`], for one of many timers that are set in ascending order. The search continues at `cursor`,
+    /// which starts at 0, so a client with many connections makes one pass instead of one per connection.
+    #[inline]
+    pub(crate) fn set_next(
+        &mut self,
+        cursor: &mut usize,
+        (timer, due): (Timer, Option<Time>),
+        now: Time,
+        out: &mut Out,
+    ) {
+        *cursor += self.armed[*cursor..].iter().take_while(|&&(armed, _)| armed < timer).count();
+        let armed = self.armed.get(*cursor).filter(|(armed, _)| armed.is(timer));
+        if armed.map(|&(_, due)| due) != due {
+            self.change(timer, due, now, out);
+        }
+    }
+
+    fn change(&mut self, timer: Timer, due: Option<Time>, now: Time, out: &mut Out) {
         match (self.position(timer), due) {
-            (Some(at), Some(due)) if self.armed[at].1 == due => return,
             (Some(at), Some(due)) => self.armed[at].1 = due,
             (None, Some(due)) => {
                 let at = self.armed.partition_point(|&(armed, _)| armed < timer);
                 self.armed.insert(at, (timer, due));
             }
             (Some(at), None) => drop(self.armed.remove(at)),
-            (None, None) => return,
+            (None, None) => {}
         }
         match due {
             Some(due) => out.arm(timer, due.since(now)),
@@ -43,8 +68,9 @@ impl Alarms {
     }
 
     /// When `timer` is due.
+    #[inline]
     pub fn due(&self, timer: Timer) -> Option<Time> {
-        self.position(timer).map(|at| self.armed[at].1)
+        self.armed.iter().find(|(armed, _)| armed.is(timer)).map(|&(_, due)| due)
     }
 
     /// The armed timers.

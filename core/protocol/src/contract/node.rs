@@ -320,31 +320,37 @@ impl Out {
     }
 
     /// Sends a message.
+    #[inline]
     pub fn send(&mut self, to: NodeId, correlation: Correlation, message: Message) {
         self.effects.push(Effect::Send { to, correlation, message });
     }
 
     /// Sends `message` as the response to the request with this correlation id.
+    #[inline]
     pub fn respond(&mut self, to: NodeId, correlation: Correlation, message: Message) {
         self.send(to, correlation, message);
     }
 
     /// Arms `timer` to fire after exactly `span`.
+    #[inline]
     pub fn arm(&mut self, timer: Timer, span: Span) {
         self.arm_within(timer, span..=span);
     }
 
     /// Arms `timer` to fire after a random delay within `range`.
+    #[inline]
     pub fn arm_within(&mut self, timer: Timer, range: RangeInclusive<Span>) {
         self.effects.push(Effect::Arm(timer, range));
     }
 
     /// Cancels `timer`.
+    #[inline]
     pub fn disarm(&mut self, timer: Timer) {
         self.effects.push(Effect::Disarm(timer));
     }
 
     /// Reports an event.
+    #[inline]
     pub fn note(&mut self, note: Note) {
         self.effects.push(Effect::Note(note));
     }

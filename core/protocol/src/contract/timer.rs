@@ -44,7 +44,10 @@ macro_rules! timers {
             /// Equivalent to `==`, but faster when most comparisons are between different variants.
             #[inline]
             pub fn is(self, other: Timer) -> bool {
-                core::mem::discriminant(&self) == core::mem::discriminant(&other) && self == other
+                core::mem::discriminant(&self) == core::mem::discriminant(&other)
+                    && match other {
+                        $(Timer::$name $(($argument))? => timers!(@same self $name $($argument)?),)*
+                    }
             }
 
             /// The component that owns the timer.
@@ -90,6 +93,8 @@ macro_rules! timers {
             }
         }
     };
+    (@same $timer:ident $name:ident) => { true };
+    (@same $timer:ident $name:ident $argument:ident) => { matches!($timer, Timer::$name(own) if own == $argument) };
     (@clock Clock) => { true };
     (@clock Delay) => { false };
     (@fits $found:ident) => { $found.is_none() };

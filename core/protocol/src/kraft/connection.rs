@@ -99,6 +99,7 @@ impl Connections {
     }
 
     /// Sends a request on a ready connection and starts its timer.
+    #[inline]
     pub(super) fn send(&mut self, to: NodeId, timeout: Span, message: Message, out: &mut Out) {
         self.last = Correlation(self.last.0.wrapping_add(1));
         let correlation = self.last;

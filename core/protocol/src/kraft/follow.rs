@@ -57,9 +57,9 @@ impl Quorum {
         out: &mut Out,
     ) -> bool {
         if !records.is_empty() {
-            for entry in records {
+            for entry in &records {
                 self.disk.epochs.assign(entry.epoch, self.disk.log.end());
-                let offset = self.disk.log.append(entry);
+                let offset = self.disk.log.append(*entry);
                 if let MetadataRecord::Voters { voters } = entry.body {
                     self.follow_voters(offset, voters, out);
                 }

@@ -10,6 +10,7 @@
 //! overload.
 
 use crate::config::Settings;
+use crate::hint::Hint;
 use crate::id::{LeaderEpoch, Offset, SnapshotId};
 use crate::kraft::{Quorum, Snapshot};
 use crate::metadata::decision::Decision;
@@ -52,6 +53,9 @@ pub(super) struct Active {
     deferred: DeferredReplies,
     /// Whether the next preferred leader check is scheduled.
     pub(super) will_balance: bool,
+    /// The end of `current` when every partition was last found to have its preferred leader.
+    #[serde(skip)]
+    pub(super) balanced_at: Hint<Option<Offset>>,
 }
 
 impl Active {
@@ -65,7 +69,14 @@ impl Active {
                 heartbeats.contact(now, broker, registration.broker_epoch);
             }
         }
-        Active { epoch, current, heartbeats, deferred: DeferredReplies::default(), will_balance: false }
+        Active {
+            epoch,
+            current,
+            heartbeats,
+            deferred: DeferredReplies::default(),
+            will_balance: false,
+            balanced_at: Hint(None),
+        }
     }
 
     fn replay(&mut self, offset: Offset, record: &MetadataRecord) {
@@ -138,8 +149,10 @@ impl QuorumController {
             out.note(Note::SnapshotLoaded { end: id.end, epoch: id.epoch });
         }
         let before = self.stable.next();
-        for (offset, entry) in quorum.log().iter(before, committed) {
-            self.stable.replay(offset, &entry.body);
+        if before < committed {
+            for (offset, entry) in quorum.log().iter(before, committed) {
+                self.stable.replay(offset, &entry.body);
+            }
         }
         let count = self.stable.next().saturating_sub(before);
         if self.snapshots.on_replayed(now, count) {

@@ -327,6 +327,6 @@ impl Image {
 
     /// The topic with this name.
     pub fn topic_named(&self, name: &str) -> Option<TopicId> {
-        self.topics.iter().find(|(_, topic)| topic.name.as_str() == name).map(|(&id, _)| id)
+        self.topics.iter().find(|(_, topic)| topic.name.as_bytes() == name.as_bytes()).map(|(&id, _)| id)
     }
 }

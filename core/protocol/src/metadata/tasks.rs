@@ -223,10 +223,15 @@ impl QuorumController {
             return;
         }
         let Some(active) = self.active.as_mut().filter(|active| !active.will_balance) else { return };
+        if active.balanced_at.0 == Some(active.current.next()) {
+            return;
+        }
         let mut partitions = active.current.image().partitions.values();
         if partitions.any(|partition| partition.leader != partition.replicas.first()) {
             active.will_balance = true;
             out.arm(Timer::LeaderBalance, settings.leader_imbalance_check_interval);
+        } else {
+            active.balanced_at.0 = Some(active.current.next());
         }
     }
 

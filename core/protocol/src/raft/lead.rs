@@ -112,9 +112,8 @@ impl RaftGroup {
     /// The latest time at which a majority is known to have accepted this leader; `None` until there is one.
     pub fn confirmed(&self, now: Time) -> Option<Time> {
         let leader = self.as_leader()?;
-        let mut acked: Vec<Option<Offset>> =
-            leader.progress.iter().map(|follower| follower.acked.map(|at| Offset(at.0))).collect();
-        acked.push(Some(Offset(now.0)));
+        let acked = leader.progress.iter().map(|follower| follower.acked).chain([Some(now)]);
+        let mut acked: Vec<Option<Offset>> = acked.map(|at| at.map(|at| Offset(at.0))).collect();
         majority_offset(&mut acked).map(|at| Time(at.0))
     }
 

@@ -121,7 +121,7 @@ impl<R: Clone> Log<R> {
 
     /// Epoch of the last entry; `None` when the log is empty.
     pub fn last_epoch(&self) -> Option<LeaderEpoch> {
-        self.end.0.checked_sub(1).and_then(|last| self.get(Offset(last))).map(|entry| entry.epoch)
+        self.chunks.last().filter(|_| self.start < self.end)?.entries.last().map(|entry| entry.epoch)
     }
 
     /// Appends an entry that takes one offset, and returns that offset.
@@ -229,7 +229,19 @@ impl<R: Clone> Log<R> {
     /// Reads the entries that hold the first `most` offsets of `from .. until`.
     pub fn read(&self, from: Offset, until: Offset, most: u64) -> Vec<Entry<R>> {
         let until = until.min(self.end).min(from.plus(most));
-        self.iter(from, until).map(|(_, entry)| entry.clone()).collect()
+        let (mut entries, mut at) = (Vec::new(), from.max(self.start));
+        while at < until {
+            let chunk = &self.chunks[self.chunk_of(at)];
+            let end = chunk.entries.len().min(chunk.index_of(Offset(until.0 - 1)) + 1);
+            let part = &chunk.entries[chunk.index_of(at)..end];
+            if entries.is_empty() {
+                entries = part.to_vec();
+            } else {
+                entries.extend_from_slice(part);
+            }
+            at = chunk.offset_of(end);
+        }
+        entries
     }
 
     /// The entries that hold `from .. until`, each with its first offset. A series may begin before `from`.
@@ -238,13 +250,14 @@ impl<R: Clone> Log<R> {
     }
 
     /// The entries that hold `from .. until`, each with all of its offsets.
+    #[inline]
     pub(crate) fn ranges(
         &self,
         from: Offset,
         until: Offset,
     ) -> impl Iterator<Item = (Range<Offset>, &Entry<R>)> + '_ {
         let (mut next, until) = (from.max(self.start), until.min(self.end));
-        let mut chunks = self.chunks[if next < until { self.chunk_of(next) } else { 0 }..].iter();
+        let mut chunks = if next < until { &self.chunks[self.chunk_of(next)..] } else { &[] }.iter();
         let mut place = chunks.next().map(|chunk| (chunk, chunk.index_of(next)));
         core::iter::from_fn(move || {
             let (chunk, index) = place.filter(|_| next < until)?;
@@ -259,13 +272,33 @@ impl<R: Clone> Log<R> {
 impl<R: Clone + PartialEq> Log<R> {
     /// The first offset in `from .. to` at which this log has an entry that differs from `other`.
     pub fn parts_at(&self, other: &Log<R>, from: Offset, to: Offset) -> Option<Offset> {
-        let from = from.max(self.start).max(other.start);
-        if from >= to.min(self.end) {
-            return None;
+        let (mut at, to) = (from.max(self.start).max(other.start), to.min(self.end));
+        while at < to {
+            if at >= other.end {
+                return Some(at);
+            }
+            let (mine, theirs) = (&self.chunks[self.chunk_of(at)], &other.chunks[other.chunk_of(at)]);
+            if Arc::ptr_eq(mine, theirs) {
+                at = mine.offset_of(mine.entries.len());
+                continue;
+            }
+            let (mut index, mut their_index) = (mine.index_of(at), theirs.index_of(at));
+            if mine.offset_of(index) != theirs.offset_of(their_index) {
+                return Some(at);
+            }
+            while at < to
+                && let (Some(entry), Some(their_entry)) =
+                    (mine.entries.get(index), theirs.entries.get(their_index))
+            {
+                (index, their_index) = (index + 1, their_index + 1);
+                let end = mine.offset_of(index);
+                if end != theirs.offset_of(their_index) || entry != their_entry {
+                    return Some(at);
+                }
+                at = end;
+            }
         }
-        let mut theirs = other.ranges(from, to);
-        let parted = self.ranges(from, to).find(|mine| theirs.next().as_ref() != Some(mine));
-        parted.map(|(offsets, _)| offsets.start.max(from))
+        None
     }
 
     /// Whether both logs end at the same offset and match wherever both still have entries.
@@ -373,6 +406,25 @@ mod tests {
         original.append(Entry { epoch: LeaderEpoch(1), body: 70 });
         assert_eq!(copy.end(), Offset(70));
         assert_eq!(copy.get(Offset(70)), None);
+    }
+
+    #[test]
+    fn logs_part_at_the_first_offset_where_their_entries_differ() {
+        let mut rng = crate::rng::Rng::new(5);
+        for _ in 0..300 {
+            let mine = log(rng.below(200));
+            // A clone shares the chunks that it does not change.
+            let mut theirs = if rng.below(2) == 0 { mine.clone() } else { log(rng.below(200)) };
+            theirs.truncate_to(Offset(rng.below(250).into()));
+            for _ in 0..rng.below(80) {
+                let body = theirs.end().0 as u32 + u32::from(rng.below(40) == 0);
+                theirs.append(Entry { epoch: LeaderEpoch(body / 100), body });
+            }
+            theirs.drop_before(theirs.end().min(Offset(rng.below(70).into())));
+            let (from, to) = (Offset(rng.below(100).into()), Offset(rng.below(250).into()));
+            let mut offsets = (from.max(theirs.start()).0..to.min(mine.end()).0).map(Offset);
+            assert_eq!(mine.parts_at(&theirs, from, to), offsets.find(|&at| mine.get(at) != theirs.get(at)));
+        }
     }
 
     #[test]

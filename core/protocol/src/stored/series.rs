@@ -80,6 +80,9 @@ impl Log<Record> {
     /// Whether the log has all of these records, starting at `offset`.
     pub fn holds(&self, offset: Offset, records: &Record) -> bool {
         let end = offset.plus(u64::from(records.count));
+        if records.count == 1 && self.get(offset).is_some_and(|entry| entry.body == *records) {
+            return true;
+        }
         let is_same = |(first, entry): (Offset, Entry<Record>)| {
             entry.body == records.slice(first.saturating_sub(offset) as u32, entry.body.count)
         };

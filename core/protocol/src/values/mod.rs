@@ -1,6 +1,7 @@
 //! Basic types used throughout the crate: ids, time, collections and reproducible randomness.
 
 pub mod digest;
+pub(crate) mod hint;
 pub mod id;
 pub mod mode;
 pub mod quorum;

@@ -171,15 +171,10 @@ impl Membership {
 
     /// When the next action is due.
     fn next_deadline(&self, now: Time, settings: &Settings) -> Option<Time> {
-        let mut next = Vec::from([self.retry_at]);
-        if self.phase == Phase::Stable {
-            next.push(self.heartbeat_at);
-        }
-        if settings.enable_auto_commit && !self.owned.is_empty() {
-            next.push(self.commit_at);
-        }
-        next.extend(self.manual.first().map(|commit| commit.deadline));
-        next.into_iter().filter(|&at| at > now).min()
+        let heartbeat = (self.phase == Phase::Stable).then_some(self.heartbeat_at);
+        let commit = (settings.enable_auto_commit && !self.owned.is_empty()).then_some(self.commit_at);
+        let manual = self.manual.first().map(|commit| commit.deadline);
+        [Some(self.retry_at), heartbeat, commit, manual].into_iter().flatten().filter(|&at| at > now).min()
     }
 }
 

@@ -49,6 +49,7 @@ macro_rules! messages {
 
         impl Message {
             /// Kafka's API name: `Fetch`, `Vote`, `AlterPartition`.
+            #[inline]
             pub const fn api(&self) -> &'static str {
                 match self {
                     $(Message::$request { .. } | Message::$response { .. } => Api::$api.name(),)*
