@@ -166,6 +166,7 @@ impl Broker {
     }
 
     pub(super) fn on(&mut self, now: Time, input: Input, out: &mut Out) {
+        self.replicas.begin_input();
         match input {
             Input::Boot => {
                 self.boot_plane(now, out);

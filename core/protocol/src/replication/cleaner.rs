@@ -211,6 +211,7 @@ impl ReplicaManager {
 
     /// Cleans the log with the highest dirty ratio and checks again, or backs off if no log is dirty enough.
     pub(super) fn on_log_cleaner(&mut self, now: Time, image: &Image, out: &mut Out) {
+        self.partitions.touch_all();
         self.delete_old_of_compacted(now, image, out);
         let Some((id, todo)) = self.filthiest(now, image) else {
             return out.arm(Timer::LogCleaner, self.cleaner_backoff());
@@ -228,7 +229,7 @@ impl ReplicaManager {
     /// `grabFilthiestCompactedLog`.
     fn filthiest(&self, now: Time, image: &Image) -> Option<(TopicPartition, LogToClean)> {
         let mut filthiest: Option<(TopicPartition, LogToClean)> = None;
-        for (&id, partition) in &self.partitions {
+        for (&id, partition) in self.partitions.all() {
             let config = image.log_config(id.topic, &self.settings);
             if !config.policy.compacts() {
                 continue;
@@ -254,7 +255,7 @@ impl ReplicaManager {
 
     /// With `cleanup.policy=compact,delete`, the cleaner also deletes old segments.
     fn delete_old_of_compacted(&mut self, now: Time, image: &Image, out: &mut Out) {
-        for (&id, partition) in &self.partitions {
+        for (&id, partition) in self.partitions.all() {
             let config = image.log_config(id.topic, &self.settings);
             if let Some(replica) = self.disk.replicas.get_mut(&id)
                 && config.policy.compacts()

@@ -52,7 +52,7 @@ impl ReplicaManager {
             Fetcher::Replica(..) => request,
         };
         let replica = fetching_replica(&request, Some(image));
-        let at_once = self.is_satisfied(image, &request, replica.as_ref());
+        let at_once = self.is_satisfied(image, (&request, 0), replica.as_ref());
         // Read before recording the follower's progress, so that the response carries the older high watermark.
         let answers = at_once.then(|| self.read(image, &request, replica.as_ref(), from, out));
         if let Some(replica) = replica {
@@ -70,7 +70,7 @@ impl ReplicaManager {
         request: FetchRequest,
         out: &mut Out,
     ) {
-        let at_once = self.is_satisfied(image, &request, None);
+        let at_once = self.is_satisfied(image, (&request, 0), None);
         let answers = at_once.then(|| self.read(image, &request, None, asker.0, out));
         self.respond_or_park(answers, asker, asked, request, out);
     }
@@ -98,7 +98,13 @@ impl ReplicaManager {
     }
 
     /// Whether a fetch can complete now: it has enough bytes, an error, a divergence or a preferred read replica.
-    fn is_satisfied(&self, image: &Image, request: &FetchRequest, replica: Option<&FetchingReplica>) -> bool {
+    /// The order of partitions does not matter, so the search starts at index `first`, where it is most likely to end.
+    fn is_satisfied(
+        &self,
+        image: &Image,
+        (request, first): (&FetchRequest, usize),
+        replica: Option<&FetchingReplica>,
+    ) -> bool {
         if self.remote_wait(request).is_some() {
             return false;
         }
@@ -107,7 +113,8 @@ impl ReplicaManager {
         }
         let (mut bytes, enough) = (0, u64::from(request.min_records.min(request.max_bytes)));
         let mut known = false;
-        for asked in &request.partitions {
+        let (before, after) = request.partitions.split_at(first);
+        for asked in after.iter().chain(before) {
             let hosted = self.hosted(asked.partition);
             match self.check(image, request, (asked, hosted), replica) {
                 // Wait until the throttle allows more records.
@@ -143,6 +150,7 @@ impl ReplicaManager {
 
     /// Validates the fetch of one partition. A read-committed consumer gets nothing from the first open transaction
     /// onwards.
+    #[inline]
     fn check(
         &self,
         image: &Image,
@@ -160,6 +168,7 @@ impl ReplicaManager {
     }
 
     /// The non-transactional checks, in Kafka's order.
+    #[inline]
     fn check_plain(
         &self,
         image: &Image,
@@ -176,6 +185,7 @@ impl ReplicaManager {
         let checked = check_fetch(partition, log, asked, replica, &self.settings.features);
         // A consumer is redirected even if this replica does not have its offset, but not if the epoch is wrong.
         if replica.is_none()
+            && request.rack.is_some()
             && matches!(checked, Ok(_) | Err(ErrorCode::OffsetOutOfRange))
             && let Some(leader) = partition.as_leader()
             && let (offset, rack) = (asked.fetch_offset, request.rack)
@@ -317,7 +327,8 @@ impl ReplicaManager {
             {
                 continue;
             }
-            let (Some(partition), Some(log)) = (self.partitions.get_mut(&id), self.disk.replicas.get(&id))
+            let (Some(partition), Some(log)) =
+                (self.partitions.progress_mut(id), self.disk.replicas.get(&id))
             else {
                 continue;
             };
@@ -371,9 +382,9 @@ impl ReplicaManager {
     /// Answers the parked fetches of `partition` that are satisfied.
     pub(super) fn complete_fetches(&mut self, image: &Image, partition: TopicPartition, out: &mut Out) {
         for key in 0..self.fetches.keys_end() {
-            let Some(fetch) = self.fetches.get(key) else { continue };
-            if fetch.wants(partition)
-                && self.is_satisfied(image, &fetch.request, fetching_replica(&fetch.request, None).as_ref())
+            let Some(DelayedFetch { request, .. }) = self.fetches.get(key) else { continue };
+            if let Some(changed) = request.partitions.iter().position(|asked| asked.partition == partition)
+                && self.is_satisfied(image, (request, changed), fetching_replica(request, None).as_ref())
             {
                 out.disarm(Timer::DelayedFetch(key));
                 self.expire_fetch(image, key, out);

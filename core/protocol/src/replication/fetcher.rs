@@ -118,7 +118,11 @@ impl ReplicaManager {
             self.ask_offset(leader, id, spec, ctx, out);
             return;
         }
-        if !self.ask_epoch_ends(now, leader, ctx, out) {
+        let asks = matches!(
+            self.settings.features.truncation,
+            Truncation::LeaderEpoch | Truncation::EpochAndEndOffset
+        );
+        if !(asks && self.ask_epoch_ends(now, leader, ctx, out)) {
             self.send_fetch(now, leader, ctx, out);
         }
     }
@@ -130,7 +134,7 @@ impl ReplicaManager {
         let mut throttled = false;
         let mut partitions = Vec::with_capacity(fetcher.partitions.len());
         for &id in &fetcher.partitions {
-            let Some(partition) = self.partitions.get_mut(&id) else { continue };
+            let Some(partition) = self.partitions.progress_mut(id) else { continue };
             let Some(replica) = self.disk.replicas.get(&id) else { continue };
             let Role::Follower(following) = &mut partition.role else { continue };
             match following.fetch {

@@ -9,7 +9,7 @@
 use super::disk::ReplicaLog;
 use super::fetcher::Busy;
 use super::manager::{Ctx, ReplicaManager};
-use super::partition::{FetchState, Partition, Role};
+use super::partition::{FetchState, Following, Partition, Role};
 use super::{rule_hooks, truncation};
 use crate::id::{Correlation, LeaderEpoch, NodeId, Offset, TopicPartition};
 use crate::log_config::LogConfig;
@@ -41,6 +41,30 @@ impl Next {
     /// The step after a request that failed with this error. Only new metadata can help against a fenced epoch.
     pub(super) const fn after(error: ErrorCode) -> Next {
         if matches!(error, ErrorCode::FencedLeaderEpoch) { Next::Fail(error) } else { Next::Delay(error) }
+    }
+}
+
+impl Following {
+    /// The next step after the leader has rejected a fetch from `fetch_offset`.
+    fn on_error(
+        &mut self,
+        leader: NodeId,
+        fetch_offset: Offset,
+        answer: &FetchedPartition,
+        out: &mut Out,
+    ) -> Next {
+        match answer.error {
+            ErrorCode::OffsetOutOfRange => {
+                self.fetch = FetchState::OutOfRange { leader_end: None };
+                Next::AskOffset(OffsetSpec::Latest)
+            }
+            ErrorCode::OffsetMovedToTieredStorage => {
+                self.fetch = FetchState::Bootstrapping { leader_start: answer.log_start_offset };
+                out.note(Note::BootstrapStarted { partition: answer.partition, fetch_offset, leader });
+                Next::AskOffset(OffsetSpec::EarliestLocal)
+            }
+            error => Next::after(error),
+        }
     }
 }
 
@@ -103,8 +127,11 @@ impl ReplicaManager {
         if brings && self.append_fails(id, || answer.bytes(), out) {
             return Next::Fail(ErrorCode::KafkaStorageError);
         }
+        if brings || matches!(answer.data, Fetched::Diverging(_)) {
+            self.partitions.touch(id);
+        }
         let features = &self.settings.features;
-        let hosted = self.partitions.get_mut(&id).zip(self.disk.replicas.get_mut(&id));
+        let hosted = self.partitions.progress_mut(id).zip(self.disk.replicas.get_mut(&id));
         let Some((partition, replica)) = hosted else { return Next::Go };
         let (epoch, hw) = (partition.leader_epoch, partition.hw);
         let Role::Follower(following) = &mut partition.role else { return Next::Go };
@@ -115,18 +142,8 @@ impl ReplicaManager {
         if !unchanged || following.leader != Some(leader) {
             return Next::Go;
         }
-        match answer.error {
-            ErrorCode::None => {}
-            ErrorCode::OffsetOutOfRange => {
-                following.fetch = FetchState::OutOfRange { leader_end: None };
-                return Next::AskOffset(OffsetSpec::Latest);
-            }
-            ErrorCode::OffsetMovedToTieredStorage => {
-                following.fetch = FetchState::Bootstrapping { leader_start: answer.log_start_offset };
-                out.note(Note::BootstrapStarted { partition: id, fetch_offset: asked.1, leader });
-                return Next::AskOffset(OffsetSpec::EarliestLocal);
-            }
-            error => return Next::after(error),
+        if !answer.error.is_none() {
+            return following.on_error(leader, asked.1, &answer, out);
         }
         match answer.data {
             Fetched::Diverging(end) => {
@@ -149,8 +166,11 @@ impl ReplicaManager {
                     self.throttle.on_fetched(id, bytes, answer.high_watermark <= replica.leo());
                 }
                 partition.hw = answer.high_watermark.clamp(replica.log.start(), replica.leo());
-                partition.advance_log_start(id, replica, answer.log_start_offset, out);
+                let start_moved = partition.advance_log_start(id, replica, answer.log_start_offset, out);
                 *committed_more = partition.hw > hw;
+                if start_moved || partition.hw != hw {
+                    self.partitions.touch(id);
+                }
                 if replica.segments.is_some() {
                     self.start_retention_for(id, out);
                 }

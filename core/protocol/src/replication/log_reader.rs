@@ -14,16 +14,18 @@ use crate::segments::Segments;
 use crate::time::Timestamp;
 use alloc::vec::Vec;
 
+/// The number of entries that a read has room for before it must grow.
+const USUAL_ENTRIES: u64 = 4;
+
 impl ReplicaLog {
     /// The series in `from .. until`. Records that the cleaner removed are split off and marked.
     fn pieces(&self, from: Offset, until: Offset) -> impl Iterator<Item = (Offset, Entry<Record>)> + '_ {
         let gaps = self.segments.as_deref().map(Segments::gaps).filter(|gaps| !gaps.is_empty());
         let (mut series, mut rest) = (self.log.series(from, until), None);
         core::iter::from_fn(move || {
+            let Some(gaps) = gaps else { return series.next() };
             let (offset, mut entry) = rest.take().or_else(|| series.next())?;
-            let Some((is_removed, end)) = gaps.map(|gaps| gaps.extent(offset)) else {
-                return Some((offset, entry));
-            };
+            let (is_removed, end) = gaps.extent(offset);
             let count = end.saturating_sub(offset).min(u64::from(entry.body.count)) as u32;
             if count < entry.body.count {
                 rest =
@@ -57,7 +59,8 @@ impl ReplicaLog {
         weight: impl Fn(&Record) -> u64,
     ) -> Vec<Entry<Record>> {
         let until = until.min(self.leo());
-        let (mut entries, mut reach, mut total) = (Vec::<Entry<Record>>::new(), from, 0);
+        let mut entries = Vec::with_capacity(until.saturating_sub(from).min(USUAL_ENTRIES) as usize);
+        let (mut reach, mut total) = (from, 0);
         // The number of entries before the batch that is being read.
         let mut complete = 0;
         for (offset, entry) in self.pieces(from, until) {

@@ -101,7 +101,8 @@ impl ReplicaManager {
         if image.topics.get(&id.topic).is_some_and(TopicImage::is_internal) {
             return Err(ErrorCode::InvalidTopicException);
         }
-        let (Some(partition), Some(replica)) = (self.partitions.get(&id), self.disk.replicas.get_mut(&id))
+        let (Some(partition), Some(replica)) =
+            (self.partitions.get_mut(&id), self.disk.replicas.get_mut(&id))
         else {
             return Err(not_hosted(image, id));
         };

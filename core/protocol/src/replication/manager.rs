@@ -8,6 +8,7 @@
 use super::alter::AlterPartitionManager;
 use super::disk::ReplicaDisk;
 use super::fetcher::Fetcher;
+use super::hosted::HostedPartitions;
 use super::log_start::DelayedDelete;
 use super::partition::Partition;
 use super::produce::HeldProduce;
@@ -51,7 +52,7 @@ pub struct ReplicaManager {
     pub(super) plane: MetadataPlane,
     /// The state that survives a crash.
     pub disk: ReplicaDisk,
-    pub(super) partitions: BTreeMap<TopicPartition, Partition>,
+    pub(super) partitions: HostedPartitions,
     /// One fetcher per leader (`num.replica.fetchers` is 1).
     pub(super) fetchers: ShortMap<NodeId, Fetcher>,
     pub(super) fetches: Purgatory<DelayedFetch>,
@@ -86,7 +87,7 @@ impl ReplicaManager {
             settings,
             plane: MetadataPlane::KRaft,
             disk,
-            partitions: BTreeMap::new(),
+            partitions: HostedPartitions::default(),
             fetchers: ShortMap::new(),
             fetches: Purgatory::default(),
             produces: Purgatory::default(),
@@ -138,7 +139,18 @@ impl ReplicaManager {
 
     /// The hosted partitions.
     pub const fn partitions(&self) -> &BTreeMap<TopicPartition, Partition> {
-        &self.partitions
+        self.partitions.all()
+    }
+
+    /// The replicas whose log, role, epochs, ISR or high watermark the broker's last input may have changed, in order.
+    /// `None` means that any replica may have been changed, added or removed.
+    pub fn touched(&self) -> Option<&[TopicPartition]> {
+        self.partitions.touched()
+    }
+
+    /// Starts a new list of [`ReplicaManager::touched`] replicas.
+    pub(crate) fn begin_input(&mut self) {
+        self.partitions.forget_touches();
     }
 
     /// One hosted partition.
@@ -317,7 +329,7 @@ impl ReplicaManager {
     fn on_hw_checkpoint(&mut self, image: &Image, out: &mut Out) {
         self.start_log_tasks(Some(image), out);
         self.disk.check_dirs(out);
-        for (partition, state) in &self.partitions {
+        for (partition, state) in self.partitions.all() {
             if let Some(replica) = self.disk.replicas.get_mut(partition) {
                 replica.checkpoint(state.hw);
             }

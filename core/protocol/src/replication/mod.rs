@@ -22,6 +22,7 @@ pub mod disk;
 mod fetch;
 pub mod fetcher;
 mod follower;
+mod hosted;
 pub mod isr;
 mod isr_write;
 pub mod leader;

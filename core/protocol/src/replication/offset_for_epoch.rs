@@ -33,7 +33,7 @@ impl ReplicaManager {
         let Some(fetcher) = self.fetchers.get(&leader) else { return false };
         let mut partitions = Vec::new();
         for &id in fetcher.partitions() {
-            let Some(partition) = self.partitions.get_mut(&id) else { continue };
+            let Some(partition) = self.partitions.progress_mut(id) else { continue };
             let Some(replica) = self.disk.replicas.get(&id) else { continue };
             let (leader_epoch, leo) = (partition.leader_epoch, replica.leo());
             let Role::Follower(following) = &mut partition.role else { continue };

@@ -264,7 +264,8 @@ impl ReplicaManager {
 
     /// Deletes old segments from every non-compacted log. The cleaner handles the compacted ones.
     pub(super) fn on_log_retention(&mut self, now: Time, image: &Image, out: &mut Out) {
-        for (&id, partition) in &self.partitions {
+        self.partitions.touch_all();
+        for (&id, partition) in self.partitions.all() {
             let config = image.log_config(id.topic, &self.settings);
             if let Some(replica) = self.disk.replicas.get_mut(&id)
                 && (config.needs_segments() || replica.segments.is_some())

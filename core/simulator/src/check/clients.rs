@@ -24,6 +24,7 @@ use kraftscope_protocol::client::Consumer;
 use kraftscope_protocol::client::subscription::Consumed;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::{Incarnation, LeaderEpoch, NodeId, Offset, TopicPartition};
+use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::{Entry, Record};
 use kraftscope_protocol::short::{ShortMap, ShortSet};
@@ -306,7 +307,8 @@ impl PartitionGhost {
     /// Marks the record as lost if a leader without it has already taken over when the acknowledgement arrives.
     fn note_if_lost(&mut self, world: &World, truth: &Truth, acknowledged: Acknowledged) {
         let Some(registration) = truth.image.partitions.get(&self.id) else { return };
-        let (leader, epoch) = match world.raft_leader(self.id) {
+        let by_raft = world.genesis.mode.replication() == ReplicationPlane::Raft;
+        let (leader, epoch) = match by_raft.then(|| world.raft_leader(self.id)).flatten() {
             Some((leader, epoch)) => (Some(leader), epoch),
             None => (registration.leader, registration.leader_epoch),
         };

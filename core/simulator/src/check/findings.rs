@@ -287,6 +287,7 @@ impl Findings {
     }
 
     /// Records the result of one check.
+    #[inline]
     pub fn check(&mut self, rule: InvariantId, holds: bool, subject: Subject) {
         let looked_at = if self.groups { rule.of_groups(subject.partition.is_some()) } else { Some(rule) };
         let Some(rule) = looked_at else { return };

@@ -4,17 +4,16 @@
 
 use super::findings::{Findings, Subject};
 use super::table::InvariantId;
-use alloc::collections::BTreeSet;
 use kraftscope_protocol::group::classic::State;
 use kraftscope_protocol::group::coordinator::groups::Members;
 use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::process::Broker;
-use kraftscope_protocol::sort;
+use kraftscope_protocol::short::ShortSet;
 
 /// Checks the groups that a broker coordinates, after it has handled an input.
 pub(super) fn check(node: NodeId, broker: &Broker, findings: &mut Findings) {
     for group in broker.groups.shards.values().flat_map(|shard| shard.groups.values()) {
-        let mut seen: BTreeSet<TopicPartition> = BTreeSet::new();
+        let mut seen = ShortSet::new();
         let mut once = |at: &TopicPartition| {
             findings.check(InvariantId::G1, seen.insert(*at), Subject::copy(*at, node));
         };
@@ -26,8 +25,7 @@ pub(super) fn check(node: NodeId, broker: &Broker, findings: &mut Findings) {
             Members::Classic(_) | Members::Nobody => {}
             Members::Consumer(group) => {
                 let held = |member: &kraftscope_protocol::group::reconcile::Member| {
-                    let all = member.assigned.iter().chain(&member.revoking);
-                    sort::gather::<_, BTreeSet<_>>(all.copied())
+                    member.assigned.iter().chain(&member.revoking).copied().collect::<ShortSet<_>>()
                 };
                 group.members.values().for_each(|member| held(member).iter().for_each(&mut once));
             }

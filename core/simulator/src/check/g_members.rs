@@ -79,6 +79,9 @@ impl GroupGhost {
         findings: &mut Findings,
     ) {
         let Some(membership) = &consumer.membership else { return };
+        if notes.is_empty() && self.waiting.is_empty() {
+            return;
+        }
         let keeper = partition_of(&truth.image, membership.group);
         let me = consumer.spec.instance.map_or(Owner::Dynamic(id), Owner::Static);
         for note in notes {

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use kraftscope_protocol::epochs::{EpochEntry, LeaderEpochCache};
 use kraftscope_protocol::id::{LeaderEpoch, Offset};
 use kraftscope_protocol::log::Log;
-use kraftscope_protocol::record::Entry;
 
 /// The last observed state of a log.
 #[derive(Clone, Debug, Default)]
@@ -115,10 +114,10 @@ pub(super) fn check_order<R: Copy>(
 }
 
 /// Compares the entries `from .. to` of `log` with `other`. Checks L4 and, with `prefixes`, that whole prefixes are
-/// equal. `at` reads the single record at an offset, and a series is compared by its first record.
+/// equal. `agree` compares the single records at an offset, and a series is compared by its first record.
 pub(super) fn check_same<R: Copy + PartialEq>(
     (log, other): (&Log<R>, &Log<R>),
-    at: impl Fn(&Log<R>, Offset) -> Option<Entry<R>>,
+    agree: impl Fn(Offset) -> bool,
     growth: LogDelta,
     prefixes: Option<InvariantId>,
     subject: Subject,
@@ -126,19 +125,23 @@ pub(super) fn check_same<R: Copy + PartialEq>(
 ) {
     let mut differs = None;
     let mut prefix_differs = None;
-    for (offset, mine) in log.iter(growth.from, growth.to) {
+    // Logs nearly always match entry by entry, which is three times faster to confirm.
+    let to = growth.to.min(other.end());
+    let from = Offset(growth.from.0.saturating_sub(prefixes.is_some().into()));
+    let may_differ = growth.from < to && log.parts_at(other, from, to).is_some();
+    for (offset, mine) in may_differ.then(|| log.iter(growth.from, to)).into_iter().flatten() {
         let offset = offset.max(growth.from);
         let Some(theirs) = other.get(offset) else { continue };
         if mine.epoch != theirs.epoch {
             continue;
         }
-        if mine.body != theirs.body && at(log, offset) != at(other, offset) {
+        if mine.body != theirs.body && !agree(offset) {
             differs.get_or_insert(offset);
         }
         // Either log may start here, after a snapshot.
         let before =
             offset.0.checked_sub(1).map(Offset).filter(|&last| last >= log.start().max(other.start()));
-        if prefixes.is_some() && before.is_some_and(|before| at(log, before) != at(other, before)) {
+        if prefixes.is_some() && before.is_some_and(|before| !agree(before)) {
             prefix_differs.get_or_insert(offset);
         }
     }

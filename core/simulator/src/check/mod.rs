@@ -53,6 +53,7 @@ use crate::world::ensemble::Event;
 use crate::world::genesis::Genesis;
 use crate::world::step::Step;
 use crate::world::{Slot, World};
+use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use clients::ClientGhost;
@@ -65,8 +66,8 @@ use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::{Controller, Process};
 use kraftscope_protocol::record::Record;
-use kraftscope_protocol::short::ShortMap;
 use quorum::QuorumGhost;
+use replicas::BrokerStep;
 use seen::partition::{PartitionGhost, Partitions};
 use seen::truth::{Incarnations, PartitionDelta, Truth};
 use t_transactions::TransactionGhost;
@@ -98,6 +99,13 @@ pub struct Checker {
     elr: bool,
     /// Whether the high watermark waits for min.insync.replicas.
     min_isr_enforced: bool,
+}
+
+/// Which replicas of a broker are compared with their last observed state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    AllReplicas,
+    TouchedReplicas,
 }
 
 /// Whether the action disturbs messages in a way that a TCP connection never would.
@@ -186,7 +194,7 @@ impl Checker {
     }
 
     /// Shares the storage of identical records with these logs.
-    pub(crate) fn share_records(&mut self, logs: &ShortMap<TopicPartition, Log<Record>>) {
+    pub(crate) fn share_records(&mut self, logs: &BTreeMap<TopicPartition, Log<Record>>) {
         for ghost in &mut self.partitions.ghosts {
             if let Some(log) = logs.get(&ghost.id).filter(|log| log.end() > ghost.committed.start()) {
                 Arc::make_mut(ghost).committed.share_with(log);
@@ -196,6 +204,15 @@ impl Checker {
 
     /// Checks the state that `step` touched.
     pub fn observe(&mut self, world: &World, step: &mut Step) {
+        self.observe_step(world, step, Scope::AllReplicas);
+    }
+
+    /// Like [`Checker::observe`], for a world that has changed only by `step`.
+    pub(crate) fn observe_touched(&mut self, world: &World, step: &mut Step) {
+        self.observe_step(world, step, Scope::TouchedReplicas);
+    }
+
+    fn observe_step(&mut self, world: &World, step: &mut Step, scope: Scope) {
         self.findings.begin(step.event);
         if breaks_order(step.action) {
             self.findings.disorder();
@@ -220,13 +237,13 @@ impl Checker {
                 groups.observe(truth, partitions, (slot.id, consumer), &step.notes, findings);
             }
             Some(Process::Broker(_) | Process::Controller(_) | Process::ZooKeeper(_)) | None => {
-                self.observe_server(world, slot, step)
+                self.observe_server(world, slot, step, scope)
             }
         }
         self.findings.take(&mut step.notes);
     }
 
-    fn observe_server(&mut self, world: &World, slot: &Slot, step: &Step) {
+    fn observe_server(&mut self, world: &World, slot: &Slot, step: &Step, scope: Scope) {
         self.observe_ensemble(world);
         self.ensemble.on_step(slot, &step.notes);
         self.groups.forget(&step.notes);
@@ -266,7 +283,12 @@ impl Checker {
                     self.truth.check_broker(slot.id, broker, &mut self.findings);
                 }
                 let Checker { findings, truth, partitions, .. } = self;
-                partitions.observe(world, truth, slot, broker, &step.notes, findings);
+                let touched = broker.replicas.touched().filter(|_| scope == Scope::TouchedReplicas);
+                partitions.observe(
+                    &BrokerStep { world, truth, slot, broker, notes: &step.notes },
+                    touched,
+                    findings,
+                );
                 o_tiers::observe(world, partitions, broker, &step.notes, findings);
                 self.transactions.observe(truth, partitions, (slot.id, &step.notes), findings);
                 r_groups::check_reads(world, partitions, slot.id, broker, findings);

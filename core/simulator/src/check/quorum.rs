@@ -142,11 +142,12 @@ impl QuorumGhost {
         seen.log.check_cache(&disk.epochs, subject, findings);
         seen.voters.follow(look, growth, &self.first_voters, findings);
         self.elections.check_owners(look, growth, findings);
-        for other in world.slots.iter().filter(|other| other.id != look.key.id) {
-            if matches!(other.id.kind(), NodeKind::Broker | NodeKind::Controller) {
+        for kind in [NodeKind::Broker, NodeKind::Controller] {
+            for other in world.of_kind(kind).filter(|other| other.id != look.key.id) {
+                let theirs = &metadata_disk(other).log;
                 check_same(
-                    (&disk.log, &metadata_disk(other).log),
-                    |log, offset| log.get(offset).copied(),
+                    (&disk.log, theirs),
+                    |offset| disk.log.get(offset) == theirs.get(offset),
                     growth,
                     Some(InvariantId::K4),
                     subject,

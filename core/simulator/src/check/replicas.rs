@@ -14,10 +14,19 @@ use super::{l_cleaning, l_copies, m_disks, o_tiers, p_isr, r_groups, s_commit, s
 use crate::world::{Slot, World};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::Offset;
+use kraftscope_protocol::id::{NodeKind, Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Broker;
 use kraftscope_protocol::replication::{IsrState, Partition, ReplicaLog};
+
+/// A broker that has just taken a step.
+pub(super) struct BrokerStep<'a> {
+    pub(super) world: &'a World,
+    pub(super) truth: &'a Truth,
+    pub(super) slot: &'a Slot,
+    pub(super) broker: &'a Broker,
+    pub(super) notes: &'a [Note],
+}
 
 impl Partitions {
     /// Handles the end of the process in `slot`.
@@ -30,74 +39,97 @@ impl Partitions {
         }
     }
 
-    /// Checks the replicas that have changed on this broker.
+    /// Checks the replicas that have changed on this broker. If `touched` is given, no others have.
     pub(super) fn observe(
         &mut self,
-        world: &World,
-        truth: &Truth,
-        slot: &Slot,
-        broker: &Broker,
-        notes: &[Note],
+        step: &BrokerStep<'_>,
+        touched: Option<&[TopicPartition]>,
         findings: &mut Findings,
     ) {
-        let place = world.place(slot.id);
+        let place = step.world.place(step.slot.id);
         if self.hosted.len() <= place {
             self.hosted.resize(place + 1, None);
         }
-        let (partitions, logs) = (broker.replicas.partitions(), &broker.replicas.disk.replicas);
+        let (partitions, logs) = (step.broker.replicas.partitions(), &step.broker.replicas.disk.replicas);
         let hosts_all = partitions.len() == logs.len();
-        // While the broker hosts the same partitions, no replica has been added or deleted.
-        'same: {
-            let Some(mut hosted) = self.hosted[place].take().filter(|it| hosts_all && it.len() == logs.len())
-            else {
-                break 'same;
-            };
-            for (seen, ((&id, partition), (&log_id, replica))) in
-                hosted.iter_mut().zip(partitions.iter().zip(logs))
-            {
-                if id != seen.id || id != log_id {
-                    break 'same;
-                }
-                if !seen.is_current(slot, partition, replica) {
-                    let (before, now) = (seen.summary, summarize(slot, partition, replica));
-                    *seen = HostedReplica::new(id, now, replica);
-                    let ghost = self.ghost(id);
-                    ghost.copies.at(place).summary = now;
-                    let look = ReplicaStep {
-                        world,
-                        truth,
-                        id: slot.id,
-                        broker,
-                        partition,
-                        replica,
-                        notes,
-                        before,
-                        now,
-                    };
-                    ghost.look_at(place, &look, findings);
-                }
-            }
+        if let Some(mut hosted) = self.hosted[place].take().filter(|it| hosts_all && it.len() == logs.len())
+            && self.observe_known(step, &mut hosted, touched, findings)
+        {
             self.hosted[place] = Some(hosted);
             return;
         }
-        self.observe_all(world, truth, slot, broker, notes, findings);
+        self.observe_all(step, findings);
         if hosts_all && partitions.keys().eq(logs.keys()) {
             let mut hosted = Vec::with_capacity(logs.len());
             for ((&id, partition), (_, replica)) in partitions.iter().zip(logs) {
-                hosted.push(HostedReplica::new(id, summarize(slot, partition, replica), replica));
+                hosted.push(HostedReplica::new(id, summarize(step.slot, partition, replica), replica));
             }
             self.hosted[place] = Some(hosted);
         }
     }
 
+    /// Compares the broker with its `hosted` replicas. Returns false if one has been added or deleted.
+    fn observe_known(
+        &mut self,
+        step: &BrokerStep<'_>,
+        hosted: &mut [HostedReplica],
+        touched: Option<&[TopicPartition]>,
+        findings: &mut Findings,
+    ) -> bool {
+        let (partitions, logs) = (step.broker.replicas.partitions(), &step.broker.replicas.disk.replicas);
+        let Some(touched) = touched else {
+            for (seen, ((&id, partition), (&log_id, replica))) in
+                hosted.iter_mut().zip(partitions.iter().zip(logs))
+            {
+                if id != seen.id || id != log_id {
+                    return false;
+                }
+                self.observe_one(step, seen, (partition, replica), findings);
+            }
+            return true;
+        };
+        for id in touched {
+            if let Ok(at) = hosted.binary_search_by_key(id, |seen| seen.id)
+                && let Some(now) = partitions.get(id).zip(logs.get(id))
+            {
+                self.observe_one(step, &mut hosted[at], now, findings);
+            }
+        }
+        debug_assert!(
+            hosted.iter().zip(partitions.iter().zip(logs)).all(
+                |(seen, ((&id, partition), (&log_id, replica)))| {
+                    id == seen.id && id == log_id && seen.is_current(step.slot, partition, replica)
+                }
+            ),
+            "{} changed a replica without marking it as touched",
+            step.slot.id
+        );
+        true
+    }
+
+    /// Checks one replica if it has changed since it was `seen`.
+    fn observe_one(
+        &mut self,
+        &BrokerStep { world, truth, slot, broker, notes }: &BrokerStep<'_>,
+        seen: &mut HostedReplica,
+        (partition, replica): (&Partition, &ReplicaLog),
+        findings: &mut Findings,
+    ) {
+        if seen.is_current(slot, partition, replica) {
+            return;
+        }
+        let (before, now) = (seen.summary, summarize(slot, partition, replica));
+        *seen = HostedReplica::new(seen.id, now, replica);
+        let (ghost, place) = (self.ghost(seen.id), world.place(slot.id));
+        ghost.copies.at(place).summary = now;
+        let look = ReplicaStep { world, truth, id: slot.id, broker, partition, replica, notes, before, now };
+        ghost.look_at(place, &look, findings);
+    }
+
     /// Compares the broker with the ghost state of every partition, which also finds new and deleted replicas.
     fn observe_all(
         &mut self,
-        world: &World,
-        truth: &Truth,
-        slot: &Slot,
-        broker: &Broker,
-        notes: &[Note],
+        &BrokerStep { world, truth, slot, broker, notes }: &BrokerStep<'_>,
         findings: &mut Findings,
     ) {
         let place = world.place(slot.id);
@@ -241,12 +273,14 @@ impl PartitionGhost {
         }
         let growth = self.copies.at(place).log.follow(log, subject, findings);
         self.check_owners(look, growth, subject, findings);
-        for other in look.world.slots.iter().filter(|other| other.id != look.id && !self.led_after_loss) {
+        for other in
+            look.world.of_kind(NodeKind::Broker).filter(|other| other.id != look.id && !self.led_after_loss)
+        {
             if let Some(theirs) = replica_log(other, self.id) {
                 let prefixes = findings.has_groups().then_some(InvariantId::R3);
                 check_same(
                     (log, &theirs.log),
-                    |log, offset| log.record(offset),
+                    |offset| log.record(offset) == theirs.log.record(offset),
                     growth,
                     prefixes,
                     subject,

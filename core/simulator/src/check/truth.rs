@@ -8,6 +8,7 @@ use super::findings::{Findings, Subject};
 use super::p_registration::{self as registration, ChangeContext};
 use super::seen::truth::{PartitionDelta, Truth};
 use super::table::InvariantId;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::id::{BrokerEpoch, Incarnation, NodeId, Offset, TopicId};
@@ -37,6 +38,9 @@ impl Truth {
         for (offset, entry) in committed.iter(self.next, committed.end()) {
             if batches.begin_at(entry.epoch, offset) {
                 self.min_isrs.clear();
+            }
+            if entry.body.says_something() {
+                self.equal_images.clear();
             }
             match entry.body {
                 MetadataRecord::RegisterBroker { broker, broker_epoch, incarnation, .. } => {
@@ -150,11 +154,17 @@ impl Truth {
     }
 
     /// Checks K16 on the broker side: the broker has applied a prefix of the committed log, and its image is correct.
-    pub(super) fn check_broker(&self, id: NodeId, broker: &Broker, findings: &mut Findings) {
+    pub(super) fn check_broker(&mut self, id: NodeId, broker: &Broker, findings: &mut Findings) {
         let subject = Subject::node(id).at(broker.applied());
         findings.check(InvariantId::K16, broker.applied() <= self.next, subject);
         if broker.applied() == self.next {
-            findings.check(InvariantId::K16, *broker.image == self.image, subject);
+            let image = Arc::downgrade(&broker.image);
+            let is_known = self.equal_images.get(&id).is_some_and(|known| known.ptr_eq(&image));
+            let is_equal = is_known || *broker.image == self.image;
+            if is_equal {
+                self.equal_images.insert(id, image);
+            }
+            findings.check(InvariantId::K16, is_equal, subject);
         }
     }
 }

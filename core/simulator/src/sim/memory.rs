@@ -1,11 +1,11 @@
 //! Estimates and reduces a cluster's memory use, which determines how many snapshots can be kept.
 
 use super::Sim;
+use alloc::collections::BTreeMap;
 use kraftscope_protocol::id::TopicPartition;
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::record::Record;
-use kraftscope_protocol::short::ShortMap;
 
 /// Approximate sizes in bytes of a process, a replica, a broker's metadata for a partition, and the checker's state for
 /// it. They assume snapshots 1,000 events apart that share unchanged data.
@@ -17,7 +17,7 @@ const CHECKED: u64 = 8_000;
 impl Sim {
     /// Shares the storage of identical records between each partition's replicas and the checker.
     pub(crate) fn share_records(&mut self) {
-        let mut known: ShortMap<TopicPartition, Log<Record>> = ShortMap::new();
+        let mut known: BTreeMap<TopicPartition, Log<Record>> = BTreeMap::new();
         for slot in &mut self.world.slots {
             let disk = match &mut slot.process {
                 Some(Process::Broker(broker)) => &mut broker.replicas.disk,

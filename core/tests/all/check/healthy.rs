@@ -2,6 +2,7 @@
 
 use crate::cluster::Watched;
 use kraftscope_core::config::{Acks, Settings};
+use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicId, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::record::TopicConfig;
@@ -11,6 +12,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::{Action, Change, Rate};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use std::collections::BTreeSet;
 
 /// Runs a few seeds on every release with these faults.
 fn check(seeds: u64, seconds: u64, rates: &[(Rate, u32)]) {
@@ -149,4 +151,26 @@ fn random_clusters_under_random_faults_violate_no_invariant() {
         cluster.run_with(Span::secs(52), pauses, &mut rng, |sim, rng| Some(whim(sim, rng)));
         assert!(cluster.broken.is_empty(), "seed {seed}: {:#?}", cluster.broken);
     }
+}
+
+#[test]
+fn an_idle_broker_touches_no_replica_and_a_write_touches_only_its_own() {
+    let text = "brokers 3\ntopic orders partitions 12 replicas 3\nproducer\n----\nuntil ready\nrun 3s\n";
+    let mut history = History::from_text(text).unwrap();
+    let touched_in_two_seconds = |history: &History| {
+        let (mut sim, mut touched) = (history.sim().clone(), BTreeSet::new());
+        while sim.now().since(history.now()) < Span::secs(2) {
+            let node = sim.step().unwrap().node.unwrap();
+            if let Some(broker) = sim.world().process(node).and_then(|process| process.broker()) {
+                touched.extend(broker.replicas.touched().unwrap().iter().map(|id| id.partition));
+            }
+        }
+        Vec::from_iter(touched)
+    };
+    assert!(touched_in_two_seconds(&history).is_empty());
+    let (topic, key) = Default::default();
+    let send = Command::Send { topic, partition: Some(7), key, count: 1 };
+    let call = Action::Call(NodeId::producer(1), send);
+    history.act(history.now(), call).unwrap();
+    assert_eq!(touched_in_two_seconds(&history), [7]);
 }

@@ -343,6 +343,24 @@ fn k16_detects_a_broker_with_a_wrong_metadata_image() {
     assert_eq!(harness.look(broker(2), vec![]), ["K16"]);
 }
 
+/// The checker does not compare an image again that it has found equal, so it must notice a change in place.
+#[test]
+fn k16_detects_a_change_to_an_image_that_was_correct() {
+    let mut harness = Harness::new();
+    for is_changed in [false, true] {
+        assert!(harness.commit(MetadataRecord::NoOp).is_empty());
+        let next = Offset(harness.checker_end());
+        let broker_2 = harness.broker(2);
+        broker_2.kraft_mut().expect("in KRaft").applied = next;
+        // The first call detaches the image from its other owners, so that the second does not copy it.
+        let image = std::sync::Arc::make_mut(&mut broker_2.image);
+        if is_changed {
+            image.brokers.clear();
+        }
+        assert_eq!(harness.look(broker(2), vec![]).contains(&"K16"), is_changed);
+    }
+}
+
 /// Source: KIP-595, ResignedState.
 #[test]
 fn k17_detects_a_leader_that_keeps_leading_after_a_restart() {

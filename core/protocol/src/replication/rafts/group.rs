@@ -88,6 +88,7 @@ impl ReplicaManager {
         else {
             return T::default();
         };
+        self.partitions.touch(id);
         let blocks_after_failure = self.settings.features.io_error_fences_log;
         if replica.is_closed(blocks_after_failure) {
             return T::default();

@@ -46,6 +46,7 @@ impl ReplicaManager {
     }
 
     pub(in crate::replication) fn on_remote_task(&mut self, now: Time, image: &Image, out: &mut Out) {
+        self.partitions.touch_all();
         let hosted: Vec<TopicPartition> = self.partitions.keys().copied().collect();
         for id in hosted {
             let config = image.log_config(id.topic, &self.settings);

@@ -1,11 +1,13 @@
 //! The controller's authoritative metadata and changes to it.
 
 use alloc::collections::BTreeSet;
+use alloc::sync::Weak;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{BrokerEpoch, Incarnation, NodeId, NodeList, Offset, TopicId, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::metadata::reassignment::{Reassignment, Revert};
 use kraftscope_protocol::record::PartitionRegistration;
+use kraftscope_protocol::short::ShortMap;
 
 /// A partition whose registration changed.
 #[derive(Clone, Copy, Debug)]
@@ -92,4 +94,8 @@ pub(crate) struct Truth {
     pub(crate) min_isrs: Vec<(TopicId, u32)>,
     /// Leaderless partitions whose ISR is the single replica that a cancelled reassignment reverted to.
     pub(crate) reverted_partitions: BTreeSet<TopicPartition>,
+    /// The brokers' images that were found equal to `image` since it last changed. An idle cluster commits a no-op
+    /// twice a second, and comparing again would cost a step per partition. An image that a broker changes gets a new
+    /// address, because `Arc::make_mut` detaches weak references.
+    pub(crate) equal_images: ShortMap<NodeId, Weak<Image>>,
 }
