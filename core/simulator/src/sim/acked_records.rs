@@ -49,7 +49,12 @@ impl AckedRecords {
             (ranges.partition_point(|range| range.1 < first), ranges.partition_point(|range| range.0 <= end));
         let joined =
             ranges[from..to].iter().fold((first, end), |all, range| (all.0.min(range.0), all.1.max(range.1)));
-        ranges.splice(from..to, [joined]);
+        if from == to {
+            ranges.insert(from, joined);
+        } else {
+            ranges[from] = joined;
+            ranges.drain(from + 1..to);
+        }
     }
 
     /// The number of records.

@@ -2,13 +2,13 @@
 
 use crate::sim::Sim;
 use crate::world::action::Rate;
-use crate::world::net::Link;
+use crate::world::net::{Link, LinkState};
 use crate::world::queue::{Armed, InFlight, Parcel};
 use crate::world::step::Step;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 use kraftscope_protocol::id::{Correlation, NodeId, StepId};
-use kraftscope_protocol::node::{Effect, Out, Outcome, Timer};
+use kraftscope_protocol::node::{Effect, Outcome, Timer};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Message;
@@ -21,13 +21,18 @@ use kraftscope_protocol::wire::Message;
 const TIMEOUT_JITTER: Span = Span::millis(12);
 
 impl Sim {
-    pub(super) fn carry_out(&mut self, node: NodeId, out: &mut Out, step: &mut Step) {
+    pub(super) fn carry_out(&mut self, node: NodeId, step: &mut Step) {
         let mut exit = None;
-        step.rule_calls.append(&mut out.rule_calls);
-        for effect in out.effects.drain(..) {
-            match effect {
-                Effect::Send { to, correlation, message } => self.send(node, to, correlation, message, step),
-                Effect::Arm(timer, range) => self.arm(node, timer, &range, step.event),
+        if !self.out.rule_calls.is_empty() {
+            step.rule_calls.append(&mut self.out.rule_calls);
+        }
+        let mut effects = core::mem::take(&mut self.out.effects);
+        for effect in &mut effects {
+            match *effect {
+                Effect::Send { to, correlation, ref mut message } => {
+                    self.send(node, to, correlation, message, step)
+                }
+                Effect::Arm(timer, ref range) => self.arm(node, timer, range, step.event),
                 Effect::Disarm(timer) => {
                     self.queue.disarm(node, timer);
                 }
@@ -43,6 +48,8 @@ impl Sim {
                 Effect::Exit { clean } => exit = Some(clean),
             }
         }
+        effects.clear();
+        self.out.effects = effects;
         if let Some(clean) = exit {
             self.exit(node, clean, step);
         }
@@ -53,7 +60,8 @@ impl Sim {
         let drawn = self.streams.timers.within(range);
         let late =
             if timer == Timer::QuorumFetch { self.streams.timers.waning(TIMEOUT_JITTER) } else { Span::ZERO };
-        let at = |span| armed_at + self.world.true_span(node, span) + late;
+        let clock = self.world.clocks.get(&node);
+        let at = |span| armed_at + clock.map_or(span, |clock| clock.takes(span)) + late;
         let armed = Armed {
             timer,
             due: at(drawn),
@@ -65,46 +73,44 @@ impl Sim {
         self.queue.arm(node, armed);
     }
 
+    /// Sends `message`, and leaves an empty one in its place.
     fn send(
         &mut self,
         from: NodeId,
         to: NodeId,
         correlation: Correlation,
-        mut message: Message,
+        message: &mut Message,
         step: &mut Step,
     ) {
         if self.world.machines.configs.has_limits() {
             let features = &self.world.genesis.settings.features;
-            self.world.machines.limit_fetch(
-                self.world.now,
-                (from, to),
-                &mut message,
-                features,
-                &mut step.notes,
-            );
+            self.world.machines.limit_fetch(self.world.now, (from, to), message, features, &mut step.notes);
         }
         if let Some(meter) = &mut self.meter {
-            meter.sent(from, to, &message);
+            meter.sent(from, to, message);
         }
-        let response = !message.is_request();
         let waits = match self.world.machines.configs.has_limits() {
-            true => self.world.machines.carry(self.world.now, (from, to), &message, &mut step.notes),
+            true => self.world.machines.carry(self.world.now, (from, to), message, &mut step.notes),
             false => Some(Span::ZERO),
         };
-        let lost = self.will_be_lost(Link { from, to }, response) || waits.is_none();
-        let (waits, cause) = (waits.unwrap_or_default(), step.event);
-        let packet = InFlight {
+        let link = Link { from, to };
+        let faults = self.net.state(link);
+        let lost = self.will_be_lost(faults.loss, message) || waits.is_none();
+        let (waits, sent_at, cause) = (waits.unwrap_or_default(), self.world.now, step.event);
+        let packet = |message| InFlight {
             from,
             to,
-            sent_at: self.world.now,
+            sent_at,
             cause,
             lost,
             parcel: Parcel::Message(correlation, message),
         };
         if !self.rates.is_empty() && self.by_chance(Rate::Duplicate) {
-            self.dispatch_after(waits, packet.clone());
+            let arrival = self.arrival_over((link, faults), waits);
+            self.enqueue(arrival, packet(message.clone()));
         }
-        self.dispatch_after(waits, packet);
+        let arrival = self.arrival_over((link, faults), waits);
+        self.enqueue(arrival, packet(core::mem::replace(message, Message::MetadataRequest)));
     }
 
     fn by_chance(&mut self, rate: Rate) -> bool {
@@ -112,31 +118,35 @@ impl Sim {
         self.streams.faults.chance(parts)
     }
 
-    fn will_be_lost(&mut self, link: Link, response: bool) -> bool {
-        let on_link = self.net.state(link).loss;
+    fn will_be_lost(&mut self, on_link: u32, message: &Message) -> bool {
         if on_link == 0 && self.rates.is_empty() {
             return false;
         }
         self.streams.faults.chance(on_link)
             || self.by_chance(Rate::Loss)
-            || (response && self.by_chance(Rate::ResponseLoss))
+            || (!message.is_request() && self.by_chance(Rate::ResponseLoss))
     }
 
     /// Picks a random arrival time and sends the packet.
     pub(super) fn dispatch(&mut self, packet: InFlight) {
-        self.dispatch_after(Span::ZERO, packet);
+        let arrival = self.arrival(Link { from: packet.from, to: packet.to }, Span::ZERO);
+        self.enqueue(arrival, packet);
     }
 
-    fn dispatch_after(&mut self, waits: Span, packet: InFlight) {
-        let arrival = self.arrival(Link { from: packet.from, to: packet.to }, waits);
+    #[inline]
+    fn enqueue(&mut self, arrival: Time, packet: InFlight) {
         self.messages += 1;
         self.queue.send(arrival, packet);
     }
 
     /// The arrival time of a message that is sent now and `waits` in queues.
     pub(super) fn arrival(&mut self, link: Link, waits: Span) -> Time {
+        self.arrival_over((link, self.net.state(link)), waits)
+    }
+
+    fn arrival_over(&mut self, (link, faults): (Link, LinkState), waits: Span) -> Time {
         let range = self.world.genesis.latency_range(link, self.net.latency);
-        let mut travel = self.streams.latency.within(&range) + self.net.state(link).delay;
+        let mut travel = self.streams.latency.within(&range) + faults.delay;
         if !self.net.slow.is_empty() {
             travel = travel + self.net.slow.get(&link.to).copied().unwrap_or_default();
         }

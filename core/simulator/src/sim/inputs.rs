@@ -1,9 +1,10 @@
 //! Passes messages, timers and commands to the processes.
 
 use super::{Held, Sim};
-use crate::world::Health;
+use crate::world::net::Link;
 use crate::world::queue::{InFlight, Parcel};
 use crate::world::step::{Delivered, NotEnabled, Step};
+use crate::world::{Health, Slot};
 use alloc::boxed::Box;
 use kraftscope_protocol::id::{DirectoryId, NodeId, PacketId};
 use kraftscope_protocol::node::{Command, Input, Timer};
@@ -19,6 +20,14 @@ fn swap_remote_tier(process: &mut Process, tier: &mut Option<Box<RemoteTier>>) {
     }
 }
 
+/// Whether the receiver is not listening yet. A starting broker sends requests but does not accept any.
+fn is_closed(receiver: &Slot, packet: &InFlight) -> bool {
+    // Messages from ZooKeeper arrive on a connection that the broker opened.
+    let is_incoming = |message: &Message| message.is_request() && !matches!(message, Message::ZooKeeper(_));
+    receiver.process.as_ref().and_then(Process::broker).is_some_and(|broker| !broker.accepts_connections())
+        && matches!(&packet.parcel, Parcel::Message(_, message) if is_incoming(message))
+}
+
 impl Sim {
     pub(super) fn running(&self, node: NodeId) -> Result<(), NotEnabled> {
         match self.world.slot(node).map(|slot| slot.health) {
@@ -30,54 +39,53 @@ impl Sim {
     }
 
     pub(super) fn deliver(&mut self, id: PacketId, step: &mut Step) -> Result<(), NotEnabled> {
-        let (due, packet) = self.queue.take(id).ok_or(NotEnabled::NoSuchPacket)?;
+        let (_, packet) = self.queue.packet(id).ok_or(NotEnabled::NoSuchPacket)?;
         let (from, to) = (packet.from, packet.to);
         step.cause = Some(packet.cause);
         step.node = Some(to);
-        step.delivered = Some(Delivered::of(&packet));
-        if packet.lost {
-            step.notes.push(Note::MessageDropped { from, to });
+        step.delivered = Some(Delivered::of(packet));
+        if packet.lost || self.net.is_cut(Link { from, to }) || !self.accepts(packet)? {
+            self.fail_delivery(id, step);
             return Ok(());
         }
-        if self.net.is_cut(crate::world::net::Link { from, to }) {
-            step.notes.push(Note::MessageBlocked { from, to });
-            self.hold(Held { id, due, packet });
-            return Ok(());
+        if let Parcel::Message(_, message) = &packet.parcel
+            && self.world.machines.configs.has_limits()
+        {
+            self.world.machines.store(self.world.now, (from, to), message, &mut step.notes);
         }
-        match self.world.health(to) {
-            Health::Paused => {
-                self.queue.put_back(due, id, packet);
-                return Err(NotEnabled::IsPaused);
+        let (_, packet) = self.queue.remove(id).ok_or(NotEnabled::NoSuchPacket)?;
+        let input = match core::mem::replace(&mut packet.parcel, Parcel::Disconnect) {
+            Parcel::Message(correlation, message) => {
+                Input::Deliver(Envelope { from, to, correlation, message })
             }
-            Health::Down => self.refuse_connection(packet, step),
-            // It was sent to the previous incarnation, whose connection is gone.
-            Health::Up if self.world.slot(to).is_some_and(|slot| packet.sent_at < slot.started_at) => {
-                self.refuse_connection(packet, step);
-            }
-            Health::Up if self.is_closed(to, &packet) => self.refuse_connection(packet, step),
-            Health::Up => {
-                let input = match packet.parcel {
-                    Parcel::Message(correlation, message) => {
-                        if self.world.machines.configs.has_limits() {
-                            self.world.machines.store(self.world.now, (from, to), &message, &mut step.notes);
-                        }
-                        Input::Deliver(Envelope { from, to, correlation, message })
-                    }
-                    Parcel::Disconnect => Input::Disconnected(from),
-                };
-                self.handle(to, input, step);
-            }
-        }
+            Parcel::Disconnect => Input::Disconnected(from),
+        };
+        self.handle(to, input, step);
         Ok(())
     }
 
-    /// Whether the receiver is not listening yet. A starting broker sends requests but does not accept any.
-    fn is_closed(&self, to: NodeId, packet: &InFlight) -> bool {
-        let request = matches!(&packet.parcel, Parcel::Message(_, message) if message.is_request());
-        let broker = self.world.process(to).and_then(|process| process.broker());
-        // Messages from ZooKeeper arrive on a connection that the broker opened.
-        let incoming = !matches!(&packet.parcel, Parcel::Message(_, Message::ZooKeeper(_)));
-        request && incoming && broker.is_some_and(|broker| !broker.accepts_connections())
+    /// Handles a packet that is lost, stopped by a cut link or refused by its receiver.
+    fn fail_delivery(&mut self, id: PacketId, step: &mut Step) {
+        let Some((due, packet)) = self.queue.take(id) else { return };
+        let (from, to) = (packet.from, packet.to);
+        if packet.lost {
+            step.notes.push(Note::MessageDropped { from, to });
+        } else if self.net.is_cut(Link { from, to }) {
+            step.notes.push(Note::MessageBlocked { from, to });
+            self.hold(Held { id, due, packet });
+        } else {
+            self.refuse_connection(packet, step);
+        }
+    }
+
+    /// Whether the receiver takes this packet. A packet for a previous incarnation has lost its connection.
+    fn accepts(&self, packet: &InFlight) -> Result<bool, NotEnabled> {
+        let Some(slot) = self.world.slot(packet.to) else { return Ok(false) };
+        match slot.health {
+            Health::Paused => Err(NotEnabled::IsPaused),
+            Health::Down => Ok(false),
+            Health::Up => Ok(packet.sent_at >= slot.started_at && !is_closed(slot, packet)),
+        }
     }
 
     pub(super) fn fire(&mut self, node: NodeId, timer: Timer, step: &mut Step) -> Result<(), NotEnabled> {
@@ -112,18 +120,16 @@ impl Sim {
 
     /// Passes an input to a process. This is the only place where a process runs.
     pub(super) fn handle(&mut self, node: NodeId, input: Input, step: &mut Step) {
-        let mut out = core::mem::take(&mut self.out);
-        out.dice = self.streams.choices;
+        self.out.dice = self.streams.choices;
         let now = self.world.time_at(node);
         let place = self.world.place(node);
         if let Some(process) = self.world.slots.get_mut(place).and_then(|slot| slot.process.as_mut()) {
             swap_remote_tier(process, &mut self.world.remote);
-            process.on(now, input, &mut out);
+            process.on(now, input, &mut self.out);
             swap_remote_tier(process, &mut self.world.remote);
             self.handled += 1;
         }
-        self.streams.choices = out.dice;
-        self.carry_out(node, &mut out, step);
-        self.out = out;
+        self.streams.choices = self.out.dice;
+        self.carry_out(node, step);
     }
 }

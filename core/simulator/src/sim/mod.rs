@@ -213,17 +213,28 @@ impl Sim {
         self.messages
     }
 
-    fn upcoming(&self) -> Option<(Time, Action)> {
-        if let Some(&action) = self.pending.front() {
-            return Some((self.world.now, action));
-        }
+    /// The next message or timer.
+    #[inline]
+    fn due(&self) -> Option<Due> {
         let paused = |node| self.world.health(node) == Health::Paused;
-        let due = self.queue.earliest(paused, |node| self.world.stands_still(node));
-        if let Some((time, action)) = self.promised()
-            && due.is_none_or(|due| time < due.time())
-            && self.next_roll.is_none_or(|roll| time <= roll)
+        self.queue.earliest(paused, |node| self.world.stands_still(node))
+    }
+
+    /// Whether the next action can only be a message, a timer or a roll for random faults, as it nearly always is.
+    fn has_no_plans(&self) -> bool {
+        self.pending.is_empty()
+            && self.pauses.is_empty()
+            && self.starts.is_empty()
+            && self.admin_requests.is_empty()
+    }
+
+    #[inline]
+    fn upcoming(&self) -> Option<(Time, Action)> {
+        let due = self.due();
+        if !self.has_no_plans()
+            && let Some(planned) = self.planned_before(due)
         {
-            return Some((time, action));
+            return Some(planned);
         }
         match (due, self.next_roll) {
             (due, Some(roll)) if due.is_none_or(|due| roll < due.time()) => Some((roll, Action::Roll)),
@@ -231,6 +242,16 @@ impl Sim {
             (Some(Due::Timer(time, node, timer)), _) => Some((time, Action::Fire(node, timer))),
             (None, _) => None,
         }
+    }
+
+    /// The simulator's own next action, if it comes before `due` and before the next roll.
+    fn planned_before(&self, due: Option<Due>) -> Option<(Time, Action)> {
+        if let Some(&action) = self.pending.front() {
+            return Some((self.world.now, action));
+        }
+        self.promised().filter(|&(time, _)| {
+            due.is_none_or(|due| time < due.time()) && self.next_roll.is_none_or(|roll| time <= roll)
+        })
     }
 
     /// The next scheduled end of a pause, a startup delay or an admin request timeout.
@@ -327,7 +348,22 @@ impl Sim {
     }
 
     /// Like [`Sim::apply`], but reuses the memory of `step`. A rejected action changes nothing.
+    #[inline]
     pub fn apply_into(&mut self, action: Action, step: &mut Step) -> Result<(), NotEnabled> {
+        self.begin_step(action, step);
+        if let Err(refusal) = self.perform(action, step) {
+            self.event = StepId(step.event.0 - 1);
+            return Err(refusal);
+        }
+        if self.pending.front() == Some(&action) {
+            self.pending.pop_front();
+        }
+        self.end_step(step);
+        Ok(())
+    }
+
+    #[inline]
+    fn begin_step(&mut self, action: Action, step: &mut Step) {
         step.event = self.event.next();
         step.time = self.world.now;
         step.action = Some(action);
@@ -337,30 +373,30 @@ impl Sim {
         step.rule_calls.clear();
         self.event = step.event;
         self.world.begin_step();
-        if let Err(refusal) = self.perform(action, step) {
-            self.event = StepId(step.event.0 - 1);
-            return Err(refusal);
-        }
-        if self.pending.front() == Some(&action) {
-            self.pending.pop_front();
-        }
+    }
+
+    fn end_step(&mut self, step: &mut Step) {
+        self.queue.refresh(self.world.now);
         if let Some(node) = step.node {
             self.world.follow_ensemble(node);
         }
         // Cancel the timed pauses of processes that have resumed or died.
         let world = &self.world;
-        self.pauses.retain(|&(_, node, _)| world.health(node) == Health::Paused);
+        if !self.pauses.is_empty() {
+            self.pauses.retain(|&(_, node, _)| world.health(node) == Health::Paused);
+        }
         self.pass_on_requests();
         self.setup_progress(step);
-        self.acked_records.observe(&self.world, step);
+        if !step.notes.is_empty() {
+            self.acked_records.observe(&self.world, step);
+        }
         if let Some(checker) = &mut self.checker {
-            checker.observe(&self.world, step);
+            checker.observe_touched(&self.world, step);
         }
         let ready = self.is_set_up();
         if let Some(meter) = &mut self.meter {
             meter.observe(&self.world, step, ready);
         }
-        Ok(())
     }
 
     fn perform(&mut self, action: Action, step: &mut Step) -> Result<(), NotEnabled> {

@@ -73,11 +73,6 @@ impl World {
         (clock.since + clock.takes(time.since(clock.shown))).min(self.now)
     }
 
-    /// The length in virtual time of a timer on this node.
-    pub(crate) fn true_span(&self, node: NodeId, span: Span) -> Span {
-        self.clocks.get(&node).map_or(span, |clock| clock.takes(span))
-    }
-
     pub(crate) fn stands_still(&self, node: NodeId) -> bool {
         self.clocks.get(&node).is_some_and(|clock| clock.percent == 0)
     }

@@ -16,6 +16,7 @@ pub mod queue;
 mod quota;
 pub mod sites;
 pub mod step;
+mod timers;
 mod validation;
 pub mod words;
 
@@ -27,6 +28,7 @@ use crate::world::words::Names;
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::hash::{Hash, Hasher};
 use kraftscope_protocol::id::{DirectoryId, Incarnation, LeaderEpoch, NodeId, NodeKind, TopicPartition};
 use kraftscope_protocol::kraft::Quorum;
 use kraftscope_protocol::metadata::image::Image;
@@ -113,8 +115,18 @@ pub struct World {
 }
 
 /// Maps node ids to slot indexes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct SlotIndex(Arc<[u16]>);
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct SlotIndex {
+    places: Arc<[u16]>,
+    /// The first index of each [`NodeKind`] in the order of its variants, followed by the number of slots.
+    kinds: [u16; 6],
+}
+
+impl Hash for SlotIndex {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.places.hash(state);
+    }
+}
 
 const NO_SLOT: u16 = u16::MAX;
 
@@ -125,11 +137,12 @@ impl SlotIndex {
         for (place, id) in ids.iter().enumerate() {
             places[usize::from(id.0)] = place as u16;
         }
-        SlotIndex(places.into())
+        let kinds = core::array::from_fn(|kind| ids.partition_point(|id| (id.kind() as usize) < kind) as u16);
+        SlotIndex { places: places.into(), kinds }
     }
 
     fn get(&self, id: NodeId) -> usize {
-        usize::from(self.0.get(usize::from(id.0)).copied().unwrap_or(NO_SLOT))
+        usize::from(self.places.get(usize::from(id.0)).copied().unwrap_or(NO_SLOT))
     }
 }
 
@@ -190,7 +203,8 @@ impl World {
 
     /// Nodes of one kind.
     pub fn of_kind(&self, kind: NodeKind) -> impl Iterator<Item = &Slot> + '_ {
-        self.slots.iter().filter(move |slot| slot.id.kind() == kind)
+        let [from, to] = [kind as usize, kind as usize + 1].map(|kind| usize::from(self.places.kinds[kind]));
+        self.slots[from..to].iter()
     }
 
     /// The voters of the metadata quorum according to the leader of the highest epoch or, if there is no leader, the

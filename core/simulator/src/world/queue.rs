@@ -1,14 +1,17 @@
 //! The event queue: messages in flight and armed timers, each ordered by due time.
 
+use super::timers::Timers;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use kraftscope_protocol::id::{Correlation, NodeId, PacketId, StepId};
 use kraftscope_protocol::node::Timer;
-use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
 use serde::Serialize;
+
+/// The number of slots that an empty queue keeps. Every snapshot copies them.
+const MAX_IDLE_SLOTS: usize = 64;
 
 /// A message between two nodes, or a notification that a connection broke.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -59,19 +62,30 @@ pub struct Armed {
 /// Messages in flight and due timers.
 #[derive(Clone, Debug, Default)]
 pub struct Queue {
-    /// Ordered by arrival time. Most are inserted near the back and removed from the front, so a deque is faster than a
+    /// Ordered by time and id. Most are inserted near the back and removed from the front, so a deque is faster than a
     /// tree.
-    packets: VecDeque<(Time, PacketId, InFlight)>,
-    /// The timers of each node, which has only a few.
-    armed: ShortMap<NodeId, Vec<Armed>>,
-    /// The earliest timer of each node that has any. Most inputs change only other timers.
-    first: Vec<(Time, NodeId, Timer)>,
+    arrivals: VecDeque<Arrival>,
+    /// The packets are too large to move around cheaply, so each stays in one slot while it is in flight. That
+    /// saves 5 % of a quorum's work.
+    slots: Vec<InFlight>,
+    /// The slots whose contents are left over from earlier packets.
+    free: Vec<u32>,
+    timers: Timers,
     next_packet: PacketId,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Arrival {
+    time: Time,
+    id: PacketId,
+    to: NodeId,
+    slot: u32,
 }
 
 impl PartialEq for Queue {
     fn eq(&self, other: &Queue) -> bool {
-        (&self.packets, &self.armed, self.next_packet) == (&other.packets, &other.armed, other.next_packet)
+        self.packets().eq(other.packets())
+            && (&self.timers, self.next_packet) == (&other.timers, other.next_packet)
     }
 }
 
@@ -79,7 +93,9 @@ impl Eq for Queue {}
 
 impl Hash for Queue {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.packets, &self.armed, self.next_packet).hash(state);
+        self.arrivals.len().hash(state);
+        self.packets().for_each(|packet| packet.hash(state));
+        (&self.timers, self.next_packet).hash(state);
     }
 }
 
@@ -103,6 +119,7 @@ impl Due {
 
 impl Queue {
     /// Enqueues a packet and returns its id.
+    #[inline]
     pub fn send(&mut self, deliver_at: Time, packet: InFlight) -> PacketId {
         let id = self.next_packet;
         self.next_packet = id.next();
@@ -112,79 +129,89 @@ impl Queue {
 
     /// Removes a packet.
     pub fn take(&mut self, id: PacketId) -> Option<(Time, InFlight)> {
-        let at = self.packets.iter().position(|packet| packet.1 == id)?;
-        self.packets.remove(at).map(|(time, _, packet)| (time, packet))
+        let (time, packet) = self.remove(id)?;
+        let parcel = core::mem::replace(&mut packet.parcel, Parcel::Disconnect);
+        Some((time, InFlight { parcel, ..*packet }))
+    }
+
+    /// Removes a packet and returns its slot, from which the caller takes the parcel.
+    #[inline]
+    pub(crate) fn remove(&mut self, id: PacketId) -> Option<(Time, &mut InFlight)> {
+        let arrival = match self.arrivals.pop_front_if(|arrival| arrival.id == id) {
+            Some(first) => first,
+            None => self.arrivals.remove(self.arrivals.iter().position(|arrival| arrival.id == id)?)?,
+        };
+        self.free.push(arrival.slot);
+        Some((arrival.time, &mut self.slots[arrival.slot as usize]))
     }
 
     /// The packet with this id and its arrival time.
+    #[inline]
     pub fn packet(&self, id: PacketId) -> Option<(Time, &InFlight)> {
-        self.packets.iter().find(|packet| packet.1 == id).map(|(time, _, packet)| (*time, packet))
+        let has_id = |arrival: &&Arrival| arrival.id == id;
+        let arrival = self.arrivals.front().filter(has_id).or_else(|| self.arrivals.iter().find(has_id))?;
+        Some((arrival.time, &self.slots[arrival.slot as usize]))
     }
 
     /// Re-enqueues a packet that was removed.
+    #[inline]
     pub fn put_back(&mut self, deliver_at: Time, id: PacketId, packet: InFlight) {
-        let at = self.packets.partition_point(|&(time, other, _)| (time, other) < (deliver_at, id));
-        self.packets.insert(at, (deliver_at, id, packet));
+        let slot = self.reserve(deliver_at, id, packet.to);
+        self.slots[slot] = packet;
+    }
+
+    /// Schedules an arrival, and returns the slot for its packet.
+    fn reserve(&mut self, time: Time, id: PacketId, to: NodeId) -> usize {
+        if self.arrivals.is_empty() && self.slots.len() > MAX_IDLE_SLOTS {
+            (self.slots, self.free) = (Vec::new(), Vec::new());
+        }
+        let slot = self.free.pop().unwrap_or_else(|| {
+            let parcel = Parcel::Disconnect;
+            self.slots.push(InFlight { from: to, to, sent_at: time, cause: StepId(0), lost: false, parcel });
+            self.slots.len() as u32 - 1
+        });
+        let is_earlier = |other: &Arrival| (other.time, other.id) < (time, id);
+        let arrival = Arrival { time, id, to, slot };
+        if self.arrivals.back().is_none_or(is_earlier) {
+            self.arrivals.push_back(arrival);
+        } else {
+            self.arrivals.insert(self.arrivals.partition_point(is_earlier), arrival);
+        }
+        slot as usize
     }
 
     /// All packets in order of arrival.
     pub fn packets(&self) -> impl Iterator<Item = (Time, PacketId, &InFlight)> + '_ {
-        self.packets.iter().map(|(time, id, packet)| (*time, *id, packet))
+        self.arrivals.iter().map(|arrival| (arrival.time, arrival.id, &self.slots[arrival.slot as usize]))
     }
 
     /// Arms a timer, or reschedules it if it is already armed.
+    #[inline]
     pub fn arm(&mut self, node: NodeId, armed: Armed) {
-        let of_node = self.armed.entry(node).or_default();
-        match of_node.iter_mut().find(|other| other.timer.is(armed.timer)) {
-            Some(other) => *other = armed,
-            None => of_node.push(armed),
-        }
-        let new = (armed.due, node, armed.timer);
-        match self.first.iter_mut().find(|first| first.1 == node) {
-            Some(first) if first.2.is(armed.timer) => self.look_for_first(node),
-            Some(first) => *first = new.min(*first),
-            None => self.first.push(new),
-        }
+        self.timers.arm(node, armed);
     }
 
     /// Cancels a timer and returns it.
+    #[inline]
     pub fn disarm(&mut self, node: NodeId, timer: Timer) -> Option<Armed> {
-        let of_node = self.armed.get_mut(&node)?;
-        let at = of_node.iter().position(|armed| armed.timer.is(timer))?;
-        let armed = of_node.swap_remove(at);
-        if self.first.iter().any(|first| first.1 == node && first.2.is(timer)) {
-            self.look_for_first(node);
-        }
-        Some(armed)
+        self.timers.disarm(node, timer)
     }
 
     /// Cancels all timers of a node.
     pub fn disarm_all(&mut self, node: NodeId) {
-        if let Some(of_node) = self.armed.get_mut(&node) {
-            of_node.clear();
-            self.look_for_first(node);
-        }
+        self.timers.disarm_all(node);
     }
 
-    fn look_for_first(&mut self, node: NodeId) {
-        let sooner = |one: &Armed, other: &Armed| {
-            one.due < other.due || (one.due == other.due && one.timer < other.timer)
-        };
-        let armed = self.armed(node).iter();
-        let first = armed.reduce(|first, armed| if sooner(armed, first) { armed } else { first });
-        let first = first.map(|armed| (armed.due, node, armed.timer));
-        let place = self.first.iter().position(|first| first.1 == node);
-        match (place, first) {
-            (Some(at), Some(first)) => self.first[at] = first,
-            (Some(at), None) => drop(self.first.swap_remove(at)),
-            (None, Some(first)) => self.first.push(first),
-            (None, None) => {}
-        }
+    /// Prepares for [`Queue::earliest`] after timers have changed. Calling it is optional.
+    #[inline]
+    pub(crate) fn refresh(&mut self, now: Time) {
+        self.timers
+            .refresh(now, self.arrivals.front().map(|arrival| arrival.time).filter(|&time| time >= now));
     }
 
     /// The armed timers of a node.
     pub fn armed(&self, node: NodeId) -> &[Armed] {
-        self.armed.get(&node).map_or(&[], Vec::as_slice)
+        self.timers.of(node)
     }
 
     /// Reschedules a node's timers. `to` receives the arming time and the time to convert.
@@ -199,36 +226,31 @@ impl Queue {
 
     /// The next due packet or timer, skipping nodes for which `waits` holds and timers on stopped clocks. Ties go to
     /// packets before timers, and to lower packet ids.
+    #[inline]
     pub fn earliest(
         &self,
         waits: impl Fn(NodeId) -> bool,
         stands_still: impl Fn(NodeId) -> bool,
     ) -> Option<Due> {
+        match self.arrivals.front() {
+            Some(first) if first.time <= self.timers.bound() && !waits(first.to) => {
+                Some(Due::Packet(first.time, first.id))
+            }
+            _ => self.search(&waits, &stands_still),
+        }
+    }
+
+    fn search(&self, waits: &impl Fn(NodeId) -> bool, stands_still: &impl Fn(NodeId) -> bool) -> Option<Due> {
         // Packets for a paused node pile up at the front, so check each run of packets for a node only once.
         let mut waiting = None;
-        let packet = self.packets.iter().find(|(_, _, packet)| {
-            let goes = waiting != Some(packet.to) && !waits(packet.to);
-            waiting = Some(packet.to);
+        let first = self.arrivals.iter().find(|arrival| {
+            let goes = waiting != Some(arrival.to) && !waits(arrival.to);
+            waiting = Some(arrival.to);
             goes
         });
-        let packet = packet.map(|&(time, id, _)| Due::Packet(time, id));
-        // Most timers expire after the next packet arrives, so comparing the time is enough to skip them.
-        let (mut next, mut soonest) = (packet, packet.map_or(Time(u64::MAX), Due::time));
-        for &(time, node, timer) in &self.first {
-            let due = Due::Timer(time, node, timer);
-            let sooner = time < soonest || (time == soonest && comes_before(due, next));
-            if sooner && !waits(node) && !stands_still(node) {
-                (next, soonest) = (Some(due), time);
-            }
-        }
-        next
-    }
-}
-
-/// Breaks ties: packets come first, then timers ordered by node and kind.
-fn comes_before(due: Due, next: Option<Due>) -> bool {
-    match (due, next) {
-        (Due::Timer(_, node, timer), Some(Due::Timer(_, other, later))) => (node, timer) < (other, later),
-        (_, next) => next.is_none(),
+        let timer =
+            self.timers.earliest(first.map(|first| first.time), |node| !waits(node) && !stands_still(node));
+        let timer = timer.map(|(time, node, timer)| Due::Timer(time, node, timer));
+        timer.or(first.map(|first| Due::Packet(first.time, first.id)))
     }
 }
