@@ -41,6 +41,7 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
 use serde::Serialize;
+use snapshots::Pace;
 
 #[allow(deprecated)]
 pub use crate::deprecated::history::{Acted, MOST_EVENTS, Reading};
@@ -173,18 +174,20 @@ impl History {
     }
 
     fn advance(&mut self) -> bool {
+        self.advance_at(Pace::Watched)
+    }
+
+    fn advance_at(&mut self, pace: Pace) -> bool {
         let known = self.event() < self.end();
-        let mut step = core::mem::take(&mut self.scratch);
-        let happened = self.branch.advance(&mut self.live, &mut step);
-        if happened && !known {
-            self.branch.record(&step);
+        if !self.branch.advance(&mut self.live, &mut self.scratch) {
+            return false;
         }
-        if happened {
-            let end = self.branch.end();
-            self.branch.snapshots.pass(&mut self.live, end);
+        if !known {
+            self.branch.record(&self.scratch);
         }
-        self.scratch = step;
-        happened
+        let end = self.branch.end();
+        self.branch.snapshots.pass(&mut self.live, end, pace);
+        true
     }
 
     /// Moves back by one event. Returns whether there was one.
@@ -227,7 +230,8 @@ impl History {
         }
         let mut left = limit;
         while self.next_due().is_some_and(|due| due <= time) {
-            if left == 0 || !self.advance() {
+            let pace = if self.now().0 < time.0 - time.0 / 16 { Pace::Passing } else { Pace::Watched };
+            if left == 0 || !self.advance_at(pace) {
                 return false;
             }
             left -= 1;
@@ -275,7 +279,7 @@ impl History {
         self.branch.script.push(Intervention { event: step.event, time: at, nth, action, message });
         self.branch.record(&step);
         let end = self.branch.end();
-        self.branch.snapshots.pass(&mut self.live, end);
+        self.branch.snapshots.pass(&mut self.live, end, Pace::Watched);
         self.scratch = step;
         Ok(ActionResult { event: self.scratch.event, kept })
     }
