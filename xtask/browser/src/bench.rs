@@ -2,7 +2,7 @@
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
-//! only the verdicts, and `--loading` only a first visit to `dist/`.
+//! only the verdicts, `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -25,6 +25,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let figure = args.flag("--space-time");
     let only_scenes = args.flag("--scenes");
     let only_labs = args.flag("--labs");
+    let only_link = args.flag("--link");
     let only_loading = args.flag("--loading");
     args.finish()?;
     if only_loading {
@@ -40,6 +41,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     }
     if only_scenes {
         println!("{:#}", scenes(page)?);
+        return Ok(());
+    }
+    if only_link {
+        println!("{:#}", crate::loading::long_link(page)?);
         return Ok(());
     }
     if only_labs {

@@ -1,7 +1,7 @@
-//! Measures a first visit on a slow connection: 1.6 Mbit/s with a latency of 150 ms.
+//! Measures loading: a first visit at 1.6 Mbit/s with a latency of 150 ms, and a link to a long run.
 use crate::host::Host;
 use crate::page::Page;
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -53,3 +53,54 @@ pub(crate) fn measure(page: &mut Page) -> Result<Value> {
 }
 
 const TRANSFERRED: &str = "performance.getEntries().reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)";
+
+/// The run that `kraftscope bench` calls `half_hour_6x60`. One line may not take that many events.
+const HALF_HOUR: &str = "\
+brokers 6
+topic events partitions 60 replicas 3 min.insync.replicas 2
+producer topics events interval 20ms burst 1000 keys 600
+consumer topics events
+set kraftscope.record.bytes 1000
+set batch.size 1048576
+----
+until ready
+run 300s
+run 300s
+run 300s
+run 300s
+run 300s
+run 300s
+";
+
+/// Watches every frame until the progress bar is gone, and then sets `window.loaded`.
+const WATCH_PROGRESS: &str = "const steps = new Set();
+    let [last, longest] = [performance.now(), 0];
+    const frame = () => {
+      const [now, bar] = [performance.now(), document.querySelector('[data-testid=busy] progress')];
+      [last, longest] = [now, Math.max(longest, now - last)];
+      if (bar) steps.add(bar.value);
+      if (bar || steps.size === 0) return requestAnimationFrame(frame);
+      window.loaded = {
+        opened_ms: Math.round(now),
+        longest_frame_ms: Math.round(longest),
+        progress_steps: steps.size,
+        memory_bytes: kraftscope.memory(),
+        events: kraftscope.at().event,
+      };
+    };
+    requestAnimationFrame(frame)";
+
+/// Opens a share link to half an hour of a large cluster. The time is counted from the request for the page.
+pub(crate) fn long_link(page: &mut Page) -> Result<Value> {
+    page.open("")?;
+    let error = page.run(
+        "const error = kraftscope.load(arguments[0]); kraftscope.pause(); return error",
+        &[json!(HALF_HOUR)],
+    )?;
+    ensure!(error.as_str().is_none_or(str::is_empty), "{error}");
+    let link = page.js_text("kraftscope.share()")?;
+    page.visit_url(&link)?;
+    page.run(WATCH_PROGRESS, &[])?;
+    page.wait_long_until("window.loaded")?;
+    page.js("window.loaded")
+}

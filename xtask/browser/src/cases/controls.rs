@@ -7,6 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the page opens on a healthy cluster that moves by itself", run: opens_moving },
     Case { name: "the play button plays and pauses", run: plays },
     Case { name: "a paused page runs no frames, and plays on from where it stopped", run: sleeps },
+    Case { name: "a playing page simulates nothing while its tab is hidden", run: rests_while_hidden },
     Case { name: "buttons step forward and back", run: steps },
     Case { name: "a finger steps on a phone", run: steps_by_touch },
     Case { name: "the language changes at once and stays after a reload", run: keeps_language },
@@ -50,6 +51,20 @@ fn sleeps(page: &mut Page) -> Result<()> {
     // The timeline is a canvas, which must be painted again in the new colours.
     page.look(View { dark: true, ..View::default() })?;
     page.wait_until("kraftscope.frames().count > 0")
+}
+
+fn rests_while_hidden(page: &mut Page) -> Result<()> {
+    let watch = "window.seen = []; kraftscope.play();
+        document.addEventListener('visibilitychange', () => seen.push([document.hidden, kraftscope.at().time]))";
+    page.run(watch, &[])?;
+    page.open_in_new_tab()?;
+    page.run("kraftscope.pause()", &[])?;
+    page.run(ASLEEP, &[])?;
+    page.look_at_tab(0)?;
+    page.wait_until("seen.length === 2 && kraftscope.at().time > seen[1][1]")?;
+    let seen = page.js("seen")?;
+    ensure!(seen[0][0] == true && seen[0][1] == seen[1][1], "whether it was hidden, and its time: {seen}");
+    Ok(())
 }
 
 fn plays(page: &mut Page) -> Result<()> {
