@@ -9,9 +9,9 @@
 use super::partition::Partition;
 use crate::hint::Hint;
 use crate::id::TopicPartition;
+use crate::short::ShortSet;
 use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
-use alloc::vec::Vec;
 use core::ops::Deref;
 use serde::Serialize;
 
@@ -29,8 +29,7 @@ pub(super) struct HostedPartitions {
 struct Touched {
     /// Whether `ids` is complete. Otherwise any replica may have been changed, added or removed.
     is_known: bool,
-    /// Sorted.
-    ids: Vec<TopicPartition>,
+    ids: ShortSet<TopicPartition>,
 }
 
 impl Deref for HostedPartitions {
@@ -73,13 +72,8 @@ impl HostedPartitions {
 
     pub(super) fn touch(&mut self, id: TopicPartition) {
         let Touched { is_known, ids } = &mut self.touched.0;
-        if !*is_known {
-            return;
-        }
-        if ids.last().is_none_or(|&last| last < id) {
-            ids.push(id);
-        } else if let Err(place) = ids.binary_search(&id) {
-            ids.insert(place, id);
+        if *is_known {
+            ids.insert(id);
         }
     }
 
@@ -93,6 +87,6 @@ impl HostedPartitions {
     }
 
     pub(super) fn touched(&self) -> Option<&[TopicPartition]> {
-        self.touched.0.is_known.then_some(&self.touched.0.ids)
+        self.touched.0.is_known.then_some(self.touched.0.ids.iter().as_slice())
     }
 }

@@ -41,7 +41,7 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
 use serde::Serialize;
-use snapshots::Pace;
+use snapshots::Distance;
 
 #[allow(deprecated)]
 pub use crate::deprecated::history::{Acted, MOST_EVENTS, Reading};
@@ -174,10 +174,10 @@ impl History {
     }
 
     fn advance(&mut self) -> bool {
-        self.advance_at(Pace::Watched)
+        self.advance_at(Distance::Near)
     }
 
-    fn advance_at(&mut self, pace: Pace) -> bool {
+    fn advance_at(&mut self, distance: Distance) -> bool {
         let known = self.event() < self.end();
         if !self.branch.advance(&mut self.live, &mut self.scratch) {
             return false;
@@ -186,7 +186,7 @@ impl History {
             self.branch.record(&self.scratch);
         }
         let end = self.branch.end();
-        self.branch.snapshots.pass(&mut self.live, end, pace);
+        self.branch.snapshots.pass(&mut self.live, end, distance);
         true
     }
 
@@ -230,8 +230,8 @@ impl History {
         }
         let mut left = limit;
         while self.next_due().is_some_and(|due| due <= time) {
-            let pace = if self.now().0 < time.0 - time.0 / 16 { Pace::Passing } else { Pace::Watched };
-            if left == 0 || !self.advance_at(pace) {
+            let distance = if self.now().0 < time.0 - time.0 / 16 { Distance::Far } else { Distance::Near };
+            if left == 0 || !self.advance_at(distance) {
                 return false;
             }
             left -= 1;
@@ -279,7 +279,7 @@ impl History {
         self.branch.script.push(Intervention { event: step.event, time: at, nth, action, message });
         self.branch.record(&step);
         let end = self.branch.end();
-        self.branch.snapshots.pass(&mut self.live, end, Pace::Watched);
+        self.branch.snapshots.pass(&mut self.live, end, Distance::Near);
         self.scratch = step;
         Ok(ActionResult { event: self.scratch.event, kept })
     }

@@ -14,19 +14,18 @@ const LARGE_SPACING: u64 = 250;
 /// How much the spacing of new events grows once the snapshots have reached their size limit. Most of these snapshots
 /// would soon be discarded, and seeking back fills in the missing ones.
 const SPARSE_FACTOR: u64 = 4;
-/// The same for events that are far before the goal of a seek. Hardly any of their snapshots would be kept.
-const PASSING_FACTOR: u64 = 16;
+/// The same for events that are long before the target of a seek. Hardly any of their snapshots would be kept.
+const FAR_FACTOR: u64 = 16;
 /// The snapshot size in bytes at which a cluster counts as large.
 const LARGE_BYTES: u64 = 2_000_000;
 /// The approximate limit on the total size of all snapshots, in bytes.
 const MAX_TOTAL_BYTES: u64 = 96_000_000;
 
-/// Whether the cursor may stop near an event.
+/// How far an event is from where the cursor will stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Pace {
-    Watched,
-    /// It is on its way to a much later time.
-    Passing,
+pub(super) enum Distance {
+    Near,
+    Far,
 }
 
 /// Snapshots in event order. The first is the initial state, which is always kept.
@@ -51,11 +50,11 @@ impl Snapshots {
     }
 
     /// Takes a snapshot of `sim` if one is due. `end` is the last event of the run.
-    pub(super) fn pass(&mut self, sim: &mut Sim, end: StepId, pace: Pace) {
+    pub(super) fn pass(&mut self, sim: &mut Sim, end: StepId, distance: Distance) {
         let event = sim.event();
         if event.0.is_multiple_of(LARGE_SPACING) {
             let weight = sim.weight();
-            if event.0.is_multiple_of(self.spacing(weight, event == end, pace)) {
+            if event.0.is_multiple_of(self.spacing(weight, event == end, distance)) {
                 sim.share_records();
                 self.keep(sim, weight, end);
             }
@@ -63,9 +62,9 @@ impl Snapshots {
     }
 
     /// The number of events between snapshots of this size. `is_new` is false while known events are replayed.
-    fn spacing(&self, weight: u64, is_new: bool, pace: Pace) -> u64 {
+    fn spacing(&self, weight: u64, is_new: bool, distance: Distance) -> u64 {
         let dense = if weight < LARGE_BYTES { SPACING } else { LARGE_SPACING };
-        let factor = if pace == Pace::Passing { PASSING_FACTOR } else { SPARSE_FACTOR };
+        let factor = if distance == Distance::Far { FAR_FACTOR } else { SPARSE_FACTOR };
         if is_new && self.total_bytes() + weight > MAX_TOTAL_BYTES { dense * factor } else { dense }
     }
 
@@ -123,14 +122,14 @@ mod tests {
     fn only_new_events_get_fewer_snapshots_at_the_size_limit() {
         let mut sim = Sim::new(Genesis::default()).expect("the default genesis is valid");
         let (mut all, weight) = (Snapshots::of(&sim), sim.weight());
-        assert_eq!(all.spacing(weight, true, Pace::Passing), SPACING);
+        assert_eq!(all.spacing(weight, true, Distance::Far), SPACING);
         sim.step();
         all.keep(&sim, MAX_TOTAL_BYTES - weight, sim.event());
         assert_eq!(
-            (all.spacing(weight, true, Pace::Watched), all.spacing(weight, false, Pace::Passing)),
+            (all.spacing(weight, true, Distance::Near), all.spacing(weight, false, Distance::Far)),
             (SPACING * SPARSE_FACTOR, SPACING)
         );
-        assert_eq!(all.spacing(weight, true, Pace::Passing), SPACING * PASSING_FACTOR);
+        assert_eq!(all.spacing(weight, true, Distance::Far), SPACING * FAR_FACTOR);
     }
 
     #[test]
