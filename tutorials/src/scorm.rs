@@ -1,5 +1,5 @@
 //! Packages homework for a course system as SCORM 1.2: a manifest and one page, which reports the score itself
-//! (`static/later/lms.mjs`).
+//! (`static/later/lms.js`).
 //!
 //! Source: the SCORM 1.2 Content Aggregation Model. Left out: the schema files and LOM metadata, and a mastery score,
 //! with which a course system would mark unfinished homework as failed.

@@ -63,7 +63,7 @@ pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
     let mut files =
         BTreeMap::from([("articles/style.css".to_owned(), shared? + &read("articles/article.css")?)]);
     files.insert("articles/icon.svg".into(), read("icons/icon.svg")?);
-    for path in ["articles/article.mjs", "articles/figure.mjs", "articles/simulator.mjs"] {
+    for path in ["articles/article.js", "articles/figure.js", "articles/simulator.js"] {
         files.insert(path.into(), read(path)?);
     }
     let index = read("../tutorials/recordings/index.txt")?;

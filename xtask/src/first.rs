@@ -11,7 +11,7 @@ const LATER: [&str; 6] =
 const LATER_TEXTS: [&str; 6] =
     ["/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];
 /// The lazy modules that a hosted page always loads.
-const EARLY: [&str; 2] = ["/later/offline.mjs", "/later/page.mjs"];
+const EARLY: [&str; 2] = ["/later/offline.js", "/later/page.js"];
 /// The directory of language files. A visit loads one of them.
 const WORDS: &str = "/i18n/";
 
@@ -45,8 +45,8 @@ mod tests {
             ("texts-00ff/i18n/zh.json", 32),
             ("texts-00ff/chapters/01-partition/en.md", 64),
             ("texts-00ff/claims/en.md", 128),
-            ("texts-00ff/later/picture.mjs", 256),
-            ("texts-00ff/later/offline.mjs", 512),
+            ("texts-00ff/later/picture.js", 256),
+            ("texts-00ff/later/offline.js", 512),
         ];
         assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512]);
     }

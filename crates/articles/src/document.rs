@@ -62,7 +62,7 @@ fn head(site: &Site<'_>, page: &Page) -> String {
         format!("<meta name=\"description\" content=\"{description}\">"),
         "<link rel=\"icon\" href=\"../icon.svg\">".to_owned(),
         "<link rel=\"stylesheet\" href=\"../style.css\">".to_owned(),
-        "<script type=\"module\" src=\"../article.mjs\"></script>".to_owned(),
+        "<script type=\"module\" src=\"../article.js\"></script>".to_owned(),
     ];
     let mut properties = vec![
         ("type", "article".to_owned()),

@@ -169,7 +169,7 @@ fn caption(caption: &Caption) -> String {
     format!("<li><b>{sentence}</b> <span class=\"why\">{}</span></li>", html_text(&caption.why))
 }
 
-/// What `static/articles/figure.mjs` needs to step through these figures, as JSON.
+/// What `static/articles/figure.js` needs to step through these figures, as JSON.
 pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
     let mut items = Items::default();
     let figure = |figure: &Figure| {

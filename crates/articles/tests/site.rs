@@ -192,7 +192,7 @@ fn every_link_leads_somewhere_and_every_page_can_be_reached() {
             match resolve(&page, file).as_str() {
                 "" => check_link_to_the_simulator(fragment),
                 // The bundler adds these.
-                "articles/style.css" | "articles/article.mjs" | "articles/icon.svg" => {}
+                "articles/style.css" | "articles/article.js" | "articles/icon.svg" => {}
                 path if path.starts_with("articles/recordings/") => {
                     assert!(root().join(path.replace("articles", "tutorials")).is_file(), "{page}: {link}");
                 }

@@ -40,8 +40,8 @@ fn all_languages_have_the_same_keys() {
 #[test]
 fn the_loader_knows_every_language() {
     let tags = Lang::ALL.map(|lang| format!("'{}'", lang.tag())).join(", ");
-    let loader = include_str!("../../../static/boot.mjs");
-    assert!(loader.contains(&format!("const languages = [{tags}];")), "static/boot.mjs: write [{tags}]");
+    let loader = include_str!("../../../static/boot.js");
+    assert!(loader.contains(&format!("const languages = [{tags}];")), "static/boot.js: write [{tags}]");
 }
 
 #[test]

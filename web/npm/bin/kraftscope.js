@@ -21,7 +21,7 @@ const MORE_PORTS = 50;
 /** @type {Record<string, string>} */
 const KINDS = {
   '.css': 'text/css', '.html': 'text/html', '.js': 'text/javascript', '.json': 'application/json', '.md': 'text/markdown',
-  '.mjs': 'text/javascript', '.png': 'image/png', '.svg': 'image/svg+xml', '.txt': 'text/plain', '.wasm': 'application/wasm',
+  '.png': 'image/png', '.svg': 'image/svg+xml', '.txt': 'text/plain', '.wasm': 'application/wasm',
   '.webmanifest': 'application/manifest+json',
 };
 

@@ -75,7 +75,7 @@ fn card_still(model: &Model, place: &Array, played: &mut Option<(usize, CardRun)
     Still::of_card(&mut played.as_mut()?.1, beats)
 }
 
-/// Creates the object that draws pictures. See `static/later/picture.mjs` for its use.
+/// Creates the object that draws pictures. See `static/later/picture.js` for its use.
 fn studio(store: &Rc<Store>) -> Object {
     let studio = Object::new();
     let unseen = Rc::new(RefCell::new(None::<HiddenStage>));

@@ -1,5 +1,5 @@
 //! Draws the motion of an article's figure. Articles have no Rust of their own, so they ask in JSON; see
-//! `static/articles/simulator.mjs`.
+//! `static/articles/simulator.js`.
 
 use kraftscope_messages::Texts;
 use kraftscope_scenes::clip::{Clip, ClipSource, FRAME_MILLIS, Frame, Items};

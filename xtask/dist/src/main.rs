@@ -110,7 +110,7 @@ fn report(weights: &[(&str, [usize; 3])]) -> [usize; 2] {
 
 /// Whether this file type is worth compressing.
 fn is_text(path: &Path) -> bool {
-    let compressible = ["html", "js", "css", "wasm", "svg", "json", "webmanifest", "txt", "md", "mjs"];
+    let compressible = ["html", "js", "css", "wasm", "svg", "json", "webmanifest", "txt", "md"];
     path.extension().and_then(|extension| extension.to_str()).is_some_and(|kind| compressible.contains(&kind))
 }
 

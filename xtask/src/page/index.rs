@@ -201,12 +201,12 @@ mod tests {
     use super::*;
 
     const PAGE: &str = "<head>\n  <link data-trunk rel=\"rust\" href='web/Cargo.toml' data-bin=app\n    \
-        data-initializer=\"boot.mjs\" />\n  <link rel=\"author\" href=\"x\">\n  <link data-trunk rel=css href=a.css>\n</head>";
+        data-initializer=\"boot.js\" />\n  <link rel=\"author\" href=\"x\">\n  <link data-trunk rel=css href=a.css>\n</head>";
 
     #[test]
     fn finds_the_links_that_trunk_finds_and_leaves_others_alone() {
         let index = Index::parse(PAGE.into()).unwrap();
-        let rust = Rust { bin: "app".into(), initializer: "boot.mjs".into() };
+        let rust = Rust { bin: "app".into(), initializer: "boot.js".into() };
         assert_eq!(index.rust().unwrap(), &rust);
         assert_eq!(index.css().collect::<Vec<_>>(), ["a.css"]);
         assert_eq!(index.links.len(), 2);

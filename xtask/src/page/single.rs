@@ -4,7 +4,7 @@
 //! files, so everything is inlined. The content security policy allows only this script, by its hash, and the blobs
 //! that it creates from the embedded modules.
 //!
-//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.mjs`.
+//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.js`.
 use super::index::Link;
 use super::{Parts, WORKER, root_of, site, with_head};
 use crate::{articles, shell};

@@ -56,7 +56,7 @@ fn check(root: &Path) -> Result<Vec<Finding>> {
     let mut findings = Findings::default();
     for path in shell::files_below(root) {
         let Some(kind) = path.extension().and_then(|extension| extension.to_str()) else { continue };
-        if !["rs", "css", "js", "mjs", "html", "md", "toml"].contains(&kind) {
+        if !["rs", "css", "js", "html", "md", "toml"].contains(&kind) {
             continue;
         }
         let inside = path.strip_prefix(root)?.to_string_lossy().replace('\\', "/");

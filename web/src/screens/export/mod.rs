@@ -163,7 +163,7 @@ mod tests {
                 Command::Draw(work, _) => {
                     let (module, function) = work.split_once('.').expect("a function of a module");
                     let text = std::fs::read_to_string(format!(
-                        "{}/../static/later/{module}.mjs",
+                        "{}/../static/later/{module}.js",
                         env!("CARGO_MANIFEST_DIR")
                     ));
                     text.is_ok_and(|text| {

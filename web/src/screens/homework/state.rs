@@ -12,7 +12,7 @@ use serde_json::Value;
 
 /// The format of the state, in both places.
 const FORMAT: u64 = 1;
-/// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.mjs` may append.
+/// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
 /// The most that suspend data may expand to.
 const MAX_STATE_BYTES: usize = 4_000_000;

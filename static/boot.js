@@ -53,14 +53,14 @@ export default function initializer() {
   const place = (name) => {
     const texts = globalThis.kraftscopeTexts ?? './texts';
     if (typeof texts === 'string') return new URL(`${texts}/later/${name}`, document.baseURI).href;
-    const text = () => texts[`later/${name}`].replace(/'\.\/(\w+\.mjs)'/g, (_, other) => `'${place(other)}'`);
+    const text = () => texts[`later/${name}`].replace(/'\.\/(\w+\.js)'/g, (_, other) => `'${place(other)}'`);
     own[name] ??= URL.createObjectURL(new Blob([text()], { type: 'text/javascript' }));
     return own[name];
   };
   // Loads a rarely needed module and calls one of its functions, such as `picture.png`.
   globalThis.kraftscopeLater = async (work, ...given) => {
     const [name, call] = work.split('.');
-    return (await import(place(`${name}.mjs`)))[call](...given);
+    return (await import(place(`${name}.js`)))[call](...given);
   };
 
   // Open dropped files like files from the picker, and stop the browser from navigating to them.

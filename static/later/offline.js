@@ -3,7 +3,7 @@
  *
  * Reloading is safe: the page saves the run on exit and restores it on load.
  */
-import { drawn } from './page.mjs';
+import { drawn } from './page.js';
 
 /** The minimum interval in milliseconds between update checks when the page becomes visible again. */
 const OFTEN = 3_600_000;

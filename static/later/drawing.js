@@ -2,7 +2,7 @@
  * Converts an SVG on the page to a standalone SVG: styles become attributes, colours become plain values, and text
  * keeps its width in any font.
  */
-import { attributes, escaped, lightness, monochrome, plain, short } from './pen.mjs';
+import { attributes, escaped, lightness, monochrome, plain, short } from './pen.js';
 
 /** Inherited style properties and their initial values. */
 const INHERITED = {

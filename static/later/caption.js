@@ -79,7 +79,7 @@ export function wrap(pen, paragraphs, { width, size: largest, family }) {
 
 /**
  * Draws lines of text from this corner down.
- * @param {CanvasRenderingContext2D | import('./pen.mjs').Pen} pen @param {Line[]} lines
+ * @param {CanvasRenderingContext2D | import('./pen.js').Pen} pen @param {Line[]} lines
  * @param {{ x: number, y: number, family: string, ink: string, minorInk: string }} style
  */
 export function write(pen, lines, { x, y, family, ink, minorInk }) {

@@ -1,5 +1,5 @@
 /**
- * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`scorm.mjs`) calls
+ * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`scorm.js`) calls
  * `start` before the app loads.
  *
  * The course system is the only place where work is stored: the page leaves the browser's storage alone, so the next
@@ -7,7 +7,7 @@
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
-import { drawn } from './page.mjs';
+import { drawn } from './page.js';
 
 /**
  * @typedef {Record<'LMSInitialize' | 'LMSFinish' | 'LMSCommit' | 'LMSGetValue', (argument: string) => unknown>

@@ -1,5 +1,5 @@
 /** Makes an article's figures and questions interactive. The page is complete without this script. */
-import { Figure, motion } from './figure.mjs';
+import { Figure, motion } from './figure.js';
 
 /** A setting that the reader chose in the simulator. @param {string} name */
 function stored(name) {

@@ -1,6 +1,6 @@
 /** Copies the stage and its caption onto a canvas, one frame at a time. */
-import { pageStyle, shownText, wrap, write } from './caption.mjs';
-import { image } from './picture.mjs';
+import { pageStyle, shownText, wrap, write } from './caption.js';
+import { image } from './picture.js';
 
 /** The caption's margin and minimum font size, in CSS pixels. */
 const MARGIN = 16;

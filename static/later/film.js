@@ -1,6 +1,6 @@
 /** Records a video of the stage and its caption from a canvas, in the sandbox, a lesson or Present mode. */
-import { Camera } from './camera.mjs';
-import { begin, save } from './save.mjs';
+import { Camera } from './camera.js';
+import { begin, save } from './save.js';
 
 /** Recording formats, most widely supported first. */
 const FORMS = [
@@ -15,7 +15,7 @@ const RATE = 25;
 /** The maximum width in pixels. */
 const MAX_WIDTH_PX = 1600;
 
-/** A bar with the elapsed time and a stop button. @param {import('./save.mjs').Page} page @param {() => void} end */
+/** A bar with the elapsed time and a stop button. @param {import('./save.js').Page} page @param {() => void} end */
 function bar(page, end) {
   const panel = document.createElement('div');
   panel.className = 'row';
@@ -38,7 +38,7 @@ function bar(page, end) {
   };
 }
 
-/** @param {import('./save.mjs').Page} page */
+/** @param {import('./save.js').Page} page */
 export async function record(page) {
   const form = globalThis.MediaRecorder && FORMS.find(([type]) => MediaRecorder.isTypeSupported(type));
   const stage = document.querySelector('.stage');

@@ -4,7 +4,7 @@
  *
  * Messages are exchanged only with the origin given in the URL (`origin=`).
  */
-import { drawn, page } from './page.mjs';
+import { drawn, page } from './page.js';
 
 /** The methods of `window.kraftscope` that the embedding page may call. */
 const CALLS = new Set([

@@ -4,11 +4,11 @@
  * The printout is built in a separate element, and the page is hidden while printing. Pictures are SVG, so they keep
  * their layout and stay sharp on any paper size.
  */
-import { beatText } from './caption.mjs';
-import { image, ownSize, stage, WHITE } from './picture.mjs';
-import { begin } from './save.mjs';
+import { beatText } from './caption.js';
+import { image, ownSize, stage, WHITE } from './picture.js';
+import { begin } from './save.js';
 
-/** @typedef {import('./picture.mjs').Page & { handout: string }} Page */
+/** @typedef {import('./picture.js').Page & { handout: string }} Page */
 
 /** The size of a hand-out's pictures in CSS pixels. */
 const SIZE = /** @type {[number, number]} */ ([960, 440]);

@@ -4,10 +4,10 @@
  * The scene is drawn again in a hidden element of the requested size, so the picture on the page does not change. The
  * page's theme is switched only within one task, so the browser never paints it.
  */
-import { beatText, pageStyle, wrap, write } from './caption.mjs';
-import { file, FONTS, shapes } from './drawing.mjs';
-import { escaped, Pen } from './pen.mjs';
-import { begin, save } from './save.mjs';
+import { beatText, pageStyle, wrap, write } from './caption.js';
+import { file, FONTS, shapes } from './drawing.js';
+import { escaped, Pen } from './pen.js';
+import { begin, save } from './save.js';
 
 /**
  * What the page draws. `show` puts the current scene into an element, at the last frame of the current beat; with a `place`
@@ -19,14 +19,14 @@ import { begin, save } from './save.mjs';
  *   end: () => void,
  *   figure: (pen: Pen, size: [number, number]) => void,
  * }} Studio
- * @typedef {import('./save.mjs').Page & { studio: Studio }} Page
+ * @typedef {import('./save.js').Page & { studio: Studio }} Page
  */
 
 /**
  * `theme` is `light`, `dark`, `mono` for black and white, or anything else for the page's own. `size` includes the caption.
  * @typedef {{
  *   size: [number, number], theme: string, title: string, ground?: string, place?: [number, number],
- *   caption?: import('./caption.mjs').Paragraph[],
+ *   caption?: import('./caption.js').Paragraph[],
  * }} Request
  */
 

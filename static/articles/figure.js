@@ -2,9 +2,9 @@
  * A figure of an article. It steps through the frames that the build has drawn, and shows the motion between them once
  * the simulator has loaded.
  */
-import { isReady, motionOf } from './simulator.mjs';
+import { isReady, motionOf } from './simulator.js';
 
-/** @typedef {import('./simulator.mjs').Frame} Frame */
+/** @typedef {import('./simulator.js').Frame} Frame */
 /** @typedef {{ source: object, room: number[], frames: Frame[], moments: string[] }} Strip */
 /** @typedef {{ items: string[], figures: Strip[] }} Frames */
 
