@@ -23,7 +23,7 @@ pub(crate) const fn length(file: &str) -> usize {
         "the first line must be '# ' followed by the title"
     );
     let mut end = MARK.len();
-    while end < bytes.len() && bytes[end] != b'\n' {
+    while end < bytes.len() && !matches!(bytes[end], b'\r' | b'\n') {
         end += 1;
     }
     end - MARK.len()
@@ -38,4 +38,12 @@ pub(crate) const fn cut<const LENGTH: usize>(file: &str) -> [u8; LENGTH] {
         i += 1;
     }
     title
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_title_ends_before_either_line_ending() {
+        assert_eq!(["# Logs\nText", "# Logs\r\nText"].map(super::length), [4, 4]);
+    }
 }

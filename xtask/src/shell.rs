@@ -115,9 +115,11 @@ pub fn seconds(since: std::time::Instant) -> String {
     format!("{:.1} s", since.elapsed().as_secs_f64())
 }
 
-/// Reads a text file. The error includes the path.
+/// Reads a text file, with LF line endings however it was saved. Browsers remove CRs from an inline script before they
+/// check its hash, so the bundler must never see one. The error includes the path.
 pub fn read(path: &Path) -> Result<String> {
-    std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
+    let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
+    Ok(text.replace("\r\n", "\n"))
 }
 
 /// Reads a file. The error includes the path.
@@ -155,4 +157,17 @@ fn shown(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name().unwrap_or(command.get_program());
     let words = std::iter::once(program).chain(command.get_args());
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_saved_on_windows_is_read_without_carriage_returns() {
+        let file = std::env::temp_dir().join(format!("kraftscope-crlf-{}.js", std::process::id()));
+        write(&file, "start();\r\nstop();\r\n").unwrap();
+        assert_eq!(read(&file).unwrap(), "start();\nstop();\n");
+        std::fs::remove_file(file).unwrap();
+    }
 }
