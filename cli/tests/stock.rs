@@ -56,15 +56,16 @@ fn passes_only_with_acks_all(name: &str, passed: &str, runner: impl Fn() -> Comm
 fn the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
     let Some(installed) = program::fetched("pytest", "pytest") else { return };
     passes_only_with_acks_all("pytest", "1 passed", || {
-        program::with(Command::new(installed.join("bin/python")), ["-m", "pytest"])
+        program::with(Command::new(test_support::python_in(&installed)), ["-m", "pytest"])
     });
 }
 
 #[test]
 fn the_junit_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
     let Some(installed) = program::fetched("junit", "JUnit") else { return };
+    let maven = test_support::find_program("mvn").expect("Maven installed the dependencies");
     let repository = format!("-Dmaven.repo.local={}", installed.join("repository").display());
     passes_only_with_acks_all("junit", "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0", || {
-        program::with(Command::new("mvn"), ["--batch-mode", "--offline", &repository, "test"])
+        program::with(Command::new(&maven), ["--batch-mode", "--offline", &repository, "test"])
     });
 }

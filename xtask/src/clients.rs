@@ -45,13 +45,14 @@ fn pytest(folder: &Path) -> Result<()> {
 
 fn virtual_environment(folder: &Path, wanted: &str) -> Result<()> {
     once(folder, wanted, || {
-        let python = find_program("python3").context("`python3` was not found")?;
+        // On Windows, `python3` is often only a shortcut to the Microsoft Store.
+        let name = if cfg!(windows) { "python" } else { "python3" };
+        let python = find_program(name).with_context(|| format!("`{name}` was not found"))?;
         let python = python.to_string_lossy();
         // On Debian, `venv` is a separate package.
         shell::output(shell::command(&python).args(["-m", "venv"]).arg(folder))?;
-        let pip = folder.join("bin/pip");
-        let mut install = shell::command(&pip.to_string_lossy());
-        install.args(["install", "--quiet", "--disable-pip-version-check", "-r", wanted]);
+        let mut install = shell::command(&launch::python_in(folder).to_string_lossy());
+        install.args(["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r", wanted]);
         install.args(fail_fast(&["--retries", "1"]));
         shell::output(&mut install).map(drop)
     })

@@ -1,7 +1,7 @@
 //! `cargo xtask scripts`: checks the page's JavaScript: its JSDoc types with TypeScript, and its formatting and lints
 //! with Biome. `--write` formats it first.
 //!
-//! Uses `tsc` from PATH, and otherwise installs the tools in the target directory with npm. If that fails, it is an error in CI;
+//! Installs pinned versions of both in the target directory with npm. If that fails, it is an error in CI;
 //! elsewhere the check is skipped, since the page itself does not need Node.
 use crate::shell::{self, find_program};
 use anyhow::{Context, Result};
@@ -34,8 +34,5 @@ pub(crate) fn run(write: bool) -> Result<()> {
 
 fn compiler() -> Result<PathBuf> {
     find_program("node").context("`node` was not found: install Node.js")?;
-    if let Some(compiler) = find_program("tsc") {
-        return Ok(compiler);
-    }
     xtask::install::npm("typescript", TYPESCRIPT, "typescript/bin/tsc")
 }

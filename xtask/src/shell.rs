@@ -1,5 +1,6 @@
 //! Helpers shared by the commands: subprocesses, arguments and files.
 use anyhow::{Context, Result, bail};
+pub use launch::find_program;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -100,14 +101,6 @@ pub fn output(command: &mut Command) -> Result<String> {
         bail!("`{shown}` failed ({}): {}", output.status, String::from_utf8_lossy(error).trim());
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
-}
-
-/// Finds `program` on PATH.
-pub fn find_program(program: &str) -> Option<PathBuf> {
-    let paths = std::env::var_os("PATH")?;
-    std::env::split_paths(&paths)
-        .flat_map(|folder| [folder.join(program), folder.join(format!("{program}.exe"))])
-        .find(|file| file.is_file())
 }
 
 /// Formats the elapsed time in seconds.

@@ -450,9 +450,12 @@ fn listening_beyond_loopback_requires_an_explicit_flag() {
 #[test]
 fn a_usage_error_reports_the_location_and_the_remedy() {
     let wrong = file("wrong.txt", "brokers many\n----\n");
+    // Each operating system has its own words for these errors.
+    let not_found = std::fs::read("missing.txt").expect_err("there is no such file");
+    let not_a_file = std::fs::read(".").expect_err("it is a directory");
     for (line, expected) in [
-        ("run missing.txt", "missing.txt: No such file or directory (os error 2): specify a readable file"),
-        ("run docs", "docs: Is a directory (os error 21): specify a file in this directory"),
+        ("run missing.txt", format!("missing.txt: {not_found}: specify a readable file").as_str()),
+        ("run docs", &format!("docs: {not_a_file}: specify a file in this directory")),
         (&format!("run {wrong}"), "wrong.txt: line 1: 'many' is not an integer"),
         (&format!("open {wrong}"), "wrong.txt: line 1: 'many' is not an integer"),
         ("open https://example.org/kraftscope/", "copy the whole link"),

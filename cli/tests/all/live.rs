@@ -3,7 +3,6 @@
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 const CLUSTER: &str = "fast-failover\ntopic orders replicas 3 min.insync.replicas 2 first-broker 1\n";
@@ -263,5 +262,5 @@ fn without_json_the_cluster_outlives_its_input() {
     assert!(error.contains("line 3"), "{error}");
     live.terminate();
     assert_eq!(live.finish().0, Some(0));
-    assert!(Path::new(&live.session).is_file());
+    assert!(std::path::Path::new(&live.session).is_file());
 }

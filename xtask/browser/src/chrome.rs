@@ -39,7 +39,7 @@ impl Driver {
 
     /// Starts a browser with an empty profile.
     pub(crate) fn session(&self) -> Result<Session> {
-        let profile = TempDir::new()?;
+        let profile = TempDir::for_profile()?;
         let mut flags: Vec<String> = [
             "--headless",
             "--disable-gpu",
@@ -124,6 +124,10 @@ impl Session {
 fn browser() -> Option<PathBuf> {
     let on_mac = ["Google Chrome", "Chromium"]
         .map(|name| PathBuf::from(format!("/Applications/{name}.app/Contents/MacOS/{name}")));
+    let on_windows = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"]
+        .into_iter()
+        .filter_map(std::env::var_os)
+        .map(|folder| Path::new(&folder).join(r"Google\Chrome\Application\chrome.exe"));
     std::env::var_os("KRAFTSCOPE_BROWSER")
         // The driver does not search PATH.
         .map(|named| named.to_str().and_then(find_program).unwrap_or_else(|| named.into()))
@@ -132,7 +136,7 @@ fn browser() -> Option<PathBuf> {
                 .iter()
                 .find_map(|name| find_program(name))
         })
-        .or_else(|| on_mac.into_iter().find(|path| path.is_file()))
+        .or_else(|| on_mac.into_iter().chain(on_windows).find(|path| path.is_file()))
 }
 
 /// `KRAFTSCOPE_CHROMEDRIVER`, or else the driver on PATH, or else the one in `CHROMEWEBDRIVER`, which hosted CI runners
@@ -142,8 +146,8 @@ fn driver() -> Option<PathBuf> {
         .map(PathBuf::from)
         .or_else(|| find_program("chromedriver"))
         .or_else(|| {
-            Some(Path::new(&std::env::var_os("CHROMEWEBDRIVER")?).join("chromedriver"))
-                .filter(|path| path.is_file())
+            let name = format!("chromedriver{}", std::env::consts::EXE_SUFFIX);
+            Some(Path::new(&std::env::var_os("CHROMEWEBDRIVER")?).join(name)).filter(|path| path.is_file())
         })
 }
 
@@ -173,7 +177,15 @@ fn install_missing() -> Result<()> {
 
 fn advice(packages: &[&str]) -> String {
     format!(
-        "the browser tests need Chromium or Chrome and a matching chromedriver. Install them and try again:\n  Debian: sudo apt-get install {}\n  Fedora: sudo dnf install chromium chromedriver\n  Arch:   sudo pacman -S chromium\n  macOS:  brew install --cask google-chrome chromedriver\nor set KRAFTSCOPE_BROWSER and KRAFTSCOPE_CHROMEDRIVER. `cargo xtask test --native` runs the other tests.",
+        "the browser tests need Chromium or Chrome and a matching chromedriver. Install them and try again:
+  Debian: sudo apt-get install {}
+  Fedora: sudo dnf install chromium chromedriver
+  Arch:   sudo pacman -S chromium
+  Windows, macOS and Ubuntu:
+          npx @puppeteer/browsers install chrome@stable
+          npx @puppeteer/browsers install chromedriver@stable
+          Then set KRAFTSCOPE_BROWSER and KRAFTSCOPE_CHROMEDRIVER to the paths that they print.
+`cargo xtask test --native` runs the other tests.",
         packages.join(" ")
     )
 }

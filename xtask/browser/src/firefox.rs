@@ -40,14 +40,15 @@ const PREFERENCES: &[(&str, &str)] = &[
 /// `KRAFTSCOPE_FIREFOX`, or else the first installed Firefox.
 fn browser() -> Option<PathBuf> {
     let on_mac = PathBuf::from("/Applications/Firefox.app/Contents/MacOS/firefox");
+    let on_windows = PathBuf::from(r"C:\Program Files\Mozilla Firefox\firefox.exe");
     std::env::var_os("KRAFTSCOPE_FIREFOX")
         .map(PathBuf::from)
         .or_else(|| ["firefox-esr", "firefox"].into_iter().find_map(find_program))
-        .or_else(|| Some(on_mac).filter(|path| path.is_file()))
+        .or_else(|| [on_mac, on_windows].into_iter().find(|path| path.is_file()))
 }
 
 fn start() -> Result<Session> {
-    let profile = TempDir::new()?;
+    let profile = TempDir::for_profile()?;
     let line = |(name, value): &(&str, &str)| format!("user_pref(\"{name}\", {value});\n");
     shell::write(&profile.path().join("user.js"), PREFERENCES.iter().map(line).collect::<String>())?;
     let mut command = Command::new(browser().context("Firefox was not found")?);

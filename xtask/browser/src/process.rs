@@ -57,9 +57,18 @@ pub(crate) struct TempDir(PathBuf);
 
 impl TempDir {
     pub(crate) fn new() -> Result<Self> {
+        Self::inside(&std::env::temp_dir())
+    }
+
+    /// A directory for a browser's profile. Ubuntu's browsers are snaps, which cannot see the system's temporary files.
+    pub(crate) fn for_profile() -> Result<Self> {
+        Self::inside(&crate::shell::target_dir()?.join("tmp"))
+    }
+
+    fn inside(parent: &Path) -> Result<Self> {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let number = COUNT.fetch_add(1, Ordering::Relaxed);
-        let path = std::env::temp_dir().join(format!("kraftscope-browser-{}-{number}", std::process::id()));
+        let path = parent.join(format!("kraftscope-browser-{}-{number}", std::process::id()));
         std::fs::create_dir_all(&path).with_context(|| format!("cannot create {}", path.display()))?;
         Ok(Self(path))
     }

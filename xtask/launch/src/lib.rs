@@ -2,6 +2,10 @@
 //!
 //! A job uses [`is_full`] and [`sample`] to decide how much to test. To report a skipped check or a flaky case, it
 //! prints a line that begins with [`SKIPPED`] or [`FLAKY`], and the runner repeats the line in its summary.
+mod programs;
+
+pub use programs::{find_program, python_in};
+
 use std::ffi::OsStr;
 
 /// The prefix of a line that names a skipped check and the reason.

@@ -21,7 +21,7 @@ pub(crate) fn kcat() -> Option<Command> {
 /// A Python program with kafka-python available.
 pub(crate) fn python(program: &str) -> Option<Command> {
     let folder = fetched("python", "kafka-python")?;
-    let mut python = found(Command::new(folder.join("bin/python")), "--version", "kafka-python")?;
+    let mut python = found(Command::new(test_support::python_in(&folder)), "--version", "kafka-python")?;
     python.arg(Path::new(PROGRAMS).join(program));
     Some(python)
 }
