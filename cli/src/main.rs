@@ -78,7 +78,8 @@ enum CliCommand {
 }
 
 fn main() -> ExitCode {
-    let given = command_line().try_get_matches();
+    // cmd and PowerShell leave wildcards to the program.
+    let given = command_line().try_get_matches_from(wild::args_os());
     let call = given.and_then(|given| Ok((Cli::from_arg_matches(&given)?, given)));
     match call {
         Ok((call, given)) => dispatch(call.verb, &given).unwrap_or_else(|message| {

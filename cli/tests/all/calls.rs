@@ -448,6 +448,12 @@ fn listening_beyond_loopback_requires_an_explicit_flag() {
 }
 
 #[test]
+fn wildcards_are_expanded_only_where_the_shell_does_not_expand_them() {
+    let (_, errors, succeeded) = call("run web/compare/leader-cras?.txt");
+    assert_eq!(succeeded, cfg!(windows), "{errors}");
+}
+
+#[test]
 fn a_usage_error_reports_the_location_and_the_remedy() {
     let wrong = file("wrong.txt", "brokers many\n----\n");
     // Each operating system has its own words for these errors.
