@@ -40,14 +40,11 @@ pub(crate) enum Form {
 }
 
 /// Compiles binaries in a single Cargo run. Each is named after its package.
+///
+/// The launcher has usually compiled them already, so a flag that is set only here would compile everything twice.
 pub(crate) fn compile(bins: &[&str], profile: Profile) -> Result<()> {
     let mut cargo = shell::cargo();
     cargo.args(["build", "--target", TARGET, "--profile", profile.name()]);
-    if profile == Profile::Release {
-        // Not inlining functions with large stack frames saves 1% of the download. Profiles cannot set this.
-        let flags = "['-Cllvm-args=-inline-max-stacksize=128']";
-        cargo.args(["--config", &format!("target.{TARGET}.rustflags={flags}")]);
-    }
     for bin in bins {
         cargo.args(["--package", bin, "--bin", bin]);
     }
