@@ -23,23 +23,23 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: rustup toolchain install
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: |
             ~/.cargo/registry
             target/debug
             target/wasm*
-          key: test-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
+          key: dist-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
       - name: Build dist with the page's address, and run the smoke tests on it
         run: cargo xtask test --dist
         env:
           KRAFTSCOPE_BROWSER: google-chrome
           KRAFTSCOPE_URL: ${{ steps.pages.outputs.base_url }}/
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist
   deploy:
@@ -54,4 +54,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -13,18 +13,42 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       strict: true
+  systems:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install
+      - name: Run the README's test command as a user does, which skips the checks that need Linux
+        run: CI=false cargo xtask test
+        shell: bash
+  semver:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+      - run: rustup toolchain install
+      - run: cargo install --locked cargo-semver-checks@0.51.0
+      - name: Check that programs written for the released libraries still compile
+        run: cargo semver-checks --workspace --baseline-rev 165ecdd9 --release-type minor
   mutants:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - run: cargo xtask mutants
   packages:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - run: cargo xtask package --verify
       - run: cargo doc --workspace --no-deps
@@ -34,7 +58,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - run: sudo apt-get update && sudo apt-get install --yes valgrind
       - name: Report a loss of more than 5 % in any workload
@@ -46,7 +70,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - name: Search for every historical bug, including those that are too slow for the tests
         run: cargo run --release --package kraftscope-cli -- zoo
@@ -61,12 +85,12 @@ jobs:
       MODE: ${{ matrix.mode }}
       SCRIPTS: 10
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - name: Play random scripts that no other night gets on a real Kafka cluster
         run: cargo xtask twin --random "$SCRIPTS" --seed $(( 1000 + GITHUB_RUN_NUMBER * SCRIPTS )) --mode "$MODE" --shrink
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: twin-${{ matrix.mode }}
           path: |
@@ -84,7 +108,7 @@ jobs:
       SHARDS: ${{ strategy.job-total }}
       SEEDS: 250000
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install
       - name: Fuzz a range of seeds that no other shard or night gets
         run: |

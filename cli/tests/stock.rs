@@ -53,7 +53,7 @@ fn passes_only_with_acks_all(name: &str, passed: &str, runner: impl Fn() -> Comm
 }
 
 #[test]
-fn the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
+fn interop_the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
     let Some(installed) = program::fetched("pytest", "pytest") else { return };
     passes_only_with_acks_all("pytest", "1 passed", || {
         program::with(Command::new(test_support::python_in(&installed)), ["-m", "pytest"])
@@ -61,7 +61,7 @@ fn the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
 }
 
 #[test]
-fn the_junit_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
+fn interop_the_junit_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
     let Some(installed) = program::fetched("junit", "JUnit") else { return };
     let maven = test_support::find_program("mvn").expect("Maven installed the dependencies");
     let repository = format!("-Dmaven.repo.local={}", installed.join("repository").display());

@@ -20,9 +20,10 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   package [--verify]                         build the npm package and the crates in target/package/; --verify then
                                              installs the command from those crates outside the clone, and runs it
   page FILE                                  write only the single-file build
-  test [--full] [--strict] [--native | --tidy | --clients | --browser [FILTER] | --dist [FILTER]]
-                                             run all checks and tests, or one suite. --clients runs kcat, kafka-python
-                                             and Kafka's Java client and tools against a simulated cluster; --dist
+  test [--full] [--strict] [--native | --rust | --kafka | --tidy | --browser [FILTER] | --dist [FILTER]]
+                                             run all checks and tests, or one suite. --kafka (or --clients) runs kcat,
+                                             kafka-python and Kafka's Java client and tools against a simulated cluster;
+                                             --rust runs all else that needs no browser, and --native runs both; --dist
                                              builds and smoke-tests dist/. --full runs long sweeps whole instead of a
                                              sample, and includes dist/ and the twin. CI=true implies --full and lets
                                              nothing be skipped; --strict also disables retries of failed browser cases

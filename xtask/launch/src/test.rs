@@ -16,10 +16,12 @@ const TOOLS: &str = "build the tools";
 const CLIENTS: &str = "install Kafka clients";
 /// The job that writes `dist/`.
 const DIST: &str = "build dist";
+/// The prefix of the tests that run Kafka or its clients. They are in the test programs `stock` and `twin`.
+const INTEROP: &str = "interop_";
 /// The budget of a default run after `cargo xtask serve`, in seconds on two idle cores.
 const BUDGET_SECONDS: u64 = 20 * 60;
 /// The budget of a full run in a fresh clone.
-const FULL_BUDGET_SECONDS: u64 = 50 * 60;
+const FULL_BUDGET_SECONDS: u64 = 45 * 60;
 /// What a default run leaves out.
 const NOT_FULL: &str = "dist, the twins of real Kafka clusters, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 
@@ -27,9 +29,11 @@ const NOT_FULL: &str = "dist, the twins of real Kafka clusters, and all but a sa
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Suite {
     All,
+    /// [`Suite::Rust`] and [`Suite::Kafka`].
     Native,
+    Rust,
     Tidy,
-    Clients,
+    Kafka,
     Browser,
     Dist,
 }
@@ -73,7 +77,8 @@ impl<'a> Options<'a> {
             let suite = match arg.as_str() {
                 "--native" => Suite::Native,
                 "--tidy" => Suite::Tidy,
-                "--clients" => Suite::Clients,
+                "--rust" => Suite::Rust,
+                "--kafka" | "--clients" => Suite::Kafka,
                 "--browser" => Suite::Browser,
                 "--dist" => Suite::Dist,
                 "--strict" => {
@@ -109,36 +114,18 @@ impl<'a> Options<'a> {
     }
 
     fn lanes(&self) -> Vec<Vec<Job>> {
-        let page = || Job::new("build the page", 600, cargo::build_page("wasm-dev"));
-        let browser = || match self.suite {
-            Suite::All if !self.full && self.filter.is_empty() => {
-                self.browser("browser tests", 480, &["test", "--sample"])
-            }
-            _ => self.browser("browser tests", self.seconds(960, 1800), &["test", self.filter]),
-        };
         let clients = || Job::new(CLIENTS, 120, xtask("clients")).after(TOOLS);
         let mut lanes = match self.suite {
-            // Browsers may have to be installed, and only one apt-get can run at a time.
-            Suite::All => vec![self.native(), vec![page(), browser().after(CLIENTS)], vec![clients()]],
+            Suite::All => vec![self.native(), self.page(), vec![clients()]],
             Suite::Native => vec![self.native(), vec![clients()]],
+            Suite::Rust => vec![self.native()],
             Suite::Tidy => Vec::new(),
-            Suite::Clients => {
+            Suite::Kafka => {
                 let tools = Job::new(TOOLS, 120, cargo(&["build", "--workspace", "--bin", "xtask"]));
-                let tests = cargo(&["test", "--workspace", "--test", "stock", "--", "--nocapture"]);
-                vec![vec![tools, clients(), Job::new("stock clients", 480, tests)]]
+                vec![vec![tools, clients(), kafka_tests()]]
             }
-            Suite::Browser => vec![vec![self.tools()], vec![page(), browser().after(TOOLS)]],
-            Suite::Dist => vec![vec![self.tools()], Vec::new()],
+            Suite::Browser | Suite::Dist => vec![vec![self.tools()], self.page()],
         };
-        if self.builds_dist() {
-            let mut dist = cargo::built("xtask-dist");
-            dist.arg("dist");
-            let filter = if self.suite == Suite::Dist { self.filter } else { "" };
-            // Link-time optimisation uses few cores, so it should not be the last job left.
-            let before_native_tests = lanes[0].len() - usize::from(self.suite == Suite::All);
-            lanes[0].insert(before_native_tests, Job::new(DIST, 600, dist));
-            lanes[1].push(self.browser("smoke tests of dist", 180, &["test", "--dist", filter]).after(DIST));
-        }
         for job in lanes.iter_mut().flatten() {
             job.command.envs(self.ci.then_some(("CI", "true")));
             job.command.envs(self.full.then_some((launch::FULL_VAR, "true")));
@@ -146,25 +133,50 @@ impl<'a> Options<'a> {
         lanes
     }
 
+    /// The jobs that build and test the page. A run that builds `dist` uses that build for all browser cases: this saves
+    /// a second compilation, and the cases run faster.
+    fn page(&self) -> Vec<Job> {
+        // Browsers may have to be installed, and only one apt-get can run at a time.
+        let prerequisite = if self.suite == Suite::All { CLIENTS } else { TOOLS };
+        let profile = if self.builds_dist() { "wasm-release" } else { "wasm-dev" };
+        let mut jobs = vec![Job::new("build the page", 600, cargo::build_page(profile))];
+        if self.builds_dist() {
+            let mut dist = cargo::built("xtask-dist");
+            dist.arg("dist");
+            jobs.push(Job::new(DIST, 300, dist).after(prerequisite));
+            let filter = if self.suite == Suite::Dist { self.filter } else { "" };
+            jobs.push(self.browser("smoke tests of dist", 180, &["test", "--dist", filter]));
+        }
+        let (budget, args): (u64, &[&str]) = match self.suite {
+            Suite::Dist => return jobs,
+            Suite::All if self.full => (1500, &["test", "--release", self.filter]),
+            Suite::All if self.filter.is_empty() => (480, &["test", "--sample"]),
+            _ => (self.seconds(960, 1800), &["test", self.filter]),
+        };
+        jobs.push(self.browser("browser tests", budget, args).after(prerequisite));
+        jobs
+    }
+
     /// The jobs that need no browser.
     fn native(&self) -> Vec<Job> {
         let mut clippy = cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
         // Recording incremental state slows a first run down, and unchanged crates are skipped without it.
         clippy.env("CARGO_INCREMENTAL", "0");
-        vec![
+        let mut jobs = vec![
             Job::new("formatting", 20, cargo(&["fmt", "--all", "--check"])),
             self.tools(),
             Job::new("tidy", 20, xtask("tidy")),
             Job::new("JavaScript", 30, xtask("scripts")),
             Job::new("clippy", 300, clippy),
             Job::new("build the native tests", 420, cargo(&["test", "--workspace", "--no-run"])),
-            Job::new(
-                "native tests",
-                self.seconds(240, 600),
-                cargo(&["test", "--workspace", "--no-fail-fast", "--", "--quiet"]),
-            )
-            .after(CLIENTS),
-        ]
+        ];
+        // They mostly wait, so they should run while the other lane is still busy.
+        if self.suite != Suite::Rust {
+            jobs.push(kafka_tests());
+        }
+        let tests = cargo(&["test", "--workspace", "--no-fail-fast", "--", "--quiet", "--skip", INTEROP]);
+        jobs.push(Job::new("native tests", self.seconds(240, 600), tests));
+        jobs
     }
 
     fn tools(&self) -> Job {
@@ -191,6 +203,13 @@ impl<'a> Options<'a> {
         browser.env("KRAFTSCOPE_CLI", program("kraftscope"));
         Job::new(title, budget_seconds, browser).drives_browsers()
     }
+}
+
+/// Stock clients against a simulated cluster and, in a full run, the twin.
+fn kafka_tests() -> Job {
+    let mut tests = cargo(&["test", "--workspace", "--no-fail-fast", "--test", "stock", "--test", "twin"]);
+    tests.args(["--", "--nocapture", INTEROP]);
+    Job::new("Kafka tests", 480, tests).after(CLIENTS)
 }
 
 fn xtask(command: &str) -> Command {
@@ -227,8 +246,27 @@ mod tests {
     }
 
     #[test]
+    fn the_suites_of_the_workflow_together_run_every_job() {
+        let workflow = include_str!("../../../.github/workflows/ci.yml");
+        let suites = workflow.lines().find_map(|line| line.trim().strip_prefix("suite: [")).unwrap();
+        let suites = suites.trim_end_matches(']').split(", ");
+        let parts: Vec<Job> =
+            suites.flat_map(|suite| jobs(&format!("test --{suite}"), true).unwrap()).collect();
+        for job in jobs("test", true).unwrap() {
+            assert!(parts.iter().any(|part| part.title == job.title), "{}", job.title);
+        }
+    }
+
+    #[test]
+    fn a_full_run_compiles_only_the_release_page() {
+        assert_eq!(titles_with("wasm-release", "test", true), ["build the page"]);
+        assert_eq!(titles_with("--release", "test", true), ["browser tests"]);
+        assert!(titles_with("wasm-dev", "test", true).is_empty());
+    }
+
+    #[test]
     fn strict_forbids_retries_and_skips_and_ci_only_skips() {
-        assert_eq!(titles_with("--strict", "test --strict", false), ["browser tests", "smoke tests of dist"]);
+        assert_eq!(titles_with("--strict", "test --strict", false), ["smoke tests of dist", "browser tests"]);
         assert!(titles_with("--strict", "test", true).is_empty());
         let in_ci =
             |job: &Job| job.command.get_envs().any(|env| env == ("CI".as_ref(), Some("true".as_ref())));

@@ -68,7 +68,7 @@ impl Progress {
 }
 
 #[test]
-fn kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
+fn interop_kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
     let Some(consumer) = program::kcat() else { return };
     let (live, _news) = live(&format!("{QUICK}{ORDERS}"));
     let brokers = bootstrap(&live);
@@ -95,20 +95,20 @@ fn kcat_writes_and_reads_in_a_group_while_the_leader_dies() {
 }
 
 #[test]
-fn kafka_python_writes_and_reads_in_a_group_while_the_leader_dies() {
+fn interop_kafka_python_writes_and_reads_in_a_group_while_the_leader_dies() {
     let Some(program) = program::python("steady.py") else { return };
     steady(program, "kafka-python", []);
 }
 
 #[test]
-fn the_java_client_writes_and_reads_in_a_group_while_the_leader_dies() {
+fn interop_the_java_client_writes_and_reads_in_a_group_while_the_leader_dies() {
     let Some(program) = program::java("Steady.java") else { return };
     steady(program, "java", ["classic"]);
 }
 
 /// Source: KIP-848.
 #[test]
-fn the_java_client_recovers_with_the_consumer_protocol() {
+fn interop_the_java_client_recovers_with_the_consumer_protocol() {
     let Some(program) = program::java("Steady.java") else { return };
     steady(program, "java-consumer", ["consumer"]);
 }
@@ -131,7 +131,7 @@ fn steady<const N: usize>(program: std::process::Command, name: &str, more: [&st
 }
 
 #[test]
-fn kcat_reads_records_that_are_only_in_the_remote_tier() {
+fn interop_kcat_reads_records_that_are_only_in_the_remote_tier() {
     let Some((producer, consumer)) = program::kcat().zip(program::kcat()) else { return };
     let (live, _news) = live(&format!(
         "{QUICK}set remote.log.storage.system.enable true\nset remote.log.manager.task.interval.ms 100\n\

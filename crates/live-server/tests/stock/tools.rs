@@ -58,7 +58,7 @@ fn compared<'a>(command: &str, printed: &'a str) -> impl Iterator<Item = String>
 }
 
 #[test]
-fn kafkas_tools_print_the_same_output_as_with_real_kafka() {
+fn interop_kafkas_tools_print_the_same_output_as_with_real_kafka() {
     let Some(program) = program::java("Tools.java") else { return };
     let real = std::env::var("KRAFTSCOPE_RECORD").ok();
     assert!(real.iter().all(|real| real.starts_with("127.0.0.1:")), "the address must be a loopback address");

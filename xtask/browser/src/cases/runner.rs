@@ -42,15 +42,16 @@ struct Runner {
 
 /// Runs every case whose `area::name` contains a `|`-separated part of the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
 /// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
-/// runs only the first [`SAMPLED_CASES`] of each area.
+/// runs only the first [`SAMPLED_CASES`] of each area. `--release` builds the page as `dist` does.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let (strict, dist, is_sample) = (args.flag("--strict"), args.flag("--dist"), args.flag("--sample"));
+    let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
     let filter = args.word().unwrap_or_default();
     args.finish()?;
     let (in_chromium, elsewhere) = select(&filter, dist);
     let in_chromium = if is_sample { first_of_each_area(in_chromium) } else { in_chromium };
     ensure!(!in_chromium.is_empty() || !elsewhere.is_empty(), "no browser test has `{filter}` in its name");
-    let stage = if dist { Stage::of_dist()? } else { Stage::new(Profile::Dev)? };
+    let stage = if dist { Stage::of_dist()? } else { Stage::new(profile)? };
     let runner = Runner { stage, strict, tally: Mutex::default() };
     let (next_case, next_engine) = (AtomicUsize::new(0), AtomicUsize::new(0));
     let work = || {
