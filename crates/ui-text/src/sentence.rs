@@ -87,10 +87,9 @@ pub fn why(words: &Words<'_>, at: Option<NodeId>, note: &Note) -> String {
 /// a lifted limit its own sentence.
 fn key(kind: &str, note: &Note, name: &'static str) -> &'static str {
     match note {
-        Note::LeaderElected { choice: LeaderChoice::Unclean | LeaderChoice::LastKnown, .. }
-            if kind == "why" =>
-        {
-            "LeaderElected.unclean"
+        Note::LeaderElected { choice: LeaderChoice::Unclean, .. } if kind == "why" => "LeaderElected.unclean",
+        Note::LeaderElected { choice: LeaderChoice::LastKnown, .. } if kind == "why" => {
+            "LeaderElected.last-known"
         }
         Note::LimitSet { value, .. } if kind == "note" && value.as_str() == "none" => "LimitSet.none",
         _ => name,

@@ -12,6 +12,8 @@ mod machines;
 mod notes;
 mod records;
 mod sites;
+#[cfg(test)]
+mod tests;
 mod tiers;
 
 pub use election::Ballot;

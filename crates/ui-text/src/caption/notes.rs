@@ -108,7 +108,8 @@ impl Draft<'_> {
                     {
                         "leader.chosen"
                     }
-                    Some(LeaderChoice::Unclean | LeaderChoice::LastKnown) => "leader.unclean",
+                    Some(LeaderChoice::Unclean) => "leader.unclean",
+                    Some(LeaderChoice::LastKnown) => "leader.last-known",
                     Some(LeaderChoice::Eligible) => "leader.eligible",
                     Some(LeaderChoice::InSync | LeaderChoice::Preferred) => "leader.in-sync",
                     None => "leader",
@@ -127,7 +128,7 @@ impl Draft<'_> {
                 match (note, api) {
                     (Note::MetadataLogTruncated { .. }, _) => "truncate.metadata",
                     (_, Some((Api::OffsetForLeaderEpoch, _))) => "truncate.epoch",
-                    (_, Some((Api::Fetch, false) | (Api::AppendEntries, _))) => "truncate",
+                    (_, Some((Api::Fetch, false) | (Api::AppendEntries, _))) => "truncate.diverged",
                     (Note::LogTruncated { hw, .. }, _) if hw == to => "truncate.hw",
                     _ => "truncate",
                 }
