@@ -16,7 +16,6 @@ use super::murmur2::partition_for_key;
 use super::partitioner::{BuiltInPartitioner, LoadStats, PartitionerContext};
 use super::transaction::TransactionManager;
 use crate::config::Settings;
-use crate::hint::Hint;
 use crate::id::{NodeId, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::record::Record;
@@ -24,13 +23,14 @@ use crate::short::{ShortMap, ShortSet};
 use crate::time::Time;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
+use core::ops::Bound::{Excluded, Included, Unbounded};
 use serde::Serialize;
 
 /// The batch queues, and the sticky partitioner of each topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RecordAccumulator {
-    /// The batches of each partition, in send order. Add batches only through the methods.
+    /// The batches of each partition, in send order.
     pub queues: BTreeMap<TopicPartition, VecDeque<Batch>>,
     /// The sticky partitioner of each topic.
     pub partitioners: ShortMap<TopicId, BuiltInPartitioner>,
@@ -39,33 +39,6 @@ pub struct RecordAccumulator {
     drained_last: ShortMap<NodeId, TopicPartition>,
     /// The bytes of `buffer.memory` that incomplete batches hold.
     memory: u64,
-    #[serde(skip)]
-    waiting: Hint<Waiting>,
-}
-
-/// What is known about the queued batches. The sender runs after every input, when most queues are empty.
-/// Skipping those halves a producer's work with 60 partitions.
-#[derive(Clone, Debug, Default)]
-struct Waiting {
-    /// No batch was created before this time.
-    since: Time,
-    /// A sorted superset of the partitions that have a batch, unless the queues have never been searched.
-    partitions: Option<Vec<TopicPartition>>,
-}
-
-impl Waiting {
-    fn add(&mut self, batch: &Batch) {
-        self.since = self.since.min(batch.created);
-        if let Some(partitions) = &mut self.partitions
-            && let Err(place) = partitions.binary_search(&batch.partition)
-        {
-            partitions.insert(place, batch.partition);
-        }
-    }
-
-    fn among(&mut self, queues: &BTreeMap<TopicPartition, VecDeque<Batch>>) -> &mut Vec<TopicPartition> {
-        self.partitions.get_or_insert_with(|| queues.keys().copied().collect())
-    }
 }
 
 /// A record to be appended to a partition's queue.
@@ -170,7 +143,6 @@ impl RecordAccumulator {
             Record { count: Batch::capacity(&record, settings.batch_records).min(record.count), ..record };
         let mut batch = Batch::new(partition, first, now);
         batch.memory = memory;
-        self.waiting.0.add(&batch);
         queue.push_back(batch);
         (first.count, first.bytes() as u32)
     }
@@ -206,21 +178,21 @@ impl RecordAccumulator {
         now: Time,
     ) -> (Ready, Option<Time>) {
         self.update_load_stats(metadata, settings);
-        let (mut ready, mut expiry) = (Ready::default(), None);
-        self.waiting.0.among(&self.queues).retain(|&partition| {
-            let Some(queue) = self.queues.get_mut(&partition) else { return false };
+        let mut ready = Ready::default();
+        let mut expiry = None;
+        for (&partition, queue) in &mut self.queues {
             let waiting = queue.len();
-            let Some(batch) = queue.front_mut() else { return false };
+            let Some(batch) = queue.front_mut() else { continue };
             let deadline = batch.deadline(settings);
             expiry = Some(expiry.map_or(deadline, |expiry| deadline.min(expiry)));
             let known = metadata.partitions.get(&partition);
             batch.maybe_update_leader_epoch(known.and_then(|known| known.epoch));
             let Some(leader) = known.and_then(|known| known.leader) else {
                 ready.unknown_leader = true;
-                return true;
+                continue;
             };
             if muted.contains(&partition) {
-                return true;
+                continue;
             }
             let full = waiting > 1 || batch.is_full(settings.batch_records);
             let due = batch.backs_off_until(now).or_else(|| {
@@ -233,8 +205,7 @@ impl RecordAccumulator {
                 }
                 Some(due) => ready.next = Some(ready.next.map_or(due, |next| next.min(due))),
             }
-            true
-        });
+        }
         (ready, expiry)
     }
 
@@ -285,28 +256,27 @@ impl RecordAccumulator {
         let mut batches = Vec::new();
         let mut last = None;
         let start = self.drained_last.get(&node).copied().unwrap_or_default();
-        let waiting = self.waiting.0.among(&self.queues);
-        let (before, after) = waiting.split_at(waiting.partition_point(|&partition| partition < start));
-        for &partition in after.iter().chain(before) {
-            if metadata.leader(partition) != Some(node) || muted.contains(&partition) {
-                continue;
+        'round: for half in [(Included(start), Unbounded), (Unbounded, Excluded(start))] {
+            for (&partition, queue) in self.queues.range_mut::<TopicPartition, _>(half) {
+                let Some(first) = queue.front_mut() else { continue };
+                if metadata.leader(partition) != Some(node) || muted.contains(&partition) {
+                    continue;
+                }
+                last = Some(partition);
+                if first.backs_off_until(now).is_some() {
+                    continue;
+                }
+                bytes += first.bytes();
+                if bytes > u64::from(max_bytes) && !batches.is_empty() {
+                    break 'round;
+                }
+                if transactions.as_deref_mut().is_some_and(|transactions| !transactions.admit(first)) {
+                    break 'round;
+                }
+                let Some(mut batch) = queue.pop_front() else { continue };
+                (batch.closed, batch.was_renumbered) = (true, false);
+                batches.push(batch);
             }
-            let Some(queue) = self.queues.get_mut(&partition) else { continue };
-            let Some(first) = queue.front_mut() else { continue };
-            last = Some(partition);
-            if first.backs_off_until(now).is_some() {
-                continue;
-            }
-            bytes += first.bytes();
-            if bytes > u64::from(max_bytes) && !batches.is_empty() {
-                break;
-            }
-            if transactions.as_deref_mut().is_some_and(|transactions| !transactions.admit(first)) {
-                break;
-            }
-            let Some(mut batch) = queue.pop_front() else { continue };
-            (batch.closed, batch.was_renumbered) = (true, false);
-            batches.push(batch);
         }
         if (transactions.is_some() || bytes > u64::from(max_bytes))
             && let Some(last) = last
@@ -319,7 +289,6 @@ impl RecordAccumulator {
     /// Returns a failed batch to the front of its queue, after any batches with lower sequence numbers (`reenqueue`,
     /// `insertInSequenceOrder`).
     pub fn reenqueue(&mut self, batch: Batch) {
-        self.waiting.0.add(&batch);
         let queue = self.queues.entry(batch.partition).or_default();
         let comes_before = |other: &&Batch| other.has_sequence() && other.base_sequence < batch.base_sequence;
         let place = if batch.has_sequence() { queue.iter().take_while(comes_before).count() } else { 0 };
@@ -329,15 +298,11 @@ impl RecordAccumulator {
     /// Removes and returns the batches that have exceeded `delivery.timeout.ms` (`expiredBatches`).
     pub fn take_expired(&mut self, settings: &Settings, now: Time) -> Vec<Batch> {
         let mut expired = Vec::new();
-        if now < self.waiting.0.since + settings.delivery_timeout {
-            return expired;
-        }
         for queue in self.queues.values_mut() {
             while queue.front().is_some_and(|batch| batch.deadline(settings) <= now) {
                 expired.extend(queue.pop_front());
             }
         }
-        self.waiting.0.since = self.queues.values().flatten().map(|batch| batch.created).fold(now, Time::min);
         expired
     }
 

@@ -28,7 +28,6 @@ use crate::world::words::Names;
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::hash::{Hash, Hasher};
 use kraftscope_protocol::id::{DirectoryId, Incarnation, LeaderEpoch, NodeId, NodeKind, TopicPartition};
 use kraftscope_protocol::kraft::Quorum;
 use kraftscope_protocol::metadata::image::Image;
@@ -115,18 +114,8 @@ pub struct World {
 }
 
 /// Maps node ids to slot indexes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct SlotIndex {
-    places: Arc<[u16]>,
-    /// The first index of each [`NodeKind`] in the order of its variants, followed by the number of slots.
-    kinds: [u16; 6],
-}
-
-impl Hash for SlotIndex {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.places.hash(state);
-    }
-}
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct SlotIndex(Arc<[u16]>);
 
 const NO_SLOT: u16 = u16::MAX;
 
@@ -137,12 +126,11 @@ impl SlotIndex {
         for (place, id) in ids.iter().enumerate() {
             places[usize::from(id.0)] = place as u16;
         }
-        let kinds = core::array::from_fn(|kind| ids.partition_point(|id| (id.kind() as usize) < kind) as u16);
-        SlotIndex { places: places.into(), kinds }
+        SlotIndex(places.into())
     }
 
     fn get(&self, id: NodeId) -> usize {
-        usize::from(self.places.get(usize::from(id.0)).copied().unwrap_or(NO_SLOT))
+        usize::from(self.0.get(usize::from(id.0)).copied().unwrap_or(NO_SLOT))
     }
 }
 
@@ -203,8 +191,7 @@ impl World {
 
     /// Nodes of one kind.
     pub fn of_kind(&self, kind: NodeKind) -> impl Iterator<Item = &Slot> + '_ {
-        let [from, to] = [kind as usize, kind as usize + 1].map(|kind| usize::from(self.places.kinds[kind]));
-        self.slots[from..to].iter()
+        self.slots.iter().filter(move |slot| slot.id.kind() == kind)
     }
 
     /// The voters of the metadata quorum according to the leader of the highest epoch or, if there is no leader, the

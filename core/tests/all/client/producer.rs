@@ -2,11 +2,13 @@
 
 use super::harness::{Harness, ORDERS, broker, cluster, hint, orders, plain, steady, text};
 use expect_test::expect;
+use kraftscope_core::client::batch::Batch;
 use kraftscope_core::client::sender::Fate;
 use kraftscope_core::client::{Producer, ProducerSpec};
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicId};
-use kraftscope_core::node::Command;
+use kraftscope_core::node::{Command, Input, Timer};
+use kraftscope_core::record::Record;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::ErrorCode;
 use std::sync::Arc;
@@ -503,4 +505,31 @@ fn the_state_is_plain_data() {
     {
     }
     plain(&harness(steady()).client);
+}
+
+/// Adds a batch through the public field, as a program may, and wakes the sender.
+fn push_batch(harness: &mut Harness<Producer>, created: Time) {
+    let batch = Batch::new(orders(0), Record::new(text(""), NodeId::producer(1), 0), created);
+    harness.client.accumulator.queues.entry(orders(0)).or_default().push_back(batch);
+    harness.input(Input::Fire(Timer::ProducerSend));
+}
+
+#[test]
+fn a_batch_pushed_into_the_queues_is_sent() {
+    let mut harness = harness(steady());
+    let now = harness.now;
+    push_batch(&mut harness, now);
+    harness.wait_ms(5).acknowledge(0);
+    assert_eq!(harness.client.acknowledged, 1);
+}
+
+#[test]
+fn a_batch_pushed_into_the_queues_expires_by_its_creation_time() {
+    let mut harness = harness(steady());
+    harness.wait(Span::secs(200)).crash(1);
+    let created = Time::ZERO + Span::secs(100);
+    push_batch(&mut harness, created);
+    harness.wait(Span::secs(30));
+    let outcome = harness.client.history.last().map(|delivery| (delivery.at, delivery.fate));
+    assert_eq!(outcome, Some((created + steady().delivery_timeout, Fate::TimedOut)));
 }

@@ -1,7 +1,7 @@
 //! The default cluster runs, is deterministic, and can be paused.
 
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::id::{NodeId, NodeKind, StepId};
 use kraftscope_core::node::Loss;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Condition;
@@ -172,4 +172,12 @@ fn every_record_of_an_acknowledged_batch_is_marked() {
         cells.fold((0, 0), |(marked, all), cell| (marked + u32::from(cell.acknowledged), all + 1));
     assert_eq!(marked, view.producers[0].acknowledged);
     assert!(all - marked <= 1, "{marked} of {all} records are marked");
+}
+
+#[test]
+fn the_nodes_of_a_kind_follow_a_change_to_the_public_slots() {
+    let mut world = opened().sim().world().clone();
+    world.slots.retain(|slot| slot.id != NodeId::broker(2));
+    let brokers: Vec<NodeId> = world.of_kind(NodeKind::Broker).map(|slot| slot.id).collect();
+    assert_eq!(brokers, [NodeId::broker(1), NodeId::broker(3)]);
 }
