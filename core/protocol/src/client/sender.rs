@@ -42,7 +42,7 @@ pub struct ProduceInFlight {
 pub struct SentBatch {
     /// The partition, which stays muted until the response arrives even if the batch has expired.
     pub partition: TopicPartition,
-    /// The batch; `None` once it has been reported to the application as expired.
+    /// The batch; `None` once it has been reported to the application as expired or aborted.
     pub batch: Option<Batch>,
     /// The last sequence number of an expired batch, if it had one. A late response still shows whether the batch was
     /// appended.
@@ -92,6 +92,7 @@ impl Producer {
     pub(super) fn run_sender(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let failed = self.network.maybe_begin_anew(now, out);
         self.fail_requests(&failed, ErrorCode::NetworkException, now, out);
+        self.maybe_abort_batches(now, out);
         // Expiring a batch may require an epoch bump.
         if !self.obtain_producer_id(now, out)
             || (self.expire(settings, now, out) && !self.obtain_producer_id(now, out))
@@ -293,10 +294,7 @@ impl Producer {
             if let Some(transactions) = &mut self.transactions {
                 transactions.on_failed(&batch, renumber);
             }
-            self.failed = self.failed.saturating_add(batch.count());
-            let (partition, first, count) = (batch.partition, batch.first(), batch.count());
-            out.note(Note::ProduceFailed { partition, error, first, count });
-            self.remember(&batch, Fate::Failed(error), now);
+            self.fail_batch(&batch, error, now, out);
             self.fail_transaction(error, now, out);
         }
     }
@@ -318,8 +316,33 @@ impl Producer {
 
     /// Fails a batch whose transaction was aborted before the batch was sent.
     pub(super) fn drop_unsent(&mut self, batch: &Batch, now: Time, out: &mut Out) {
+        self.fail_batch(batch, ErrorCode::OperationNotAttempted, now, out);
+    }
+
+    /// Fails every incomplete batch after a fatal error, without waiting for responses (`maybeAbortBatches`). A batch
+    /// that was sent may still be appended.
+    fn maybe_abort_batches(&mut self, now: Time, out: &mut Out) {
+        let Some(error) = self.transaction.as_ref().and_then(|transaction| transaction.fatal_error) else {
+            return;
+        };
+        let in_flight = self.in_flight.iter_mut().flat_map(|request| &mut request.batches);
+        let mut batches: Vec<Batch> = in_flight.filter_map(|sent| sent.batch.take()).collect();
+        let unsent = self.accumulator.take_unsent();
+        batches.extend(self.accumulator.queues.values_mut().flat_map(core::mem::take));
+        for batch in batches {
+            if let Some(transactions) = &mut self.transactions {
+                transactions.on_failed(&batch, false);
+            }
+            self.fail_batch(&batch, error, now, out);
+        }
+        for batch in unsent {
+            self.drop_unsent(&batch, now, out);
+        }
+    }
+
+    /// Reports a batch to the application as failed.
+    fn fail_batch(&mut self, batch: &Batch, error: ErrorCode, now: Time, out: &mut Out) {
         let (partition, first, count) = (batch.partition, batch.first(), batch.count());
-        let error = ErrorCode::OperationNotAttempted;
         self.failed = self.failed.saturating_add(count);
         out.note(Note::ProduceFailed { partition, error, first, count });
         self.remember(batch, Fate::Failed(error), now);

@@ -165,3 +165,19 @@ fn a_coordinator_that_has_moved_is_looked_up_again() {
     harness.wait_ms(100);
     assert_eq!(asks(&harness), ["FindCoordinator"]);
 }
+
+/// Source: `Sender.maybeAbortBatches`, `RecordAccumulator.abortBatches`.
+#[test]
+fn a_fatal_error_fails_the_batches_that_are_in_flight_or_await_a_retry() {
+    let mut harness = harness(Release::V4_2);
+    call(&mut harness, TransactionCommand::Begin);
+    for _ in 0..3 {
+        send(&mut harness);
+    }
+    harness.refuse(ErrorCode::NotEnoughReplicas, None).refuse(ErrorCode::InvalidProducerIdMapping, None);
+    assert_eq!(phase(&harness), Phase::FatalError);
+    assert_eq!(harness.client.failed, 3);
+    assert_eq!(harness.client.accumulator.memory(), 0);
+    harness.acknowledge(0);
+    assert_eq!(harness.client.acknowledged, 0, "a batch completes only once");
+}

@@ -4,7 +4,7 @@
 //! Sequence numbers are managed by [`super::transaction`] and batches by [`super::sender`]. Invariants: records are
 //! sent only within a transaction; before version 2, a record is sent only after its partition has been added; a
 //! transaction ends only when all its records have completed; after a record fails, the transaction can only be
-//! aborted.
+//! aborted; after a fatal error, every incomplete batch fails.
 //! Source: `TransactionManager` with a transactional id, `Sender.maybeSendAndPollTransactionalRequest`; KIP-98,
 //! KIP-360, KIP-890.
 //!
@@ -97,6 +97,9 @@ pub struct Transactional {
     caller: Option<CallId>,
     /// Whether a record has failed, so that a new epoch is needed after the abort.
     needs_epoch: bool,
+    /// The error that batches fail with in [`Phase::FatalError`] (`lastError`).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) fatal_error: Option<ErrorCode>,
 }
 
 /// The next request to send.
@@ -125,6 +128,7 @@ impl Transactional {
             not_before: Time::ZERO,
             caller: None,
             needs_epoch: false,
+            fatal_error: None,
         }
     }
 
@@ -229,7 +233,7 @@ impl Producer {
     /// Handles a permanent record failure, after which the transaction can only be aborted.
     pub(super) fn fail_transaction(&mut self, error: ErrorCode, now: Time, out: &mut Out) {
         if self.is_fatal(error) {
-            return self.fail_fatally(error, now, out);
+            return self.fail_fatally(error, out);
         }
         let version_2 = self.settings.features.transaction_version_2;
         let Some(transaction) = self.transaction.as_mut() else { return };

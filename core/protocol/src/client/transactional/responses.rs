@@ -80,7 +80,7 @@ impl Producer {
 
     fn on_transaction_error(&mut self, error: ErrorCode, adds: bool, now: Time, out: &mut Out) {
         if self.is_fatal(error) {
-            return self.fail_fatally(error, now, out);
+            return self.fail_fatally(error, out);
         }
         let backoff = self.settings.retry_backoff;
         let Some(transaction) = self.transaction.as_mut() else { return };
@@ -105,7 +105,7 @@ impl Producer {
             ErrorCode::TransactionAbortable | ErrorCode::InvalidProducerIdMapping => {
                 self.fail_transaction(error, now, out);
             }
-            _ => self.fail_fatally(error, now, out),
+            _ => self.fail_fatally(error, out),
         }
     }
 
@@ -117,22 +117,22 @@ impl Producer {
     }
 
     /// The producer cannot continue, and its application has to close it (`transitionToFatalError`).
-    pub(super) fn fail_fatally(&mut self, error: ErrorCode, now: Time, out: &mut Out) {
+    pub(super) fn fail_fatally(&mut self, error: ErrorCode, out: &mut Out) {
         let is_fenced = !self.is_fatal(error);
         let Some(transaction) = self.transaction.as_mut().filter(|it| it.phase != Phase::FatalError) else {
             return;
         };
         let id = transaction.spec.id;
         transaction.phase = Phase::FatalError;
+        // From a coordinator, both errors mean that the producer is fenced.
+        transaction.fatal_error =
+            Some(if error == ErrorCode::InvalidProducerEpoch { ErrorCode::ProducerFenced } else { error });
         out.note(if is_fenced {
             Note::ProducerFenced { id, error }
         } else {
             Note::ProducerFailed { id, error }
         });
         transaction.answer(Outcome::Refused(error), out);
-        for batch in self.accumulator.take_unsent() {
-            self.drop_unsent(&batch, now, out);
-        }
     }
 
     /// Completes the transaction after the coordinator has decided it, or when the coordinator never knew about it.
