@@ -18,6 +18,7 @@ use super::rafts::{RaftReplicas, ReadRequest};
 use super::retention::Housekeeping;
 use super::tiered::RemoteLogManager;
 use super::transactions::DelayedMarkers;
+use super::verification::Verification;
 use crate::config::Settings;
 use crate::id::{BrokerEpoch, Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
@@ -235,7 +236,7 @@ impl ReplicaManager {
                 self.on_fetch_response(now, image, ctx, (from, correlation), response, out);
             }
             Message::ProduceRequest(request) => {
-                self.on_produce(now, image, (from, correlation), request, out)
+                self.on_produce(now, image, (from, correlation), request, None, out)
             }
             Message::AlterPartitionResponse(response) => {
                 self.on_alter_partition_response(now, image, ctx, (from, correlation), response, out);
@@ -262,6 +263,22 @@ impl ReplicaManager {
             }
             _ => {}
         }
+        self.serve_held_back(now, image, out);
+    }
+
+    /// Like [`ReplicaManager::on_message`], for a produce request that the transaction coordinator has verified.
+    pub(crate) fn on_verified_produce(
+        &mut self,
+        now: Time,
+        image: &Image,
+        envelope: Envelope,
+        verification: Verification,
+        out: &mut Out,
+    ) {
+        let Message::ProduceRequest(request) = envelope.message else { return };
+        self.forget_answers(now);
+        self.update_throttle(now, image);
+        self.on_produce(now, image, (envelope.from, envelope.correlation), request, Some(verification), out);
         self.serve_held_back(now, image, out);
     }
 

@@ -48,6 +48,7 @@ pub mod tiered;
 pub mod transactions;
 mod truncation;
 mod validation;
+pub(crate) mod verification;
 mod watermark;
 
 pub use disk::{DiskFault, LogDir, ReplicaDisk, ReplicaLog};

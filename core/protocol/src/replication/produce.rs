@@ -16,6 +16,7 @@ use super::manager::ReplicaManager;
 use super::partition::{Partition, Role};
 use super::producer_state::Verdict;
 use super::purgatory::{DelayedBatch, DelayedProduce};
+use super::verification::Verification;
 use super::{rule_hooks, validation};
 use crate::config::{Acks, CleanupPolicy};
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
@@ -38,6 +39,8 @@ pub struct HeldProduce {
     pub(super) from: NodeId,
     correlation: Correlation,
     request: ProduceRequest,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    verification: Option<Verification>,
 }
 
 /// Validates a batch that starts with this record against its producer's state.
@@ -78,13 +81,15 @@ impl ReplicaManager {
         image: &Image,
         (from, correlation): (NodeId, Correlation),
         request: ProduceRequest,
+        verification: Option<Verification>,
         out: &mut Out,
     ) {
         let waits = self.is_busy_with(from) || self.held_back.iter().any(|held| held.from == from);
         if waits && !*request.from_many {
-            self.held_back.push_back(HeldProduce { from, correlation, request });
+            let verification = verification.or_else(|| Verification::of(self, &request));
+            self.held_back.push_back(HeldProduce { from, correlation, request, verification });
         } else {
-            self.handle_produce(now, image, (from, correlation), request, out);
+            self.handle_produce(now, image, (from, correlation), request, verification, out);
         }
     }
 
@@ -96,9 +101,10 @@ impl ReplicaManager {
     /// Handles the queued produce requests that are no longer blocked.
     pub(super) fn serve_held_back(&mut self, now: Time, image: &Image, out: &mut Out) {
         while let Some(next) = self.held_back.iter().position(|held| !self.is_busy_with(held.from))
-            && let Some(HeldProduce { from, correlation, request }) = self.held_back.remove(next)
+            && let Some(HeldProduce { from, correlation, request, verification }) =
+                self.held_back.remove(next)
         {
-            self.handle_produce(now, image, (from, correlation), request, out);
+            self.handle_produce(now, image, (from, correlation), request, verification, out);
         }
     }
 
@@ -108,11 +114,14 @@ impl ReplicaManager {
         image: &Image,
         (from, correlation): (NodeId, Correlation),
         request: ProduceRequest,
+        verification: Option<Verification>,
         out: &mut Out,
     ) {
         let mut batches = Vec::with_capacity(request.batches.len());
         for batch in &request.batches {
-            let appended = self.append_to_leader(now, image, batch, request.acks, out);
+            let verified = verification.as_ref().map_or(Ok(()), |it| it.check(self, batch.partition));
+            let appended =
+                verified.and_then(|()| self.append_to_leader(now, image, batch, request.acks, out));
             if let Err(error) = appended {
                 out.note(Note::ProduceRefused { partition: batch.partition, producer: from, error });
             }

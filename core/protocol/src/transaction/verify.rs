@@ -13,13 +13,14 @@ use super::requests::coordinator_of;
 use crate::config::Acks;
 use crate::group::Requester;
 use crate::group::coordinator::partition_of as group_partition;
-use crate::id::{Correlation, NodeId, Offset, Text, TopicPartition};
+use crate::id::{Correlation, NodeId, Text, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
 use crate::note::Note;
 use crate::record::RecordAttributes;
-use crate::replication::{Ctx, ReplicaManager};
-use crate::sequence::{ProducerId, ProducerIdAndEpoch};
+use crate::replication::Ctx;
+use crate::replication::verification::Verification;
+use crate::sequence::ProducerIdAndEpoch;
 use crate::time::{Span, Time};
 use crate::wire::{
     AddPartitionsToTxnRequest, Envelope, ErrorCode, GroupMessage, Message, ProduceBatch, ProduceResponse,
@@ -41,8 +42,8 @@ pub struct HeldProduce {
     envelope: Envelope,
     /// The coordinator and correlation id of the verification request, once sent.
     asked: Option<(NodeId, Correlation)>,
-    /// The offset of the producer's last marker in each partition when verification started.
-    guards: Vec<(TopicPartition, Option<Offset>)>,
+    /// Empty until the coordinator is asked.
+    verification: Verification,
     /// When the coordinator was first asked.
     since: Time,
     /// When to retry, while the leader is backing off.
@@ -50,19 +51,19 @@ pub struct HeldProduce {
 }
 
 impl HeldProduce {
-    const fn new(envelope: Envelope, now: Time) -> HeldProduce {
-        HeldProduce { envelope, asked: None, guards: Vec::new(), since: now, retry_at: None }
+    fn new(envelope: Envelope, now: Time) -> HeldProduce {
+        HeldProduce {
+            envelope,
+            asked: None,
+            verification: Verification::default(),
+            since: now,
+            retry_at: None,
+        }
     }
 
     pub(super) const fn retry_at(&self) -> Option<Time> {
         self.retry_at
     }
-}
-
-/// The offset of this producer's last marker.
-fn guard(replicas: &ReplicaManager, partition: TopicPartition, producer_id: ProducerId) -> Option<Offset> {
-    let replica = replicas.disk.replicas.get(&partition)?;
-    replica.producers.transactions().last_marker(producer_id).map(|marker| marker.offset)
 }
 
 /// The producer and partitions of a transactional write.
@@ -133,42 +134,28 @@ impl TransactionCoordinator {
         if !host.settings().features.transactions_verified {
             return Some(envelope);
         }
-        let is_known = |at: &&TopicPartition| {
-            let partition = host.replicas.partition(**at);
-            let replica = host.replicas.disk.replicas.get(*at);
-            partition.is_none_or(|partition| !partition.is_leader())
-                || replica.is_none_or(|replica| replica.producers.is_in_transaction(producer))
-        };
-        let asked: Vec<TopicPartition> = partitions.iter().filter(|at| !is_known(at)).copied().collect();
-        if asked.is_empty() {
+        let verification = Verification::start(host.replicas, producer, partitions);
+        if verification.partitions().next().is_none() {
             return Some(envelope);
         }
         let Some(coordinator) = coordinator_of(host, id) else {
             refuse(&envelope, ErrorCode::NotEnoughReplicas, out);
             return None;
         };
-        self.held.push(HeldProduce::new(envelope, now));
-        self.ask(now, host, self.held.len() - 1, coordinator, asked, out);
+        self.held.push(HeldProduce { verification, ..HeldProduce::new(envelope, now) });
+        self.ask(now, host, self.held.len() - 1, coordinator, out);
         None
     }
 
-    /// Asks `coordinator` about these partitions of the held write at `index`.
-    fn ask(
-        &mut self,
-        now: Time,
-        host: &Host<'_>,
-        index: usize,
-        coordinator: NodeId,
-        partitions: Vec<TopicPartition>,
-        out: &mut Out,
-    ) {
+    /// Asks `coordinator` about the held write at `index`.
+    fn ask(&mut self, now: Time, host: &Host<'_>, index: usize, coordinator: NodeId, out: &mut Out) {
         let correlation = self.take_correlation(now);
         let held = &mut self.held[index];
         let Some(Writes { id, producer, same_epoch, .. }) = writes(host.image, &held.envelope.message) else {
             return;
         };
-        held.guards =
-            partitions.iter().map(|&at| (at, guard(host.replicas, at, producer.producer_id))).collect();
+        held.verification.renew(host.replicas);
+        let partitions = held.verification.partitions().collect();
         (held.asked, held.retry_at) = (Some((coordinator, correlation)), None);
         let verify_only = same_epoch || !host.replicas.settings().features.transaction_version_2;
         let request = AddPartitionsToTxnRequest { id, producer, verify_only, partitions };
@@ -181,8 +168,7 @@ impl TransactionCoordinator {
         for index in 0..self.held.len() {
             let held = &self.held[index];
             if let Some((coordinator, _)) = held.asked.filter(|_| held.retry_at.is_some_and(|at| at <= now)) {
-                let partitions = held.guards.iter().map(|&(partition, _)| partition).collect();
-                self.ask(now, host, index, coordinator, partitions, out);
+                self.ask(now, host, index, coordinator, out);
             }
         }
     }
@@ -213,14 +199,11 @@ impl TransactionCoordinator {
             held.retry_at = Some(now + RETRY_BACKOFF);
             return;
         }
-        let HeldProduce { envelope, guards, .. } = self.held.remove(place);
+        let HeldProduce { envelope, verification, .. } = self.held.remove(place);
         let client = envelope.from;
         let ProducerIdAndEpoch { producer_id, epoch } = producer;
-        let ended = |&(at, before): &(TopicPartition, Option<Offset>)| {
-            guard(host.replicas, at, producer_id) != before
-        };
         let error = match error {
-            ErrorCode::None if guards.iter().any(ended) => ErrorCode::InvalidTxnState,
+            ErrorCode::None if verification.is_outdated(host.replicas) => ErrorCode::InvalidTxnState,
             // A version 2 producer waits for its previous transaction to end. Older producers do not expect this error.
             ErrorCode::ConcurrentTransactions if version_2 => error,
             ErrorCode::ConcurrentTransactions
@@ -231,10 +214,15 @@ impl TransactionCoordinator {
             other => other,
         };
         if error.is_none() {
-            self.forward_write(now, host, envelope, out);
+            match envelope.message {
+                Message::ProduceRequest(_) => {
+                    host.replicas.on_verified_produce(now, host.image, envelope, verification, out)
+                }
+                _ => self.released.push(envelope),
+            }
         } else {
             if !matches!(error, ErrorCode::NotEnoughReplicas | ErrorCode::ConcurrentTransactions) {
-                for &(partition, _) in &guards {
+                for partition in verification.partitions() {
                     out.note(Note::NotInTransaction { partition, producer_id, epoch, error });
                 }
             }
