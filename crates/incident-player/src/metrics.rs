@@ -304,7 +304,7 @@ impl Dashboard {
             let ids = image.partitions_of(topic);
             let count = |is: &dyn Fn(TopicPartition) -> bool| ids.iter().filter(|&&id| is(id)).count() as f64;
             let of = |id| image.partitions[&id];
-            let min_isr = |id| image.effective_min_isr(id, &sim.world().genesis.settings);
+            let min_isr = |id| sim.world().genesis.effective_min_isr(image, id);
             let is_short = |id| of(id).isr.len() < of(id).replicas.len() - of(id).adding.len();
             // Source: `Partition.isUnderReplicated` and `isUnderMinIsr` hold only on the leader.
             let is_led = |id| sim.world().high_watermark(id).is_some();

@@ -22,7 +22,7 @@ impl Shift {
         let (world, mut all) = (self.sim().world(), Vec::new());
         let mut add =
             |of: &str, setting, strength| all.push(Safeguard { of: of.to_owned(), setting, strength });
-        let settings = &world.genesis.settings;
+        let settings = &world.genesis.process_settings();
         for (image, (&id, topic)) in
             world.truth().into_iter().flat_map(|image| image.topics.iter().map(move |it| (image, it)))
         {

@@ -225,7 +225,7 @@ fn waits_for_dead_member(world: &World, partition: TopicPartition, isr: NodeList
     let leader_shrinks = world.ensemble().is_some()
         && !settings.features.failover_removes_dead_replicas
         && has_controller(world)
-        && world.truth().is_some_and(|image| running >= image.effective_min_isr(partition, settings));
+        && world.truth().is_some_and(|image| running >= world.genesis.effective_min_isr(image, partition));
     running < isr.len() && !leader_shrinks
 }
 

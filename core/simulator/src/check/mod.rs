@@ -248,9 +248,8 @@ impl Checker {
         self.ensemble.on_step(slot, &step.notes);
         self.groups.forget(&step.notes);
         if self.quorum.observe(world, slot, &step.notes, &mut self.findings) {
-            let settings = &world.genesis.settings;
             let Checker { quorum, truth, findings, .. } = self;
-            let changed = truth.replay(&quorum.committed, &quorum.batches, settings, findings);
+            let changed = truth.replay(&quorum.committed, &quorum.batches, &world.genesis, findings);
             quorum.forget_batches();
             for event in &changed {
                 match *event {

@@ -95,9 +95,9 @@ pub(super) fn check_superset(
                     || is_isr_eligible(&broker.image, leader, member, features)))
     };
     // A leader unaware of a raised minimum may commit too early, which voids the invariant at that point.
-    let settings = &world.genesis.settings;
+    let genesis = &world.genesis;
     let min_isr =
-        broker.image.effective_min_isr(id, settings).max(truth.image.effective_min_isr(id, settings));
+        genesis.effective_min_isr(&broker.image, id).max(genesis.effective_min_isr(&truth.image, id));
     let suffices = leader.isr.committed().len() >= min_isr;
     let elr = if suffices { registration.elr } else { NodeList::EMPTY };
     let mut members =

@@ -78,10 +78,9 @@ fn note_stale_min_isr(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, findin
     if truth.elr.without(look.id).is_empty() && !ghost.eligible_leader.as_ref().is_some_and(is_later) {
         return;
     }
-    let settings = &look.world.genesis.settings;
-    let raised = look.truth.image.effective_min_isr(ghost.id, settings);
+    let raised = look.world.genesis.effective_min_isr(&look.truth.image, ghost.id);
     let isr = look.now.isr.map_or(0, |isr| isr.committed().len());
-    if isr < raised && look.broker.image.effective_min_isr(ghost.id, settings) < raised {
+    if isr < raised && look.world.genesis.effective_min_isr(&look.broker.image, ghost.id) < raised {
         let (event, leader) = (findings.event(), look.id);
         ghost.void.get_or_insert(VoidReason::MinIsrUnheardOf { event, leader });
     }
@@ -143,7 +142,7 @@ fn check_rule(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, subject: Subje
             counts && follower.leo.is_some_and(|leo| leo >= hw)
         })
     });
-    let min_isr = look.broker.image.effective_min_isr(ghost.id, settings);
+    let min_isr = look.world.genesis.effective_min_isr(&look.broker.image, ghost.id);
     let enough = !settings.features.strict_min_isr || leader.isr.committed().len() >= min_isr;
     findings.check(InvariantId::S7, waited && enough, subject.at(hw));
     let isr = counted(look.world, (look.id, look.partition), &leader.isr.committed());

@@ -8,8 +8,10 @@ use super::findings::{Findings, Subject};
 use super::p_registration::{self as registration, ChangeContext};
 use super::seen::truth::{PartitionDelta, Truth};
 use super::table::InvariantId;
+use crate::world::genesis::Genesis;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::cell::LazyCell;
 use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::id::{BrokerEpoch, Incarnation, NodeId, Offset, TopicId};
 use kraftscope_protocol::log::Log;
@@ -31,9 +33,11 @@ impl Truth {
         &mut self,
         committed: &Log<MetadataRecord>,
         batches: &Batches,
-        settings: &Settings,
+        genesis: &Genesis,
         findings: &mut Findings,
     ) -> Vec<Event> {
+        // Most commits are no-ops, which need no settings.
+        let settings = &LazyCell::new(|| genesis.process_settings());
         let mut changed = Vec::new();
         for (offset, entry) in committed.iter(self.next, committed.end()) {
             if batches.begin_at(entry.epoch, offset) {
@@ -204,7 +208,7 @@ mod tests {
         [Offset(0), Offset(2), second].into_iter().for_each(|offset| batches.begins(EPOCH, offset));
         let settings = Settings { min_insync_replicas: 2, ..Settings::default() };
         let (mut findings, mut notes) = (Findings::default(), Vec::new());
-        Truth::default().replay(&log, &batches, &settings, &mut findings);
+        Truth::default().replay(&log, &batches, &Genesis { settings, ..Genesis::default() }, &mut findings);
         findings.take(&mut notes);
         let p4 = |note: &Note| matches!(note, Note::InvariantBroken { invariant, .. } if *invariant == InvariantId::P4 as u8);
         notes.iter().any(p4)

@@ -430,7 +430,7 @@ impl<'a> Diagnosis<'a> {
         found: &mut Vec<Stuck>,
     ) {
         let settings = &self.world.genesis.settings;
-        let min_isr = image.effective_min_isr(partition, settings);
+        let min_isr = self.world.genesis.effective_min_isr(image, partition);
         let isr = state.isr.committed();
         if isr.len() < min_isr {
             found.push(Stuck::UnderMinIsr { partition, isr, min_isr });

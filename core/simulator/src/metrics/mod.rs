@@ -307,9 +307,8 @@ impl Metrics {
             let replicas = known.map(|known| known.replicas).unwrap_or_default();
             let isr = replicas.iter().filter(|replica| !self.fenced.contains(replica)).count() as u32;
             let sibling = self.parts.iter().find(|part| part.id.topic == id.topic).map(|part| part.min_isr);
-            let min_isr = sibling.unwrap_or_else(|| {
-                effective(history, configured(history, id.topic, replicas.len()), replicas.len())
-            });
+            let min_isr =
+                sibling.unwrap_or_else(|| effective(history, configured(history, id.topic), replicas.len()));
             let epoch = PartitionEpoch(0);
             self.parts.push(PartitionGauge { id, replicas: replicas.len(), isr, min_isr, epoch, led: true });
             self.parts.len() - 1
@@ -429,14 +428,14 @@ fn put(list: &mut Vec<NodeId>, node: NodeId, there: bool) {
 }
 
 /// A topic's `min.insync.replicas` at creation.
-fn configured(history: &History, topic: TopicId, replicas: u32) -> u32 {
+fn configured(history: &History, topic: TopicId) -> u32 {
     let genesis = history.genesis();
     let name = history.names().0.get(usize::from(topic.0)).copied();
     let own =
         genesis.topics.iter().find(|spec| Some(spec.name) == name).and_then(|spec| spec.min_insync_replicas);
     own.unwrap_or_else(|| match name {
         Some(name) if name.as_str() == TRANSACTIONS_TOPIC => {
-            genesis.settings.transaction_log_min_isr(replicas)
+            genesis.process_settings().transaction_state_log_min_isr
         }
         _ => genesis.settings.min_insync_replicas,
     })

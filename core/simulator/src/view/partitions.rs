@@ -36,7 +36,7 @@ fn one(
         None => (registration.leader, registration.leader_epoch),
     };
     let isr = if raft { NodeList::EMPTY } else { registration.isr };
-    let min_isr = truth.effective_min_isr(partition, settings);
+    let min_isr = world.genesis.effective_min_isr(truth, partition);
     let leader = true_leader.filter(|&leader| sim.world().health(leader) == Health::Up);
     let leads = leader
         .and_then(|id| broker(sim, id)?.replicas.partition(partition))

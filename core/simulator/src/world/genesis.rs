@@ -14,10 +14,11 @@ use kraftscope_protocol::client::{Consumer, ConsumerSpec, ExternalClient, Produc
 use kraftscope_protocol::config::{MAX_RACK_ENTRIES, Rack, Racks, Settings};
 use kraftscope_protocol::group::coordinator::{MAX_OFFSETS_PARTITIONS, OFFSETS_TOPIC};
 use kraftscope_protocol::id::{
-    DirectoryId, NODE_LIST_CAPACITY, NodeId, NodeKind, NodeList, ReplicaKey, Text,
+    DirectoryId, NODE_LIST_CAPACITY, NodeId, NodeKind, NodeList, ReplicaKey, Text, TopicPartition,
 };
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
 use kraftscope_protocol::log_config::LogOverrides;
+use kraftscope_protocol::metadata::image::{Image, TopicImage};
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::rare::Rare;
@@ -277,10 +278,25 @@ impl Genesis {
         if self.node_ids.is_empty() { racks } else { racks.of_numbers(self.node_ids.iter().copied()) }
     }
 
-    /// The settings that a process of this cluster starts with.
-    pub(crate) fn process_settings(&self) -> Settings {
+    /// The settings that a process of this cluster starts with: `settings`, and what follows from the cluster's layout.
+    pub fn process_settings(&self) -> Settings {
         let replication = self.mode.replication();
-        Settings { replication, broker_rack: self.broker_racks(), ..self.settings }
+        let mut settings = Settings { replication, broker_rack: self.broker_racks(), ..self.settings };
+        let defined = self.topics.iter().find(|topic| topic.name.as_str() == TRANSACTIONS_TOPIC);
+        if let Some(topic) = defined.copied().or_else(|| self.transactions_topic()) {
+            settings.pin_transaction_log_min_isr(topic.replicas.into());
+        }
+        settings
+    }
+
+    /// [`Image::effective_min_isr`] as the processes of this cluster compute it.
+    pub fn effective_min_isr(&self, image: &Image, partition: TopicPartition) -> u32 {
+        // Building the settings is slow, and matters for this topic only.
+        if image.topics.get(&partition.topic).is_some_and(TopicImage::is_transaction_log) {
+            image.effective_min_isr(partition, &self.process_settings())
+        } else {
+            image.effective_min_isr(partition, &self.settings)
+        }
     }
 
     /// Ids of the brokers that are started initially.

@@ -159,7 +159,7 @@ fn coordinator_responds(
 ) -> bool {
     let Some(id) = partition_of(image, membership.group) else { return false };
     image.partitions.get(&id).is_some_and(|found| {
-        let min_isr = image.effective_min_isr(id, &world.genesis.settings);
+        let min_isr = world.genesis.effective_min_isr(image, id);
         let writes = found.leader.is_some_and(|leader| core.has(leader)) && found.isr.len() >= min_isr;
         writes && !found.leader.is_some_and(|leader| is_hw_stalled(world, deadlines, id, leader))
     })

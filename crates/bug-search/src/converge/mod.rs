@@ -270,7 +270,7 @@ fn takes_writes(
     id: TopicPartition,
     found: &PartitionRegistration,
 ) -> bool {
-    let min_isr = image.effective_min_isr(id, &world.genesis.settings);
+    let min_isr = world.genesis.effective_min_isr(image, id);
     members(&found.replicas, core).len() >= min_isr
 }
 

@@ -35,7 +35,7 @@ pub fn topics(sim: &Sim, filters: &[Filter]) -> Result<String, DescribeError> {
     }
     let mut text = String::new();
     let Some(image) = sim.world().truth() else { return Ok(text) };
-    let settings = &sim.world().genesis.settings;
+    let settings = &sim.world().genesis.process_settings();
     let mut topics: Vec<(&TopicId, &TopicImage)> = image.topics.iter().collect();
     topics.sort_by_key(|(_, topic)| topic.name.as_str());
     if !asks_zookeeper(settings.release) {

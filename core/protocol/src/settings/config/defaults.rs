@@ -60,6 +60,13 @@ impl Settings {
         if is_small && !self.is_set(TRANSACTION_LOG_MIN_ISR) { 1 } else { self.transaction_state_log_min_isr }
     }
 
+    /// Sets `transaction.state.log.min.isr` to its value for a `__transaction_state` that is created with this many
+    /// replicas, so that a reassignment does not change it.
+    pub fn pin_transaction_log_min_isr(&mut self, replicas: u32) {
+        self.transaction_state_log_min_isr = self.transaction_log_min_isr(replicas);
+        self.explicit_defaults.record(TRANSACTION_LOG_MIN_ISR, true);
+    }
+
     /// `default.replication.factor` in a cluster with this many brokers. While it is unset, a small cluster uses all of
     /// its brokers.
     pub fn topic_replication_factor(&self, brokers: u32) -> u32 {

@@ -102,7 +102,7 @@ pub(in crate::api) fn to_simulated_value(name: &str, value: &str) -> String {
 /// All configs of a topic, according to a broker's metadata image.
 pub(in crate::api) fn of_topic(state: &State, image: &Image, topic: TopicId) -> Vec<ConfigEntry> {
     let Some(found) = image.topics.get(&topic) else { return Vec::new() };
-    let brokers = &state.history.genesis().settings;
+    let brokers = &state.history.genesis().process_settings();
     let (id, topic) = (topic, found.name.as_str());
     let tell = |&TopicConfigDef(name, form, _, default, synonym): &TopicConfigDef| {
         let key = simulated(name);
