@@ -101,7 +101,7 @@ impl ReplicaManager {
         };
         out.note(Note::FetchOffsetOutOfRange { partition: id, fetch_offset: leo, start, end });
         match spec {
-            // The leader is behind this follower, which only an unclean election can cause.
+            // The leader is behind this follower, for example after an unclean election or a power loss.
             OffsetSpec::Latest => {
                 let features = &self.settings.features;
                 if features.out_of_range_halts && !unclean {

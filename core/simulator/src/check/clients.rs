@@ -7,7 +7,7 @@
 //! C5 ConsumerOrder: a consumer reads consecutive offsets, except for compacted records, and moves back only on a reset
 //! that it reports.
 //! C15 SeesLastValues: every compacted record that a consumer skips has a later record with the same key, or the key is
-//! deleted. A consumer that reads the whole log therefore sees the last value of each key. Source: KIP-58.
+//! deleted. A replica that missed a tombstone can still serve the deleted value. Source: KIP-58.
 //! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind.
 
 use super::findings::{Findings, Subject};

@@ -213,7 +213,7 @@ table! {
             "KIP-966";
     }
     Enforced {
-        S15 AckDurability: "A record is on at least min.insync.replicas replicas when it is committed.",
+        S15 AckDurability: "When a record is committed, it is on at least min.insync.replicas replicas, or on all if there are fewer.",
             "min.insync.replicas, KIP-966";
     }
     FewLosses {
@@ -265,11 +265,11 @@ table! {
             "LogCleanerManager.cleanableOffsets";
     }
     Clean {
-        C15 SeesLastValues: "A consumer that reads a compacted log from start to end sees the latest value of every key.",
+        C15 SeesLastValues: "Compaction hides a record from a consumer only if its key has a later value or was deleted.",
             "KIP-58";
     }
     Clean {
-        T1 AllOrNothing: "A read_committed consumer gets every record of a committed transaction, and none from any other transaction.",
+        T1 AllOrNothing: "A read_committed consumer skips no record of a committed transaction, and gets none of an open or aborted one.",
             "KIP-98";
         T2 EndsAsDecided: "A leader ends a transaction only as its coordinator decided, and only after that decision is committed.",
             "KIP-98, TransactionCoordinator.endTransaction";
