@@ -31,6 +31,13 @@ impl FinalLog {
         self.start.plus(self.records.len() as u64)
     }
 
+    /// The offset after the last data record before `until`. Consumers never receive the control records that follow it.
+    pub(super) fn data_end(&self, until: Offset) -> Offset {
+        let before = self.records.iter().take(until.saturating_sub(self.start) as usize);
+        let control = before.rev().take_while(|record| record.producer == NodeId(0)).count();
+        Offset(until.0 - control as u64)
+    }
+
     /// The record at this offset.
     pub fn get(&self, offset: Offset) -> Option<WrittenRecord> {
         let place = offset.0.checked_sub(self.start.0)?;

@@ -387,7 +387,7 @@ impl<'a> Judge<'a> {
                 acked_end = acked_end.max(self.end_of_operation(operation, &counts, log)?);
             }
         }
-        let acked_end = acked_end.min(log.hw);
+        let acked_end = log.data_end(acked_end.min(log.hw));
         for &(consumer, partition) in readers.iter().filter(|(_, partition)| *partition == end.id) {
             let next = self.place(consumer, partition).next;
             let read_all = next >= acked_end || acked_end <= log.start;

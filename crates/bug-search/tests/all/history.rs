@@ -375,6 +375,25 @@ fn c14_detects_an_acknowledged_record_that_a_consumer_never_read() {
     assert_eq!(read.readers(&[READER]).judged(), None);
 }
 
+/// Source: `CompletedFetch.nextFetchedRecord` skips control batches. Reduced from fuzz seed 8000184 of `transactions`,
+/// where a new leader's high watermark is frozen between a marker and an acknowledged record.
+#[test]
+fn c14_does_not_expect_a_consumer_to_read_a_marker_below_the_high_watermark() {
+    let case = || {
+        let sent = Case::default().sent(ALICE, 0..1).sent(ALICE, 1..2).committed(3);
+        sent.acked(ALICE, 0, 0).acked(ALICE, 1, 2).log(&[(ALICE, 0), (NodeId(0), 0), (ALICE, 1)])
+    };
+    let judged = |case: Case, hw| {
+        let log = FinalLog { start: case.start, records: case.log, hw: Offset(hw) };
+        let end = PartitionEnd { id: ORDERS, void: None, log: Some(log) };
+        judge(&case.history, &[end], &[(READER, ORDERS)]).map(|broken| broken.promise)
+    };
+    let read = || case().read(READER, 0, written(0, ALICE, 0));
+    assert_eq!(judged(read(), 2), None);
+    assert_eq!(judged(read(), 3), Some(ClientInvariant::C14));
+    assert_eq!(judged(case(), 2), Some(ClientInvariant::C14));
+}
+
 /// Source: `replication_test.py`. This uses a real run with all of its client operations.
 #[test]
 fn the_history_of_a_run_records_what_its_clients_saw() {
