@@ -5,6 +5,7 @@
 //! - a producer that cannot get a producer ID from any broker;
 //! - a group whose coordinator is outside the core, cannot write, or is waiting for a high watermark that will not
 //!   advance without another write;
+//! - a read_committed consumer behind a transaction that hangs because committed records were lost;
 //! - a consumer that requests its starting offset from a leader whose high watermark cannot reach the current epoch.
 
 use super::{Goal, UnmetGoal, broker, leader_for_clients, takes_writes};
@@ -19,20 +20,22 @@ use kraftscope_core::client::transaction::TransactionManager;
 use kraftscope_core::config::OffsetReset;
 use kraftscope_core::group::coordinator::partition_of;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
-use kraftscope_core::metadata::image::Image;
+use kraftscope_core::metadata::image::{Image, TopicImage};
 use kraftscope_core::process::Process;
 use kraftscope_core::record::PartitionRegistration;
 use kraftscope_core::replication::Partition;
+use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::world::World;
 use kraftscope_core::view::Health;
 
 /// The first client goal that has not been reached.
 pub(super) fn missing(
-    world: &World,
+    sim: &Sim,
     core: &Core,
     deadlines: &LivenessDeadlines,
     image: &Image,
 ) -> Option<UnmetGoal> {
+    let world = sim.world();
     for slot in &world.slots {
         let missing = match &slot.process {
             Some(Process::Producer(producer)) => {
@@ -46,7 +49,7 @@ pub(super) fn missing(
                     .as_ref()
                     .is_none_or(|group| coordinator_responds(world, core, deadlines, image, group));
                 shares(world, image, consumer, answered)
-                    .or_else(|| reads(world, core, image, consumer, answered))
+                    .or_else(|| reads(sim, core, image, consumer, answered))
             }
             _ => None,
         };
@@ -95,13 +98,8 @@ fn subscribes(consumer: &Consumer, image: &Image, id: TopicPartition) -> bool {
 }
 
 /// Checks that this consumer has read all of its partitions to the end.
-fn reads(
-    world: &World,
-    core: &Core,
-    image: &Image,
-    consumer: &Consumer,
-    answered: bool,
-) -> Option<UnmetGoal> {
+fn reads(sim: &Sim, core: &Core, image: &Image, consumer: &Consumer, answered: bool) -> Option<UnmetGoal> {
+    let world = sim.world();
     for (&id, found) in &image.partitions {
         let reads = match &consumer.membership {
             // Without a coordinator, a member cannot get a starting offset, but keeps reading if it has one.
@@ -116,7 +114,9 @@ fn reads(
             let is_asked = other == id || is_internal(image, other);
             !is_asked || (found.leader.is_some() && takes_writes(world, core, image, other, found))
         };
-        if consumer.reads_committed() && !image.partitions.iter().all(may_end) {
+        if consumer.reads_committed()
+            && (!image.partitions.iter().all(may_end) || hangs_after_loss(sim, image, id, leader))
+        {
             hw = replicas.disk.replicas.get(&id)?.last_stable_offset(hw);
         }
         let position = consumer.positions.get(&id);
@@ -130,6 +130,29 @@ fn reads(
         }
     }
     None
+}
+
+/// Whether no coordinator knows the partition's first open transaction, after the transaction log may have lost its state
+/// or the partition its marker. A coordinator aborts only the transactions that it has as ongoing
+/// (`TransactionStateManager.timedOutTransactions`), so this one needs an operator.
+fn hangs_after_loss(sim: &Sim, image: &Image, id: TopicPartition, leader: NodeId) -> bool {
+    let is_log =
+        |other: TopicPartition| image.topics.get(&other.topic).is_some_and(TopicImage::is_transaction_log);
+    if !sim.checker().is_some_and(|checker| checker.void().any(|(void, _)| void == id || is_log(void))) {
+        return false;
+    }
+    let world = sim.world();
+    let Some(replica) = world.slot(leader).and_then(|slot| slot.logs().replicas.get(&id)) else {
+        return false;
+    };
+    let open = replica.producers.transactions().open();
+    let Some((&producer, _)) = open.iter().min_by_key(|&(_, first)| first) else { return false };
+    let shards = image
+        .partitions
+        .iter()
+        .filter_map(|(shard, found)| broker(world, found.leader?)?.transactions.shards.get(shard));
+    let mut states = shards.flat_map(|shard| shard.transactions.values()).map(|known| &known.metadata);
+    !states.any(|state| state.producer.producer_id == producer && state.partitions.contains(&id))
 }
 
 /// Whether this leader will always answer requests for the latest offset with `OFFSET_NOT_AVAILABLE`: it has committed
@@ -192,9 +215,9 @@ mod tests {
     use kraftscope_core::record::TopicConfig;
     use kraftscope_core::release::Release;
     use kraftscope_core::scenario::truth;
+    use kraftscope_core::sim::Step;
     use kraftscope_core::sim::action::Action;
     use kraftscope_core::sim::genesis::Genesis;
-    use kraftscope_core::sim::{Sim, Step};
     use kraftscope_core::time::Span;
 
     /// A cluster with a consumer group, and the partition that stores the group. The release predates ELR, because

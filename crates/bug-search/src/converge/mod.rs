@@ -133,7 +133,7 @@ pub fn missing(sim: &Sim, core: &Core, deadlines: &LivenessDeadlines) -> Option<
     let known = deadlines.known_by_now(sim.now());
     brokers(world, core, image, known)
         .or_else(partitions)
-        .or_else(|| clients::missing(world, core, deadlines, image))
+        .or_else(|| clients::missing(sim, core, deadlines, image))
 }
 
 /// The active controller, once the quorum is stable.

@@ -2,6 +2,7 @@
 //! breaks one.
 
 use crate::support::{act, aged, pass};
+use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, PacketId, Text, TopicId, TopicPartition};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
@@ -258,4 +259,35 @@ fn a_broker_whose_registration_was_replaced_without_its_knowledge_is_restarted()
     let mut acts = Vec::new();
     core_without(&sim, &[]).raise(&sim, &mut acts);
     assert!(acts.contains(&Act::Do(Action::Crash(FOLLOWER, Loss::Nothing))), "{acts:?}");
+}
+
+/// Source: `TransactionStateManager.timedOutTransactions`. Reduced from fuzz seed 8100529 of `tiered-transactions`.
+#[test]
+fn a_consumer_may_stay_behind_an_open_transaction_only_if_its_state_was_lost() {
+    let after = |fault: &str| {
+        let text = format!(
+            "release 3.9
+            controllers 1
+            brokers 2
+            topic orders partitions 1 replicas 1 first-broker 2
+            producer topics orders transactional.id billing commit-every 0
+            consumer topics orders isolation.level read_committed
+            set transaction.state.log.num.partitions 1
+            set transaction.state.log.replication.factor 1
+            ----
+            until ready
+            run 2s
+            begin producer-1
+            send producer-1 orders-0
+            until acked = 1
+            {fault}
+            start broker-1
+            run 30s
+            expect stable orders-0 = 0"
+        );
+        let history = History::from_text(&text).expect("a valid scenario");
+        goal(history.sim(), &[])
+    };
+    assert_eq!(after("crash broker-1"), Some(Goal::C14));
+    assert_eq!(after("crash broker-1 unflushed"), None);
 }
