@@ -141,7 +141,10 @@ impl PartitionGhost {
     /// Whether a replica that lost records now has all committed records. If so, clears its mark, unless a leader still
     /// believes that it has more than it does.
     pub(super) fn note_caught_up(&mut self, world: &World, broker: NodeId) -> bool {
-        let complete = self.missing(world, broker, Offset(0), self.committed.end()).is_none();
+        // Even if retention has deleted every record, a shorter log would reuse their offsets.
+        let end = world.slot(broker).and_then(|slot| replica_log(slot, self.id)).map(ReplicaLog::leo);
+        let complete = end.unwrap_or_default() >= self.committed.end()
+            && self.missing(world, broker, Offset(0), self.committed.end()).is_none();
         let relied_on = complete && self.is_relied_on(world, broker);
         if complete
             && !relied_on
