@@ -291,6 +291,10 @@ impl NewTopic {
         answers: &Answers,
         out: &mut Out,
     ) -> Result<(TopicId, TopicAssignment), ErrorCode> {
+        // A topic that could not be read may have this name.
+        if !answers.iter().all(|answer| matches!(answer, Ok(_) | Err(ZooKeeperError::NoNode))) {
+            return Err(ErrorCode::UnknownServerError);
+        }
         let names = answers.iter().filter_map(|answer| match answer {
             Ok(ZkReply::Data(Data::Topic(topic), _)) => Some(topic.name.as_str()),
             _ => None,
