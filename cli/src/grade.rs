@@ -42,7 +42,7 @@ struct SheetOptions {
     /// Writes the filled-in sheet, in which only the grades differ
     #[arg(long, value_name = "FILE", requires = "sheet")]
     out: Option<PathBuf>,
-    /// Part of the heading of the column to fill in; by default, the only column or the one with the task's title
+    /// Part of the heading of the column to fill in; by default, the one with the task's title
     #[arg(long, value_name = "TEXT", requires = "sheet")]
     column: Option<String>,
     /// Adds a column with this heading instead
@@ -51,7 +51,7 @@ struct SheetOptions {
     /// The grade for full points; required unless the sheet states the column's maximum
     #[arg(long, value_name = "GRADE", requires = "sheet", value_parser = positive)]
     out_of: Option<f64>,
-    /// Gives the answers under one name to a student in the sheet, as in 'Benny=Ito, Ben'; can be repeated
+    /// Gives the answers under one name to a student in the sheet, as in 'Benny=Ito, Ben'; repeat it for each name or group member
     #[arg(long, value_name = "NAME=STUDENT", requires = "sheet")]
     assign: Vec<String>,
 }
@@ -117,12 +117,13 @@ fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) ->
         .map_err(|error| error.to_string())?;
     let book = Gradebook::read(&bytes).map_err(|error| english(error.key(), &[]))?;
     let target = target(&book, options, task)?;
+    tell!("{}", book.describe(&target, &english));
     let out_of = options
         .out_of
         .map_or_else(|| book.maximum(&target), Ok)
         .map_err(|why| format!("{} Specify the grade for full points with --out-of.", why.text(&english)))?;
     let students = book.students();
-    let mut assigned = vec![None; marks.len()];
+    let mut assigned = vec![Vec::new(); marks.len()];
     for pair in &options.assign {
         let (name, student) = pair.rsplit_once('=').unwrap_or_default();
         let student = students.iter().position(|listed| listed == student);
@@ -134,12 +135,12 @@ fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) ->
                 "cannot assign '{pair}': write an answer's name, '=', and a student's name as in the sheet"
             ));
         }
-        answers.into_iter().for_each(|answer| assigned[answer] = student);
+        answers.into_iter().for_each(|answer| assigned[answer].extend(student));
     }
-    let rows = book.identify(marks, &|answer| assigned[answer]);
+    let recipients = book.recipients(marks, &|answer| assigned[answer].clone());
     let max = max_points(task, marks);
-    let filled = book.fill(marks, &rows, &target, (max, out_of));
-    filled.notes.iter().for_each(|note| tell!("check: {}", note.text(marks, &english)));
+    let (filled, remarks) = recipients.fill(&target, (max, out_of), &english);
+    remarks.iter().for_each(|remark| tell!("check: {}", remark.text));
     tell!("{} of {} students graded; {max} points give the grade {out_of}", filled.graded, students.len());
     Ok(filled.bytes)
 }
@@ -149,19 +150,18 @@ fn target(book: &Gradebook, options: &SheetOptions, task: &Task) -> Result<Targe
     if let Some(heading) = &options.add_column {
         return Ok(Target::New(heading.clone()));
     }
-    let columns = book.columns();
-    let named = |text: &String| {
-        let mut found = columns.iter().filter(|it| it.heading.to_lowercase().contains(&text.to_lowercase()));
-        let only = found.next().filter(|_| found.next().is_none());
-        columns.iter().find(|it| it.heading == *text).or(only).cloned()
+    let column = match &options.column {
+        Some(text) => book.column_by_heading(text),
+        None => book.column_by_title(&task.title),
     };
-    let column = options.column.as_ref().map_or_else(|| book.column_for(&task.title), named);
-    column.map(|column| Target::Column(column.index)).ok_or_else(|| {
-        let headings: String = columns.iter().map(|column| format!("\n  {}", column.heading)).collect();
+    column.map(|column| Target::Column(column.index)).map_err(|why| {
+        let why = why.text(&english);
+        let headings: String =
+            book.columns().iter().map(|column| format!("\n  {}", column.heading)).collect();
         if headings.is_empty() {
-            return "no column can take the grades: add one with --add-column".to_owned();
+            return format!("{why} You can add a column with --add-column.");
         }
-        format!("choose the column for the grades with --column, or add one with --add-column:{headings}")
+        format!("{why} You can add a column with --add-column, or choose one with --column:{headings}")
     })
 }
 

@@ -40,6 +40,10 @@ fn a_gradebook_is_filled_in_only_where_the_column_and_the_student_are_certain() 
     assert_eq!(filled, Some(text.replace("1,5;", "1,5;7,5")), "{error}");
     assert!(error.contains("Anna Schmidt submitted as “Anna”"), "{error}");
     assert_eq!(fill(&["--column", "2", "--out-of", "3", "--assign", "Anna=Nobody"]).0, None);
+    let (filled, error) =
+        fill(&["--column=2", "--out-of=3", "--assign=Anna=Anna Schmidt", "--assign=Anna=Ben Ito"]);
+    assert_eq!(filled, Some(text.replace(";\r", ";3\r")), "{error}");
+    assert!(error.contains("The grades go into the column “Week 2”"), "{error}");
 }
 
 /// Grades the answers in `tests/moodle` into one of its sheets. Returns that sheet before and after, the output, and the
@@ -79,4 +83,16 @@ fn grades_that_moodle_has_locked_are_reported_and_not_counted() {
     let (sheet, filled, _, error) = moodle("worksheet-files-only.csv", &["submissions-flat.zip"]);
     assert_eq!((filled, error.matches("locked or overridden").count()), (Some(sheet), 2), "{error}");
     assert!(error.contains("0 of 3 students graded"), "{error}");
+}
+
+#[test]
+fn every_member_of_a_moodle_group_is_graded_and_the_output_stays_json() {
+    let (sheet, filled, json, error) = moodle("worksheet-groups.csv", &["submissions-groups.zip", "--json"]);
+    let expected = sheet.replace("Team A\",", "Team A\",90.48").replace("Team B\",", "Team B\",23.81");
+    assert_eq!(filled, Some(expected), "{error}");
+    for line in ["column “Grade”", "“Team A” counts for Anna Schmidt; Member A2", "4 of 6 students graded"]
+    {
+        assert!(error.contains(line), "{error}");
+    }
+    assert_eq!(serde_json::from_str::<Vec<serde_json::Value>>(&json).expect("JSON").len(), 2);
 }

@@ -47,7 +47,10 @@ pub use crate::prose::line;
 pub use answer::{Answer, Reply};
 pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
-pub use gradebook::{Column, Filled, Gradebook, GradebookError, Note, Target, UnknownMaximum};
+pub use gradebook::{
+    Column, Filled, Gradebook, GradebookError, Note, Recipients, Remark, Target, UnknownColumn,
+    UnknownMaximum,
+};
 pub use item::{Item, ItemKind, Work};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
 pub use sheet::{Say, cell, csv, max_points, table};

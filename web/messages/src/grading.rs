@@ -47,8 +47,8 @@ pub struct SheetQuery {
     pub target: Option<Target>,
     /// The highest grade, if the sheet does not state it.
     pub out_of: Option<f64>,
-    /// For each answer, the name of the student that the instructor assigned it to.
-    pub assigned: Vec<Option<String>>,
+    /// For each answer, the names of the students that the instructor assigned it to.
+    pub assigned: Vec<Vec<String>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -63,20 +63,24 @@ pub struct Report {
 }
 
 /// The state of the gradebook.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sheet {
     pub students: Vec<String>,
     /// Each column's index and heading, and whether it states its maximum.
     pub columns: Vec<(usize, String, bool)>,
     /// `None` if the instructor has to choose a column.
     pub target: Option<Target>,
-    /// Asks for the grade for full points, until the instructor has given one that the sheet does not state.
+    /// The sentence that names that column.
+    pub destination: Option<String>,
+    /// Asks for the column or the grade for full points, if neither the sheet nor the instructor has determined it.
     pub question: Option<String>,
-    /// The grade for full points. While it is `None`, the remaining fields are empty, so nothing can be saved.
+    /// The grade for full points. While it is `None`, there are no notes and no file, so nothing can be saved.
     pub out_of: Option<f64>,
     pub graded: usize,
     /// Each note, with the index of its answer if the instructor can assign that answer to a student.
     pub notes: Vec<(String, Option<usize>)>,
+    /// For each answer, the names of the students who get its grade.
+    pub recipients: Vec<Vec<String>>,
     /// The filled-in file.
     #[serde(with = "serde_bytes")]
     pub bytes: Vec<u8>,

@@ -2,8 +2,8 @@
 //! whenever the instructor scores a reply or chooses a column.
 
 use kraftscope_messages::grading::{Report, ReportQuery, Sheet, SheetQuery};
-use kraftscope_tutorials::task::{Gradebook, Mark, Note, Say, Target, Task, csv, max_points, table};
-use std::collections::HashMap;
+use kraftscope_tutorials::task::{Gradebook, Mark, Say, Target, Task, csv, max_points, table};
+use std::collections::{HashMap, HashSet};
 
 pub(crate) fn report(ReportQuery { task, mut marks, sheet, texts }: ReportQuery) -> Result<Report, String> {
     let (lang, task) = (crate::learn(&texts)?, &crate::grading::read(&task)?);
@@ -19,31 +19,42 @@ fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, say: &Say<'_>) -> 
     let (students, columns) = (book.students(), book.columns());
     let places: HashMap<&String, usize> =
         students.iter().enumerate().rev().map(|(at, name)| (name, at)).collect();
-    let assigned = |answer: usize| places.get(request.assigned.get(answer)?.as_ref()?).copied();
-    let rows = book.identify(marks, &assigned);
-    let target = request.target.or_else(|| Some(Target::Column(book.column_for(&task.title)?.index)));
-    let max = max_points(task, marks);
-    let given = request.out_of.filter(|grade| *grade > 0.0);
-    let out_of = target.as_ref().map(|target| book.maximum(target).or_else(|why| given.ok_or(why)));
-    let (out_of, question) = match out_of.transpose() {
-        Ok(out_of) => (out_of, None),
-        Err(why) => (None, Some(say("gradebook.max-question", &[("why", why.text(say))]))),
+    let assigned = |answer: usize| -> Vec<usize> {
+        let names = request.assigned.get(answer).into_iter().flatten();
+        names.filter_map(|name| places.get(name).copied()).collect()
     };
-    let (mut graded, mut notes, mut bytes) = Default::default();
-    if let (Some(target), Some(out_of)) = (&target, out_of) {
-        let filled = book.fill(marks, &rows, target, (max, out_of));
-        let answer = |note: &Note| match *note {
-            Note::Unlisted(answer) => Some(answer),
-            Note::Differs(answer) | Note::Group(answer) | Note::Locked(answer) => {
-                assigned(answer).map(|_| answer)
-            }
-            _ => None,
-        };
-        notes = filled.notes.iter().map(|note| (note.text(marks, say), answer(note))).collect();
-        (graded, bytes) = (filled.graded, filled.bytes);
+    let recipients = book.recipients(marks, &assigned);
+    let mut sheet = Sheet {
+        students: students.clone(),
+        columns: columns.into_iter().map(|it| (it.index, it.heading, it.max.is_some())).collect(),
+        recipients: (0..marks.len()).map(|answer| recipients.names(answer)).collect(),
+        ..Sheet::default()
+    };
+    let target = match (request.target, book.column_by_title(&task.title)) {
+        (Some(target), _) => target,
+        (None, Ok(column)) => Target::Column(column.index),
+        (None, Err(why)) => {
+            sheet.question = Some(say("gradebook.column-question", &[("why", why.text(say))]));
+            return Ok(sheet);
+        }
+    };
+    sheet.destination = Some(book.describe(&target, say));
+    sheet.target = Some(target.clone());
+    let given = request.out_of.filter(|grade| *grade > 0.0);
+    let out_of = match book.maximum(&target).or_else(|why| given.ok_or(why)) {
+        Ok(out_of) => out_of,
+        Err(why) => {
+            sheet.question = Some(say("gradebook.max-question", &[("why", why.text(say))]));
+            return Ok(sheet);
+        }
+    };
+    let (filled, remarks) = recipients.fill(&target, (max_points(task, marks), out_of), say);
+    let mut offered = HashSet::new();
+    for remark in remarks {
+        let answer = remark.answer.filter(|answer| remark.is_uncertain || !assigned(*answer).is_empty());
+        sheet.notes.push((remark.text, answer.filter(|answer| offered.insert(*answer))));
     }
-    let columns = columns.into_iter().map(|it| (it.index, it.heading, it.max.is_some())).collect();
-    Ok(Sheet { students, columns, target, question, out_of, graded, notes, bytes })
+    Ok(Sheet { out_of: Some(out_of), graded: filled.graded, bytes: filled.bytes, ..sheet })
 }
 
 #[cfg(test)]

@@ -75,7 +75,7 @@ impl Gradebook {
     }
 
     /// The heading of a new column. Adds notes on what the LMS will do with that column.
-    fn new_heading(&self, requested: &str, notes: &mut Vec<Note>) -> String {
+    pub(super) fn new_heading(&self, requested: &str, notes: &mut Vec<Note>) -> String {
         let headings = || self.table.rows[self.head].iter().map(|cell| cell.text.as_str());
         let is_blackboard = headings().any(headings::is_blackboards);
         let is_canvas = self.points_row.is_some() || headings().any(|text| fold(text).starts_with("sis "));

@@ -16,6 +16,8 @@ pub(super) enum Role {
     Participant,
     /// A number, a user name or an email address.
     Id,
+    /// The group with which the student submits.
+    Group,
     /// The grade for full points in Moodle's grading worksheet.
     MaxGrade,
     /// Whether Moodle lets the worksheet change this student's grade.
@@ -27,7 +29,7 @@ pub(super) enum Role {
 }
 
 /// The known headings of each role, separated by `|`.
-const HEADINGS: [(Role, &str); 9] = [
+const HEADINGS: [(Role, &str); 10] = [
     (
         Role::Name,
         "full name|name|student|student name|姓名|全名|学生|学生姓名|nome completo|aluno|estudante|nombre completo|\
@@ -56,10 +58,11 @@ const HEADINGS: [(Role, &str); 9] = [
         "grade can be changed|nota pode ser alterada|la calificación puede cambiarse|la note peut être modifiée|\
          bewertung kann geändert werden",
     ),
+    (Role::Group, "group|groups|team|小组|分组|组别|组|grupo|grupos|groupe|groupes|gruppe|gruppen"),
     (Role::Scale, "scale|escala|barème|skala"),
     (
         Role::Other,
-        "institution|department|section|group|groups|root account|notes|status|last access|\
+        "institution|department|section|root account|notes|status|last access|\
          availability|child course id|last downloaded from this course|suspended|机构|院系|系别|班级|instituição|\
          departamento|abteilung",
     ),
@@ -90,13 +93,24 @@ pub(super) fn role(heading: &str) -> Option<Role> {
         .or(NOT_POINTS.iter().any(|part| heading.contains(part)).then_some(Role::Other))
 }
 
-fn normalize(heading: &str) -> String {
+/// The text [folded](fold), with single spaces and plain apostrophes.
+pub(super) fn normalize(heading: &str) -> String {
     fold(heading).split_whitespace().collect::<Vec<_>>().join(" ").replace('’', "'")
 }
 
 /// Whether this is the heading of the grade in Moodle's worksheet.
 pub(super) fn is_grade(heading: &str) -> bool {
     ["grade", "成绩", "nota", "calificación", "note", "bewertung"].contains(&&*normalize(heading))
+}
+
+/// Whether this heading is for a grade, but names no particular assignment.
+pub(super) fn is_generic(heading: &str) -> bool {
+    let words = "grade|points|score|mark|marks|homework|成绩|分数|得分|作业|nota|pontos|calificación|puntos|bewertung|punkte";
+    let name = match heading.rsplit_once('[') {
+        Some((name, _)) if blackboard_points(heading).is_some() => normalize(name),
+        _ => normalize(heading),
+    };
+    words.split('|').any(|word| word == name)
 }
 
 /// Whether only Blackboard writes this heading.

@@ -4,23 +4,28 @@
 //! download, or any table with a column of names. Only the cells with the new grades change; every other byte is kept,
 //! including the encoding, the delimiter and the quotation marks. Nothing that a student typed is written to it.
 
+mod column;
 mod fill;
+mod groups;
 mod headings;
 mod maximum;
 mod note;
 mod numbers;
+mod recipients;
 mod roster;
 mod table;
 #[cfg(test)]
 mod tests;
+mod totals;
 
+pub use column::UnknownColumn;
 pub use maximum::UnknownMaximum;
 pub use note::Note;
+pub use recipients::{Recipients, Remark};
 
 use super::name::fold;
 use super::{Mark, Say};
 use headings::Role;
-use numbers::is_number;
 use roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -35,8 +40,6 @@ const MAX_TITLE_ROWS: usize = 10;
 /// The first cell of the row in which Canvas lists the points of each assignment, and its value for computed columns.
 const POINTS_ROW: &str = "points possible";
 const READ_ONLY: &str = "(read only)";
-/// What an LMS writes in place of a grade.
-const PLACEHOLDERS: [&str; 6] = ["-", "ex", "n/a", "needs grading", "in progress", "exempt"];
 
 /// A sheet with one row per student.
 #[derive(Clone, Debug)]
@@ -48,6 +51,8 @@ pub struct Gradebook {
     points_row: Option<usize>,
     roles: Vec<Option<Role>>,
     students: Vec<Student>,
+    /// The labels of the rows with totals and averages, which are not students.
+    totals: Vec<String>,
 }
 
 /// Why a file is not a gradebook.
@@ -142,7 +147,8 @@ impl Gradebook {
         let roles = |row: usize| table.rows[row].iter().map(|cell| headings::role(&cell.text)).collect();
         let known = |row: &usize| {
             let roles: Vec<Option<Role>> = roles(*row);
-            let is_identity = |role: &&Role| !matches!(role, Role::Other | Role::MaxGrade | Role::Changeable);
+            let is_identity =
+                |role: &&Role| !matches!(role, Role::Other | Role::Group | Role::MaxGrade | Role::Changeable);
             roles.iter().flatten().filter(is_identity).count()
         };
         let head =
@@ -150,11 +156,39 @@ impl Gradebook {
         let points_row = (head + 1..table.rows.len()).take(MAX_TITLE_ROWS).find(|row| {
             table.rows[*row].iter().any(|cell| [POINTS_ROW, READ_ONLY].contains(&&*fold(&cell.text)))
         });
-        let mut book = Gradebook { roles: roles(head), table, head, points_row, students: Vec::new() };
-        let rows = (head + 1..book.table.rows.len()).take(MAX_ROWS).filter(|row| Some(*row) != points_row);
-        let is_worksheet = book.is_worksheet();
-        book.students = rows.filter_map(|row| book.student(row, is_worksheet)).collect();
+        let mut book = Gradebook {
+            roles: roles(head),
+            table,
+            head,
+            points_row,
+            students: Vec::new(),
+            totals: Vec::new(),
+        };
+        book.read_rows();
         (!book.students.is_empty()).then_some(book)
+    }
+
+    /// Sorts the rows below the headings into students and totals.
+    fn read_rows(&mut self) {
+        let is_worksheet = self.is_worksheet();
+        let mut follows_totals = false;
+        for row in (self.head + 1..self.table.rows.len()).take(MAX_ROWS) {
+            if Some(row) == self.points_row {
+                continue;
+            }
+            let Some(student) = self.student(row, is_worksheet) else { continue };
+            let first = self.students.first().map_or(row, |first| first.row);
+            let is_formula = |row, column| totals::is_formula(self.table.cell(row, column));
+            let has_own_formula = (0..self.table.rows[row].len())
+                .any(|column| is_formula(row, column) && !is_formula(first, column));
+            follows_totals = totals::is_totals_row(&student, follows_totals || has_own_formula);
+            if follows_totals {
+                let label = self.table.rows[row].iter().find(|cell| !cell.text.is_empty());
+                self.totals.extend(label.map(|cell| cell.text.clone()));
+            } else {
+                self.students.push(student);
+            }
+        }
     }
 
     /// The number of cells in the longest row, from the headings on.
@@ -199,11 +233,13 @@ impl Gradebook {
     }
 
     /// The column that Moodle imports from its worksheet. In a language whose heading is not known, it precedes the
-    /// maximum.
+    /// maximum. An instructor's own sheet may also have a maximum, but has no participant numbers.
     fn worksheet_column(&self) -> Option<usize> {
         let before =
             self.position(Role::MaxGrade)?.checked_sub(1).filter(|index| self.roles[*index].is_none());
-        self.table.rows[self.head].iter().position(|cell| headings::is_grade(&cell.text)).or(before)
+        let named = self.table.rows[self.head].iter().position(|cell| headings::is_grade(&cell.text));
+        let is_only = self.roles.iter().filter(|role| role.is_none()).count() == 1;
+        if is_only || self.position(Role::Participant).is_some() { named.or(before) } else { named }
     }
 
     /// The students' names, in the order of the sheet. Students who share a name have an id appended.
@@ -215,44 +251,9 @@ impl Gradebook {
         self.students.iter().map(move |student| self.table.cell(student.row, column))
     }
 
-    /// The columns that can take the grades.
-    pub fn columns(&self) -> Vec<Column> {
-        let column = |index: usize| Column {
-            index,
-            heading: self.table.cell(self.head, index).to_owned(),
-            max: self.maximum(&Target::Column(index)).ok(),
-        };
-        if let Some(index) = self.worksheet_column() {
-            return vec![column(index)];
-        }
-        let points = |index: usize| self.points_row.map_or("", |row| self.table.cell(row, index));
-        let is_grade =
-            |text: &str| text.is_empty() || is_number(text) || PLACEHOLDERS.contains(&&*fold(text));
-        let takes_grades = |it: &Column| {
-            it.max.is_some()
-                || headings::blackboard_points(&it.heading).is_some()
-                || self.values(it.index).all(is_grade)
-        };
-        let free = (0..self.roles.len()).filter(|index| self.roles[*index].is_none());
-        // Canvas has a remark in place of the points of a computed column.
-        let writable = free.filter(|index| !points(*index).starts_with('('));
-        writable.map(column).filter(|it| !it.heading.is_empty() && takes_grades(it)).collect()
-    }
-
-    /// The column for the task with this title; `None` if the instructor has to choose. A sheet's only column is not
-    /// assumed to be the right one if it already has grades, except in Moodle's worksheet, which is for one assignment.
-    pub fn column_for(&self, title: &str) -> Option<Column> {
-        let (mut columns, title) = (self.columns(), fold(title));
-        let is_unused =
-            |column: &Column| self.values(column.index).all(|text| !text.contains(char::is_numeric));
-        if !matches!(&columns[..], [only] if self.is_worksheet() || is_unused(only)) {
-            columns.retain(|column| !title.is_empty() && has_phrase(&fold(&column.heading), &title));
-        }
-        columns.pop().filter(|_| columns.is_empty())
-    }
-
     /// Finds the [student](Gradebook::students) of each answer, unless `chosen` names one for the answer's index. Each
-    /// mark gets the roster's name, and keeps its [typed](Mark::typed) name only if that differs.
+    /// mark gets the roster's name, and keeps its [typed](Mark::typed) name only if that differs. For groups, use
+    /// [`Gradebook::recipients`].
     pub fn identify(
         &self,
         marks: &mut [Mark],
@@ -262,19 +263,9 @@ impl Gradebook {
         let identify = |(index, mark): (usize, &mut Mark)| {
             let found = chosen(index).filter(|student| *student < self.students.len());
             let found = found.or_else(|| roster.find(mark))?;
-            mark.who.clone_from(&labels[found]);
-            if self.students[found].answers_to(&mark.typed) {
-                mark.typed.clear();
-            }
+            self.students[found].claim(mark, &labels[found]);
             Some(found)
         };
         marks.iter_mut().enumerate().map(identify).collect()
     }
-}
-
-/// Whether `phrase` occurs in `text` as whole words, so that "week 1" is not found in "week 12".
-fn has_phrase(text: &str, phrase: &str) -> bool {
-    let is_letter = |letter: char| letter.is_ascii_alphanumeric();
-    text.match_indices(phrase)
-        .any(|(at, _)| !text[..at].ends_with(is_letter) && !text[at + phrase.len()..].starts_with(is_letter))
 }

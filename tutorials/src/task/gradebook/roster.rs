@@ -28,6 +28,14 @@ impl Student {
         !text.is_empty() && (is_same_name(&self.name, text) || self.ids.contains(&fold(text)))
     }
 
+    /// Gives the mark the student's label, and keeps its typed name only if that differs.
+    pub(super) fn claim(&self, mark: &mut Mark, label: &str) {
+        label.clone_into(&mut mark.who);
+        if self.answers_to(&mark.typed) {
+            mark.typed.clear();
+        }
+    }
+
     /// Whether a Moodle folder with this name can be the student's own. With anonymous submissions, it is named after the
     /// word in the participant cell.
     fn owns(&self, folder: &str) -> bool {
@@ -41,7 +49,7 @@ impl Student {
     }
 
     /// The name, with an id if `is_shared`, or only the id if the roster is anonymous.
-    fn label(&self, is_shared: bool) -> String {
+    pub(super) fn label(&self, is_shared: bool) -> String {
         let id = self.ids.first().filter(|_| is_shared || self.name.is_empty());
         match id {
             Some(id) if self.name.is_empty() => id.clone(),
@@ -130,6 +138,11 @@ impl<'a> Roster<'a> {
             .get(spellings.first())
             .union(self.names.get(&spellings))
             .union(self.ids.get([fold(text)]))
+    }
+
+    /// Whether any student has this name.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.names.get(spellings(name)) != Match::Nobody
     }
 
     /// The index of the student who submitted this answer; `None` unless there is exactly one.

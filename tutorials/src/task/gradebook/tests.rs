@@ -247,3 +247,84 @@ fn other_files_are_rejected_and_no_truncation_panics() {
         }
     }
 }
+
+fn book(sheet: &str) -> Gradebook {
+    Gradebook::read(sheet.as_bytes()).expect("a gradebook")
+}
+
+#[test]
+fn a_totals_row_is_no_student_and_does_not_change_the_column() {
+    for totals in ["Average,#DIV/0!,", "Sum,=SUM(B2:B3),", "TOTAL:,0,0\nMax,0,0", "平均分,#DIV/0!,"] {
+        let sheet = format!("Name,Week 1,Essay\nAnna,,\nMin,,\n{totals}\n");
+        assert_eq!(book(&sheet).students(), ["Anna", "Min"]);
+        let filled = fill(sheet.as_bytes(), "Week 1", vec![mark("a.txt", "Anna", 3)]);
+        assert_eq!(text(&filled), sheet.replace("Anna,,", "Anna,3,"));
+    }
+    let worksheet = format!("{WORKSHEET}Total,,,,0,30.00,,,\n");
+    assert_eq!((book(&worksheet).students().len(), maximum(&worksheet)), (3, Ok(10.0)));
+    assert_eq!(book("Name,Quiz,Sum\nAnna,,=B2\nMax,,=B3\n").students(), ["Anna", "Max"]);
+    assert_eq!(book("Name,Username,Quiz\nAva Green,avg,\n").students(), ["Ava Green"]);
+}
+
+#[test]
+fn an_odd_cell_in_the_intended_column_never_selects_another() {
+    let book = book("Name,Week 1,Week 1 resit\nAnna,,\nBen,absent,\n");
+    let why =
+        UnknownColumn::NotGrades { heading: "Week 1".into(), row: "Ben".into(), value: "absent".into() };
+    assert_eq!(book.column_by_title("Week 1"), Err(why.clone()));
+    assert_eq!(book.column_by_heading("Week 1"), Err(why));
+    assert_eq!(book.column_by_heading("week"), Err(UnknownColumn::Several("week".into())));
+}
+
+#[test]
+fn a_column_is_not_guessed() {
+    let column = |headings: &str| {
+        book(&format!("Name,{headings}\nAnna\n")).column_by_title("Week 1").map(|it| it.index)
+    };
+    for headings in ["Essay", "Week 1.2", "Essay,Grade"] {
+        assert_eq!(column(headings), Err(UnknownColumn::Missing("Week 1".into())), "{headings}");
+    }
+    assert_eq!(column("Week 1,Week 1"), Err(UnknownColumn::Several("Week 1".into())));
+    assert_eq!(column("Week 1,Essay,Maximum grade"), Ok(1));
+}
+
+const GROUPS: &str = "Identifier,Full name,Group,Grade,Maximum grade,Grade can be changed\n\
+    Participant 1,Anna,R&D_1,,4,Yes\nParticipant 2,Ben,R&D_1,1,4,Yes\nParticipant 3,Cem,R&D_1,,4,No\n\
+    Participant 4,Dora,Dora,,4,Yes\nParticipant 5,Emil,Dora,,4,Yes\n";
+
+fn upload(folder: &str) -> Mark {
+    mark(&format!("{folder}_assignsubmission_file/a.txt"), "", 3)
+}
+
+#[test]
+fn every_member_of_a_group_is_graded_or_named_with_the_reason() {
+    let book = book(GROUPS);
+    let say = |key: &str, args: &[(&str, String)]| match args
+        .iter()
+        .find(|(name, _)| ["who", "names"].contains(name))
+    {
+        Some((_, who)) => format!("{key} {who}"),
+        None => "+".to_owned(),
+    };
+    let recipients = book.recipients(&mut [upload("Ramp;D 1_4")], &|_| Vec::new());
+    let (filled, remarks) = recipients.fill(&Target::Column(3), (4, 4.0), &say);
+    assert_eq!(text(&filled), GROUPS.replacen("_1,,", "_1,3,", 1).replace("_1,1,", "_1,3,"));
+    let remarks: Vec<_> = remarks.into_iter().map(|remark| remark.text).collect();
+    assert_eq!(remarks, ["gradebook.replaces Ben", "gradebook.locked Cem", "gradebook.members Anna+Ben+Cem"]);
+}
+
+#[test]
+fn a_folder_counts_for_a_group_only_if_it_can_mean_nothing_else() {
+    let names = |sheet: &str, folders: &[&str]| {
+        let mut marks: Vec<_> = folders.iter().copied().map(upload).collect();
+        book(sheet).recipients(&mut marks, &|_| Vec::new()).names(0).join(" ")
+    };
+    assert_eq!(names(GROUPS, &["Dora_9"]), "Dora Emil");
+    assert_eq!(names(GROUPS, &["Anna_1"]), "Anna");
+    assert_eq!(names(GROUPS, &["RD 1_8", "RD 1_9"]), "", "two groups with one name");
+    let export = "Name,Groups\nAnna,\"Anna, Red\"\nBen,Anna\nCem,Red\nDora,1/2\nEmil,12\nFay,\n";
+    assert_eq!(names(export, &["Red_1"]), "Anna Cem");
+    assert_eq!(names(export, &["Anna_1"]), "Anna");
+    assert_eq!(names(export, &["12_1"]), "");
+    assert_eq!(names(export, &["_1"]), "");
+}

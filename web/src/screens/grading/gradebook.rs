@@ -20,6 +20,11 @@ pub(super) fn view(grading: &Grading, marks: &Marks, report: &Report, lang: Lang
         Ok(sheet) => vec![
             controls(sheet, (marks, report.max), &book.out_of, lang, link),
             sheet
+                .destination
+                .iter()
+                .map(|it| message("status", "", "gradebook-target", it.clone()))
+                .collect(),
+            sheet
                 .question
                 .iter()
                 .map(|it| message("alert", "warning", "gradebook-question", it.clone()))
@@ -79,13 +84,11 @@ fn controls(sheet: &Sheet, (marks, points): (&Marks, u32), typed: &str, lang: La
 fn notes(grading: &Grading, marks: &Marks, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
     let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
         let choice = answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
-            let assigned = marks.assigned(mark).unwrap_or_default();
             let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
-            let students = sheet.students.iter().filter(|name| is_filled || **name == assigned).map(|name| (name.clone(), name.clone()));
-            let options = [(String::new(), tr(lang, "gradebook.assign"))].into_iter().chain(students).collect();
-            let select = widgets::select(&format!("gradebook-assign-{answer}"), words.clone(), options, &assigned, link.on_change(move |name| GradingMsg::Assign(answer, name)));
+            let choice = StudentChoice { answer, assigned: marks.assigned(mark), label: words, is_filled };
+            let select = choice.view(sheet, lang, link);
             let offer = GradingMsg::OfferStudents(answer);
-            html! { <span onpointerover={(!is_filled).then(|| link.on(offer.clone().into()))} onfocusin={(!is_filled).then(|| link.on(offer.into()))}>{ select }</span> }
+            html! { <span class="hw-students" onpointerover={(!is_filled).then(|| link.on(offer.clone().into()))} onfocusin={(!is_filled).then(|| link.on(offer.into()))}>{ select }</span> }
         });
         tagged(
             "li",
@@ -95,4 +98,45 @@ fn notes(grading: &Grading, marks: &Marks, sheet: &Sheet, lang: Lang, link: &Lin
         )
     };
     html! { if !sheet.notes.is_empty() { <ul tabindex="0" aria-label={tr(lang, "grade.remark")}>{ for sheet.notes.iter().enumerate().map(note) }</ul> } }
+}
+
+/// The lists that assign an answer: one for each student that the instructor has chosen, and one to add a student.
+struct StudentChoice<'a> {
+    answer: usize,
+    assigned: Vec<String>,
+    label: &'a str,
+    /// Whether the lists offer every student yet.
+    is_filled: bool,
+}
+
+impl StudentChoice<'_> {
+    fn view(&self, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
+        let answer = self.answer;
+        let current = match sheet.recipients.get(answer) {
+            Some(found) if self.assigned.is_empty() => found,
+            _ => &self.assigned,
+        };
+        let list = |place: usize| {
+            let chosen = self.assigned.get(place);
+            let prompt = match chosen {
+                Some(_) => "gradebook.unassign",
+                None if current.is_empty() => "gradebook.assign",
+                None => "gradebook.add-member",
+            };
+            let students = sheet.students.iter().filter(|name| self.is_filled || Some(*name) == chosen);
+            let mut options = vec![(String::new(), tr(lang, prompt))];
+            options.extend(students.map(|name| (name.clone(), name.clone())));
+            let replaced = if chosen.is_some() { place..place + 1 } else { current.len()..current.len() };
+            let current = current.clone();
+            let onchange = link.on_change(move |name| {
+                GradingMsg::Assign(
+                    answer,
+                    [&current[..replaced.start], &[name], &current[replaced.end..]].concat(),
+                )
+            });
+            let id = format!("gradebook-assign-{answer}-{place}");
+            widgets::select(&id, self.label.to_owned(), options, chosen.map_or("", String::as_str), onchange)
+        };
+        (0..=self.assigned.len()).map(list).collect()
+    }
 }

@@ -50,8 +50,8 @@ pub enum GradingMsg {
     Look(String),
     /// Give an answer's reply to a question this percentage of a point.
     Score(usize, usize, Option<u8>),
-    /// Assign an answer to the named student, or to nobody.
-    Assign(usize, String),
+    /// Assign an answer to the named students. Empty names are ignored.
+    Assign(usize, Vec<String>),
     /// Offer every student for this answer.
     OfferStudents(usize),
     /// Choose the gradebook's column.
@@ -114,8 +114,12 @@ impl Marks {
         Value::Array(vec![mark.who.clone().into(), mark.from.clone().into()]).to_string()
     }
 
-    fn assigned(&self, mark: &Mark) -> Option<String> {
-        self.decisions[Marks::name_key(mark)].as_str().map(str::to_owned)
+    /// One student is stored as a name, and several as a list.
+    fn assigned(&self, mark: &Mark) -> Vec<String> {
+        match &self.decisions[Marks::name_key(mark)] {
+            Value::String(name) => vec![name.clone()],
+            names => json::texts(names).unwrap_or_default(),
+        }
     }
 
     fn load_decisions(&mut self) {
@@ -201,8 +205,10 @@ impl Grading {
             GradingMsg::Score(answer, question, percent) => {
                 self.decide(answer, &|mark| Marks::reply_key(mark, question), percent.into(), cx)
             }
-            GradingMsg::Assign(answer, name) => {
-                self.decide(answer, &Marks::name_key, Some(name).filter(|it| !it.is_empty()).into(), cx)
+            GradingMsg::Assign(answer, mut names) => {
+                names.retain(|name| !name.is_empty());
+                let value = if names.len() > 1 { names.into() } else { names.pop().into() };
+                self.decide(answer, &Marks::name_key, value, cx)
             }
             // Another column may have another maximum.
             GradingMsg::Column(target) => {

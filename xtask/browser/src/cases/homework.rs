@@ -9,6 +9,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "every kind of item is worked through across reloads and graded", run: goes_round },
     Case { name: "the gradebook comes back with the grades, and scores survive a reload", run: fills },
     Case { name: "Moodle's files list each student once, and a missing maximum is asked for", run: asks },
+    Case { name: "a doubtful column is asked for, and every member of a group is graded", run: groups },
     Case { name: "a lesson is no longer homework after the homework is left", run: leaves },
     Case { name: "axe finds nothing in homework", run: accessible },
 ];
@@ -184,7 +185,7 @@ fn fills(page: &mut Page) -> Result<()> {
     page.drop_files(&files?)?;
     shows(page, "gradebook", "Schmidt, Anna submitted as “Someone Else”")?;
     shows(page, "gradebook", "“Benny” could not be matched")?;
-    page.select("gradebook-assign-1", "Ito, Ben")?;
+    page.select("gradebook-assign-1-0", "Ito, Ben")?;
     page.click("answers-score")?;
     ensure!(page.text_of("answers-replies")?.contains("=1+1 <b>x</b>"), "the reply became HTML");
     page.click("answers-score-50")?;
@@ -218,6 +219,36 @@ fn asks(page: &mut Page) -> Result<()> {
     let sheet = String::from_utf8(export::caught(page)?.1)?;
     ensure!(sheet.contains("anna@example.com,90.48,") && sheet.contains("wei@example.com,23.81,"), "{sheet}");
     shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")
+}
+
+fn groups(page: &mut Page) -> Result<()> {
+    let folder = crate::shell::root().join("cli/tests/moodle");
+    page.drop_files(
+        &["task.txt", "submissions-groups.zip", "worksheet-groups.csv"].map(|name| folder.join(name)),
+    )?;
+    shows(page, "gradebook-count", "4 of 6 students graded")?;
+    shows(page, "gradebook-target", "the column “Grade”")?;
+    shows(page, "gradebook", "“Team A” counts for Anna Schmidt; Member A2")?;
+
+    let sheet = "Name,Kafka homework 1,Resit\nAnna Schmidt,,\nBen Ito,absent,\nAverage,#DIV/0!,\n";
+    page.drop_files(&[storage::file("own.csv", sheet.as_bytes())?])?;
+    shows(page, "gradebook-question", "has “absent” in the row “Ben Ito”")?;
+    page.wait_until("document.querySelector('[data-testid=gradebook-save]').disabled")?;
+    page.select("gradebook-column", "2")?;
+    shows(page, "gradebook-target", "the column “Resit”")?;
+    page.type_into("gradebook-max", "21")?;
+    shows(page, "gradebook", "Only Anna Schmidt gets the grade")?;
+    page.select("gradebook-assign-0-0", "Ben Ito")?;
+    shows(page, "gradebook-count", "2 of 2")?;
+    let members = [value(page, "gradebook-assign-0-0")?, value(page, "gradebook-assign-0-1")?];
+    ensure!(members == ["Anna Schmidt", "Ben Ito"], "the lists show {members:?}");
+    page.reload()?;
+    shows(page, "gradebook-count", "2 of 2")?;
+    export::catch(page)?;
+    page.click("gradebook-save")?;
+    let saved = String::from_utf8(export::caught(page)?.1)?;
+    ensure!(saved == sheet.replace(",,", ",,19").replace("absent,", "absent,19"), "{saved}");
+    Ok(())
 }
 
 fn leaves(page: &mut Page) -> Result<()> {
