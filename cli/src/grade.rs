@@ -72,11 +72,9 @@ const MAX_FILE_BYTES: u64 = 50_000_000;
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let source = if is_link(&options.task) { "the task's link" } else { &options.task };
-    let grader = task(&options.task, source)
-        .and_then(|task| {
-            Grader::with_incidents(task, Shift::grade).map_err(|error| format!("{source}: {error}"))
-        })?
-        .with_labs(kraftscope_labs::passes);
+    let prepare =
+        |task| Grader::with_incidents(task, Shift::grade).map_err(|error| format!("{source}: {error}"));
+    let mut grader = prepare(task(&options.task, source)?)?;
     let mut found = Found::default();
     for path in &options.answers {
         // Keep the name of a student's Moodle directory, as in `kraftscope grade TASK submissions/*`.
@@ -88,6 +86,12 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     if found.answers.is_empty() {
         return Err("no answers found: specify the files or directory that contain them".into());
     }
+    // The answers may come from the task's SCORM package. Tasks among the students' files do not count.
+    found.tasks.clear();
+    if let Some(packaged) = found.task(&[grader.task().text()]).filter(|it| it.items != grader.task().items) {
+        grader = prepare(packaged)?;
+    }
+    let grader = grader.with_labs(kraftscope_labs::passes);
     let mut marks = grade(&grader, &found);
     if let SheetOptions { sheet: Some(sheet), out: Some(out), .. } = &options.sheet {
         let bytes = fill(sheet, &options.sheet, grader.task(), &mut marks);

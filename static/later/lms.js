@@ -7,12 +7,12 @@
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
+import { commit } from './commit.js';
+import { revealFrame } from './frame.js';
 import { drawn } from './page.js';
 
-/**
- * @typedef {Record<'LMSInitialize' | 'LMSFinish' | 'LMSCommit' | 'LMSGetValue', (argument: string) => unknown>
- *   & { LMSSetValue: (name: string, value: string) => unknown }} Api
- */
+/** @typedef {import('./commit.js').Api} Api */
+/** @typedef {import('./commit.js').Player} Player */
 /**
  * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
  * @typedef {{ points: number, max: number, done: number, total: number, data: string, isStarted: boolean,
@@ -21,18 +21,18 @@ import { drawn } from './page.js';
 
 /** How long typing must pause before it is committed. A result is committed at once. */
 const TYPING_PAUSE_MS = 1000;
-/** The wait before a failed commit is repeated. */
+/** The wait before an unconfirmed commit is repeated. */
 const RETRY_MS = 15_000;
-/** A property of the API that records a failed commit. Like Moodle's record of what it has sent, it survives a reload. */
-const FAILED = 'kraftscopeCommitFailed';
+/** A property of the API that records an unconfirmed commit. Like Moodle's record of what it has sent, it survives a reload. */
+const IN_DOUBT = 'kraftscopeCommitInDoubt';
 const [STATUS, SCORE] = ['cmi.core.lesson_status', 'cmi.core.score.raw'];
 
-/** The API of the nearest frame that has one, above this window or above the one that opened it. @returns {Api | null} */
-function findApi() {
+/** The nearest frame that has an API, above this window or above the one that opened it. @returns {Player | null} */
+function findPlayer() {
   for (const first of [window, window.opener, window.top?.opener]) {
     for (let frame = first; frame; frame = frame.parent === frame ? null : frame.parent) {
       try {
-        if (frame.API?.LMSInitialize) return frame.API;
+        if (frame.API?.LMSInitialize) return frame;
       } catch {
         // This frame has another origin, but one above it may not.
       }
@@ -89,15 +89,16 @@ class Session {
   reported = '';
   /** The values that the course system is known to have. @type {Record<string, string>} */
   confirmed = {};
-  /** The values that have changed since the last successful commit. @type {Record<string, string>} */
+  /** The values that have changed since the last confirmed commit. @type {Record<string, string>} */
   pending = {};
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   timer;
 
-  /** @param {Api} api */
-  constructor(api) {
-    this.api = api;
-    this.hasFailed = Reflect.get(api, FAILED) === true;
+  /** @param {Player} player */
+  constructor(player) {
+    this.player = player;
+    this.api = player.API;
+    this.isInDoubt = Reflect.get(this.api, IN_DOUBT) === true;
   }
 
   /** Calls the API. A course system that throws has failed. @param {(api: Api) => unknown} work */
@@ -137,31 +138,49 @@ class Session {
   }
 
   /**
-   * Returns whether the course system has every value. Moodle sends only values that differ from its previous request,
-   * even if that request failed. So after a failure, a commit of near copies comes first.
+   * Sends the pending values, and keeps them pending unless the course system has confirmed them. Moodle sends only
+   * values that differ from its previous request, even if that request was lost. So when in doubt, a commit of near
+   * copies comes first.
    */
-  commit() {
+  send() {
     const pending = Object.entries(this.pending);
-    const send = () => this.call((api) => api.LMSCommit('')) === 'true';
     this.put([['cmi.core.session_time', timespan(performance.now() - this.began)]]);
-    if (this.hasFailed) this.put(pending.map(([name, value]) => [name, nearCopy(name, value)]));
-    const isReachable = !this.hasFailed || send();
+    let isRefused = false;
+    if (this.isInDoubt) {
+      this.put(pending.map(([name, value]) => [name, nearCopy(name, value)]));
+      isRefused = commit(this.player, { allowsBeacon: false }) === 'refused';
+    }
     const isAccepted = this.put(pending);
-    this.hasFailed = !(isReachable && send() && isAccepted);
-    if (!this.hasFailed) [this.confirmed, this.pending] = [{ ...this.confirmed, ...this.pending }, {}];
-    return !this.hasFailed;
+    const isStored = !isRefused && commit(this.player, { allowsBeacon: true }) === 'stored';
+    if (pending.length === 0) return;
+    this.isInDoubt = !(isStored && isAccepted);
+    Reflect.set(this.api, IN_DOUBT, this.isInDoubt);
+    if (this.isInDoubt) return;
+    Object.assign(this.confirmed, this.pending);
+    this.pending = {};
   }
 
-  /** Commits, shows the result, and retries until it succeeds. */
+  /** Commits, shows the result, and retries until it is confirmed. */
   save() {
     if (!this.isOpen) return;
     clearTimeout(this.timer);
-    const isSaved = this.commit();
-    Reflect.set(this.api, FAILED, !isSaved);
+    this.send();
+    const isSaved = !this.isInDoubt;
     setState(isSaved ? 'saved' : 'unsaved');
     announce(isSaved ? '' : 'unsaved');
     if (this.isWhole !== null) warn(isSaved && !this.isWhole ? 'overflow' : '');
-    if (!isSaved) this.timer = setTimeout(() => this.save(), RETRY_MS);
+    this.retryAfter(RETRY_MS);
+  }
+
+  /**
+   * Schedules another attempt if one is needed. A hidden tab gets no confirmation, so it would repeat its values for
+   * ever, and overwrite what the student does in another tab.
+   * @param {number} ms
+   */
+  retryAfter(ms) {
+    if (!this.isInDoubt || document.hidden) return;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.save(), ms);
   }
 
   /** Sets the score and the status. Neither goes down, even if earlier work could not be restored. @param {Report} progress */
@@ -182,7 +201,7 @@ class Session {
 
   /** @param {Report} report */
   report(report) {
-    if (!this.hasFailed) setState('saving');
+    if (!this.isInDoubt) setState('saving');
     this.setResult(report);
     this.set({ 'cmi.suspend_data': report.data });
     const progress = `${report.points} ${report.done}`;
@@ -194,8 +213,9 @@ class Session {
   }
 
   finish() {
+    if (!this.isOpen) return;
     clearTimeout(this.timer);
-    this.commit();
+    this.send();
     this.call((api) => api.LMSFinish(''));
     this.isOpen = false;
   }
@@ -243,6 +263,7 @@ async function connect(session) {
     if (persisted) location.reload();
   });
   const progress = await restore(session);
+  revealFrame();
   if (!progress.isRestored) warn('lost');
   if (reason) {
     const isFinished = reason === 'closed' && progress.done === progress.total && session.score >= percentOf(progress);
@@ -253,7 +274,10 @@ async function connect(session) {
   // Course systems that save with a synchronous request can no longer do so in `pagehide`.
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) session.save();
+    // The timer lets Moodle handle this event first, and stop using beacons.
+    else session.retryAfter(0);
   });
+  addEventListener('online', () => session.retryAfter(0));
   onReport((report) => session.report(report));
   // An earlier visit may have saved the work but not its score.
   if (progress.isStarted) session.report(progress);
@@ -263,13 +287,13 @@ async function connect(session) {
 /** Opens the package's homework, and connects it to the course system if there is one. The app loads once this returns. */
 export function start() {
   const [, fragment] = JSON.parse(document.querySelector('meta[name=kraftscope-task]')?.getAttribute('content') ?? '');
-  const api = findApi();
-  if (api || !location.hash) history.replaceState(null, '', fragment);
-  const session = api && new Session(api);
+  const player = findPlayer();
+  if (player || !location.hash) history.replaceState(null, '', fragment);
+  const session = player && new Session(player);
   if (session?.call((found) => found.LMSInitialize('')) === 'true') {
     setState('loading');
     void connect(session);
-  } else if (api || window.parent !== window || window.opener) {
+  } else if (player || window.parent !== window || window.opener) {
     void drawn().then(() => announce('absent'));
   }
 }

@@ -2,6 +2,7 @@
 //!
 //! The files in `tests/tasks` were saved from the page when their format was the latest. Never regenerate them.
 
+use kraftscope_tutorials::task::{Answer, Found, Task, Work};
 use std::process::Command;
 
 /// Grades the stored answer in this format. Returns whether that succeeded, the output, and the standard error.
@@ -95,4 +96,19 @@ fn every_member_of_a_moodle_group_is_graded_and_the_output_stays_json() {
         assert!(error.contains(line), "{error}");
     }
     assert_eq!(serde_json::from_str::<Vec<serde_json::Value>>(&json).expect("JSON").len(), 2);
+}
+
+#[test]
+fn an_answer_from_the_package_of_a_single_item_is_graded_with_the_tasks_link() {
+    let path = "tests/tasks/task-2.txt";
+    let mut found = Found::default();
+    found.search(path, &std::fs::read(path).expect("a file"));
+    let packaged = Task::read(&found.tasks[0]).expect("a task").as_homework().expect("a built-in item");
+    let work = packaged.items.iter().cloned().map(Work::new).collect();
+    let answer = format!("{}/packaged.txt", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&answer, Answer::of_work(&packaged, "Anna", Vec::new(), work).text())
+        .expect("it can be written");
+    let output = Command::new(env!("CARGO_BIN_EXE_kraftscope")).args(["grade", path, &answer]).output();
+    let table = String::from_utf8(output.expect("it starts").stdout).expect("text");
+    assert!(table.contains("unfinished: incident"), "{table}");
 }

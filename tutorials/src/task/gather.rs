@@ -44,13 +44,15 @@ impl Found {
         moodle::fill_in_names(&mut self.answers);
     }
 
-    /// The task that most answers refer to, among the tasks found and those in `known`.
+    /// The task that most answers refer to, among the tasks found and those in `known`. A single challenge or
+    /// incident also counts [as homework](Task::as_homework), which is its form in a SCORM package.
     pub fn task(&self, known: &[String]) -> Option<Task> {
         let mut counts: HashMap<String, usize> = HashMap::new();
         for answer in self.answers.iter().filter_map(|handed| Answer::read(handed.text.as_ref().ok()?).ok()) {
             *counts.entry(answer.task).or_default() += 1;
         }
         let tasks = self.tasks.iter().chain(known).filter_map(|text| Task::read(text).ok());
+        let tasks = tasks.flat_map(|task| task.as_homework().into_iter().chain([task]));
         let counted = tasks.filter_map(|task| Some((*counts.get(&task.id())?, task)));
         counted.max_by_key(|(count, _)| *count).map(|(_, task)| task)
     }

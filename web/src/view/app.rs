@@ -122,7 +122,7 @@ impl Component for App {
         let (model, screens, send) = (&*store.model(), &*store.screens(), &self.send);
         html! {
             <>
-                { screens::homework::banner(&screens.homework, model.lang) }
+                { screens::homework::banner(&screens.homework, model.lang, send) }
                 { self.frame(model, screens) }
                 { screens::editor::view(&screens.editor, model.lang, send) }
                 { over(model, screens, send) }

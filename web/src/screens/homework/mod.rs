@@ -31,6 +31,8 @@ pub enum HomeworkMsg {
     Open(Item),
     /// Fill in or hand in the form.
     Form(FormMsg),
+    /// Save the answer as a file in one step, because the course system may not have it.
+    SaveAnswer,
     /// Ask whether to erase the work, or stop asking.
     Confirm(bool),
     /// Another tab has changed the stored work.
@@ -102,6 +104,10 @@ pub struct Homework {
 /// The key of the logbook for an incident in this homework.
 pub(super) fn attempt_key(task: &Task, incident: &str) -> String {
     format!("task-{}-{incident}", task.id())
+}
+
+fn link_to_answer(task: &Task) -> String {
+    files::link(&Place::Answer(State::load(task).answer(task).text()).to_string())
 }
 
 fn item_id(item: &Item) -> String {
@@ -196,6 +202,9 @@ impl Homework {
                 cx.send(TaskMsg::Item(address));
             }
             HomeworkMsg::Form(msg) => self.fill_in(msg, cx),
+            HomeworkMsg::SaveAnswer => {
+                cx.commands.extend(self.task.iter().map(|task| self.state.form.file(&link_to_answer(task))))
+            }
             HomeworkMsg::Confirm(is_open) => {
                 self.is_confirming = is_open;
                 cx.focus(if is_open { "homework-keep" } else { "task-erase" });
@@ -210,7 +219,7 @@ impl Homework {
         let Some(task) = self.task.clone() else { return };
         match msg {
             FormMsg::HandIn => {
-                let link = files::link(&Place::Answer(State::load(&task).answer(&task).text()).to_string());
+                let link = link_to_answer(&task);
                 cx.copy(self.answer_link.insert(link).clone());
                 cx.run(Command::Scroll("homework", true));
             }

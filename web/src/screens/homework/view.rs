@@ -197,12 +197,13 @@ pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
 }
 
 /// The explanation of why a course system does not grade this visit. It cannot be dismissed.
-pub fn banner(homework: &Homework, lang: Lang) -> Html {
+pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
             if key != "unsaved" { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
             { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
+            if key == "unsaved" { { " " }{ button("lms-file", "small", tr(lang, "scorm.file"), link.on_click(HomeworkMsg::SaveAnswer)) } }
         </p>
     }
 }

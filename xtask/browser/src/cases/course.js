@@ -1,8 +1,9 @@
 // A course system for the SCORM cases. The runtime `scorm-again` validates every call, and this file adds the behaviours
 // of Moodle that decide whether a student gets a grade.
 //
-// Source: Moodle's `mod/scorm/datamodels/scorm_12.js` (`CollectData`, `StoreData`), `lib.php` (`scorm_check_mode`) and
-// `locallib.php` (`scorm_insert_track`). Left out: several attempts, mastery scores and the total time.
+// Source: Moodle's `mod/scorm/datamodels/scorm_12.js` (`CollectData`, `StoreData`), `request.js` (`DoRequest`),
+// `lib.php` (`scorm_check_mode`) and `locallib.php` (`scorm_insert_track`).
+// Left out: several attempts, mastery scores and the total time.
 
 const [STATUS, SCORE] = ['core.lesson_status', 'core.score.raw'];
 /** The elements that the server stores. */
@@ -14,6 +15,13 @@ const [calls, errors] = [[], []];
 let stored = {};
 /** The number of requests that the server accepts before it fails. */
 let accepts = Infinity;
+/** Requests end in a network error, although the browser believes that it is online. */
+let isCut = false;
+/** The package's page is closing, so the browser forbids synchronous requests. */
+let isClosing = false;
+/** The beacons on their way, and the number of all beacons so far. */
+const beacons = [];
+let beaconCount = 0;
 /** The setting *Force completed*. */
 let forceCompleted = false;
 /** The package's window, and the runtime of its latest session. */
@@ -29,6 +37,26 @@ function store(changes) {
   return true;
 }
 
+const isConnected = () => navigator.onLine && !isCut;
+
+/** Beacons that are sent together arrive in the worst order: the first one last. */
+function deliverBeacons() {
+  for (const changes of beacons.splice(0).reverse()) store(changes);
+}
+
+navigator.sendBeacon = (_url, data) => {
+  beaconCount += 1;
+  if (isConnected() && accepts > 0) beacons.push(JSON.parse(data));
+  setTimeout(deliverBeacons);
+  return true;
+};
+
+/** If a synchronous request is not possible, a beacon takes its place and counts as a success. */
+function request(changes) {
+  if (isConnected() && !document.hidden && !isClosing) return store(changes);
+  return navigator.sendBeacon('datamodel.php', JSON.stringify(changes));
+}
+
 /** Opens the package with *Enter* or *Preview*. A completed attempt can only be reviewed. */
 function launch(student, button = 'Enter') {
   const mode = button === 'Preview' ? 'browse' : stored[STATUS] === 'completed' ? 'review' : 'normal';
@@ -41,7 +69,7 @@ function launch(student, button = 'Enter') {
     if (isLast && values[STATUS] === 'not attempted') values[STATUS] = 'completed';
     const changes = Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== sent[name]));
     Object.assign(sent, changes);
-    return store(changes);
+    return request(changes);
   };
   const initialize = () => {
     runtime = new Scorm12API({ logLevel: 5 });
@@ -63,7 +91,6 @@ function launch(student, button = 'Enter') {
     return isStored ? result : 'false';
   }]));
   const frame = Object.assign(document.createElement('iframe'), { src: 'index.html' });
-  frame.style.cssText = 'position: fixed; inset: 0; width: 100%; height: 100%; border: 0';
   page = document.body.appendChild(frame).contentWindow;
 }
 
@@ -76,7 +103,27 @@ function leaveWhileLoading() {
   };
 }
 
-const leave = () => document.querySelector('iframe').remove();
+function leave() {
+  isClosing = true;
+  page.frameElement.remove();
+  isClosing = false;
+  deliverBeacons();
+}
+
+/** Disables the package's long timers, so that only an event can make it retry. */
+function stopRetryTimer() {
+  const start = page.setTimeout.bind(page);
+  page.setTimeout = (work, ms) => (ms > 10_000 ? 0 : start(work, ms));
+}
+
+/** Whether an element of the package is wholly on the screen, below the navigation bar. */
+function isInView(id) {
+  const frame = page.frameElement.getBoundingClientRect();
+  const { top, bottom } = find(id).getBoundingClientRect();
+  const bar = document.querySelector('nav').offsetHeight;
+  return isShown(id) && frame.top + top >= bar && frame.top + bottom <= Math.min(innerHeight, frame.bottom);
+}
+
 const find = (id) => page.document.querySelector(`[data-testid=${id}]`);
 const isShown = (id) => Boolean(find(id)?.checkVisibility({ visibilityProperty: true }));
 const enter = (id, value) => Object.assign(find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));

@@ -1,6 +1,6 @@
 //! SCORM packages: exported with one click, and run in a frame of a course system that behaves like Moodle.
 use super::tasks::{appears, made};
-use super::{Case, Page, export};
+use super::{Case, Page, View, export, storage};
 use crate::host::Host;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
@@ -11,6 +11,9 @@ pub(super) const CASES: &[Case] = &[
         name: "work that is too large or damaged is reported, and a failed commit is repeated",
         run: warns,
     },
+    Case { name: "work that Moodle only claims to have is not called saved, and is sent again", run: doubts },
+    Case { name: "work in doubt arrives whole on exit, or can be handed in as a file", run: exits },
+    Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
 ];
@@ -19,9 +22,12 @@ const RUNTIME: &str = "scorm-again@3.4.3";
 const TASK: &str = "task 3\ntitle Replication & <ISR>\nenter name\n? Why?\n\
     item challenge 02-another-leader\nitem incident 09-flapping\n";
 
-/// The course system's page; see `course.js`.
+/// The course system's page; see `course.js`. The frame has the size and position of Moodle's at 1366 × 768.
 const COURSE: &str = r#"<!doctype html><title>Course</title><link rel="icon" href="data:,">
-<meta name="viewport" content="width=device-width"><script src="scorm12.js"></script><body><script src="course.js"></script>"#;
+<meta name="viewport" content="width=device-width"><style>body { margin: 290px 0 80px }
+nav { position: fixed; inset: 0 0 auto; height: 61px; background: gray }
+iframe { display: block; width: min(714px, 100%); height: 666px; margin: auto; border: 0 }</style>
+<script src="scorm12.js"></script><body><nav></nav><script src="course.js"></script>"#;
 
 /// The files of a zip file.
 fn unzip(mut bytes: &[u8]) -> Result<Vec<(String, String)>> {
@@ -100,6 +106,17 @@ fn solve_challenge(page: &Page) -> Result<()> {
     shows(page, "homework-progress", "1 of 3 done")
 }
 
+fn solve_rest(page: &Page) -> Result<()> {
+    page.run("enter('task-words-field', '因为')", &[])?;
+    click(page, "item-incident-09-flapping")?;
+    page.wait_long_until("find('oncall-input')")?;
+    for command in super::homework::FLAPPING_FIX {
+        page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
+        page.press(&["Enter"])?;
+    }
+    shows(page, "to-homework", "3/3")
+}
+
 /// Closes the frame of a graded visit, and returns the attempt on the server.
 fn leave(page: &Page) -> Result<Value> {
     page.run("leave()", &[])?;
@@ -138,13 +155,7 @@ fn reports(page: &mut Page) -> Result<()> {
     let _second = course(page, &files)?;
     set_attempt(page, &attempt)?;
     launch(page, &anna, "1 of 3 done")?;
-    page.run("enter('task-words-field', '因为')", &[])?;
-    click(page, "item-incident-09-flapping")?;
-    page.wait_long_until("find('oncall-input')")?;
-    for command in super::homework::FLAPPING_FIX {
-        page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
-        page.press(&["Enter"])?;
-    }
+    solve_rest(page)?;
     page.wait_long_until("stored[SCORE] === '100' && stored[STATUS] === 'completed'")?;
     leave(page)?;
     launch(page, &anna, "3 of 3 done")?;
@@ -158,7 +169,7 @@ fn warns(page: &mut Page) -> Result<()> {
     launch(page, &anna, "0 of 3 done")?;
     page.run("accepts = 0", &[])?;
     solve_challenge(page)?;
-    shows(page, "lms-banner", "did not save")?;
+    shows(page, "lms-banner", "may not be saved")?;
     // The server recovers for one request. The score itself does not change again.
     page.run("accepts = 1; enter('task-words-field', 'Because')", &[])?;
     page.wait_until("accepts === 0")?;
@@ -180,6 +191,101 @@ fn warns(page: &mut Page) -> Result<()> {
     page.run("enter('task-words-field', 'Because')", &[])?;
     page.wait_until("stored.suspend_data !== 'damaged'")?;
     ensure!(leave(page)?["core.score.raw"] == "50", "the score went down");
+    Ok(())
+}
+
+/// The page warns and offers the file, and the server has no score.
+const IN_DOUBT: &str = "isShown('lms-file') && !isShown('lms-saved') && !(SCORE in stored)";
+/// The server has the solved challenge, and the page says so.
+const SAVED: &str =
+    "stored[SCORE] === '50' && stored.suspend_data && isShown('lms-saved') && !find('lms-banner')";
+
+/// Enters a new attempt on a working server.
+fn begin(page: &Page) -> Result<()> {
+    set_attempt(page, &json!({}))?;
+    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    page.wait_until("isShown('lms-saved')")
+}
+
+fn doubts(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    begin(page)?;
+    page.run("stopRetryTimer(); accepts = 0", &[])?;
+    solve_challenge(page)?;
+    page.switch_tabs()?;
+    page.wait_until(&format!("beaconCount > 0 && !document.hidden && {IN_DOUBT}"))?;
+    page.run("accepts = Infinity", &[])?;
+    page.switch_tabs()?;
+    page.wait_until(SAVED)?;
+    leave(page)?;
+
+    begin(page)?;
+    page.run("stopRetryTimer()", &[])?;
+    page.without_network(|page| {
+        solve_challenge(page)?;
+        page.wait_until(IN_DOUBT)
+    })?;
+    page.wait_until(SAVED)?;
+    leave(page)?;
+
+    // No event announces this outage or its end, and the student reloads the frame during it.
+    begin(page)?;
+    page.run("isCut = true", &[])?;
+    solve_challenge(page)?;
+    page.wait_until(IN_DOUBT)?;
+    page.run("page.isOld = true; page.location.reload()", &[])?;
+    page.wait_long_until(&format!("!page.isOld && {IN_DOUBT}"))?;
+    page.run("isCut = false", &[])?;
+    page.wait_long_until(SAVED)
+}
+
+fn exits(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    let mut answer = Vec::new();
+    for outage in ["accepts = 0", "isCut = true"] {
+        begin(page)?;
+        page.run(outage, &[])?;
+        solve_challenge(page)?;
+        solve_rest(page)?;
+        page.wait_until(IN_DOUBT)?;
+        page.run(
+            "page.URL.createObjectURL = (blob) => { window.caught = ['answer.txt', blob]; return '' }; \
+            page.HTMLAnchorElement.prototype.click = () => {}",
+            &[],
+        )?;
+        click(page, "lms-file")?;
+        answer = export::caught(page)?.1;
+        let attempt = page.js("(accepts = Infinity, isCut = false, leave(), stored)")?;
+        let result =
+            ["score.raw", "score.max", "lesson_status"].map(|name| attempt[format!("core.{name}")].clone());
+        ensure!(
+            result == ["100", "100", "completed"] && attempt["suspend_data"].is_string(),
+            "after {outage}: {attempt}"
+        );
+    }
+    page.open("")?;
+    page.drop_files(&[storage::file("answer.txt", &answer)?])?;
+    appears(page, "answers-row")?;
+    page.wait_until(
+        "document.querySelector('[data-testid=answers-row]').textContent.includes('Anna Schmidtyes10')",
+    )
+}
+
+fn fits(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    // The second size is what a browser's toolbars leave of the first.
+    for (width, height) in [(1366, 768), (1366, 625), (390, 664)] {
+        page.look(View { width, height, ..View::default() })?;
+        begin(page)?;
+        page.run("isCut = true; enter('task-words-field', 'Because')", &[])?;
+        click(page, "item-challenge-02-another-leader")?;
+        page.wait_long_until("find('level') && find('lms-file')")?;
+        page.wait_until("['back', 'play', 'forward', 'to-homework', 'lms-file'].every(isInView)")?;
+        page.run("isCut = false; leave(); scrollTo(0, 0)", &[])?;
+    }
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! Bad conditions for a page: blocked requests, a slow connection, and no JavaScript.
+//! Bad conditions for a page: blocked requests, a slow or missing connection, and no JavaScript.
 use super::Page;
 use anyhow::Result;
 use serde_json::json;
@@ -23,6 +23,22 @@ impl Page {
         });
         self.session.devtools("Network.enable", json!({}))?;
         self.session.devtools("Network.emulateNetworkConditions", conditions).map(drop)
+    }
+
+    /// Runs `check` while the browser is offline.
+    pub(crate) fn without_network(&self, check: impl FnOnce(&Self) -> Result<()>) -> Result<()> {
+        let conditions =
+            json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
+        self.session.devtools("Network.enable", json!({}))?;
+        self.session.devtools("Network.emulateNetworkConditions", conditions)?;
+        let checked = check(self);
+        self.throttle(0, 0).and(checked)
+    }
+
+    /// Hides the first tab behind a new one, and returns to it.
+    pub(crate) fn switch_tabs(&self) -> Result<()> {
+        self.session.open_tab()?;
+        self.close_other_tabs()
     }
 
     /// Runs `check` while pages cannot run their own scripts.

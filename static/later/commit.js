@@ -1,0 +1,43 @@
+/**
+ * Commits through a SCORM 1.2 API, and finds out whether its answer can be believed.
+ *
+ * In a hidden tab, while the page closes, and after a network error, Moodle sends a commit as a beacon. A beacon has no
+ * response, but Moodle reports success. Nothing in the API reveals this, so the beacons themselves are watched.
+ *
+ * Source: Moodle's `mod/scorm/request.js`. Left out: course systems that report success and send the values later.
+ */
+
+/**
+ * @typedef {Record<'LMSInitialize' | 'LMSFinish' | 'LMSCommit' | 'LMSGetValue', (argument: string) => unknown>
+ *   & { LMSSetValue: (name: string, value: string) => unknown }} Api
+ */
+/** The course system's window. @typedef {Window & { API: Api }} Player */
+
+/**
+ * Calls `LMSCommit`. The player's `sendBeacon` is replaced only during that call.
+ * @param {Player} player
+ * @param {{ allowsBeacon: boolean }} options Beacons arrive in any order, so values that are not final must not use one.
+ * @returns {'stored' | 'refused' | 'unknown'}
+ */
+export function commit(player, { allowsBeacon }) {
+  let wantsBeacon = false;
+  try {
+    const owner = player.navigator;
+    const sendBeacon = owner.sendBeacon;
+    owner.sendBeacon = (url, data) => {
+      wantsBeacon = true;
+      return allowsBeacon && sendBeacon.call(owner, url, data);
+    };
+    try {
+      const isAccepted = String(player.API.LMSCommit('')) === 'true';
+      if (wantsBeacon) return 'unknown';
+      if (!isAccepted) return 'refused';
+      return document.hidden || !navigator.onLine ? 'unknown' : 'stored';
+    } finally {
+      owner.sendBeacon = sendBeacon;
+    }
+  } catch {
+    // The API has thrown, or its window has gone to another origin.
+    return 'refused';
+  }
+}
