@@ -183,7 +183,8 @@ impl Gradebook {
                 .any(|column| is_formula(row, column) && !is_formula(first, column));
             follows_totals = totals::is_totals_row(&student, follows_totals || has_own_formula);
             if follows_totals {
-                let label = self.table.rows[row].iter().find(|cell| !cell.text.is_empty());
+                let label =
+                    self.table.rows[row].iter().find(|cell| cell.text.starts_with(char::is_alphabetic));
                 self.totals.extend(label.map(|cell| cell.text.clone()));
             } else {
                 self.students.push(student);

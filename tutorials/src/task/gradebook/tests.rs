@@ -260,6 +260,7 @@ fn a_totals_row_is_no_student_and_does_not_change_the_column() {
         let filled = fill(sheet.as_bytes(), "Week 1", vec![mark("a.txt", "Anna", 3)]);
         assert_eq!(text(&filled), sheet.replace("Anna,,", "Anna,3,"));
     }
+    assert_eq!(book("Quiz,Name\n7,Anna\n7,Average\n").totals, ["Average"]);
     let worksheet = format!("{WORKSHEET}Total,,,,0,30.00,,,\n");
     assert_eq!((book(&worksheet).students().len(), maximum(&worksheet)), (3, Ok(10.0)));
     assert_eq!(book("Name,Quiz,Sum\nAnna,,=B2\nMax,,=B3\n").students(), ["Anna", "Max"]);
