@@ -135,7 +135,15 @@ impl StudentChoice<'_> {
                 )
             });
             let id = format!("gradebook-assign-{answer}-{place}");
-            widgets::select(&id, self.label.to_owned(), options, chosen.map_or("", String::as_str), onchange)
+            let select = widgets::select(
+                &id,
+                self.label.to_owned(),
+                options,
+                chosen.map_or("", String::as_str),
+                onchange,
+            );
+            // Without a key, the list that was just used would become the last one and keep its selection.
+            html! { <span key={id}>{ select }</span> }
         };
         (0..=self.assigned.len()).map(list).collect()
     }

@@ -242,6 +242,7 @@ fn groups(page: &mut Page) -> Result<()> {
     shows(page, "gradebook-count", "2 of 2")?;
     let members = [value(page, "gradebook-assign-0-0")?, value(page, "gradebook-assign-0-1")?];
     ensure!(members == ["Anna Schmidt", "Ben Ito"], "the lists show {members:?}");
+    ensure!(value(page, "gradebook-assign-0-2")?.is_empty(), "the list for another member is not empty");
     page.reload()?;
     shows(page, "gradebook-count", "2 of 2")?;
     export::catch(page)?;
