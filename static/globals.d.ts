@@ -5,7 +5,7 @@ type Beat = { kind: string; event: number; time: number; text: string; why: stri
 declare global {
   /** The folder with the page's texts, or the texts themselves. */
   var kraftscopeTexts: string | Record<string, string> | undefined;
-  /** The worker's URL, if the page bundles it. */
+  /** The URL of the worker of this build. */
   var kraftscopeWorker: (() => string) | undefined;
   /** Loads a module from `later` and calls one of its functions. */
   var kraftscopeLater: (work: string, ...given: unknown[]) => Promise<unknown>;

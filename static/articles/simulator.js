@@ -14,7 +14,7 @@ export const isReady = () => 'simulator' in document.documentElement.dataset;
 
 /** @returns {Promise<Ask>} */
 async function start() {
-  const worker = new Worker(new URL('../kraftscope-worker_loader.js', import.meta.url));
+  const worker = new Worker(new URL('../kraftscope-worker_articles.js', import.meta.url));
   /** The worker replies in order. @type {((motion: Motion | undefined) => void)[]} */
   const waiting = [];
   const hasStarted = new Promise((done, fail) => {

@@ -33,6 +33,5 @@ export async function keep() {
     registration.update().catch(() => {});
   });
   const { active } = await serviceWorker.ready;
-  const connection = /** @type {{ saveData?: boolean } | undefined} */ (/** @type {any} */ (navigator).connection);
-  if (!connection?.saveData) active?.postMessage('rest');
+  active?.postMessage('rest');
 }

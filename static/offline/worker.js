@@ -6,7 +6,8 @@
  * are served from the cache. Everything else comes from the network when it is available, so a reload always gets the
  * newest version.
  *
- * When the page is idle it sends `rest`, which also caches the files that a first visit does not need.
+ * When the page is idle it sends `rest`, which also caches the files that a first visit does not need. An update caches
+ * them before it takes over, so a complete version is never replaced by a partial one.
  */
 /** @typedef {{ version: string, first: string[], rest: string[] }} Kept */
 
@@ -24,10 +25,16 @@ const NETWORK_TIMEOUT_MS = 5000;
 /** Whether the name of a file carries a hash, so that it never changes. @param {URL} url */
 const isHashed = (url) => /-[0-9a-f]{16}[./]/.test(url.pathname);
 
+/** A page that asks for this loader is of another version, so only that version's cache has it. */
+const UNVERSIONED_LOADER = `${scope}kraftscope-worker_loader.js`;
+
 /** The addresses of the page itself, relative to the scope. */
 const PAGES = ['', 'index.html', 'kraftscope.html'];
 
-/** Stores the files that this version's cache lacks. @param {string[]} files */
+/** The files that are cached without being needed, unless the user wants to save data. */
+const spare = () => (/** @type {any} */ (navigator).connection?.saveData ? [] : rest);
+
+/** Stores all the files that this version's cache lacks, or none. @param {string[]} files */
 async function keep(files) {
   const cache = await caches.open(NAME);
   const there = await Promise.all(files.map((file) => cache.match(file)));
@@ -70,14 +77,18 @@ async function kept(request) {
 }
 
 worker.addEventListener('install', (event) => {
-  event.waitUntil(keep(first).then(() => worker.skipWaiting()));
+  const files = worker.registration.active ? [...first, ...spare()] : first;
+  event.waitUntil(keep(files).then(() => worker.skipWaiting()));
 });
 
 worker.addEventListener('activate', (event) => {
   const begin = async () => {
     // After a rollback, this version's cache is not the newest.
     const others = (await caches.keys()).filter((name) => name.startsWith(OURS) && name !== NAME);
-    await Promise.all(others.slice(0, 1 - VERSIONS).map((name) => caches.delete(name)));
+    // An interrupted update leaves an empty cache, which must not count as the previous version.
+    const pages = await Promise.all(others.map((cacheName) => caches.match('./', { cacheName })));
+    const previous = others.filter((_, at) => pages[at]).slice(1 - VERSIONS);
+    await Promise.all(others.filter((name) => !previous.includes(name)).map((name) => caches.delete(name)));
     await worker.clients.claim();
     for (const page of await worker.clients.matchAll()) page.postMessage({ kraftscope: 'version', files: first });
   };
@@ -85,12 +96,12 @@ worker.addEventListener('activate', (event) => {
 });
 
 worker.addEventListener('message', (event) => {
-  if (event.data === 'rest') event.waitUntil(keep(rest));
+  if (event.data === 'rest') event.waitUntil(keep(spare()));
 });
 
 worker.addEventListener('fetch', (event) => {
   const { request } = event;
   const url = new URL(request.url);
   if (request.method !== 'GET' || !request.url.startsWith(scope)) return;
-  event.respondWith(isHashed(url) ? kept(request) : newest(request));
+  event.respondWith(isHashed(url) || url.href === UNVERSIONED_LOADER ? kept(request) : newest(request));
 });

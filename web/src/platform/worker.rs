@@ -5,7 +5,7 @@ use js_sys::{Function, Reflect, Uint8Array};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
-/// The worker's script, next to the page. The single-file build embeds its own.
+/// Trunk's name for the worker's script. Each build of `cargo xtask` names its own in `kraftscopeWorker`.
 const SCRIPT: &str = "./kraftscope-worker_loader.js";
 
 /// A worker that runs until this is dropped.

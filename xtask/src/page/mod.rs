@@ -109,15 +109,11 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     }
     let initializer = site.add_hashed("initializer", "js", parts.initializer.clone().into_bytes());
     let texts = site.add_hashed_folder("texts", &parts.texts);
-    let boot = site.add_hashed(
-        "boot",
-        "js",
-        boot_script([&bindings, &initializer, &wasm, &texts], parts.bindings.wasm.len(), folder).into_bytes(),
-    );
+    let worker = add_web_worker(&mut site, &parts.worker);
+    let boot =
+        boot_script([&bindings, &initializer, &wasm, &texts, &worker], parts.bindings.wasm.len(), folder);
+    let boot = site.add_hashed("boot", "js", boot.into_bytes());
     let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
-    let script = site.add_hashed(WORKER, "js", parts.worker.js.clone().into_bytes());
-    let module = site.add_hashed(WORKER, "wasm", parts.worker.wasm.clone());
-    site.add(&format!("{WORKER}_loader.js"), worker_script(&script, &module).into_bytes());
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
     let html = parts.index.replace(|link| {
         Ok(match link {
@@ -151,18 +147,28 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     Ok(site)
 }
 
-/// The worker's loader shim, equivalent to Trunk's. The page requests it under a fixed name.
-fn worker_script(script: &str, module: &str) -> String {
-    format!("importScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n")
+/// Adds the worker with a loader like Trunk's, and returns the loader's name. That name is hashed, because a page only
+/// understands the worker of its own build. The articles have no hashed names, so they get a copy.
+fn add_web_worker(site: &mut Site, worker: &wasm::Bindings) -> String {
+    let script = site.add_hashed(WORKER, "js", worker.js.clone().into_bytes());
+    let module = site.add_hashed(WORKER, "wasm", worker.wasm.clone());
+    let loader = format!("importScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n");
+    site.add(&format!("{WORKER}_articles.js"), loader.clone());
+    site.add_hashed(&format!("{WORKER}_loader"), "js", loader)
 }
 
 /// The boot script, equivalent to Trunk's: loads the bindings and reports the result to the initializer. It also sets
-/// the directory of this build's texts.
-fn boot_script([bindings, initializer, wasm, texts]: [&str; 4], size: usize, folder: Folder) -> String {
+/// the directory of this build's texts, and its worker.
+fn boot_script(
+    [bindings, initializer, wasm, texts, worker]: [&str; 5],
+    size: usize,
+    folder: Folder,
+) -> String {
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
     format!(
         "import initializer from './{initializer}';\n\
          globalThis.kraftscopeTexts = './{texts}';\n\
+         globalThis.kraftscopeWorker = () => './{worker}';\n\
          const hooks = initializer();\n\
          hooks.onStart();\n\
          try {{\n  \

@@ -61,7 +61,7 @@ fn script(parts: &Parts) -> Result<String> {
     let module = packed(&parts.bindings.wasm);
     let texts = packed(&serde_json::to_vec(&parts.texts)?);
     // `kraftscope open` reads this line, and serves its files beside the articles.
-    let (mut files, loader) = (articles::assets()?, format!("{WORKER}_loader.js"));
+    let (mut files, loader) = (articles::assets()?, format!("{WORKER}_articles.js"));
     files.insert(loader.clone(), worker_script(&parts.worker.js, &packed(&parts.worker.wasm)));
     let files = serde_json::to_string(&files)?;
     let text = format!(
