@@ -70,11 +70,13 @@ fn head(site: &Site<'_>, page: &Page) -> String {
         ("title", title),
         ("description", description),
     ];
-    let alternates = Lang::WRITTEN.map(|it| (it.tag(), it)).into_iter().chain([("x-default", Lang::English)]);
-    tags.extend(alternates.map(|(tag, lang)| {
-        format!("<link rel=\"alternate\" hreflang=\"{tag}\" href=\"{}\">", site.url(page.topic, lang))
-    }));
+    // Search engines accept only absolute URLs in these tags.
     if site.address.is_some() {
+        let alternates =
+            Lang::WRITTEN.map(|it| (it.tag(), it)).into_iter().chain([("x-default", Lang::English)]);
+        tags.extend(alternates.map(|(tag, lang)| {
+            format!("<link rel=\"alternate\" hreflang=\"{tag}\" href=\"{}\">", site.url(page.topic, lang))
+        }));
         tags.push(format!("<link rel=\"canonical\" href=\"{}\">", site.url(page.topic, lang)));
         properties.push(("url", site.url(page.topic, lang)));
     }

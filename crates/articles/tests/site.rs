@@ -152,6 +152,15 @@ fn every_page_has_its_own_metadata_and_is_in_the_sitemap() {
     assert_eq!(descriptions.len(), Topic::all().len() * Lang::WRITTEN.len());
 }
 
+#[test]
+fn a_site_without_an_address_has_no_tags_that_need_one() {
+    let name = "articles/en/glossary.html";
+    let html = &files_for(name).expect("the page is generated")[name];
+    for tag in ["rel=\"alternate\"", "rel=\"canonical\"", "og:url"] {
+        assert!(!html.contains(tag), "{tag}");
+    }
+}
+
 /// The path from the site's root that a link on this page leads to.
 fn resolve(page: &str, link: &str) -> String {
     if link.is_empty() || link.starts_with(ADDRESS) {

@@ -226,6 +226,8 @@ fn with_head(html: &str, policy: &str, published: Option<&str>) -> Result<String
         check_address(address)?;
         let preview = format!("{}articles/previews/index.png", root_of(address));
         meta.push_str(&format!("\n    <meta property=\"og:image\" content=\"{preview}\">"));
+        meta.push_str(&format!("\n    <meta property=\"og:url\" content=\"{address}\">"));
+        meta.push_str("\n    <meta name=\"twitter:card\" content=\"summary_large_image\">");
         meta.push_str(&format!("\n    <link rel=\"canonical\" href=\"{address}\">"));
     }
     Ok(html.replacen(head, &meta, 1))
@@ -285,6 +287,15 @@ mod tests {
         let page = head(Some("https://example.org/kafka/")).expect("an address");
         assert!(page.ends_with("<link rel=\"canonical\" href=\"https://example.org/kafka/\">"), "{page}");
         assert!(!head(None).expect("no address").contains("canonical"));
+    }
+
+    #[test]
+    fn a_published_page_has_a_complete_preview() {
+        let index = shell::read(&shell::root().join("index.html")).expect("the page");
+        let page = with_head(&index, POLICY, Some("https://example.org/kafka/")).expect("an address");
+        for name in ["og:type", "og:title", "og:description", "og:image", "og:url", "twitter:card"] {
+            assert_eq!(page.matches(&format!("\"{name}\" content=")).count(), 1, "{name}");
+        }
     }
 
     #[test]
