@@ -8,6 +8,9 @@
 (() => {
   /** @typedef {{ resolve: (value: any) => void, reject: (error: Error) => void }} Waiting */
 
+  // A site generator may import this on a server, where there is no element to define.
+  if (!globalThis.customElements) return;
+
   const isDisk = location.protocol === 'file:';
   const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
 

@@ -19,3 +19,29 @@ pub(crate) fn package(parts: &Parts) -> Result<Site> {
     files.add("page/kraftscope.html", parts.single_file()?);
     Ok(files)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_package_can_be_imported_on_a_server() -> Result<()> {
+        if shell::find_program("node").is_none() {
+            return launch::skip("importing the npm package", "`node` was not found")
+                .map_err(anyhow::Error::msg);
+        }
+        let folder = shell::target_dir()?.join("npm-import");
+        for (from, to) in [
+            ("web/npm/package.json", "package.json"),
+            ("web/npm/index.js", "index.js"),
+            ("static/embed/kraft-scope.js", "page/kraft-scope.js"),
+        ] {
+            shell::write(&folder.join(to), shell::read(&shell::root().join(from))?)?;
+        }
+        let example =
+            "import { KraftScope } from 'kraftscope'; KraftScope.page = '/k/'; console.log(KraftScope.page)";
+        shell::write(&folder.join("example.js"), example)?;
+        assert_eq!(shell::output(shell::command("node").arg(folder.join("example.js")))?.trim(), "/k/");
+        Ok(())
+    }
+}
