@@ -12,6 +12,9 @@ use std::task::{Context, Waker};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
+/// The key code of a press that an input method has handled.
+const INPUT_METHOD_KEY_CODE: u32 = 229;
+
 thread_local! {
     /// The work to do once the page is rendered.
     static AFTER_RENDER: RefCell<Vec<Box<dyn FnOnce()>>> = const { RefCell::new(Vec::new()) };
@@ -32,6 +35,15 @@ pub fn after_render(work: impl FnOnce() + 'static) {
     let _ = window.request_animation_frame(Closure::once_into_js(catch_up).unchecked_ref());
 }
 
+/// Hides the keys that an input method uses, such as Enter and Escape, from every handler of the page. Safari reports the
+/// last key after the composition has ended, so only its code identifies it.
+fn leave_to_input_method(event: yew::KeyboardEvent) {
+    let (is_typing, _) = dom::focus_kind(&event);
+    if is_typing && (event.is_composing() || event.key_code() == INPUT_METHOD_KEY_CODE) {
+        event.stop_propagation();
+    }
+}
+
 /// Calls `pressed` for every key press on the page. It returns whether it handled the press.
 pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
     let Some(window) = window() else { return };
@@ -39,6 +51,8 @@ pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
     for moment in ["keydown", "keyup"] {
         let _ = window.add_event_listener_with_callback_and_bool(moment, first.unchecked_ref(), true);
     }
+    let guard = Closure::<dyn Fn(yew::KeyboardEvent)>::new(leave_to_input_method).into_js_value();
+    let _ = window.add_event_listener_with_callback_and_bool("keydown", guard.unchecked_ref(), true);
     let listen = Closure::<dyn Fn(yew::KeyboardEvent)>::new(move |event: yew::KeyboardEvent| {
         let (typing, on_button) = dom::focus_kind(&event);
         let key = event.key();

@@ -108,12 +108,7 @@ fn prompt(lang: Lang, desk: &Desk, link: &Link) -> Html {
     let onkeydown = move |event: KeyboardEvent| {
         let (before, after) = typed.split_at_checked(field::caret(INPUT)).unwrap_or((&typed, ""));
         match event.key().as_str() {
-            _ if event.is_composing()
-                || event.shift_key()
-                || event.alt_key()
-                || event.ctrl_key()
-                || event.meta_key() =>
-            {
+            _ if event.shift_key() || event.alt_key() || event.ctrl_key() || event.meta_key() => {
                 return;
             }
             "Enter" if !is_unfinished(&typed) => keys.now(IncidentMsg::Enter),

@@ -67,7 +67,8 @@ fn keys(lab: &Lab, link: &Link) -> Callback<KeyboardEvent> {
     Callback::from(move |event: KeyboardEvent| {
         let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key());
         match (event.key().as_str(), word.as_ref().filter(|_| is_plain)) {
-            _ if event.is_composing() => return,
+            // macOS and Chinese input methods take Ctrl+Space for themselves.
+            ("ArrowDown", _) if event.alt_key() => link.now(LabMsg::Suggest(field::caret(FIELD))),
             (" ", _) if event.ctrl_key() => link.now(LabMsg::Suggest(field::caret(FIELD))),
             (key @ ("ArrowDown" | "ArrowUp"), Some(_)) => link.now(LabMsg::Browse(key == "ArrowDown")),
             ("Enter" | "Tab", Some(word)) => field::replace_word(FIELD, typed, word),
