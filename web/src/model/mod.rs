@@ -131,6 +131,8 @@ pub struct Model {
     pub sheet: Option<Sheet>,
     /// The open dialog or menu.
     pub overlay: Option<Overlay>,
+    /// The link in the share dialog is on the clipboard.
+    pub is_link_copied: bool,
     /// The current notice.
     pub notice: Option<Notice>,
     /// The remaining display time of the notice, in milliseconds.
@@ -202,6 +204,7 @@ impl Model {
             room: WidthClass::Wide,
             sheet: None,
             overlay: None,
+            is_link_copied: false,
             notice: None,
             notice_ms_left: 0.0,
             welcome: false,

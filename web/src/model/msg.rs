@@ -156,6 +156,8 @@ pub enum Overlay {
     Make,
     /// The link to share. `None` if a link to this page would not work for anyone else.
     Share(Option<String>),
+    /// A text that the browser refused to copy, for the user to copy by hand.
+    Copy(String),
     /// The menu of the open lesson, challenge or claim card.
     Card(WindowPoint),
     /// The context menu of this target.

@@ -52,6 +52,10 @@ pub enum PageMsg {
     Open(Overlay),
     /// Close the overlay, or else the sheet, or else clear the selection.
     Close,
+    /// Copy this text.
+    Copy(String),
+    /// Whether the browser has copied this text.
+    Copied(String, bool),
     /// Explain the latest notable event.
     Why,
     /// Stop following the record.
@@ -89,6 +93,8 @@ impl Model {
             PageMsg::SetTheme(theme) => return self.restyle(theme, self.plain),
             PageMsg::ToggleDepth => return self.restyle(self.theme, !self.plain),
             PageMsg::Open(overlay) => return self.open(overlay),
+            PageMsg::Copy(text) => return vec![Effect::Copy(text)],
+            PageMsg::Copied(text, is_copied) => return self.report_copy(text, is_copied),
             PageMsg::Ask(ask) => return self.asked(ask),
             PageMsg::ShowTab(tab) => (self.dock_open, self.tab) = (true, tab),
             PageMsg::ToggleDock => self.dock_open = !self.dock_open,
@@ -131,6 +137,20 @@ impl Model {
         Vec::new()
     }
 
+    /// Confirms that a text was copied, or else shows it. The share dialog already shows its link.
+    fn report_copy(&mut self, text: String, is_copied: bool) -> Vec<Effect> {
+        self.notice.take_if(|notice| notice.key == "copy.done");
+        if let Some(Overlay::Share(link)) = &self.overlay {
+            self.is_link_copied = is_copied && link.as_ref() == Some(&text);
+        } else if is_copied {
+            self.tell(Notice::good("copy.done", Vec::new()));
+        } else {
+            self.overlay = None;
+            return self.open(Overlay::Copy(text));
+        }
+        Vec::new()
+    }
+
     fn restyle(&mut self, theme: Theme, plain: bool) -> Vec<Effect> {
         (self.theme, self.plain) = (theme, plain);
         vec![Effect::ApplyAppearance]
@@ -163,7 +183,9 @@ impl Model {
     }
 
     fn open(&mut self, overlay: Overlay) -> Vec<Effect> {
+        self.is_link_copied = false;
         let focus = match overlay {
+            Overlay::Copy(_) => Some(Effect::Focus("copy-text")),
             Overlay::Palette => Some(Effect::Focus("palette-input")),
             Overlay::Until => Some(Effect::Focus("until-input")),
             Overlay::Menu(target, at) => {

@@ -35,6 +35,13 @@ pub fn select(id: &str, from: usize, to: usize) {
     let _ = area.set_selection_range(utf16(from), utf16(to));
 }
 
+/// Selects all the text of a text area.
+pub fn select_all(id: &str) {
+    if let Some(area) = area(id) {
+        let _ = area.set_selection_range(0, area.text_length());
+    }
+}
+
 /// Replaces the ASCII word of this length before the caret. Unlike setting the value, this can be undone.
 pub fn replace_word(id: &str, length: usize, word: &str) {
     let Some((area, document)) = area(id).zip(window().and_then(|window| window.document())) else { return };

@@ -1,4 +1,4 @@
-//! Text input and output: the clipboard, downloads, files and the URL.
+//! Text input and output: downloads, files and the URL.
 
 use super::{dom, window};
 use kraftscope_messages::files::File;
@@ -7,19 +7,6 @@ use wasm_bindgen::{JsCast, JsValue};
 
 fn document() -> Option<web_sys::Document> {
     window()?.document()
-}
-
-/// Copies `text` to the clipboard. Does nothing if the browser denies access.
-pub fn copy(text: &str) {
-    if let Some(window) = window() {
-        // The clipboard is missing outside a secure context, such as on a page opened from disk.
-        let clipboard = js_sys::Reflect::get(&window.navigator(), &"clipboard".into());
-        if clipboard.is_ok_and(|clipboard| !clipboard.is_undefined()) {
-            let refused = Closure::once(|_: JsValue| {});
-            let _ = window.navigator().clipboard().write_text(text).catch(&refused);
-            refused.forget();
-        }
-    }
 }
 
 /// Downloads a file with this name.

@@ -9,14 +9,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use wasm_bindgen::JsCast;
 
 /// The strings, each in the order of the languages that lessons are written in.
-const TEXT: [[&str; Lang::WRITTEN.len()]; 4] = [
-    [
-        "kraftscope stopped because of an internal error. Your run is not lost: the last saved version is below.",
-        "kraftscope 自身发生错误并已停止。你的运行没有丢失：以下是最近一次保存的内容。",
-    ],
+const TEXT: [[&str; Lang::WRITTEN.len()]; 5] = [
+    ["kraftscope stopped because of an internal error.", "kraftscope 自身发生错误并已停止。"],
     ["Restart with this run", "用这次运行重新开始"],
     ["Start with a new cluster", "用新集群重新开始"],
     ["Error details (please report this)", "出错原因（请报告）"],
+    ["The last saved version of your run is below.", "以下是最近一次保存的运行。"],
 ];
 
 static FAILED: AtomicBool = AtomicBool::new(false);
@@ -62,18 +60,20 @@ fn show(message: &str) -> Option<()> {
         Some(element)
     };
     add("p", text(0))?;
-    let saved = storage::load("session").unwrap_or_default();
-    let area = add("textarea", &saved)?;
-    let _ = area.set_attribute("readonly", "");
-    let _ = area.set_attribute("data-testid", "panic-session");
-    let link = add("a", text(1))?;
-    let _ = link.set_attribute("href", "?");
+    if let Some(saved) = storage::load("session") {
+        add("p", text(4))?;
+        let area = add("textarea", &saved)?;
+        let _ = area.set_attribute("readonly", "");
+        let _ = area.set_attribute("data-testid", "panic-session");
+        let link = add("a", text(1))?;
+        let _ = link.set_attribute("href", "?");
+        let download = add("a", "kraftscope.txt")?;
+        let encoded = String::from(js_sys::encode_uri_component(&saved));
+        let _ = download.set_attribute("href", &format!("data:text/plain;charset=utf-8,{encoded}"));
+        let _ = download.set_attribute("download", "kraftscope.txt");
+    }
     let fresh = add("a", text(2))?;
     let _ = fresh.set_attribute("href", "?new");
-    let download = add("a", "kraftscope.txt")?;
-    let encoded = String::from(js_sys::encode_uri_component(&saved));
-    let _ = download.set_attribute("href", &format!("data:text/plain;charset=utf-8,{encoded}"));
-    let _ = download.set_attribute("download", "kraftscope.txt");
     add("p", text(3))?;
     add("pre", message)?;
     document.body()?.append_child(&overlay).ok()?;

@@ -3,7 +3,7 @@
 use super::{MAX_SAVE_DELAY_MS, Store};
 use crate::model::{Effect, Overlay, PageMsg, TaskMsg, TextMsg};
 use crate::platform::live::Signal;
-use crate::platform::{dom, field, files, focus, keyboard, later, live, storage, texts};
+use crate::platform::{clipboard, dom, field, files, focus, keyboard, later, live, storage, texts};
 use crate::screens::export::ExportMsg;
 use crate::screens::files::FilesMsg;
 use crate::screens::{Command, Input};
@@ -56,6 +56,13 @@ impl Store {
         }
     }
 
+    fn copy(self: &Rc<Self>, text: String) {
+        let store = Rc::clone(self);
+        clipboard::copy(text.clone(), move |is_copied| {
+            store.dispatch(PageMsg::Copied(text.clone(), is_copied).into())
+        });
+    }
+
     fn perform(self: &Rc<Self>, effect: Effect) {
         match effect {
             Effect::ApplyAppearance => {
@@ -71,7 +78,7 @@ impl Store {
                     .set(self.next_save_time.get().min(self.frame_time.get() + MAX_SAVE_DELAY_MS));
                 self.router.turn(&self.model.borrow());
             }
-            Effect::Copy(text) => files::copy(&text),
+            Effect::Copy(text) => self.copy(text),
             Effect::Download(name, text) => files::download(&name, text.as_bytes()),
             Effect::PickFile => {
                 let store = Rc::clone(self);
@@ -80,15 +87,15 @@ impl Store {
             Effect::Progress(record) => self.save_record(record),
             Effect::Link(address) => {
                 let link = files::public_link(&address.to_string());
-                if let Some(link) = &link {
-                    files::copy(link);
+                self.dispatch(PageMsg::Open(Overlay::Share(link.clone())).into());
+                if let Some(link) = link {
+                    self.copy(link);
                 }
-                self.dispatch(PageMsg::Open(Overlay::Share(link)).into());
             }
             Effect::HandIn(answer) => {
                 let link = files::link(&answer.to_string());
-                files::copy(&link);
-                self.dispatch(TaskMsg::Handed(link).into());
+                self.dispatch(TaskMsg::Handed(link.clone()).into());
+                self.copy(link);
             }
             Effect::Fetch(file) => {
                 let (store, name) = (Rc::clone(self), file.clone());

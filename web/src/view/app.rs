@@ -205,7 +205,7 @@ impl App {
         let tab = || match model.tab {
             Tab::Search => screens::search::view(&screens.search, lang, send),
             Tab::Tools => screens::tools::view(&screens.tools, lang, send),
-            Tab::Clients => screens::clients::view(&screens.clients, model),
+            Tab::Clients => screens::clients::view(&screens.clients, model, send),
             _ => Html::default(),
         };
         let footer = html! {

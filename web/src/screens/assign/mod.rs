@@ -72,7 +72,6 @@ pub struct Assign {
     offers: (String, Vec<(String, Vec<String>)>),
     error: String,
     published: Option<Box<Published>>,
-    is_copied: bool,
     is_enlarged: bool,
 }
 
@@ -180,7 +179,6 @@ impl Assign {
             }
             AssignMsg::Copy => {
                 self.published.iter().for_each(|published| cx.copy(published.link.clone()));
-                self.is_copied = true;
             }
             AssignMsg::Save => cx.commands.extend(
                 self.published
@@ -232,7 +230,7 @@ impl Assign {
             Ok(Reply::Questions(questions)) => self.offers.1 = questions,
             Ok(Reply::Published(published)) => {
                 remember(&published.text);
-                (self.published, self.is_copied) = (Some(published), false);
+                self.published = Some(published);
                 cx.run(super::Command::Scroll("main", false));
                 cx.focus("set-copy");
             }

@@ -215,11 +215,6 @@ fn result(screens: &Screens, published: &Published, lang: Lang, link: &Link) -> 
         ("n", assign.draft.questions.len().to_string()),
     ];
     let change = button("set-change", "", tr(lang, "task.set.change"), link.on_click(AssignMsg::Change));
-    let status = if assign.is_copied && screens.export.scorm_status.is_empty() {
-        tr(lang, "task.set.copied")
-    } else {
-        screens.export.scorm_status.clone()
-    };
     let actions = vec![
         html! { <button type="button" class="button primary" id="set-copy" data-testid="set-copy" onclick={link.on_click(AssignMsg::Copy)}>{ tr(lang, "task.set.copy") }</button> },
         html! { <a class="button" data-testid="set-try" href={published.link.clone()} target="_blank">{ tr(lang, "task.set.try") }</a> },
@@ -236,7 +231,7 @@ fn result(screens: &Screens, published: &Published, lang: Lang, link: &Link) -> 
                 )
             })
             .collect(),
-        message("status", "note", "set-status", status),
+        message("status", "note", "set-status", screens.export.scorm_status.clone()),
     ];
     let code = match &published.code {
         _ if !is_public => Html::default(),

@@ -2,7 +2,7 @@
 //!
 //! The server's side and the format of its messages are in `cli/src/live/page.rs`. Times are virtual microseconds.
 
-use super::{Command, Context, json, tools};
+use super::{Command, Context, Link, json, tools};
 use crate::i18n::{Lang, t, tr};
 use crate::model::live::LiveClient;
 use crate::model::{LiveMsg, Model};
@@ -175,7 +175,7 @@ impl Clients {
 }
 
 /// The tab, with the newest request first.
-pub fn view(clients: &Clients, model: &Model) -> Html {
+pub fn view(clients: &Clients, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let line = |class, exchange: &Exchange, response: String, took| {
         let client =
@@ -219,7 +219,7 @@ pub fn view(clients: &Clients, model: &Model) -> Html {
     let servers = format!("bootstrap.servers={}", model.live().map_or("", |live| &live.servers));
     let controls = vec![
         tagged("code", "mono", "live-servers", servers.clone().into()),
-        tools::copy_button("live-copy", lang, servers),
+        tools::copy_button("live-copy", lang, servers, link),
         widgets::note(tr(lang, "live.what")),
     ];
     tools::panel(controls, tr(lang, "dock.clients"), list)

@@ -98,11 +98,7 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
     let stopped = Bookmark::load(plan)
         .map(|bookmark| t(lang, "plan.continue", &[("title", plan.steps[bookmark.step].title.clone())]));
     let is_edited = plans.key.as_ref().is_some_and(|(address, _)| *address != plan.name);
-    let status = match (&plans.checking, plans.is_copied) {
-        (Some(_), _) => tr(lang, "plan.topic.checking"),
-        (None, true) => tr(lang, "task.set.copied"),
-        (None, false) => String::new(),
-    };
+    let status = if plans.checking.is_some() { tr(lang, "plan.topic.checking") } else { String::new() };
     let buttons = vec![
         stopped
             .clone()

@@ -68,7 +68,6 @@ pub struct Plans {
     topic_error: Option<&'static str>,
     /// The class that starts once the name is checked.
     waiting: Option<Entry>,
-    is_copied: bool,
     class: Option<Class>,
     /// Whether the last class used the speaker window, which then reopens.
     had_notes: bool,
@@ -149,7 +148,7 @@ impl Plans {
                 let place =
                     if is_homework { Some(Place::Task(homework(&open.plan))) } else { cx.model.place() };
                 place.iter().for_each(|place| cx.copy(link_to(place)));
-                return self.is_copied = true;
+                return;
             }
             PlanEditorMsg::Present(entry) => return self.present(entry, cx),
         }
@@ -162,7 +161,7 @@ impl Plans {
     }
 
     fn move_to(&mut self, address: String, cx: &mut Context<'_>) {
-        (self.key, self.is_copied) = (Some((address.clone(), cx.model.lang)), false);
+        self.key = Some((address.clone(), cx.model.lang));
         cx.send(PageMsg::Show(Page::Plan(address)));
     }
 

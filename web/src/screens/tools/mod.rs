@@ -2,8 +2,7 @@
 
 use super::{Client, Context, Link};
 use crate::i18n::{Lang, t, tr};
-use crate::model::Tab;
-use crate::platform::files;
+use crate::model::{PageMsg, Tab};
 use crate::widgets::{self, button, note, parent, tagged, text};
 use kraftscope_core::id::StepId;
 use kraftscope_messages::files::{Tool, ToolCommand, ToolOutput};
@@ -66,9 +65,10 @@ impl Tools {
     }
 }
 
-/// A button that copies this text.
-pub(super) fn copy_button(id: &str, lang: Lang, copied: String) -> Html {
-    button(id, "", tr(lang, "tools.copy"), Callback::from(move |_| files::copy(&copied)))
+/// A button that copies this text, if there is any.
+pub(super) fn copy_button(id: &str, lang: Lang, copied: String, link: &Link) -> Html {
+    let onclick = if copied.is_empty() { Callback::noop() } else { link.on_click(PageMsg::Copy(copied)) };
+    button(id, "", tr(lang, "tools.copy"), onclick)
 }
 
 /// A tab with a row of controls above a region that scrolls.
@@ -105,7 +105,7 @@ pub fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
         }
     };
     panel(
-        vec![choice, copy_button("tools-copy", lang, copied), note(tr(lang, "tools.what"))],
+        vec![choice, copy_button("tools-copy", lang, copied, link), note(tr(lang, "tools.what"))],
         tr(lang, "dock.tools"),
         content,
     )

@@ -1,5 +1,6 @@
 //! Overlays: menus, search, conditions, shortcuts and sharing. Escape or a click outside closes them.
 
+mod copy;
 mod help;
 mod menu;
 mod new_challenge;
@@ -35,10 +36,12 @@ pub fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
         Overlay::Import => import::view(&screens.import, lang, &send),
         Overlay::Make => html! { <new_challenge::Make {lang} {send} /> },
         Overlay::Help => help::help(lang, &send),
+        Overlay::Copy(text) => copy::by_hand(lang, text, &send),
         // Rendering it again would reset its options.
-        Overlay::Share(link) => {
-            memo(|(lang, link, send)| share::share(*lang, link.clone(), send), (lang, link, send))
-        }
+        Overlay::Share(link) => memo(
+            |(lang, link, is_copied, send)| share::share(*lang, link.clone(), *is_copied, send),
+            (lang, link, model.is_link_copied, send),
+        ),
     }
 }
 

@@ -23,7 +23,7 @@ const CHOICES: &[(&str, &str, &[&str])] = &[
 ];
 
 /// The link to copy, or the reason why there is none.
-pub(super) fn share(lang: Lang, link: Option<String>, send: &Dispatcher) -> Html {
+pub(super) fn share(lang: Lang, link: Option<String>, is_copied: bool, send: &Dispatcher) -> Html {
     let is_run = link.as_ref().is_none_or(|link| link.contains("#run="));
     let long = link.as_ref().map(String::len).filter(|letters| *letters > LONG_LINK_CHARS);
     let long = long.map(|letters| t(lang, "share.long", &[("n", letters.to_string())]));
@@ -48,6 +48,7 @@ pub(super) fn share(lang: Lang, link: Option<String>, send: &Dispatcher) -> Html
         Some(_) if is_run => "share.what",
         Some(_) => "share.what-card",
     };
+    let status = if is_copied { "copy.done" } else { "share.select" };
     let body = html! {
         <>
             { for choice }
@@ -60,7 +61,7 @@ pub(super) fn share(lang: Lang, link: Option<String>, send: &Dispatcher) -> Html
                 <textarea class="field link" readonly=true rows="3" data-testid="share-link" aria-label={tr(lang, "share.link")} value={link} />
             }
             <div class="row">
-                if link.is_some() { <span class="note" data-testid="share-copied">{ tr(lang, "share.copied") }</span> }
+                if link.is_some() { <span class="note" role="status" data-testid="share-copied">{ tr(lang, status) }</span> }
                 <span class="spring" />
                 <button class="button" data-testid="export" onclick={send.on_click(RunMsg::Export)}>{ tr(lang, "share.export") }</button>
                 <button class="button" data-testid="import" onclick={send.on_click(RunMsg::Import)}>{ tr(lang, "share.import") }</button>
