@@ -4,8 +4,10 @@ use super::Model;
 use crate::i18n::Lang;
 use kraftscope_tutorials::{Chapter, Group, course, read_challenges};
 
+/// The storage key of the progress in lessons and challenges.
+pub const PROGRESS: &str = "progress";
 /// The suffix of the progress record of a completed lesson or challenge.
-const DONE: &str = " done";
+pub const DONE: &str = " done";
 
 /// The asset path of the challenges' text in this language.
 pub fn challenges_file(lang: Lang) -> String {

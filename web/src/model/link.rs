@@ -45,7 +45,7 @@ impl Model {
         self.page.clone().or(plan).map(Place::Page).or_else(|| self.place_of_activity())
     }
 
-    pub(super) fn place_of_activity(&self) -> Option<Place> {
+    pub fn place_of_activity(&self) -> Option<Place> {
         if let Activity::Home = self.activity {
             return Some(Place::Home);
         }

@@ -326,7 +326,7 @@ impl Model {
     }
 
     /// Shows a notice.
-    fn tell(&mut self, notice: Notice) {
+    pub fn tell(&mut self, notice: Notice) {
         self.notice_ms_left = if notice.bad { 3.0 * NOTICE_MS } else { NOTICE_MS };
         self.notice = Some(notice);
     }

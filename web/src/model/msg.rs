@@ -150,6 +150,8 @@ pub enum Overlay {
     Popup(Popup, WindowPoint),
     /// The conditions to wait for.
     Until,
+    /// Saving all work to a file, and loading it.
+    Backup,
     /// The import of a real cluster.
     Import,
     /// The form that creates a challenge from the user's own run.

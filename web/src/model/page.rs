@@ -194,7 +194,9 @@ impl Model {
             }
             Overlay::Import => Some(Effect::Focus("own-paste")),
             Overlay::Card(_) | Overlay::Popup(..) => None,
-            Overlay::Help | Overlay::Make | Overlay::Share(_) => Some(Effect::Focus("overlay-close")),
+            Overlay::Backup | Overlay::Help | Overlay::Make | Overlay::Share(_) => {
+                Some(Effect::Focus("overlay-close"))
+            }
         };
         let searched =
             [lesson::glossary_file, claims::file, course::challenges_file].map(|file| file(self.lang));

@@ -182,10 +182,10 @@ impl Model {
         self.tell(loaded.with_button("notice.previous.back", RunMsg::Swap));
     }
 
-    /// Warns that the browser cannot store anything, and offers an export.
+    /// Warns that the browser cannot store anything, and offers to save the work to a file.
     pub fn warn_not_stored(&mut self) {
         let not_stored = Notice { bad: true, ..Notice::good("notice.not-kept", Vec::new()) };
-        self.tell(not_stored.with_button("share.export", RunMsg::Export));
+        self.tell(not_stored.with_button("task.save", PageMsg::Open(Overlay::Backup)));
     }
 
     pub(super) fn not_loaded(&mut self, what: String) -> Vec<Effect> {

@@ -17,6 +17,7 @@ pub mod later;
 pub mod live;
 pub mod panic;
 pub mod paper;
+pub mod retention;
 pub mod size;
 pub mod speaker;
 pub mod storage;

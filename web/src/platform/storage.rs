@@ -3,10 +3,10 @@
 //! Each tab has its own run and lesson, which are stored both for that tab and for the next tab that is opened. A
 //! page that is embedded or runs in a course system starts with empty storage and keeps its values only in memory.
 
-use super::{dom, window};
+use super::{dom, retention, window};
 use serde_json::{Map, Value};
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::Storage;
@@ -17,10 +17,14 @@ const TAB_KEYS: [&str; 4] = ["session", "lesson", "own", "homework"];
 const TAB_ONLY_KEYS: [&str; 6] = ["left", "making", "setting", "editing", "grading", "teaching"];
 /// The window name that records that the user was warned about missing storage. It survives even without storage.
 const WARNED_NAME: &str = "kraftscope-told";
+/// The size of the value that tests whether the browser has room.
+const PROBE_BYTES: usize = 1000;
 
 thread_local! {
-    /// The values of a private page, and the entries that the browser refused to store.
+    /// The values of a private page, and those that the browser refused to store.
     static MEMORY: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
+    /// Whether the browser accepted the latest run, or before that a probe.
+    static HAS_ROOM: Cell<Option<bool>> = const { Cell::new(None) };
 }
 
 /// Whether nothing may be read from or written to the browser's storage.
@@ -43,27 +47,53 @@ fn key(name: &str) -> String {
 
 /// Loads the value stored under `name`.
 pub fn load(name: &str) -> Option<String> {
-    if is_private() {
-        return MEMORY.with_borrow(|kept| kept.get(name).cloned());
+    let in_memory = MEMORY.with_borrow(|kept| kept.get(name).cloned());
+    if is_private() || in_memory.is_some() {
+        return in_memory;
     }
     places(name).find_map(|place| place.get_item(&key(name)).ok().flatten())
 }
 
-/// Stores `text` under `name`.
-pub fn save(name: &str, text: &str) {
-    if is_private() {
-        MEMORY.with_borrow_mut(|kept| kept.insert(name.to_owned(), text.to_owned()));
-        return;
+/// The names of all values.
+pub fn names() -> BTreeSet<String> {
+    let mut names: BTreeSet<String> = MEMORY.with_borrow(|kept| kept.keys().cloned().collect());
+    if !is_private() {
+        // This key is in both storage areas.
+        for place in places(TAB_KEYS[0]) {
+            let keys = (0..place.length().unwrap_or(0)).filter_map(|index| place.key(index).ok().flatten());
+            names.extend(keys.filter_map(|found| Some(found.strip_prefix(&key(""))?.to_owned())));
+        }
     }
-    for place in places(name) {
-        let _ = place.set_item(&key(name), text);
+    names
+}
+
+/// Stores `text` under `name`. If the browser refuses, the value lasts until a reload.
+pub fn save(name: &str, text: &str) {
+    let mut is_saved = false;
+    if !is_private() {
+        for place in places(name) {
+            is_saved |= place.set_item(&key(name), text).is_ok();
+        }
+    }
+    if is_saved {
+        MEMORY.with_borrow_mut(|kept| kept.remove(name));
+    } else {
+        MEMORY.with_borrow_mut(|kept| kept.insert(name.to_owned(), text.to_owned()));
+    }
+}
+
+/// Like [`save`], for work that the browser should keep even when the disk fills up.
+pub fn save_work(name: &str, text: &str) {
+    save(name, text);
+    if !is_private() {
+        retention::request_persistence();
     }
 }
 
 /// Removes the value stored under `name`.
 pub fn forget(name: &str) {
+    MEMORY.with_borrow_mut(|kept| kept.remove(name));
     if is_private() {
-        MEMORY.with_borrow_mut(|kept| kept.remove(name));
         return;
     }
     for place in places(name) {
@@ -73,7 +103,7 @@ pub fn forget(name: &str) {
 
 /// The JSON object stored under `name`. It is empty if it is missing, damaged or in another format.
 pub fn load_entry(name: &str, format: u64) -> Value {
-    let text = MEMORY.with_borrow(|kept| kept.get(name).cloned()).or_else(|| load(name));
+    let text = load(name);
     let entry = serde_json::from_str::<Value>(&text.unwrap_or_default()).ok();
     entry.filter(|entry| entry["format"] == format).unwrap_or_else(|| Value::Object(Map::new()))
 }
@@ -88,16 +118,28 @@ pub fn update_entry(name: &str, format: u64, fields: Vec<(&str, Value)>) {
             entry.insert(field.to_owned(), value)
         };
     }
-    let text = Value::Object(entry).to_string();
-    let is_saved = !is_private() && places(name).any(|place| place.set_item(&key(name), &text).is_ok());
-    MEMORY.with_borrow_mut(
-        |kept| if is_saved { kept.remove(name) } else { kept.insert(name.to_owned(), text) },
-    );
+    save_work(name, &Value::Object(entry).to_string());
 }
 
-/// Whether the entry will be there after a reload.
-pub fn is_entry_saved(name: &str) -> bool {
-    !is_private() && !MEMORY.with_borrow(|kept| kept.contains_key(name))
+/// Whether the browser has refused a value whose name satisfies `matters`.
+pub fn has_refused(matters: fn(&str) -> bool) -> bool {
+    MEMORY.with_borrow(|kept| kept.keys().any(|name| matters(name))) && !is_private()
+}
+
+/// Whether the browser accepts new values.
+pub fn has_room() -> bool {
+    if is_private() {
+        return false;
+    }
+    // Only one probe is made, because each makes the other tabs render.
+    let has_room = HAS_ROOM.get().unwrap_or_else(|| {
+        let probe = key("probe");
+        places("probe").any(|place| {
+            place.set_item(&probe, &" ".repeat(PROBE_BYTES)).and_then(|()| place.remove_item(&probe)).is_ok()
+        })
+    });
+    HAS_ROOM.set(Some(has_room));
+    has_room
 }
 
 /// Stores several values atomically, removing those that are `None`. If they do not all fit, the old values are kept.
@@ -126,6 +168,7 @@ pub fn save_together(texts: &[(&str, Option<&str>)]) -> (bool, bool) {
         kept
     });
     let kept: Vec<bool> = kept.collect();
+    HAS_ROOM.set(Some(kept.last() == Some(&true)));
     (kept.first() == Some(&true), kept.last() == Some(&true))
 }
 

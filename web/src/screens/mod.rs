@@ -6,6 +6,7 @@
 
 pub mod alerts;
 pub mod assign;
+pub mod backup;
 pub mod clients;
 mod context;
 pub mod editor;
@@ -55,6 +56,7 @@ macro_rules! messages {
 messages! {
     Alert(alerts::Alert),
     Assign(assign::AssignMsg),
+    Backup(backup::BackupMsg),
     Clients(crate::platform::live::Signal),
     Editor(editor::EditorMsg),
     Export(export::ExportMsg),
@@ -82,6 +84,7 @@ impl<M: Into<Msg>> From<M> for AppMsg {
 pub struct Screens {
     pub alerts: alerts::Alerts,
     pub assign: assign::Assign,
+    pub backup: backup::Backup,
     pub clients: clients::Clients,
     pub editor: editor::Editor,
     pub export: export::Export,
@@ -137,6 +140,7 @@ impl Screens {
             AppMsg::Model(msg) => cx.send(msg),
             AppMsg::Alert(alert) => self.alerts.update(alert),
             AppMsg::Assign(msg) => self.assign.update(msg, cx),
+            AppMsg::Backup(msg) => backup::update(self, msg, cx),
             AppMsg::Clients(signal) => self.clients.update(signal, cx),
             AppMsg::Editor(msg) => self.editor.update(msg, cx),
             AppMsg::Export(msg) => self.export.update(msg, cx),
@@ -183,6 +187,7 @@ impl Screens {
                 Err(Handover::SendToCluster(command)) => self.clients.send(&command, cx),
             }
         }
+        self.backup.sync(cx);
         lab::sync(&mut self.lab, cx);
         incident::sync(&mut self.incident, cx);
         self.homework.sync(cx);

@@ -14,6 +14,7 @@ use crate::announcer::Announcer;
 use crate::i18n::{Lang, tr};
 use crate::keys::{self, Press};
 use crate::model::compare::MAX_PANES;
+use crate::model::course::PROGRESS;
 use crate::model::job::SYNC_SLICES;
 use crate::model::{Effect, LinkMsg, Model, Msg, Overlay, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames};
@@ -38,8 +39,6 @@ const BEATS_PER_FRAME: f64 = 2.5;
 const BUSY_FRAME: f64 = 2.0;
 /// The maximum delay before a user action is saved, in milliseconds.
 const MAX_SAVE_DELAY_MS: f64 = 500.0;
-/// The storage key of the progress in lessons and challenges.
-const PROGRESS: &str = "progress";
 /// The storage keys of the drafts of a challenge and a lesson, which only a reload restores.
 const DRAFTS: [&str; 2] = [MAKING, editor::DRAFT];
 
@@ -201,7 +200,7 @@ impl Store {
     /// Stores the progress in a lesson or challenge, merged with the records of other tabs.
     fn save_record(&self, record: String) {
         self.merge_records();
-        storage::save(PROGRESS, &self.model.borrow_mut().add_record(record));
+        storage::save_work(PROGRESS, &self.model.borrow_mut().add_record(record));
     }
 
     fn open_notes(self: &Rc<Self>) {

@@ -1,6 +1,6 @@
 //! Messages from outside the app that stay until they are dismissed: a new version, and a course system's problems.
 
-use super::Link;
+use super::{Link, backup};
 use crate::i18n::{Lang, tr};
 use crate::platform::dom;
 use crate::widgets::button;
@@ -41,7 +41,8 @@ pub fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
         let load = button("newer-load", "small", tr(lang, "newer.load"), Callback::from(|_| dom::reload()));
         let later =
             button("newer-later", "small", tr(lang, "newer.later"), link.on_click(Alert::Newer(false)));
-        ("newer", "status", "newer.there".to_owned(), vec![load, later])
+        let key = if backup::is_stored() { "newer.there" } else { "newer.unsaved" };
+        ("newer", "status", key.to_owned(), vec![load, later])
     } else {
         return Html::default();
     };

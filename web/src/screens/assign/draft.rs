@@ -6,7 +6,8 @@ use kraftscope_tutorials::Level;
 use kraftscope_tutorials::task::{Choice, Enter, Item, Question, Task};
 use serde_json::Value;
 
-const KEY: &str = "setting";
+/// The storage key of the form's contents.
+pub(in crate::screens) const KEY: &str = "setting";
 
 /// A question as it is entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,6 +5,7 @@ mod draft;
 mod tests;
 mod view;
 
+pub(super) use draft::KEY as DRAFT;
 pub use view::view;
 
 use super::{Client, Context, json};
@@ -20,7 +21,7 @@ use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
 use serde_json::Value;
 
 /// The storage key of the tasks that were set in this browser.
-const TASKS: &str = "tasks";
+pub(super) const TASKS: &str = "tasks";
 const MAX_REMEMBERED_TASKS: usize = 40;
 
 /// Messages for the form.
@@ -88,7 +89,7 @@ pub(super) fn remembered() -> Vec<String> {
 pub(super) fn remember(task: &str) {
     let others = remembered().into_iter().filter(|other| other != task);
     let all = [task.to_owned()].into_iter().chain(others).take(MAX_REMEMBERED_TASKS);
-    storage::save(TASKS, &all.map(Value::from).collect::<Value>().to_string());
+    storage::save_work(TASKS, &all.map(Value::from).collect::<Value>().to_string());
 }
 
 impl Assign {

@@ -1,6 +1,7 @@
-//! Opens files that were chosen, dropped or pasted. A single text goes to the model, answers go to grading, and a
-//! cluster's description is imported.
+//! Opens files that were chosen, dropped or pasted. A single text goes to the model, answers go to grading, saved work
+//! is loaded, and a cluster's description is imported.
 
+use super::backup::{self, BackupMsg};
 use super::grading::GradingMsg;
 use super::import::ImportMsg;
 use super::{AppMsg, Client, Command, Context, Link};
@@ -39,7 +40,7 @@ pub struct Files {
 }
 
 /// The text of a single file. Some programs pad files with NUL bytes.
-fn text_of(files: &[File]) -> Option<String> {
+pub(super) fn text_of(files: &[File]) -> Option<String> {
     let [file] = files else { return None };
     let text = decode(&file.bytes).ok()?.replace('\0', "");
     (!text.trim().is_empty() && !file.bytes.starts_with(b"PK")).then_some(text)
@@ -72,8 +73,12 @@ impl Files {
         };
         if cx.model.overlay == Some(Overlay::Import) {
             cx.forward(ImportMsg::Read(files));
+        } else if cx.model.overlay == Some(Overlay::Backup) {
+            cx.forward(BackupMsg::Read(files));
         } else if cx.model.page == Some(Page::Grading) {
             cx.forward(GradingMsg::Add(files));
+        } else if text_of(&files).is_some_and(|text| backup::is_backup(&text)) {
+            cx.forward(BackupMsg::Read(files));
         } else if let Some(text) = text_of(&files).filter(is_run) {
             // The usual files open without loading the worker.
             cx.send(RunMsg::Load(text));

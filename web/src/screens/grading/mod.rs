@@ -160,6 +160,14 @@ impl Grading {
         }
     }
 
+    /// Applies manual scores that were loaded from a file.
+    pub(super) fn reload_decisions(&mut self, cx: &mut Context<'_>) {
+        if let Some(marks) = &mut self.marks {
+            marks.load_decisions();
+            self.request_report(cx);
+        }
+    }
+
     /// Grades the answer from a link, if any. `task` is the open task, if any.
     pub(super) fn open(&mut self, answer: String, task: String, cx: &mut Context<'_>) {
         let is_news = self.load() || !answer.is_empty() || self.marks.is_none();

@@ -1,11 +1,10 @@
 //! The student's list, the header's button that leads to it, and a course system's banner.
 
 use super::form::{FormMsg, hand_in};
-use super::{Homework, HomeworkMsg, item_id, state};
+use super::{Homework, HomeworkMsg, item_id};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{Model, TaskMsg};
-use crate::platform::storage;
-use crate::screens::{AppMsg, Link, practice};
+use crate::screens::{AppMsg, Link, backup, practice};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{self, button, count, note, parent, row, share, tagged, text};
 use kraftscope_tutorials::read_prose;
@@ -34,7 +33,7 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
     let form = hand_in(lang, task, &homework.state.form, homework.answer_link.as_deref(), look, (link, wrap));
     let parts = vec![
         parent("div", "group", vec![tagged("div", "", "task-title", widgets::heading(title)), words]),
-        summary(homework, task, model),
+        summary(homework, task, model, link),
         parent("div", "group", vec![parent("ol", "group", items.collect()), note(tr(lang, "homework.how"))]),
         (0..task.questions.len()).map(|number| question(homework, task, number, lang, link)).collect(),
         widgets::form(
@@ -48,7 +47,7 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
     html! { <div class="hw-host" id="homework" data-testid="homework">{ parent("div", "hw-page", parts) }</div> }
 }
 
-fn summary(homework: &Homework, task: &Task, model: &Model) -> Html {
+fn summary(homework: &Homework, task: &Task, model: &Model, link: &Link) -> Html {
     let (lang, progress) = (model.lang, homework.progress(model));
     let mut parts = vec![
         text("b", "", share(lang, "homework.done", progress.done, progress.total)),
@@ -67,9 +66,9 @@ fn summary(homework: &Homework, task: &Task, model: &Model) -> Html {
                 .any(|it| it.choices.is_empty())
                 .then(|| text("p", "note hw-written", tr(lang, "scorm.written"))),
         );
-    } else if storage::is_entry_saved(&state::key(task)) {
-        parts.push(tagged("p", "note", "homework-stored", tr(lang, "homework.stored").into()));
-    } else {
+    } else if backup::is_available(model) {
+        parts.push(backup::reminder(model, link));
+    } else if !backup::is_stored() {
         parts.push(text("p", "warning", tr(lang, "homework.not-stored")));
     }
     tagged("div", "hw-progress", "homework-progress", parts.into_iter().collect())

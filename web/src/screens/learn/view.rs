@@ -6,7 +6,7 @@ use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::course::State;
 use crate::platform::files;
-use crate::screens::Link;
+use crate::screens::{Link, backup};
 use crate::widgets::prose::blocks;
 use crate::widgets::{count, heading, markup, page, parent, section, share, text};
 use kraftscope_tutorials::task::{Item, ItemKind};
@@ -35,6 +35,7 @@ pub fn view(learn: &Learn, name: &str, model: &Model, link: &Link) -> Html {
             tr(lang, "learn.more"),
             vec![parent("div", "tiles", others.chain([claims]).chain(articles(model)).collect())],
         ),
+        backup::reminder(model, link),
     ];
     page("course", "", parts)
 }

@@ -91,6 +91,12 @@ impl Plans {
         self.open.as_ref()?.as_deref().ok()
     }
 
+    /// The address of the plan that was last open, if it was edited.
+    pub(super) fn edited(&self) -> Option<&str> {
+        let (address, _) = self.key.as_ref()?;
+        (*address != self.opened()?.plan.name).then_some(address.as_str())
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let lang = cx.model.lang;
         let needs_list = cx.model.page == Some(Page::Teach) || matches!(self.open, Some(Err(_)));

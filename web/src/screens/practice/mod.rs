@@ -2,7 +2,7 @@
 
 use super::incident::{Logbook, duration};
 use super::lab::Notebook;
-use super::{Context, Link};
+use super::{Context, Link, backup};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, tr};
 use crate::model::course::{State, challenges_file};
@@ -96,7 +96,11 @@ pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
     };
     let head = parent("div", "page-head", vec![heading(tr(lang, "practice.title"))]);
     let tabs = html! { <nav class="tiles is-tabs" aria-label={tr(lang, "nav.practice")}>{ for tabs.map(tab) }</nav> };
-    page("practice", "", vec![head, tabs, tagged("div", "page-list", id, list)])
+    page(
+        "practice",
+        "",
+        vec![head, tabs, tagged("div", "page-list", id, list), backup::reminder(model, link)],
+    )
 }
 
 /// One entry of a list. `result` is `solved`, another outcome, or empty.

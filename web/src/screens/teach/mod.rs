@@ -1,6 +1,6 @@
 //! The page for teachers: homework, grading, Present and the teaching plans.
 
-use super::{Link, Screens, plan};
+use super::{Link, Screens, backup, plan};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, tr};
 use crate::model::{Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
@@ -39,6 +39,7 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
         ),
         section("stack", tr(lang, "homework"), vec![parent("div", "tiles", homework)]),
         section("stack", tr(lang, "teach.own"), vec![parent("div", "tiles", own)]),
+        backup::reminder(model, link),
     ];
     page("teach", "", parts)
 }

@@ -97,9 +97,10 @@ pub fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
         None => Default::default(),
         Some((_, None)) => (note(tr(lang, "tools.none")), String::new()),
         // Only the commands are copied: the prose around them has unquoted names, and the text goes into a shell.
-        Some((Tool::Done, Some(output))) => {
-            (commands(&output.done, lang), output.done.iter().map(|it| it.command.clone() + "\n").collect())
-        }
+        Some((Tool::Done, Some(output))) => (
+            commands(&output.done, lang, link),
+            output.done.iter().map(|it| it.command.clone() + "\n").collect(),
+        ),
         Some((_, Some(output))) => {
             (printed(output, lang), [&*output.aside, &output.printed, &output.known].concat())
         }
@@ -115,14 +116,14 @@ fn pre(id: &str, words: &str) -> Html {
     tagged("pre", "mono", id, words.into())
 }
 
-fn commands(done: &[ToolCommand], lang: Lang) -> Html {
+fn commands(done: &[ToolCommand], lang: Lang, link: &Link) -> Html {
     let command = |ToolCommand { command, runnable, caveat, output }: &ToolCommand| {
         let parts = [
             caveat.as_ref().map(|caveat| {
                 tagged("p", "note", "tools-caveat", tr(lang, &format!("tools.caveat.{caveat}")).into())
             }),
             Some(pre("", command)),
-            runnable.then(|| copy_button("tools-deed-copy", lang, command.clone())),
+            runnable.then(|| copy_button("tools-deed-copy", lang, command.clone(), link)),
             (!output.is_empty()).then(|| {
                 parent("p", "note", vec![(tr(lang, "tools.said") + " ").into(), text("span", "mono", output)])
             }),

@@ -15,7 +15,7 @@ pub use popup::popup_button;
 use super::props::Dispatcher;
 use crate::i18n::Lang;
 use crate::model::{Model, Overlay, PageMsg};
-use crate::screens::{Screens, import};
+use crate::screens::{Screens, backup, import};
 use crate::widgets::dialog;
 use crate::widgets::memo::memo;
 use yew::prelude::*;
@@ -34,6 +34,7 @@ pub fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
         Overlay::Palette => html! { <palette::Palette {lang} loaded={model.assets.count()} {send} /> },
         Overlay::Until => html! { <until::Until {lang} {send} /> },
         Overlay::Import => import::view(&screens.import, lang, &send),
+        Overlay::Backup => backup::view(&screens.backup, model, &send),
         Overlay::Make => html! { <new_challenge::Make {lang} {send} /> },
         Overlay::Help => help::help(lang, &send),
         Overlay::Copy(text) => copy::by_hand(lang, text, &send),

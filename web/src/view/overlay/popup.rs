@@ -11,6 +11,7 @@ use crate::model::{
     WidthClass,
 };
 use crate::platform::dom;
+use crate::screens::backup;
 use crate::select::WindowPoint;
 use crate::widgets::{self, parent, tagged, text};
 use kraftscope_core::mode::Mode;
@@ -186,6 +187,9 @@ impl List<'_> {
         }
         if model.page.is_none() {
             self.action("more-share", "header.share", LinkMsg::Share);
+        }
+        if backup::is_available(model) {
+            self.action("more-backup", "backup.title", PageMsg::Open(Overlay::Backup));
         }
         if is_narrow {
             self.action("more-commands", "nav.search", PageMsg::Open(Overlay::Palette));

@@ -1,0 +1,57 @@
+//! The file with all work.
+//!
+//! Format 1 is the line `kraftscope work 1` and a JSON object with the `pieces` and their `checksum`. Line breaks within a
+//! piece are escaped, so an editor or a mail program that changes the file's line endings does not change the work.
+
+use super::work::{Work, is_known};
+use serde_json::{Value, json};
+
+pub(super) const NAME: &str = "kraftscope-work.txt";
+const HEADER: &str = "kraftscope work ";
+/// It must be raised when the format of any piece changes.
+const FORMAT: u64 = 1;
+
+/// Why a file cannot be loaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FileError {
+    Foreign,
+    Damaged,
+    Newer,
+}
+
+/// Whether the text starts like such a file.
+pub fn is_backup(text: &str) -> bool {
+    text.trim_start().starts_with(HEADER)
+}
+
+pub(super) fn write(work: &Work) -> String {
+    format!("{HEADER}{FORMAT}\n{:#}\n", json!({ "checksum": checksum(work), "pieces": work }))
+}
+
+pub(super) fn read(text: &str) -> Result<Work, FileError> {
+    let rest = text.trim_start().strip_prefix(HEADER).ok_or(FileError::Foreign)?;
+    let (format, body) = rest.split_once('\n').unwrap_or((rest, ""));
+    match format.trim().parse::<u64>() {
+        Ok(FORMAT) => {}
+        Ok(format) if format > FORMAT => return Err(FileError::Newer),
+        _ => return Err(FileError::Damaged),
+    }
+    let work = read_body(body).ok_or(FileError::Damaged)?;
+    if work.keys().all(|name| is_known(name)) { Ok(work) } else { Err(FileError::Newer) }
+}
+
+fn read_body(body: &str) -> Option<Work> {
+    let body: Value = serde_json::from_str(body).ok()?;
+    let mut work = Work::new();
+    for (name, text) in body["pieces"].as_object()? {
+        work.insert(name.clone(), text.as_str()?.to_owned());
+    }
+    (body["checksum"] == checksum(&work)).then_some(work)
+}
+
+/// The 32-bit FNV-1a hash of the names and texts in the order of the names, each followed by a zero byte.
+fn checksum(work: &Work) -> String {
+    let bytes = work.iter().flat_map(|(name, text)| [name, text]).flat_map(|text| text.bytes().chain([0]));
+    let hash = bytes.fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+    format!("{hash:08x}")
+}

@@ -1,0 +1,161 @@
+//! Saves all of a user's work to one file, and loads it again.
+//!
+//! Loading adds the pieces that this browser lacks. If a piece differs, nothing is loaded until the user has chosen which
+//! version to keep.
+//!
+//! Left out: preferences, and the submissions and gradebook that a teacher is grading.
+
+mod file;
+mod restore;
+#[cfg(test)]
+mod tests;
+mod view;
+mod work;
+
+pub use file::is_backup;
+pub use view::{reminder, view};
+
+use super::{Command, Context, Screens, files};
+use crate::model::course::{DONE, PROGRESS};
+use crate::model::{Model, Overlay, PageMsg};
+use crate::platform::{dom, storage};
+use file::FileError;
+use kraftscope_messages::files::File;
+use restore::Restore;
+use std::collections::BTreeMap;
+use work::Work;
+
+/// Messages for the dialog.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BackupMsg {
+    /// Download the file.
+    Save,
+    /// Load this file.
+    Read(Vec<File>),
+    /// Select or deselect the differing piece with this name.
+    Toggle(String),
+    /// Load the new pieces and the selected ones.
+    Replace,
+    /// Load only the new pieces.
+    Keep,
+}
+
+/// The dialog's state.
+#[derive(Debug, Default)]
+pub struct Backup {
+    stage: Stage,
+    restore: Option<Restore>,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+enum Stage {
+    #[default]
+    Start,
+    Downloaded,
+    NothingToSave,
+    NothingNew,
+    Failed(FileError),
+    Choosing(Choice),
+}
+
+/// A file that differs from the work in this browser.
+#[derive(Debug, PartialEq, Eq)]
+struct Choice {
+    /// The file's pieces that are new or differ.
+    pieces: Work,
+    /// The names of those that differ, and whether each is selected to replace the browser's.
+    conflicts: BTreeMap<String, bool>,
+}
+
+/// Whether work can be saved and loaded. A course system and a live cluster keep their own state.
+pub fn is_available(model: &Model) -> bool {
+    model.live().is_none() && dom::root_value("data-lms").is_none()
+}
+
+/// Whether the browser has stored all work so far, and accepts more.
+pub(super) fn is_stored() -> bool {
+    storage::has_room() && !storage::has_refused(work::is_work)
+}
+
+impl Backup {
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        if cx.model.overlay != Some(Overlay::Backup) {
+            self.stage = Stage::Start;
+        }
+        if storage::has_refused(work::is_work) && storage::is_news() {
+            cx.model.warn_not_stored();
+            cx.run(Command::Render);
+        }
+        self.restore.take_if(|restore| restore.advance(cx));
+    }
+}
+
+pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>) {
+    if cx.model.overlay != Some(Overlay::Backup) {
+        cx.send(PageMsg::Open(Overlay::Backup));
+    }
+    if !is_available(cx.model) {
+        return;
+    }
+    screens.backup.stage = match (msg, std::mem::take(&mut screens.backup.stage)) {
+        (BackupMsg::Save, _) => save(screens, cx),
+        (BackupMsg::Read(files), _) => match file::read(&files::text_of(&files).unwrap_or_default()) {
+            Ok(pieces) => compare(screens, pieces, cx),
+            Err(error) => Stage::Failed(error),
+        },
+        (BackupMsg::Toggle(name), Stage::Choosing(mut choice)) => {
+            choice.conflicts.entry(name).and_modify(|is_selected| *is_selected = !*is_selected);
+            Stage::Choosing(choice)
+        }
+        (BackupMsg::Replace, Stage::Choosing(Choice { mut pieces, conflicts })) => {
+            pieces.retain(|name, _| conflicts.get(name) != Some(&false));
+            load(screens, &pieces, cx)
+        }
+        (BackupMsg::Keep, Stage::Choosing(Choice { mut pieces, conflicts })) => {
+            pieces.retain(|name, _| !conflicts.contains_key(name));
+            load(screens, &pieces, cx)
+        }
+        (BackupMsg::Toggle(_) | BackupMsg::Replace | BackupMsg::Keep, stage) => stage,
+    };
+}
+
+fn save(screens: &Screens, cx: &mut Context<'_>) -> Stage {
+    let work = work::collect(screens, cx.model);
+    // An empty file could overwrite the one that the user meant to load.
+    if work.is_empty() {
+        return Stage::NothingToSave;
+    }
+    cx.run(Command::Download(file::NAME.to_owned(), file::write(&work).into_bytes()));
+    Stage::Downloaded
+}
+
+/// Loads a file's pieces, unless that would replace any work.
+fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Stage {
+    let here = work::collect(screens, cx.model);
+    pieces.retain(|name, text| here.get(name) != Some(text));
+    if here.contains_key(work::OPEN_HOMEWORK) {
+        pieces.remove(work::OPEN_HOMEWORK);
+    }
+    let mut conflicts = BTreeMap::new();
+    for (name, text) in &pieces {
+        if let Some(own) = here.get(name) {
+            let is_behind = work::split(name).0 == PROGRESS && own.ends_with(DONE) && !text.ends_with(DONE);
+            conflicts.insert(name.clone(), !is_behind);
+        }
+    }
+    if conflicts.is_empty() {
+        return load(screens, &pieces, cx);
+    }
+    cx.load_catalog();
+    cx.run(Command::Focus("overlay-close".to_owned()));
+    Stage::Choosing(Choice { pieces, conflicts })
+}
+
+fn load(screens: &mut Screens, pieces: &Work, cx: &mut Context<'_>) -> Stage {
+    if pieces.is_empty() {
+        cx.run(Command::Focus("overlay-close".to_owned()));
+        return Stage::NothingNew;
+    }
+    screens.backup.restore = Some(Restore::begin(screens, pieces, cx));
+    Stage::Start
+}

@@ -1,0 +1,141 @@
+//! Puts pieces of work into the running page. It does not reload, so it also works where the browser stores nothing.
+
+use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, Work};
+use crate::address::{Page, Place};
+use crate::model::course::PROGRESS;
+use crate::model::homework::Homework;
+use crate::model::{LessonMsg, Model, Msg, Notice, PageMsg, RunMsg};
+use crate::platform::storage;
+use crate::screens::editor::{self, EditorMsg};
+use crate::screens::homework::HomeworkMsg;
+use crate::screens::{Command, Context, Screens, assign, json};
+use std::collections::VecDeque;
+
+/// The part of loading that takes several frames, because runs are replayed.
+#[derive(Debug)]
+pub(super) struct Restore {
+    steps: VecDeque<Step>,
+    /// The notice to end with.
+    outcome: Notice,
+}
+
+#[derive(Debug)]
+enum Step {
+    Send(Msg),
+    /// Keep this run as the user's own, behind the one that is shown.
+    KeepRun(String),
+}
+
+impl Restore {
+    /// Stores the pieces in `loaded`, replacing those of the same name.
+    pub(super) fn begin(screens: &mut Screens, loaded: &Work, cx: &mut Context<'_>) -> Restore {
+        let mut all = work::collect(screens, cx.model);
+        all.extend(loaded.clone());
+        let steps = steps(loaded, &all, cx.model).into();
+        for (name, text) in loaded {
+            put(screens, name, text, cx);
+        }
+        cx.model.overlay = None;
+        cx.model.notice = None;
+        let outcome = if super::is_stored() {
+            Notice::good("backup.loaded", Vec::new())
+        } else {
+            Notice { bad: true, ..Notice::good("backup.loaded.not-stored", Vec::new()) }
+        };
+        Restore { steps, outcome }
+    }
+
+    /// Takes the steps that are possible now. Returns whether loading is over.
+    pub(super) fn advance(&mut self, cx: &mut Context<'_>) -> bool {
+        while cx.model.job.is_none() && !cx.model.assets.is_waiting() {
+            let is_problem = |notice: &mut Notice| {
+                ["notice.not-loaded", "notice.not-fetched", "notice.refused", "notice.unplayed"]
+                    .contains(&notice.key)
+            };
+            if let Some(problem) = cx.model.notice.take_if(is_problem) {
+                self.outcome = problem;
+            }
+            match self.steps.pop_front() {
+                Some(Step::Send(msg)) => cx.send(msg),
+                Some(Step::KeepRun(text)) => cx.model.restore_own_run(text),
+                None => {
+                    cx.model.tell(self.outcome.clone());
+                    cx.run(Command::Render);
+                    return true;
+                }
+            }
+        }
+        false
+    }
+}
+
+/// Stores a piece, and makes its screen read it again. The screen would otherwise overwrite it with its own copy.
+fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) {
+    if work::is_entry(name) {
+        storage::save_work(name, text);
+    }
+    match work::split(name).0 {
+        PROGRESS => {
+            cx.model.merge_records(text);
+            storage::save_work(PROGRESS, &cx.model.records.join("\n"));
+        }
+        TASK => assign::remember(text),
+        OPEN_HOMEWORK => cx.model.homework = Homework::read(text),
+        assign::DRAFT => screens.assign = assign::Assign::default(),
+        editor::DRAFT => cx.forward(EditorMsg::Restore),
+        "homework" => cx.forward(HomeworkMsg::Reload),
+        "lab" => screens.lab = None,
+        "oncall" => screens.incident = None,
+        "grades" => screens.grading.reload_decisions(cx),
+        _ => {}
+    }
+}
+
+/// Opens the pieces that exist only while they are open, and otherwise returns to where the user was.
+fn steps(loaded: &Work, all: &Work, model: &Model) -> Vec<Step> {
+    let has_runs = [RUN, EARLIER_RUN, ATTEMPT].iter().any(|name| loaded.contains_key(*name));
+    // An open lesson has its own copy of its progress.
+    let leaves_activity = has_runs || model.activity().lesson().is_some();
+    let mut steps = Vec::new();
+    if leaves_activity {
+        steps.push(Step::Send(PageMsg::Sandbox.into()));
+    }
+    if has_runs {
+        steps.extend(replay(all));
+    }
+    // Any other activity would end the attempt.
+    if !all.contains_key(ATTEMPT) {
+        let place = match (loaded.get(OPEN_HOMEWORK), model.place_of_activity()) {
+            (Some(task), _) => Some(Place::Task(task.clone())),
+            _ if !leaves_activity => None,
+            (_, Some(Place::Lesson(name, _))) => Some(Place::Lesson(name, None)),
+            (_, place) => place,
+        };
+        steps.extend(place.map(|place| Step::Send(place.open())));
+    }
+    let opens_activity = loaded.contains_key(ATTEMPT) || loaded.contains_key(OPEN_HOMEWORK);
+    let page = match loaded.get(PLAN) {
+        Some(address) => Some(Page::Plan(address.clone())),
+        None if opens_activity => None,
+        None => model.page.clone(),
+    };
+    steps.extend(page.map(|page| Step::Send(PageMsg::Show(page).into())));
+    steps
+}
+
+fn replay(all: &Work) -> Vec<Step> {
+    let load = |text: &String| Step::Send(RunMsg::Load(text.clone()).into());
+    let keep = |name: &str| all.get(name).cloned().map(Step::KeepRun);
+    let attempt = json::texts(&json::parse(all.get(ATTEMPT).cloned()));
+    let mut steps = Vec::new();
+    if let Some([run, bookmark]) = attempt.as_deref() {
+        steps.push(load(run));
+        steps.extend(keep(RUN));
+        steps.push(Step::Send(LessonMsg::Resume(bookmark.clone()).into()));
+    } else {
+        steps.extend(all.get(EARLIER_RUN).map(load));
+        steps.extend(all.get(RUN).map(load));
+    }
+    steps.extend(keep(EARLIER_RUN));
+    steps
+}

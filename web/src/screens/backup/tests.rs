@@ -1,0 +1,158 @@
+use super::*;
+use crate::address::Place;
+use crate::model::{ActMsg, TaskMsg};
+use crate::screens::assign::{self, AssignMsg};
+use crate::screens::editor::EditorMsg;
+use crate::screens::files::FilesMsg;
+use crate::screens::homework::{FormMsg, HomeworkMsg};
+use crate::screens::lab::{LabMsg, Notebook};
+use crate::screens::plan::PlanEditorMsg;
+use crate::screens::test_page::TestPage;
+
+const HOMEWORK: &str = "task 3\ntitle Replication\nenter name\nitem lesson 04-isr\n";
+const FORMAT_1: &str = "kraftscope work 1\n{\"checksum\": \"c0af01cc\",\n\"pieces\": {\"progress.04-isr\": \"04-isr v2 2 0,1,-\"}}\n";
+
+fn other_browser(fragment: &str) -> TestPage {
+    storage::names().iter().for_each(|name| storage::forget(name));
+    TestPage::open(fragment)
+}
+
+fn saved(page: &mut TestPage) -> String {
+    page.send(BackupMsg::Save);
+    page.download().1
+}
+
+fn drop_file(page: &mut TestPage, text: &str) {
+    page.send(FilesMsg::Read(Ok(vec![File { name: "a.txt".into(), bytes: text.into() }])));
+}
+
+fn work_of(page: &TestPage) -> Work {
+    work::collect(&page.screens, &page.model)
+}
+
+fn kinds(work: &Work) -> String {
+    let mut kinds: Vec<_> = work.keys().map(|name| work::split(name).0).collect();
+    kinds.dedup();
+    kinds.join(" ")
+}
+
+fn file_with(pieces: &[(&str, &str)]) -> String {
+    file::write(&pieces.iter().map(|(name, text)| (name.to_string(), text.to_string())).collect())
+}
+
+#[test]
+fn a_students_work_moves_to_another_browser() {
+    let mut page = TestPage::open("sandbox");
+    page.send(ActMsg::Line("crash broker-2".into()));
+    page.go("lesson=04-isr&card=2");
+    page.go("lab=high-watermark");
+    page.send(LabMsg::Edit("1 +\n2".into(), None));
+    storage::update_entry("oncall.09-flapping", 1, Vec::new());
+    page.send(Place::Task(HOMEWORK.into()).open());
+    page.send(HomeworkMsg::Form(FormMsg::Name("张伟".into())));
+    let work = work_of(&page);
+    assert_eq!(kinds(&work), "homework lab oncall open-homework progress run");
+    let text = saved(&mut page);
+    let mut other = other_browser("learn");
+    drop_file(&mut other, &format!("\u{feff}{}", text.replace('\n', "\r\n")));
+    assert_eq!(work_of(&other), work);
+    assert!(other.model.shows_checklist() && other.model.page.is_none());
+    drop_file(&mut other, &text);
+    assert_eq!(other.screens.backup.stage, Stage::NothingNew);
+}
+
+#[test]
+fn a_teachers_drafts_move_to_another_browser() {
+    let mut page = TestPage::open("plan=replication");
+    page.send(PlanEditorMsg::Toggle(1));
+    page.send(AssignMsg::Title("Week 2".into()));
+    page.send(EditorMsg::Type("# Half a lesson".into()));
+    assign::remember(HOMEWORK);
+    storage::update_entry("grades.00000000", 1, Vec::new());
+    let work = work_of(&page);
+    assert_eq!(kinds(&work), "editing grades plan setting task");
+    let text = saved(&mut page);
+    let mut other = other_browser("teach");
+    drop_file(&mut other, &text);
+    assert_eq!(work_of(&other), work);
+    assert!(other.screens.editor.is_open());
+}
+
+#[test]
+fn an_open_task_keeps_its_run_and_name_and_the_run_behind_it() {
+    let task = "task 1\nenter name\nlevel 1\ngoal leader orders-0 = broker-2\npar 1\nbrokers 3\n\
+                topic orders partitions 1 replicas 3 first-broker 1\n----\nuntil ready\n";
+    let mut page = TestPage::open("sandbox");
+    page.send(ActMsg::Line("crash broker-2".into()));
+    page.send(Place::Task(task.into()).open());
+    page.send(ActMsg::Line("crash broker-3".into()));
+    page.send(TaskMsg::Enter("Anna".into()));
+    let work = work_of(&page);
+    assert!(work["attempt"].contains("Anna") && work["run"].contains("crash broker-2"), "{work:?}");
+    let text = saved(&mut page);
+    let mut other = other_browser("sandbox");
+    drop_file(&mut other, &text);
+    assert_eq!(work_of(&other), work);
+}
+
+#[test]
+fn only_the_work_that_the_user_selects_is_replaced() {
+    let text = file_with(&[
+        ("progress.a", "a 1"),
+        ("progress.b", "b 1"),
+        ("progress.c", "c 1"),
+        ("progress.new", "new 1"),
+    ]);
+    let after = |decision: crate::screens::AppMsg| {
+        let mut page = other_browser("learn");
+        page.model.merge_records("a 2\nb 2\nc 2 done\nown 2");
+        drop_file(&mut page, &text);
+        page.send(BackupMsg::Toggle("progress.b".into()));
+        page.send(decision);
+        work_of(&page).into_values().collect::<Vec<_>>().join(", ")
+    };
+    assert_eq!(after(PageMsg::Close.into()), "a 2, b 2, c 2 done, own 2");
+    assert_eq!(after(BackupMsg::Keep.into()), "a 2, b 2, c 2 done, new 1, own 2");
+    assert_eq!(after(BackupMsg::Replace.into()), "a 1, b 2, c 2 done, new 1, own 2");
+}
+
+#[test]
+fn an_open_lesson_or_lab_continues_from_the_loaded_work() {
+    let mut page = TestPage::open("lesson=04-isr");
+    drop_file(&mut page, FORMAT_1);
+    page.send(BackupMsg::Replace);
+    assert_eq!(page.model.place(), Some(Place::Lesson("04-isr".into(), Some(3))));
+    page.go("lab=high-watermark");
+    page.send(LabMsg::Edit("1".into(), None));
+    drop_file(&mut page, &file_with(&[("lab.high-watermark", r#"{"format":1,"rule":"2","hints":2}"#)]));
+    page.send(BackupMsg::Replace);
+    page.send(LabMsg::Edit("3".into(), None));
+    assert_eq!(Notebook::load("high-watermark").hints, 2);
+}
+
+#[test]
+fn a_wrong_damaged_or_newer_file_changes_nothing() {
+    let mut page = TestPage::open("learn");
+    page.send(BackupMsg::Save);
+    assert_eq!(page.screens.backup.stage, Stage::NothingToSave);
+    for (text, error) in [
+        ("", FileError::Foreign),
+        ("brokers 5\n----\nrun 1s\n", FileError::Foreign),
+        (&FORMAT_1[..60], FileError::Damaged),
+        (&FORMAT_1.replace("0,1", "0,2"), FileError::Damaged),
+        (&FORMAT_1.replace("work 1", "work one"), FileError::Damaged),
+        (&FORMAT_1.replace("work 1", "work 2"), FileError::Newer),
+        (&file_with(&[("progress.a", "a 1"), ("quiz.a", "1")]), FileError::Newer),
+    ] {
+        drop_file(&mut page, text);
+        assert_eq!(page.screens.backup.stage, Stage::Failed(error), "{text}");
+        assert_eq!(work_of(&page), Work::new());
+    }
+}
+
+#[test]
+fn a_run_that_does_not_load_is_reported() {
+    let mut page = TestPage::open("learn");
+    drop_file(&mut page, &file_with(&[("run", "format 99\n")]));
+    assert_eq!(page.model.notice.map(|notice| notice.key), Some("notice.not-loaded"));
+}

@@ -1,0 +1,92 @@
+//! All of a user's work, as named pieces that can be loaded separately.
+
+use crate::model::Model;
+use crate::model::course::PROGRESS;
+use crate::platform::storage;
+use crate::screens::{Screens, assign, editor};
+use crate::session::Session;
+use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_tutorials::task::Task;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The text of each piece, by its name: a kind, and for most kinds a dot and a subject, as in `lab.vote`.
+pub(super) type Work = BTreeMap<String, String>;
+
+/// The user's own run.
+pub(super) const RUN: &str = "run";
+/// The run that a link or a comparison has replaced.
+pub(super) const EARLIER_RUN: &str = "earlier-run";
+/// The open challenge: a JSON array of its run and its bookmark.
+pub(super) const ATTEMPT: &str = "attempt";
+/// The address of an edited teaching plan.
+pub(super) const PLAN: &str = "plan";
+/// The task of the current homework. The work on it is another piece.
+pub(super) const OPEN_HOMEWORK: &str = "open-homework";
+/// A task that the user has set.
+pub(super) const TASK: &str = "task";
+
+/// The kind and the subject of a piece.
+pub(super) fn split(name: &str) -> (&str, &str) {
+    name.split_once('.').unwrap_or((name, ""))
+}
+
+/// Whether the piece is the value that is stored under the same name.
+pub(super) fn is_entry(name: &str) -> bool {
+    matches!(name.split_once('.'), Some(("homework" | "lab" | "oncall" | "grades", _)))
+        || [assign::DRAFT, editor::DRAFT].contains(&name)
+}
+
+/// Whether the value with this storage key is work, rather than a preference.
+pub(super) fn is_work(key: &str) -> bool {
+    is_entry(key) || [PROGRESS, assign::TASKS].contains(&key)
+}
+
+/// Whether this release can load the piece.
+pub(super) fn is_known(name: &str) -> bool {
+    is_entry(name)
+        || matches!(name.split_once('.'), Some((PROGRESS | TASK, _)))
+        || [RUN, EARLIER_RUN, ATTEMPT, PLAN, OPEN_HOMEWORK].contains(&name)
+}
+
+/// The work in this tab, including what the browser has refused to store.
+pub(super) fn collect(screens: &Screens, model: &Model) -> Work {
+    let mut work = Work::new();
+    for name in storage::names().into_iter().filter(|name| is_entry(name)) {
+        work.extend(storage::load(&name).map(|text| (name, text)));
+    }
+    for record in &model.records {
+        let subject = record.split(' ').next().unwrap_or_default();
+        work.insert(format!("{PROGRESS}.{subject}"), record.clone());
+    }
+    for text in assign::remembered() {
+        work.extend(Task::read(&text).ok().map(|task| (format!("{TASK}.{}", task.id()), text)));
+    }
+    work.extend(screens.plan.edited().map(|address| (PLAN.to_owned(), address.to_owned())));
+    work.extend(
+        model.homework.as_ref().map(|homework| (OPEN_HOMEWORK.to_owned(), homework.text.to_string())),
+    );
+    if model.activity().challenge().is_some() {
+        let attempt = Value::from(vec![model.text(), model.bookmark().unwrap_or_default()]);
+        work.insert(ATTEMPT.to_owned(), attempt.to_string());
+    }
+    work.extend([RUN, EARLIER_RUN].map(str::to_owned).into_iter().zip(own_runs(model)));
+    work
+}
+
+/// The runs that the user has changed, the latest first.
+fn own_runs(model: &Model) -> Vec<String> {
+    let mut runs = Vec::new();
+    if !model.activity().is_guided() && !model.is_untouched_welcome() {
+        runs.push(model.text());
+    }
+    runs.extend(model.own_text().map(|text| text.to_string()));
+    runs.retain(|text| !is_default_run(text));
+    runs.dedup();
+    runs
+}
+
+fn is_default_run(text: &str) -> bool {
+    let has_actions = text.contains("\n@");
+    !has_actions && Session::begin(text).is_ok_and(|(session, _)| *session.genesis() == Genesis::default())
+}
