@@ -62,6 +62,7 @@ impl Driver {
         .map(String::from)
         .into();
         flags.push(format!("--user-data-dir={}", profile.path().display()));
+        flags.push(format!("--host-resolver-rules=MAP {} 127.0.0.1", crate::host::INSECURE_NAME));
         // Chromium refuses to run as root unless its sandbox is disabled.
         if install::is_root() {
             flags.push("--no-sandbox".into());

@@ -1,12 +1,15 @@
 //! A static host for the tests of the service worker. Unlike the project's own server it can fail, redirect, and let
 //! browsers cache pages, as public hosts do.
-use anyhow::{Context, Result};
+use anyhow::{Result, ensure};
 use page_server::{File, Site};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+
+/// A name that the tests' Chromium resolves to 127.0.0.1. Unlike that address, it is not a secure context.
+pub(crate) const INSECURE_NAME: &str = "classroom.test";
 
 /// Each host has its own port, and so its own service worker and caches. It stops when it is dropped.
 #[derive(Debug)]
@@ -59,23 +62,31 @@ impl Host {
         format!("http://{}/", self.address)
     }
 
+    /// The same host, as a plain-HTTP server on a classroom's network.
+    pub(crate) fn insecure_url(&self) -> String {
+        format!("http://{INSECURE_NAME}:{}/", self.address.port())
+    }
+
     pub(crate) fn set_health(&self, health: Health) {
         lock(&self.state).health = health;
     }
 
-    /// Replaces all files with a version of the site. Versions differ in the name of the style sheet.
+    /// Replaces all files with a version of the site, in which every hash is the version's number.
     pub(crate) fn deploy(&self, version: u32) -> Result<()> {
-        let mut names = self.site.iter().map(|(name, _)| name);
-        let old = names.find(|name| name.starts_with("style-")).context("the page has no style sheet")?;
-        let new = Self::style_sheet(version);
+        let hashes: BTreeSet<&str> = self.site.iter().filter_map(|(name, _)| hash_in(name)).collect();
+        ensure!(!hashes.is_empty(), "the page has no hashed files");
+        let rename = |text: &str| {
+            hashes.iter().fold(text.to_owned(), |text, old| text.replace(old, &Self::hash(version)))
+        };
         let mut files = BTreeMap::new();
         for (name, file) in self.site.iter() {
             let mut file = file.clone();
-            if name.ends_with(".html") || name == "offline.js" {
-                let text = String::from_utf8_lossy(&file.bytes).replace(old, &new);
+            // Only these files name hashed ones.
+            if !name.contains('/') && (name.ends_with(".html") || name.ends_with(".js")) {
+                let text = rename(&String::from_utf8_lossy(&file.bytes));
                 file.bytes = text.replacen("\"version\":\"", &format!("\"version\":\"{version}-"), 1).into();
             }
-            files.insert(if name == old { new.clone() } else { name.into() }, file);
+            files.insert(rename(name), file);
         }
         lock(&self.state).files = files;
         Ok(())
@@ -91,9 +102,14 @@ impl Host {
         self
     }
 
+    /// The hash in the names of a version's files.
+    pub(crate) fn hash(version: u32) -> String {
+        format!("{version:016}")
+    }
+
     /// The name of a version's style sheet.
     pub(crate) fn style_sheet(version: u32) -> String {
-        format!("style-{version:016}.css")
+        format!("style-{}.css", Self::hash(version))
     }
 
     /// Adds a file that is not part of the site.
@@ -113,6 +129,11 @@ impl Drop for Host {
         // Wakes the thread that waits for connections.
         let _ = TcpStream::connect(self.address);
     }
+}
+
+fn hash_in(name: &str) -> Option<&str> {
+    name.split(['-', '.', '/'])
+        .find(|part| part.len() == 16 && part.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
 fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {

@@ -13,6 +13,7 @@ mod host;
 mod install;
 mod loading;
 mod menus;
+mod nginx;
 mod page;
 mod picture;
 mod process;

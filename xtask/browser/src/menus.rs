@@ -14,6 +14,7 @@ const HOLDERS: [(&str, &[&str]); 8] = [
             "lesson-again",
             "more-tools",
             "more-share",
+            "more-backup",
             "more-help",
             "more-speed",
             "more-mode",

@@ -191,6 +191,11 @@ impl Page {
         Host::start(self.hosted.clone(), max_age_seconds)
     }
 
+    /// The files for a static host.
+    pub(crate) fn hosted(&self) -> &Site {
+        &self.hosted
+    }
+
     /// Opens the single-file build from disk.
     pub(crate) fn open_single_file(&mut self) -> Result<()> {
         self.open_single_file_with("")

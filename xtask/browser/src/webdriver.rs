@@ -226,6 +226,7 @@ fn key_code(key: &str) -> Result<String> {
         "Shift" => '\u{E008}',
         "Control" => '\u{E009}',
         "Alt" => '\u{E00A}',
+        "Meta" => '\u{E03D}',
         "Escape" => '\u{E00C}',
         "Space" => ' ',
         "PageUp" => '\u{E00E}',

@@ -138,6 +138,7 @@ fn over_the_page(page: &mut Page) -> Result<()> {
         ("faults", over(click("break-menu"))),
         ("modes", over(click("mode-menu"))),
         ("more", over(click("more-open"))),
+        ("your work", click("more-backup")),
         ("speed", over(click("speed-menu"))),
         ("until", click("until")),
         ("compare", over(click("compare"))),

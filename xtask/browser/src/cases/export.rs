@@ -72,7 +72,7 @@ fn open_share(page: &Page) -> Result<()> {
 }
 
 /// Opens the export list, applies the choices and exports a file.
-fn take(page: &Page, choices: &[(&str, &str)], form: &str) -> Result<(String, Vec<u8>)> {
+pub(super) fn take(page: &Page, choices: &[(&str, &str)], form: &str) -> Result<(String, Vec<u8>)> {
     open_share(page)?;
     page.wait_until("document.querySelector('[data-testid=take-choices]')")?;
     for (name, value) in choices {

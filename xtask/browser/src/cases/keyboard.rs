@@ -12,6 +12,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the goal of a lesson is reached by keys alone", run: reaches_a_goal },
     Case { name: "a challenge is solved by keys alone", run: solves },
     Case { name: "each beat is announced to screen readers, including a new leader", run: speaks },
+    Case { name: "the keys of an input method neither run a command nor close the search", run: composes },
 ];
 
 fn plays(page: &mut Page) -> Result<()> {
@@ -20,6 +21,19 @@ fn plays(page: &mut Page) -> Result<()> {
     page.wait_until("kraftscope.playing()")?;
     page.press(&["Space"])?;
     page.wait_until("!kraftscope.playing()")
+}
+
+/// Safari sends the last key of a composition without `isComposing`.
+fn composes(page: &mut Page) -> Result<()> {
+    page.click("palette")?;
+    page.type_into("palette-input", "broker")?;
+    let compose = "for (const key of ['Enter', 'Escape']) for (const isComposing of [true, false])
+        document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key, isComposing, keyCode: 229, bubbles: true }))";
+    page.run(compose, &[])?;
+    page.wait_for_paint()?;
+    ensure!(page.sees("palette-input")?, "the search has closed");
+    page.press(&["Escape"])?;
+    page.wait_until("!document.querySelector('[data-testid=palette-input]')")
 }
 
 fn steps(page: &mut Page) -> Result<()> {

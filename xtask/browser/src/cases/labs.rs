@@ -113,6 +113,9 @@ fn editing(page: &mut Page) -> Result<()> {
     page.press(&["Enter"])?;
     rule_is(page, "replicas.length")?;
     page.wait_until("document.querySelector('[data-testid=lab-value] code')?.textContent === '3'")?;
+    write(page, "replic")?;
+    page.press(&["Alt+ArrowDown"])?;
+    page.wait_until(&selected("replicas"))?;
     write(page, "1 + nonsense + 2")?;
     appears(page, "lab-mark")?;
     let (marked, message) = (page.text_of("lab-mark")?, page.text_of("lab-value")?);

@@ -25,6 +25,7 @@
 mod accessibility;
 mod actions;
 mod articles;
+mod backup;
 mod busy;
 mod charts;
 mod claims;
@@ -37,6 +38,7 @@ mod export;
 mod groups;
 mod harness;
 mod homework;
+mod hosts;
 mod import;
 mod journey;
 mod keyboard;
@@ -104,8 +106,10 @@ const AREAS: &[(&str, &[Case])] = &[
     ("script_api", script_api::CASES),
     ("links", links::CASES),
     ("storage", storage::CASES),
+    ("backup", backup::CASES),
     ("embed", embed::CASES),
     ("offline", offline::CASES),
+    ("hosts", hosts::CASES),
     ("keyboard", keyboard::CASES),
     ("busy", busy::CASES),
     ("controls", controls::CASES),

@@ -5,8 +5,10 @@ use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a hosted page works without a network and announces a new version", run: works_offline },
-    Case { name: "without a network the newest version is served", run: serves_newest },
-    Case { name: "a new version does not store the old page from the HTTP cache", run: stores_fresh_page },
+    Case {
+        name: "an open page keeps its worker in an update, and the new version works offline",
+        run: updates,
+    },
     Case { name: "a visit gets the newest version despite the HTTP cache", run: loads_fresh_page },
     Case { name: "a rollback does not delete the version that it restores", run: survives_rollback },
     Case { name: "redirects and missing addresses reach the visitor, server errors do not", run: passes_on },
@@ -16,7 +18,7 @@ pub(super) const CASES: &[Case] = &[
 const CACHED: u32 = 600;
 
 /// The worker stores the challenges last.
-const ALL_STORED: &str = "return (async () => {
+pub(super) const ALL_STORED: &str = "return (async () => {
     for (;;) {
       for (const name of await caches.keys()) {
         const files = await (await caches.open(name)).keys();
@@ -35,6 +37,10 @@ const UPDATE: &str = "return (async () => {
       await new Promise((next) => setTimeout(next, 200));
     }
   })()";
+
+/// Leaves an empty cache behind, as a failed installation does.
+const INTERRUPTED_UPDATE: &str =
+    "return caches.keys().then(([name]) => caches.open(`${name}-unfinished`)).then(() => {})";
 
 /// Visits version 1 on a new host, and waits until the worker has stored it.
 fn first_visit(page: &mut Page, max_age_seconds: u32) -> Result<Host> {
@@ -60,6 +66,21 @@ fn expect_version(page: &Page, version: u32) -> Result<()> {
     Ok(())
 }
 
+/// Opens a lesson without the scripting API, whose synchronous requests bypass the service worker.
+pub(super) fn open_lesson(page: &Page) -> Result<()> {
+    page.click("nav-learn")?;
+    page.click("course-03-leader-dies")?;
+    page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")
+}
+
+/// Opens the teaching plans, which the web worker lists. Returns the worker's script.
+pub(super) fn use_worker(page: &Page) -> Result<String> {
+    page.run("Worker = class extends Worker { constructor(url) { super(url); window.started = url } }", &[])?;
+    page.click("nav-teach")?;
+    page.wait_long_until("document.querySelector('a[href^=\"#plan=\"]')")?;
+    page.js_text("fetch(started).then((script) => script.text())")
+}
+
 fn works_offline(page: &mut Page) -> Result<()> {
     let host = first_visit(page, 0)?;
     page.run("kraftscope.act('crash broker-2')", &[])?;
@@ -68,10 +89,7 @@ fn works_offline(page: &mut Page) -> Result<()> {
     page.reload()?;
     let offline = page.js_text("kraftscope.digest()")?;
     ensure!(offline == digest, "without a network the run is {offline} instead of {digest}");
-    // Avoid the scripting API, whose synchronous requests bypass the service worker.
-    page.click("nav-learn")?;
-    page.click("course-03-leader-dies")?;
-    page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
+    open_lesson(page)?;
     page.run("kraftscope.lesson('')", &[])?;
     host.set_health(Health::Up);
     update(page, &host, 2)?;
@@ -85,22 +103,21 @@ fn works_offline(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-fn serves_newest(page: &mut Page) -> Result<()> {
-    let host = first_visit(page, 0)?;
+/// No page of version 2 opens before the outage, and the HTTP cache still has the page of version 1.
+fn updates(page: &mut Page) -> Result<()> {
+    let host = first_visit(page, CACHED)?;
+    page.run(INTERRUPTED_UPDATE, &[])?;
     update(page, &host, 2)?;
+    let is_kept = page.js("caches.match(kraftscopeWorker()).then(Boolean)")?;
+    ensure!(is_kept == true, "the update deleted the open page's files");
+    let worker = use_worker(page)?;
+    ensure!(worker.contains(&Host::hash(1)), "the page of version 1 started {worker}");
     host.set_health(Health::Unreachable);
     page.open_url(&host.url())?;
-    expect_version(page, 2)
-}
-
-fn stores_fresh_page(page: &mut Page) -> Result<()> {
-    let host = first_visit(page, CACHED)?;
-    update(page, &host, 2)?;
-    let stored = page.js_text(
-        "caches.keys().then((names) => caches.match('./', { cacheName: names.at(-1) })).then((page) => page.text())",
-    )?;
-    ensure!(stored.contains(&Host::style_sheet(2)), "the cache of version 2 holds the page of version 1");
-    Ok(())
+    expect_version(page, 2)?;
+    let worker = use_worker(page)?;
+    ensure!(worker.contains(&Host::hash(2)), "the page of version 2 started {worker}");
+    open_lesson(page)
 }
 
 fn loads_fresh_page(page: &mut Page) -> Result<()> {
@@ -114,7 +131,7 @@ fn loads_fresh_page(page: &mut Page) -> Result<()> {
 fn survives_rollback(page: &mut Page) -> Result<()> {
     let host = first_visit(page, 0)?;
     update(page, &host, 2)?;
-    page.run("return caches.keys().then(([name]) => caches.open(`${name}-unfinished`)).then(() => {})", &[])?;
+    page.run(INTERRUPTED_UPDATE, &[])?;
     update(page, &host, 1)?;
     host.set_health(Health::Unreachable);
     page.open_url(&host.url())?;
