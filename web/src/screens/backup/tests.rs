@@ -118,8 +118,9 @@ fn only_the_work_that_the_user_selects_is_replaced() {
 
 #[test]
 fn an_open_lesson_or_lab_continues_from_the_loaded_work() {
-    let mut page = TestPage::open("lesson=04-isr");
-    drop_file(&mut page, FORMAT_1);
+    let text = saved(&mut TestPage::open("lesson=04-isr&card=3"));
+    let mut page = other_browser("lesson=04-isr");
+    drop_file(&mut page, &text);
     page.send(BackupMsg::Replace);
     assert_eq!(page.model.place(), Some(Place::Lesson("04-isr".into(), Some(3))));
     page.go("lab=high-watermark");
@@ -128,6 +129,11 @@ fn an_open_lesson_or_lab_continues_from_the_loaded_work() {
     page.send(BackupMsg::Replace);
     page.send(LabMsg::Edit("3".into(), None));
     assert_eq!(Notebook::load("high-watermark").hints, 2);
+}
+
+#[test]
+fn a_file_in_format_1_is_read() {
+    assert_eq!(file::read(FORMAT_1), Ok([("progress.04-isr".into(), "04-isr v2 2 0,1,-".into())].into()));
 }
 
 #[test]
