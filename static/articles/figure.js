@@ -24,7 +24,8 @@ const sleep = (/** @type {number} */ millis) => new Promise((done) => setTimeout
 const files = new Map();
 /** The frames of this page's figures. A failed download is tried again at the next call. @param {string} name */
 function load(name) {
-  const page = /** @type {HTMLLinkElement} */ (document.querySelector('link[hreflang]')).href.split('/').pop();
+  // A host may shorten the address, so the page's file name comes from the link to its translation.
+  const page = /** @type {HTMLAnchorElement} */ (document.querySelector('a[hreflang]')).href.split('/').pop();
   const download = () =>
     fetch(`${page}`.replace(/html$/, `${name}.json`))
       .then((response) => response.json())
