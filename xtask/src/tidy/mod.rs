@@ -6,7 +6,7 @@ mod forbidden;
 mod layers;
 mod manifests;
 mod shape;
-mod source;
+pub(crate) mod source;
 mod texts;
 
 use crate::shell;

@@ -1,6 +1,6 @@
 //! Length limits for files and functions. Tests are exempt, because they are just lists of cases.
 use super::Findings;
-use super::source::{Source, closing_brace, line_of, words};
+use super::source::{Function, Source, functions, line_of};
 
 const MAX_FILE_LINES: usize = 500;
 const MAX_FUNCTION_LINES: usize = 70;
@@ -14,36 +14,15 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
         findings.add(&source.path, MAX_FILE_LINES + 1, what);
     }
     let code = source.product();
-    for start in words(code, "fn") {
-        let Some(open) = body(code, start) else { continue };
-        let length = code[start..closing_brace(code, open)].matches('\n').count() + 1;
+    for Function { name, start, body } in functions(code) {
+        let length = code[start..body.end].matches('\n').count() + 1;
         if length > MAX_FUNCTION_LINES {
-            let name = code[start + 2..].trim_start().split(['(', '<']).next().unwrap_or_default();
             let what = format!(
                 "`{name}` has {length} lines, but the limit is {MAX_FUNCTION_LINES}: extract helper functions"
             );
             findings.add(&source.path, line_of(code, start), what);
         }
     }
-}
-
-/// The offset of the opening brace of the function at `start`, or `None` for a function type or declaration.
-fn body(code: &str, start: usize) -> Option<usize> {
-    let name = code[start + 2..].trim_start();
-    if !name.starts_with(|c: char| c.is_alphabetic() || c == '_') {
-        return None;
-    }
-    let mut depth = 0;
-    for (at, byte) in code.bytes().enumerate().skip(start) {
-        match byte {
-            b'(' | b'[' => depth += 1,
-            b')' | b']' => depth -= 1,
-            b'{' if depth == 0 => return Some(at),
-            b';' if depth == 0 => return None,
-            _ => {}
-        }
-    }
-    None
 }
 
 #[cfg(test)]

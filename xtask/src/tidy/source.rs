@@ -1,5 +1,7 @@
 //! Views of a source file that separate code from comments, strings and tests.
 
+use std::ops::Range;
+
 /// A source file. All views have the same lines, with excluded text blanked out.
 #[derive(Debug)]
 pub(crate) struct Source {
@@ -50,6 +52,25 @@ impl Source {
     }
 }
 
+/// A function's position in the code, in bytes.
+#[derive(Debug)]
+pub(crate) struct Function<'a> {
+    pub(crate) name: &'a str,
+    /// The offset of `fn`.
+    pub(crate) start: usize,
+    /// Includes the braces.
+    pub(crate) body: Range<usize>,
+}
+
+/// The functions that have a body, in order. Comments and strings in `code` must be blanked.
+pub(crate) fn functions(code: &str) -> impl Iterator<Item = Function<'_>> {
+    words(code, "fn").filter_map(|start| {
+        let open = body(code, start)?;
+        let name = code[start + 2..].trim_start().split(['(', '<']).next()?;
+        Some(Function { name, start, body: open..closing_brace(code, open) })
+    })
+}
+
 /// The number of the line that contains byte offset `at`.
 pub(crate) fn line_of(text: &str, at: usize) -> usize {
     text[..at].matches('\n').count() + 1
@@ -78,6 +99,25 @@ pub(crate) fn closing_brace(code: &str, open: usize) -> usize {
         }
     }
     code.len()
+}
+
+/// The offset of the opening brace of the function at `start`, or `None` for a function type or declaration.
+fn body(code: &str, start: usize) -> Option<usize> {
+    let name = code[start + 2..].trim_start();
+    if !name.starts_with(|c: char| c.is_alphabetic() || c == '_') {
+        return None;
+    }
+    let mut depth = 0;
+    for (at, byte) in code.bytes().enumerate().skip(start) {
+        match byte {
+            b'(' | b'[' => depth += 1,
+            b')' | b']' => depth -= 1,
+            b'{' if depth == 0 => return Some(at),
+            b';' if depth == 0 => return None,
+            _ => {}
+        }
+    }
+    None
 }
 
 fn is_word(c: char) -> bool {
