@@ -4,7 +4,8 @@
 //! seeds and phases. It also lengthens or shortens the wait before each observation a little, which changes the random
 //! choices that follow, and goes back to an earlier wait if a stage cannot be matched.
 
-use crate::recording::{Entry, Recording, Stage};
+use crate::known::KnownDifference;
+use crate::recording::{Entry, Mismatch, Recording, Stage};
 use anyhow::{Result, ensure};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
@@ -74,6 +75,8 @@ pub(crate) struct Match {
     pub(crate) waits: Vec<Span>,
     /// How the next stage differs.
     differences: Vec<String>,
+    /// What explains all of those differences, if anything does.
+    known: Option<KnownDifference>,
 }
 
 /// Compares a recording with the simulator's runs of this cluster. `title` names the case file.
@@ -81,8 +84,21 @@ pub(crate) struct Match {
 /// # Errors
 /// Fails if the simulated cluster cannot be set up.
 pub fn compare(genesis: &Genesis, recording: &Recording, title: &str) -> Result<Comparison> {
+    Ok(diagnose(genesis, recording, title)?.0)
+}
+
+/// Like [`compare`], and also returns the documented difference that explains everything that differs, if there is one.
+///
+/// # Errors
+/// Fails if the simulated cluster cannot be set up.
+pub fn diagnose(
+    genesis: &Genesis,
+    recording: &Recording,
+    title: &str,
+) -> Result<(Comparison, Option<KnownDifference>)> {
     let stages = &recording.stages[..];
-    let mut best = Match { start: start(genesis, 0), waits: Vec::new(), differences: Vec::new() };
+    let mut best =
+        Match { start: start(genesis, 0), waits: Vec::new(), differences: Vec::new(), known: None };
     for number in 0..STARTS {
         let start = start(genesis, number);
         let history = start.play()?;
@@ -103,7 +119,8 @@ pub fn compare(genesis: &Genesis, recording: &Recording, title: &str) -> Result<
     let comparison = Comparison { differences, timing, case, agreements };
     let is_replayed = !comparison.agrees() || check(&comparison.case).is_ok_and(|report| report.passed());
     ensure!(is_replayed, "the case file does not replay the matching run:\n{}", comparison.case);
-    Ok(comparison)
+    let has_other_faults = !comparison.timing.is_empty() || recording.interruption.is_some();
+    Ok((comparison, if has_other_faults { None } else { best.known }))
 }
 
 /// Describes each `until` of these stages that Kafka reached outside its window.
@@ -207,7 +224,7 @@ impl Search<'_> {
     /// `behind` Kafka's clock, which the next stage's wait makes up for.
     fn extend(&mut self, history: &History, mut behind: Span) -> bool {
         let Some(stage) = self.stages.get(self.waits.len()) else {
-            self.keep(Vec::new());
+            self.keep(Vec::new(), None);
             return true;
         };
         self.attempts = self.attempts.saturating_sub(1);
@@ -221,7 +238,7 @@ impl Search<'_> {
         let shortest = Span(intended.0.saturating_sub(Span::millis(400).0).max(intended.0 / 2));
         let began = history.now();
         if let Err(error) = played.and_then(|()| run(&mut history, shortest)) {
-            self.keep(vec![format!("line {}: in the simulator, {error}", stage.line)]);
+            self.keep(vec![format!("line {}: in the simulator, {error}", stage.line)], None);
             return false;
         }
         for shift in SHIFTS {
@@ -231,12 +248,13 @@ impl Search<'_> {
             if self.attempts == 0 || !history.seek_time(began + wait, MAX_EVENTS_PER_LINE) {
                 break;
             }
-            let differences = stage.facts.iter().flat_map(|fact| fact.differences(&history));
-            let paragraph =
-                |(real, own)| format!("after line {}:\n  Kafka:     {real}\n  simulator: {own}", stage.line);
-            let differences: Vec<String> = differences.map(paragraph).collect();
-            if !differences.is_empty() {
-                self.keep(differences);
+            let mismatches = stage.mismatches(&history);
+            if !mismatches.is_empty() {
+                let paragraph = |Mismatch { real, simulated, .. }: &Mismatch| {
+                    format!("after line {}:\n  Kafka:     {real}\n  simulator: {simulated}", stage.line)
+                };
+                let known = KnownDifference::explaining(&self.stages[..=self.waits.len()], &mismatches);
+                self.keep(mismatches.iter().map(paragraph).collect(), known);
                 continue;
             }
             self.waits.push(wait);
@@ -248,13 +266,15 @@ impl Search<'_> {
         false
     }
 
-    /// Keeps this run if it came further than the best one, or as far with fewer differences.
-    fn keep(&mut self, differences: Vec<String>) {
-        let is_closer = self.best.differences.is_empty() || differences.len() < self.best.differences.len();
+    /// Keeps this run if it came further than the best one, or as far with known or fewer differences.
+    fn keep(&mut self, differences: Vec<String>, known: Option<KnownDifference>) {
+        let is_closer = self.best.differences.is_empty()
+            || (known.is_none(), differences.len())
+                < (self.best.known.is_none(), self.best.differences.len());
         if self.waits.len() > self.best.waits.len()
             || (self.waits.len() == self.best.waits.len() && is_closer)
         {
-            *self.best = Match { start: self.start.clone(), waits: self.waits.clone(), differences };
+            *self.best = Match { start: self.start.clone(), waits: self.waits.clone(), differences, known };
         }
     }
 }

@@ -8,6 +8,7 @@ mod compare;
 pub mod course;
 mod incident;
 mod kafka;
+mod known;
 mod operation;
 mod player;
 pub mod random;
@@ -15,8 +16,9 @@ mod recording;
 mod script;
 mod selectors;
 
-pub use compare::{Comparison, compare};
+pub use compare::{Comparison, compare, diagnose};
 pub use kafka::install::Kafka;
+pub use known::KnownDifference;
 pub use player::record;
 pub use recording::Recording;
 pub use script::{Script, fingerprint};

@@ -4,13 +4,14 @@ use anyhow::{Context, Result};
 use clap::Parser;
 use kraftscope_core::mode::Mode;
 use kraftscope_twin::course::Run;
-use kraftscope_twin::{Comparison, Kafka, Script, compare, course, random, record};
+use kraftscope_twin::{Comparison, Kafka, KnownDifference, Script, course, diagnose, random, record};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 /// Plays scenarios on a real Apache Kafka cluster on loopback, and prints how the simulator differs
 ///
-/// The exit status is 0 if both agree, 1 if they differ, and 2 if something could not be played. See docs/twin.md.
+/// The exit status is 0 if both agree, 1 if they differ, and 2 if something could not be played. A random script
+/// that shows only a known difference does not fail. See docs/twin.md.
 #[derive(Debug, Parser)]
 #[command(bin_name = "cargo xtask twin")]
 struct Options {
@@ -50,8 +51,19 @@ struct Options {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Outcome {
     Agrees,
+    KnownDifference,
     Differs,
     Unplayable,
+}
+
+impl Outcome {
+    fn exit_status(self) -> u8 {
+        match self {
+            Outcome::Agrees | Outcome::KnownDifference => 0,
+            Outcome::Differs => 1,
+            Outcome::Unplayable => 2,
+        }
+    }
 }
 
 fn main() -> ExitCode {
@@ -70,6 +82,9 @@ fn main() -> ExitCode {
         Err(error) => vec![Err(error)],
     });
     let files = files.chain(runs.map(|run| run.and_then(|run| options.play(&run.name, &run.scenario))));
+    // These runs are kept as tests, and a case file with a known difference fails like any other.
+    let strict = |outcome| if outcome == Outcome::KnownDifference { Outcome::Differs } else { outcome };
+    let files = files.map(|result| result.map(strict));
     let seeds = (0..options.random.unwrap_or(0)).map(|number| options.seed.wrapping_add(number));
     let report = |result: Result<Outcome>| {
         result.inspect_err(|error| eprintln!("error: {error:#}")).unwrap_or(Outcome::Unplayable)
@@ -80,8 +95,11 @@ fn main() -> ExitCode {
         let count = |outcome| outcomes.iter().filter(|it| **it == outcome).count();
         let [agree, differ, other] = [Outcome::Agrees, Outcome::Differs, Outcome::Unplayable].map(count);
         println!("{agree} agree, {differ} differ, {other} could not be played");
+        if let known @ 1.. = count(Outcome::KnownDifference) {
+            println!("{known} more showed only a known difference");
+        }
     }
-    ExitCode::from(outcomes.into_iter().max().unwrap_or(Outcome::Agrees) as u8)
+    ExitCode::from(outcomes.into_iter().max().unwrap_or(Outcome::Agrees).exit_status())
 }
 
 /// The runs that `NAME[:CARD]` selects among the subjects whose names start with `prefix`.
@@ -98,9 +116,10 @@ fn selected_runs(prefix: &str, selection: &str) -> Result<Vec<Run>> {
 }
 
 /// Plays a script on Kafka and compares the result. Returns the folder with Kafka's logs too.
-fn twin(script: &Script, name: &str) -> Result<(Comparison, PathBuf)> {
+fn twin(script: &Script, name: &str) -> Result<(Comparison, Option<KnownDifference>, PathBuf)> {
     let recording = record(&Kafka::install(script.genesis.mode)?, script, name)?;
-    Ok((compare(&script.genesis, &recording, name)?, recording.logs))
+    let (comparison, known) = diagnose(&script.genesis, &recording, name)?;
+    Ok((comparison, known, recording.logs))
 }
 
 impl Options {
@@ -116,7 +135,7 @@ impl Options {
         if best == Outcome::Unplayable {
             println!("The twin stops before the first of these lines.");
         }
-        let (comparison, logs) = twin(&script, name).with_context(|| name.to_owned())?;
+        let (comparison, known, logs) = twin(&script, name).with_context(|| name.to_owned())?;
         let file = self.out.join(format!("{name}.txt"));
         std::fs::create_dir_all(&self.out)
             .and_then(|()| std::fs::write(&file, &comparison.case))
@@ -126,6 +145,10 @@ impl Options {
             file.display(),
             logs.display()
         );
+        if let Some(known) = known {
+            println!("{name} shows a known difference: {known}. See docs/twin.md.\n");
+            return Ok(Outcome::KnownDifference);
+        }
         Ok(if comparison.agrees() { best } else { Outcome::Differs })
     }
 
@@ -137,7 +160,7 @@ impl Options {
             let differs = |text: &str| {
                 let played =
                     Script::read(text).and_then(|script| twin(&script, &format!("{name}-shrinking")));
-                played.is_ok_and(|(comparison, _)| !comparison.agrees())
+                played.is_ok_and(|(comparison, known, _)| !comparison.agrees() && known.is_none())
             };
             let text = if self.shrink { random::shrink(&text, differs) } else { text };
             let file = self.out.join(format!("{name}.scenario"));

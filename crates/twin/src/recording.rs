@@ -63,6 +63,27 @@ pub(crate) enum Fact {
     Remote(String, Vec<String>),
 }
 
+/// One way in which the simulator differs from an observation, with what each side showed.
+#[derive(Clone, Debug)]
+pub(crate) struct Mismatch {
+    pub(crate) fact: Fact,
+    pub(crate) real: String,
+    pub(crate) simulated: String,
+}
+
+impl Stage {
+    /// Each way in which the simulator's state differs from the one that Kafka settled in.
+    pub(crate) fn mismatches(&self, history: &History) -> Vec<Mismatch> {
+        let mut mismatches = Vec::new();
+        for fact in &self.facts {
+            for (real, simulated) in fact.differences(history) {
+                mismatches.push(Mismatch { fact: fact.clone(), real, simulated });
+            }
+        }
+        mismatches
+    }
+}
+
 /// Which offsets and counts are worth comparing.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Detail {

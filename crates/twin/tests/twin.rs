@@ -3,6 +3,7 @@
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::check;
 use kraftscope_twin::{Kafka, Script, compare, random, record};
+use std::io::Write;
 
 /// It only waits for conditions, so a busy machine changes its times and not its states.
 const FAILOVER: &str = "brokers 2
@@ -22,6 +23,13 @@ fn agrees_until_a_switch_is_wrong(plane: &str, switch: &str, symptom: &str) {
     let script = Script::read(&text).expect("a script");
     assert!(script.remarks.is_empty() && script.unplayable.is_empty(), "{script:?}");
     if !launch::is_full() {
+        return;
+    }
+    // Nothing can be installed to change this, so it is skipped in CI too.
+    if !cfg!(target_os = "linux") {
+        // The test harness would hide the output of `println!`.
+        writeln!(std::io::stdout(), "\n{}the twin: it needs Linux", launch::SKIPPED)
+            .expect("standard output");
         return;
     }
     let kafka = match Kafka::install(script.genesis.mode) {

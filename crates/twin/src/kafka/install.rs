@@ -28,8 +28,11 @@ impl Kafka {
     /// Installs the release for this mode below `target/twin`, unless it is there already.
     ///
     /// # Errors
-    /// Fails if Maven or a JDK is missing, or the download fails.
+    /// Fails on any system but Linux, if Maven or a JDK is missing, or if the download fails.
     pub fn install(mode: Mode) -> Result<Kafka> {
+        if !cfg!(target_os = "linux") {
+            bail!("the twin needs Linux; on this system, only --dry-run works");
+        }
         let version = Kafka::version_for(mode);
         let (sources, folder) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("java"), home().join(version));
         fs::create_dir_all(&folder)?;
