@@ -1,4 +1,4 @@
-//! `kraftscope zoo`: searches for each historical bug and reports how many seeds it took to find.
+//! `kraftscope zoo`: searches for historical bugs and reports how many seeds each took to find.
 //!
 //! Each search starts at seed 0 and runs on a single thread, so the results are the same on every machine.
 
@@ -12,7 +12,8 @@ use std::sync::Mutex;
 
 /// Reproduces historical Kafka bugs by random search
 ///
-/// Reports which invariant was violated and after how many seeds. The exit status is 1 if a bug was not found.
+/// Reports which invariant was violated and after how many seeds. Bugs that random search cannot reveal are skipped,
+/// with the reason. The exit status is 1 if any other bug was not found.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// The bugs to search for [default: all]

@@ -3,8 +3,8 @@
 use super::{Bug, Reach, SearchProfile};
 use crate::fault::Fault;
 use crate::fault::Fault::{
-    Blackout, Crash, Cut, Delay, DiskError, Fence, Operator, Pause, PowerLoss, ReplaceDisk, Resign, Shutdown,
-    Slow, StaleControl, Unclean, Voters, Zombie,
+    Blackout, Crash, Cut, Delay, DiskError, Fence, Loss, Operator, Pause, PowerLoss, ReplaceDisk, Resign,
+    Shutdown, Slow, StaleControl, Unclean, Voters, Zombie,
 };
 use kraftscope_core::release::Release::{self, V0_10, V1_1, V2_0, V2_3, V3_3, V4_0, V4_2};
 
@@ -71,6 +71,24 @@ const OLD_CONTROLLER: &[(&str, &str)] = &[
 const SLOW_CONTROLLER: &[(&str, &str)] =
     &[("zookeeper.session.timeout.ms", "4000"), ("kraftscope.controller.partition.us", "300000")];
 
+/// The controller takes so long over each event that a broker can leave and return meanwhile. That needs a controlled
+/// shutdown, which ends the broker's session at once.
+const BUSY_CONTROLLER: &[(&str, &str)] =
+    &[("zookeeper.session.timeout.ms", "4000"), ("kraftscope.controller.partition.us", "1000000")];
+
+/// A lost AlterPartition request is sent again after 30 s, which leaves its follower time to restart with an empty
+/// disk. Any other lost message is retried quickly, because fencing the leader would end the proposal.
+const QUICK_RETRIES: &[(&str, &str)] = &[
+    ("broker.session.timeout.ms", "6000"),
+    ("broker.heartbeat.interval.ms", "1000"),
+    ("controller.quorum.request.timeout.ms", "600"),
+    ("replica.socket.timeout.ms", "1000"),
+    ("replica.fetch.wait.max.ms", "500"),
+];
+
+/// Followers learn the high watermark almost at once.
+const SHORT_FETCHES: &[(&str, &str)] = &[("replica.fetch.wait.max.ms", "50")];
+
 /// Short segments that are uploaded and deleted from the disks almost at once.
 const TIERED: &[(&str, &str)] = &[
     ("remote.log.storage.system.enable", "true"),
@@ -114,8 +132,9 @@ pub const BUGS: &[Bug] = &[
     // The second switch enables b36. Only the data loss from that bug makes a follower truncate committed records.
     bug("b13", "the metadata log is truncated below its high watermark", "KAFKA-12460", V4_2, &[("metadata_truncation_guard", "off"), ("flush_before_ack", "off")])
         .breaks(&["K9"]).on(SearchProfile::partition(&[PowerLoss, Blackout, Crash, Cut]).controllers(3).anything()).within(10),
-    bug("b14", "the high watermark checkpoint is not read", "KAFKA-769", V1_1, &[("hw_checkpoint_is_read", "off")])
-        .breaks(&["S10"]).on(PLAIN).within(10),
+    // Only 0.10 always truncates to the high watermark. Rare writes and clean shutdowns keep the checkpoint current, so b01 seldom interferes.
+    bug("b14", "the high watermark checkpoint is not read", "KAFKA-769", V0_10, &[("hw_checkpoint_is_read", "off")])
+        .breaks(&["S10"]).on(SearchProfile::partition(&[Shutdown]).brokers(2).slowly(5000).with(SHORT_FETCHES)).within(10),
     bug("b15", "the high watermark does not wait for a pending ISR member", "KIP-497", V4_2, &[("maximal_isr", "off")])
         .breaks(&["S7"]).on(PLAIN).within(800),
     bug("b16", "an ISR shrink takes effect before it is accepted", "KIP-497", V4_2, &[("shrink_waits_for_answer", "off")])
@@ -131,8 +150,9 @@ pub const BUGS: &[Bug] = &[
     // Both predate KIP-858. Recording a new directory raises the partition epoch, which usually invalidates the stale request.
     bug("b22", "a restarted broker joins the ISR on a stale fetch", "KIP-903", V4_2, &[("broker_epoch_checked", "off"), ("broker_epoch_read_once", "off"), ("directory_assignment", "off")])
         .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Delay, Slow, PowerLoss]).brokers(3).promising(2).slowly(1000).hasty()).within(1000),
+    // A few seeds violate S9 even with the fix: a follower that has not registered fetches without a broker epoch.
     bug("b23", "a broker epoch is read twice", "KAFKA-15221", V4_2, &[("broker_epoch_read_once", "off"), ("directory_assignment", "off")])
-        .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Pause, Resign, Fence, Cut]).brokers(3).controllers(3).promising(2).slowly(500).hasty()).within(2000),
+        .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Loss]).brokers(3).promising(1).slowly(1000).hasty().with(QUICK_RETRIES)).within(2000),
     bug("b24", "a departing replica holds back the high watermark", "KAFKA-15021", V4_2, &[("ineligible_replicas_ignored_by_hw", "off")])
         .breaks(&["V9"]).on(SearchProfile::partition(&[Shutdown, Fence]).brokers(3).promising(1)).within(40),
     bug("b27", "a replaced controller writes in its next session", "KAFKA-6082", V2_3, &[("zk_multi", "off")])
@@ -140,7 +160,7 @@ pub const BUGS: &[Bug] = &[
     bug("b28", "a broker accepts requests from a stale controller", "KAFKA-1188", V2_3, &[("controller_epoch_in_requests", "off")])
         .breaks(&["Z3"]).on(SearchProfile::partition(&[Pause, Cut, Delay, Slow, Resign]).in_zookeeper().brokers(3).with(SHORT_SESSIONS)).within(10),
     bug("b29", "a broker restart goes unnoticed", "KIP-380", V2_3, &[("broker_epoch_in_requests", "off"), ("failed_startup_exits", "off")])
-        .breaks(&["V8", "V15"]).on(SearchProfile::partition(&[Crash, Fence, Slow]).in_zookeeper().brokers(3).with(SLOW_CONTROLLER)).within(300),
+        .breaks(&["V8", "V15"]).on(SearchProfile::partition(&[Shutdown, Operator]).in_zookeeper().brokers(3).slowly(200).with(BUSY_CONTROLLER)).within(300),
     bug("b31", "a stale controller responds to a leader", "KAFKA-14154", V3_3, &[("diverging_answer_hw_ignored", "on"), ("ineligible_replicas_ignored_by_hw", "on")])
         .breaks(&["V7"]).on(SearchProfile::partition(&[Cut, Fence]).brokers(3).controllers(3).promising(1).slowly(1000).with(OLD_CONTROLLER)).within(800),
     bug("b32", "an isolated leader never resigns", "KAFKA-15489", V4_2, &[("check_quorum", "off")])

@@ -3,7 +3,7 @@
 //! Every entry has two scenario files, `core/tests/scenarios/bugs/NAME-…-before.txt` and `-after.txt`. With the old
 //! behaviour, the named invariant is violated or the cluster stalls; with the fix, neither happens. A search for an
 //! entry generates clusters and faults from the entry's [`SearchProfile`], and succeeds when one of the entry's invariants is
-//! violated. The number of seeds this takes is recorded and enforced by a test.
+//! violated. The number of seeds this takes is recorded, and `kraftscope zoo` enforces it.
 //!
 //! Invariant: an entry's seed generates the same run on every platform. Search profiles do not affect the runs
 //! generated from presets.
@@ -176,7 +176,7 @@ mod tests {
             for (name, value) in bug.switches {
                 assert_eq!(features.set(name, value), Ok(()), "{}", bug.name);
             }
-            for seed in 0..20 {
+            for seed in 0..300 {
                 assert_eq!(bug.draw(seed).0.validate(), Ok(()), "{} seed {seed}", bug.name);
             }
             assert!(Bug::find(bug.name).is_ok());

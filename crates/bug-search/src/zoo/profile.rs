@@ -147,6 +147,7 @@ impl SearchProfile {
             genesis.brokers = brokers;
             for topic in &mut genesis.topics {
                 topic.replicas = u16::from(brokers);
+                topic.first_broker = topic.first_broker.map(|first| first.min(u16::from(brokers)));
             }
         }
         genesis.controllers = self.controllers.unwrap_or(genesis.controllers);

@@ -5,13 +5,20 @@
 use kraftscope_core::release::Release;
 use kraftscope_search::zoo::{BUGS, Bug, Reach};
 
-/// The maximum number of seeds tried per bug in these tests.
+/// Bugs that are recorded with more seeds than this are slow.
 const FEW: u64 = 100;
+
+fn recorded_seeds(bug: &Bug) -> u64 {
+    match bug.reach {
+        Reach::Seeds(seeds) => seeds,
+        Reach::Not(_) => 0,
+    }
+}
 
 /// The bugs in this half of the list that should be found within a few seeds but are not.
 fn missed(part: usize) -> Vec<&'static str> {
     let few = |bug: &&Bug| matches!(bug.reach, Reach::Seeds(seeds) if seeds <= FEW);
-    let missed = |bug: &&Bug| matches!(bug.search(0, FEW), Ok(None) | Err(_));
+    let missed = |bug: &&Bug| matches!(bug.search(0, recorded_seeds(bug)), Ok(None) | Err(_));
     let mine = BUGS.iter().filter(few).enumerate().filter(|(place, _)| place % 2 == part).map(|(_, bug)| bug);
     mine.filter(missed).map(|bug| bug.name).collect()
 }
@@ -36,6 +43,22 @@ fn the_same_seeds_find_nothing_in_a_release_without_the_bugs() {
     let few = BUGS.iter().filter(|bug| matches!(bug.reach, Reach::Seeds(seeds) if seeds <= 20));
     let shown = few.filter(|bug| sound(bug).search(0, 5) != Ok(None));
     assert_eq!(shown.map(|bug| bug.name).collect::<Vec<_>>(), [""; 0]);
+}
+
+/// Any change to the simulator gives every seed another run, so a search must not depend on one lucky seed. Nor may it
+/// find some other bug that violates the same invariant.
+/// Source: KAFKA-769, KAFKA-15221, KIP-380.
+#[test]
+fn bugs_with_narrow_windows_are_found_from_any_first_seed_and_not_with_their_fix() {
+    for name in ["b14", "b23", "b29"] {
+        let bug = Bug::find(name).unwrap();
+        let fixed = Bug { switches: &bug.switches[1..], ..*bug };
+        let shows = |bug: &Bug, seed| bug.shows_in(&bug.play(seed).unwrap());
+        for first in test_support::sample([0, 10_000, 20_000], 1) {
+            let mut seeds = first..first + recorded_seeds(bug).min(FEW);
+            assert!(seeds.any(|seed| shows(bug, seed) && !shows(&fixed, seed)), "{name} from seed {first}");
+        }
+    }
 }
 
 /// Every bug has either an invariant that reveals it or a reason why it is not searched for.
