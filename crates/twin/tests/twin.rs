@@ -47,7 +47,7 @@ fn agrees_until_a_switch_is_wrong(plane: &str, switch: &str, symptom: &str) {
 }
 
 #[test]
-fn kafka_agrees_in_each_mode_unless_a_switch_is_wrong() {
+fn interop_kafka_agrees_in_each_mode_unless_a_switch_is_wrong() {
     agrees_until_a_switch_is_wrong("controllers 1", "switch elr off", "elr=[1]");
     agrees_until_a_switch_is_wrong(
         "mode zookeeper\nzookeepers 1",
