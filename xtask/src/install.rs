@@ -5,6 +5,9 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::Mutex;
 
+/// Only one apt-get can run at a time.
+static APT: Mutex<()> = Mutex::new(());
+
 /// Installs packages with apt-get.
 ///
 /// # Errors
@@ -12,12 +15,39 @@ use std::sync::Mutex;
 pub fn install(names: &[&str]) -> Result<()> {
     ensure!(find_program("apt-get").is_some(), "apt-get is not available on this machine");
     ensure!(is_root() || has_free_sudo(), "installing packages requires root privileges");
-    // Only one apt-get can run at a time.
-    static APT: Mutex<()> = Mutex::new(());
     let _alone = APT.lock();
     eprintln!("installing {} with apt-get", names.join(", "));
     apt(&["update"])?;
     apt(&[&["install", "-y", "--no-install-recommends"], names].concat())
+}
+
+/// Unpacks Debian packages into a folder of the target directory, and returns the root of their files. Unlike an
+/// installation, this starts no system service.
+///
+/// # Errors
+/// Fails without apt-get or network access.
+pub fn unpack(folder: &str, names: &[&str]) -> Result<PathBuf> {
+    let folder = shell::target_dir()?.join(folder);
+    let root = folder.join("root");
+    if root.is_dir() {
+        return Ok(root);
+    }
+    ensure!(find_program("apt-get").is_some(), "apt-get is not available on this machine");
+    let _alone = APT.lock();
+    if is_root() || has_free_sudo() {
+        apt(&["update"])?;
+    }
+    let archives = folder.join("archives");
+    std::fs::create_dir_all(&archives).with_context(|| format!("cannot create {}", archives.display()))?;
+    let mut download = Command::new("apt-get");
+    download.args(["-o", "Acquire::Retries=3", "download"]).args(names).current_dir(&archives);
+    shell::output(&mut download)?;
+    let partial = folder.join("partial");
+    for archive in shell::files_below(&archives) {
+        shell::output(Command::new("dpkg-deb").arg("--extract").arg(archive).arg(&partial))?;
+    }
+    std::fs::rename(&partial, &root).with_context(|| format!("cannot create {}", root.display()))?;
+    Ok(root)
 }
 
 fn apt(words: &[&str]) -> Result<()> {

@@ -2,7 +2,7 @@
 use crate::install::{self, Package};
 use crate::webdriver::Session;
 use crate::{firefox, webkit};
-use anyhow::Result;
+use anyhow::{Context, Result};
 
 /// A browser that may not be installed.
 #[derive(Debug)]
@@ -16,8 +16,15 @@ pub(crate) struct Engine {
 pub(crate) const ENGINES: &[Engine] = &[firefox::ENGINE, webkit::ENGINE];
 
 impl Engine {
-    /// Installs any missing packages.
+    /// Installs any missing packages. The error lists them and explains how to install them manually.
     pub(crate) fn ensure(&self) -> Result<()> {
-        install::ensure(self.packages)
+        let missing = install::missing(self.packages);
+        if missing.is_empty() {
+            return Ok(());
+        }
+        install::install(&missing).with_context(|| {
+            let names = missing.join(" ");
+            format!("{names} is missing (Debian: sudo apt-get install {names})")
+        })
     }
 }

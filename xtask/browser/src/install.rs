@@ -1,5 +1,4 @@
-//! The system packages that browsers and web servers need.
-use anyhow::{Context, Result};
+//! The system packages that browsers need.
 pub(crate) use xtask::install::{install, is_root};
 
 /// A Debian package, and a check for whether its contents are available, however they were installed.
@@ -12,16 +11,4 @@ pub(crate) struct Package {
 /// The names of the missing packages.
 pub(crate) fn missing(packages: &[Package]) -> Vec<&'static str> {
     packages.iter().filter(|package| !(package.is_installed)()).map(|package| package.name).collect()
-}
-
-/// Installs any missing packages. The error lists them and explains how to install them manually.
-pub(crate) fn ensure(packages: &[Package]) -> Result<()> {
-    let missing = missing(packages);
-    if missing.is_empty() {
-        return Ok(());
-    }
-    install(&missing).with_context(|| {
-        let names = missing.join(" ");
-        format!("{names} is missing (Debian: sudo apt-get install {names})")
-    })
 }

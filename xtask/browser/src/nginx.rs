@@ -1,25 +1,24 @@
 //! Debian's nginx with its stock settings and MIME types, serving the page on a loopback port.
-use crate::install::Package;
 use crate::process::{ChildProcess, TempDir};
 use crate::shell;
 use crate::webdriver::TIMEOUT;
 use anyhow::{Result, ensure};
 use page_server::Site;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// Only root has this folder on PATH.
-const PROGRAM: &str = "/usr/sbin/nginx";
-const STOCK_CONFIG: &str = "/etc/nginx/nginx.conf";
+const PROGRAM: &str = "usr/sbin/nginx";
+const STOCK_CONFIG: &str = "etc/nginx/nginx.conf";
+const STOCK_TYPES: &str = "etc/nginx/mime.types";
 /// The directives that name the system's own account, files and sites.
 const SYSTEM_DIRECTIVES: [&str; 5] = ["user", "pid", "error_log", "access_log", "include"];
 
-pub(crate) const PACKAGES: &[Package] = &[Package {
-    name: "nginx",
-    is_installed: || Path::new(PROGRAM).is_file() && Path::new(STOCK_CONFIG).is_file(),
-}];
+/// Returns the root of nginx's files. Installing the packages instead would start a server on port 80.
+pub(crate) fn unpack() -> Result<PathBuf> {
+    xtask::install::unpack("nginx", &["nginx", "nginx-common"])
+}
 
 /// A running nginx. It stops when it is dropped.
 #[derive(Debug)]
@@ -30,8 +29,8 @@ pub(crate) struct Nginx {
 }
 
 impl Nginx {
-    /// Serves the site from a subfolder.
-    pub(crate) fn start(site: &Site) -> Result<Self> {
+    /// Serves the site from a subfolder. `root` is the result of [`unpack`].
+    pub(crate) fn start(root: &Path, site: &Site) -> Result<Self> {
         let folder = TempDir::new()?;
         for (name, file) in site.iter() {
             shell::write(&folder.path().join("html/kafka").join(name), &file.bytes)?;
@@ -40,9 +39,10 @@ impl Nginx {
         let address = TcpListener::bind(("127.0.0.1", 0))?.local_addr()?;
         shell::write(
             &folder.path().join("nginx.conf"),
-            config(&shell::read(Path::new(STOCK_CONFIG))?, address)?,
+            config(&shell::read(&root.join(STOCK_CONFIG))?, address)?,
         )?;
-        let mut command = Command::new(PROGRAM);
+        shell::write(&folder.path().join("mime.types"), shell::read(&root.join(STOCK_TYPES))?)?;
+        let mut command = Command::new(root.join(PROGRAM));
         command.arg("-p").arg(folder.path()).args(["-c", "nginx.conf"]);
         let mut process = ChildProcess::quiet(&mut command)?;
         let until = Instant::now() + TIMEOUT;
@@ -72,7 +72,7 @@ fn config(stock: &str, address: SocketAddr) -> Result<String> {
             !["server", "server{", "listen"].contains(&directive),
             "{STOCK_CONFIG} defines a server, so it is not Debian's stock file"
         );
-        if !SYSTEM_DIRECTIVES.contains(&directive) || line.contains("mime.types") {
+        if !SYSTEM_DIRECTIVES.contains(&directive) {
             config.extend([line, "\n"]);
         }
         if directive == "http" {
@@ -80,7 +80,7 @@ fn config(stock: &str, address: SocketAddr) -> Result<String> {
                 ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
                     .map(|module| format!("{module}_temp_path temp;\n")),
             );
-            config += "access_log off;\n";
+            config += "include mime.types;\naccess_log off;\n";
             config += &format!(
                 "server {{ listen {address}; root html; location / {{ try_files $uri $uri/ =404; }} }}\n"
             );

@@ -1,7 +1,6 @@
 //! The hosts that a teacher may have: plain HTTP on a classroom's network, and a stock nginx.
 use super::tasks::{appears, fragment, value};
 use super::{Case, Page, export, offline};
-use crate::install;
 use crate::nginx::{self, Nginx};
 use anyhow::{Result, ensure};
 
@@ -70,10 +69,13 @@ fn refusing_clipboard(page: &mut Page) -> Result<()> {
 }
 
 fn stock_nginx(page: &mut Page) -> Result<()> {
-    if let Err(why) = install::ensure(nginx::PACKAGES) {
-        return launch::skip("the case on nginx", &format!("{why:#}")).map_err(anyhow::Error::msg);
-    }
-    let nginx = Nginx::start(page.hosted())?;
+    let root = match nginx::unpack() {
+        Ok(root) => root,
+        Err(why) => {
+            return launch::skip("the case on nginx", &format!("{why:#}")).map_err(anyhow::Error::msg);
+        }
+    };
+    let nginx = Nginx::start(&root, page.hosted())?;
     let url = nginx.url();
     page.open_url(&url)?;
     page.run("kraftscope.pause()", &[])?;
