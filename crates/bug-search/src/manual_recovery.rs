@@ -69,8 +69,8 @@ fn elect_replaced_replica(sim: &Sim, core: &Core) -> Option<Act> {
     let mut offline = image.partitions.iter().filter(|(_, found)| found.leader.is_none());
     let (&partition, _) = offline.find(|(_, found)| {
         found.isr.iter().chain(found.elr.iter()).any(|id| {
-            let disk = image.disk_of(id);
-            core.has(id) && image.is_active(id) && !disk.is_first() && found.disk_of(id) == Some(disk)
+            let is_replaced = !image.disk_of(id).is_first();
+            core.has(id) && image.is_active(id) && is_replaced && image.is_online(found, id)
         })
     })?;
     Some(Act::Controller(Command::ElectLeader { partition, unclean: false }))

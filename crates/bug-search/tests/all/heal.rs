@@ -3,7 +3,7 @@
 use crate::support::{act, aged, pass};
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, TopicId};
+use kraftscope_core::id::{NodeId, TopicId, TopicPartition};
 use kraftscope_core::kraft::Role;
 use kraftscope_core::net::{Latency, Link};
 use kraftscope_core::node::{Command, Loss, Timer};
@@ -243,4 +243,26 @@ fn a_broker_is_restarted_when_all_missed_the_controller_deletion() {
     pass(&mut sim, Span::secs(60));
     assert_eq!(restarts(&sim, &BROKERS[..1]), [], "the broker runs for controller");
     assert!(sim.world().active_controller().is_some());
+}
+
+/// Source: `ReplicationControlManager.handleAssignReplicasToDirs` (KIP-858).
+#[test]
+fn a_replica_on_a_replaced_disk_is_elected_in_any_log_directory() {
+    let text = "release 4.0
+        controllers 1
+        brokers 1
+        topic orders partitions 2 replicas 1
+        limit broker-1 log-dirs 2
+        ----
+        run 5s
+        replace-disk broker-1
+        start broker-1
+        run 20s
+        elect orders-0
+        run 1s
+        expect leader orders-0 = broker-1 and leader orders-1 = none";
+    let history = History::from_text(text).expect("the scenario runs to its end");
+    let partition = TopicPartition { topic: TopicId(0), partition: 1 };
+    let elect = Act::Controller(Command::ElectLeader { partition, unclean: false });
+    assert_eq!(restarts(history.sim(), &BROKERS[..1]), [elect]);
 }
