@@ -18,7 +18,7 @@ use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::world::World;
 use kraftscope_core::time::{Span, Time};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 #[allow(deprecated)]
 pub use crate::deprecated::deadlines::Patience;
@@ -51,8 +51,10 @@ pub struct LivenessDeadlines {
     isrs: BTreeMap<TopicPartition, ObservedIsr>,
     /// The committed metadata end offset at each recent check.
     ends: VecDeque<(Time, Offset)>,
-    /// When each topic's `min.insync.replicas` was last set.
-    min_isr_set_at: BTreeMap<TopicId, Time>,
+    /// When each topic's `min.insync.replicas` was last set, and to what.
+    min_isr_set: BTreeMap<TopicId, (Time, u32)>,
+    /// The partitions whose high watermark froze, since their last ISR change, under a minimum that had been lowered.
+    frozen_by_old_minimum: BTreeSet<TopicPartition>,
 }
 
 /// A backlog of records to replicate or read.
@@ -96,13 +98,22 @@ impl LivenessDeadlines {
             match *note {
                 Note::IsrChanged { partition, old, new, reason, .. } => {
                     self.isrs.entry(partition).or_default().change(old, new, reason, now);
+                    self.frozen_by_old_minimum.remove(&partition);
                 }
                 // An unfenced broker may rejoin, and a leader that missed the fencing still waits for it.
                 Note::BrokerUnfenced { broker } => {
                     self.isrs.values_mut().for_each(|seen| seen.expelled.retain(|(id, _)| *id != broker));
                 }
-                Note::TopicConfigured { topic, key: TopicConfig::MinInsyncReplicas, .. } => {
-                    self.min_isr_set_at.insert(topic, now);
+                Note::TopicConfigured { topic, key: TopicConfig::MinInsyncReplicas, value } => {
+                    self.min_isr_set.insert(topic, (now, value));
+                }
+                Note::HighWatermarkFrozen { partition, min_isr, .. } => {
+                    let set = self.min_isr_set.get(&partition.topic);
+                    if set.is_some_and(|&(_, value)| value < min_isr) {
+                        self.frozen_by_old_minimum.insert(partition);
+                    } else {
+                        self.frozen_by_old_minimum.remove(&partition);
+                    }
                 }
                 _ => {}
             }
@@ -165,10 +176,12 @@ impl LivenessDeadlines {
     ///   assumed if such a replica was within the lag limit when the ISR last changed and the controller has not
     ///   removed it since; leaders do not wait for fenced replicas. A proposal to remove a lagging replica may be
     ///   accepted after it has caught up again.
-    /// - The ISR was too small (KIP-966), and `min.insync.replicas` was then lowered.
+    /// - The ISR was too small (KIP-966), and `min.insync.replicas` was then lowered. A leader that learns of both at
+    ///   once applies them in this order, whichever came first (`BrokerMetadataPublisher.onMetadataUpdate`).
     pub fn stands_still(&self, id: TopicPartition, leader: &LeaderState, end: Offset, max_lag: Span) -> bool {
         let Some(seen) = self.isrs.get(&id) else { return false };
-        let eased = self.min_isr_set_at.get(&id.topic).is_some_and(|&when| when >= seen.since);
+        let eased = self.min_isr_set.get(&id.topic).is_some_and(|&(when, _)| when >= seen.since)
+            || self.frozen_by_old_minimum.contains(&id);
         let waits = leader.followers.iter().any(|follower| {
             let in_time = |then: Time| then + max_lag >= seen.since && then >= seen.expelled_at(follower.id);
             !leader.isr.maximal_contains(follower.id)
@@ -371,5 +384,36 @@ mod tests {
         assert!(deadlines.stands_still(id, &state, end, lag));
         state.frozen = false;
         assert!(!deadlines.stands_still(id, &state, end, lag), "nothing blocks the high watermark");
+    }
+
+    /// Source: `BrokerMetadataPublisher.onMetadataUpdate` applies partition changes before topic configurations.
+    #[test]
+    fn a_high_watermark_may_freeze_under_a_minimum_that_was_just_lowered() {
+        let (sim, id, mut deadlines) = settled();
+        let leader =
+            truth(&sim).and_then(|image| image.partitions[&id].leader).expect("the partition has a leader");
+        let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
+        let mut state =
+            found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
+        state.frozen = true;
+        let key = TopicConfig::MinInsyncReplicas;
+        deadlines.hear(&[Note::TopicConfigured { topic: id.topic, key, value: 2 }], Time(11_000_000));
+        let isr = deadlines.isrs[&id].isr;
+        let changed = || Note::IsrChanged {
+            partition: id,
+            old: isr,
+            new: isr,
+            partition_epoch: Default::default(),
+            reason: ChangeReason::Fenced,
+        };
+        let frozen = |min_isr| Note::HighWatermarkFrozen { partition: id, isr, min_isr };
+        let mut stands_after = |note: Note| {
+            deadlines.hear(&[note], Time(12_000_000));
+            deadlines.stands_still(id, &state, Offset(u64::MAX), Span::secs(30))
+        };
+        assert!(!stands_after(changed()));
+        assert!(!stands_after(frozen(2)), "the leader used the current minimum");
+        assert!(stands_after(frozen(3)));
+        assert!(!stands_after(changed()), "the ISR has changed since");
     }
 }
