@@ -101,9 +101,11 @@ fn subscribes(consumer: &Consumer, image: &Image, id: TopicPartition) -> bool {
 fn reads(sim: &Sim, core: &Core, image: &Image, consumer: &Consumer, answered: bool) -> Option<UnmetGoal> {
     let world = sim.world();
     for (&id, found) in &image.partitions {
+        // Without a coordinator, a member cannot get a starting offset. If it has one, it keeps reading, unless it has
+        // paused the partition for a rebalance (`ConsumerCoordinator.onJoinPrepare`).
+        let keeps_reading = || consumer.positions.contains_key(&id) && !consumer.is_revoking(id);
         let reads = match &consumer.membership {
-            // Without a coordinator, a member cannot get a starting offset, but keeps reading if it has one.
-            Some(group) => group.owned.contains(&id) && (answered || consumer.positions.contains_key(&id)),
+            Some(group) => group.owned.contains(&id) && (answered || keeps_reading()),
             None => subscribes(consumer, image, id),
         };
         let Some(leader) = leader_for_clients(world, core, id, found).filter(|_| reads) else { continue };

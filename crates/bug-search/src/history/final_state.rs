@@ -97,8 +97,8 @@ pub(crate) fn is_internal(image: &Image, id: TopicPartition) -> bool {
 }
 
 /// The consumers at the end of the run, and the partitions they read. A consumer that is still waiting for its starting
-/// offset is excluded; a healed cluster only converges in that state if no broker can provide the offset
-/// ([`crate::converge`]).
+/// offset, or has paused a partition to revoke it, is excluded; a healed cluster only converges in those states if no
+/// broker can answer it ([`crate::converge`]).
 pub fn readers(sim: &Sim) -> Vec<Reader> {
     let Some(image) = truth(sim) else { return Vec::new() };
     let reads = |slot: &Slot| match &slot.process {
@@ -108,6 +108,7 @@ pub fn readers(sim: &Sim) -> Vec<Reader> {
             // In a group, a partition is read by the member that owns it at the end.
             let has = |id: &TopicPartition| {
                 consumer.membership.as_ref().is_none_or(|group| group.owned.contains(id))
+                    && !consumer.is_revoking(*id)
             };
             let begun = |id: &TopicPartition| {
                 consumer.positions.get(id).is_none_or(|position| !position.awaits_reset())

@@ -17,6 +17,7 @@ use kraftscope_core::wire::Message;
 use kraftscope_search::converge::{Goal, missing};
 use kraftscope_search::deadlines::LivenessDeadlines;
 use kraftscope_search::heal::Core;
+use kraftscope_search::history::readers;
 use kraftscope_search::script::Act;
 
 const LEADER: NodeId = NodeId::broker(1);
@@ -206,6 +207,38 @@ fn v18_is_unmet_while_a_departed_member_owns_a_partition() {
     act(&mut sim, Action::Start(CONSUMER));
     pass(&mut sim, Span::secs(25));
     assert_eq!(goal(&sim, &[]), None);
+}
+
+/// Source: `ConsumerCoordinator.onJoinPrepare` pauses the partitions before it commits their offsets (KAFKA-14196).
+#[test]
+fn a_member_without_a_coordinator_must_keep_reading_unless_it_is_revoking() {
+    let after = |steps: &str| {
+        let text = format!(
+            "controllers 1
+            brokers 3
+            latency fixed
+            topic orders partitions 1 replicas 1 first-broker 3
+            producer topics orders
+            consumer topics orders group readers
+            consumer topics orders group readers
+            set offsets.topic.replication.factor 1
+            set auto.commit.interval.ms 60000
+            ----
+            run 10s
+            send producer-1 orders-0
+            until consumed = 1
+            {steps}
+            crash broker-2
+            send producer-1 orders-0
+            run 20s
+            expect acked = 2 and consumed = 1"
+        );
+        let history = History::from_text(&text).expect("a valid scenario");
+        (goal(history.sim(), &[NodeId::broker(2)]), readers(history.sim()).len())
+    };
+    assert_eq!(after("cut broker-3 consumer-1"), (Some(Goal::C14), 1));
+    // The coordinator crashes after its heartbeat response has announced the rebalance.
+    assert_eq!(after("shutdown consumer-2\nrun 1s\nstart consumer-2\nuntil time >= 12136ms"), (None, 0));
 }
 
 /// Source: KIP-207; `Partition.fetchOffsetForTimestamp`, `OFFSET_NOT_AVAILABLE`.

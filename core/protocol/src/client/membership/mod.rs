@@ -181,7 +181,7 @@ impl Membership {
 impl Consumer {
     /// Whether a partition will be revoked once its position is committed. Records that were read in the meantime would
     /// be read again by its next owner (`SubscriptionState.markPendingRevocation`, KAFKA-14196).
-    pub(super) fn is_revoking(&self, partition: TopicPartition) -> bool {
+    pub fn is_revoking(&self, partition: TopicPartition) -> bool {
         let Some(membership) = self.membership.as_ref().filter(|it| it.has_committed) else { return false };
         match self.settings.group_protocol {
             GroupProtocol::Classic => {
