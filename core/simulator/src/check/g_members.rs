@@ -130,7 +130,7 @@ impl GroupGhost {
                     generation > membership.epoch || (reported && begin >= offset)
                 });
             let sound = is_sound(partitions, keeper, partition);
-            // Transaction markers and aborted records are skipped silently.
+            // Transaction markers, aborted records and records removed by compaction are skipped silently.
             let read = partitions.ghost(partition).next_record(share.read).min(begin).max(share.read);
             let subject = Subject::copy(partition, id).at(begin);
             findings.check(InvariantId::G3, kept || !sound, subject);

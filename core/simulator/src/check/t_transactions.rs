@@ -135,10 +135,12 @@ impl PartitionGhost {
         self.is_transactional(offset) && self.is_committed(offset) == Some(false)
     }
 
-    /// The first committed record at or after `from` that a read_committed consumer may receive.
+    /// The first committed record at or after `from` that every consumer must receive.
     pub(super) fn next_record(&self, from: Offset) -> Offset {
         let is_nothing = |&offset: &Offset| {
-            self.is_aborted(offset) || self.committed.get(offset).is_some_and(|entry| entry.body.is_control())
+            self.is_aborted(offset)
+                || self.removed.contains(offset)
+                || self.committed.get(offset).is_some_and(|entry| entry.body.is_control())
         };
         (from.0..).map(Offset).find(|offset| !is_nothing(offset)).unwrap_or(from)
     }
