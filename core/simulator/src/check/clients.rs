@@ -8,7 +8,9 @@
 //! that it reports.
 //! C15 SeesLastValues: every compacted record that a consumer skips has a later record with the same key, or the key is
 //! deleted. A replica that missed a tombstone can still serve the deleted value. Source: KIP-58.
-//! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind.
+//! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind. The exception is a member that resumes at a
+//! deposed leader from an offset that was committed without its leader epoch. Only that epoch would tell it that its
+//! metadata is stale (KIP-320, `ConsumerCoordinator.refreshCommittedOffsetsIfNeeded`).
 
 use super::findings::{Findings, Subject};
 use super::s_loss;
@@ -74,6 +76,8 @@ struct ConsumerPosition {
     partition: TopicPartition,
     incarnation: Incarnation,
     next: Offset,
+    /// The epoch of the leader that made a member discard its position.
+    refused_in: Option<LeaderEpoch>,
 }
 
 /// Ghost state for clients.
@@ -175,18 +179,31 @@ impl ClientGhost {
     /// Checks a consumer after it has handled an input.
     pub(super) fn observe_consumer(
         &mut self,
+        world: &World,
         partitions: &mut Partitions,
         slot: &Slot,
         consumer: &Consumer,
         notes: &[Note],
         findings: &mut Findings,
     ) {
+        if consumer.membership.is_some() {
+            for (&partition, position) in consumer.positions.iter().filter(|(_, at)| at.reset_from.is_some())
+            {
+                self.place(slot, partition).refused_in =
+                    position.current_leader.and_then(|leader| leader.epoch);
+            }
+        }
         for note in notes {
             if let Note::PositionReset { partition, from, to } = *note {
+                let refused_in = self.place(slot, partition).refused_in.take();
                 let ghost = partitions.ghost(partition);
                 if ghost.void.is_none() {
                     let subject = Subject::copy(partition, slot.id).at(to);
-                    findings.check(InvariantId::S14, to >= from, subject);
+                    let resumes_without_epoch = self.place(slot, partition).next == UNKNOWN_OFFSET
+                        && !*world.genesis.settings.commit_leader_epoch;
+                    let is_excused =
+                        resumes_without_epoch && refused_in.is_some_and(|epoch| ghost.predates(epoch, from));
+                    findings.check(InvariantId::S14, to >= from || is_excused, subject);
                 }
                 self.place(slot, partition).next = to;
             }
@@ -257,7 +274,8 @@ impl ClientGhost {
     /// The consumer's position. Each incarnation starts at the beginning of the log.
     fn place(&mut self, slot: &Slot, partition: TopicPartition) -> &mut ConsumerPosition {
         let (consumer, incarnation) = (slot.id, slot.incarnation);
-        let new_notes = ConsumerPosition { consumer, partition, incarnation, next: Offset(0) };
+        let new_notes =
+            ConsumerPosition { consumer, partition, incarnation, next: Offset(0), refused_in: None };
         let found = self.positions.iter().position(|p| p.consumer == consumer && p.partition == partition);
         let at = found.unwrap_or_else(|| {
             self.positions.push(new_notes);
@@ -304,6 +322,12 @@ impl Batch {
 }
 
 impl PartitionGhost {
+    /// Whether `epoch` is older than the committed record before `position`.
+    fn predates(&self, epoch: LeaderEpoch, position: Offset) -> bool {
+        let last = position.0.checked_sub(1).and_then(|last| self.committed.get(Offset(last)));
+        last.is_some_and(|last| epoch < last.epoch)
+    }
+
     /// Marks the record as lost if a leader without it has already taken over when the acknowledgement arrives.
     fn note_if_lost(&mut self, world: &World, truth: &Truth, acknowledged: Acknowledged) {
         let Some(registration) = truth.image.partitions.get(&self.id) else { return };

@@ -23,6 +23,7 @@ pub use judge::{Broken, judge};
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicPartition};
 use kraftscope_core::wire::ErrorCode;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 #[allow(deprecated)]
@@ -153,6 +154,8 @@ pub struct History {
     validates: bool,
     /// Whether partitions are Raft groups (kafkaraft), in which a leader's first entry is not a client record.
     groups: bool,
+    /// The leader epoch of the broker that last answered each fetcher with `OFFSET_OUT_OF_RANGE`.
+    refusals: BTreeMap<(NodeId, TopicPartition), LeaderEpoch>,
 }
 
 impl History {

@@ -5,10 +5,11 @@
 
 use super::{BatchKey, History, HistoryEvent, WrittenRecord};
 use kraftscope_core::config::Acks;
-use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::{Sim, Step};
+use kraftscope_core::wire::ErrorCode;
 
 impl History {
     /// Records the step that was just taken.
@@ -39,10 +40,10 @@ impl History {
                 Note::PartitionAssigned { partition, .. } => {
                     step.node.map(|consumer| HistoryEvent::Assigned { consumer, partition })
                 }
-                Note::PositionReset { partition, from, to } => {
-                    // A processor's reads are not recorded, so its position is unknown.
-                    let consumer = step.node.filter(|node| node.kind() == NodeKind::Consumer);
-                    consumer.map(|consumer| HistoryEvent::Reset { consumer, partition, from, to })
+                Note::PositionReset { partition, from, to } => self.reset(sim, step, partition, from, to),
+                Note::FetchRefused { partition, from, error: ErrorCode::OffsetOutOfRange } => {
+                    self.refused(sim, step, from, partition);
+                    continue;
                 }
                 Note::MessageDuplicated { .. }
                 | Note::MessageDelayed { .. }
@@ -120,6 +121,40 @@ impl History {
             let values = found.records.iter().flat_map(|series| series.each()).map(|record| record.value);
             self.invoke(step.event, batch, to, kind, values);
         }
+    }
+
+    fn refused(&mut self, sim: &Sim, step: &Step, fetcher: NodeId, partition: TopicPartition) {
+        let broker = step.node.and_then(|node| sim.world().process(node)).and_then(Process::broker);
+        if let Some(replica) = broker.and_then(|broker| broker.replicas.partition(partition)) {
+            self.refusals.insert((fetcher, partition), replica.leader_epoch);
+        }
+    }
+
+    /// A consumer's reset, unless a deposed leader rewinds a member that resumes from an offset without a leader
+    /// epoch (KIP-320). Such a member has read nothing yet, so the judge learns its position from its first read.
+    fn reset(
+        &mut self,
+        sim: &Sim,
+        step: &Step,
+        partition: TopicPartition,
+        from: Offset,
+        to: Offset,
+    ) -> Option<HistoryEvent> {
+        let world = sim.world();
+        // A processor's reads are not recorded, so its position is unknown.
+        let Process::Consumer(consumer) = world.process(step.node?)? else { return None };
+        let refused_in = self.refusals.remove(&(consumer.id, partition));
+        let was_deposed = || {
+            let Some(epoch) = refused_in else { return false };
+            let mut replicas =
+                world.of_kind(NodeKind::Broker).filter_map(|slot| slot.logs().replicas.get(&partition));
+            replicas.any(|replica| replica.log.get(Offset(from.0 - 1)).is_some_and(|last| epoch < last.epoch))
+        };
+        let resumes_without_epoch = consumer.membership.is_some()
+            && !*world.genesis.settings.commit_leader_epoch
+            && consumer.positions.get(&partition).is_some_and(|position| position.consumed == 0);
+        let is_excused = to < from && resumes_without_epoch && was_deposed();
+        (!is_excused).then_some(HistoryEvent::Reset { consumer: consumer.id, partition, from, to })
     }
 
     fn cleaned(&mut self, sim: &Sim, step: &Step, partition: TopicPartition) {

@@ -5,6 +5,7 @@
 
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicId, TopicPartition};
+use kraftscope_core::note::Note;
 use kraftscope_core::wire::ErrorCode;
 use kraftscope_search::history::{
     BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, judge,
@@ -406,4 +407,47 @@ fn the_history_of_a_run_records_what_its_clients_saw() {
     assert!(has(|what| matches!(what, HistoryEvent::Read { .. })));
     assert!(has(|what| matches!(what, HistoryEvent::Committed(..))));
     assert!(has(|what| matches!(what, HistoryEvent::Led(..))));
+}
+
+/// Source: KIP-320, `ConsumerCoordinator.refreshCommittedOffsetsIfNeeded`.
+#[test]
+fn a_rewind_is_not_recorded_if_a_member_resumes_at_a_deposed_leader() {
+    let resets_after = |fault: &str| {
+        let text = format!(
+            "controllers 1
+            brokers 3
+            latency fixed
+            topic orders partitions 1 replicas 3 first-broker 1
+            producer topics orders
+            consumer topics orders group readers
+            consumer topics orders group readers
+            set enable.auto.commit false
+            ----
+            run 10s
+            send producer-1 orders-0
+            until consumed = 1
+            {fault}
+            commit-offset consumer-1 orders-0 2
+            run 1s
+            shutdown consumer-1"
+        );
+        let run = kraftscope_core::history::History::from_text(&text).expect("a valid scenario");
+        let mut sim = run.sim().clone();
+        let is_reset = |note: &Note| matches!(note, Note::PositionReset { from, to, .. } if to < from);
+        let mut history = History::default();
+        let is_rewound = (0..10_000).any(|_| {
+            let step = sim.step().expect("the cluster is running");
+            history.see(&sim, &step);
+            step.notes.iter().any(is_reset)
+        });
+        assert!(is_rewound);
+        history.entries().iter().filter(|entry| matches!(entry.what, HistoryEvent::Reset { .. })).count()
+    };
+    let deposed = "cut broker-1 controller-1
+        cut broker-1 producer-1
+        run 15s
+        send producer-1 orders-0
+        until acked = 2";
+    assert_eq!(resets_after(deposed), 0);
+    assert_eq!(resets_after("run 15s"), 1, "the leader is current");
 }
