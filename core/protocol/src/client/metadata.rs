@@ -221,6 +221,14 @@ impl Metadata {
         newer
     }
 
+    /// Forgets a leader whose epoch is older than `epoch`, and requests an update (`updateLastSeenEpochIfNewer`).
+    pub(super) fn require_epoch(&mut self, partition: TopicPartition, epoch: LeaderEpoch, out: &mut Out) {
+        if self.leader_epoch(partition).is_some_and(|known| known < epoch) {
+            self.learn(partition, LeaderAndEpoch { leader: None, epoch: Some(epoch) }, out);
+            self.request_update();
+        }
+    }
+
     fn learn(&mut self, partition: TopicPartition, news: LeaderAndEpoch, out: &mut Out) {
         let old = self.partitions.get(&partition).copied();
         if old != Some(news) {

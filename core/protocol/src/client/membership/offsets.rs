@@ -147,6 +147,9 @@ impl Consumer {
                 Some(offset) => {
                     membership.committed.insert(partition, offset);
                     position.seek(offset, fetched.epochs.get(&partition).copied());
+                    if let Some(epoch) = position.offset_epoch {
+                        self.network.metadata.require_epoch(partition, epoch, out);
+                    }
                     // An offset committed with a leader epoch is validated with the leader first (`seekUnvalidated`).
                     match self.network.metadata.partitions.get(&partition) {
                         Some(&leader) if position.offset_epoch.is_some() => {
