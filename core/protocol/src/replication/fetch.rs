@@ -243,7 +243,13 @@ impl ReplicaManager {
                 && let Some((partition, log)) = hosted
             {
                 let end = log.last_stable_offset(partition.hw);
-                let aborted = log.aborted_within(asked.fetch_offset, end);
+                // A remote read may pass this replica's last stable offset (`RemoteLogManager.addAbortedTransactions`).
+                let segment = match checked {
+                    Ok(Readable::Remote) => self.remote_segment(asked.partition, log, asked.fetch_offset),
+                    _ => None,
+                };
+                let until = segment.map_or(end, |segment| segment.offsets().end);
+                let aborted = log.aborted_within(asked.fetch_offset, until);
                 answer.stable = Rare(FetchedTransactions { last_stable_offset: Some(end), aborted });
             }
             let bytes = answer.bytes();

@@ -30,7 +30,7 @@ impl ReplicaManager {
     }
 
     /// The remote segment that holds this replica's record at `offset`.
-    fn remote_segment(
+    pub(in crate::replication) fn remote_segment(
         &self,
         id: TopicPartition,
         replica: &ReplicaLog,
