@@ -61,6 +61,11 @@ impl Fetcher {
         self.busy
     }
 
+    /// Whether it still fetches this partition, which may move to another fetcher while a request is in flight.
+    pub(super) fn has(&self, id: TopicPartition) -> bool {
+        self.partitions.binary_search(&id).is_ok()
+    }
+
     fn add(&mut self, id: TopicPartition) {
         if let Err(place) = self.partitions.binary_search(&id) {
             self.partitions.insert(place, id);
@@ -280,7 +285,7 @@ impl ReplicaManager {
             Busy::EpochEnds(_) => fetcher.partitions.clone(),
             Busy::ListOffsets(_, id, _) | Busy::EarlierEpoch(_, id, _) | Busy::Download(id, _) => {
                 fetcher.out_of_range.retain(|&other| other != id);
-                alloc::vec![id]
+                if fetcher.has(id) { alloc::vec![id] } else { Vec::new() }
             }
         };
         self.delay(now, leader, &ids, error, out);

@@ -37,6 +37,7 @@ impl ReplicaManager {
         fetcher.busy = None;
         fetcher.out_of_range.retain(|&other| other != id);
         let next = match spec {
+            _ if !fetcher.has(id) => Next::Go,
             OffsetSpec::EarliestLocal => self.on_local_start((leader, ctx), response, out),
             _ => self.on_offset(image, id, spec, response, out),
         };

@@ -73,7 +73,7 @@ impl ReplicaManager {
         let Busy::EarlierEpoch(expected, id, (epoch, local_start)) = fetcher.busy? else { return None };
         fetcher.busy.take_if(|_| expected == correlation)?;
         let next = match answer.leader_epoch.zip(answer.end_offset) {
-            _ if self.bootstrap_start(id).is_none() => Next::Go,
+            _ if !fetcher.has(id) || self.bootstrap_start(id).is_none() => Next::Go,
             None => Next::after(answer.error),
             Some((earlier, end)) => self.download(
                 leader,
@@ -116,8 +116,8 @@ impl ReplicaManager {
         let Some(fetcher) = self.fetchers.get_mut(&leader) else { return };
         let Some(Busy::Download(id, segment)) = fetcher.busy else { return };
         fetcher.busy = None;
-        let has_failed =
-            self.bootstrap_start(id).is_some_and(|start| self.restore(id, segment, start, out).is_none());
+        let has_failed = fetcher.has(id)
+            && self.bootstrap_start(id).is_some_and(|start| self.restore(id, segment, start, out).is_none());
         let next = if has_failed { Next::Delay(ErrorCode::OffsetMovedToTieredStorage) } else { Next::Go };
         self.continue_with(next, (now, ctx), (leader, id), out);
     }
