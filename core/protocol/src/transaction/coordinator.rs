@@ -275,6 +275,7 @@ impl TransactionCoordinator {
     pub fn on_timer(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
         self.alarms.fired(Timer::TransactionCoordinator);
         self.expire_marker_requests(now);
+        self.expire_verifications(now, out);
         self.retry_verifications(now, host, out);
         let shards: Vec<TopicPartition> = self.shards.keys().copied().collect();
         for id in shards {
@@ -352,7 +353,7 @@ impl TransactionCoordinator {
         self.send_markers(now, host, out);
         let next = self.shards.values().filter_map(|shard| shard.next_deadline(now, &settings));
         let next = next.chain(self.in_flight.iter().map(|asked| asked.deadline));
-        let next = next.chain(self.held.iter().filter_map(HeldProduce::retry_at)).min();
+        let next = next.chain(self.held.iter().filter_map(HeldProduce::next_deadline)).min();
         self.alarms.set(Timer::TransactionCoordinator, next, now, out);
     }
 }

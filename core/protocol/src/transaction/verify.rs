@@ -9,6 +9,7 @@
 //! `handleProduceAppend`, `UnifiedLog.maybeStartTransactionVerification`, `batchMissingRequiredVerification`.
 
 use super::coordinator::{Host, TransactionCoordinator};
+use super::markers::REQUEST_TIMEOUT;
 use super::requests::coordinator_of;
 use crate::config::Acks;
 use crate::group::Requester;
@@ -61,8 +62,13 @@ impl HeldProduce {
         }
     }
 
-    pub(super) const fn retry_at(&self) -> Option<Time> {
-        self.retry_at
+    /// When to give up on the coordinator; `None` if it has not been asked.
+    fn expires_at(&self) -> Option<Time> {
+        self.asked.map(|_| self.since + REQUEST_TIMEOUT)
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Time> {
+        self.retry_at.or(self.expires_at())
     }
 }
 
@@ -261,9 +267,17 @@ impl TransactionCoordinator {
     /// Handles a broken connection to `node`: drops its produce requests and fails the verifications sent to it.
     pub(super) fn fail_verifications(&mut self, node: NodeId, out: &mut Out) {
         self.held.retain(|held| held.envelope.from != node);
-        let is_asked =
-            |held: &mut HeldProduce| held.asked.is_some_and(|(coordinator, _)| coordinator == node);
-        let failed: Vec<HeldProduce> = self.held.extract_if(.., is_asked).collect();
+        self.refuse_held(|held| held.asked.is_some_and(|(coordinator, _)| coordinator == node), out);
+    }
+
+    /// Fails the verifications that got no response in time (`AddPartitionsToTxnHandler.onComplete`).
+    pub(super) fn expire_verifications(&mut self, now: Time, out: &mut Out) {
+        self.refuse_held(|held| held.expires_at().is_some_and(|at| at <= now), out);
+    }
+
+    /// Rejects the matching writes with a retriable error.
+    fn refuse_held(&mut self, has_failed: impl Fn(&HeldProduce) -> bool, out: &mut Out) {
+        let failed: Vec<HeldProduce> = self.held.extract_if(.., |held| has_failed(held)).collect();
         for held in failed {
             refuse(&held.envelope, ErrorCode::NotEnoughReplicas, out);
             self.refuse_behind(held.envelope.from, out);
