@@ -197,7 +197,10 @@ impl ClientGhost {
             if let Note::PositionReset { partition, from, to } = *note {
                 let refused_in = self.place(slot, partition).refused_in.take();
                 let ghost = partitions.ghost(partition);
-                if ghost.void.is_none() {
+                // A leader deletes remote segments without waiting for its followers, so its successor may report an
+                // older log start offset (`RemoteLogManager.cleanupExpiredRemoteLogSegments`).
+                let is_deleted = ghost.tiered_start.is_some_and(|start| from < start);
+                if ghost.void.is_none() && !is_deleted {
                     let subject = Subject::copy(partition, slot.id).at(to);
                     let resumes_without_epoch = self.place(slot, partition).next == UNKNOWN_OFFSET
                         && !*world.genesis.settings.commit_leader_epoch;

@@ -180,9 +180,11 @@ impl<'a> Judge<'a> {
                 let next = place.next;
                 (place.next, place.last) = (*to, None);
                 let table = self.table(*partition);
+                // After its position was deleted, a new leader may still report an older log start offset.
+                let may_move = to >= from || *from < table.deleted;
                 // The consumer may have skipped removed offsets without reading anything.
                 let stood = next == *from || next == ANY_OFFSET || table.is_empty(next, *from);
-                return table.holds(void || (stood && to >= from), ClientInvariant::C5, *consumer, *to);
+                return table.holds(void || (stood && may_move), ClientInvariant::C5, *consumer, *to);
             }
             HistoryEvent::Began(client) => {
                 let mine = self.positions.iter_mut().filter(|place| place.consumer == *client);

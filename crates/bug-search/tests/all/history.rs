@@ -248,6 +248,19 @@ fn c5_lets_a_consumer_skip_deleted_records() {
     assert_eq!(case.read(READER, 2, written(0, ALICE, 2)).within_the_storm(), None);
 }
 
+/// Source: `RemoteLogManager.cleanupExpiredRemoteLogSegments` does not wait for followers.
+#[test]
+fn c5_lets_a_consumer_rewind_only_from_a_deleted_offset() {
+    let rewind = |start: u64| {
+        let case = Case::default().sent(ALICE, 0..3).committed(3).read(READER, 0, written(0, ALICE, 0));
+        let reset =
+            HistoryEvent::Reset { consumer: READER, partition: ORDERS, from: Offset(1), to: Offset(0) };
+        case.push(HistoryEvent::Deleted(ORDERS, Offset(start))).push(reset).within_the_storm()
+    };
+    assert_eq!(rewind(1), Some(ClientInvariant::C5));
+    assert_eq!(rewind(2), None);
+}
+
 /// Source: Jepsen, nonmonotonic-send.
 #[test]
 fn c6_detects_reordered_batches() {
