@@ -3,32 +3,31 @@
 use crate::Stage;
 use crate::cluster::Grid;
 use crate::geometry::{Point, Rect};
+use crate::layout::{Fonts, Viewport, space};
 use crate::machine::Machine;
-use crate::picture::{Hit, Item, Layer, Picture, Shape, Target};
+use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
+use crate::place::{Place, Replica};
+use crate::script::{self, Answer, Script};
+use crate::slots::{Align, Slot};
 use crate::tier::SegmentBox;
-use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
+use crate::tracks::{Gutter, Route, Tracks, Trip};
+use kraftscope_core::beats::Beat;
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ClusterView, Health, ReplicaView};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
-use kraftscope_words::{capital, t};
+use kraftscope_words::capital;
+use std::rc::Rc;
 
 /// The smallest font size.
 pub(crate) const TEXT: f64 = 16.0;
-/// The space around the scene.
-pub(crate) const MARGIN: f64 = 14.0;
 /// Below this width in CSS pixels a scene is laid out for a phone.
 pub const NARROW_BELOW: f64 = 640.0;
-/// The minimum width of the narrow layout, in units.
-const NARROW: f64 = 384.0;
-/// The minimum width of the wide layout, in units.
+/// The width in CSS pixels from which a close-up has room for everything side by side.
 pub const WIDE: f64 = 1020.0;
-/// The maximum width that is used, in units.
-const WIDEST: f64 = 1400.0;
 /// Below this height in CSS pixels, a pane leaves out the controller and the clients.
 const BARE_BELOW: f64 = 420.0;
-/// The height that is kept free for a countdown.
-const COUNTDOWN: f64 = 62.0;
 
 /// What a scene draws.
 #[derive(Clone, Copy, Debug)]
@@ -39,24 +38,18 @@ pub(crate) struct Scene<'a, 'v> {
     /// The cluster for which logs are scrolled.
     pub(crate) framing: &'v ClusterView,
     pub(crate) time: Time,
-    /// The processes that take part in the beat.
-    pub(crate) cast: &'v [NodeId],
+    /// The beat that is being drawn, if any, and what it shows.
+    pub(crate) beat: Option<&'v Beat>,
+    pub(crate) script: &'v Script,
+    /// The ballots that a tally counts although the cluster does not yet.
     pub(crate) answers: &'v [Answer],
-    /// The partitions that the beat is about, starting with the one that its caption names.
-    pub(crate) partitions: &'v [TopicPartition],
-}
-
-/// A ballot that is seen reaching its candidate in one beat, and is counted by the candidate in the next.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Answer {
-    pub(crate) voter: NodeId,
-    pub(crate) candidate: NodeId,
-    pub(crate) is_yes: bool,
+    /// Whether `view` is the cluster after the beat.
+    pub(crate) is_after: bool,
 }
 
 impl Scene<'_, '_> {
     pub(crate) fn is_narrow(&self) -> bool {
-        self.stage.room.0 < if self.stage.viewer.is_pane { WIDE } else { NARROW_BELOW }
+        Viewport::of(self.stage).is_narrow
     }
 
     /// Whether the scene is in a pane that has room for the replicas only.
@@ -94,37 +87,32 @@ impl Scene<'_, '_> {
     ) -> Vec<T> {
         let mut all: Vec<T> = all.collect();
         while all.len() > most {
-            let spare = all.iter().rposition(|item| !self.cast.contains(&id(item)));
+            let spare = all.iter().rposition(|item| !self.script.cast.contains(&id(item)));
             all.remove(spare.unwrap_or(all.len() - 1));
         }
         all
     }
 }
 
-/// How messages reach a process.
+/// The shape of something's edge.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Port {
-    /// A card: at the nearest side.
+pub(crate) enum Outline {
     Card,
-    /// A circle: anywhere on its rim.
     Circle,
-    /// A wide row: at its ends, and from other rows at this x.
-    Row(f64),
 }
 
-/// Where a process is drawn.
+/// Where something is drawn. A place can have several anchors, and a highlight frames them all.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Anchor {
-    pub(crate) node: NodeId,
+    pub(crate) place: Place,
     pub(crate) area: Rect,
-    pub(crate) port: Port,
+    pub(crate) outline: Outline,
 }
 
-/// The place of one offset in one log.
+/// The area of one offset in one log.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Slot {
-    pub(crate) partition: TopicPartition,
-    pub(crate) broker: NodeId,
+pub(crate) struct Cell {
+    pub(crate) replica: Replica,
     pub(crate) offset: Offset,
     pub(crate) area: Rect,
 }
@@ -138,97 +126,113 @@ pub(crate) struct Canvas<'a> {
     pub(crate) area: Rect,
     pub(crate) narrow: bool,
     pub(crate) anchors: Vec<Anchor>,
-    /// The card that represents the controllers and ZooKeeper servers that have no anchor of their own.
-    pub(crate) control: Option<Rect>,
-    /// The card for the ZooKeeper servers, if it is separate from the controller's.
-    pub(crate) ensemble: Option<Rect>,
-    /// The lane of each partition, where a lane is not a broker.
-    pub(crate) lanes: Vec<(TopicPartition, Rect)>,
-    /// On a phone, the x of the free channels left and right of the lanes.
-    pub(crate) channels: Option<(f64, f64)>,
+    pub(crate) fonts: Fonts,
+    /// The slot of the whole scene, which also has the countdown.
+    pub(crate) footer: Rect,
+    pub(crate) slots: Vec<Slot>,
+    pub(crate) tracks: Rc<dyn Tracks>,
+    /// Places that are not drawn themselves, each with the place that represents it.
+    aliases: Vec<(Place, Place)>,
+    /// The records that the beat has removed. Their highlights take their cells.
+    pub(crate) removed: Vec<(Replica, Offset)>,
     /// The processes that are drawn as cut off from all others.
     pub(crate) isolated: Vec<NodeId>,
     /// The brokers whose bandwidth is limited.
     pub(crate) bottlenecks: Vec<NodeId>,
-    pub(crate) slots: Vec<Slot>,
+    pub(crate) cells: Vec<Cell>,
     /// Whether records are coloured by key and not by epoch.
     pub(crate) by_key: bool,
     /// The centre and radius of each session ring.
     pub(crate) rings: Vec<(NodeId, Point, f64)>,
-    /// Where the log cleaner is drawn.
-    pub(crate) cleaner: Option<Rect>,
-    /// Where the remote tier is drawn, and its segments.
-    pub(crate) tier: Option<Rect>,
+    /// The segments in the remote tier.
     pub(crate) remote: Vec<SegmentBox>,
     /// The lanes of the Cluster scene, which replace the free routes of a close-up.
     pub(crate) grid: Option<Grid>,
 }
 
 impl<'a> Canvas<'a> {
-    /// A canvas on which a scene of this height is as large as the room allows.
+    /// A canvas for a close-up of this height, centred on the stage and with the footer below it.
     pub(crate) fn new(scene: &Scene<'a, '_>, height: f64) -> Canvas<'a> {
-        let (narrow, (w, h)) = (scene.is_narrow(), scene.stage.room);
-        let margin = if narrow { 5.0 } else { MARGIN };
-        let needed = height + COUNTDOWN + 2.0 * margin;
-        let (least, usual) = if narrow { (NARROW, NARROW) } else { (WIDE, 1200.0) };
-        let scale = (w / least).min(h / needed).min((w / usual).max(1.0)).max(0.05);
-        let picture = Picture { width: w / scale, height: h / scale, scale, ..Picture::default() };
-        let width = picture.width.min(WIDEST) - 2.0 * if narrow { 8.0 } else { MARGIN };
-        let area =
-            Rect::new((picture.width - width) / 2.0, margin + (picture.height - needed) / 2.0, width, height);
-        Canvas::blank(scene, picture, area)
+        let viewport = Viewport::of(scene.stage);
+        let overflow = (height - viewport.content_height()).max(0.0);
+        let whole = Rect::new(0.0, 0.0, viewport.width, viewport.height + overflow);
+        let picture =
+            Picture { width: whole.w, height: whole.h, scale: viewport.scale, ..Picture::default() };
+        let gap = (viewport.content_height() - height).clamp(0.0, space::NORMAL) + space::HAIR;
+        let mut used =
+            Rect::around(whole.middle(), viewport.content_width(), height + gap + viewport.footer_height());
+        let area = used.cut_top(height);
+        Canvas::blank(scene, picture, area, used.cut_bottom(viewport.footer_height()))
     }
 
     /// A canvas for this empty picture, of which the scene fills `area`.
-    pub(crate) fn blank(scene: &Scene<'a, '_>, picture: Picture, area: Rect) -> Canvas<'a> {
+    pub(crate) fn blank(scene: &Scene<'a, '_>, picture: Picture, area: Rect, footer: Rect) -> Canvas<'a> {
+        let viewport = Viewport::of(scene.stage);
+        let limited = scene.machines.iter().filter(|machine| machine.limit(Limit::Bandwidth).is_some());
+        let removed = scene.script.highlights.iter().filter_map(|highlight| match &highlight.target {
+            script::Target::Removed(replica, cell) if scene.is_after => Some((*replica, cell.offset)),
+            _ => None,
+        });
         Canvas {
             stage: scene.stage,
             picture,
             area,
-            narrow: scene.is_narrow(),
+            narrow: viewport.is_narrow,
+            fonts: viewport.fonts,
+            footer,
             grid: None,
             anchors: Vec::new(),
-            control: None,
-            ensemble: None,
-            lanes: Vec::new(),
-            channels: None,
-            isolated: Vec::new(),
-            bottlenecks: scene
-                .machines
-                .iter()
-                .filter(|it| it.limit(Limit::Bandwidth).is_some())
-                .map(|it| it.node)
-                .collect(),
             slots: Vec::new(),
+            tracks: Rc::new(Vec::<Gutter>::new()),
+            aliases: Vec::new(),
+            removed: removed.collect(),
+            isolated: Vec::new(),
+            bottlenecks: limited.map(|machine| machine.node).collect(),
+            cells: Vec::new(),
             by_key: false,
             rings: Vec::new(),
-            cleaner: None,
-            tier: None,
             remote: Vec::new(),
         }
-    }
-
-    /// Whether any lane has gauges.
-    pub(crate) fn has_gauges(&self) -> bool {
-        self.picture.items.iter().any(|item| item.key.starts_with("strip"))
     }
 
     pub(crate) fn grid_mut(&mut self) -> &mut Grid {
         self.grid.get_or_insert_default()
     }
 
-    /// The strip below the scene.
-    pub(crate) fn countdown_area(&self) -> Rect {
-        if let Some(grid) = &self.grid {
-            return grid.strip;
-        }
-        let width = self.area.w.min(640.0);
-        Rect::new(
-            self.area.middle().x - width / 2.0,
-            self.area.bottom() + if self.narrow { 3.0 } else { 8.0 },
-            width,
-            COUNTDOWN,
-        )
+    /// Reserves an area for the labels of a place. It is a part of the picture, but invisible.
+    pub(crate) fn reserve_slot(&mut self, place: impl Into<Place>, area: Rect, align: Align) {
+        let place = place.into();
+        self.slots.push(Slot { place, area, align });
+        let shapes = vec![Shape::rect(area, 0.0, Paint::None)];
+        self.picture
+            .items
+            .push(Item::new(format!("{place} slot"), Layer::Ground, place.node(), shapes).faded(0.0));
+    }
+
+    /// Adds what a slot shows while it has no label. It must be something that no beat of that place depends on.
+    pub(crate) fn add_idle(&mut self, place: impl Into<Place>, shapes: Vec<Shape>) {
+        let place = place.into();
+        self.add(idle_key(place), Layer::Front, place.node(), shapes);
+    }
+
+    /// Lets `host` represent a place. A label of another process than the host starts with that process's name.
+    pub(crate) fn alias(&mut self, place: impl Into<Place>, host: impl Into<Place>) {
+        self.aliases.push((place.into(), host.into()));
+    }
+
+    /// What `lookup` finds for a place, or else for the nearest place that represents it.
+    pub(crate) fn resolve<T>(&self, place: Place, lookup: impl Fn(Place) -> Option<T>) -> Option<T> {
+        let mut ancestors = std::iter::successors(Some(place), |place| place.parent());
+        let host = |place| self.aliases.iter().find(|alias| alias.0 == place).map(|alias| alias.1);
+        ancestors.find_map(|place| lookup(place).or_else(|| lookup(host(place)?)))
+    }
+
+    pub(crate) fn slot(&self, place: Place) -> Option<&Slot> {
+        self.resolve(place, |place| self.slots.iter().find(|slot| slot.place == place))
+    }
+
+    pub(crate) fn route(&self, trip: Trip) -> Option<Route> {
+        self.tracks.route(self, trip)
     }
 
     pub(crate) fn add(
@@ -256,8 +260,8 @@ impl<'a> Canvas<'a> {
     }
 
     /// Makes a process reachable for messages and for the user. `facts` describe it to a screen reader.
-    pub(crate) fn anchor(&mut self, node: NodeId, area: Rect, port: Port, facts: &[&str]) {
-        self.anchors.push(Anchor { node, area, port });
+    pub(crate) fn anchor(&mut self, node: NodeId, area: Rect, outline: Outline, facts: &[&str]) {
+        self.anchors.push(Anchor { place: node.into(), area, outline });
         let facts = facts.iter().filter(|fact| !fact.is_empty());
         let label = facts.fold(self.name(node), |label, fact| format!("{label}, {fact}"));
         self.target(Hit::Node(node), area, label);
@@ -269,7 +273,7 @@ impl<'a> Canvas<'a> {
     }
 
     pub(crate) fn tell(&self, key: &str, args: &[(&str, String)]) -> String {
-        t(self.stage.words.lang, &format!("scene.{key}"), args)
+        self.stage.fill(key, args)
     }
 
     /// The text under `scene.KEY`, with a value for `{n}`.
@@ -285,24 +289,16 @@ impl<'a> Canvas<'a> {
 
     /// The anchor of this very process.
     pub(crate) fn own(&self, node: NodeId) -> Option<Anchor> {
-        self.anchors.iter().copied().find(|anchor| anchor.node == node)
+        self.anchors.iter().copied().find(|anchor| anchor.place == Place::Node(node))
     }
 
-    /// Its anchor, or the card that stands in for it.
-    pub(crate) fn find(&self, node: NodeId) -> Option<Anchor> {
-        let card = match node.kind() {
-            NodeKind::ZooKeeper => self.ensemble.or(self.control),
-            NodeKind::Controller => self.control,
-            _ => None,
-        };
-        self.own(node).or_else(|| card.map(|area| Anchor { node, area, port: Port::Card }))
+    /// The anchor of a place, or of the place that represents it.
+    pub(crate) fn find(&self, place: Place) -> Option<Anchor> {
+        self.resolve(place, |place| self.anchors.iter().copied().find(|anchor| anchor.place == place))
     }
 
-    /// The place of an offset in this broker's log, or in the only log that is shown of the partition.
-    pub(crate) fn slot(&self, partition: TopicPartition, broker: NodeId, offset: Offset) -> Option<Slot> {
-        let mut slots =
-            self.slots.iter().copied().filter(|slot| slot.partition == partition && slot.offset == offset);
-        let has_own = self.slots.iter().any(|slot| slot.partition == partition && slot.broker == broker);
-        slots.find(|slot| slot.broker == broker || (!has_own && self.grid.is_none()))
+    /// The area of an offset in a replica's log, if it is shown.
+    pub(crate) fn cell(&self, replica: Replica, offset: Offset) -> Option<Rect> {
+        self.cells.iter().find(|cell| cell.replica == replica && cell.offset == offset).map(|cell| cell.area)
     }
 }

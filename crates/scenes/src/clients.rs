@@ -114,7 +114,8 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
     for machine in scene.machines {
         let slot = machine.stuck_at.and_then(|(partition, offset)| {
             let row = scene.view.partitions.iter().find(|row| row.partition == partition)?;
-            canvas.slot(partition, row.shown()?.broker, offset)
+            let replica = crate::place::Replica { partition, broker: row.shown()?.broker };
+            canvas.cells.iter().copied().find(|cell| cell.replica == replica && cell.offset == offset)
         });
         let Some(slot) = slot else { continue };
         let corner = slot.area.at(1.0, 0.0).by(-1.0, 1.0);
@@ -123,6 +124,6 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
             Shape::rect(Rect::around(corner, 18.0, 18.0), 9.0, Paint::Bad),
             Shape::icon(CROSS, corner, 0.6, Paint::Panel),
         ];
-        canvas.add(format!("unreadable {}", machine.node), Layer::Marker, Some(slot.broker), shapes);
+        canvas.add(format!("unreadable {}", machine.node), Layer::Marker, Some(slot.replica.broker), shapes);
     }
 }

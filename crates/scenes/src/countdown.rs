@@ -1,14 +1,18 @@
 //! The timer that everything is waiting for: a bar that fills up to its limit, with its setting.
 
-use crate::canvas::{Canvas, Port, TEXT};
-use crate::geometry::{Point, Rect};
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::layout::space;
 use crate::parts::{halo, remaining};
-use crate::picture::{COUNTDOWN_KEY, Layer, Paint, Shape};
-use crate::text::bold_width_of;
+use crate::picture::{Layer, Paint, Shape};
+use crate::text::{bold_width_of, width_of};
 use kraftscope_core::beats::{Countdown, Timeout};
-use kraftscope_core::id::NodeId;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_words::caption::rounded;
+
+const MAX_WIDTH: f64 = 640.0;
+const BAR_HEIGHT: f64 = 9.0;
+const TITLE_STEP: f64 = 60.0;
 
 /// What a countdown shows at one moment.
 #[derive(Debug)]
@@ -21,7 +25,7 @@ pub(crate) struct Reading {
     pub(crate) paint: Paint,
 }
 
-fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
+pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
     let span = |span: Span| match span.0 {
         _ if countdown.limit < Span::secs(1) && span < Span::secs(1) => format!("{} ms", span.0 / 1000),
         ..120_000_000 => format!("{:.1} s", span.0 as f64 / 1e6),
@@ -47,20 +51,41 @@ fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
     }
 }
 
-/// Draws the countdown below the scene, and frames the process that it is about.
+/// Draws the countdown in the footer, and frames the process that it is about.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: Time) {
-    let Some(countdown) = countdown else { return };
-    let (reading, setting) = (read(canvas, countdown, now), countdown.timeout.setting());
-    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
+    if let Some(countdown) = countdown {
+        show(canvas, countdown, read(canvas, countdown, now), now);
+    }
+}
+
+/// The same with a given reading.
+pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, now: Time) {
+    let size = canvas.fonts.small;
+    let setting = countdown.timeout.setting();
+    let mut parts = arrange(canvas.footer, size, &reading, setting);
+    let limit = parts.bar.cut_right(bold_width_of(&reading.limit, size) + space::NORMAL);
+    let bar = Rect::around(parts.bar.middle(), parts.bar.w, BAR_HEIGHT);
+    let mut shapes = vec![
+        Shape::text(parts.title.at(0.0, 0.5), reading.title, size, reading.paint)
+            .bold()
+            .fitted(parts.title.w),
+        Shape::rect(bar, BAR_HEIGHT / 2.0, Paint::Bed).edged(Paint::Line, 1.0),
+        Shape::rect(Rect { w: bar.w * reading.used, ..bar }, BAR_HEIGHT / 2.0, reading.paint),
+        Shape::text(limit.at(1.0, 0.5), reading.limit, size, Paint::Ink).bold().aligned(1.0),
+        Shape::text(parts.setting.at(0.0, 0.5), setting, size, Paint::Quiet),
+    ];
     // Sessions are checked periodically, so one can outlast its limit.
-    let is_overdue = is_session && now > countdown.due();
-    let shapes = match canvas.grid {
-        Some(_) => crate::cluster::traffic::countdown(canvas, &reading, setting, is_overdue),
-        None => large(canvas, countdown.node, reading, setting),
-    };
-    canvas.add(COUNTDOWN_KEY, Layer::Marker, None, shapes);
-    if let Some(anchor) = canvas.own(countdown.node).filter(|_| countdown.is_trouble()) {
-        let frame = halo(anchor.area, anchor.port, Paint::Bad);
+    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
+    let remark = canvas.say("cluster.next-check");
+    parts.setting.cut_left(width_of(setting, size) + space::LOOSE);
+    if is_session && now > countdown.due() && width_of(&remark, size) <= parts.setting.w {
+        shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
+    }
+    canvas.add("countdown", Layer::Marker, None, shapes);
+    if countdown.is_trouble()
+        && let Some(anchor) = canvas.own(countdown.node)
+    {
+        let frame = halo(anchor.area, anchor.outline, Paint::Bad);
         canvas.add(
             format!("waited for {}", countdown.node),
             Layer::Marker,
@@ -70,21 +95,27 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: T
     }
 }
 
-/// The countdown of a close-up. In the Quorum scene it starts below the voter that it is about.
-fn large(canvas: &Canvas<'_>, node: NodeId, reading: Reading, setting: &str) -> Vec<Shape> {
-    let (Reading { title, limit, used, paint }, mut area) = (reading, canvas.countdown_area());
-    if let Some(voter) = canvas.own(node).filter(|it| matches!(it.port, Port::Circle) && !canvas.narrow) {
-        area.w = area.w.min(420.0);
-        area.x = (voter.area.x - 40.0).min(canvas.area.right() - area.w);
+/// The areas of a countdown. The bar's includes the limit.
+struct Areas {
+    title: Rect,
+    bar: Rect,
+    setting: Rect,
+}
+
+/// Three lines, or one in a footer that is too low for that.
+fn arrange(mut footer: Rect, size: f64, reading: &Reading, setting: &str) -> Areas {
+    let line = footer.h / 3.0;
+    if line >= size {
+        let mut area = Rect::around(footer.middle(), footer.w.min(MAX_WIDTH) - space::NORMAL, footer.h);
+        return Areas { title: area.cut_top(line), bar: area.cut_top(line), setting: area };
     }
-    let bar = Rect::new(area.x, area.y + 24.0, area.w - bold_width_of(&limit, TEXT) - 10.0, 14.0);
-    let title =
-        Shape::text(area.at(0.0, 0.0).by(0.0, 10.0), title, if canvas.narrow { TEXT } else { 18.0 }, paint);
-    vec![
-        if canvas.narrow { title } else { title.bold() }.fitted(area.w),
-        Shape::rect(bar, 7.0, Paint::Bed).edged(Paint::Line, 1.0),
-        Shape::rect(Rect { w: bar.w * used, ..bar }, 7.0, paint),
-        Shape::text(bar.at(0.0, 1.0).by(0.0, 13.0), setting, TEXT, Paint::Quiet),
-        Shape::text(Point::new(area.right(), bar.middle().y), limit, TEXT, Paint::Ink).bold().aligned(1.0),
-    ]
+    // The title's width is rounded up, so that the bar holds still while the time counts.
+    let title_width = ((bold_width_of(&reading.title, size) + space::LOOSE) / TITLE_STEP).ceil() * TITLE_STEP;
+    let text_width = title_width + space::LOOSE + width_of(setting, size);
+    let bar_width = (footer.w - text_width).min(MAX_WIDTH / 2.0);
+    footer.cut_left((footer.w - text_width - bar_width) / 2.0);
+    let title = footer.cut_left(title_width);
+    let bar = footer.cut_left(bar_width);
+    footer.cut_left(space::LOOSE);
+    Areas { title, bar, setting: footer }
 }

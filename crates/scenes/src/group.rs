@@ -1,6 +1,6 @@
 //! The Group scene: partitions with their committed offset and lag, the members, and a line for each assignment.
 
-use crate::canvas::{Anchor, Canvas, Port, Scene, Slot, TEXT};
+use crate::canvas::{Anchor, Canvas, Cell, Outline, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::text::{fit, fit_number, fit_partition, width_of};
@@ -178,7 +178,7 @@ fn members(
     if let Some(group) = group {
         let (x, y) = if canvas.narrow { (8.0, heading - 8.0) } else { (14.0, 36.0) };
         let area = Rect::new(frame.right() - x, frame.y + y, 2.0, 2.0);
-        canvas.anchors.push(Anchor { node: group.coordinator, area, port: Port::Card });
+        canvas.anchors.push(Anchor { place: group.coordinator.into(), area, outline: Outline::Card });
     }
     for (place, consumer) in inside.iter().chain(&outside).enumerate() {
         let (known, pad) = (member(consumer), if canvas.narrow { 6.0 } else { 14.0 });
@@ -221,7 +221,7 @@ fn draw_member(
     // It includes the partitions that the consumer had earlier.
     let key = if canvas.narrow { "has-read" } else { "has-read.total" };
     let read = canvas.count(key, fit_number(&consumer.consumed.to_string(), area.w - 70.0, TEXT));
-    canvas.anchor(consumer.id, area, Port::Row(area.right() - 24.0), &[&text, &read]);
+    canvas.anchor(consumer.id, area, Outline::Card, &[&text, &read]);
     let left = known.map(|known| {
         let left = |expires: Time| expires.since(scene.time).0 as f64 / known.session_timeout.0.max(1) as f64;
         known.expires.map_or(1.0, left)
@@ -270,7 +270,6 @@ fn partition(
     let pitch = if canvas.narrow { 38.0 } else { 54.0 };
     let count = ((area.w / pitch) as u64).clamp(2, u64::from(crate::CELLS));
     let port = Point::new(area.x + count as f64 * pitch + 2.0, area.y + 49.0);
-    canvas.lanes.push((id, Rect::new(area.x - 3.0, area.y + 26.0, port.x - area.x - 2.0, 46.0)));
     let Some(copy) = row.shown() else { return (port, 0) };
     let framed = scene
         .framing
@@ -290,7 +289,11 @@ fn partition(
     let read = position.or(committed).unwrap_or(copy.log.start);
     for offset in (first..first + count).map(Offset) {
         let cell = Rect::new(edge(offset), area.y + 28.0, pitch - 6.0, 42.0);
-        canvas.slots.push(Slot { partition: id, broker: copy.broker, offset, area: cell });
+        canvas.cells.push(Cell {
+            replica: crate::place::Replica { partition: id, broker: copy.broker },
+            offset,
+            area: cell,
+        });
         let shapes =
             record(cell, offset, (copy.log.start..copy.log.end).contains(&offset).then_some(offset < read));
         canvas.add(format!("record {name} {offset}"), Layer::Record, Some(copy.broker), shapes);

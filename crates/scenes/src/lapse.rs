@@ -2,14 +2,18 @@
 
 use crate::Stage;
 use crate::canvas::Canvas;
-use crate::geometry::{Curve, Rect};
-use crate::labels::{Space, around};
-use crate::parts::{self, RECORD};
+use crate::geometry::Curve;
+use crate::layout::stroke;
+use crate::parts::{self, HEART, RECORD};
 use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::Callout;
 use crate::timing::time_at;
+use crate::tracks::{Route, Track, Trip};
+use crate::travel::ICON;
+use crate::{countdown, slots};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::wire::Api;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
 
@@ -17,16 +21,20 @@ use kraftscope_words::caption::rounded;
 const TRAVEL: f64 = 0.2;
 /// The part of a wait for which a session ring glows after a heartbeat has refilled it.
 const GLOW: f64 = 0.14;
+/// The part of its track that a blocked message covers. The cut is in the middle.
+const BLOCKED_REACH: f64 = 0.3;
+/// The width of the pipe of records at its wide end.
+const PIPE_WIDTH: f64 = 9.0;
 
 /// Routine messages of one kind between two places.
-pub(crate) struct Route {
-    pub(crate) way: Curve,
+pub(crate) struct Stream {
+    pub(crate) route: Route,
     pub(crate) first: Pulse,
     /// The progress at which each arrives.
     arrivals: Vec<f64>,
 }
 
-impl Route {
+impl Stream {
     /// How far along its way a message is, if one is travelling. The last frame shows one halfway.
     pub(crate) fn along(&self, progress: f64) -> Option<f64> {
         let mut positions = self.arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL);
@@ -50,81 +58,111 @@ impl Stage<'_> {
     }
 }
 
-pub(crate) fn draw(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+/// Draws the countdown of a wait, or else the time that has passed.
+pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let now = time_at(beat, progress);
-    crate::countdown::draw(canvas, beat.countdown, now);
-    let (mut space, mut named) = (Space::of(&canvas.picture), Vec::new());
+    let passed = canvas.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
+    let Some(timer) = beat.countdown else {
+        let text = Shape::text(canvas.footer.middle(), passed, canvas.fonts.text, Paint::Quiet);
+        return canvas.add("later", Layer::Marker, None, vec![text.bold().centred()]);
+    };
+    let mut reading = countdown::read(canvas, timer, now);
     // A timer can start in the middle of a wait, and until then only the clock moves.
-    if beat.countdown.is_none_or(|it| now <= it.since && it.timeout != Timeout::Cleaner) {
-        let passed = canvas.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
-        if let Some(centre) = space.settle(&passed, &[canvas.countdown_area().middle()], true) {
-            canvas.add("later", Layer::Label, None, parts::pill(centre, &passed, Paint::Quiet, false));
-        }
+    if now <= timer.since && timer.timeout != Timeout::Cleaner {
+        reading.title = passed;
     }
-    for (place, route) in routes(beat, |pulse| way_of(canvas, pulse)).into_iter().enumerate() {
-        let Route { way, first, .. } = route;
-        let (icon, tone, text) = look(canvas, first);
-        let is_blocked = first.cargo == Cargo::Blocked;
-        if !is_blocked {
-            canvas.add(format!("route {place}"), Layer::Wire, None, wire(canvas, first, way, tone));
+    countdown::show(canvas, timer, reading, now);
+}
+
+/// Draws the routine messages of a close-up.
+pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+    let streams = streams(beat, |pulse| route_of(canvas, pulse));
+    for (index, stream) in streams.iter().enumerate() {
+        let pulse = stream.first;
+        let Route { path, entry, exit } = stream.route;
+        let (icon, tone) = look(pulse);
+        let mut reach = exit - entry;
+        if pulse.cargo == Cargo::Blocked {
+            reach *= BLOCKED_REACH;
+        } else {
+            canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
         }
-        let point = |along: f64| way.at(if is_blocked { 0.1 + along * 0.26 } else { along });
-        if let Some(along) = route.along(progress) {
-            canvas.add(
-                format!("pulse {place}"),
-                Layer::Cargo,
-                None,
-                vec![Shape::icon(icon, point(along), if canvas.narrow { 0.75 } else { 1.2 }, tone)],
-            );
+        if let Some(along) = stream.along(progress) {
+            let icon = Shape::icon(icon, path.at(entry + along * reach), ICON, tone);
+            canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon]);
         }
-        if let Some(since) = route.since_arrival(progress).filter(|_| first.cargo == Cargo::Heartbeat) {
-            refill(canvas, first.from, since);
-        }
-        // Heartbeats are labelled where they can be told apart: at the sender in a group, and else where they meet.
-        let labelled = match (first.cargo, canvas.stage.subject, first.to.kind()) {
-            (Cargo::Heartbeat, Subject::Group(_), _) => 0.0,
-            (Cargo::Heartbeat, Subject::Partition(_), NodeKind::Controller | NodeKind::ZooKeeper)
-                if !canvas.narrow =>
-            {
-                0.92
-            }
-            _ => 0.5,
-        };
-        if !named.contains(&text)
-            && let Some(centre) =
-                space.settle(&text, &around(Rect::around(point(labelled), 30.0, 26.0), &text), false)
+        if pulse.cargo == Cargo::Heartbeat
+            && let Some(since) = stream.since_arrival(progress)
         {
-            let tone = if is_blocked { Paint::Bad } else { tone };
-            // On a phone, the line would cross the lanes.
-            let line = space.clear_pointer(centre, &text, point(labelled), tone).filter(|_| !canvas.narrow);
-            let shapes = line.into_iter().chain(parts::pill(centre, &text, tone, false)).collect();
-            canvas.add(format!("pulse label {}", named.len()), Layer::Label, None, shapes);
-            named.push(text);
+            refill(canvas, pulse.from, since);
         }
     }
-    canvas.picture.make_way();
+    label(canvas, &streams);
+}
+
+/// Names the routine messages. A process has one such label, and a blocked message comes first.
+pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
+    let mut pulses: Vec<Pulse> = streams.iter().map(|stream| stream.first).collect();
+    kraftscope_core::sort::by_key(&mut pulses, |pulse| pulse.cargo != Cargo::Blocked);
+    let mut callouts: Vec<Callout> = Vec::new();
+    for callout in pulses.into_iter().filter_map(|pulse| callout(canvas, pulse)) {
+        if canvas.slot(callout.subject).is_some()
+            && callouts.iter().all(|other| other.subject != callout.subject)
+        {
+            callouts.push(callout);
+        }
+    }
+    // The clock has the footer, so a label that is too long for its slot goes below it.
+    canvas.footer.cut_top(canvas.footer.h);
+    for label in slots::fill(canvas, callouts.iter()) {
+        canvas.picture.vacate_slot(label.place, 1.0);
+        canvas.picture.height = canvas.picture.height.max(label.area.bottom());
+        canvas.picture.items.push(label.item);
+    }
+}
+
+fn callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
+    let (_, tone) = look(pulse);
+    let callout = match (pulse.cargo, pulse.from.kind(), pulse.to.kind()) {
+        (Cargo::Blocked, sender, _) => {
+            let (_, _, name) = parts::payload(pulse.api, sender == NodeKind::Producer);
+            Callout::new(pulse.from, canvas.count("blocked", canvas.say(name)), Paint::Bad)
+        }
+        (Cargo::Heartbeat, NodeKind::Broker, NodeKind::Broker) => {
+            Callout::new(pulse.from, canvas.say("heartbeats.sends"), tone)
+        }
+        (Cargo::Heartbeat, _, NodeKind::ZooKeeper) => {
+            Callout::new(Place::ZooKeeper, canvas.say("heartbeats.receives"), tone)
+        }
+        (Cargo::Heartbeat, ..) => Callout::new(pulse.to, canvas.say("heartbeats.receives"), tone),
+        (Cargo::Fetch, ..) => Callout::new(pulse.from, canvas.say("fetching"), tone),
+        // The logs and the clients' counts show these.
+        (Cargo::Records, ..) => return None,
+    };
+    Some(callout.outlined())
 }
 
 /// The line that routine messages follow. For records, it is a pipe that narrows towards a broker whose bandwidth is
 /// limited.
-fn wire(canvas: &Canvas<'_>, pulse: Pulse, way: Curve, tone: Paint) -> Vec<Shape> {
+fn wire(canvas: &Canvas<'_>, pulse: Pulse, path: Curve, tone: Paint) -> Vec<Shape> {
     let limited = [pulse.from, pulse.to].map(|end| canvas.bottlenecks.contains(&end));
     if pulse.cargo != Cargo::Records || limited == [false; 2] {
-        return vec![Shape::curve(way, tone, 2.5).dotted()];
+        return vec![Shape::curve(path, tone, stroke::MEDIUM).dotted()];
     }
-    let from_free_end = if limited[1] { way } else { way.reversed() };
-    let wide = Shape::curve(from_free_end.until(0.45), tone, 9.0);
-    vec![Shape::curve(way, tone, 1.5), wide.faded(if limited == [true; 2] { 0.0 } else { 0.45 })]
+    let from_free_end = if limited[1] { path } else { path.reversed() };
+    let wide = Shape::curve(from_free_end.until(0.5), tone, PIPE_WIDTH);
+    vec![Shape::curve(path, tone, stroke::THIN), wide.faded(if limited == [true; 2] { 0.0 } else { 0.5 })]
 }
 
-/// The icon, colour and label of a routine message.
-pub(crate) fn look(canvas: &Canvas<'_>, pulse: Pulse) -> (&'static str, Paint, String) {
-    let api = if pulse.cargo == Cargo::Heartbeat { Api::Heartbeat.name() } else { pulse.api };
-    let (icon, tone, key) = parts::payload(api, pulse.from.kind() == NodeKind::Producer);
+/// The icon and colour of a routine message.
+pub(crate) fn look(pulse: Pulse) -> (&'static str, Paint) {
     match pulse.cargo {
-        Cargo::Records => (RECORD, Paint::Producer, canvas.say("records")),
-        Cargo::Blocked => (icon, tone, canvas.count("blocked", canvas.say(key))),
-        Cargo::Heartbeat | Cargo::Fetch => (icon, tone, canvas.say(key)),
+        Cargo::Records => (RECORD, Paint::Producer),
+        Cargo::Heartbeat => (HEART, Paint::Heart),
+        Cargo::Blocked | Cargo::Fetch => {
+            let (icon, tone, _) = parts::payload(pulse.api, pulse.from.kind() == NodeKind::Producer);
+            (icon, tone)
+        }
     }
 }
 
@@ -138,30 +176,39 @@ pub(crate) fn refill(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
     canvas.add(format!("refill {node}"), Layer::Front, Some(node), shapes);
 }
 
-/// The way of a routine message in a close-up, if the scene shows it.
-fn way_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Curve> {
-    match pulse.cargo {
-        _ if !canvas.stage.shows_pulse(pulse) => None,
-        // In the Group scene the coordinator's anchor is its name, which records do not come from.
-        Cargo::Records if matches!(canvas.stage.subject, Subject::Group(_)) => None,
-        Cargo::Blocked => crate::links::way(canvas, pulse.from.min(pulse.to), pulse.from.max(pulse.to))
-            .map(|way| if pulse.from < pulse.to { way } else { way.reversed() }),
-        _ => canvas.route(pulse.from, pulse.to),
+/// The route of a routine message in a close-up, if the scene shows it.
+fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
+    let track = match pulse.cargo {
+        _ if !canvas.stage.shows_pulse(pulse) => return None,
+        // The Group scene draws a broker only as the coordinator, which records do not come from.
+        Cargo::Records if matches!(canvas.stage.subject, Subject::Group(_)) => return None,
+        Cargo::Records => Track::Response,
+        Cargo::Blocked => Track::Link,
+        Cargo::Heartbeat | Cargo::Fetch => Track::Request,
+    };
+    let mut route = canvas.route(Trip { from: pulse.from.into(), to: pulse.to.into(), track })?;
+    if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.to) {
+        // The outline of the isolated process says so once for all senders.
+        return None;
     }
+    if canvas.isolated.contains(&pulse.from) {
+        route.exit = route.entry;
+    }
+    Some(route)
 }
 
-/// Groups the routine messages of a beat by the way that `way_of` gives them.
-pub(crate) fn routes(beat: &Beat, way_of: impl Fn(&Pulse) -> Option<Curve>) -> Vec<Route> {
+/// Groups the routine messages of a beat by the route that `route_of` gives them.
+pub(crate) fn streams(beat: &Beat, route_of: impl Fn(&Pulse) -> Option<Route>) -> Vec<Stream> {
     let length = beat.to.time.since(beat.from.time).0.max(1) as f64;
-    let mut routes: Vec<Route> = Vec::new();
+    let mut streams: Vec<Stream> = Vec::new();
     for pulse in &beat.pulses {
-        let Some(way) = way_of(pulse) else { continue };
-        let arrives = pulse.time.since(beat.from.time).0 as f64 / length;
-        match routes.iter_mut().find(|route| (route.way, route.first.cargo) == (way, pulse.cargo)) {
-            Some(route) if route.arrivals.last().is_some_and(|last| arrives - last < TRAVEL) => {}
-            Some(route) => route.arrivals.push(arrives),
-            None => routes.push(Route { way, first: *pulse, arrivals: vec![arrives] }),
+        let Some(route) = route_of(pulse) else { continue };
+        let arrival = pulse.time.since(beat.from.time).0 as f64 / length;
+        match streams.iter_mut().find(|stream| stream.route == route && stream.first.cargo == pulse.cargo) {
+            Some(stream) if stream.arrivals.last().is_some_and(|last| arrival - last < TRAVEL) => {}
+            Some(stream) => stream.arrivals.push(arrival),
+            None => streams.push(Stream { route, first: *pulse, arrivals: vec![arrival] }),
         }
     }
-    routes
+    streams
 }

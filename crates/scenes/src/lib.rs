@@ -17,8 +17,9 @@
 //! A [`Picture`] is plain data, and a pure function of a [`Stage`], a beat, the cluster before and after it, and the
 //! beat's progress. The page, its exports and the tests all draw the same pictures; nothing here needs a browser.
 //!
-//! Each scene lays out a still picture on a `Canvas`. `script` says what moves during a beat, and `motion` turns both
-//! into frames. [`svg`] writes a picture as markup, with the colours of `static/css/scene.css`.
+//! `script` describes a beat without coordinates. A scene lays out a still picture on a `Canvas`, with a slot for each
+//! process's labels and tracks for messages. `motion` puts the script into them and makes the frames. [`svg`] writes a
+//! picture as markup, with the colours of `static/css/scene.css`.
 
 pub mod geometry;
 pub mod text;
@@ -30,9 +31,11 @@ mod canvas;
 mod clients;
 mod countdown;
 mod gauges;
+mod layout;
 mod links;
 mod machine;
 mod parts;
+mod place;
 mod sites;
 mod tier;
 
@@ -45,12 +48,14 @@ mod log;
 mod quorum;
 mod zookeeper;
 
-mod labels;
+mod highlights;
 mod lapse;
 mod motion;
-mod routes;
 mod script;
+mod slots;
 mod timing;
+mod tracks;
+mod travel;
 
 pub mod choice;
 pub mod clip;
@@ -64,18 +69,19 @@ pub use parts::{CROWN, HEART};
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use timing::{hold_millis, motion_millis, time_at};
 
-use canvas::{Answer, Canvas};
+use canvas::Canvas;
 use kraftscope_core::beats::{self, Beat, Countdown, Subject, Timeout};
-use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Rule;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
 use kraftscope_tutorials::Sign;
-use kraftscope_words::capital;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
+use kraftscope_words::{capital, t};
+use script::{Answer, Script};
 use std::rc::Rc;
 
 /// How many records of each log a scene needs.
@@ -183,14 +189,14 @@ pub struct Reply {
 }
 
 /// What a beat asks of the layout.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 struct Cues<'c> {
-    /// The processes to prefer.
-    cast: &'c [NodeId],
+    beat: Option<&'c Beat>,
+    script: &'c Script,
     /// The ballots that tallies count although the cluster does not yet.
     answers: &'c [Answer],
-    /// The partitions to highlight, the most important first.
-    partitions: &'c [TopicPartition],
+    /// Whether the picture is the one after the beat's change.
+    is_after: bool,
 }
 
 /// The caption of a beat in a scene that omits `hidden`. The page, screen readers, scripts and handouts all use it, so
@@ -215,13 +221,12 @@ impl<'a> Stage<'a> {
 
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
-        let partition = self.viewer.note.filter(|_| self.viewer.is_paused).and_then(script::partition_in);
-        let mut canvas = self.lay_out(
-            snapshot,
-            &snapshot.view,
-            time,
-            Cues { partitions: partition.as_slice(), ..Cues::default() },
-        );
+        let mut script = Script::default();
+        if self.viewer.is_paused {
+            script.partitions.extend(self.viewer.note.and_then(script::partition_in));
+        }
+        let cues = Cues { beat: None, script: &script, answers: &[], is_after: true };
+        let mut canvas = self.lay_out(snapshot, &snapshot.view, time, cues);
         cluster::traffic::flights(&mut canvas, &snapshot.view, time);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
         canvas.picture
@@ -233,11 +238,28 @@ impl<'a> Stage<'a> {
         caption::of(&self.words, &Beat { pulses, ..caption::without_hidden(beat, self.hidden) })
     }
 
+    /// The text under `scene.KEY`.
+    fn text(&self, key: &str) -> String {
+        self.fill(key, &[])
+    }
+
+    /// The same with a value for `{n}`.
+    fn count(&self, key: &str, n: impl ToString) -> String {
+        self.fill(key, &[("n", n.to_string())])
+    }
+
+    /// The same with these values.
+    fn fill(&self, key: &str, args: &[(&str, String)]) -> String {
+        t(self.words.lang, &format!("scene.{key}"), args)
+    }
+
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
     fn lay_out(&self, shown: &Snapshot, framing: &ClusterView, time: Time, cues: Cues<'_>) -> Canvas<'_> {
-        let (view, machines, Cues { cast, answers, partitions }) =
-            (&*shown.view, shown.machines.as_slice(), cues);
-        let scene = canvas::Scene { stage: self, view, machines, framing, time, cast, answers, partitions };
+        let view = &*shown.view;
+        let machines = &shown.machines;
+        let Cues { beat, script, answers, is_after } = cues;
+        let scene =
+            canvas::Scene { stage: self, view, machines, framing, time, beat, script, answers, is_after };
         let mut canvas = match self.subject {
             _ if !self.subject.exists(view) => parts::absent(&scene),
             Subject::Cluster => cluster::draw(&scene),
@@ -248,8 +270,7 @@ impl<'a> Stage<'a> {
             Subject::Group(group) => group::draw(&scene, group),
         };
         clients::unreadable_records(&scene, &mut canvas);
-        if canvas.grid.is_none() {
-            sites::tag_all(&scene, &mut canvas);
+        if self.subject != Subject::Cluster {
             links::draw(&mut canvas, view);
         }
         canvas

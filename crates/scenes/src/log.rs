@@ -1,6 +1,6 @@
 //! The Log scene: one replica, large, with its segments, their sizes and ages, and what a reader of it ends up with.
 
-use crate::canvas::{Canvas, Port, Scene, Slot, TEXT};
+use crate::canvas::{Canvas, Cell, Outline, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::text::{fit, fit_number, width_of};
@@ -160,7 +160,6 @@ fn cleaner(canvas: &mut Canvas<'_>, grid: Grid, dirty: Offset) {
     let stem = Shape::curve(Curve::line(tip, tip.by(0.0, 16.0)), Paint::Bad, 3.0);
     let mut shapes = vec![stem.faded(f64::from(u8::from(!canvas.narrow)))];
     shapes.extend(parts::pill(centre, &text, Paint::Bad, false));
-    canvas.cleaner = Some(Rect::around(centre, 2.0 * half, parts::PILL).grow(-1.5));
     canvas.add("cleaner", Layer::Note, None, shapes);
 }
 
@@ -198,7 +197,7 @@ fn heading(
     let height = (grid.lines - 1) as f64 * grid.pitch.1 + grid.cell.1;
     let log = Rect::new(area.x, grid.origin.y - 28.0, area.w, height + 56.0);
     let limits = gauges::describe(scene, canvas, (Some(replica.0), replica.1));
-    canvas.anchor(copy.broker, log, Port::Row(log.x + 40.0), &[&text, &limits]);
+    canvas.anchor(copy.broker, log, Outline::Card, &[&text, &limits]);
     canvas.target(
         Hit::Partition(row.partition),
         title.text_area().unwrap_or_default().grow(6.0),
@@ -319,7 +318,7 @@ fn records(
     let print = |usual| if row.remote.is_some() { Layer::Note } else { usual };
     for offset in grid.offsets() {
         let Some(area) = grid.area(offset) else { continue };
-        canvas.slots.push(Slot { partition, broker, offset, area });
+        canvas.cells.push(Cell { replica: crate::place::Replica { partition, broker }, offset, area });
         if offset <= log.end {
             let number = Shape::text(
                 area.at(0.5, 0.0).by(0.0, if canvas.narrow { -11.0 } else { -14.0 }),

@@ -1,20 +1,19 @@
 //! The frames of a beat.
 
-use crate::canvas::Answer;
-use crate::geometry::{Curve, Point, Rect};
-use crate::labels::Space;
-use crate::parts::ARROW;
-use crate::picture::{CROWN_KEY, Form, Hit, Item, Layer, MOVE, PASSED, Picture, Shape};
-use crate::script::{self, Flight, Mark, Script, Writer};
+use crate::canvas::Canvas;
+use crate::geometry::Point;
+use crate::highlights::{self, Mark};
+use crate::layout::space;
+use crate::picture::{Item, Layer, MOVE, Picture};
+use crate::place::Place;
+use crate::script::{Phase, Schedule, Script};
+use crate::slots::{self, Label};
 use crate::timing::{ease, time_at, within};
-use crate::{Cues, Snapshot, Stage, cluster, lapse, links};
-use kraftscope_core::beats::{Beat, Fact, Kind, Subject};
+use crate::travel::{self, Flight, Parcel};
+use crate::{Cues, Snapshot, Stage, cluster, countdown, lapse};
+use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::note::Note;
-use kraftscope_core::view::{ClusterView, member_node};
-use kraftscope_core::wire::Api;
-use kraftscope_words::caption::{Ballot, distinct};
 
 /// The part of a beat in which logs scroll to make room.
 const SCROLL: (f64, f64) = (0.0, 0.14);
@@ -22,103 +21,81 @@ const SCROLL: (f64, f64) = (0.0, 0.14);
 const MAX_SCROLLED_ROWS: usize = 200;
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
-/// The part of a beat that a label takes to appear.
+/// The part of a beat that a message's label takes to appear.
 const APPEAR: f64 = 0.1;
-/// How far the crown steps aside, so that it passes no name on its way to another lane.
-const CROWN_DETOUR: f64 = 100.0;
 
 /// A beat that is ready to be drawn at any progress.
 #[derive(Clone, Debug)]
 pub struct Take {
-    /// The cluster before the beat, the same scrolled as after it, and the cluster after it.
-    stills: [Picture; 3],
-    /// The last of these with the beat's ballots counted, if it has any.
+    /// The cluster before the beat.
+    first: Picture,
+    /// The same, scrolled as after the beat.
+    start: Picture,
+    /// The cluster after the beat.
+    end: Picture,
+    /// The same with the beat's ballots counted, if it has any.
     counted: Option<Picture>,
-    script: Script,
-    /// Whether this is a scene in which lanes or members change their order.
-    reorders: bool,
-    /// The marks, in their places.
-    marks: Vec<Item>,
-    /// The same for the marks that are shown before the change.
-    warnings: Vec<Item>,
-    /// The labels of messages and of the Cluster scene, each with the progress at which it appears.
-    labels: Vec<(f64, Item)>,
-}
-
-fn cast(beat: &Beat) -> Vec<NodeId> {
-    let named = |fact| match fact {
-        Fact::Note(Note::GroupMemberExpired { member, .. }) => member_node(member),
-        Fact::Note(
-            Note::SessionExpired { client, .. }
-            | Note::RemoteSegmentRead { consumer: client, .. }
-            | Note::RemoteReadTimedOut { consumer: client, .. },
-        ) => Some(client),
-        _ => None,
-    };
-    let parts = beat.main().flat_map(|part| [part.node, part.via.map(|via| via.from), named(part.fact)]);
-    distinct(parts.flatten().chain(beat.countdown.map(|countdown| countdown.node)))
-}
-
-/// The ballots that the beat begins with, because they cause it, and those that it ends with.
-fn answers(beat: &Beat, after: &ClusterView) -> [Vec<Answer>; 2] {
-    let decisive =
-        beat.main().filter(|_| matches!(beat.kind, Kind::Candidate | Kind::Elected)).filter_map(|part| {
-            let via =
-                part.via.filter(|via| !via.request && (via.is(Api::Vote) || via.is(Api::RequestVote)))?;
-            Some(Answer { voter: via.from, candidate: part.node?, is_yes: true })
-        });
-    let arrives = |it: &Ballot| !links::is_cut(after, it.voter, it.candidate);
-    let cast = script::ballots(beat).filter(arrives);
-    let cast =
-        cast.map(|it| Answer { voter: it.voter, candidate: it.candidate, is_yes: it.refusal.is_none() });
-    [decisive.collect(), cast.collect()]
+    schedule: Schedule,
+    flights: Vec<Flight>,
+    parcels: Vec<Parcel>,
+    marks: Vec<Mark>,
+    /// The marks that are shown before the change.
+    warnings: Vec<Mark>,
+    labels: Vec<Label>,
+    /// The places that move, each with the offset from its final to its initial position.
+    moves: Vec<(Place, Point)>,
+    /// The process that passes over the others, if they change their order.
+    lifted: Option<NodeId>,
+    texts: Vec<String>,
 }
 
 impl Stage<'_> {
     /// Prepares a beat in which something happens.
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
-        let cast = cast(beat);
-        let facts = beat.main().chain(beat.parts.iter().filter(|part| part.kind.is_some()));
-        let partitions: Vec<_> = facts.filter_map(script::partition_of).collect();
-        let cues = Cues { cast: &cast, answers: &[], partitions: &partitions };
-        let [decisive, cast_now] = answers(beat, &after.view);
-        // Only a timer that this beat ends is drawn, because any other would distract from the beat.
-        let ended = before.overdue(beat.from.time).filter(|it| !after.countdowns.contains(it));
-        let draw = |framing: &Snapshot| {
-            let mut canvas =
-                self.lay_out(before, &framing.view, beat.from.time, Cues { answers: &decisive, ..cues });
-            // On a phone and in the Cluster scene, the labels of the beat need the countdown's place.
-            let countdown = ended.filter(|_| !canvas.narrow && canvas.grid.is_none());
-            crate::countdown::draw(&mut canvas, countdown, beat.from.time);
-            canvas
-        };
+        let script = Script::of(self, beat, before, after);
+        let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: false };
         // A log that is cut short stays scrolled as it was, so that the records that go can be seen.
         let framing = if matches!(beat.kind, Kind::Truncate | Kind::Crash) { before } else { after };
-        let last = |answers| self.lay_out(after, &framing.view, beat.to.time, Cues { answers, ..cues });
-        let (start, end) = (draw(framing), last(&[]));
-        // Laying out a large cluster once more is not worth one row's scrolling.
-        let first = if before.view.partitions.len() > MAX_SCROLLED_ROWS {
-            start.picture.clone()
-        } else {
-            draw(before).picture
+        let lay_out_end = |answers| {
+            self.lay_out(after, &framing.view, beat.to.time, Cues { answers, is_after: true, ..cues })
         };
-        let mut script = Writer {
-            beat,
-            start: &start,
-            end: &end,
-            before: &before.view,
-            after: &after.view,
-            machines: &before.machines,
-            partition: None,
-            script: Script::default(),
-        }
-        .write();
-        script.marks.iter_mut().for_each(|mark| mark.label = self.viewer.rename(&self.words, &mark.label));
-        let labels = cluster::labels::place(&mut script, [&start, &end]);
-        let counted = (!cast_now.is_empty() && end.grid.is_none()).then(|| last(&cast_now).picture);
+        let end = lay_out_end(&[]);
+        let (warnings, callouts): (Vec<_>, Vec<_>) =
+            script.callouts.iter().partition(|callout| callout.phase == Phase::Warning);
+        let mut labels = slots::fill(&end, warnings.into_iter());
+        labels.extend(slots::fill(&end, callouts.into_iter()));
+        // Only a timer that this beat ends is drawn, because any other would distract from the beat.
+        let ended = before.overdue(beat.from.time).filter(|timer| !after.countdowns.contains(timer));
+        let is_footer_free = labels.iter().all(|label| label.place != Place::Scene);
+        let lay_out_start = |framing: &Snapshot| {
+            let cues = Cues { answers: &script.decisive_ballots, ..cues };
+            let mut canvas = self.lay_out(before, &framing.view, beat.from.time, cues);
+            if is_footer_free {
+                countdown::draw(&mut canvas, ended, beat.from.time);
+            }
+            canvas
+        };
+        let start = lay_out_start(framing);
+        // Laying out a large cluster once more is not worth one row's scrolling.
+        let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
+        let has_tally = matches!(self.subject, Subject::Quorum | Subject::Voters(_));
+        let moves = moves(&start, &end);
+        let flights = travel::flights(&script, &start, &end);
+        let parcels = travel::parcels(&script, &start, &end);
         Take {
-            reorders: matches!(self.subject, Subject::Partition(_) | Subject::Group(_)),
-            ..Take::new([first, start.picture, end.picture], counted, script, labels)
+            first: if is_large { start.picture.clone() } else { lay_out_start(before).picture },
+            counted: (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots).picture),
+            schedule: script.schedule(!flights.is_empty() || !parcels.is_empty()),
+            flights,
+            parcels,
+            marks: highlights::draw(&end, &script.highlights, "mark"),
+            warnings: highlights::draw(&start, &script.warnings, "warning"),
+            labels,
+            lifted: lifted(&moves),
+            moves,
+            texts: script.texts(),
+            start: start.picture,
+            end: end.picture,
         }
     }
 
@@ -151,187 +128,113 @@ impl Stage<'_> {
 
     /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
     pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
-        let time = time_at(beat, progress);
-        let mut canvas = self.lay_out(now, &now.view, time, Cues { cast: &cast(beat), ..Cues::default() });
-        match canvas.grid {
-            Some(_) => cluster::traffic::lapse(&mut canvas, &now.view, beat, progress),
-            None => lapse::draw(&mut canvas, beat, progress),
+        let script =
+            Script { cast: beat.countdown.iter().map(|timer| timer.node).collect(), ..Script::default() };
+        let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: true };
+        let mut canvas = self.lay_out(now, &now.view, time_at(beat, progress), cues);
+        lapse::draw_clock(&mut canvas, beat, progress);
+        if self.subject == Subject::Cluster {
+            cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
+        } else {
+            lapse::draw_traffic(&mut canvas, beat, progress);
         }
         canvas.picture
     }
 }
 
-/// What these marks draw besides their labels.
-fn frames(marks: &[Mark], name: &str) -> Vec<Item> {
-    let item = |(place, mark): (usize, &Mark)| {
-        Item::new(format!("{name} {place}"), Layer::Trail, mark.mover(), mark.shapes.clone())
-    };
-    marks.iter().enumerate().filter(|(_, mark)| !mark.shapes.is_empty()).map(item).collect()
+fn moves(start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<(Place, Point)> {
+    let mut moves = Vec::new();
+    for slot in &end.slots {
+        let Some(initial) = start.slots.iter().find(|initial| initial.place == slot.place) else { continue };
+        let offset = Point::new(initial.area.x - slot.area.x, initial.area.y - slot.area.y);
+        if offset.distance(Point::default()) > 1.0 {
+            moves.push((slot.place, offset));
+            // Its records move with it.
+            let replicas = end.cells.iter().map(|cell| Place::Replica(cell.replica));
+            moves.extend(
+                replicas
+                    .filter(|replica| replica.parent() == Some(slot.place))
+                    .take(1)
+                    .map(|replica| (replica, offset)),
+            );
+        }
+    }
+    moves
 }
 
-/// A free way, shortened until its arrowhead is on no text.
-fn clear_of_text(way: Curve, picture: &Picture) -> Curve {
-    let mut ends =
-        (16..=40).rev().map(|step| f64::from(step) / 40.0).filter(|_| matches!(way, Curve::Smooth(_)));
-    ends.find(|end| picture.is_clear(way.at(*end))).map_or(way, |end| way.until(end))
+/// The process that moves farthest.
+fn lifted(moves: &[(Place, Point)]) -> Option<NodeId> {
+    moves.iter().max_by_key(|(_, offset)| offset.y.abs() as u64)?.0.node()
 }
 
 impl Take {
-    fn new(
-        mut stills: [Picture; 3],
-        counted: Option<Picture>,
-        mut script: Script,
-        mut labels: Vec<(f64, Item)>,
-    ) -> Take {
-        let is_covered = |item: &Item| {
-            [Layer::Record, Layer::Note].contains(&item.layer)
-                && item
-                    .texts()
-                    .any(|(_, text)| script.covered.iter().any(|area| area.grow(-3.0).overlaps(&text)))
-        };
-        stills[2].items.retain(|item| !is_covered(item));
-        let mut space = Space::of(&stills[2]);
-        let mut marks = frames(&script.marks, "mark");
-        // A label is there while the picture changes, so it has to fit both states.
-        let others = stills[1].items.iter().chain(counted.iter().flat_map(|it| &it.items));
-        others.chain(&marks).for_each(|item| space.add(item));
-        space.reserve_slides(&stills[1], &stills[2]);
-        for flight in &mut script.flights {
-            flight.way = clear_of_text(flight.way, &stills[2]);
-            space.ways.push(flight.way);
-            space.reserve(Rect::around(flight.way.at(flight.reach().min(0.97)), 18.0, 18.0));
-            let legs = flight.way.legs().filter(|_| matches!(flight.way, Curve::Bends(_)));
-            legs.for_each(|(a, b)| space.reserve(Rect::spanning(a, b).grow(4.0)));
-            if flight.lost {
-                space.reserve(Rect::around(flight.way.at(flight.reach() / 2.0), 26.0, 22.0));
-            }
-        }
-        let (flights, carries) = (script.flights.iter().enumerate(), !script.parcels.is_empty());
-        labels.extend(
-            flights.filter_map(|(place, it)| Some((it.span.0, space.label_flight(place, it, carries)?))),
-        );
-        marks.extend(space.label_marks(&script.marks, "mark"));
-        let mut warnings = frames(&script.warnings, "warning");
-        warnings.extend(space.label_marks(&script.warnings, "warning"));
-        Take { stills, counted, script, reorders: false, marks, warnings, labels }
-    }
-
     /// The picture at `progress`, from 0 to 1. The last one is a complete still of the beat.
     pub fn frame(&self, progress: f64) -> Picture {
-        let changed = ease(within(progress, self.script.change));
-        let [first, start, end] = &self.stills;
-        let mut picture = if let Some(counted) = self.counted.as_ref().filter(|_| progress > COUNT.0) {
-            end.towards(counted, within(progress, COUNT))
-        } else if changed > 0.0 {
-            start.towards(end, changed)
-        } else {
-            first.towards(start, ease(within(progress, SCROLL)))
+        let changed = ease(within(progress, self.schedule.change));
+        let moved = within(changed, MOVE);
+        let mut picture = match &self.counted {
+            Some(counted) if progress > COUNT.0 => self.end.towards(counted, within(progress, COUNT)),
+            _ if changed > 0.0 => self.start.towards(&self.end, changed),
+            _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
         };
-        self.lift(&mut picture, changed);
-        for (place, flight) in self.script.flights.iter().enumerate().filter(|(_, it)| progress > it.span.0) {
-            draw_flight(&mut picture, (place, flight), ease(within(progress, flight.span)), changed);
+        for (index, flight) in self.flights.iter().enumerate() {
+            picture.items.extend(flight.items(index, progress, moved));
         }
-        for (place, parcel) in
-            self.script.parcels.iter().enumerate().filter(|(_, parcel)| progress > parcel.span.0)
-        {
-            let item = Item::new(format!("parcel {place}"), Layer::Cargo, None, parcel.shapes.clone());
-            let shift = parcel.way.at(ease(within(progress, parcel.span)));
-            picture.items.push(Item { shift, ..item.faded(1.0 - within(changed, (0.5, 1.0))) });
+        for (index, parcel) in self.parcels.iter().enumerate() {
+            let opacity = 1.0 - within(changed, (0.5, 1.0));
+            picture.items.extend(parcel.item(index, progress).map(|item| item.faded(opacity)));
         }
-        picture.make_way();
-        let warned = within(progress, SCROLL) * (1.0 - within(changed, (0.0, 0.5)));
-        let warnings = self.warnings.iter().filter(|_| warned > 0.0);
-        picture.items.extend(warnings.map(|it| it.clone().faded(warned)));
-        let marked = within(progress, self.script.reveal);
-        let marks = self.marks.iter().filter(|_| marked > 0.0);
-        picture.items.extend(marks.map(|it| self.follow(it.clone(), changed).faded(marked)));
-        let labels = self.labels.iter().filter(|(since, _)| progress > *since);
-        picture.items.extend(
-            labels.map(|(since, it)| it.clone().faded(within(progress, (*since, (since + APPEAR).min(1.0))))),
-        );
+        let warned = self.opacity(Phase::Warning, progress);
+        picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
+        for mark in &self.marks {
+            let item = self.follow(&mark.item, mark.place, moved);
+            picture.items.push(item.faded(self.opacity(Phase::Result, progress)));
+        }
+        for label in &self.labels {
+            let opacity = self.opacity(label.phase, progress);
+            picture.vacate_slot(label.place, opacity);
+            picture
+                .items
+                .push(self.follow(&label.item, label.place, moved).faded(within(opacity, (0.5, 1.0))));
+            if label.area.bottom() > picture.height {
+                picture.height = label.area.bottom() + space::HAIR;
+            }
+        }
+        if 0.0 < moved && moved < 1.0 {
+            self.lift(&mut picture);
+        }
         picture
     }
 
-    /// A mark at the place where its process is.
-    fn follow(&self, mark: Item, changed: f64) -> Item {
-        let mut movers = self.script.marks.iter().filter_map(|mark| mark.follows);
-        let by = movers.find(|(node, _)| mark.owner == Some(*node)).map(|(_, by)| by).unwrap_or_default();
-        // A label waits until its lane has arrived.
-        let opacity =
-            if by.y != 0.0 && mark.layer == Layer::Label { within(changed, (MOVE.1, 1.0)) } else { 1.0 };
-        let shift = if mark.layer == Layer::Label { Point::default() } else { by };
-        Item { shift: shift.towards(Point::default(), within(changed, MOVE)), ..mark.faded(opacity) }
+    /// What the labels of the last frame say, the most important first.
+    pub fn labels(&self) -> &[String] {
+        &self.texts
     }
 
-    /// Makes way for what changes its lane: the crown goes around the names, and what a lane passes over fades.
-    fn lift(&self, picture: &mut Picture, changed: f64) {
-        let aside = (changed / MOVE.0).min((1.0 - changed) / (1.0 - MOVE.1)).min(1.0);
-        if aside <= 0.0 || !self.reorders {
-            return;
-        }
-        let [_, start, end] = &self.stills;
-        let crown = |it: &Picture| it.items.iter().find(|it| it.key == CROWN_KEY).map(|it| it.owner);
-        let is_handed_over = crown(start).zip(crown(end)).is_some_and(|(a, b)| a != b);
-        let moves = end.targets.iter().filter_map(|to| {
-            let (Hit::Node(node), from) = (to.hit, start.targets.iter().find(|it| it.hit == to.hit)?) else {
-                return None;
-            };
-            let is_marked = self.script.marks.iter().any(|mark| mark.mover() == Some(node));
-            let swept = Rect {
-                y: from.area.y.min(to.area.y),
-                h: to.area.h + (to.area.y - from.area.y).abs(),
-                ..to.area
-            };
-            (from.area.y != to.area.y).then_some(((is_marked, (to.area.y - from.area.y).abs()), node, swept))
-        });
-        // The lane that stays visible is the one that the beat is about, or else the one that goes farthest.
-        let mover = moves.reduce(|best, it| if it.0 > best.0 { it } else { best });
-        for item in &mut picture.items {
-            let is_under = |swept: Rect, shape: &Shape| match shape.form {
-                Form::Icon(_, at, ..) => swept.contains(at),
-                _ => shape.text_area().is_some_and(|text| text.overlaps(&swept)),
-            };
-            let is_passed = |swept: Rect| item.shapes.iter().any(|shape| is_under(swept, shape));
-            match mover {
-                _ if item.key == CROWN_KEY && is_handed_over => item.shift.x -= CROWN_DETOUR * ease(aside),
-                Some((_, node, _)) if item.owner == Some(node) => item.layer = item.layer.max(Layer::Cargo),
-                Some((_, _, swept)) if is_passed(swept) => item.opacity *= 1.0 - (1.0 - PASSED) * aside,
-                _ => {}
-            }
+    /// How far the labels and marks of a phase have appeared.
+    fn opacity(&self, phase: Phase, progress: f64) -> f64 {
+        let Schedule { change, reveal, has_travel } = self.schedule;
+        match phase {
+            Phase::Warning => within(progress, SCROLL) - within(progress, (change.0, reveal.0)),
+            Phase::Result => within(progress, reveal),
+            _ if !has_travel => within(progress, reveal),
+            _ => within(progress, (phase.span().0, phase.span().0 + APPEAR)),
         }
     }
-}
 
-fn draw_flight(picture: &mut Picture, (place, flight): (usize, &Flight), along: f64, changed: f64) {
-    let way = flight.way.until(along * flight.reach());
-    // The arrowhead is left out while it would lie inside its sender or pass over a text.
-    let has_head = along >= 1.0
-        || (way.length() > 12.0 && (matches!(way, Curve::Bends(_)) || picture.is_clear(way.end())));
-    let mut add = |part: &str, layer, shift, opacity, shapes| {
-        let item = Item::new(format!("flight {place} {part}"), layer, None, shapes);
-        picture.items.push(Item { shift, opacity, title: flight.api, ..item });
-    };
-    let tip = way.end();
-    // A lane is a solid line, which tells it from the dotted lanes of heartbeats.
-    let is_lane = matches!(way, Curve::Bends(_));
-    let trail = Shape::curve(way, flight.tone, if is_lane { 2.0 } else { 3.0 });
-    let mut shapes = vec![if is_lane { trail } else { trail.dotted() }];
-    if flight.lost && along >= 1.0 {
-        shapes.extend(links::cut_sign(tip));
-    } else if has_head {
-        shapes.push(Shape::new(
-            Form::Icon(ARROW, tip, if is_lane { 0.7 } else { 1.0 }, way.heading()),
-            flight.tone,
-        ));
+    /// An item at the position that its place has reached.
+    fn follow(&self, item: &Item, place: Place, moved: f64) -> Item {
+        let offset =
+            self.moves.iter().find(|entry| entry.0 == place).map(|entry| entry.1).unwrap_or_default();
+        Item { shift: offset.towards(Point::default(), moved), ..item.clone() }
     }
-    add("trail", Layer::Trail, Point::default(), 1.0, shapes);
-    if let Some(token) = &flight.token {
-        // What was lost stays in sight, just before the place where it was stopped.
-        let (at, gone) =
-            if flight.lost { (way.at(0.5), 0.0) } else { (tip, within(changed.min(along), (0.9, 1.0))) };
-        // In a lane, it stays clear of the names at both ends.
-        let margin = (12.0 / flight.way.length().max(1.0)).min(0.5);
-        let at = if is_lane && !flight.lost { flight.way.at(along.clamp(margin, 1.0 - margin)) } else { at };
-        add("token", Layer::Cargo, at, 1.0 - gone, vec![token.clone()]);
+
+    /// Raises the lane that changes its place above the lanes that it passes.
+    fn lift(&self, picture: &mut Picture) {
+        let Some(node) = self.lifted else { return };
+        let own = picture.painted().into_iter().filter(|item| item.owner == Some(node));
+        let raised: Vec<Item> = own.map(|item| Item { layer: Layer::Label, ..item.clone() }).collect();
+        picture.items.retain(|item| item.owner != Some(node) || item.opacity <= 0.0);
+        picture.items.extend(raised);
     }
 }

@@ -1,8 +1,10 @@
 //! What several scenes draw: records, pills, session rings, clients, cut links and the countdown.
 
-use crate::canvas::{Canvas, Port, Scene, TEXT};
+use crate::Stage;
+use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
+use crate::place::Replica;
 use crate::text::{bold_width_of, fit, fit_number, width_of};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::transactional::Phase;
@@ -179,13 +181,13 @@ pub(crate) fn key_paint(key: Text) -> Paint {
 }
 
 /// A record's two lines of text: key and value, or what else the entry is.
-pub(crate) fn record_lines(canvas: &Canvas<'_>, cell: &CellView) -> (String, String) {
+pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, String) {
     let key = cell.record.map(|record| record.key.to_string()).unwrap_or_default();
     match cell.marker {
-        Some(TransactionFate::Committed) => (canvas.say("marker.commit"), String::new()),
-        Some(_) => (canvas.say("marker.abort"), String::new()),
-        None if cell.record.is_some_and(|record| record.is_no_op()) => (String::new(), canvas.say("no-op")),
-        None if cell.tombstone => (key, canvas.say("tombstone")),
+        Some(TransactionFate::Committed) => (stage.text("marker.commit"), String::new()),
+        Some(_) => (stage.text("marker.abort"), String::new()),
+        None if cell.record.is_some_and(|record| record.is_no_op()) => (String::new(), stage.text("no-op")),
+        None if cell.tombstone => (key, stage.text("tombstone")),
         None if key.is_empty() => (cell.value.to_string(), String::new()),
         None => (key, cell.value.to_string()),
     }
@@ -196,7 +198,7 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     if canvas.grid.is_some() {
         return crate::cluster::record(area, cell, look);
     }
-    let (mut first, mut second) = record_lines(canvas, cell);
+    let (mut first, mut second) = record_lines(canvas.stage, cell);
     let key = cell.record.map(|record| record.key).unwrap_or_default();
     let (mut fill, mut ink) = (
         if canvas.by_key && !key.is_empty() { key_paint(key) } else { Paint::Record(cell.epoch.0 as u8) },
@@ -234,8 +236,8 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     if (area.h < 34.0 || (!canvas.by_key && width_of(&first, TEXT) > area.w)) && !second.is_empty() {
         first = std::mem::take(&mut second);
     }
-    let [first, second] = [first, second].map(|text| fit_number(&text, area.w - 2.0, TEXT));
-    let size = if area.h > 70.0 { (area.w / 5.0).clamp(18.0, 24.0).round() } else { TEXT };
+    let [first, second] = [first, second].map(|text| fit_number(&text, area.w - 2.0, canvas.fonts.text));
+    let size = if area.h > 70.0 { (area.w / 5.0).clamp(18.0, 24.0).round() } else { canvas.fonts.text };
     let apart = if first.is_empty() || second.is_empty() { 0.0 } else { size * 0.6 };
     let line =
         |text: &str, dy: f64, size: f64| Shape::text(area.middle().by(0.0, dy), text, size, ink).centred();
@@ -245,13 +247,17 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         Shape::rect(area, 7.0, Paint::Hatch).faded(f64::from(u8::from(is_hatched))),
         edge,
         if width_of(&first, size) * BOLD > area.w {
-            line(&first, -apart, TEXT)
+            line(&first, -apart, canvas.fonts.text)
         } else {
             line(&first, -apart, size).bold()
         }
         .fitted(area.w + 2.0),
-        line(&second, apart, if cell.removed || width_of(&second, size) > area.w { TEXT } else { size })
-            .fitted(area.w + 2.0),
+        line(
+            &second,
+            apart,
+            if cell.removed || width_of(&second, size) > area.w { canvas.fonts.text } else { size },
+        )
+        .fitted(area.w + 2.0),
     ]
 }
 
@@ -263,6 +269,9 @@ pub(crate) fn stored(
     cell: &CellView,
     look: Look,
 ) {
+    if canvas.removed.contains(&(Replica { partition, broker }, cell.offset)) {
+        return;
+    }
     let key = format!(
         "record {}-{} {broker} {} {}",
         partition.topic.0, partition.partition, cell.offset, cell.epoch
@@ -273,7 +282,7 @@ pub(crate) fn stored(
 
 /// A record in words.
 pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> String {
-    let (first, second) = record_lines(canvas, cell);
+    let (first, second) = record_lines(canvas.stage, cell);
     let state = if cell.removed {
         "removed"
     } else if look.committed {
@@ -297,7 +306,7 @@ pub(crate) fn card(
     let mut lines: Vec<(String, Paint)> = ailment.into_iter().chain(lines.iter().cloned()).collect();
     let facts: Vec<&str> = lines.iter().map(|(text, _)| text.as_str()).collect();
     if let Some(node) = node {
-        canvas.anchor(node, area, Port::Card, &facts);
+        canvas.anchor(node, area, Outline::Card, &facts);
     }
     let (pad, size) = if canvas.narrow { (8.0, TEXT) } else { (13.0, 18.0) };
     let top = if canvas.narrow { 14.0 } else { 20.0 };
@@ -406,8 +415,9 @@ pub(crate) fn head(lane: Rect, width: f64, health: Health) -> Shape {
 }
 
 /// A frame that draws the eye to a process.
-pub(crate) fn halo(area: Rect, port: Port, paint: Paint) -> Shape {
-    let (gap, radius) = if port == Port::Circle { (9.0, area.w) } else { (0.5, (area.h / 3.0).min(12.0)) };
+pub(crate) fn halo(area: Rect, outline: Outline, paint: Paint) -> Shape {
+    let (gap, radius) =
+        if outline == Outline::Circle { (9.0, area.w) } else { (0.5, (area.h / 3.0).min(12.0)) };
     Shape::rect(area.grow(gap), radius, Paint::None).edged(paint, 3.5)
 }
 

@@ -1,29 +1,23 @@
 //! A picture as plain data, and the blend of two pictures.
 
 use crate::geometry::{Curve, Point, Rect};
+use crate::place::Place;
 use crate::text::{bold_width_of, fit, fit_bold, width_of};
 use crate::timing::within;
 use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
 use kraftscope_core::node::Timer;
 use kraftscope_core::znode::Path;
 
-/// The key of the countdown's item.
-pub(crate) const COUNTDOWN_KEY: &str = "countdown";
-/// The key of the crown that moves from one lane to another.
-pub(crate) const CROWN_KEY: &str = "crown";
 /// The prefix of the key of every gauge's item.
 pub(crate) const GAUGE_KEY: &str = "gauge";
 
 /// Bold words are at most this much wider than regular ones.
 pub(crate) const BOLD: f64 = 1.1;
 
-/// The parts of a change in which things fade out, move and fade in. They hardly overlap, so texts do not meet.
-const FADE_OUT: (f64, f64) = (0.0, 0.4);
+/// The parts of a change in which things fade out, move and fade in. They do not overlap, so texts do not meet.
+const FADE_OUT: (f64, f64) = (0.0, 0.2);
 pub(crate) const MOVE: (f64, f64) = (0.2, 0.8);
-const FADE_IN: (f64, f64) = (0.6, 1.0);
-
-/// The opacity of what something is passing over.
-pub(crate) const PASSED: f64 = 0.15;
+const FADE_IN: (f64, f64) = (0.8, 1.0);
 
 /// A colour, by its meaning. `static/css/scene.css` has a class for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,7 +111,7 @@ pub enum Layer {
     Wire,
     Body,
     Record,
-    /// Small print around the records, which fades while something passes over it.
+    /// Small print around the records.
     Note,
     Marker,
     Trail,
@@ -221,6 +215,11 @@ pub struct Picture {
     pub items: Vec<Item>,
     /// What can be clicked; later targets lie above earlier ones.
     pub targets: Vec<Target>,
+}
+
+/// The key of what a slot shows while it has no label.
+pub(crate) fn idle_key(place: Place) -> String {
+    format!("idle {place}")
 }
 
 impl Shape {
@@ -419,35 +418,11 @@ impl Picture {
         self
     }
 
-    /// Whether an arrowhead or a sign at this point is on no text.
-    pub(crate) fn is_clear(&self, at: Point) -> bool {
-        self.items.iter().flat_map(Item::texts).all(|(_, text)| !text.overlaps(&Rect::around(at, 24.0, 24.0)))
-    }
-
-    /// Fades the small print that a record or a message is passing over.
-    pub(crate) fn make_way(&mut self) {
-        let moving = self
-            .items
-            .iter()
-            .filter(|it| [Layer::Trail, Layer::Cargo].contains(&it.layer) && !it.key.starts_with("mark"));
-        let covers: Vec<Rect> = moving
-            .filter(|item| item.opacity > 0.0)
-            .flat_map(|item| {
-                item.shapes.iter().filter_map(|shape| match shape.form {
-                    Form::Box(area, _) => {
-                        Some(Rect::around(area.middle().by(item.shift.x, item.shift.y), area.w, area.h))
-                    }
-                    Form::Icon(_, at, scale, _) => {
-                        Some(Rect::around(at.by(item.shift.x, item.shift.y), 22.0 * scale, 22.0 * scale))
-                    }
-                    _ => None,
-                })
-            })
-            .collect();
-        for note in self.items.iter_mut().filter(|item| item.layer == Layer::Note) {
-            if note.texts().any(|(_, text)| covers.iter().any(|cover| cover.overlaps(&text))) {
-                note.opacity *= PASSED;
-            }
+    /// Replaces what a slot shows while it has no label. `progress` is that of the label's appearance.
+    pub(crate) fn vacate_slot(&mut self, place: Place, progress: f64) {
+        let key = idle_key(place);
+        for item in self.items.iter_mut().filter(|item| item.key == key) {
+            item.opacity *= 1.0 - within(progress, (0.0, 0.5));
         }
     }
 

@@ -1,7 +1,7 @@
 //! The Quorum scene: the voters of a Raft election on a ring. They are the KRaft controllers, or in kafkaraft mode the
 //! replicas of one partition.
 
-use crate::canvas::{Canvas, Port, Scene, TEXT};
+use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
 use crate::picture::{Layer, Paint, Shape};
@@ -215,7 +215,7 @@ fn circle(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, are
         }
     });
     let epoch = canvas.count("epoch", voter.epoch);
-    canvas.anchor(id, area, Port::Circle, &[&role, &epoch]);
+    canvas.anchor(id, area, Outline::Circle, &[&role, &epoch]);
     let is_up = voter.health == Health::Up;
     let (ring, left) = match voter.timer.filter(|_| is_up && scene.shows(Sign::Votes)) {
         _ if leads && is_up => (Paint::Lead, 1.0),
@@ -430,7 +430,7 @@ fn phases(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], 
     };
     let running = || voters.iter().filter(|voter| voter.health == Health::Up);
     // Several attempts can be under way, and the one that the beat is about counts.
-    let acting = running().filter(|voter| scene.cast.contains(&voter.id)).map(phase).max();
+    let acting = running().filter(|voter| scene.script.cast.contains(&voter.id)).map(phase).max();
     let now = acting.filter(|phase| *phase > 0).or_else(|| running().map(phase).max()).unwrap_or_default();
     let area = canvas.area;
     for (place, name) in PHASES.into_iter().enumerate() {

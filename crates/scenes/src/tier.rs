@@ -79,6 +79,24 @@ fn boxes(view: &ClusterView, row: &PartitionView, mut excess: usize) -> Vec<Segm
     boxes
 }
 
+/// The area of the latest remote segment with this offset, preferably in the leader's history.
+pub(crate) fn segment_area(canvas: &Canvas<'_>, offset: Offset) -> Option<Rect> {
+    let boxes = canvas.remote.iter().filter(|segment| (segment.first.base..segment.end).contains(&offset));
+    boxes.max_by_key(|segment| !segment.first.diverges).map(|segment| segment.area)
+}
+
+/// The areas of the remote segments that have some of these records.
+pub(crate) fn segment_areas(
+    canvas: &Canvas<'_>,
+    records: crate::place::Records,
+) -> impl Iterator<Item = Rect> {
+    let boxes = canvas
+        .remote
+        .iter()
+        .filter(move |segment| segment.first.base < records.to && records.from < segment.end);
+    boxes.map(|segment| segment.area)
+}
+
 /// `4–7`, for the offsets from `from` up to but not including `to`.
 fn range(from: Offset, to: Offset) -> String {
     if to > from.next() { format!("{from}–{}", to.0 - 1) } else { from.to_string() }
@@ -139,7 +157,6 @@ pub(crate) fn draw(
     let (key, paint) = problem.unwrap_or(("tier.store", Paint::Blue));
     let (name, status, corner) = (canvas.say("tier"), canvas.say(key), area.at(0.0, 0.0));
     canvas.target(Hit::Store, area, format!("{name}, {status}"));
-    canvas.tier = Some(area);
     canvas.add("tier", Layer::Body, None, vec![Shape::rect(area, 12.0, Paint::Panel).edged(paint, 1.5)]);
     let (cloud, named, below) = match narrow {
         true => {

@@ -1,6 +1,6 @@
 //! The Quorum scene in ZooKeeper mode: the ensemble, the ephemeral znodes, and the brokers that own and watch them.
 
-use crate::canvas::{Canvas, Port, Scene, TEXT};
+use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -37,7 +37,6 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let znodes = view.ensemble.as_ref().map(|ensemble| ensemble.znodes.as_slice()).unwrap_or_default();
     let znode = |path: Path| znodes.iter().find(|znode| znode.path == path);
     let seat = Rect::around(panel.at(0.5, 0.0).by(0.0, 110.0), 260.0, 52.0);
-    canvas.control = Some(Rect::new(seat.x, seat.y, seat.w, panel.bottom() - seat.y));
     let epoch = znode(Path::ControllerEpoch)
         .and_then(|znode| if let Data::Epoch(epoch) = znode.data { Some(epoch) } else { None });
     controller_znode(&mut canvas, seat, znode(Path::Controller), epoch.unwrap_or_default());
@@ -146,7 +145,7 @@ fn draw_broker(
             None if watches => (canvas.say("watching"), Paint::Quiet),
             None => (String::new(), Paint::Quiet),
         });
-    canvas.anchor(broker.id, area, Port::Card, &[&role]);
+    canvas.anchor(broker.id, area, Outline::Card, &[&role]);
     let centred = |text: String, y: f64, size: f64, paint| {
         Shape::text(Point::new(area.middle().x, area.y + y), fit(&text, area.w - 4.0, size), size, paint)
             .centred()

@@ -3,7 +3,7 @@
 use super::legend::{self, Entry};
 use super::state::State;
 use super::{LINE, NAME, Phrase, SMALL, describe, links, seconds};
-use crate::canvas::{Anchor, Canvas, Port};
+use crate::canvas::{Anchor, Canvas, Outline};
 use crate::geometry::{Point, Rect};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::{gauges, parts};
@@ -111,7 +111,7 @@ fn body(
         };
         legend::note(canvas, Entry::Dashed(key));
     }
-    canvas.anchors.push(Anchor { node: broker.id, area, port: Port::Card });
+    canvas.anchors.push(Anchor { place: broker.id.into(), area, outline: Outline::Card });
     let gauges = gauges::describe(state.scene, canvas, (None, broker.id));
     canvas.target(Hit::Node(broker.id), area, describe::broker(canvas, broker, &[status.whole(), &gauges]));
     let left = parts::session_left(state.scene, broker.id).unwrap_or(0.0);

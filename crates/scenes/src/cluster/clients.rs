@@ -2,7 +2,7 @@
 
 use super::state::State;
 use super::{Frame, LINE, NAME, Phrase, describe, links};
-use crate::canvas::{Anchor, Canvas, Port};
+use crate::canvas::{Anchor, Canvas, Outline};
 use crate::clients::{bar, holdup};
 use crate::geometry::{Point, Rect};
 use crate::lanes::high_watermark;
@@ -157,7 +157,8 @@ fn pick<'c, T>(
     most: usize,
 ) -> Vec<&'c T> {
     let is_wanted = |it: &&T| {
-        state.scene.cast.contains(&id(it)) || state.scene.stage.viewer.selected == Some(Hit::Node(id(it)))
+        state.scene.script.cast.contains(&id(it))
+            || state.scene.stage.viewer.selected == Some(Hit::Node(id(it)))
     };
     let mut picked: Vec<&T> =
         all.iter().filter(is_wanted).chain(all.iter().filter(|it| !is_wanted(it))).take(most).collect();
@@ -372,7 +373,7 @@ fn card(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, card: &Card, area: R
         );
     }
     canvas.add(id.to_string(), Layer::Body, Some(id), shapes);
-    canvas.anchors.push(Anchor { node: id, area, port: Port::Card });
+    canvas.anchors.push(Anchor { place: id.into(), area, outline: Outline::Card });
     canvas.grid_mut().clients.push((id, area));
     canvas.target(Hit::Node(id), area, card.description.clone());
     let held = holdup(state.scene, canvas, (id, card.health));

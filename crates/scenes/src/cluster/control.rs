@@ -2,7 +2,7 @@
 
 use super::state::State;
 use super::{LINE, NAME, Phrase, SMALL, describe, links};
-use crate::canvas::{Anchor, Canvas, Port};
+use crate::canvas::{Anchor, Canvas, Outline};
 use crate::geometry::{Point, Rect};
 use crate::parts::{self, CROSS, PAUSE};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -101,9 +101,7 @@ pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, band: Ban
     canvas.add("band", Layer::Ground, None, vec![Shape::rect(area, 14.0, Paint::Heart).faded(0.11)]);
     canvas.grid_mut().band = area;
     if view.ensemble.is_some() {
-        canvas.ensemble = Some(area);
     } else {
-        canvas.control = Some(area);
     }
     let controllers = view.controllers.iter().map(|it| controller(canvas, view, it));
     let servers: Vec<Server> =
@@ -229,7 +227,7 @@ fn server(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, server: Server, ar
         _ if server.is_active => body.edged(Paint::Heart, 2.5),
         _ => body.edged(Paint::Line, 1.5),
     }];
-    canvas.anchors.push(Anchor { node: id, area, port: Port::Card });
+    canvas.anchors.push(Anchor { place: id.into(), area, outline: Outline::Card });
     canvas.grid_mut().servers.push((id, area));
     if server.is_active {
         canvas.grid_mut().active = Some(area.at(0.5, 1.0));

@@ -10,7 +10,6 @@ mod clients;
 mod control;
 mod describe;
 mod grid;
-pub(crate) mod labels;
 mod legend;
 mod links;
 mod matrix;
@@ -90,7 +89,8 @@ impl Frame {
     fn canvas<'a>(self, scene: &Scene<'a, '_>) -> Canvas<'a> {
         let picture =
             Picture { width: self.width, height: self.height, scale: self.scale, ..Picture::default() };
-        let mut canvas = Canvas::blank(scene, picture, Rect::new(0.0, 0.0, self.width, self.strip().y));
+        let mut canvas =
+            Canvas::blank(scene, picture, Rect::new(0.0, 0.0, self.width, self.strip().y), self.strip());
         canvas.narrow = self.narrow;
         canvas.grid = Some(Grid::new(self.strip(), self.bus() - 4.0));
         let line = Rect::new(14.0, self.strip().bottom(), self.width - 28.0, legend::HEIGHT);

@@ -4,7 +4,7 @@ use super::grid::OpenRow;
 use super::legend::{self, Entry};
 use super::state::{Condition, Row, State};
 use super::{Frame, LINE, NAME, Phrase, SMALL, describe};
-use crate::canvas::{Canvas, Slot};
+use crate::canvas::{Canvas, Cell};
 use crate::geometry::{Curve, Point, Rect};
 use crate::lanes::{crowned, high_watermark, look};
 use crate::parts::{CROSS, CROWN, Look, PAUSE, TICK, record_label};
@@ -254,7 +254,7 @@ fn records(
     let edge = |offset: u64| area.x + SIGN + (offset - first) as f64 * (width + RECORD_GAP);
     for offset in (first..first + count).map(Offset) {
         let slot = Rect::new(edge(offset.0), area.y + 5.0, width, area.h - 10.0);
-        canvas.slots.push(Slot { partition, broker, offset, area: slot });
+        canvas.cells.push(Cell { replica: crate::place::Replica { partition, broker }, offset, area: slot });
         if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
             let look = look(state.scene, row.view, copy, cell);
             explain(canvas, cell);

@@ -200,12 +200,12 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     pub(super) fn highlighted(&self) -> Option<&Row<'v>> {
         let selected = self.scene.stage.viewer.selected.and_then(Hit::partition);
         let find = |partition| self.rows.iter().find(|row| row.view.partition == partition);
-        self.scene.partitions.first().copied().and_then(find).or_else(|| selected.and_then(find))
+        self.scene.script.partitions.first().copied().and_then(find).or_else(|| selected.and_then(find))
     }
 
     /// Whether a row is highlighted, or is another one that the beat is about.
     pub(super) fn is_lit(&self, partition: TopicPartition) -> bool {
-        self.scene.partitions.contains(&partition)
+        self.scene.script.partitions.contains(&partition)
             || self.highlighted().is_some_and(|it| it.view.partition == partition)
     }
 
@@ -217,7 +217,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
         let worst = || {
             let framing = self.scene.framing;
             let lacks = |row: &PartitionView| row.copies.iter().filter(|it| it.health != Health::Up).count();
-            let in_cast = |id: NodeId| self.scene.cast.contains(&id);
+            let in_cast = |id: NodeId| self.scene.script.cast.contains(&id);
             let rank = |row: &&PartitionView| {
                 let is_bystander = (!row.leader.is_some_and(in_cast), !row.replicas.iter().any(in_cast));
                 (row.leader.is_some(), row.accepts_acks_all, lacks(row) == 0, is_bystander)

@@ -243,7 +243,9 @@ fn open_row(
     let fitting = (((area.w - label + gap) / (CELL.0 + gap)) as usize).max(1);
     // The leader and the replicas in the beat matter most.
     let mut brokers: Vec<NodeId> = open.view.copies.iter().map(|copy| copy.broker).collect();
-    sort::by_key(&mut brokers, |id| (!state.scene.cast.contains(id), open.view.leader != Some(*id), *id));
+    sort::by_key(&mut brokers, |id| {
+        (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id)
+    });
     brokers.truncate(fitting);
     sort::by_key(&mut brokers, |id| *id);
     let cell = ((area.w - label + gap) / brokers.len().max(1) as f64 - gap).min(CELL.1).floor();

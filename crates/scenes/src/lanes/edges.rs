@@ -12,9 +12,7 @@ use kraftscope_tutorials::Sign;
 /// Draws the controller and the clients around the lanes, and returns the area between them.
 pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&PartitionView>) -> Rect {
     let (area, view) = (canvas.area, scene.view);
-    if canvas.narrow {
-        canvas.channels = Some((area.x + 1.0, area.right() - 1.0));
-    }
+    if canvas.narrow {}
     let between_channels = Rect { x: area.x + 14.0, w: area.w - 28.0, ..area };
     if scene.is_bare() {
         return between_channels;
@@ -76,7 +74,6 @@ fn ensemble(canvas: &mut Canvas<'_>, view: &ClusterView) -> f64 {
         if parts::has_majority(view) { ("sessions", Paint::Quiet) } else { ("no-majority", Paint::Bad) };
     let (title, line) = (("ZooKeeper".to_owned(), Paint::Heart), (canvas.say(line.0), line.1));
     parts::card(canvas, "ensemble", (None, Health::Up), area, title, &[line]);
-    canvas.ensemble = Some(area);
     area.h + 8.0
 }
 
@@ -110,7 +107,6 @@ fn zookeeper_controller(
 
 fn controller(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, row: &PartitionView) {
     let (view, words) = (scene.view, scene.stage.words);
-    canvas.control = Some(area);
     let leader = row
         .leader
         .map(|leader| if area.w < 150.0 { leader.number().to_string() } else { words.node(leader) })

@@ -1,7 +1,7 @@
 //! The lanes of the Logs scene.
 
 use super::{CELL_GAP, Sizes, Window, framed, readers, records, ruler};
-use crate::canvas::{Canvas, Port, Scene, TEXT};
+use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::text::{fit, fit_partition, width_of};
@@ -42,9 +42,8 @@ pub(super) fn draw(
                 area.at(0.0, 0.5).by(12.0, 13.0),
             )
         };
-        canvas.lanes.push((row.partition, area));
         let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
-        canvas.anchor(copy.broker, area, Port::Row(area.x + 130.0), &[&name, &home, &limits]);
+        canvas.anchor(copy.broker, area, Outline::Card, &[&name, &home, &limits]);
         let title = Shape::text(named, fit_partition(&name, 136.0, 18.0), 18.0, Paint::Ink).bold();
         canvas.target(
             Hit::Partition(row.partition),

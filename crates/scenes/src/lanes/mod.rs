@@ -6,7 +6,7 @@ mod replicas;
 
 pub(crate) use replicas::crowned;
 
-use crate::canvas::{Canvas, Scene, Slot, TEXT};
+use crate::canvas::{Canvas, Cell, Scene, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::parts::{self, Look};
 use crate::picture::{BOLD, Layer, Paint, Shape};
@@ -240,7 +240,7 @@ fn records(
     for offset in window.offsets() {
         let area =
             Rect::new(window.edge(offset), lane.y + sizes.inset.1, window.pitch - CELL_GAP, sizes.cell.1);
-        canvas.slots.push(Slot { partition, broker, offset, area });
+        canvas.cells.push(Cell { replica: crate::place::Replica { partition, broker }, offset, area });
         if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
             parts::stored(canvas, (partition, broker), area, cell, look(scene, row, copy, cell));
             if has_epochs && epoch.replace(cell.epoch) != Some(cell.epoch) {

@@ -1,11 +1,11 @@
 //! The lanes of the Partition scene: the replicas, the ISR around them and the high watermark through them.
 
 use super::{CELL_GAP, Sizes, Window, framed, high_watermark, readers, records, ruler};
-use crate::canvas::{Canvas, Port, Scene, TEXT};
+use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::gauges;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::{self, CROWN};
-use crate::picture::{BOLD, CROWN_KEY, Hit, Layer, Paint, Shape};
+use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::text::{fit_partition, width_of};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::ReplicationPlane;
@@ -199,8 +199,6 @@ fn status(
 /// The site or the rack of a replica. The leader, or else a site's first replica, counts the records that are only there.
 fn location(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, (id, lane): (NodeId, Rect)) {
     if let Some(site) = scene.view.site_of(id) {
-        let mut brokers = row.leader.into_iter().chain(row.copies.iter().map(|copy| copy.broker));
-        crate::sites::tag(scene, canvas, id, brokers.find(|it| site.nodes.contains(it)) == Some(id));
     } else if let Some(rack) = scene.view.brokers.iter().find(|it| it.id == id).and_then(|it| it.rack_name) {
         let at = lane.at(1.0, 0.0).by(-8.0, if canvas.narrow { 13.0 } else { -11.0 });
         let tag = Shape::text(at, canvas.count("cluster.rack", rack), TEXT, Paint::Quiet).aligned(1.0);
@@ -224,7 +222,7 @@ fn broker(
     let (health, limits) =
         (scene.health(row.partition, copy), gauges::describe(scene, canvas, (Some(row.partition), id)));
     let facts = [text.clone(), place.clone(), canvas.count("log-end", copy.log.end), limits];
-    let port = Port::Row(area.x + if canvas.narrow { area.w - 30.0 } else { sizes.inset.0 - 26.0 });
+    let port = Outline::Card;
     canvas.anchor(id, area, port, &facts.each_ref().map(String::as_str));
     let (ring, named, below, size, right) = if canvas.narrow {
         let line = area.at(0.0, 0.0).by(0.0, 13.0);
@@ -261,7 +259,7 @@ fn broker(
     if leads || believes {
         let paint = if leads && health == Health::Up { Paint::Lead } else { Paint::Faint };
         // On a phone there is no room for the crown to pass the names on its way to the next leader.
-        let key = if leads && !canvas.narrow { CROWN_KEY.to_owned() } else { format!("crown {id}") };
+        let key = if leads && !canvas.narrow { "crown".to_owned() } else { format!("crown {id}") };
         canvas.add(key, Layer::Front, owner, vec![Shape::icon(CROWN, below.by(11.0, 0.0), 1.0, paint)]);
     }
     location(scene, canvas, row, (id, area));

@@ -1,8 +1,10 @@
 //! The choreography of an election: among the voters of a Raft quorum, or through ZooKeeper.
 
-use super::cluster::ZOOKEEPER;
-use super::{ANSWER, INCOMING, OUTGOING, QUESTION, Writer};
+use super::writer::{Writer, row};
+use super::{Answer, Badge, Callout, Message, Phase};
+use crate::links;
 use crate::picture::Paint;
+use crate::place::Place;
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
@@ -11,14 +13,16 @@ use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
 
 /// The answers that a beat shows. Once there is a real vote, late answers to a pre-vote are left out.
-pub(crate) fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
+fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
     let all = beat.parts.iter().filter(|part| part.kind.is_some()).filter_map(Ballot::of);
-    let is_real = beat.kind == Kind::Ballot && all.clone().any(|it| !it.pre_vote);
-    all.filter(move |it| !(is_real && it.pre_vote))
+    let is_real = beat.kind == Kind::Ballot && all.clone().any(|ballot| !ballot.pre_vote);
+    all.filter(move |ballot| !(is_real && ballot.pre_vote))
 }
 
 impl Writer<'_> {
     pub(super) fn election(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
+        let stage = self.stage;
+        let place = self.place(node);
         let api = part.via.map_or(Api::Vote.name(), |via| via.api);
         if let Some(ballot) = Ballot::of(part) {
             if ballots(self.beat).any(|shown| shown == ballot) {
@@ -28,107 +32,107 @@ impl Writer<'_> {
         }
         match note {
             Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. } => {
-                self.ask(node, note, self.say("ask.pre-vote"), false);
+                self.canvass(node, stage.text("ask.pre-vote"), false);
             }
             Note::BecameCandidate { epoch } | Note::RaftElectionStarted { epoch, .. } => {
-                self.ask(node, note, self.end.count("ask.vote", epoch), true);
+                self.canvass(node, stage.count("ask.vote", epoch), true);
             }
             Note::BecameQuorumLeader { .. }
             | Note::RaftLeaderElected { .. }
             | Note::EnsembleLeaderElected { .. } => {
-                self.mark(node, &self.say("won"), Paint::Lead);
+                self.mark(place, stage.text("won"), Paint::Lead);
             }
             Note::BecameQuorumFollower { leader, epoch }
             | Note::BecameFollower { leader: Some(leader), epoch, .. } => {
-                let (is_told, claim) = (
-                    part.via.is_some_and(|via| via.from == leader && via.request),
-                    self.end.count("i-lead", epoch),
-                );
-                if !(is_told && self.message((leader, node), INCOMING, claim, (Paint::Lead, true), api)) {
-                    let label = self.end.count("now-follows", self.end.stage.words.node(leader));
-                    self.mark(node, &label, Paint::Blue);
+                if part.via.is_some_and(|via| via.from == leader && via.request) {
+                    let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
+                    self.announce(claim, stage.count("i-lead", epoch));
                 }
+                self.label(place, stage.count("now-follows", stage.words.node(leader)), Paint::Blue);
             }
-            Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => {
-                if self.end.stage.subject == Subject::Quorum && self.after.ensemble.is_some() {
-                    self.message(
-                        (ZOOKEEPER, node),
-                        INCOMING,
-                        self.say("state"),
-                        (Paint::Heart, true),
-                        "GetData",
-                    );
-                }
-                // In the Cluster scene, gold is the colour of partition leaders only.
-                let tone = if self.end.grid.is_some() { Paint::Heart } else { Paint::Lead };
-                self.mark(node, &self.say("activated"), tone);
+            Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => self.activate(node),
+            Note::ControllerResigned { .. } => {
+                self.mark(node, stage.text("note.ControllerMoved"), Paint::Bad)
             }
-            Note::ControllerResigned { .. } if self.end.grid.is_some() => {
-                self.mark(node, &self.say("note.ControllerMoved"), Paint::Bad);
+            Note::BecameResigned { .. } | Note::RaftLeaderResigned { .. } => {
+                self.mark(place, stage.text("steps-down"), Paint::Bad);
             }
-            Note::BecameResigned { .. }
-            | Note::RaftLeaderResigned { .. }
-            | Note::ControllerResigned { .. } => {
-                self.mark(node, &self.say("steps-down"), Paint::Bad);
-            }
-            Note::ControllerElected { .. } | Note::ControllerElectionLost { .. } => {
-                self.race(node, matches!(note, Note::ControllerElected { .. }));
-            }
+            Note::ControllerElected { .. } => self.race(node, Badge::Yes, "first", Paint::Ok),
+            Note::ControllerElectionLost { .. } => self.race(node, Badge::No, "too-late", Paint::Bad),
             Note::ZnodeCreated { .. } if self.beat.main().count() > 1 => {}
-            Note::ZnodeCreated { .. } => self.mark(node, &self.say("create"), Paint::Lead),
+            Note::ZnodeCreated { .. } => self.mark(Place::ZooKeeper, stage.text("create"), Paint::Lead),
             _ => return false,
         }
         true
     }
 
+    /// Notes the ballots that the tally counts at the start and at the end of the beat.
+    pub(super) fn count_ballots(&mut self) {
+        if matches!(self.beat.kind, Kind::Candidate | Kind::Elected) {
+            for (via, candidate) in self.beat.main().filter_map(|part| part.via.zip(part.node)) {
+                if !via.request && (via.is(Api::Vote) || via.is(Api::RequestVote)) {
+                    self.script.decisive_ballots.push(Answer { voter: via.from, candidate, is_yes: true });
+                }
+            }
+        }
+        for Ballot { voter, candidate, refusal, .. } in ballots(self.beat) {
+            if !links::is_cut(self.after, voter, candidate) {
+                self.script.ballots.push(Answer { voter, candidate, is_yes: refusal.is_none() });
+            }
+        }
+    }
+
+    fn activate(&mut self, node: NodeId) {
+        let is_quorum_scene = self.stage.subject == Subject::Quorum;
+        // Elsewhere, gold is the colour of partition leaders.
+        let tone = if is_quorum_scene { Paint::Lead } else { Paint::Heart };
+        self.mark(Place::controller(node), self.stage.text("activated"), tone);
+        if is_quorum_scene && self.after.ensemble.is_some() {
+            let state = Message::new(Place::ZooKeeper, node, Phase::Incoming, Paint::Heart, "GetData");
+            self.announce(state.responding(), self.stage.text("state"));
+        }
+    }
+
     /// A broker's attempt to create `/controller`.
-    fn race(&mut self, node: NodeId, has_won: bool) {
-        let (key, tone) = if has_won { ("first", Paint::Lead) } else { ("too-late", Paint::Bad) };
-        // A column has room for one label, which names both the request and its outcome.
-        let (request, outcome, tone) = match self.end.grid {
-            Some(_) => (
-                String::new(),
-                self.say(&format!("cluster.{key}")),
-                if has_won { Paint::Heart } else { Paint::Quiet },
-            ),
-            None => (self.say("create"), self.say(key), tone),
-        };
-        self.message((node, ZOOKEEPER), INCOMING, request, (Paint::Blue, false), "Create");
-        self.mark(node, &outcome, tone);
+    fn race(&mut self, node: NodeId, badge: Badge, key: &str, tone: Paint) {
+        self.send(Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create").with(badge));
+        self.mark(node, self.stage.text(key), tone);
     }
 
     /// A request to each of the other voters.
-    fn ask(&mut self, voter: NodeId, note: Note, label: String, is_binding: bool) {
-        let all: Vec<NodeId> = match note {
-            Note::RaftElectionStarted { partition, .. } => {
-                self.row(partition).iter().flat_map(|row| row.replicas.iter()).collect()
+    fn canvass(&mut self, candidate: NodeId, text: String, is_binding: bool) {
+        let voters: Vec<NodeId> = match self.partition() {
+            Some(partition) => {
+                row(self.after, partition).iter().flat_map(|row| row.replicas.iter()).collect()
             }
-            _ => self.after.controllers.iter().filter(|it| it.voter).map(|it| it.id).collect(),
+            None => self.after.controllers.iter().filter(|node| node.voter).map(|node| node.id).collect(),
         };
         let is_answered = self.beat.parts.iter().any(|part| part.kind == Some(Kind::Ballot));
-        let span = if is_answered { QUESTION } else { OUTGOING };
-        let (mut is_sent, mut text) = (false, label.clone());
-        for peer in all.into_iter().filter(|peer| *peer != voter) {
-            // The question is the same for all, so one arrow carries it.
-            if self.message((voter, peer), span, text.clone(), (Paint::Blue, is_binding), Api::Vote.name()) {
-                is_sent = true;
-                text.clear();
-            }
+        let phase = if is_answered { Phase::Question } else { Phase::Outgoing };
+        let from = self.place(candidate);
+        for voter in voters.into_iter().filter(|voter| *voter != candidate) {
+            self.send(Message::new(from, self.place(voter), phase, Paint::Blue, Api::Vote.name()));
         }
-        if !is_sent {
-            self.mark(voter, &label, Paint::Blue);
-        }
+        self.add(Callout { phase, is_filled: is_binding, ..Callout::new(from, text, Paint::Blue) });
     }
 
     fn answer(&mut self, ballot: Ballot, api: &'static str) {
-        let (label, tone) = match ballot.refusal {
-            Some(reason) => (self.say(&format!("refusal.{}", reason.key())), Paint::Bad),
-            None => (self.say(if ballot.pre_vote { "would" } else { "yes" }), Paint::Ok),
+        let (key, tone, badge) = match ballot.refusal {
+            Some(reason) => (format!("refusal.{}", reason.key()), Paint::Bad, Badge::No),
+            None if ballot.pre_vote => ("would".to_owned(), Paint::Ok, Badge::Yes),
+            None => ("yes".to_owned(), Paint::Ok, Badge::Yes),
         };
-        let span = if self.beat.kind == Kind::PreVote { ANSWER } else { OUTGOING };
-        self.tell((ballot.voter, ballot.candidate), span, label, (tone, !ballot.pre_vote), api);
+        let phase = if self.beat.kind == Kind::PreVote { Phase::Answer } else { Phase::Outgoing };
+        let voter = self.place(ballot.voter);
+        let message =
+            Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(badge);
+        if ballot.pre_vote {
+            self.ask(message, self.stage.text(&key));
+        } else {
+            self.announce(message, self.stage.text(&key));
+        }
         if ballot.deposes_voter(self.beat) {
-            self.mark(ballot.voter, &self.say("steps-down"), Paint::Bad);
+            self.mark(voter, self.stage.text("steps-down"), Paint::Bad);
         }
     }
 }

@@ -71,15 +71,25 @@ fn advance(c: char, is_bold: bool) -> f64 {
     place.map_or(1.0, |place| f64::from(widths::WIDTHS[place].1[usize::from(is_bold)]) / 1000.0)
 }
 
-/// A bold text as one line, or as two of similar length if it is wider than `room`.
-pub(crate) fn wrap_bold(text: &str, room: f64, size: f64) -> Vec<String> {
-    if bold_width_of(text, size) <= room {
-        return vec![text.to_owned()];
-    }
+/// A bold text in lines of at most this width. A word that is wider has a line of its own.
+pub(crate) fn wrap_bold(text: &str, width: f64, size: f64) -> Vec<String> {
+    let lines = break_lines(text, width, size);
+    // Lines of similar length read better than a full line and a single word.
+    let even_width = bold_width_of(text, size) / lines.len() as f64 + size;
+    let balanced = break_lines(text, even_width.min(width), size);
+    if balanced.len() == lines.len() { balanced } else { lines }
+}
+
+fn break_lines(text: &str, width: f64, size: f64) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut line = String::new();
     // Chinese has no spaces, and a line may end after any of its characters.
-    let breaks =
-        text.char_indices().filter(|(_, c)| *c == ' ' || *c > '\u{2e80}').map(|(at, c)| at + c.len_utf8());
-    let longer = |at: &usize| bold_width_of(&text[..*at], size).max(bold_width_of(&text[*at..], size)) as u64;
-    let (first, second) = text.split_at(breaks.min_by_key(longer).unwrap_or(text.len()));
-    [first, second].iter().filter(|it| !it.is_empty()).map(|it| fit_bold(it.trim(), room, size)).collect()
+    for word in text.split_inclusive(|c: char| c == ' ' || c == '=' || c > '\u{2e80}') {
+        if !line.is_empty() && bold_width_of(&line, size) + bold_width_of(word.trim_end(), size) > width {
+            lines.push(std::mem::take(&mut line).trim().to_owned());
+        }
+        line.push_str(word);
+    }
+    lines.push(line.trim().to_owned());
+    lines
 }

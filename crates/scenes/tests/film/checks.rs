@@ -1,23 +1,23 @@
 //! What must hold for every beat, its caption and its frames.
 
-use crate::rules;
+use crate::stages::{self, Screen};
+use crate::{labels, rules};
 use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{
-    Form, Hit, Item, NARROW_BELOW, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
-};
+use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Take, Viewer, lag_history, time_at};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
-use kraftscope_words::caption::distinct;
 use kraftscope_words::words::Words;
 use std::collections::BTreeMap;
 
 pub(crate) const DESKTOP: (f64, f64) = (1366.0, 520.0);
 pub(crate) const ROOMS: [(f64, f64); 3] = [DESKTOP, (1024.0, 520.0), (390.0, 470.0)];
+/// Just after a record leaves with a request, and with a response.
+const DEPARTURES: [f64; 2] = [0.081, 0.301];
 const SAMPLES: [f64; 5] = [0.17, 0.4, 0.66, 0.85, 1.0];
 
 /// For each broken rule, how often it was broken and the first examples.
@@ -26,6 +26,7 @@ pub(crate) struct Findings {
     broken: BTreeMap<String, (u32, Vec<String>)>,
     /// How many frames were checked.
     pub(crate) frames: usize,
+    beats: usize,
 }
 
 pub(crate) type CheckResult = Result<(), String>;
@@ -51,7 +52,7 @@ impl Findings {
         }
     }
 
-    /// Checks every beat of a stretch, in every room and in two languages.
+    /// Checks every beat of a stretch, on several stages and in several languages.
     pub(crate) fn film(
         &mut self,
         name: &str,
@@ -59,73 +60,81 @@ impl Findings {
         (subject, hidden): (Subject, &[Sign]),
         (from, until): (Position, Position),
     ) {
+        if !stages::is_selected(subject) {
+            return;
+        }
         let (names, mode, mut reached) = (history.names(), history.genesis().mode, from);
         for beat in beats::between(history, subject, (from, until), false) {
             let place = format!("{name}, {}, {:?} at {}", subject.show(&names), beat.kind, beat.to.time);
             self.check("beats are contiguous and ordered", || place.clone(), order(&beat, reached, until));
             reached = beat.to;
+            self.beats += 1;
+            let screens = stages::for_beat(self.beats);
+            if screens.is_empty() {
+                continue;
+            }
             let snapshots = snapshots(history, subject, &beat);
             let lag =
                 if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
-            for (lang, room) in
-                [Lang::English, Lang::Chinese].into_iter().flat_map(|it| ROOMS.map(|room| (it, room)))
-            {
+            for screen in screens {
                 let stage = Stage {
-                    words: Words { lang, mode, topics: &names },
+                    words: Words { lang: screen.lang, mode, topics: &names },
                     subject,
-                    room,
+                    room: screen.size,
                     hidden,
-                    viewer: Viewer { lag: &lag, ..Viewer::default() },
+                    viewer: Viewer { lag: &lag, is_pane: screen.is_pane(), ..Viewer::default() },
                 };
-                let place = || format!("{place}, {} {}", lang.tag(), room.0);
-                self.check("captions are complete and short", place, caption(&stage, &beat));
-                let frames: Vec<Picture> = match snapshots.as_slice() {
-                    [before, after] => {
-                        let take = stage.take(&beat, before, after);
-                        SAMPLES.map(|progress| take.frame(progress)).into()
-                    }
-                    all => all
-                        .iter()
-                        .zip(SAMPLES)
-                        .map(|(now, progress)| stage.lapse(&beat, now, progress))
-                        .collect(),
-                };
-                let last = &frames[SAMPLES.len() - 1];
-                // Labels hold still, so a beat in which nothing travels comes to rest early.
-                let moves = frames[0].painted() != last.painted();
-                self.check("something changes", place, require(moves, || format!("{:?}", beat.kind)));
-                self.check("consecutive samples differ", place, keeps_moving(&beat, &frames, subject));
-                self.check(
-                    "labels are translated",
-                    place,
-                    frames.iter().try_for_each(|it| translated(it, lang)),
-                );
-                self.frames += frames.len();
-                self.check("text is inside and apart", place, legible(last));
-                self.check("no text is covered", place, frames.iter().try_for_each(rules::uncovered));
-                self.check("no text is clipped", place, frames.iter().try_for_each(rules::unclipped));
-                self.check(
-                    "lines avoid other processes",
-                    place,
-                    frames.iter().try_for_each(rules::lines_avoid_others),
-                );
-                // A lesson that hides the brokers names no server, in its picture or in its captions.
-                if !hidden.contains(&Sign::Brokers) {
-                    let named = rules::on_screen(&stage, &beat, last);
-                    self.check("the caption's subjects are on screen", place, named);
-                    self.check("actors are on the stage", place, actors(&stage, &beat, last));
+                self.frames += SAMPLES.len();
+                for (rule, verdict) in verdicts(&stage, screen, &beat, &snapshots) {
+                    self.check(rule, || format!("{place}, {} {}", screen.lang.tag(), screen.name), verdict);
                 }
-                self.check("the beat is labelled", place, labelled(&beat, last));
-                self.check("records travel", place, travel(&beat, &frames, subject));
-                self.check("a wait shows its timer", place, timer(&beat, &frames));
-                self.check(
-                    "text is large enough",
-                    place,
-                    size(&stage, &snapshots[snapshots.len() - 1], last),
-                );
             }
         }
     }
+}
+
+/// Each rule with its result for one beat on one screen.
+fn verdicts(
+    stage: &Stage<'_>,
+    screen: Screen,
+    beat: &Beat,
+    snapshots: &[Snapshot],
+) -> Vec<(&'static str, CheckResult)> {
+    let take = (!beat.is_lapse()).then(|| stage.take(beat, &snapshots[0], &snapshots[1]));
+    let frames: Vec<Picture> = match &take {
+        Some(take) => SAMPLES.map(|progress| take.frame(progress)).into(),
+        None => {
+            snapshots.iter().zip(SAMPLES).map(|(now, progress)| stage.lapse(beat, now, progress)).collect()
+        }
+    };
+    let last = &frames[SAMPLES.len() - 1];
+    let steady_frames = || frames.iter().filter(|frame| !rules::is_reordering(frame));
+    vec![
+        ("captions are complete and short", caption(stage, beat)),
+        ("something changes", require(frames[0].painted() != last.painted(), || format!("{:?}", beat.kind))),
+        ("consecutive samples differ", keeps_moving(beat, &frames, stage.subject)),
+        ("labels are translated", frames.iter().try_for_each(|frame| translated(frame, screen.lang))),
+        ("text is inside and apart", legible(last)),
+        ("no text is covered", steady_frames().try_for_each(rules::uncovered)),
+        ("no text is clipped", frames.iter().try_for_each(rules::unclipped)),
+        ("no text is faded", rules::unfaded(last)),
+        ("no line crosses text", rules::uncrossed(last, |_| true)),
+        (
+            "no message crosses text",
+            steady_frames().try_for_each(|frame| rules::uncrossed(frame, rules::is_message)),
+        ),
+        ("lines avoid other processes", frames.iter().try_for_each(rules::lines_avoid_others)),
+        ("the caption's subjects are on screen", rules::on_screen(stage, beat, last)),
+        ("actors are on the stage", actors(stage, beat, last)),
+        ("the beat is labelled", labelled(beat, last)),
+        ("labels are in their slots", labels::in_slots(beat, last)),
+        ("slots are free", labels::slots_are_free(last)),
+        ("no label is dropped", take.iter().try_for_each(|take| labels::none_dropped(take.labels(), last))),
+        ("records travel", take.iter().try_for_each(|take| travel(stage, beat, take, last))),
+        ("a wait shows its timer", timer(beat, &frames)),
+        ("text is large enough", size(stage, last)),
+        ("a small cluster needs no scrolling", fits(stage, screen, &snapshots[snapshots.len() - 1], last)),
+    ]
 }
 
 /// The cluster before and after a beat, or at each sample of one in which only time passes.
@@ -171,7 +180,8 @@ fn caption(stage: &Stage<'_>, beat: &Beat) -> CheckResult {
     let words =
         all.replace(is_han, " ").split_whitespace().filter(|it| it.contains(char::is_alphanumeric)).count();
     let is_translated = sentence.contains(is_han) == (stage.words.lang == Lang::Chinese);
-    let is_short = words + all.matches(is_han).count() / 2 <= 25;
+    // The limit is for the languages of the course; Portuguese needs more words for the same sentence.
+    let is_short = stage.words.lang == Lang::Portuguese || words + all.matches(is_han).count() / 2 <= 25;
     let is_complete = !sentence.is_empty() && !is_unfilled(&sentence) && !is_unfilled(&caption.why);
     // The explanation of a wait must never be what is left out for brevity.
     let names_setting = beat.countdown.is_none_or(|it| caption.why.contains(it.timeout.setting()));
@@ -246,7 +256,6 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
         }
         _ => part.node,
     };
-    let brokers = distinct(beat.main().filter_map(actor).filter(|it| it.kind() == NodeKind::Broker)).len();
     for node in
         beat.main().filter_map(actor).chain(beat.countdown.map(|it| it.node).filter(|_| is_about_node(beat)))
     {
@@ -255,8 +264,7 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
         let is_shown = area_of(last, node).is_some()
             || (node.kind() == NodeKind::Consumer
                 && last.items.iter().any(|item| item.key.starts_with("more")))
-            // A phone has no room for all the brokers of a race, a rack or a large site.
-            || (stage.room.0 < NARROW_BELOW && brokers > if beat.sites.is_empty() { 5 } else { 3 })
+            || rules::is_hidden(stage, node)
             || last.items.iter().any(|item| item.owner == Some(node))
             || (node.kind() == NodeKind::ZooKeeper
                 && texts(last).iter().any(|(text, _)| text.contains("ZooKeeper")))
@@ -276,8 +284,8 @@ fn area_of(picture: &Picture, node: NodeId) -> Option<Rect> {
 }
 
 /// Some record starts at a sender of the beat, moves, and ends at a receiver.
-fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
-    let last = &frames[frames.len() - 1];
+fn travel(stage: &Stage<'_>, beat: &Beat, take: &Take, last: &Picture) -> CheckResult {
+    let subject = stage.subject;
     let parcels = |frame: &Picture| -> Vec<_> {
         frame.items.iter().filter(|item| item.key.starts_with("parcel")).map(|item| item.shift).collect()
     };
@@ -299,30 +307,25 @@ fn travel(beat: &Beat, frames: &[Picture], subject: Subject) -> CheckResult {
             .find(|it| it.hit == source && (from == log.1 || from.kind() == NodeKind::Producer));
         Some((source?.area, record.area))
     });
-    let (early, late) = (parcels(&frames[1]), parcels(last));
+    let early =
+        || -> Vec<_> { DEPARTURES.iter().flat_map(|progress| parcels(&take.frame(*progress))).collect() };
+    let late = parcels(last);
     // A record stops short of a card in the Cluster scene, so that it does not cover the card's text.
     let reach = if subject == Subject::Cluster { 20.0 } else { 1.0 };
     if beat.kind == Kind::Read && !late.is_empty() {
         let readers: Vec<Rect> = beat.main().filter_map(|part| area_of(last, part.node?)).collect();
         let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));
-        return require(arrives && early != late, || format!("a read in {subject:?}"));
+        return require(arrives && early().first() != late.first(), || format!("a read in {subject:?}"));
     }
     let Some((source, goal)) = expected.next() else { return Ok(()) };
-    let leaves = |(at, end): (&_, &_)| source.middle().distance(*at) < source.middle().distance(*end);
+    // The batch's first record may be one of those that are not seen travelling.
+    let source = if beat.kind == Kind::Replicate { Rect { w: last.width, ..source } } else { source };
+    let leaves = early().iter().any(|at| source.grow(reach).contains(*at));
     let arrives =
         late.iter().any(|at| (goal.y..goal.bottom()).contains(&at.y) || matches!(subject, Subject::Log(_)));
     let is_stored =
         |at| last.targets.iter().any(|it| matches!(it.hit, Hit::Record(..)) && it.area.contains(at));
-    // A lane can lead away from the receiver first.
-    let moves = if subject == Subject::Cluster
-        || last.width * last.scale < NARROW_BELOW
-        || matches!(subject, Subject::Group(_))
-    {
-        early != late
-    } else {
-        early.iter().zip(&late).any(leaves)
-    };
-    require(moves && arrives && late.iter().copied().any(is_stored), || format!("{:?}", beat.kind))
+    require(leaves && arrives && late.iter().copied().any(is_stored), || format!("{:?}", beat.kind))
 }
 
 fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
@@ -337,23 +340,23 @@ fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
     require(is_sound && shown.first() != shown.last(), || format!("{:?}", countdown.timeout))
 }
 
-/// On a desktop, a scene of at most three replicas, voters or members has no text below 16 px.
-fn size(stage: &Stage<'_>, snapshot: &Snapshot, last: &Picture) -> CheckResult {
-    let view = &snapshot.view;
-    let rows = stage.subject.partitions(view);
-    let counts = [view.controllers.len(), view.consumers.len(), rows.clone().count()];
-    let is_small = counts.into_iter().chain(rows.map(|row| row.copies.len())).all(|count| count <= 3);
+/// No text is below 15 px in a close-up that is wider than a phone, or else below 13 px.
+fn size(stage: &Stage<'_>, last: &Picture) -> CheckResult {
     let sizes = last.items.iter().flat_map(|item| &item.shapes).filter_map(|shape| match shape.form {
         Form::Text { size, .. } => Some(size * last.scale),
         _ => None,
     });
     let least = sizes.fold(f64::MAX, f64::min);
-    let limit = if stage.subject == Subject::Cluster {
-        13.0
-    } else if stage.room == DESKTOP {
-        16.0
-    } else {
-        15.0
-    };
-    require(!is_small || least >= limit, || format!("{least:.1} px"))
+    let limit = if stage.subject == Subject::Cluster || stage.room.0 < 450.0 { 13.0 } else { 15.0 };
+    require(least + 1e-6 >= limit, || format!("{least:.1} px"))
+}
+
+/// A scene with at most three of everything fits the main stages.
+fn fits(stage: &Stage<'_>, screen: Screen, snapshot: &Snapshot, last: &Picture) -> CheckResult {
+    let view = &snapshot.view;
+    let rows = stage.subject.partitions(view);
+    let counts = [view.controllers.len(), view.brokers.len(), view.consumers.len(), rows.count()];
+    let is_small = counts.iter().all(|count| *count <= 3);
+    let excess = last.height * last.scale - stage.room.1;
+    require(!is_small || !screen.is_main() || excess < 1.0, || format!("{excess:.0} px too tall"))
 }

@@ -4,11 +4,13 @@ mod accuracy;
 mod checks;
 mod cluster;
 mod explanations;
+mod labels;
 mod limits;
 mod rules;
 mod runs;
 mod search;
 mod sites;
+mod stages;
 mod stories;
 mod text;
 
@@ -23,7 +25,11 @@ fn every_lesson_card_renders_valid_beats() {
     let mut findings = Findings::default();
     for chapter in CHAPTERS {
         let lesson = chapter.lesson(Lang::English).unwrap();
+        let names = lesson.history(0).unwrap().names();
         for (number, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
+            if lesson.scene(number, &names).is_ok_and(|(subject, _)| !stages::is_selected(subject)) {
+                continue;
+            }
             let mut history = lesson.history(number).unwrap();
             let from = Position::of(&history);
             let solution = step.goal.iter().flat_map(|goal| goal.solution.iter().cloned());

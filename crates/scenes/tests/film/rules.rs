@@ -2,13 +2,11 @@
 
 use crate::checks::{CheckResult, require, texts};
 use kraftscope_core::beats::{Beat, Subject};
-use kraftscope_core::id::NodeKind;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Value;
 use kraftscope_scenes::geometry::{Point, Rect};
 use kraftscope_scenes::{Form, Hit, Item, Layer, Paint, Picture, Shape, Stage};
-
-/// Something fainter than this is fading in or out, and is neither read nor in the way.
-const FAINT: f64 = 0.5;
+use kraftscope_tutorials::Sign;
 
 fn shifted(area: Rect, item: &Item) -> Rect {
     Rect { x: area.x + item.shift.x, y: area.y + item.shift.y, ..area }
@@ -18,7 +16,7 @@ fn shifted(area: Rect, item: &Item) -> Rect {
 fn shapes(picture: &Picture) -> Vec<(&Item, &Shape)> {
     let all =
         picture.painted().into_iter().flat_map(|item| item.shapes.iter().map(move |shape| (item, shape)));
-    all.filter(|(item, shape)| item.opacity * shape.opacity > FAINT).collect()
+    all.filter(|(item, shape)| item.opacity * shape.opacity > 0.0).collect()
 }
 
 /// The area in which a shape hides what is below it.
@@ -56,14 +54,84 @@ pub(crate) fn uncovered(picture: &Picture) -> CheckResult {
             let is_passing = item.key.starts_with("parcel") && other.layer >= Layer::Front;
             other.key == item.key || is_passing || (is_record(item) && (is_record(other) || is_image))
         };
-        // Letters do not fill their line, so a shape may touch it.
-        let letters = Rect::new(area.x + 0.5, area.y + 1.5, area.w - 1.0, area.h - 3.0);
+        let letters = letters(area);
         let above = shapes[place + 1..].iter().filter(|(other, _)| !is_exempt(other));
         let mut covers =
             above.filter(|(other, shape)| cover(other, shape).is_some_and(|it| it.overlaps(&letters)));
         covers
             .next()
             .map_or(Ok(()), |(other, _)| Err(format!("{} is under {}: '{text}'", kind(item), kind(other))))?;
+    }
+    Ok(())
+}
+
+/// Letters do not fill their line, so a shape may touch it.
+fn letters(line: Rect) -> Rect {
+    Rect::new(line.x + 0.5, line.y + 1.5, line.w - 1.0, line.h - 3.0)
+}
+
+/// Whether a lane is on its way to another place. It is then raised to the top layer, and passes over the others.
+pub(crate) fn is_reordering(picture: &Picture) -> bool {
+    picture.items.iter().any(|item| item.layer == Layer::Label && !item.key.ends_with("label"))
+}
+
+/// A lesson that hides the brokers names no server.
+pub(crate) fn is_hidden(stage: &Stage<'_>, node: NodeId) -> bool {
+    stage.hidden.contains(&Sign::Brokers) && !node.is_client()
+}
+
+pub(crate) fn is_message(item: &Item) -> bool {
+    ["flight", "cut", "route", "pulse", "message"].iter().any(|prefix| item.key.starts_with(prefix))
+}
+
+/// At rest, every text is opaque.
+pub(crate) fn unfaded(picture: &Picture) -> CheckResult {
+    for (item, shape) in shapes(picture) {
+        require(item.opacity * shape.opacity == 1.0 || shape.text_area().is_none(), || kind(item))?;
+    }
+    Ok(())
+}
+
+/// The straight pieces of a line, or of the edge of a box.
+fn legs(shape: &Shape) -> Vec<(Point, Point)> {
+    match shape.form {
+        _ if shape.stroke.0 == Paint::None => Vec::new(),
+        Form::Curve(curve) => curve.legs().collect(),
+        Form::Box(area, radius) => {
+            let radius = radius.min(area.w / 2.0).min(area.h / 2.0);
+            let horizontal = |y| (Point::new(area.x + radius, y), Point::new(area.right() - radius, y));
+            let vertical = |x| (Point::new(x, area.y + radius), Point::new(x, area.bottom() - radius));
+            vec![horizontal(area.y), horizontal(area.bottom()), vertical(area.x), vertical(area.right())]
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn crosses(from: Point, to: Point, area: Rect) -> bool {
+    let is_left =
+        |corner: Point| (to.x - from.x) * (corner.y - from.y) < (to.y - from.y) * (corner.x - from.x);
+    let corners =
+        || [area.at(0.0, 0.0), area.at(0.0, 1.0), area.at(1.0, 0.0), area.at(1.0, 1.0)].map(is_left);
+    Rect::spanning(from, to).overlaps(&area) && corners().contains(&true) && corners().contains(&false)
+}
+
+/// No line or edge of the chosen items runs through a text, unless the text has an opaque ground above the line.
+pub(crate) fn uncrossed(picture: &Picture, is_chosen: fn(&Item) -> bool) -> CheckResult {
+    let shapes = shapes(picture);
+    let mut texts = Vec::new();
+    for (depth, (item, shape)) in shapes.iter().enumerate() {
+        texts.extend(shape.text_area().map(|area| (depth, letters(shifted(area, item)))));
+    }
+    for (line_depth, (item, shape)) in shapes.iter().enumerate().filter(|(_, (item, _))| is_chosen(item)) {
+        let moved = |point: Point| point.by(item.shift.x, item.shift.y);
+        for (from, to) in legs(shape) {
+            for (depth, area) in texts.iter().filter(|(_, area)| crosses(moved(from), moved(to), *area)) {
+                let mut between = shapes.get(line_depth + 1..*depth).into_iter().flatten();
+                let has_ground = between
+                    .any(|(item, shape)| cover(item, shape).is_some_and(|ground| ground.encloses(area)));
+                require(has_ground, || format!("{} crosses {}", kind(item), kind(shapes[*depth].0)))?;
+            }
+        }
     }
     Ok(())
 }
@@ -88,10 +156,7 @@ pub(crate) fn unclipped(picture: &Picture) -> CheckResult {
 
 /// The line of a message or a link passes through no process or replica but those at its ends.
 pub(crate) fn lines_avoid_others(picture: &Picture) -> CheckResult {
-    let is_line = |item: &Item| {
-        ["flight", "cut", "route", "pulse", "message"].iter().any(|it| item.key.starts_with(it))
-    };
-    for (item, shape) in shapes(picture).into_iter().filter(|(item, _)| is_line(item)) {
+    for (item, shape) in shapes(picture).into_iter().filter(|(item, _)| is_message(item)) {
         let Form::Curve(way) = shape.form else { continue };
         let points: Vec<Point> = (0..=60).map(|step| way.at(f64::from(step) / 60.0)).collect();
         for target in picture.targets.iter().filter(|it| matches!(it.hit, Hit::Node(_) | Hit::Replica(..))) {
@@ -116,7 +181,7 @@ pub(crate) fn on_screen(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> Check
         let is_drawn = last.targets.iter().any(|it| it.hit == Hit::Node(node));
         let name =
             if node.kind() == NodeKind::ZooKeeper { "ZooKeeper".to_owned() } else { stage.words.node(node) };
-        require(is_drawn || is_named(last, &name), || {
+        require(is_drawn || is_hidden(stage, node) || is_named(last, &name), || {
             format!("'{}' lacks {node}", stage.caption(beat).sentence())
         })?;
     }

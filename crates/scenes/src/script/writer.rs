@@ -1,0 +1,231 @@
+//! Turns the facts of a beat into a script.
+
+use super::{Callout, Highlight, Message, Phase, Script, Target};
+use crate::picture::Paint;
+use crate::place::{Place, Records, Replica};
+use crate::{Machine, Snapshot, Stage, links};
+use kraftscope_core::beats::{Beat, Fact, Kind, Part, Subject};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
+use kraftscope_core::note::{Note, Value};
+use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaView};
+use kraftscope_tutorials::Sign;
+use kraftscope_words::caption::{self, distinct};
+
+/// A script in the making.
+pub(super) struct Writer<'w> {
+    pub(super) stage: &'w Stage<'w>,
+    pub(super) beat: &'w Beat,
+    pub(super) before: &'w ClusterView,
+    pub(super) after: &'w ClusterView,
+    /// The machines before the beat.
+    pub(super) machines: &'w [Machine],
+    /// The key and the partition of the note that is being written.
+    fact: Option<(&'static str, TopicPartition)>,
+    pub(super) script: Script,
+}
+
+impl Script {
+    pub(crate) fn of(stage: &Stage<'_>, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Script {
+        let mut writer = Writer {
+            stage,
+            beat,
+            before: &before.view,
+            after: &after.view,
+            machines: &before.machines,
+            fact: None,
+            script: Script::default(),
+        };
+        if let Some(text) = caption::site_label(&stage.words, beat) {
+            let tone = if matches!(beat.kind, Kind::Heal | Kind::Start) { Paint::Ok } else { Paint::Bad };
+            writer.label(Place::Scene, text, tone);
+        }
+        // Every fact of a beat is drawn, also one that another outranks in the caption.
+        let others = beat.parts.iter().filter(|part| part.kind.is_some_and(|kind| kind != beat.kind));
+        for part in beat.main().chain(others) {
+            writer.write(part);
+        }
+        writer.count_ballots();
+        let mut script = writer.script;
+        let subjects = script.callouts.iter().map(|callout| callout.subject);
+        let ends = script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
+        let shown = subjects.chain(ends).filter_map(Place::node);
+        script.cast = distinct(shown.chain(beat.main().flat_map(actors)));
+        script
+    }
+}
+
+/// The processes that a fact involves, whether or not they have a label.
+fn actors(part: &Part) -> impl Iterator<Item = NodeId> {
+    let reader = match part.note() {
+        Some(Note::RemoteSegmentRead { consumer, .. } | Note::RemoteReadTimedOut { consumer, .. }) => {
+            Some(consumer)
+        }
+        _ => None,
+    };
+    [part.node, part.via.map(|via| via.from), reader].into_iter().flatten()
+}
+
+/// The partition that a note is about.
+pub(crate) fn partition_in(note: Note) -> Option<TopicPartition> {
+    let partition = |(_, value)| if let Value::Partition(partition) = value { Some(partition) } else { None };
+    note.fields().into_iter().find_map(partition)
+}
+
+pub(super) fn row(view: &ClusterView, partition: TopicPartition) -> Option<&PartitionView> {
+    view.partitions.iter().find(|row| row.partition == partition)
+}
+
+pub(super) fn copy(view: &ClusterView, replica: Replica) -> Option<&ReplicaView> {
+    row(view, replica.partition)?.copies.iter().find(|copy| copy.broker == replica.broker)
+}
+
+pub(super) fn cell(view: &ClusterView, replica: Replica, offset: Offset) -> Option<&CellView> {
+    copy(view, replica)?.log.cells.iter().find(|cell| cell.offset == offset)
+}
+
+impl Writer<'_> {
+    fn write(&mut self, part: &Part) {
+        self.fact = part.note().and_then(|note| Some((note.row().key, partition_in(note)?)));
+        self.script.partitions.extend(self.partition());
+        let note = match part.fact {
+            Fact::Action(action) => return self.action(part, action),
+            Fact::Note(note) => note,
+        };
+        let node = part.node.unwrap_or_default();
+        let is_written = self.fault(note)
+            || self.records(part, node, note)
+            || self.membership(part, node, note)
+            || self.election(part, node, note)
+            || self.group(part, node, note)
+            || self.log(part, node, note)
+            || self.tier(node, note);
+        if !is_written {
+            self.remark(node, note);
+        }
+    }
+
+    /// Labels the process at which something happened that has no choreography of its own.
+    fn remark(&mut self, node: NodeId, note: Note) {
+        let is_routine = matches!(
+            note,
+            Note::TopicCreated { .. }
+                | Note::PartitionsAdded { .. }
+                | Note::ReassignmentBegan { .. }
+                | Note::ReassignmentCompleted { .. }
+                | Note::TransactionDecided { commit: true, .. }
+                | Note::ManualCommitRequested { .. }
+                | Note::OffsetsReset { .. }
+                | Note::PositionReset { .. }
+                | Note::StaticMemberReplaced { .. }
+                | Note::VotersCommitted { .. }
+                | Note::SnapshotDownloaded { .. }
+                | Note::CoordinatorLoaded { .. }
+        );
+        let text = caption::label(&self.stage.words, &note).unwrap_or_default();
+        let tone = if is_routine { Paint::Blue } else { Paint::Bad };
+        let subject = match note {
+            // The note is made where a message is sent, which can be its other end.
+            Note::QueueBuiltUp { node, .. } => node.into(),
+            Note::OffsetsReset { partition, .. } => Place::Partition(partition),
+            Note::ControllerRefused { controller, .. } => {
+                let order =
+                    Message::new(Place::controller(controller), node, Phase::Incoming, Paint::Bad, "");
+                self.ask(order, self.stage.text("stale-order"));
+                node.into()
+            }
+            _ => self.place(node),
+        };
+        self.mark(subject, text, tone);
+    }
+
+    /// The partition of the fact that is being written.
+    pub(super) fn partition(&self) -> Option<TopicPartition> {
+        self.fact.map(|(_, partition)| partition)
+    }
+
+    /// A broker's replica of that partition, or else the process itself.
+    pub(super) fn place(&self, node: NodeId) -> Place {
+        match self.partition() {
+            Some(partition) if node.kind() == NodeKind::Broker => Place::replica(partition, node),
+            _ => node.into(),
+        }
+    }
+
+    pub(super) fn hides(&self, sign: Sign) -> bool {
+        self.stage.hidden.contains(&sign)
+    }
+
+    /// Whether the scene is about the control plane too, and the lesson has introduced it.
+    pub(super) fn has_control_plane(&self) -> bool {
+        match self.stage.subject {
+            Subject::Cluster | Subject::Quorum => true,
+            Subject::Partition(_) => !self.hides(Sign::Controller),
+            Subject::Voters(_) | Subject::Log(_) | Subject::Logs | Subject::Group(_) => false,
+        }
+    }
+
+    pub(super) fn add(&mut self, mut callout: Callout) {
+        if callout.text.is_empty() {
+            return;
+        }
+        // A lesson that hides the brokers has not introduced any server yet.
+        if self.hides(Sign::Brokers) && callout.subject.node().is_some_and(|node| !node.is_client()) {
+            callout.subject = callout.subject.partition().map_or(Place::Scene, Place::Partition);
+        }
+        callout.text = self.stage.viewer.rename(&self.stage.words, &callout.text);
+        callout.fact = self.fact;
+        self.script.callouts.push(callout);
+    }
+
+    pub(super) fn label(&mut self, subject: impl Into<Place>, text: String, tone: Paint) {
+        self.add(Callout::new(subject, text, tone));
+    }
+
+    pub(super) fn highlight(&mut self, target: Target, tone: Paint) {
+        self.script.highlights.push(Highlight { target, tone });
+    }
+
+    /// Frames something and labels it.
+    pub(super) fn mark(&mut self, subject: impl Into<Place>, text: String, tone: Paint) {
+        let subject = subject.into();
+        self.highlight(Target::Place(subject), tone);
+        self.label(subject, text, tone);
+    }
+
+    /// Frames some records, and labels their replica.
+    pub(super) fn mark_records(&mut self, records: Records, text: String, tone: Paint) {
+        self.highlight(Target::Records(records), tone);
+        self.label(records.replica, text, tone);
+    }
+
+    /// Adds a message without words.
+    pub(super) fn send(&mut self, mut message: Message) {
+        if message.phase.is_outgoing()
+            && let Some((from, to)) = message.trip.from.node().zip(message.trip.to.node())
+        {
+            message.is_lost = links::is_cut(self.after, from, to) || self.is_down(to);
+        }
+        self.script.messages.push(message);
+    }
+
+    /// Adds an answer or a command, with its words at the sender.
+    pub(super) fn announce(&mut self, message: Message, text: String) {
+        self.send(message);
+        self.add(Callout { phase: message.phase, ..Callout::new(message.trip.from, text, message.tone) });
+    }
+
+    /// The same for a question.
+    pub(super) fn ask(&mut self, message: Message, text: String) {
+        self.send(message);
+        self.add(Callout {
+            phase: message.phase,
+            ..Callout::new(message.trip.from, text, message.tone).outlined()
+        });
+    }
+
+    fn is_down(&self, node: NodeId) -> bool {
+        let controllers = self.after.controllers.iter().map(|controller| (controller.id, controller.health));
+        let brokers = self.after.brokers.iter().map(|broker| (broker.id, broker.health));
+        controllers.chain(brokers).any(|server| server == (node, Health::Down))
+    }
+}

@@ -1,0 +1,227 @@
+//! Puts each label of a beat into the slot that the layout has reserved for its subject.
+//!
+//! Nothing here looks for free space. A label whose subject is not drawn, or whose slot is full, goes into the footer
+//! with the subject's name, and the footer grows if it has to. So no label is dropped or shortened.
+
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::layout::{line_height, radius, space, stroke};
+use crate::picture::{Item, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::{Callout, Phase};
+use crate::text::{bold_width_of, wrap_bold};
+use kraftscope_words::capital;
+use kraftscope_words::caption::distinct;
+
+/// The space left and right of a label's text.
+const PADDING: f64 = space::NORMAL;
+/// The most processes that one label in the footer lists by name.
+const MAX_NAMES: usize = 9;
+
+/// The area that is reserved for the labels of one place.
+#[derive(Clone, Debug)]
+pub(crate) struct Slot {
+    pub(crate) place: Place,
+    pub(crate) area: Rect,
+    pub(crate) align: Align,
+}
+
+/// Where a label is in a slot that is wider than it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Align {
+    Left,
+    Centre,
+    Right,
+}
+
+/// A label in its slot.
+#[derive(Clone, Debug)]
+pub(crate) struct Label {
+    /// The owner of the slot.
+    pub(crate) place: Place,
+    pub(crate) phase: Phase,
+    pub(crate) area: Rect,
+    pub(crate) item: Item,
+}
+
+/// Callouts that share one label: they have the same text, or report the same fact about several partitions.
+struct Group<'c> {
+    callouts: Vec<&'c Callout>,
+}
+
+/// A label that is measured, but has no position yet.
+struct Pill<'c> {
+    callout: &'c Callout,
+    lines: Vec<String>,
+    width: f64,
+    height: f64,
+}
+
+/// The labels for these callouts, of which the first is the most important.
+pub(crate) fn fill<'c>(canvas: &Canvas<'_>, callouts: impl Iterator<Item = &'c Callout>) -> Vec<Label> {
+    let assigned: Vec<(Option<Place>, &Callout)> =
+        callouts.map(|callout| (canvas.slot(callout.subject).map(|slot| slot.place), callout)).collect();
+    let callouts_of = |place| assigned.iter().filter(move |entry| entry.0 == place).map(|entry| entry.1);
+    let mut for_footer: Vec<&Callout> = callouts_of(None).collect();
+    let mut labels = Vec::new();
+    for slot in &canvas.slots {
+        let mut pills = Vec::new();
+        for group in group(callouts_of(Some(slot.place))) {
+            let subject = group.callouts[0].subject;
+            let is_stand_in = subject.node().is_some() && subject.node() != slot.place.node();
+            let text = if is_stand_in { group.named_text(canvas) } else { group.text(canvas) };
+            pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
+            if !fits(&pills, slot.area) {
+                pills.pop();
+                for_footer.extend(group.callouts);
+            }
+        }
+        labels.extend(arrange(canvas, slot, &pills));
+    }
+    labels.extend(fill_footer(canvas, for_footer));
+    labels
+}
+
+fn fill_footer(canvas: &Canvas<'_>, callouts: Vec<&Callout>) -> Vec<Label> {
+    let mut area = canvas.footer;
+    let pills: Vec<Pill<'_>> = group(callouts.into_iter())
+        .iter()
+        .map(|group| Pill::measure(canvas, group.callouts[0], &group.named_text(canvas), area.w))
+        .collect();
+    area.h = area.h.max(total_height(&rows(&pills, area.w)));
+    arrange(canvas, &Slot { place: Place::Scene, area, align: Align::Centre }, &pills)
+}
+
+fn group<'c>(callouts: impl Iterator<Item = &'c Callout>) -> Vec<Group<'c>> {
+    let mut groups: Vec<Group<'c>> = Vec::new();
+    for callout in callouts {
+        match groups.iter_mut().find(|group| callout.repeats(group.callouts[0])) {
+            Some(group) => group.callouts.push(callout),
+            None => groups.push(Group { callouts: vec![callout] }),
+        }
+    }
+    groups
+}
+
+impl Group<'_> {
+    /// The first callout's text, and the number of those with another text.
+    fn text(&self, canvas: &Canvas<'_>) -> String {
+        let text = &self.callouts[0].text;
+        let others = self.callouts.iter().filter(|callout| callout.text != *text).count();
+        with_count(canvas, text.clone(), others)
+    }
+
+    /// The same after the names of its subjects.
+    fn named_text(&self, canvas: &Canvas<'_>) -> String {
+        let first = self.callouts[0];
+        let same_text = self.callouts.iter().filter(|callout| callout.text == first.text);
+        let subjects = distinct(same_text.map(|callout| callout.subject));
+        match names(canvas, &subjects) {
+            Some(names) => canvas.tell("named", &[("node", names), ("label", self.text(canvas))]),
+            None => self.text(canvas),
+        }
+    }
+}
+
+fn with_count(canvas: &Canvas<'_>, text: String, others: usize) -> String {
+    if others == 0 {
+        return text;
+    }
+    canvas.tell("and-more", &[("label", text), ("n", others.to_string())])
+}
+
+fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
+    let words = &canvas.stage.words;
+    let name = match subjects[0] {
+        Place::Node(_) | Place::Replica(_) | Place::ControllerRole(_) => {
+            let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
+            let unnamed = nodes.split_off(nodes.len().min(MAX_NAMES));
+            kraftscope_core::sort::by_key(&mut nodes, |node| *node);
+            let list = canvas.stage.viewer.rename(words, &capital(&words.list(&nodes)));
+            with_count(canvas, list, unnamed.len())
+        }
+        Place::Partition(partition) => with_count(canvas, words.partition(partition), subjects.len() - 1),
+        Place::Controllers => canvas.say("controllers"),
+        Place::ZooKeeper => "ZooKeeper".to_owned(),
+        Place::Store | Place::Cleaner | Place::Scene => return None,
+    };
+    Some(name)
+}
+
+impl<'c> Pill<'c> {
+    fn measure(canvas: &Canvas<'_>, callout: &'c Callout, text: &str, max_width: f64) -> Pill<'c> {
+        let size = canvas.fonts.small;
+        // A tight slot takes some of the padding before it breaks the line.
+        let lines = wrap_bold(text, max_width - PADDING, size);
+        let text_width = lines.iter().map(|line| bold_width_of(line, size)).fold(0.0, f64::max);
+        let padding = (max_width - text_width).clamp(PADDING, 2.0 * PADDING);
+        Pill { callout, width: text_width + padding, height: canvas.fonts.label_height(lines.len()), lines }
+    }
+
+    fn shapes(&self, area: Rect, size: f64) -> Vec<Shape> {
+        let tone = self.callout.tone;
+        let ground = if self.callout.is_filled { tone } else { Paint::Panel };
+        let ink = if self.callout.is_filled { Paint::Panel } else { tone };
+        let corner = radius::CARD.min(area.h / 2.0);
+        let mut shapes = vec![Shape::rect(area, corner, ground).edged(tone, stroke::THIN)];
+        for (text, line) in self.lines.iter().zip(area.rows(self.lines.len(), line_height(size), 0.0)) {
+            shapes.push(Shape::text(line.middle(), text, size, ink).bold().centred());
+        }
+        shapes
+    }
+}
+
+/// Breaks pills into rows of at most this width.
+fn rows<'p, 'c>(mut pills: &'p [Pill<'c>], width: f64) -> Vec<&'p [Pill<'c>]> {
+    let mut rows = Vec::new();
+    while !pills.is_empty() {
+        let count = (2..=pills.len()).take_while(|count| row_width(&pills[..*count]) <= width).last();
+        let (row, rest) = pills.split_at(count.unwrap_or(1));
+        rows.push(row);
+        pills = rest;
+    }
+    rows
+}
+
+fn row_width(row: &[Pill<'_>]) -> f64 {
+    row.iter().map(|pill| pill.width + space::TIGHT).sum::<f64>() - space::TIGHT
+}
+
+fn row_height(row: &[Pill<'_>]) -> f64 {
+    row.iter().map(|pill| pill.height).fold(0.0, f64::max)
+}
+
+fn total_height(rows: &[&[Pill<'_>]]) -> f64 {
+    rows.iter().map(|row| row_height(row) + space::HAIR).sum::<f64>() - space::HAIR
+}
+
+fn fits(pills: &[Pill<'_>], area: Rect) -> bool {
+    const ROUNDING: f64 = 0.01;
+    let area = area.grow(ROUNDING);
+    pills.iter().all(|pill| pill.width <= area.w) && total_height(&rows(pills, area.w)) <= area.h
+}
+
+fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
+    let rows = rows(pills, slot.area.w);
+    let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
+    let mut labels = Vec::new();
+    for row in rows {
+        let mut line = remaining.cut_top(row_height(row));
+        remaining.cut_top(space::HAIR);
+        let spare = line.w - row_width(row);
+        line.cut_left(match slot.align {
+            Align::Left => 0.0,
+            Align::Centre => spare / 2.0,
+            Align::Right => spare,
+        });
+        for pill in row {
+            let area = Rect::around(line.cut_left(pill.width).middle(), pill.width, pill.height);
+            line.cut_left(space::TIGHT);
+            let Callout { subject, phase, .. } = *pill.callout;
+            let key = format!("{} {}-{} label", slot.place, phase as u8, labels.len());
+            let item = Item::new(key, Layer::Label, subject.node(), pill.shapes(area, canvas.fonts.small));
+            labels.push(Label { place: slot.place, phase, area, item });
+        }
+    }
+    labels
+}

@@ -1,0 +1,156 @@
+//! Draws the messages and records of a script on their tracks.
+
+use crate::canvas::Canvas;
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::stroke;
+use crate::parts::{self, ARROW, CROSS, Look, RECORD, TICK};
+use crate::picture::{Form, Item, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::{Badge, Load, Message, Script, Transfer};
+use crate::timing::{ease, within};
+use crate::tracks::{Route, SIGN, Shipment};
+use crate::{links, tier};
+
+/// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
+const ARROWHEAD: f64 = 0.8;
+pub(crate) const ICON: f64 = 0.85;
+const SIGN_ICON: f64 = 0.6;
+/// The length of an arrowhead. It emerges from the sender over this distance.
+const ARROWHEAD_LENGTH: f64 = 11.0;
+/// The part of a beat between two records on one track.
+const HEADWAY: f64 = 0.03;
+
+/// A message on its route.
+#[derive(Clone, Debug)]
+pub(crate) struct Flight {
+    message: Message,
+    /// Its path before the beat's change, which differs if one of its ends moves.
+    initial_path: Curve,
+    route: Route,
+    /// The fraction of the route that it covers.
+    reach: f64,
+    /// Its sign, around the origin.
+    badge: Vec<Shape>,
+}
+
+/// A record on its path.
+#[derive(Clone, Debug)]
+pub(crate) struct Parcel {
+    path: Curve,
+    span: (f64, f64),
+    /// The record, around the origin.
+    shapes: Vec<Shape>,
+}
+
+/// The messages of a script of which the scene draws both ends. Those that share a route are drawn once.
+pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Flight> {
+    let mut flights: Vec<Flight> = Vec::new();
+    for &message in &script.messages {
+        let Some(route) = end.route(message.trip) else { continue };
+        if flights.iter().any(|other| other.route == route) {
+            continue;
+        }
+        let is_sender_isolated = message.trip.from.node().is_some_and(|node| end.isolated.contains(&node));
+        let reach = match (message.is_lost, is_sender_isolated) {
+            (false, _) => 1.0,
+            (true, true) => route.entry,
+            (true, false) => route.exit,
+        };
+        let initial_path = start.route(message.trip).unwrap_or(route).path;
+        flights.push(Flight { message, initial_path, route, reach, badge: badge(end, &message) });
+    }
+    flights
+}
+
+fn badge(canvas: &Canvas<'_>, message: &Message) -> Vec<Shape> {
+    let centre = Point::default();
+    let content = match message.badge {
+        Badge::None => return Vec::new(),
+        Badge::Icon(icon) => return vec![Shape::icon(icon, centre, ICON, message.tone)],
+        Badge::Yes => Shape::icon(TICK, centre, SIGN_ICON, Paint::Panel),
+        Badge::No => Shape::icon(CROSS, centre, SIGN_ICON, Paint::Panel),
+        Badge::Number(number) => {
+            Shape::text(centre, number.to_string(), canvas.fonts.small, Paint::Panel).bold().centred()
+        }
+    };
+    let corner = if matches!(message.badge, Badge::Number(_)) { SIGN / 4.0 } else { SIGN / 2.0 };
+    vec![Shape::rect(Rect::around(centre, SIGN, SIGN), corner, message.tone), content]
+}
+
+impl Flight {
+    /// Its items at `progress` of the beat, when its ends have made the fraction `moved` of their own moves.
+    pub(crate) fn items(&self, index: usize, progress: f64, moved: f64) -> Vec<Item> {
+        let Message { tone, phase, .. } = self.message;
+        let travelled = ease(within(progress, phase.span()));
+        if travelled <= 0.0 {
+            return Vec::new();
+        }
+        let path = self.initial_path.towards(self.route.path, moved);
+        let along = travelled * self.reach;
+        let trail = path.until(along);
+        let line = Shape::curve(trail, tone, stroke::MEDIUM);
+        let mut shapes = vec![if self.message.is_lost { line.dashed() } else { line }];
+        let is_stopped = self.message.is_lost && travelled >= 1.0;
+        if is_stopped {
+            shapes.extend(links::cut_sign(trail.end()));
+        } else {
+            let scale = ARROWHEAD * (trail.length() / ARROWHEAD_LENGTH).min(1.0);
+            shapes.push(Shape::new(Form::Icon(ARROW, trail.end(), scale, trail.heading()), tone));
+        }
+        let item = |part: &str, layer, shapes| Item {
+            title: self.message.api,
+            ..Item::new(format!("flight {index} {part}"), layer, None, shapes)
+        };
+        let mut items = vec![item("trail", Layer::Trail, shapes)];
+        let Route { entry, exit, .. } = self.route;
+        let position = match self.message.badge {
+            // An icon stays halfway, where it hides neither the arrowhead nor the sign of a loss.
+            Badge::Icon(_) => entry + travelled * (exit - entry) / 2.0,
+            _ => entry,
+        };
+        if !self.badge.is_empty() && along > entry {
+            items.push(Item { shift: path.at(position), ..item("token", Layer::Front, self.badge.clone()) });
+        }
+        items
+    }
+}
+
+/// The records of a script that the scene shows travelling.
+pub(crate) fn parcels(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Parcel> {
+    script.transfers.iter().filter_map(|transfer| parcel(transfer, start, end)).collect()
+}
+
+fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<Parcel> {
+    let offset = match &transfer.load {
+        Load::Record { cell, .. } => cell.offset,
+        Load::Segment(records) => records.from,
+    };
+    let cell_at = |place| match place {
+        Place::Replica(replica) => start.cell(replica, offset),
+        Place::Store => tier::segment_area(end, offset),
+        _ => None,
+    };
+    let trip = transfer.trip;
+    let shipment = Shipment { trip, from_cell: cell_at(trip.from), to_cell: cell_at(trip.to) };
+    let delivery = start.tracks.delivery(start, shipment)?;
+    let shapes = match (delivery.size, &transfer.load) {
+        (None, _) => vec![Shape::icon(RECORD, Point::default(), ICON, transfer.tone)],
+        (Some(area), Load::Record { cell, is_committed }) => {
+            parts::record(start, area, cell, Look { committed: *is_committed, ..Look::default() })
+        }
+        (Some(area), Load::Segment(records)) => tier::parcel((records.from, records.to), area),
+    };
+    let (departure, arrival) = transfer.phase.span();
+    let span = (departure, arrival - transfer.followers as f64 * HEADWAY);
+    Some(Parcel { path: delivery.path, span, shapes })
+}
+
+impl Parcel {
+    pub(crate) fn item(&self, index: usize, progress: f64) -> Option<Item> {
+        if progress <= self.span.0 {
+            return None;
+        }
+        let shift = self.path.at(ease(within(progress, self.span)));
+        Some(Item { shift, ..Item::new(format!("parcel {index}"), Layer::Cargo, None, self.shapes.clone()) })
+    }
+}
