@@ -1,17 +1,20 @@
-//! What limits do to clients: a throttle, a batch that takes time to process, and a record that cannot be read.
+//! The cards of clients, and what limits do to them: a throttle, a slow batch, and a record that cannot be read.
 
 use crate::canvas::{Canvas, Scene};
+use crate::card::{self, Card};
+use crate::facts::Fact;
 use crate::gauges::severity;
 use crate::geometry::Rect;
 use crate::lanes::high_watermark;
 use crate::parts::{self, CROSS};
-use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
+use crate::picture::{Layer, Paint, Shape};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
-use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
+use kraftscope_words::words::Word;
 
 /// What holds a client up.
 #[derive(Clone, Debug)]
@@ -56,45 +59,75 @@ pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Optio
     // On a phone, the countdown comes right below the cards.
     let below = if canvas.narrow { -1.0 } else { 3.0 };
     let track = Rect::new(card.x + 10.0, card.bottom() + below, card.w - 20.0, 5.0);
-    let shapes = vec![
-        Shape::rect(track, 2.0, Paint::Line),
-        Shape::rect(Rect { w: track.w * progress, ..track }, 2.0, paint),
-    ];
-    canvas.add(format!("{GAUGE_KEY} {id}"), Layer::Front, Some(id), shapes);
+    card::bar(canvas, id.into(), track, progress, paint);
+}
+
+/// A client's card with its name and what holds it up.
+fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Health) -> Card {
+    let mut card = Card::new(id, health, canvas.name(id), parts::tone(id));
+    if let Some(holdup) = holdup(scene, canvas, (id, health)) {
+        card.progress = holdup.progress.map(|fraction| (fraction, holdup.line.1));
+        card.facts.push(holdup.line.into());
+    }
+    card
 }
 
 /// A producer's card.
-pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, producer: &ProducerView) {
-    let holdup = holdup(scene, canvas, (producer.id, producer.health));
-    let first = holdup.iter().map(|it| it.line.clone()).collect();
-    parts::producer(canvas, area, producer, scene.shows(Sign::Acks), first);
-    bar(canvas, producer.id, area, holdup.as_ref());
+pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &ProducerView) -> Card {
+    let mut card = client(scene, canvas, producer.id, producer.health);
+    if let Some(name) = producer.outside.filter(|name| !name.is_empty()) {
+        card.title = name.to_string();
+    }
+    card.facts.push(acknowledged(scene, canvas, producer.acknowledged));
+    card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
+    let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
+    if waiting > 0 {
+        card.facts.push(Fact::new(canvas.count("waiting", waiting), Paint::Producer));
+    }
+    if producer.failed > 0 {
+        card.facts.push(Fact::new(canvas.count("failed", producer.failed), Paint::Bad));
+    }
+    if scene.shows(Sign::Acks) {
+        card.facts.push(Fact::new(format!("acks={}", producer.acks.word(&canvas.stage.words)), Paint::Quiet));
+    }
+    card
 }
 
-/// A consumer's card. `of` is the partition whose position it shows; without one, its lag is that of the whole scene.
+fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact {
+    // This scene has no beat for an acknowledgement, and a first lesson has not explained it.
+    if scene.stage.subject == Subject::Logs && !scene.shows(Sign::Acks) {
+        return Fact::new(canvas.count("written", count), Paint::Ink);
+    }
+    Fact::new(canvas.count("acknowledged", count), Paint::Ok).or_brief(canvas.count("acked", count))
+}
+
+/// A consumer's card, with its position in `partition`.
 pub(crate) fn consumer(
     scene: &Scene<'_, '_>,
-    canvas: &mut Canvas<'_>,
-    area: Rect,
+    canvas: &Canvas<'_>,
     consumer: &ConsumerView,
-    of: Option<TopicPartition>,
-) {
-    let holdup = holdup(scene, canvas, (consumer.id, consumer.health));
-    let mut first: Vec<(String, Paint)> = holdup.iter().map(|it| it.line.clone()).collect();
-    if let Some(machine) = scene.machine(consumer.id) {
-        if let Some(lag) = lag(scene, consumer) {
-            first.push((canvas.count("lag", lag), if lag > 0 { Paint::Bad } else { Paint::Quiet }));
-        }
-        // A phone has room for one line, and the bar already shows that the consumer is processing.
-        if area.h < 70.0
-            && machine.limit(Limit::ConsumerByteRate).is_none()
-            && is_processing(scene, consumer.id)
-        {
-            first.reverse();
-        }
+    partition: Option<TopicPartition>,
+) -> Card {
+    let mut card = client(scene, canvas, consumer.id, consumer.health);
+    if scene.machine(consumer.id).is_some()
+        && let Some(lag) = lag(scene, consumer)
+    {
+        card.facts.push(Fact::new(canvas.count("lag", lag), if lag > 0 { Paint::Bad } else { Paint::Quiet }));
     }
-    parts::consumer(canvas, area, consumer, of, first);
-    bar(canvas, consumer.id, area, holdup.as_ref());
+    // The count is in the process's memory, so a stopped consumer has none.
+    if consumer.health != Health::Down {
+        card.facts.push(Fact::new(canvas.count("has-read", consumer.consumed), Paint::Ink));
+    }
+    if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
+        let position = Fact::new(canvas.count("next-offset", offset), Paint::Consumer);
+        card.facts.push(position.or_brief(canvas.count("next-offset.brief", offset)));
+    }
+    if consumer.reads_committed {
+        card.facts.push(Fact::new("read_committed", Paint::Quiet));
+    }
+    card.facts
+        .extend(consumer.rack_name.map(|rack| Fact::new(canvas.count("cluster.rack", rack), Paint::Quiet)));
+    card
 }
 
 /// A consumer's lag in those partitions of the scene that it reads. As in the Group scene, it is counted from the

@@ -1,7 +1,8 @@
 //! A broker's limits as a strip of gauges: disks that fill, queues that grow, and log recovery.
 
-use crate::canvas::{Canvas, Scene, TEXT};
+use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
+use crate::layout::{Fonts, line_height, space};
 use crate::machine::{Directory, Machine};
 use crate::parts::{self, CROSS};
 use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
@@ -251,6 +252,11 @@ pub(crate) fn brief(canvas: &Canvas<'_>, ailment: String) -> String {
     if ailment == canvas.say("replica-offline") { canvas.say("row.offline.short") } else { ailment }
 }
 
+/// The height of a strip of gauges.
+pub(crate) fn height(fonts: Fonts) -> f64 {
+    line_height(fonts.small) + space::TIGHT
+}
+
 /// Draws a broker's gauges side by side in `area`. Each has its name and a whole value, and if they do not all
 /// fit, those that show a problem are kept.
 pub(crate) fn draw(
@@ -259,9 +265,10 @@ pub(crate) fn draw(
     log: (TopicPartition, NodeId),
     area: Rect,
 ) {
+    let size = canvas.fonts.small;
     let mut gauges = of(scene, canvas, (Some(log.0), log.1));
     let fits = |gauge: &Gauge, count: usize| {
-        width_of(&gauge.texts[2], TEXT) <= gauge.room(area.w / count as f64) - GAP
+        width_of(&gauge.texts[2], size) <= gauge.room(area.w / count as f64) - GAP
     };
     while gauges.len() > 1 && !gauges.iter().all(|gauge| fits(gauge, gauges.len())) {
         let least = (0..gauges.len()).rev().min_by_key(|&place| gauges[place].urgency());
@@ -279,14 +286,14 @@ pub(crate) fn draw(
         let (dial, room) =
             (Rect::new(x, area.middle().y - 7.0, gauge.dial_width(width), 14.0), gauge.room(width));
         let text =
-            gauge.texts.iter().find(|text| width_of(text, TEXT) <= room - GAP).unwrap_or(&gauge.texts[2]);
+            gauge.texts.iter().find(|text| width_of(text, size) <= room - GAP).unwrap_or(&gauge.texts[2]);
         let ink = match gauge.paint {
             Paint::Bad => Paint::Bad,
             _ if gauge.is_relevant => Paint::Ink,
             _ => Paint::Quiet,
         };
         let mut shapes = gauge.dial(dial);
-        shapes.push(Shape::text(dial.at(1.0, 0.5).by(5.0, 0.0), text, TEXT, ink).fitted(room));
+        shapes.push(Shape::text(dial.at(1.0, 0.5).by(5.0, 0.0), text, size, ink).fitted(room));
         canvas.add(format!("{GAUGE_KEY} {key} {}", gauge.key), Layer::Front, owner, shapes);
     }
 }

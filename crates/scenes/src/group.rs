@@ -81,9 +81,7 @@ fn producer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
             h: if canvas.narrow { 28.0 } else { 38.0 },
             ..canvas.area
         };
-        let holdup = clients::holdup(scene, canvas, (producer.id, producer.health));
-        parts::producer(canvas, area, producer, false, holdup.iter().map(|it| it.line.clone()).collect());
-        clients::bar(canvas, producer.id, area, holdup.as_ref());
+        clients::producer(scene, canvas, producer).draw(scene, canvas, area, crate::card::CardForm::OneLine);
     }
 }
 

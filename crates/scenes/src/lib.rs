@@ -28,8 +28,10 @@ mod picture;
 pub mod svg;
 
 mod canvas;
+mod card;
 mod clients;
 mod countdown;
+mod facts;
 mod gauges;
 mod layout;
 mod links;

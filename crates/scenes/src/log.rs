@@ -89,13 +89,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, partition: TopicPartition) -> Canv
         (grid.origin.y, grid.cell.1) = (area.y + 178.0, 72.0);
     }
     heading(scene, &mut canvas, row, copy, grid);
-    tier::draw(
-        scene,
-        &mut canvas,
-        row,
-        Rect { y: area.y - tier + if narrow { 28.0 } else { 34.0 }, ..area },
-        196.0,
-    );
+    tier::draw(scene, &mut canvas, row, Rect { y: area.y - tier + if narrow { 28.0 } else { 34.0 }, ..area });
     for segment in copy.log.segments.iter().filter(|_| scene.shows(Sign::Segments)) {
         draw_segment(scene, &mut canvas, (segment, &copy.log), grid);
     }
@@ -129,16 +123,20 @@ fn client_cards(
     let most = if canvas.narrow { 1 } else { 2 };
     let mut free = area;
     for producer in scene.pick(scene.view.producers.iter(), |it| it.id, most) {
-        clients::producer(scene, canvas, Rect { w: 180.0, ..free }, producer);
+        clients::producer(scene, canvas, producer).draw(
+            scene,
+            canvas,
+            Rect { w: 180.0, ..free },
+            crate::card::CardForm::Tall(1),
+        );
         (free.x, free.w) = (free.x + 190.0, free.w - 190.0);
     }
     for consumer in scene.pick(scene.view.consumers.iter(), |it| it.id, most) {
-        clients::consumer(
+        clients::consumer(scene, canvas, consumer, Some(partition)).draw(
             scene,
             canvas,
             Rect { x: free.right() - 160.0, w: 160.0, ..free },
-            consumer,
-            Some(partition),
+            crate::card::CardForm::Tall(1),
         );
         free.w -= 170.0;
     }

@@ -1,20 +1,16 @@
-//! What several scenes draw: records, pills, session rings, clients, cut links and the countdown.
+//! What several scenes draw: icons, records, pills and session rings.
 
 use crate::Stage;
 use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Point, Rect};
 use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
 use crate::place::Replica;
-use crate::text::{bold_width_of, fit, fit_number, width_of};
-use kraftscope_core::beats::Subject;
+use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
-use kraftscope_core::view::{
-    BrokerView, CellView, ClusterView, ConsumerView, Health, ProducerView, TransactionFate,
-};
+use kraftscope_core::view::{BrokerView, CellView, ClusterView, Health, ProducerView, TransactionFate};
 use kraftscope_core::wire::Api;
-use kraftscope_words::words::Word;
 
 /// The path of the symbol for a heartbeat.
 pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
@@ -293,35 +289,6 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
     format!("{}: {first} {second}, {}", canvas.count("offset-n", cell.offset), canvas.say(state))
 }
 
-/// A card with a title and as many of these lines as fit.
-pub(crate) fn card(
-    canvas: &mut Canvas<'_>,
-    key: &str,
-    (node, health): (Option<NodeId>, Health),
-    area: Rect,
-    title: (String, Paint),
-    lines: &[(String, Paint)],
-) {
-    let (health, ailment) = condition(canvas, node, health);
-    let mut lines: Vec<(String, Paint)> = ailment.into_iter().chain(lines.iter().cloned()).collect();
-    let facts: Vec<&str> = lines.iter().map(|(text, _)| text.as_str()).collect();
-    if let Some(node) = node {
-        canvas.anchor(node, area, Outline::Card, &facts);
-    }
-    let (pad, size) = if canvas.narrow { (8.0, TEXT) } else { (13.0, 18.0) };
-    let top = if canvas.narrow { 14.0 } else { 20.0 };
-    lines.truncate(((area.h - top - 12.0) / 20.0).max(0.0) as usize);
-    let title =
-        Shape::text(area.at(0.0, 0.0).by(pad, top), title.0, size, title.1).bold().fitted(area.w - pad);
-    canvas.add(key, Layer::Front, node, vec![body(area, health), title]);
-    for (place, (text, paint)) in lines.iter().enumerate() {
-        let at =
-            area.at(0.0, 0.0).by(pad, top + if canvas.narrow { 20.0 } else { 22.0 } + 20.0 * place as f64);
-        let line = Shape::text(at, fit(text, area.w - pad - 2.0, TEXT), TEXT, *paint);
-        canvas.add(format!("{key} {place}"), Layer::Front, node, vec![line]);
-    }
-}
-
 /// The state of a producer's transaction.
 pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Option<(String, Paint)> {
     let (key, paint) = match producer.transaction.as_ref()?.phase {
@@ -332,68 +299,6 @@ pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Optio
         Phase::Initializing | Phase::Ready => ("transaction.none", Paint::Quiet),
     };
     Some((canvas.say(key), paint))
-}
-
-/// A producer. The `first` lines come before its own.
-pub(crate) fn producer(
-    canvas: &mut Canvas<'_>,
-    area: Rect,
-    producer: &ProducerView,
-    shows_acks: bool,
-    mut first: Vec<(String, Paint)>,
-) {
-    let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
-    let mut lines = Vec::from_iter(transaction(canvas, producer));
-    lines.extend((waiting > 0).then(|| (canvas.count("waiting", waiting), Paint::Producer)));
-    lines.extend((producer.failed > 0).then(|| (canvas.count("failed", producer.failed), Paint::Bad)));
-    let is_brief = area.w < 160.0 || producer.acknowledged >= 1000;
-    let acknowledged = canvas.count(if is_brief { "acked" } else { "acknowledged" }, producer.acknowledged);
-    let acknowledged = match canvas.stage.subject {
-        // This scene has no beat for an acknowledgement, and a first lesson has not explained it.
-        Subject::Logs if !shows_acks => (canvas.count("written", producer.acknowledged), Paint::Ink),
-        _ => (acknowledged, Paint::Ok),
-    };
-    lines.insert(if area.h < 70.0 { lines.len() } else { 0 }, acknowledged);
-    if shows_acks {
-        let acks = (format!("acks={}", producer.acks.word(&canvas.stage.words)), Paint::Quiet);
-        lines.insert(if area.h < 94.0 || first.len() + lines.len() > 2 { lines.len() } else { 0 }, acks);
-    }
-    first.append(&mut lines);
-    let name = producer
-        .outside
-        .filter(|name| !name.is_empty())
-        .map_or_else(|| canvas.name(producer.id), |name| name.to_string());
-    card(
-        canvas,
-        &producer.id.to_string(),
-        (Some(producer.id), producer.health),
-        area,
-        (name, Paint::Producer),
-        &first,
-    );
-}
-
-/// A consumer. `of` is the partition whose position it shows. Its own lines are added to `lines`.
-pub(crate) fn consumer(
-    canvas: &mut Canvas<'_>,
-    area: Rect,
-    consumer: &ConsumerView,
-    of: Option<TopicPartition>,
-    mut lines: Vec<(String, Paint)>,
-) {
-    // The count is in the process's memory, so a stopped consumer has none.
-    if consumer.health != Health::Down {
-        lines.push((canvas.count("has-read", consumer.consumed), Paint::Ink));
-    }
-    let position = consumer.positions.iter().find(|(partition, _)| Some(*partition) == of);
-    lines.extend(position.map(|(_, offset)| {
-        let key = if offset.0 < 100 { "next-offset" } else { "next-offset.brief" };
-        (canvas.count(key, offset), Paint::Consumer)
-    }));
-    lines.extend(consumer.reads_committed.then(|| ("read_committed".to_owned(), Paint::Quiet)));
-    lines.extend(consumer.rack_name.map(|rack| (canvas.count("cluster.rack", rack), Paint::Quiet)));
-    let title = (canvas.name(consumer.id), Paint::Consumer);
-    card(canvas, &consumer.id.to_string(), (Some(consumer.id), consumer.health), area, title, &lines);
 }
 
 /// A small triangle around `at`, in front of the next offset that a consumer will read.

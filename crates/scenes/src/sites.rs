@@ -1,6 +1,7 @@
 //! The names of sites, and the tags that say in a close-up which site a process is in.
 
 use crate::canvas::Canvas;
+use crate::facts::Fact;
 use crate::geometry::Rect;
 use crate::layout::{line_height, space};
 use crate::picture::{Layer, Paint, Shape};
@@ -56,4 +57,19 @@ pub(crate) fn tag(canvas: &mut Canvas<'_>, view: &ClusterView, node: NodeId, lin
         Shape::text(area.middle(), name, size, if site.powered { Paint::Ink } else { Paint::Bad }).centred(),
     ];
     canvas.add(format!("site {node}"), Layer::Front, Some(node), shapes);
+}
+
+/// Draws the [`tag`] if `line` is long enough for it, or else returns the site as a fact.
+pub(crate) fn tag_or_fact(
+    canvas: &mut Canvas<'_>,
+    view: &ClusterView,
+    node: NodeId,
+    line: &mut Rect,
+) -> Option<Fact> {
+    let [long, _, short] = names(canvas, view, view.site_of(node)?.name);
+    if width_of(&short, canvas.fonts.small) + space::LOOSE > line.w {
+        return Some(Fact::new(long, Paint::Quiet).or_brief(short));
+    }
+    tag(canvas, view, node, line);
+    None
 }

@@ -1,8 +1,13 @@
 //! The remote tier of a partition: the state of the object store, and a box for each remote segment.
 
-use crate::canvas::{Canvas, Scene, TEXT};
+use crate::canvas::{Canvas, Scene};
+use crate::card;
+use crate::facts::{self, Fact};
 use crate::geometry::Rect;
+use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::{Place, Records};
+use crate::slots::Align;
 use crate::text::bold_width_of;
 use kraftscope_core::id::Offset;
 use kraftscope_core::node::Timer;
@@ -12,7 +17,12 @@ use kraftscope_core::view::{
 
 /// The symbol for the remote tier.
 pub(crate) const CLOUD: &str = "M-7 7A5 5 0 0 1-7-3A7 7 0 0 1 6-3A5 5 0 0 1 7 7Z";
-const GAP: f64 = 6.0;
+/// The width of that symbol, and the height of a record in which it has its full size.
+const CLOUD_WIDTH: f64 = 24.0;
+const CLOUD_CELL_HEIGHT: f64 = 40.0;
+/// The least width of a segment's box with its offsets only, and with its state too.
+const BRIEF_BOX_WIDTH: f64 = 52.0;
+const BOX_WIDTH: f64 = 102.0;
 
 /// One or several remote segments in the same state.
 #[derive(Clone, Copy, Debug)]
@@ -25,9 +35,9 @@ pub(crate) struct SegmentBox {
     pub(crate) area: Rect,
 }
 
-/// The height of the tier, including the line with the start offsets.
+/// The height of the tier: a line with its name and slot, above the segments.
 pub(crate) const fn height(narrow: bool) -> f64 {
-    if narrow { 52.0 } else { 84.0 }
+    if narrow { 52.0 } else { 76.0 }
 }
 
 /// The key of a segment's state. `start` is the log start offset.
@@ -39,7 +49,7 @@ fn state(view: &ClusterView, segment: &RemoteSegmentView, start: Offset) -> &'st
         SegmentState::DeleteStarted => "to-delete",
         SegmentState::CopyStarted if !segment.uploading => "abandoned",
         // The object store never answers an upload that hangs.
-        _ if view.timers.iter().any(|it| it.timer == Timer::RemoteUpload(segment.id)) => "uploading",
+        _ if view.timers.iter().any(|armed| armed.timer == Timer::RemoteUpload(segment.id)) => "uploading",
         SegmentState::CopyStarted => "stuck",
     }
 }
@@ -56,14 +66,19 @@ pub(crate) const fn problem(view: &ClusterView) -> Option<(&'static str, Paint)>
 
 /// The boxes of a partition's segments. To save `excess` boxes, older segments share one, except for the very first.
 fn boxes(view: &ClusterView, row: &PartitionView, mut excess: usize) -> Vec<SegmentBox> {
-    let start = row.shown().and_then(|copy| copy.log.tiering).map(|it| it.start).unwrap_or_default();
+    let start =
+        row.shown().and_then(|copy| copy.log.tiering).map(|tiering| tiering.start).unwrap_or_default();
     let mut boxes: Vec<SegmentBox> = Vec::new();
     for segment in row.remote.iter().flatten() {
-        let (state, may_merge) = (state(view, segment, start), excess > 0 && boxes.len() > 1);
-        match boxes.last_mut().filter(|it| it.state == state && (may_merge || it.first.base == segment.base))
+        let state = state(view, segment, start);
+        let may_merge = excess > 0 && boxes.len() > 1;
+        match boxes
+            .last_mut()
+            .filter(|last| last.state == state && (may_merge || last.first.base == segment.base))
         {
             Some(last) => {
-                (last.end, last.count) = (last.end.max(segment.end), last.count + 1);
+                last.end = last.end.max(segment.end);
+                last.count += 1;
                 excess = excess.saturating_sub(1);
             }
             None => boxes.push(SegmentBox {
@@ -86,10 +101,7 @@ pub(crate) fn segment_area(canvas: &Canvas<'_>, offset: Offset) -> Option<Rect> 
 }
 
 /// The areas of the remote segments that have some of these records.
-pub(crate) fn segment_areas(
-    canvas: &Canvas<'_>,
-    records: crate::place::Records,
-) -> impl Iterator<Item = Rect> {
+pub(crate) fn segment_areas(canvas: &Canvas<'_>, records: Records) -> impl Iterator<Item = Rect> {
     let boxes = canvas
         .remote
         .iter()
@@ -102,13 +114,10 @@ fn range(from: Offset, to: Offset) -> String {
     if to > from.next() { format!("{from}–{}", to.0 - 1) } else { from.to_string() }
 }
 
-/// Some offsets on their way to or from the tier, in a box of this size around the origin.
-pub(crate) fn parcel((from, to): (Offset, Offset), size: Rect) -> Vec<Shape> {
-    let area = Rect::around(Default::default(), size.w, size.h);
-    vec![
-        Shape::rect(area, 7.0, Paint::Blue),
-        Shape::text(area.middle(), range(from, to), TEXT, Paint::Panel).bold().centred(),
-    ]
+/// Some offsets on their way to or from the tier.
+pub(crate) fn parcel(canvas: &Canvas<'_>, records: Records, area: Rect) -> Vec<Shape> {
+    let text = Shape::text(area.middle(), range(records.from, records.to), canvas.fonts.small, Paint::Panel);
+    vec![Shape::rect(area, radius::RECORD, Paint::Blue), text.bold().centred()]
 }
 
 /// The place of a record that a replica has only in the remote tier. Returns whether this offset is one.
@@ -119,71 +128,82 @@ pub(crate) fn placeholder(
     offset: Offset,
     area: Rect,
 ) -> bool {
-    let is_remote = log.tiering.is_some_and(|it| (it.start..log.start).contains(&offset));
+    let is_remote = log.tiering.is_some_and(|tiering| (tiering.start..log.start).contains(&offset));
     if is_remote {
-        let outline = Shape::rect(area, 7.0, Paint::None).edged(Paint::Blue, 1.5).dotted();
-        let cloud = Shape::icon(CLOUD, area.middle(), (area.h / 40.0).min(1.2), Paint::Blue).faded(0.5);
+        let outline =
+            Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Blue, stroke::THIN).dotted();
+        let cloud =
+            Shape::icon(CLOUD, area.middle(), (area.h / CLOUD_CELL_HEIGHT).min(1.0), Paint::Blue).faded(0.5);
         canvas.add(format!("remote {name} {offset}"), Layer::Body, None, vec![outline, cloud]);
     }
     is_remote
 }
 
-/// Draws the tier of `row`, if it has one, along the top of `area`. In the wide layout, its boxes start at `inset`.
-pub(crate) fn draw(
-    scene: &Scene<'_, '_>,
-    canvas: &mut Canvas<'_>,
-    row: &PartitionView,
-    area: Rect,
-    inset: f64,
-) {
+/// Draws the tier of `row`, if it has one, along the top of `area`, with the anchor and the slot of the store.
+pub(crate) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect) {
     let Some(segments) = &row.remote else { return };
+    let area = Rect { h: height(canvas.narrow), ..area };
+    let mut inner = area.inset(space::SNUG, space::HAIR);
+    let line = inner.cut_top(canvas.fonts.label_height(1) + space::HAIR);
+    inner.cut_bottom(if canvas.narrow { space::HAIR } else { space::TIGHT });
+
     let framed = crate::lanes::framed(scene.framing, row).remote.as_ref().unwrap_or(segments);
-    let (narrow, area) = (canvas.narrow, Rect { h: if canvas.narrow { 52.0 } else { 60.0 }, ..area });
-    let end = framed.iter().chain(segments).map(|it| it.end).max().unwrap_or_default();
-    let width = (2.0 * bold_width_of(&end.to_string(), TEXT) + 22.0).max(if narrow { 60.0 } else { 102.0 });
-    let first = match narrow {
-        true => Rect::new(area.x + 5.0, area.y + 23.0, width, 25.0),
-        false => Rect::new(area.x + inset, area.y + 7.0, width, 46.0),
-    };
-    let fitting = ((area.right() - first.x) / (width + GAP)) as usize;
-    canvas.remote = boxes(scene.view, row, segments.len().max(framed.len()).saturating_sub(fitting.max(1)));
-    for place in 0..canvas.remote.len() {
-        canvas.remote[place].area = Rect { x: first.x + place as f64 * (width + GAP), ..first };
-        segment(canvas, canvas.remote[place]);
+    let end = framed.iter().chain(segments).map(|segment| segment.end).max().unwrap_or_default();
+    let range_width = bold_width_of(&format!("{end}–{end}"), canvas.fonts.small) + space::LOOSE;
+    let width = range_width.max(if canvas.narrow { BRIEF_BOX_WIDTH } else { BOX_WIDTH });
+    let fitting = ((inner.w + space::SNUG) / (width + space::SNUG)) as usize;
+    for mut entry in boxes(scene.view, row, segments.len().max(framed.len()).saturating_sub(fitting.max(1))) {
+        entry.area = inner.cut_left(width);
+        inner.cut_left(space::SNUG);
+        segment(canvas, entry);
+        canvas.remote.push(entry);
     }
-    let is_stuck = canvas.remote.iter().any(|it| it.state == "stuck");
-    let problem = problem(scene.view).filter(|it| !is_stuck || it.0 == "tier.store.down");
-    let problem = problem.or(is_stuck.then_some(("tier.store.stuck", Paint::Bad)));
-    let (key, paint) = problem.unwrap_or(("tier.store", Paint::Blue));
-    let (name, status, corner) = (canvas.say("tier"), canvas.say(key), area.at(0.0, 0.0));
-    canvas.target(Hit::Store, area, format!("{name}, {status}"));
-    canvas.add("tier", Layer::Body, None, vec![Shape::rect(area, 12.0, Paint::Panel).edged(paint, 1.5)]);
-    let (cloud, named, below) = match narrow {
-        true => {
-            (corner.by(17.0, 12.0), corner.by(32.0, 12.0), corner.by(42.0 + bold_width_of(&name, TEXT), 12.0))
-        }
-        false => (corner.by(27.0, 30.0), corner.by(52.0, 19.0), corner.by(52.0, 41.0)),
-    };
-    let status = if narrow && problem.is_none() { String::new() } else { status };
-    let shapes = vec![
-        Shape::icon(CLOUD, cloud, if narrow { 0.8 } else { 1.4 }, paint),
-        Shape::text(named, name, TEXT, Paint::Ink).bold(),
-        Shape::text(below, status, TEXT, problem.map_or(Paint::Quiet, |it| it.1)),
-    ];
-    canvas.add("tier name", Layer::Front, None, shapes);
-    if let Some((log, tiering)) = row.shown().and_then(|copy| Some((&copy.log, copy.log.tiering?))) {
-        let args = [("start", tiering.start.to_string()), ("local", log.start.to_string())];
-        let (key, at, align) = match narrow {
-            true => ("tier.starts.short", area.at(1.0, 0.0).by(-6.0, 12.0), 1.0),
-            false => ("tier.starts", area.at(0.0, 1.0).by(4.0, 14.0), 0.0),
-        };
-        let text = Shape::text(at, canvas.tell(key, &args), TEXT, Paint::Quiet).aligned(align);
-        canvas.annotate("tier starts".to_owned(), None, text);
+    heading(scene, canvas, row, area, line);
+}
+
+/// The tier's body in `area`, and its name, state and slot in `line`.
+fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect, mut line: Rect) {
+    let fonts = canvas.fonts;
+    let is_stuck = canvas.remote.iter().any(|segment| segment.state == "stuck");
+    let is_down = scene.view.object_store == Some(StoreCondition::Down);
+    let problem =
+        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::Bad)) } else { problem(scene.view) };
+    let (key, ink) = problem.unwrap_or(("tier.store", Paint::Quiet));
+    let tone = if problem.is_some() { ink } else { Paint::Blue };
+    let name = canvas.say("tier");
+    canvas.target(Hit::Store, area, format!("{name}, {}", canvas.say(key)));
+    card::anchor(canvas, Place::Store, area, &[]);
+    let body = Shape::rect(area, radius::CARD, Paint::Panel).edged(tone, stroke::THIN);
+    canvas.add("tier", Layer::Body, None, vec![body]);
+    let cloud =
+        Shape::icon(CLOUD, line.cut_left(CLOUD_WIDTH).middle(), line_height(fonts.text) / CLOUD_WIDTH, tone);
+    let start = line.cut_left(bold_width_of(&name, fonts.text) + space::NORMAL).at(0.0, 0.5);
+    canvas.add(
+        "tier name",
+        Layer::Front,
+        None,
+        vec![cloud, Shape::text(start, name, fonts.text, Paint::Ink).bold()],
+    );
+
+    let mut facts = Vec::new();
+    if problem.is_some() || !canvas.narrow {
+        facts.push(Fact::new(canvas.say(key), ink));
     }
+    if let Some(copy) = row.shown()
+        && let Some(tiering) = copy.log.tiering
+    {
+        let args = [("start", tiering.start.to_string()), ("local", copy.log.start.to_string())];
+        let starts = Fact::new(canvas.tell("tier.starts", &args), Paint::Quiet);
+        facts.push(starts.or_brief(canvas.tell("tier.starts.short", &args)));
+    }
+    let texts = facts::in_line(&facts, line, fonts.small);
+    let slot = line.cut_right(card::slot_width(fonts).min(line.w));
+    facts::add(canvas, Place::Store, slot, texts);
+    canvas.reserve_slot(Place::Store, slot, Align::Right);
 }
 
 fn segment(canvas: &mut Canvas<'_>, SegmentBox { first, end, count, state, area }: SegmentBox) {
-    let body = |fill, edge| Shape::rect(area, 7.0, fill).edged(edge, 1.5);
+    let body = |fill, edge| Shape::rect(area, radius::RECORD, fill).edged(edge, stroke::THIN);
     let colour = Paint::Record(if canvas.by_key { 0 } else { first.epoch.0 as u8 });
     let (body, ink) = match state {
         "uploaded" => (body(colour, Paint::Blue), Paint::Ink),
@@ -193,15 +213,13 @@ fn segment(canvas: &mut Canvas<'_>, SegmentBox { first, end, count, state, area 
         _ => (body(Paint::Bed, Paint::Faint).dashed(), Paint::Quiet),
     };
     let state = if count > 1 && state == "uploaded" { "several" } else { state };
-    let (text, apart) = if canvas.narrow {
-        (String::new(), 0.0)
-    } else {
-        (canvas.count(&format!("tier.{state}"), count), 10.0)
-    };
+    let size = canvas.fonts.small;
+    let text = if canvas.narrow { String::new() } else { canvas.count(&format!("tier.{state}"), count) };
+    let apart = if canvas.narrow { 0.0 } else { line_height(size) / 2.0 };
     let shapes = vec![
         body,
-        Shape::text(area.middle().by(0.0, -apart), range(first.base, end), TEXT, ink).bold().centred(),
-        Shape::text(area.middle().by(0.0, apart), text, TEXT, ink).centred().fitted(area.w),
+        Shape::text(area.middle().by(0.0, -apart), range(first.base, end), size, ink).bold().centred(),
+        Shape::text(area.middle().by(0.0, apart), text, size, ink).centred().fitted(area.w),
     ];
     canvas.add(format!("record remote {}", first.id), Layer::Record, None, shapes);
 }

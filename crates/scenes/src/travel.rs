@@ -138,7 +138,7 @@ fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<P
         (Some(area), Load::Record { cell, is_committed }) => {
             parts::record(start, area, cell, Look { committed: *is_committed, ..Look::default() })
         }
-        (Some(area), Load::Segment(records)) => tier::parcel((records.from, records.to), area),
+        (Some(area), Load::Segment(records)) => tier::parcel(start, *records, area),
     };
     let (departure, arrival) = transfer.phase.span();
     let span = (departure, arrival - transfer.followers as f64 * HEADWAY);

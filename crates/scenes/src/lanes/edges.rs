@@ -1,10 +1,13 @@
 //! The controller and the clients around the lanes.
 
 use crate::canvas::{Canvas, Scene};
+use crate::card::{Card, CardForm};
 use crate::clients;
 use crate::geometry::Rect;
 use crate::parts;
 use crate::picture::Paint;
+use crate::place::Place;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::{BrokerView, ClusterView, Health, PartitionView};
 use kraftscope_tutorials::Sign;
@@ -27,7 +30,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
         let control = if has_control { top.next() } else { None };
         (control, top.collect(), parts::row(bottom, consumers.len(), 184.0).collect(), between_channels)
     } else {
-        let above = if has_control && view.ensemble.is_some() { ensemble(canvas, view) } else { 0.0 };
+        let above = if has_control && view.ensemble.is_some() { ensemble(scene, canvas, view) } else { 0.0 };
         // In ZooKeeper mode, the card also names the controller's broker.
         let height = if view.ensemble.is_some() { 118.0 } else { 98.0 };
         let control = has_control.then(|| Rect::new(area.x, area.y + above, 184.0, height));
@@ -37,7 +40,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
             let (title, line) =
                 ((canvas.name(stale.id), Paint::Ink), (canvas.say("stale-controller"), Paint::Bad));
             let card = Rect::new(area.x, area.y + below - 4.0, 184.0, 76.0);
-            parts::card(canvas, "stale", (Some(stale.id), stale.health), card, title, &[line]);
+            draw_card(scene, canvas, (Some(stale.id), stale.health), card, title, &[line]);
             below += 84.0;
         }
         let writers =
@@ -57,28 +60,33 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: Option<&
     if let Some((area, row)) = control.zip(row) {
         controller(scene, canvas, area, row);
     }
-    producers
-        .iter()
-        .zip(writers)
-        .for_each(|(producer, area)| clients::producer(scene, canvas, area, producer));
+    producers.iter().zip(writers).for_each(|(producer, area)| {
+        clients::producer(scene, canvas, producer).draw(scene, canvas, area, CardForm::Tall(1))
+    });
     consumers.iter().zip(readers).for_each(|(consumer, area)| {
-        clients::consumer(scene, canvas, area, consumer, row.map(|row| row.partition))
+        clients::consumer(scene, canvas, consumer, row.map(|row| row.partition)).draw(
+            scene,
+            canvas,
+            area,
+            CardForm::Tall(1),
+        )
     });
     middle
 }
 
 /// ZooKeeper's card, above the controller's. Returns the height that it takes.
-fn ensemble(canvas: &mut Canvas<'_>, view: &ClusterView) -> f64 {
+fn ensemble(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, view: &ClusterView) -> f64 {
     let area = Rect { w: 184.0, h: 58.0, ..canvas.area };
     let line =
         if parts::has_majority(view) { ("sessions", Paint::Quiet) } else { ("no-majority", Paint::Bad) };
     let (title, line) = (("ZooKeeper".to_owned(), Paint::Heart), (canvas.say(line.0), line.1));
-    parts::card(canvas, "ensemble", (None, Health::Up), area, title, &[line]);
+    draw_card(scene, canvas, (None, Health::Up), area, title, &[line]);
     area.h + 8.0
 }
 
 /// The controller in ZooKeeper mode, where it is one of the brokers. On a phone its card also represents ZooKeeper.
 fn zookeeper_controller(
+    scene: &Scene<'_, '_>,
     view: &ClusterView,
     canvas: &mut Canvas<'_>,
     (area, row): (Rect, &PartitionView),
@@ -102,7 +110,7 @@ fn zookeeper_controller(
     lines.insert(0, line);
     let own = state.filter(|it| !row.replicas.contains(it.id));
     let process = (own.map(|it| it.id), state.filter(|_| !canvas.narrow).map_or(Health::Up, |it| it.health));
-    parts::card(canvas, "control", process, area, (title, Paint::Heart), &lines);
+    draw_card(scene, canvas, process, area, (title, Paint::Heart), &lines);
 }
 
 fn controller(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, row: &PartitionView) {
@@ -122,12 +130,12 @@ fn controller(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, row: &
     }
     lines.push((canvas.count("replicas-are", words.nodes(&row.replicas)), Paint::Quiet));
     if view.ensemble.is_some() {
-        return zookeeper_controller(view, canvas, (area, row), lines);
+        return zookeeper_controller(scene, view, canvas, (area, row), lines);
     }
     match view.controllers.iter().filter(|it| it.active).max_by_key(|it| it.epoch) {
-        Some(active) => parts::card(
+        Some(active) => draw_card(
+            scene,
             canvas,
-            "control",
             (Some(active.id), active.health),
             area,
             (canvas.name(active.id), Paint::Heart),
@@ -135,7 +143,20 @@ fn controller(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, row: &
         ),
         None => {
             let (title, line) = (canvas.say("controllers"), (canvas.say("none-active"), Paint::Bad));
-            parts::card(canvas, "control", (None, Health::Up), area, (title, Paint::Heart), &[line]);
+            draw_card(scene, canvas, (None, Health::Up), area, (title, Paint::Heart), &[line]);
         }
     }
+}
+
+fn draw_card(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    process: (Option<NodeId>, Health),
+    area: Rect,
+    title: (String, Paint),
+    lines: &[(String, Paint)],
+) {
+    let mut card = Card::new(process.0.map_or(Place::Controllers, Place::Node), process.1, title.0, title.1);
+    card.facts.extend(lines.iter().cloned().map(Into::into));
+    card.draw(scene, canvas, area, CardForm::Tall(1));
 }

@@ -181,7 +181,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     match single {
         Some(row) => {
             replicas::draw(scene, &mut canvas, row, first, sizes);
-            tier::draw(scene, &mut canvas, row, Rect { y: top + stack + TIER_GAP, ..first }, sizes.inset.0);
+            tier::draw(scene, &mut canvas, row, Rect { y: top + stack + TIER_GAP, ..first });
         }
         None => logs::draw(scene, &mut canvas, &rows, first, sizes),
     }

@@ -1,0 +1,91 @@
+//! The short statements about a process, such as `down` or `3 waiting`, and how they fill its lines.
+
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::layout::space;
+use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
+use crate::text::width_of;
+
+/// The space between two facts on one line.
+const GAP: f64 = space::LOOSE;
+
+/// One statement.
+#[derive(Clone, Debug)]
+pub(crate) struct Fact {
+    pub(crate) text: String,
+    /// The wording for a line that is too short for `text`.
+    brief: Option<String>,
+    pub(crate) paint: Paint,
+}
+
+impl Fact {
+    pub(crate) fn new(text: impl Into<String>, paint: Paint) -> Fact {
+        Fact { text: text.into(), brief: None, paint }
+    }
+
+    pub(crate) fn or_brief(self, brief: String) -> Fact {
+        Fact { brief: Some(brief), ..self }
+    }
+
+    fn shortest(&self) -> &str {
+        self.brief.as_ref().unwrap_or(&self.text)
+    }
+
+    /// The full text if it fits this width, or else the brief one.
+    pub(crate) fn wording(&self, width: f64, size: f64) -> &str {
+        if width_of(&self.text, size) <= width { &self.text } else { self.shortest() }
+    }
+}
+
+impl From<(String, Paint)> for Fact {
+    fn from((text, paint): (String, Paint)) -> Fact {
+        Fact::new(text, paint)
+    }
+}
+
+/// As many facts as fit side by side. Later ones are abbreviated first.
+pub(crate) fn in_line(facts: &[Fact], mut line: Rect, size: f64) -> Vec<Shape> {
+    let mut spare = line.w + GAP;
+    let mut shown = Vec::new();
+    for fact in facts {
+        let width = width_of(fact.shortest(), size);
+        if width + GAP > spare {
+            break;
+        }
+        spare -= width + GAP;
+        shown.push((fact, width));
+    }
+    let mut shapes = Vec::new();
+    for (fact, least_width) in shown {
+        let text = fact.wording(least_width + spare, size);
+        let width = width_of(text, size);
+        spare -= width - least_width;
+        shapes.push(Shape::text(line.cut_left(width + GAP).at(0.0, 0.5), text, size, fact.paint));
+    }
+    shapes
+}
+
+/// As many facts as fit one below the other.
+pub(crate) fn in_column(facts: &[Fact], mut area: Rect, size: f64, pitch: f64) -> Vec<Shape> {
+    let count = (area.h / pitch) as usize;
+    let lines = facts.iter().take(count).map(|fact| {
+        let start = area.cut_top(pitch).at(0.0, 0.5);
+        Shape::text(start, fact.wording(area.w, size), size, fact.paint).fitted(area.w)
+    });
+    lines.collect()
+}
+
+/// Adds the facts of a place. Those that reach into its slot are shown only while the slot has no label.
+pub(crate) fn add(canvas: &mut Canvas<'_>, place: Place, slot: Rect, texts: Vec<Shape>) {
+    let (idle, permanent): (Vec<Shape>, Vec<Shape>) =
+        texts.into_iter().partition(|text| text.text_area().is_some_and(|area| area.overlaps(&slot)));
+    for (index, text) in permanent.into_iter().enumerate() {
+        // A fact that starts elsewhere is another item, because it would slide over its neighbour.
+        let indent = text.text_area().map_or(0.0, |area| slot.right() - area.x);
+        canvas.add(format!("fact {place} {index} {indent:.0}"), Layer::Front, place.node(), vec![text]);
+    }
+    if !idle.is_empty() {
+        canvas.add_idle(place, idle);
+    }
+}
