@@ -3,6 +3,7 @@
 use crate::Stage;
 use crate::cluster::Grid;
 use crate::geometry::{Point, Rect};
+use crate::insight::Insight;
 use crate::layout::{Fonts, Viewport, space};
 use crate::machine::Machine;
 use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
@@ -62,7 +63,15 @@ impl Scene<'_, '_> {
     }
 
     pub(crate) fn machine(&self, node: NodeId) -> Option<&Machine> {
-        self.machines.iter().find(|machine| machine.node == node)
+        self.machines.iter().find(|machine| machine.node == node && machine.is_limited)
+    }
+
+    pub(crate) fn insight(&self, node: NodeId) -> Insight {
+        self.machines
+            .iter()
+            .find(|machine| machine.node == node)
+            .map(|machine| machine.insight)
+            .unwrap_or_default()
     }
 
     pub(crate) fn has_gauges(&self, broker: NodeId) -> bool {

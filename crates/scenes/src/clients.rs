@@ -5,7 +5,7 @@ use crate::card::{self, Card};
 use crate::facts::Fact;
 use crate::gauges::severity;
 use crate::geometry::Rect;
-use crate::lanes::high_watermark;
+use crate::lanes::{crowned, high_watermark};
 use crate::parts::{self, CROSS};
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Subject;
@@ -50,7 +50,7 @@ pub(crate) fn holdup(
 
 /// Whether a consumer is working through a batch, as opposed to being blocked.
 pub(crate) fn is_processing(scene: &Scene<'_, '_>, id: NodeId) -> bool {
-    scene.machine(id).is_some_and(|it| it.task.is_some() && it.stuck_at.is_none())
+    scene.machine(id).is_some_and(|machine| machine.task.is_some() && machine.stuck_at.is_none())
 }
 
 /// A bar below the bottom edge of a client's `card`.
@@ -78,7 +78,20 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if let Some(name) = producer.outside.filter(|name| !name.is_empty()) {
         card.title = name.to_string();
     }
-    card.facts.push(acknowledged(scene, canvas, producer.acknowledged));
+    if scene.shows(Sign::Acks) {
+        card.facts.push(Fact::new(format!("acks={}", producer.acks.word(&canvas.stage.words)), Paint::Quiet));
+    }
+    let insight = scene.insight(producer.id);
+    let mut count = acknowledged(scene, canvas, producer.acknowledged);
+    if insight.lost > 0 {
+        count.paint = Paint::Ink;
+    }
+    card.facts.push(count);
+    if insight.lost > 0 {
+        let lost = Fact::new(canvas.count("acked.lost", insight.lost), Paint::Bad);
+        card.facts.push(lost.or_brief(canvas.count("acked.lost.brief", insight.lost)));
+    }
+    card.facts.extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, cached)));
     card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
     if waiting > 0 {
@@ -86,9 +99,6 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     }
     if producer.failed > 0 {
         card.facts.push(Fact::new(canvas.count("failed", producer.failed), Paint::Bad));
-    }
-    if scene.shows(Sign::Acks) {
-        card.facts.push(Fact::new(format!("acks={}", producer.acks.word(&canvas.stage.words)), Paint::Quiet));
     }
     card
 }
@@ -98,7 +108,28 @@ fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact 
     if scene.stage.subject == Subject::Logs && !scene.shows(Sign::Acks) {
         return Fact::new(canvas.count("written", count), Paint::Ink);
     }
-    Fact::new(canvas.count("acknowledged", count), Paint::Ok).or_brief(canvas.count("acked", count))
+    let [key, brief] = if counts_other_partitions(scene) {
+        ["acked.total", "acked.total.brief"]
+    } else {
+        ["acknowledged", "acked"]
+    };
+    Fact::new(canvas.count(key, count), Paint::Ok).or_brief(canvas.count(brief, count))
+}
+
+/// Whether the counts of clients can include partitions that the scene does not show.
+fn counts_other_partitions(scene: &Scene<'_, '_>) -> bool {
+    let shown = scene.stage.subject.partition();
+    shown.is_some() && Subject::Logs.partitions(scene.view).any(|row| Some(row.partition) != shown)
+}
+
+/// The leader in a producer's metadata, if another broker has taken over.
+fn outdated_leader(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, cached: NodeId) -> Option<Fact> {
+    let leader = crowned(scene.stage.subject.partitions(scene.view).next()?)?;
+    if leader == cached || !scene.shows(Sign::Acks) {
+        return None;
+    }
+    let fact = Fact::new(canvas.count("cached-leader", canvas.stage.words.node(cached)), Paint::Bad);
+    Some(fact.or_brief(canvas.count("cached-leader.brief", cached.number())))
 }
 
 /// A consumer's card, with its position in `partition`.
@@ -116,7 +147,10 @@ pub(crate) fn consumer(
     }
     // The count is in the process's memory, so a stopped consumer has none.
     if consumer.health != Health::Down {
-        card.facts.push(Fact::new(canvas.count("has-read", consumer.consumed), Paint::Ink));
+        let read = Fact::new(canvas.count("has-read", consumer.consumed), Paint::Ink);
+        let total = Fact::new(canvas.count("has-read.total", consumer.consumed), Paint::Ink)
+            .or_brief(canvas.count("has-read.total.brief", consumer.consumed));
+        card.facts.push(if counts_other_partitions(scene) { total } else { read });
     }
     if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
         let position = Fact::new(canvas.count("next-offset", offset), Paint::Consumer);
@@ -133,10 +167,10 @@ pub(crate) fn consumer(
 /// A consumer's lag in those partitions of the scene that it reads. As in the Group scene, it is counted from the
 /// committed offset, or from the position if there is none.
 fn lag(scene: &Scene<'_, '_>, consumer: &ConsumerView) -> Option<u64> {
-    let group = scene.view.groups.iter().rfind(|it| Some(it.group) == consumer.group);
+    let group = scene.view.groups.iter().rfind(|group| Some(group.group) == consumer.group);
     let lags = scene.stage.subject.partitions(scene.view).filter_map(|row| {
-        let position = consumer.positions.iter().find(|it| it.0 == row.partition)?;
-        let committed = group.and_then(|group| group.offsets.iter().find(|it| it.0 == row.partition));
+        let position = consumer.positions.iter().find(|entry| entry.0 == row.partition)?;
+        let committed = group.and_then(|group| group.offsets.iter().find(|entry| entry.0 == row.partition));
         Some(high_watermark(row).0.saturating_sub(committed.unwrap_or(position).1.0))
     });
     lags.reduce(|sum, lag| sum + lag)

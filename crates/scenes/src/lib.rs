@@ -33,6 +33,7 @@ mod clients;
 mod countdown;
 mod facts;
 mod gauges;
+mod insight;
 mod layout;
 mod links;
 mod machine;
@@ -96,7 +97,7 @@ pub struct Snapshot {
     pub view: Rc<ClusterView>,
     /// The timers that the subject is waiting for.
     pub countdowns: Vec<Countdown>,
-    /// The machines that have limits.
+    /// The limits and beliefs of processes, which the view leaves out.
     pub machines: Vec<Machine>,
 }
 

@@ -1,5 +1,6 @@
-//! What a scene knows of the machines that have limits. The cluster's view leaves them out.
+//! What a scene knows of a process beyond the cluster's view: its limits, and an [`Insight`].
 
+use crate::insight::Insight;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
@@ -26,6 +27,9 @@ pub(crate) struct Directory {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Machine {
     pub(crate) node: NodeId,
+    pub(crate) insight: Insight,
+    /// Whether it has a limit, a disk fault or a record that it cannot read.
+    pub(crate) is_limited: bool,
     limits: Vec<(Limit, u64)>,
     pub(crate) directories: Vec<Directory>,
     /// When a broker's network, disks and request handlers will have worked off their queues.
@@ -39,12 +43,12 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// The machines that have a limit, a disk fault or a record that they cannot read, if this scene shows them.
+    /// The machines that are limited or have an insight, if this scene shows them.
     pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
         if !Machine::are_shown(subject) {
             return Vec::new();
         }
-        sim.world().slots.iter().filter_map(|slot| Machine::of(sim, slot)).collect()
+        sim.world().slots.iter().filter_map(|slot| Machine::of(sim, slot, subject)).collect()
     }
 
     /// Whether the snapshots of this scene have machines.
@@ -52,11 +56,18 @@ impl Machine {
         !matches!(subject, Subject::Quorum | Subject::Voters(_))
     }
 
-    fn of(sim: &Sim, slot: &Slot) -> Option<Machine> {
-        let (world, node, now, disk) = (sim.world(), slot.id, sim.now(), slot.logs());
-        let consumer = if let Some(Process::Consumer(it)) = &slot.process { Some(&**it) } else { None };
+    fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Option<Machine> {
+        let world = sim.world();
+        let node = slot.id;
+        let now = sim.now();
+        let disk = slot.logs();
+        let consumer =
+            if let Some(Process::Consumer(consumer)) = &slot.process { Some(&**consumer) } else { None };
         let limits: Vec<(Limit, u64)> = world.machines.configs.limits_of(node).collect();
-        if limits.is_empty() && disk.dirs.is_empty() && consumer.is_none_or(|it| it.spec.fails_on.is_none()) {
+        let can_fail = consumer.is_some_and(|consumer| consumer.spec.fails_on.is_some());
+        let is_limited = !limits.is_empty() || !disk.dirs.is_empty() || can_fail;
+        let insight = Insight::of(sim, slot, subject);
+        if !is_limited && insight == Insight::default() {
             return None;
         }
         let directories = (0..).zip(&disk.dirs).map(|(index, dir)| Directory {
@@ -75,17 +86,20 @@ impl Machine {
             let (takes, _) = sim.recovery(node)?;
             Some((Time(end.0.saturating_sub(takes.0)), end))
         });
-        let batch = consumer.filter(|it| it.pace.record_time > Span::ZERO && it.work.until > now);
+        let batch =
+            consumer.filter(|consumer| consumer.pace.record_time > Span::ZERO && consumer.work.until > now);
         // A picture can be drawn for an earlier time, at which an end of `now` would look like a wait.
         let end = |wait: Span| if wait == Span::ZERO { Time::ZERO } else { now + wait };
         Some(Machine {
             node,
+            insight,
+            is_limited,
             limits,
             directories: directories.collect(),
             idle_at: waits.map(end),
             throttled_until: end(throttle),
-            task: recovery.or(batch.map(|it| (it.work.since, it.work.until))),
-            stuck_at: consumer.and_then(|it| unreadable_record(world, it)),
+            task: recovery.or(batch.map(|consumer| (consumer.work.since, consumer.work.until))),
+            stuck_at: consumer.and_then(|consumer| unreadable_record(world, consumer)),
         })
     }
 

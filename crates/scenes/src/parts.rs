@@ -3,7 +3,7 @@
 use crate::Stage;
 use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Point, Rect};
-use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
+use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Replica;
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::client::transactional::Phase;
@@ -117,6 +117,7 @@ pub(crate) fn vitals(
     canvas.rings.extend(left.map(|_| (node, centre, radius)));
     let width = if radius < 12.0 { 3.5 } else { 6.0 };
     let (icon, paint) = match health {
+        Health::Up if left == Some(0.0) => (HEART, Paint::Line),
         Health::Up => (HEART, Paint::Heart),
         Health::Paused => (PAUSE, Paint::Quiet),
         Health::Down => (CROSS, Paint::Bad),
@@ -229,7 +230,9 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         _ => {}
     }
     // If there is room for one line only, the value says more than the key.
-    if (area.h < 34.0 || (!canvas.by_key && width_of(&first, TEXT) > area.w)) && !second.is_empty() {
+    if (area.h < 34.0 || (!canvas.by_key && width_of(&first, canvas.fonts.text) > area.w))
+        && !second.is_empty()
+    {
         first = std::mem::take(&mut second);
     }
     let [first, second] = [first, second].map(|text| fit_number(&text, area.w - 2.0, canvas.fonts.text));
@@ -242,7 +245,7 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         Shape::rect(area, 7.0, fill),
         Shape::rect(area, 7.0, Paint::Hatch).faded(f64::from(u8::from(is_hatched))),
         edge,
-        if width_of(&first, size) * BOLD > area.w {
+        if bold_width_of(&first, size) > area.w - 4.0 {
             line(&first, -apart, canvas.fonts.text)
         } else {
             line(&first, -apart, size).bold()
@@ -312,11 +315,6 @@ pub(crate) fn reader_mark(
     let key = format!("reader {consumer} {}-{} {offset}", partition.topic.0, partition.partition);
     let mark = Shape::icon("M0 11-11-9H11Z", at, 0.6, Paint::Consumer).edged(Paint::Panel, 1.0);
     canvas.add(key, Layer::Front, Some(consumer), vec![mark]);
-}
-
-/// An opaque plate over the first `width` units of a lane, which records enter and leave the lane behind.
-pub(crate) fn head(lane: Rect, width: f64, health: Health) -> Shape {
-    body(Rect { w: width, ..lane }.grow(-2.0), health).edged(Paint::None, 0.0)
 }
 
 /// A frame that draws the eye to a process.

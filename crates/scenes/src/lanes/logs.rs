@@ -1,79 +1,93 @@
 //! The lanes of the Logs scene.
 
-use super::{CELL_GAP, Sizes, Window, framed, readers, records, ruler};
-use crate::canvas::{Canvas, Outline, Scene, TEXT};
-use crate::geometry::{Curve, Point, Rect};
-use crate::picture::{BOLD, Hit, Layer, Paint, Shape};
-use crate::text::{fit, fit_partition, width_of};
-use crate::{gauges, parts};
-use kraftscope_core::view::PartitionView;
+use super::framed;
+use super::lane::{Head, Lane};
+use super::marks;
+use super::plan::Plan;
+use super::records::{self, Window};
+use super::routes::Routes;
+use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::facts::Fact;
+use crate::geometry::{Point, Rect};
+use crate::layout::space;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::text::bold_width_of;
+use crate::{gauges, links, parts};
+use kraftscope_core::view::{PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 /// The leader's log of each partition.
 pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
+    routes: &mut Routes,
+    plan: &Plan<'_>,
     rows: &[&PartitionView],
-    first: Rect,
-    sizes: Sizes,
+    mut area: Rect,
 ) {
-    for (place, row) in rows.iter().enumerate() {
+    for row in rows {
+        let ruler = area.cut_top(plan.density.ruler);
+        let lane = plan.lane.arrange(area.cut_top(plan.lane.height), true);
+        area.cut_top(plan.density.gap);
         let Some(copy) = row.shown() else { continue };
-        let area = Rect { y: first.y + place as f64 * (sizes.lane + sizes.gap), ..first };
+        let place = Place::replica(row.partition, copy.broker);
         let log = &framed(scene.framing, row).shown().unwrap_or(copy).log;
-        let (window, name) =
-            (Window::new(area, sizes, log.start, log.end), canvas.stage.words.partition(row.partition));
-        let replica = (row.partition, copy.broker);
-        let home = gauges::ailment(scene, canvas, replica, copy.health).map(|(text, paint)| {
-            (format!("{} {}", canvas.name(copy.broker), gauges::brief(canvas, text)), paint)
-        });
-        let home = home.or_else(|| {
-            scene
-                .shows(Sign::Brokers)
-                .then(|| (canvas.count("on", canvas.stage.words.node(copy.broker)), Paint::Quiet))
-        });
-        let (home, paint) = home.unwrap_or((String::new(), Paint::Quiet));
-        let corner = area.at(0.0, 0.0);
-        let (named, below) = if canvas.narrow {
-            (corner.by(10.0, 13.0), corner.by(160.0, 13.0))
-        } else {
-            (
-                area.at(0.0, 0.5).by(12.0, if home.is_empty() { 0.0 } else { -12.0 }),
-                area.at(0.0, 0.5).by(12.0, 13.0),
-            )
-        };
-        let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
-        canvas.anchor(copy.broker, area, Outline::Card, &[&name, &home, &limits]);
-        let title = Shape::text(named, fit_partition(&name, 136.0, 18.0), 18.0, Paint::Ink).bold();
-        canvas.target(
-            Hit::Partition(row.partition),
-            title.text_area().unwrap_or_default().grow(3.0),
-            name.clone(),
-        );
-        let health = scene.health(row.partition, copy);
-        canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(area, health)]);
-        let shapes = vec![
-            parts::head(area, sizes.head(), health),
-            title,
-            Shape::text(below, fit(&home, 134.0, TEXT), TEXT, paint),
-        ];
-        canvas.add(format!("head {name}"), Layer::Front, Some(copy.broker), shapes);
-        ruler(canvas, &name, window, area.y - 11.0, place == 0 && !canvas.narrow);
-        records(scene, canvas, (row, copy), area, (sizes, window));
-        readers(scene, canvas, row, window, area.y - 11.0);
+        let window = Window::new(canvas, lane.records, log.start, log.end);
+        canvas.alias(Place::Partition(row.partition), place);
+        canvas.alias(copy.broker, place);
+        routes.connect(place, lane.body);
+        head(scene, canvas, row, copy, &lane);
+        records::ruler(scene, canvas, row, window, ruler);
+        records::draw(scene, canvas, row, copy, &lane, window);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
-            let x = window.edge(stable) - CELL_GAP / 2.0;
-            let line = Shape::curve(
-                Curve::line(Point::new(x, area.y + sizes.inset.1 - 4.0), Point::new(x, area.bottom() + 4.0)),
-                Paint::Lead,
-                3.0,
-            );
-            let text = canvas.say("lso");
-            let at =
-                Point::new((x + 4.0).min(area.right() - width_of(&text, TEXT) * BOLD), area.bottom() + 6.0);
-            let label = Shape::text(at, text, TEXT, Paint::Lead).bold();
-            canvas.add(format!("lso {name}"), Layer::Marker, None, vec![line, label]);
+            last_stable_offset(canvas, place, &lane, window.boundary(stable));
         }
-        gauges::draw(scene, canvas, replica, sizes.strip(area, canvas.narrow));
+        gauges::draw(scene, canvas, (row.partition, copy.broker), lane.gauges);
     }
+}
+
+fn head(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    lane: &Lane,
+) {
+    let place = Place::replica(row.partition, copy.broker);
+    let name = canvas.stage.words.partition(row.partition);
+    let health = scene.health(row.partition, copy);
+    let mut facts = Vec::new();
+    if let Some((ailment, paint)) = gauges::ailment(scene, canvas, (row.partition, copy.broker), copy.health)
+    {
+        let ailment = gauges::brief(canvas, ailment);
+        facts.push(Fact::new(format!("{} {ailment}", canvas.name(copy.broker)), paint).or_brief(ailment));
+    } else if scene.shows(Sign::Brokers) {
+        facts.push(Fact::new(canvas.count("on", canvas.stage.words.node(copy.broker)), Paint::Quiet));
+    }
+    if links::is_isolated(scene.view, copy.broker) {
+        facts.push(Fact::new(canvas.say("no-network"), Paint::Bad));
+    }
+    let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
+    let mut description = vec![name.as_str()];
+    description.extend(facts.iter().map(|fact| fact.text.as_str()));
+    description.push(&limits);
+    canvas.anchor(copy.broker, lane.body, Outline::Card, &description);
+    canvas.anchors.push(Anchor { place, area: lane.body, outline: Outline::Card });
+    canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(lane.body, health)]);
+    let areas =
+        lane.draw_head(scene, canvas, Head { place, health, name: name.clone(), badge_width: 0.0, facts });
+    canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
+}
+
+fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64) {
+    let mut shapes =
+        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::Lead)];
+    if let Some(line) = lane.notes {
+        let size = canvas.fonts.small;
+        let text = canvas.say("lso");
+        let left = x.min(line.right() - bold_width_of(&text, size) - space::TIGHT);
+        shapes.push(Shape::text(Point::new(left, line.y + size / 2.0 - 1.0), text, size, Paint::Lead).bold());
+    }
+    canvas.add(format!("lso {place}"), Layer::Front, None, shapes);
 }

@@ -1,0 +1,84 @@
+//! What a close-up shows of a process although the cluster's view leaves it out: its beliefs and its losses.
+
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::process::Process;
+use kraftscope_core::sim::Sim;
+use kraftscope_core::world::Slot;
+
+/// The most records of a producer, and of all logs together, among which losses are counted. Each snapshot counts them.
+const MAX_RECORDS: u64 = 30_000;
+
+/// It is empty for most processes.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Insight {
+    /// What a controller believes about the scene's partition.
+    pub(crate) leadership: Option<Leadership>,
+    /// The leader of that partition in a producer's metadata.
+    pub(crate) cached_leader: Option<NodeId>,
+    /// How many records were acknowledged to a producer and are on no broker any more. Zero if that is unknown.
+    pub(crate) lost: u32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Leadership {
+    pub(crate) leader: Option<NodeId>,
+    pub(crate) isr: NodeList,
+}
+
+impl Insight {
+    pub(crate) fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Insight {
+        let partition = subject.partition();
+        match &slot.process {
+            Some(Process::Producer(producer)) if subject != Subject::Cluster => Insight {
+                leadership: None,
+                cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
+                lost: lost_records(sim, slot.id, producer.next_value).unwrap_or(0),
+            },
+            Some(process) => Insight {
+                leadership: partition.and_then(|partition| leadership(process, partition)),
+                ..Insight::default()
+            },
+            None => Insight::default(),
+        }
+    }
+}
+
+fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership> {
+    if let Some(control) = process.control() {
+        let known = control.image().partitions.get(&partition)?;
+        return control.is_active().then_some(Leadership { leader: known.leader, isr: known.isr });
+    }
+    let controller = &process.broker()?.zookeeper()?.controller;
+    let known = controller.context().partitions.get(&partition)?;
+    (controller.is_active() && known.leadership.is_some())
+        .then(|| Leadership { leader: known.leader(), isr: known.isr() })
+}
+
+/// The losses among the `sent` records of a producer. They are unknown once records have been deleted on purpose.
+fn lost_records(sim: &Sim, producer: NodeId, sent: u32) -> Option<u32> {
+    let world = sim.world();
+    if u64::from(sent) > MAX_RECORDS || world.truth()?.deleted != Default::default() {
+        return None;
+    }
+    let replicas = world.slots.iter().flat_map(|slot| slot.logs().replicas.iter());
+    let logs: Vec<_> = replicas.map(|(_, replica)| &replica.log).collect();
+    if logs.iter().any(|log| log.start() > Offset(0))
+        || logs.iter().map(|log| log.end().0).sum::<u64>() > MAX_RECORDS
+    {
+        return None;
+    }
+    let mut is_stored = vec![false; sent as usize];
+    for (_, entry) in logs.iter().flat_map(|log| log.series(log.start(), log.end())) {
+        let record = entry.body;
+        if record.producer == producer {
+            let end = record.value.saturating_add(record.count).min(sent);
+            is_stored[record.value.min(end) as usize..end as usize].fill(true);
+        }
+    }
+    Some(
+        (0..sent)
+            .filter(|&serial| !is_stored[serial as usize] && sim.promises().holds(producer, serial))
+            .count() as u32,
+    )
+}

@@ -1,0 +1,140 @@
+//! The stacks of cards around the lanes.
+
+use super::control::{self, Control};
+use super::density::Density;
+use crate::canvas::{Canvas, Scene};
+use crate::card::CardForm;
+use crate::clients;
+use crate::geometry::Rect;
+use crate::layout::{Fonts, Viewport, space};
+use crate::tracks::Gutter;
+use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
+use kraftscope_tutorials::Sign;
+
+/// The most lines of facts above the slot of a tall card.
+const MAX_LINES: usize = 4;
+
+/// Whose card it is.
+#[derive(Clone, Copy)]
+enum Member<'v> {
+    Control(Control, &'v PartitionView),
+    Producer(&'v ProducerView),
+    Consumer(&'v ConsumerView),
+}
+
+/// Cards, one below the other.
+pub(super) struct Stack<'v> {
+    cards: Vec<(Member<'v>, CardForm)>,
+    fonts: Fonts,
+    gap: f64,
+}
+
+impl Member<'_> {
+    fn row_form(self, density: Density) -> CardForm {
+        match self {
+            Member::Control(Control::ZooKeeper | Control::Former(_), _) => CardForm::OneLine,
+            Member::Control(Control::Active(_) | Control::Vacant(_), _) => density.controller,
+            Member::Producer(_) => density.producer,
+            Member::Consumer(_) => density.consumer,
+        }
+    }
+
+    /// How many lines of facts a label should leave visible in its tall card.
+    fn lines(self, scene: &Scene<'_, '_>) -> usize {
+        match self {
+            Member::Control(Control::ZooKeeper | Control::Former(_), _) => 1,
+            Member::Control(..) if scene.view.ensemble.is_some() => MAX_LINES,
+            Member::Control(..) => 3,
+            Member::Producer(_) if scene.shows(Sign::Acks) => 3,
+            Member::Consumer(_) if scene.stage.subject.partition().is_some() => 2,
+            Member::Producer(_) | Member::Consumer(_) => 1,
+        }
+    }
+}
+
+impl<'v> Stack<'v> {
+    pub(super) fn writers(
+        scene: &Scene<'_, 'v>,
+        partition: Option<&'v PartitionView>,
+        density: Density,
+    ) -> Stack<'v> {
+        let mut members = Vec::new();
+        if let Some(row) = partition
+            && scene.shows(Sign::Controller)
+        {
+            members.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
+        }
+        let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
+        let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, count);
+        members.extend(producers.into_iter().map(Member::Producer));
+        Stack::new(scene, &members, density)
+    }
+
+    pub(super) fn readers(scene: &Scene<'_, 'v>, density: Density) -> Stack<'v> {
+        let count = capacity(scene).clamp(1, density.max_clients);
+        let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, count);
+        let members: Vec<Member<'v>> = consumers.into_iter().map(Member::Consumer).collect();
+        Stack::new(scene, &members, density)
+    }
+
+    fn new(scene: &Scene<'_, 'v>, members: &[Member<'v>], density: Density) -> Stack<'v> {
+        let viewport = Viewport::of(scene.stage);
+        let fonts = viewport.fonts;
+        if viewport.is_narrow {
+            let shown = if scene.is_bare() { &[] } else { members };
+            let cards = shown.iter().map(|&member| (member, member.row_form(density))).collect();
+            return Stack { cards, fonts, gap: density.gap };
+        }
+        let with_lines = |max_lines: usize| {
+            let cards =
+                members.iter().map(|&member| (member, CardForm::Tall(member.lines(scene).min(max_lines))));
+            Stack { cards: cards.collect(), fonts, gap: space::NORMAL }
+        };
+        let mut stacks = (1..=MAX_LINES).rev().map(with_lines);
+        stacks.find(|stack| stack.height() <= viewport.content_height()).unwrap_or_else(|| with_lines(0))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.cards.is_empty()
+    }
+
+    /// Its height with the gap between it and the lanes.
+    pub(super) fn outer_height(&self) -> f64 {
+        self.cards.iter().map(|(_, form)| form.height(self.fonts) + self.gap).sum()
+    }
+
+    pub(super) fn height(&self) -> f64 {
+        (self.outer_height() - self.gap).max(0.0)
+    }
+
+    /// Draws it in the middle of `area`.
+    pub(super) fn draw(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        gutter: &mut Gutter,
+        area: Rect,
+    ) {
+        let mut remaining = Rect::around(area.middle(), area.w, self.height());
+        for &(member, form) in &self.cards {
+            let card = match member {
+                Member::Control(control, row) => control.card(scene, canvas, row),
+                Member::Producer(producer) => clients::producer(scene, canvas, producer),
+                Member::Consumer(consumer) => {
+                    clients::consumer(scene, canvas, consumer, scene.stage.subject.partition())
+                }
+            };
+            let body = remaining.cut_top(form.height(self.fonts));
+            remaining.cut_top(self.gap);
+            gutter.connect(card.place, body);
+            card.draw(scene, canvas, body, form);
+        }
+    }
+}
+
+/// How many of the smallest cards fit the stage's height.
+fn capacity(scene: &Scene<'_, '_>) -> usize {
+    let viewport = Viewport::of(scene.stage);
+    let form = if viewport.is_narrow { CardForm::OneLine } else { CardForm::Tall(0) };
+    (viewport.content_height() / (form.height(viewport.fonts) + space::NORMAL)) as usize
+}

@@ -1,0 +1,147 @@
+//! The cards of the control plane. Each shows what its own process believes about the partition.
+
+use crate::canvas::{Canvas, Scene};
+use crate::card::Card;
+use crate::facts::Fact;
+use crate::insight::Leadership;
+use crate::parts;
+use crate::picture::Paint;
+use crate::place::Place;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::view::{ClusterView, Health, PartitionView};
+use kraftscope_tutorials::Sign;
+use kraftscope_words::caption::distinct;
+
+/// A part of the control plane that has a card.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Control {
+    ZooKeeper,
+    Active(NodeId),
+    /// No controller is active. The card is that of the controller in the beat, if there is one.
+    Vacant(Option<NodeId>),
+    /// A controller that has a successor, but still acts or has a message in flight.
+    Former(NodeId),
+}
+
+/// The cards of a scene, from the top.
+pub(super) fn all(scene: &Scene<'_, '_>) -> Vec<Control> {
+    let view = scene.view;
+    let newest = view.controllers.iter().filter(|node| node.active).max_by_key(|node| node.epoch);
+    let active = newest.map(|node| node.id).or_else(|| parts::controller_broker(view));
+    let ends = scene.script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
+    let mut acting = distinct(ends.filter_map(controller_at).chain(claimants(view)));
+    let mut labelled = scene.script.callouts.iter().filter_map(|callout| controller_at(callout.subject));
+    let main = active.or(acting.first().copied()).or_else(|| labelled.next());
+    acting.retain(|node| Some(*node) != main);
+
+    let mut cards = Vec::new();
+    if view.ensemble.is_some() {
+        cards.push(Control::ZooKeeper);
+    }
+    cards.push(active.map_or(Control::Vacant(main), Control::Active));
+    cards.extend(acting.into_iter().map(Control::Former));
+    cards
+}
+
+/// The process of a place that is a controller.
+fn controller_at(place: Place) -> Option<NodeId> {
+    place.node().filter(|node| node.kind() == NodeKind::Controller || place == Place::ControllerRole(*node))
+}
+
+/// The processes that believe that they are the active controller.
+fn claimants(view: &ClusterView) -> impl Iterator<Item = NodeId> {
+    let controllers = view.controllers.iter().filter(|node| node.active).map(|node| node.id);
+    controllers.chain(view.brokers.iter().filter(|node| node.controller_epoch.is_some()).map(|node| node.id))
+}
+
+impl Control {
+    pub(super) fn card(self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
+        match self {
+            Control::ZooKeeper => zookeeper(scene, canvas, row),
+            Control::Active(node) => active(scene, canvas, row, node),
+            Control::Vacant(None) => {
+                let title = canvas.say(if scene.view.ensemble.is_some() {
+                    "controller.title"
+                } else {
+                    "controllers"
+                });
+                let facts = vec![Fact::new(canvas.say("none-active"), Paint::Bad)];
+                Card { facts, ..Card::new(Place::Controllers, Health::Up, title, Paint::Heart) }
+            }
+            Control::Vacant(Some(node)) => {
+                let facts = vec![Fact::new(canvas.say("no-controller"), Paint::Bad)];
+                Card { facts, ..process(scene, canvas, row, node) }
+            }
+            Control::Former(node) => {
+                let is_stale = claimants(scene.view).any(|claimant| claimant == node);
+                let role = canvas.say(if is_stale { "stale-controller" } else { "not-active" });
+                let mut facts = vec![Fact::new(role, Paint::Bad)];
+                facts.extend(belief(scene, node).map(|belief| leader(canvas, belief.leader)));
+                Card { facts, ..process(scene, canvas, row, node) }
+            }
+        }
+    }
+}
+
+/// A controller's card without facts. It represents the whole process, unless that has a lane.
+fn process(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node: NodeId) -> Card {
+    let controller = scene.view.controllers.iter().find(|other| other.id == node).map(|found| found.health);
+    let broker = scene.view.brokers.iter().find(|other| other.id == node).map(|found| found.health);
+    let place = if row.replicas.contains(node) { Place::ControllerRole(node) } else { Place::Node(node) };
+    Card::new(place, controller.or(broker).unwrap_or(Health::Down), canvas.name(node), Paint::Heart)
+}
+
+fn belief(scene: &Scene<'_, '_>, controller: NodeId) -> Option<Leadership> {
+    scene.insight(controller).leadership
+}
+
+fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node: NodeId) -> Card {
+    let words = &canvas.stage.words;
+    let mut card = process(scene, canvas, row, node);
+    if node.kind() == NodeKind::Broker {
+        card.title = canvas.say("controller.title");
+        card.facts.push(Fact::new(canvas.count("on", words.node(node)), Paint::Ink));
+    }
+    let list = |key, nodes, paint| {
+        let members = words.nodes(&nodes);
+        Fact::new(canvas.count(key, &members), paint)
+            .or_brief(canvas.count(key, members.replace('、', ",").replace(' ', "")))
+    };
+    if scene.view.mode.replication() == ReplicationPlane::Isr {
+        let belief = belief(scene, node).unwrap_or(Leadership { leader: row.leader, isr: row.isr });
+        card.facts.push(leader(canvas, belief.leader));
+        if scene.shows(Sign::Isr) {
+            card.facts.push(list("isr-is", belief.isr.sorted(), Paint::Quiet));
+        }
+        if scene.shows(Sign::Elr) && !row.elr.is_empty() {
+            card.facts.push(list("elr-is", row.elr.sorted(), Paint::Lead));
+        }
+    }
+    card.facts.push(list("replicas-are", row.replicas, Paint::Quiet));
+    card
+}
+
+/// ZooKeeper's card names the leader that it stores while the controller believes in another.
+fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
+    let believed = parts::controller_broker(scene.view).and_then(|controller| belief(scene, controller));
+    let fact = if !parts::has_majority(scene.view) {
+        Fact::new(canvas.say("no-majority"), Paint::Bad)
+    } else if believed.is_some_and(|belief| belief.leader != row.leader) {
+        let mut stored = leader(canvas, row.leader);
+        stored.paint = Paint::Bad;
+        stored
+    } else {
+        Fact::new(canvas.say("sessions"), Paint::Quiet)
+    };
+    Card {
+        facts: vec![fact],
+        ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::Heart)
+    }
+}
+
+fn leader(canvas: &Canvas<'_>, leader: Option<NodeId>) -> Fact {
+    let Some(leader) = leader else { return Fact::new(canvas.say("no-leader"), Paint::Bad) };
+    Fact::new(canvas.count("leader-is", canvas.stage.words.node(leader)), Paint::Quiet)
+        .or_brief(canvas.count("leader-is", leader.number()))
+}

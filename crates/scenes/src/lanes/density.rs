@@ -1,0 +1,93 @@
+//! The densities of the lanes, from the most generous to the tightest.
+
+use crate::card::CardForm;
+use crate::layout::space;
+
+/// What a layout has space for.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Density {
+    /// Between two lanes.
+    pub(super) gap: f64,
+    /// Between the lanes and the frame of the ISR.
+    pub(super) frame: f64,
+    /// The least height of a lane without its notes and gauges. Lanes share the height that is left over.
+    pub(super) lane_height: f64,
+    /// The heights of optional lines, which are zero for a line that is omitted.
+    pub(super) ruler: f64,
+    pub(super) notes: f64,
+    pub(super) outside_heading: f64,
+    pub(super) key: f64,
+    /// The line above the ruler, which has the high watermark's pill.
+    pub(super) pill: f64,
+    /// The forms of the cards in a single column.
+    pub(super) controller: CardForm,
+    pub(super) producer: CardForm,
+    pub(super) consumer: CardForm,
+    /// The most producers, and the most consumers.
+    pub(super) max_clients: usize,
+}
+
+const SPACIOUS: Density = Density {
+    gap: space::LOOSE,
+    frame: 10.0,
+    lane_height: 96.0,
+    ruler: 24.0,
+    notes: 18.0,
+    outside_heading: 26.0,
+    key: 24.0,
+    pill: 42.0,
+    controller: CardForm::TwoLines,
+    producer: CardForm::TwoLines,
+    consumer: CardForm::TwoLines,
+    max_clients: 4,
+};
+const REGULAR: Density = Density {
+    gap: space::SNUG,
+    frame: space::SNUG,
+    lane_height: 56.0,
+    ruler: 22.0,
+    outside_heading: 20.0,
+    key: 20.0,
+    ..SPACIOUS
+};
+const COMPACT: Density = Density { gap: space::TIGHT, lane_height: 48.0, key: 0.0, pill: 26.0, ..REGULAR };
+
+pub(super) const WIDE: &[Density] = &[SPACIOUS, REGULAR, COMPACT];
+
+const COLUMN: Density = Density {
+    gap: space::TIGHT,
+    frame: space::TIGHT,
+    lane_height: 56.0,
+    ruler: 16.0,
+    notes: 13.0,
+    outside_heading: 16.0,
+    key: 16.0,
+    pill: 20.0,
+    max_clients: 3,
+    ..SPACIOUS
+};
+const SHORT_CONSUMERS: Density =
+    Density { lane_height: 50.0, consumer: CardForm::OneLine, pill: 0.0, ..COLUMN };
+const SHORT_CLIENTS: Density = Density { producer: CardForm::OneLine, ..SHORT_CONSUMERS };
+const SHORT_CARDS: Density = Density {
+    gap: space::HAIR,
+    frame: 3.0,
+    lane_height: 47.0,
+    ruler: 14.0,
+    controller: CardForm::OneLine,
+    ..SHORT_CLIENTS
+};
+const NO_KEY: Density = Density { key: 0.0, outside_heading: 0.0, ..SHORT_CARDS };
+const NO_NOTES: Density = Density { notes: 0.0, lane_height: 45.0, ..NO_KEY };
+const NO_RULER: Density = Density { ruler: 0.0, lane_height: 44.0, ..NO_NOTES };
+
+pub(super) const NARROW: &[Density] = &[
+    COLUMN,
+    SHORT_CONSUMERS,
+    SHORT_CLIENTS,
+    SHORT_CARDS,
+    NO_KEY,
+    NO_NOTES,
+    Density { max_clients: 1, ..NO_NOTES },
+    Density { max_clients: 1, ..NO_RULER },
+];

@@ -1,0 +1,230 @@
+//! One lane: its parts in each of three forms, and its head.
+//!
+//! ```text
+//! Spread                          Stacked                Headed
+//! name    ▢ ▢ ▢ ▢    slot         name    ▢ ▢ ▢ ▢        name status   slot
+//! status                          status                 ▢ ▢ ▢ ▢ ▢ ▢
+//!                                 slot
+//! ```
+
+use super::density::Density;
+use crate::canvas::{Canvas, Scene};
+use crate::facts::{self, Fact};
+use crate::geometry::Rect;
+use crate::layout::{Fonts, Viewport, line_height, space};
+use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
+use crate::slots::Align;
+use crate::text::{bold_width_of, fit_partition, width_of};
+use crate::{card, parts, sites};
+use kraftscope_core::view::Health;
+
+/// From this width, a lane has six records between its head and its slot.
+const SPREAD_FROM: f64 = 730.0;
+const HEAD_WIDTH: f64 = 172.0;
+/// What the tag of a site adds to the head.
+const SITE_WIDTH: f64 = 32.0;
+const SLOT_WIDTH: f64 = 164.0;
+/// The part of a header line that the slot leaves to the name and the status, if the line is long enough.
+const TITLE_WIDTH: f64 = 200.0;
+/// The least part of it in which there is a session ring too.
+const RINGED_TITLE_WIDTH: f64 = 116.0;
+const MAX_RECORD_HEIGHT: f64 = 66.0;
+const MIN_RECORD_HEIGHT: f64 = 22.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum LaneForm {
+    Spread,
+    Stacked,
+    Headed,
+}
+
+/// What all lanes of a scene have in common.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LaneStyle {
+    form: LaneForm,
+    fonts: Fonts,
+    pub(super) height: f64,
+    head_width: f64,
+    /// The heights of the lines above and below the records.
+    notes: f64,
+    gauges: f64,
+}
+
+/// The areas of a lane.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Lane {
+    form: LaneForm,
+    pub(super) body: Rect,
+    /// It is opaque, so that records pass behind its text.
+    head: Rect,
+    /// The part of the head that no label covers.
+    title: Rect,
+    slot: Rect,
+    /// The line above the records, for epochs and the last stable offset.
+    pub(super) notes: Option<Rect>,
+    pub(super) records: Rect,
+    pub(super) gauges: Rect,
+}
+
+/// What the head of a lane shows.
+pub(super) struct Head {
+    pub(super) place: Place,
+    pub(super) health: Health,
+    pub(super) name: String,
+    /// The width that is kept free after the name, for a crown or a tag.
+    pub(super) badge_width: f64,
+    /// The status, followed by details that the slot shows while it is empty.
+    pub(super) facts: Vec<Fact>,
+}
+
+/// Where the parts of a head are.
+pub(super) struct HeadAreas {
+    pub(super) name: Rect,
+    pub(super) badge: Rect,
+}
+
+impl LaneForm {
+    pub(super) fn for_width(viewport: Viewport, width: f64) -> LaneForm {
+        if viewport.is_narrow {
+            LaneForm::Headed
+        } else if width >= SPREAD_FROM {
+            LaneForm::Spread
+        } else {
+            LaneForm::Stacked
+        }
+    }
+
+    /// The height beyond which a lane without gauges does not grow.
+    const fn max_height(self) -> f64 {
+        match self {
+            LaneForm::Spread => 100.0,
+            LaneForm::Stacked => 108.0,
+            LaneForm::Headed => 80.0,
+        }
+    }
+}
+
+/// The height of a name above a status.
+fn title_height(fonts: Fonts) -> f64 {
+    line_height(fonts.name) + line_height(fonts.small)
+}
+
+impl LaneStyle {
+    /// The lowest lane of this form and density.
+    pub(super) fn new(scene: &Scene<'_, '_>, form: LaneForm, density: Density, gauges: f64) -> LaneStyle {
+        let fonts = Viewport::of(scene.stage).fonts;
+        let log_height = MIN_RECORD_HEIGHT + density.notes + gauges + 2.0 * space::TIGHT;
+        let head_height = line_height(fonts.name) + fonts.label_height(2) + 2.0 * space::HAIR;
+        let height = match form {
+            LaneForm::Spread => density.lane_height.max(log_height),
+            LaneForm::Stacked => density.lane_height.max(log_height).max(head_height),
+            LaneForm::Headed => density.lane_height + density.notes + gauges,
+        };
+        let head_width = if scene.view.sites.is_empty() { HEAD_WIDTH } else { HEAD_WIDTH + SITE_WIDTH };
+        LaneStyle { form, fonts, height, head_width, notes: density.notes, gauges }
+    }
+
+    pub(super) fn stretch(&mut self, spare: f64) {
+        self.height = (self.height + spare.floor()).min(self.form.max_height() + self.gauges);
+    }
+
+    /// Divides a lane. While it has no notes, its records take their line.
+    pub(super) fn arrange(self, body: Rect, has_notes: bool) -> Lane {
+        let fonts = self.fonts;
+        let mut log = body.inset(space::HAIR, space::HAIR);
+        let is_headed = self.form == LaneForm::Headed;
+        let head = if is_headed { log.cut_top(fonts.label_height(1)) } else { log.cut_left(self.head_width) };
+        let mut title = head;
+        let slot = match self.form {
+            LaneForm::Spread => log.cut_right(SLOT_WIDTH + space::SNUG).cut_left(SLOT_WIDTH),
+            LaneForm::Stacked => {
+                let two_labels = 2.0 * fonts.label_height(1) + space::SNUG;
+                let height =
+                    (head.h - title_height(fonts) - space::NORMAL).clamp(fonts.label_height(2), two_labels);
+                title.cut_bottom(height).inset(space::TIGHT, 0.0)
+            }
+            LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(head.w - TITLE_WIDTH)),
+        };
+        title.cut_left(if is_headed { space::TIGHT } else { space::NORMAL });
+        log.cut_left(if is_headed { space::SNUG } else { space::NORMAL });
+        let mut gauges = log.cut_bottom(self.gauges);
+        gauges.cut_bottom(space::HAIR);
+        gauges.cut_right(space::TIGHT);
+
+        let notes_height = if has_notes { self.notes } else { 0.0 };
+        let available = log.h - notes_height;
+        let max_padding = if is_headed { space::NORMAL } else { space::LOOSE };
+        let padding = (available - MIN_RECORD_HEIGHT).clamp(space::HAIR, max_padding);
+        let height = (available - padding).min(MAX_RECORD_HEIGHT);
+        let mut records = Rect::around(log.middle(), log.w, height + notes_height);
+        let notes = (notes_height > 0.0).then(|| records.cut_top(notes_height));
+        Lane { form: self.form, body, head, title, slot, notes, records, gauges }
+    }
+}
+
+impl Lane {
+    /// Takes the square of a session ring from the head, unless the name needs the space.
+    pub(super) fn cut_ring(&mut self, fonts: Fonts) -> Option<Rect> {
+        if self.title.w < RINGED_TITLE_WIDTH {
+            return None;
+        }
+        let has_two_lines = self.title.h >= title_height(fonts);
+        let side = if has_two_lines { title_height(fonts) } else { line_height(fonts.name) };
+        let ring = Rect::around(self.title.cut_left(side).middle(), side, side);
+        self.title.cut_left(if has_two_lines { space::NORMAL } else { space::TIGHT });
+        Some(ring)
+    }
+
+    /// Draws the name and the facts, and reserves the slot.
+    pub(super) fn draw_head(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, head: Head) -> HeadAreas {
+        let Head { place, mut facts, .. } = head;
+        let fonts = canvas.fonts;
+        let has_status_line = self.title.h >= title_height(fonts) && !facts.is_empty();
+        let height = if has_status_line { title_height(fonts) } else { line_height(fonts.name) };
+        let mut status_line = Rect::around(self.title.middle(), self.title.w, height);
+        let mut name_line = status_line.cut_top(line_height(fonts.name));
+
+        let size = if self.form == LaneForm::Headed { fonts.text } else { fonts.name };
+        let text = fit_partition(&head.name, name_line.w, size);
+        let name = name_line.cut_left(bold_width_of(&text, size) + space::TIGHT);
+        let badge = name_line.cut_left(head.badge_width);
+        name_line.cut_left(space::TIGHT);
+        let plate = parts::body(self.head, head.health).edged(Paint::None, 0.0);
+        let shapes = vec![plate, Shape::text(name.at(0.0, 0.5), text, size, Paint::Ink).bold()];
+        canvas.add(format!("head {place}"), Layer::Front, place.node(), shapes);
+
+        let mut texts = Vec::new();
+        let mut tag_line = name_line;
+        if has_status_line {
+            let status = facts.remove(0);
+            let text = status.wording(status_line.w, fonts.small);
+            texts.push(
+                Shape::text(status_line.at(0.0, 0.5), text, fonts.small, status.paint).fitted(status_line.w),
+            );
+            status_line.cut_left(width_of(text, fonts.small) + space::TIGHT);
+            tag_line = status_line;
+        }
+        if let Some(node) = place.node() {
+            facts.extend(sites::tag_or_fact(canvas, scene.view, node, &mut tag_line));
+        }
+        if self.form == LaneForm::Headed {
+            // The facts follow the site's tag, which is at the end of the title.
+            let start = if tag_line == name_line { name_line.x } else { self.slot.x + space::SNUG };
+            let line = Rect { x: start, w: self.slot.right() - start, ..name_line };
+            texts.extend(facts::in_line(&facts, line, fonts.small));
+        } else {
+            let pitch = line_height(fonts.small);
+            let height = (facts.len() as f64 * pitch).min(self.slot.h);
+            let area = Rect::around(self.slot.middle(), self.slot.w - space::NORMAL, height);
+            texts.extend(facts::in_column(&facts, area, fonts.small, pitch));
+        }
+        facts::add(canvas, place, self.slot, texts);
+        canvas.reserve_slot(
+            place,
+            self.slot,
+            if self.form == LaneForm::Stacked { Align::Left } else { Align::Right },
+        );
+        HeadAreas { name, badge }
+    }
+}

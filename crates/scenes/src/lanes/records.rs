@@ -1,0 +1,179 @@
+//! The records of a lane, and the ruler above them.
+
+use super::lane::Lane;
+use super::look;
+use crate::canvas::{Canvas, Cell, Scene};
+use crate::geometry::{Point, Rect};
+use crate::layout::{radius, space, stroke};
+use crate::picture::{Layer, Paint, Shape};
+use crate::place::{Place, Replica};
+use crate::text::{fit_number, width_of};
+use crate::{CELLS, parts, tier};
+use kraftscope_core::id::Offset;
+use kraftscope_core::view::{PartitionView, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+const GAP: f64 = space::SNUG;
+/// The distance from one record to the next, in ems. Records get narrower before a log scrolls.
+const USUAL_PITCH: f64 = 4.6;
+const MIN_PITCH: f64 = 3.6;
+/// A lane has narrow records from the start if it would otherwise show fewer than these.
+const USUAL_COUNT: u64 = 6;
+
+/// The offsets that a lane shows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Window {
+    first: u64,
+    count: u64,
+    x: f64,
+    pitch: f64,
+}
+
+impl Window {
+    /// The window across `area` that ends one free cell after `end`.
+    pub(super) fn new(canvas: &Canvas<'_>, area: Rect, start: Offset, end: Offset) -> Window {
+        let em = canvas.fonts.text;
+        let fitting = |pitch: f64| ((area.w / (pitch * em)) as u64).clamp(2, u64::from(CELLS));
+        let usual = fitting(USUAL_PITCH);
+        let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
+        let count = if needed > usual { fitting(MIN_PITCH) } else { usual };
+        let first = (end.0 + 1).saturating_sub(count).max(start.0.min(end.0));
+        Window { first, count, x: area.x, pitch: area.w / count as f64 }
+    }
+
+    /// The left edge of the first record.
+    pub(super) const fn left(self) -> f64 {
+        self.x
+    }
+
+    /// The middle of the gap before an offset, or before the nearest one that is shown.
+    pub(super) fn boundary(self, offset: Offset) -> f64 {
+        self.x + offset.0.saturating_sub(self.first).min(self.count) as f64 * self.pitch - GAP / 2.0
+    }
+
+    /// The part of `line` that belongs to an offset.
+    pub(super) fn cell(self, offset: Offset, line: Rect) -> Rect {
+        Rect { x: self.boundary(offset) + GAP / 2.0, w: self.pitch - GAP, ..line }
+    }
+
+    pub(super) fn shows(self, offset: Offset) -> bool {
+        (self.first..self.first + self.count).contains(&offset.0)
+    }
+
+    fn offsets(self) -> impl Iterator<Item = Offset> {
+        (self.first..self.first + self.count).map(Offset)
+    }
+}
+
+/// The numbers of the offsets, and a triangle in front of the next offset that each consumer will read. The ruler is
+/// named if `line` starts far enough left of the records.
+pub(super) fn ruler(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    window: Window,
+    line: Rect,
+) {
+    if line.h <= 0.0 {
+        return;
+    }
+    let place = Place::Partition(row.partition);
+    let size = canvas.fonts.small;
+    for offset in window.offsets() {
+        let cell = window.cell(offset, line);
+        let number = fit_number(&offset.to_string(), cell.w - space::NORMAL, size);
+        let text = Shape::text(cell.middle(), number, size, Paint::Quiet).centred();
+        canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![text]);
+    }
+    let name = canvas.say("offset");
+    let start = Point::new(window.x - space::LOOSE - width_of(&name, size), line.middle().y);
+    if start.x >= line.x {
+        canvas.add(
+            format!("offset {place}"),
+            Layer::Note,
+            None,
+            vec![Shape::text(start, name, size, Paint::Quiet)],
+        );
+    }
+    if !scene.shows(Sign::Readers) {
+        return;
+    }
+    for consumer in &scene.view.consumers {
+        if let Some(&position) = consumer.positions.iter().find(|position| position.0 == row.partition) {
+            parts::reader_mark(
+                canvas,
+                consumer.id,
+                position,
+                Point::new(window.boundary(position.1), line.middle().y),
+            );
+        }
+    }
+}
+
+/// The records of one replica.
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    lane: &Lane,
+    window: Window,
+) {
+    let replica = Replica { partition: row.partition, broker: copy.broker };
+    let name = Place::Replica(replica).to_string();
+    let owner = Some(copy.broker);
+    let log = &copy.log;
+    for offset in window.offsets() {
+        let area = window.cell(offset, lane.records);
+        canvas.cells.push(Cell { replica, offset, area });
+        if let Some(cell) = log.cells.iter().find(|cell| cell.offset == offset) {
+            parts::stored(canvas, (row.partition, copy.broker), area, cell, look(scene, row, copy, cell));
+        } else if !tier::placeholder(canvas, &name, log, offset, area) && offset == log.end {
+            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, stroke::THIN);
+            canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
+        }
+    }
+    if window.first > log.start.0 && log.end > log.start {
+        // The edge of a record shows that the log continues to the left.
+        let edge = Rect { x: window.x - GAP, w: GAP / 2.0, ..lane.records };
+        canvas.add(
+            format!("earlier {name}"),
+            Layer::Body,
+            owner,
+            vec![Shape::rect(edge, space::HAIR, Paint::Faint)],
+        );
+    }
+    if log.end.0 < window.first && canvas.removed.iter().all(|removed| removed.0 != replica) {
+        let start = lane.records.at(0.0, 0.5).by(space::NORMAL, 0.0);
+        let text = Shape::text(start, canvas.count("behind", log.end), canvas.fonts.small, Paint::Bad);
+        let ground = parts::body(
+            text.text_area().unwrap_or_default().grow(space::HAIR),
+            scene.health(row.partition, copy),
+        );
+        canvas.add(format!("behind {name}"), Layer::Front, owner, vec![ground.edged(Paint::None, 0.0), text]);
+    }
+}
+
+/// Names the epoch above the first visible record of each.
+pub(super) fn epochs(canvas: &mut Canvas<'_>, copy: &ReplicaView, line: Rect, window: Window) {
+    let size = canvas.fonts.small;
+    let mut previous = None;
+    for cell in copy.log.cells.iter().filter(|cell| window.shows(cell.offset)) {
+        if previous.replace(cell.epoch) == Some(cell.epoch) {
+            continue;
+        }
+        let area = window.cell(cell.offset, line);
+        // The epochs of a lane are all abbreviated alike, although their digits differ in width.
+        let fits = width_of(&canvas.count("epoch", if cell.epoch.0 < 10 { "0" } else { "00" }), size)
+            <= area.w + 1.0;
+        let name = if fits { canvas.count("epoch", cell.epoch) } else { format!("e{}", cell.epoch) };
+        let text =
+            Shape::text(area.at(0.5, 0.0).by(0.0, size / 2.0 - 1.0), name, size, Paint::Quiet).centred();
+        canvas.add(
+            format!("epoch {} {} {}", copy.broker, cell.epoch, cell.offset),
+            Layer::Front,
+            Some(copy.broker),
+            vec![text],
+        );
+    }
+}

@@ -1,0 +1,60 @@
+//! The tracks of the lanes: a gutter on the left, and on a wide stage another for the consumers.
+
+use crate::canvas::Canvas;
+use crate::geometry::{Curve, Point, Rect};
+use crate::place::Place;
+use crate::tracks::{Delivery, Gutter, Route, Shipment, Tracks, Trip};
+
+#[derive(Debug)]
+pub(super) struct Routes {
+    /// From left to right. There is at least one.
+    gutters: Vec<Gutter>,
+    gutter_width: f64,
+}
+
+impl Routes {
+    pub(super) fn new(left: Rect, right: Option<Rect>) -> Routes {
+        Routes {
+            gutters: std::iter::once(left).chain(right).map(Gutter::new).collect(),
+            gutter_width: left.w,
+        }
+    }
+
+    pub(super) fn for_writers(&mut self) -> &mut Gutter {
+        &mut self.gutters[0]
+    }
+
+    pub(super) fn for_readers(&mut self) -> &mut Gutter {
+        self.gutters.last_mut().expect("there is a left gutter")
+    }
+
+    /// Connects a lane on both sides.
+    pub(super) fn connect(&mut self, place: Place, body: Rect) {
+        for gutter in &mut self.gutters {
+            gutter.connect(place, body);
+        }
+    }
+}
+
+impl Tracks for Routes {
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        self.gutters.route(canvas, trip)
+    }
+
+    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
+        // A copy keeps its offset, so it moves straight up or down.
+        if let Trip { from: Place::Replica(_), to: Place::Replica(_), .. } = shipment.trip
+            && let Some((from, to)) = shipment.from_cell.zip(shipment.to_cell)
+        {
+            let size = Some(Rect::around(Point::default(), to.w, to.h));
+            return Some(Delivery { path: Curve::line(from.middle(), to.middle()), size });
+        }
+        let mut delivery = self.gutters.delivery(canvas, shipment)?;
+        if !canvas.narrow {
+            let cell = shipment.to_cell.or(shipment.from_cell);
+            delivery.size =
+                cell.map(|cell| Rect::around(Point::default(), cell.w.min(self.gutter_width), cell.h));
+        }
+        Some(delivery)
+    }
+}

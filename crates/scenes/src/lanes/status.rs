@@ -1,0 +1,74 @@
+//! What the head of a replica's lane says about it.
+
+use super::{crowned, marks};
+use crate::canvas::{Canvas, Scene};
+use crate::facts::Fact;
+use crate::picture::Paint;
+use crate::{gauges, links, sites};
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::{PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+/// A replica's status, followed by the details that matter at the moment.
+pub(super) fn facts(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+) -> Vec<Fact> {
+    let mut facts = vec![status(scene, canvas, row, copy)];
+    if links::is_isolated(scene.view, copy.broker) {
+        // A stale leader is the greater surprise, and the lane's outline shows the isolation too.
+        let is_stale = copy.role == ReplicaRole::Leader && !copy.is_true_leader;
+        facts.insert(usize::from(is_stale), Fact::new(canvas.say("no-network"), Paint::Bad));
+    }
+    if let Some(own) = marks::own_high_watermark(scene, row, copy) {
+        facts.push(
+            Fact::new(canvas.count("own-hw", own), Paint::Blue).or_brief(canvas.count("own-hw.brief", own)),
+        );
+    }
+    if let Some(first) = marks::first_unflushed(scene, row, copy) {
+        facts.push(Fact::new(canvas.count("unflushed.count", copy.log.end.0 - first.0), Paint::Lead));
+    }
+    facts.extend(location(scene, canvas, row, copy.broker));
+    facts
+}
+
+fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaView) -> Fact {
+    let broker = scene.view.brokers.iter().find(|broker| broker.id == copy.broker);
+    let is_fenced = broker.is_some_and(|broker| broker.fenced) && scene.shows(Sign::Sessions);
+    let is_slow = broker.is_some_and(|broker| broker.slowed.0 > 0);
+    let ailment = gauges::ailment(scene, canvas, (row.partition, copy.broker), copy.health);
+    if let Some((text, paint)) = ailment.or_else(|| is_slow.then(|| (canvas.say("slow"), Paint::Bad))) {
+        let full = if is_fenced { canvas.count("and-fenced", &text) } else { text.clone() };
+        return Fact::new(full, paint).or_brief(gauges::brief(canvas, text));
+    }
+    let (key, paint) = match copy.raft.as_ref().map(|raft| raft.role) {
+        _ if crowned(row) == Some(copy.broker) => ("leader", Paint::Lead),
+        _ if copy.role == ReplicaRole::Leader => ("stale-leader", Paint::Bad),
+        Some(RaftRoleView::Candidate | RaftRoleView::Prospective) => ("candidate", Paint::Lead),
+        _ if is_fenced => ("fenced", Paint::Bad),
+        _ => ("follower", Paint::Quiet),
+    };
+    let role = canvas.say(key);
+    match &copy.raft {
+        Some(raft) if scene.shows(Sign::Epochs) => {
+            Fact::new(format!("{role} · e{}", raft.epoch), paint).or_brief(role)
+        }
+        _ => Fact::new(role, paint),
+    }
+}
+
+/// A broker's rack. In a site, the leader or else the first replica counts the records that are only there.
+fn location(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, id: NodeId) -> Option<Fact> {
+    let Some(site) = scene.view.site_of(id) else {
+        let rack = scene.view.brokers.iter().find(|broker| broker.id == id)?.rack_name?;
+        return Some(Fact::new(canvas.count("cluster.rack", rack), Paint::Quiet).or_brief(rack.to_string()));
+    };
+    let mut brokers = row.leader.into_iter().chain(row.copies.iter().map(|copy| copy.broker));
+    if site.only_here > 0 && brokers.find(|broker| site.nodes.contains(broker)) == Some(id) {
+        let [_, text, brief] = sites::only_here(canvas, site);
+        return Some(Fact::new(text, Paint::Bad).or_brief(brief));
+    }
+    sites::other_rack(scene.view, id).map(|rack| Fact::new(canvas.count("site.rack", rack), Paint::Quiet))
+}
