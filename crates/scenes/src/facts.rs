@@ -3,7 +3,7 @@
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::space;
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{Layer, Paint, Shape, idle_key};
 use crate::place::Place;
 use crate::text::width_of;
 
@@ -76,16 +76,13 @@ pub(crate) fn in_column(facts: &[Fact], mut area: Rect, size: f64, pitch: f64) -
     lines.collect()
 }
 
-/// Adds the facts of a place. Those that reach into its slot are shown only while the slot has no label.
+/// Adds the facts of a place. One that reaches into its slot disappears while a label needs that part of it.
 pub(crate) fn add(canvas: &mut Canvas<'_>, place: Place, slot: Rect, texts: Vec<Shape>) {
-    let (idle, permanent): (Vec<Shape>, Vec<Shape>) =
-        texts.into_iter().partition(|text| text.text_area().is_some_and(|area| area.overlaps(&slot)));
-    for (index, text) in permanent.into_iter().enumerate() {
+    for text in texts {
+        let Some(area) = text.text_area() else { continue };
+        let prefix = if area.overlaps(&slot) { idle_key(place) } else { format!("fact {place}") };
         // A fact that starts elsewhere is another item, because it would slide over its neighbour.
-        let indent = text.text_area().map_or(0.0, |area| slot.right() - area.x);
-        canvas.add(format!("fact {place} {index} {indent:.0}"), Layer::Front, place.node(), vec![text]);
-    }
-    if !idle.is_empty() {
-        canvas.add_idle(place, idle);
+        let key = format!("{prefix} {:.0} {:.0}", slot.x - area.x, slot.y - area.y);
+        canvas.add(key, Layer::Front, place.node(), vec![text]);
     }
 }

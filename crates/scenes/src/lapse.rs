@@ -115,7 +115,7 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
     // The clock has the footer, so a label that is too long for its slot goes below it.
     canvas.footer.cut_top(canvas.footer.h);
     for label in slots::fill(canvas, callouts.iter()) {
-        canvas.picture.vacate_slot(label.place, 1.0);
+        canvas.picture.vacate_slot(label.place, label.area, 1.0);
         canvas.picture.height = canvas.picture.height.max(label.area.bottom());
         canvas.picture.items.push(label.item);
     }

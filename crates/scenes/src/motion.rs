@@ -1,7 +1,7 @@
 //! The frames of a beat.
 
 use crate::canvas::Canvas;
-use crate::geometry::Point;
+use crate::geometry::{Point, Rect};
 use crate::highlights::{self, Mark};
 use crate::layout::space;
 use crate::picture::{Item, Layer, MOVE, Picture};
@@ -192,10 +192,10 @@ impl Take {
         }
         for label in &self.labels {
             let opacity = self.opacity(label.phase, progress);
-            picture.vacate_slot(label.place, opacity);
-            picture
-                .items
-                .push(self.follow(&label.item, label.place, moved).faded(within(opacity, (0.5, 1.0))));
+            let item = self.follow(&label.item, label.place, moved);
+            let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
+            picture.vacate_slot(label.place, area, opacity);
+            picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
             if label.area.bottom() > picture.height {
                 picture.height = label.area.bottom() + space::HAIR;
             }

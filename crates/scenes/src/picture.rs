@@ -1,6 +1,7 @@
 //! A picture as plain data, and the blend of two pictures.
 
 use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
 use crate::place::Place;
 use crate::text::{bold_width_of, fit, fit_bold, width_of};
 use crate::timing::within;
@@ -418,10 +419,17 @@ impl Picture {
         self
     }
 
-    /// Replaces what a slot shows while it has no label. `progress` is that of the label's appearance.
-    pub(crate) fn vacate_slot(&mut self, place: Place, progress: f64) {
+    /// Replaces what a slot shows while it has no label. Of separate facts, only those go that the `label` touches.
+    /// `progress` is that of the label's appearance.
+    pub(crate) fn vacate_slot(&mut self, place: Place, label: Rect, progress: f64) {
         let key = idle_key(place);
-        for item in self.items.iter_mut().filter(|item| item.key == key) {
+        let needed = label.inset(-space::TIGHT, 0.0);
+        let is_replaced = |item: &Item| match item.key.strip_prefix(&key) {
+            Some("") => true,
+            Some(rest) => rest.starts_with(' ') && item.texts().any(|(_, text)| text.overlaps(&needed)),
+            None => false,
+        };
+        for item in self.items.iter_mut().filter(|item| is_replaced(item)) {
             item.opacity *= 1.0 - within(progress, (0.0, 0.5));
         }
     }

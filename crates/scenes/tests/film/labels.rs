@@ -57,8 +57,9 @@ pub(crate) fn slots_are_free(picture: &Picture) -> CheckResult {
         picture.items.iter().flat_map(|item| item.texts().map(move |text| (item, text))).collect();
     for slot in with_suffix(picture, " slot") {
         let inside = area(slot).grow(-1.0);
-        let is_own =
-            |item: &Item| item.key.ends_with(" label") || item.key.strip_prefix("idle ") == Some(place(slot));
+        let is_own = |item: &Item| {
+            item.key.ends_with(" label") || item.key.split(' ').take(2).eq(["idle", place(slot)])
+        };
         let covered =
             texts.iter().find(|(item, text)| item.opacity > 0.0 && text.1.overlaps(&inside) && !is_own(item));
         require(covered.is_none(), || {
