@@ -27,7 +27,7 @@ pub(crate) const TEXT: f64 = 16.0;
 pub const NARROW_BELOW: f64 = 640.0;
 /// The width in CSS pixels from which a close-up has room for everything side by side.
 pub const WIDE: f64 = 1020.0;
-/// Below this height in CSS pixels, a pane leaves out the controller and the clients.
+/// Below this height in CSS pixels, a pane leaves out the controller and the consumers.
 const BARE_BELOW: f64 = 420.0;
 
 /// What a scene draws.
@@ -53,7 +53,7 @@ impl Scene<'_, '_> {
         Viewport::of(self.stage).is_narrow
     }
 
-    /// Whether the scene is in a pane that has room for the replicas only.
+    /// Whether the scene is in a pane that has room for the replicas and the producers only.
     pub(crate) fn is_bare(&self) -> bool {
         self.stage.viewer.is_pane && self.is_narrow() && self.stage.room.1 < BARE_BELOW
     }

@@ -30,7 +30,10 @@ pub(crate) fn holdup(
     canvas: &Canvas<'_>,
     (id, health): (NodeId, Health),
 ) -> Option<Holdup> {
-    let machine = scene.machine(id).filter(|_| health == Health::Up)?;
+    if health != Health::Up {
+        return None;
+    }
+    let machine = scene.machine(id)?;
     let throttle = rounded(machine.throttled_until.since(scene.time));
     let (text, paint, progress) = match (machine.stuck_at, machine.task) {
         (Some((_, offset)), _) => (canvas.count("stuck", offset), Paint::Bad, None),
@@ -88,7 +91,9 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     }
     card.facts.push(count);
     if insight.lost > 0 {
-        let lost = Fact::new(canvas.count("acked.lost", insight.lost), Paint::Bad);
+        // A producer that has restarted counts its acknowledgements from zero.
+        let key = if insight.lost <= producer.acknowledged { "acked.lost" } else { "acked.lost.brief" };
+        let lost = Fact::new(canvas.count(key, insight.lost), Paint::Bad);
         card.facts.push(lost.or_brief(canvas.count("acked.lost.brief", insight.lost)));
     }
     card.facts.extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, cached)));

@@ -34,6 +34,10 @@ const WIDEST: f64 = 380.0;
 
 /// The space that a text leaves before the next gauge, unless it is the shortest.
 const GAP: f64 = 8.0;
+/// The space on both sides of a dial.
+const PADDING: f64 = 5.0;
+const DIAL_HEIGHT: f64 = 14.0;
+const ICON_WIDTH: f64 = 22.0;
 
 /// The picture in a gauge.
 #[derive(Clone, Copy, Debug)]
@@ -72,7 +76,7 @@ impl Gauge {
         let whole = if detail.is_empty() { state.clone() } else { format!("{state} · {detail}") };
         let values = [whole, state, brief];
         Gauge {
-            texts: values.each_ref().map(|it| named(it)),
+            texts: values.each_ref().map(|value| named(value)),
             values,
             key: name,
             dial,
@@ -85,9 +89,9 @@ impl Gauge {
         width.max(170.0) * if matches!(self.dial, Dial::Bar(..)) { 0.22 } else { 0.3 }
     }
 
-    /// The room for its text if it is this wide.
-    fn room(&self, width: f64) -> f64 {
-        width - self.dial_width(width) - 11.0
+    /// The space for its text if it is this wide.
+    fn text_width(&self, width: f64) -> f64 {
+        width - self.dial_width(width) - 2.0 * PADDING
     }
 
     fn urgency(&self) -> (bool, bool, bool) {
@@ -105,9 +109,10 @@ impl Gauge {
                 Shape::icon(CROSS, area.middle(), 0.7, Paint::Bad).faded(shown(is_crossed)),
             ],
             Dial::Queue(length, icon) => {
-                let pitch = (area.w - 22.0) / BLOCKS.len() as f64;
+                let pitch = (area.w - ICON_WIDTH) / BLOCKS.len() as f64;
                 let block = |place: usize| {
-                    let (x, is_taken) = (area.right() - 22.0 - (place + 1) as f64 * pitch, place < length);
+                    let x = area.right() - ICON_WIDTH - (place + 1) as f64 * pitch;
+                    let is_taken = place < length;
                     let (height, paint) = if is_taken { (area.h, self.paint) } else { (3.0, Paint::Faint) };
                     Shape::rect(Rect::new(x, area.bottom() - height, pitch * 0.72, height), 1.5, paint)
                 };
@@ -118,7 +123,7 @@ impl Gauge {
     }
 }
 
-fn directory(canvas: &Canvas<'_>, machine: &Machine, (index, dir): (usize, &Directory)) -> Gauge {
+fn directory(canvas: &Canvas<'_>, machine: &Machine, index: usize, dir: &Directory) -> Gauge {
     let size = machine.limit(Limit::DiskSize);
     let percent = size.map(|size| (dir.used.saturating_mul(100) / size).min(100));
     let has_failed = dir.is_broken || percent == Some(100);
@@ -134,11 +139,11 @@ fn directory(canvas: &Canvas<'_>, machine: &Machine, (index, dir): (usize, &Dire
         Some(size) => Limit::DiskSize.show(size),
         None => String::new(),
     };
-    let (paint, brief) = match percent.filter(|_| !has_failed && !dir.is_offline) {
-        Some(percent) => {
+    let (paint, brief) = match percent {
+        Some(percent) if !has_failed && !dir.is_offline => {
             (if percent < NEARLY_FULL { Paint::Blue } else { Paint::Lead }, format!("{percent}%"))
         }
-        None => (if has_failed || dir.is_offline { Paint::Bad } else { Paint::Blue }, state.clone()),
+        _ => (if has_failed || dir.is_offline { Paint::Bad } else { Paint::Blue }, state.clone()),
     };
     let name = match machine.directories.len() {
         1 => canvas.say("gauge.disk"),
@@ -160,8 +165,9 @@ pub(crate) fn severity(wait: Span) -> f64 {
 }
 
 fn queue(canvas: &Canvas<'_>, (limit, icon): (Limit, &'static str), value: u64, wait: Span) -> Gauge {
-    let (length, value, wait) =
-        (queue_length(wait), limit.show(value), canvas.stage.words.span(rounded(wait)));
+    let length = queue_length(wait);
+    let value = limit.show(value);
+    let wait = canvas.stage.words.span(rounded(wait));
     let speed = if limit == Limit::RequestTime { canvas.count("gauge.each", &value) } else { value.clone() };
     let (paint, texts) = match length {
         0 => (Paint::Blue, [speed, String::new(), value]),
@@ -179,7 +185,8 @@ fn queue(canvas: &Canvas<'_>, (limit, icon): (Limit, &'static str), value: u64, 
 }
 
 fn recovery(canvas: &Canvas<'_>, machine: &Machine, speed: u64, now: Time) -> Gauge {
-    let (name, speed) = (canvas.say("gauge.recovery"), Limit::RecoverySpeed.show(speed));
+    let name = canvas.say("gauge.recovery");
+    let speed = Limit::RecoverySpeed.show(speed);
     let Some((since, end)) = machine.task else {
         let look = (Dial::Bar(0.0, false), Paint::Faint);
         return Gauge {
@@ -202,8 +209,8 @@ fn of(
     let Some(machine) = scene.machine(broker) else { return Vec::new() };
     let mut gauges = Vec::new();
     for (index, dir) in machine.directories.iter().enumerate() {
-        let is_relevant = partition.is_none_or(|it| dir.partitions.contains(&it));
-        gauges.push(Gauge { is_relevant, ..directory(canvas, machine, (index, dir)) });
+        let is_relevant = partition.is_none_or(|partition| dir.partitions.contains(&partition));
+        gauges.push(Gauge { is_relevant, ..directory(canvas, machine, index, dir) });
     }
     for (resource, idle_at) in QUEUES.into_iter().zip(machine.idle_at) {
         if let Some(value) = machine.limit(resource.0) {
@@ -268,7 +275,7 @@ pub(crate) fn draw(
     let size = canvas.fonts.small;
     let mut gauges = of(scene, canvas, (Some(log.0), log.1));
     let fits = |gauge: &Gauge, count: usize| {
-        width_of(&gauge.texts[2], size) <= gauge.room(area.w / count as f64) - GAP
+        width_of(&gauge.texts[2], size) <= gauge.text_width(area.w / count as f64) - GAP
     };
     while gauges.len() > 1 && !gauges.iter().all(|gauge| fits(gauge, gauges.len())) {
         let least = (0..gauges.len()).rev().min_by_key(|&place| gauges[place].urgency());
@@ -277,23 +284,27 @@ pub(crate) fn draw(
     if gauges.is_empty() {
         return;
     }
-    let (key, owner) = (format!("{}-{} {}", log.0.topic.0, log.0.partition, log.1), Some(log.1));
+    let key = format!("{}-{} {}", log.0.topic.0, log.0.partition, log.1);
+    let owner = Some(log.1);
     // The strip is opaque, so that records and the high watermark pass behind its text.
     canvas.add(format!("strip {key}"), Layer::Front, owner, vec![Shape::rect(area, 7.0, Paint::Bed)]);
     let width = (area.w / gauges.len() as f64).min(WIDEST);
     for (place, gauge) in gauges.iter().enumerate() {
-        let x = area.x + place as f64 * width + 5.0;
-        let (dial, room) =
-            (Rect::new(x, area.middle().y - 7.0, gauge.dial_width(width), 14.0), gauge.room(width));
-        let text =
-            gauge.texts.iter().find(|text| width_of(text, size) <= room - GAP).unwrap_or(&gauge.texts[2]);
+        let x = area.x + place as f64 * width + PADDING;
+        let dial = Rect::new(x, area.middle().y - DIAL_HEIGHT / 2.0, gauge.dial_width(width), DIAL_HEIGHT);
+        let text_width = gauge.text_width(width);
+        let text = gauge
+            .texts
+            .iter()
+            .find(|text| width_of(text, size) <= text_width - GAP)
+            .unwrap_or(&gauge.texts[2]);
         let ink = match gauge.paint {
             Paint::Bad => Paint::Bad,
             _ if gauge.is_relevant => Paint::Ink,
             _ => Paint::Quiet,
         };
         let mut shapes = gauge.dial(dial);
-        shapes.push(Shape::text(dial.at(1.0, 0.5).by(5.0, 0.0), text, size, ink).fitted(room));
+        shapes.push(Shape::text(dial.at(1.0, 0.5).by(PADDING, 0.0), text, size, ink).fitted(text_width));
         canvas.add(format!("{GAUGE_KEY} {key} {}", gauge.key), Layer::Front, owner, shapes);
     }
 }

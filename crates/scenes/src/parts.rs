@@ -3,6 +3,7 @@
 use crate::Stage;
 use crate::canvas::{Canvas, Outline, Scene, TEXT};
 use crate::geometry::{Point, Rect};
+use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Replica;
 use crate::text::{bold_width_of, fit_number, width_of};
@@ -11,6 +12,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{BrokerView, CellView, ClusterView, Health, ProducerView, TransactionFate};
 use kraftscope_core::wire::Api;
+use std::ops::RangeInclusive;
 
 /// The path of the symbol for a heartbeat.
 pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
@@ -79,9 +81,9 @@ pub(crate) const fn tone(node: NodeId) -> Paint {
 /// The body of a process.
 pub(crate) fn body(area: Rect, health: Health) -> Shape {
     match health {
-        Health::Up => Shape::rect(area, 12.0, Paint::Panel).edged(Paint::Line, 1.5),
-        Health::Paused => Shape::rect(area, 12.0, Paint::Bed).edged(Paint::Quiet, 1.5),
-        Health::Down => Shape::rect(area, 12.0, Paint::Bed).edged(Paint::Bad, 1.5),
+        Health::Up => Shape::rect(area, radius::CARD, Paint::Panel).edged(Paint::Line, stroke::THIN),
+        Health::Paused => Shape::rect(area, radius::CARD, Paint::Bed).edged(Paint::Quiet, stroke::THIN),
+        Health::Down => Shape::rect(area, radius::CARD, Paint::Bed).edged(Paint::Bad, stroke::THIN),
     }
 }
 
@@ -152,14 +154,16 @@ pub(crate) fn has_majority(view: &ClusterView) -> bool {
 pub(crate) fn controller_broker(view: &ClusterView) -> Option<NodeId> {
     view.brokers
         .iter()
-        .filter(|it| it.controller_epoch.is_some())
-        .max_by_key(|it| it.controller_epoch)
-        .map(|it| it.id)
+        .filter(|broker| broker.controller_epoch.is_some())
+        .max_by_key(|broker| broker.controller_epoch)
+        .map(|broker| broker.id)
 }
 
 /// A broker that still acts as the controller although it has a successor.
 pub(crate) fn stale_controller(view: &ClusterView) -> Option<&BrokerView> {
-    view.brokers.iter().find(|it| it.controller_epoch.is_some() && Some(it.id) != controller_broker(view))
+    view.brokers
+        .iter()
+        .find(|broker| broker.controller_epoch.is_some() && Some(broker.id) != controller_broker(view))
 }
 
 /// How a record is drawn.
@@ -190,74 +194,82 @@ pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, Strin
     }
 }
 
+/// A record has two lines of text from this height, in ems.
+const TWO_LINE_EMS: f64 = 2.2;
+/// A record that is taller than this has larger text: a part of its width, within these sizes.
+const LARGE_HEIGHT: f64 = 70.0;
+const LARGE_TEXT_SHARE: f64 = 0.2;
+const LARGE_TEXT: RangeInclusive<f64> = 18.0..=24.0;
+
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
     if canvas.grid.is_some() {
         return crate::cluster::record(area, cell, look);
     }
-    let (mut first, mut second) = record_lines(canvas.stage, cell);
     let key = cell.record.map(|record| record.key).unwrap_or_default();
-    let (mut fill, mut ink) = (
-        if canvas.by_key && !key.is_empty() { key_paint(key) } else { Paint::Record(cell.epoch.0 as u8) },
-        Paint::Ink,
-    );
-    let mut edge = Shape::rect(area, 7.0, Paint::None)
-        .edged(if look.committed { Paint::None } else { Paint::Blue }, 1.5);
-    let fate = cell.transaction.filter(|_| cell.marker.is_none());
-    match (cell.marker, fate) {
-        _ if cell.removed => {
-            (first, second, fill, ink) = (
-                String::new(),
-                canvas.say(if area.w < 80.0 { "gap" } else { "removed" }),
-                Paint::None,
-                Paint::Quiet,
-            );
-            edge = edge.edged(Paint::Faint, 2.0).dotted();
-        }
-        _ if look.diverged => edge = edge.edged(Paint::Bad, 3.0),
-        (Some(TransactionFate::Committed), _) => (fill, ink) = (Paint::Ok, Paint::Panel),
-        (Some(_), _) => (fill, ink) = (Paint::Bad, Paint::Panel),
+    let colour =
+        if canvas.by_key && !key.is_empty() { key_paint(key) } else { Paint::Record(cell.epoch.0 as u8) };
+    let outline = if look.committed { Paint::None } else { Paint::Blue };
+    let edge = Shape::rect(area, radius::RECORD, Paint::None).edged(outline, stroke::THIN);
+    let (fill, ink, edge) = match (cell.marker, cell.transaction) {
+        _ if cell.removed => (Paint::None, Paint::Quiet, edge.edged(Paint::Faint, stroke::MEDIUM).dotted()),
+        _ if look.diverged => (colour, Paint::Ink, edge.edged(Paint::Bad, stroke::THICK)),
+        (Some(TransactionFate::Committed), _) => (Paint::Ok, Paint::Panel, edge),
+        (Some(_), _) => (Paint::Bad, Paint::Panel, edge),
         (None, Some(TransactionFate::Open)) => {
-            (fill, edge) = (Paint::LeadBed, edge.edged(Paint::Lead, 2.0).dashed())
+            (Paint::LeadBed, Paint::Ink, edge.edged(Paint::Lead, stroke::THIN).dashed())
         }
-        (None, Some(TransactionFate::Aborted)) => (fill, edge) = (Paint::BadBed, edge.edged(Paint::Bad, 1.5)),
-        _ if look.offline => fill = Paint::Line,
-        _ => {}
-    }
-    match fate.filter(|_| second.is_empty()) {
-        Some(TransactionFate::Open) => second = canvas.say("open"),
-        Some(TransactionFate::Aborted) => second = canvas.say("aborted"),
-        _ => {}
-    }
-    // If there is room for one line only, the value says more than the key.
-    if (area.h < 34.0 || (!canvas.by_key && width_of(&first, canvas.fonts.text) > area.w))
-        && !second.is_empty()
-    {
-        first = std::mem::take(&mut second);
-    }
-    let [first, second] = [first, second].map(|text| fit_number(&text, area.w - 2.0, canvas.fonts.text));
-    let size = if area.h > 70.0 { (area.w / 5.0).clamp(18.0, 24.0).round() } else { canvas.fonts.text };
-    let apart = if first.is_empty() || second.is_empty() { 0.0 } else { size * 0.6 };
-    let line =
-        |text: &str, dy: f64, size: f64| Shape::text(area.middle().by(0.0, dy), text, size, ink).centred();
+        (None, Some(TransactionFate::Aborted)) => {
+            (Paint::BadBed, Paint::Ink, edge.edged(Paint::Bad, stroke::THIN))
+        }
+        _ if look.offline => (Paint::Line, Paint::Ink, edge),
+        _ => (colour, Paint::Ink, edge),
+    };
     let is_hatched = !look.committed && !cell.removed && cell.marker.is_none();
-    vec![
-        Shape::rect(area, 7.0, fill),
-        Shape::rect(area, 7.0, Paint::Hatch).faded(f64::from(u8::from(is_hatched))),
-        edge,
-        if bold_width_of(&first, size) > area.w - 4.0 {
-            line(&first, -apart, canvas.fonts.text)
-        } else {
-            line(&first, -apart, size).bold()
-        }
-        .fitted(area.w + 2.0),
-        line(
-            &second,
-            apart,
-            if cell.removed || width_of(&second, size) > area.w { canvas.fonts.text } else { size },
-        )
-        .fitted(area.w + 2.0),
-    ]
+    let hatch = Shape::rect(area, radius::RECORD, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+    let [first, second] = record_texts(canvas, area, cell, ink);
+    vec![Shape::rect(area, radius::RECORD, fill), hatch, edge, first, second]
+}
+
+/// The two lines of a record of this size. Either can be empty.
+fn record_wording(canvas: &Canvas<'_>, area: Rect, cell: &CellView) -> [String; 2] {
+    let size = canvas.fonts.text;
+    if cell.removed {
+        let fits = width_of(&canvas.say("removed"), size) + space::LOOSE <= area.w;
+        return [String::new(), canvas.say(if fits { "removed" } else { "gap" })];
+    }
+    let (first, second) = record_lines(canvas.stage, cell);
+    let has_two_lines = area.h >= TWO_LINE_EMS * size;
+    if !second.is_empty() {
+        // If there is space for one line only, the value says more than the key.
+        let keeps_key = has_two_lines && (canvas.by_key || width_of(&first, size) <= area.w);
+        return if keeps_key { [first, second] } else { [second, String::new()] };
+    }
+    match cell.transaction {
+        _ if cell.marker.is_some() || !has_two_lines => [first, second],
+        Some(TransactionFate::Open) => [first, canvas.say("open")],
+        Some(TransactionFate::Aborted) => [first, canvas.say("aborted")],
+        _ => [first, second],
+    }
+}
+
+fn record_texts(canvas: &Canvas<'_>, area: Rect, cell: &CellView, ink: Paint) -> [Shape; 2] {
+    let fonts = canvas.fonts;
+    let width = area.w - space::HAIR;
+    let [first, second] = record_wording(canvas, area, cell).map(|text| fit_number(&text, width, fonts.text));
+    let large = (area.w * LARGE_TEXT_SHARE).clamp(*LARGE_TEXT.start(), *LARGE_TEXT.end()).round();
+    let size = if area.h > LARGE_HEIGHT && !cell.removed { large } else { fonts.text };
+    let apart = if first.is_empty() || second.is_empty() {
+        0.0
+    } else {
+        line_height(size).min(area.h / 2.0 - 1.0) / 2.0
+    };
+    let line = |text: &str, dy: f64| {
+        let size = if width_of(text, size) <= width { size } else { fonts.small };
+        Shape::text(area.middle().by(0.0, dy), text, size, ink).centred().fitted(area.w)
+    };
+    let title = line(&first, -apart);
+    [if bold_width_of(&first, size) <= width { title.bold() } else { title }, line(&second, apart)]
 }
 
 /// Draws a record in a log and makes it clickable.

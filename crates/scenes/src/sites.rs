@@ -17,9 +17,12 @@ pub(crate) fn short(view: &ClusterView, name: Text) -> String {
     };
     let tells_apart = |is_last: &bool| {
         let own = part(name.as_str(), *is_last);
-        view.sites.iter().all(|it| it.name == name || part(it.name.as_str(), *is_last) != own)
+        view.sites.iter().all(|site| site.name == name || part(site.name.as_str(), *is_last) != own)
     };
-    [true, false].into_iter().find(tells_apart).map_or_else(|| name.to_string(), |it| part(name.as_str(), it))
+    [true, false]
+        .into_iter()
+        .find(tells_apart)
+        .map_or_else(|| name.to_string(), |is_last| part(name.as_str(), is_last))
 }
 
 /// A site's names, from the longest to the shortest.
@@ -35,7 +38,7 @@ pub(crate) fn only_here(canvas: &Canvas<'_>, site: &SiteView) -> [String; 3] {
 /// The rack of a broker in a site, unless it is named after that site.
 pub(crate) fn other_rack(view: &ClusterView, node: NodeId) -> Option<Text> {
     let site = view.site_of(node)?.name;
-    view.brokers.iter().find(|it| it.id == node)?.rack_name.filter(|rack| *rack != site)
+    view.brokers.iter().find(|broker| broker.id == node)?.rack_name.filter(|rack| *rack != site)
 }
 
 /// The colour of a site's tags.

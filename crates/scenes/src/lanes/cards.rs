@@ -81,8 +81,9 @@ impl<'v> Stack<'v> {
         let viewport = Viewport::of(scene.stage);
         let fonts = viewport.fonts;
         if viewport.is_narrow {
-            let shown = if scene.is_bare() { &[] } else { members };
-            let cards = shown.iter().map(|&member| (member, member.row_form(density))).collect();
+            let shown =
+                members.iter().filter(|member| !scene.is_bare() || matches!(member, Member::Producer(_)));
+            let cards = shown.map(|&member| (member, member.row_form(density))).collect();
             return Stack { cards, fonts, gap: density.gap };
         }
         let with_lines = |max_lines: usize| {

@@ -30,7 +30,7 @@ pub(super) struct Density {
 const SPACIOUS: Density = Density {
     gap: space::LOOSE,
     frame: 10.0,
-    lane_height: 96.0,
+    lane_height: 90.0,
     ruler: 24.0,
     notes: 18.0,
     outside_heading: 26.0,
@@ -42,7 +42,7 @@ const SPACIOUS: Density = Density {
     max_clients: 4,
 };
 const REGULAR: Density = Density {
-    gap: space::SNUG,
+    gap: space::NORMAL,
     frame: space::SNUG,
     lane_height: 56.0,
     ruler: 22.0,
@@ -59,7 +59,7 @@ const COLUMN: Density = Density {
     frame: space::TIGHT,
     lane_height: 56.0,
     ruler: 16.0,
-    notes: 13.0,
+    notes: 14.0,
     outside_heading: 16.0,
     key: 16.0,
     pill: 20.0,

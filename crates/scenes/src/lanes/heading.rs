@@ -51,6 +51,7 @@ impl Heading<'_> {
         records::ruler(scene, canvas, self.row, self.window, ruler);
         if shows_isr(scene) {
             self.frame(canvas, area.y);
+            area.cut_left(space::TIGHT);
             let title = self.isr_title(scene, canvas, area.cut_left(head_width));
             canvas.add("isr title", Layer::Note, None, Vec::from_iter(title));
         }

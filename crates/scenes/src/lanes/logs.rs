@@ -87,7 +87,9 @@ fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64
         let size = canvas.fonts.small;
         let text = canvas.say("lso");
         let left = x.min(line.right() - bold_width_of(&text, size) - space::TIGHT);
-        shapes.push(Shape::text(Point::new(left, line.y + size / 2.0 - 1.0), text, size, Paint::Lead).bold());
+        shapes.push(
+            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::Lead).bold(),
+        );
     }
     canvas.add(format!("lso {place}"), Layer::Front, None, shapes);
 }

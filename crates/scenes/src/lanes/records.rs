@@ -1,7 +1,7 @@
 //! The records of a lane, and the ruler above them.
 
 use super::lane::Lane;
-use super::look;
+use super::{high_watermark, look};
 use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{radius, space, stroke};
@@ -10,7 +10,7 @@ use crate::place::{Place, Replica};
 use crate::text::{fit_number, width_of};
 use crate::{CELLS, parts, tier};
 use kraftscope_core::id::Offset;
-use kraftscope_core::view::{PartitionView, ReplicaView};
+use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 const GAP: f64 = space::SNUG;
@@ -77,6 +77,8 @@ pub(super) fn ruler(
     if line.h <= 0.0 {
         return;
     }
+    // The frame of a highlighted lane needs a little of the line.
+    let line = Rect { h: line.h - stroke::THICK, ..line };
     let place = Place::Partition(row.partition);
     let size = canvas.fonts.small;
     for offset in window.offsets() {
@@ -154,26 +156,29 @@ pub(super) fn draw(
     }
 }
 
-/// Names the epoch above the first visible record of each.
-pub(super) fn epochs(canvas: &mut Canvas<'_>, copy: &ReplicaView, line: Rect, window: Window) {
+/// Names the epoch above the first visible record of each. A name ends before the next one and the high watermark.
+pub(super) fn epochs(
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    line: Rect,
+    window: Window,
+) {
     let size = canvas.fonts.small;
-    let mut previous = None;
-    for cell in copy.log.cells.iter().filter(|cell| window.shows(cell.offset)) {
-        if previous.replace(cell.epoch) == Some(cell.epoch) {
-            continue;
-        }
+    let mut firsts: Vec<&CellView> = copy.log.cells.iter().filter(|cell| window.shows(cell.offset)).collect();
+    firsts.dedup_by_key(|cell| cell.epoch);
+    for cell in &firsts {
         let area = window.cell(cell.offset, line);
-        // The epochs of a lane are all abbreviated alike, although their digits differ in width.
-        let fits = width_of(&canvas.count("epoch", if cell.epoch.0 < 10 { "0" } else { "00" }), size)
-            <= area.w + 1.0;
-        let name = if fits { canvas.count("epoch", cell.epoch) } else { format!("e{}", cell.epoch) };
-        let text =
-            Shape::text(area.at(0.5, 0.0).by(0.0, size / 2.0 - 1.0), name, size, Paint::Quiet).centred();
-        canvas.add(
-            format!("epoch {} {} {}", copy.broker, cell.epoch, cell.offset),
-            Layer::Front,
-            Some(copy.broker),
-            vec![text],
-        );
+        let next = cell.offset.next();
+        let is_confined = !window.shows(next)
+            || next == high_watermark(row)
+            || firsts.iter().any(|other| other.offset == next);
+        let mut name = canvas.count("epoch", cell.epoch);
+        if is_confined && width_of(&name, size) > area.w {
+            name = format!("e{}", cell.epoch);
+        }
+        let text = Shape::text(area.at(0.0, 0.5).by(1.0, -space::HAIR), name, size, Paint::Quiet);
+        let key = format!("epoch {} {} {} {is_confined}", copy.broker, cell.epoch, cell.offset);
+        canvas.add(key, Layer::Front, Some(copy.broker), vec![text]);
     }
 }

@@ -72,7 +72,7 @@ pub(super) fn draw(
         routes.connect(copy.broker.into(), lane.body);
         records::draw(scene, canvas, row, copy, lane, window);
         if let Some(line) = lane.notes {
-            records::epochs(canvas, copy, line, window);
+            records::epochs(canvas, row, copy, line, window);
         }
         marks::draw(scene, canvas, row, copy, lane, window);
         if let Some(follower) = followers.iter().find(|follower| follower.broker == copy.broker) {
@@ -161,12 +161,14 @@ fn head(
     let leads = crowned(row) == Some(id);
     let has_crown = leads || copy.role == ReplicaRole::Leader;
     let has_tag = is_eligible(scene, row, copy);
-    let badge_width = match (has_tag, has_crown) {
+    let ring = if scene.shows(Sign::Sessions) { lane.cut_ring(fonts) } else { None };
+    // Without a ring, the sign of a crash or a freeze follows the name.
+    let has_sign = ring.is_none() && copy.health != Health::Up;
+    let badge_width = match (has_tag, has_crown || has_sign) {
         (true, _) => bold_width_of(ELR, fonts.small) + space::SNUG,
         (false, true) => line_height(fonts.name),
         (false, false) => 0.0,
     };
-    let ring = if scene.shows(Sign::Sessions) || !canvas.narrow { lane.cut_ring(fonts) } else { None };
     let head = Head { place: id.into(), health, name: canvas.name(id), badge_width, facts };
     let badge = lane.draw_head(scene, canvas, head).badge;
     if has_tag {
@@ -177,10 +179,13 @@ fn head(
         let paint = if leads && health == Health::Up { Paint::Lead } else { Paint::Faint };
         let crown = Shape::icon(CROWN, badge.middle(), badge.w / CROWN_WIDTH, paint);
         canvas.add(format!("crown {id}"), Layer::Front, Some(id), vec![crown]);
+    } else if has_sign {
+        let shapes = parts::vitals(canvas, (id, copy.health), (badge.middle(), fonts.name), None);
+        canvas.add(format!("health {id}"), Layer::Front, Some(id), shapes);
     }
     if let Some(ring) = ring {
-        let left =
-            if scene.shows(Sign::Sessions) { parts::session_left(scene, id).or(Some(0.0)) } else { None };
+        let is_fenced = scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced);
+        let left = parts::session_left(scene, id).or(is_fenced.then_some(0.0));
         let shapes = parts::vitals(canvas, (id, copy.health), (ring.middle(), ring.w * RING_RADIUS), left);
         canvas.add(format!("session {id}"), Layer::Front, Some(id), shapes);
     }

@@ -22,6 +22,9 @@ pub(super) fn facts(
         let is_stale = copy.role == ReplicaRole::Leader && !copy.is_true_leader;
         facts.insert(usize::from(is_stale), Fact::new(canvas.say("no-network"), Paint::Bad));
     }
+    if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
+        facts.push(Fact::new(canvas.say("diverges"), Paint::Bad));
+    }
     if let Some(own) = marks::own_high_watermark(scene, row, copy) {
         facts.push(
             Fact::new(canvas.count("own-hw", own), Paint::Blue).or_brief(canvas.count("own-hw.brief", own)),

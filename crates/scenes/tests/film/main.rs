@@ -5,6 +5,7 @@ mod checks;
 mod cluster;
 mod explanations;
 mod labels;
+mod lanes;
 mod limits;
 mod rules;
 mod runs;

@@ -123,11 +123,7 @@ fn a_site_shows_its_links_its_power_and_the_records_that_only_it_has() {
     let beats = story(&mut history, "cluster", &format!("cut site:east site:west; {}", writes(2)));
     assert!(told(&history, &beats).starts_with("The link fails between sites east and west."));
     assert_shows(&history, "cluster", &["no link to west", "2 acknowledged records only here"]);
-    assert_shows(
-        &history,
-        "partition orders-0",
-        &["Site east · 2 acknowledged records only here", "Site west"],
-    );
+    assert_shows(&history, "partition orders-0", &["east", "2 records only here", "west"]);
     let beats = story(&mut history, "cluster", "crash site:west unflushed");
     assert!(told(&history, &beats).contains("Site west loses power."));
     assert_shows(&history, "cluster", &["no power"]);

@@ -20,7 +20,7 @@ pub(crate) struct Screen {
     pub(crate) lang: Lang,
 }
 
-static SCREENS: LazyLock<Vec<Screen>> = LazyLock::new(|| {
+pub(crate) static SCREENS: LazyLock<Vec<Screen>> = LazyLock::new(|| {
     let mut screens = Vec::new();
     for line in include_str!("stages.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let words: Vec<&str> = line.split_whitespace().collect();

@@ -1,0 +1,149 @@
+//! The Partition scene draws the facts that decide, on a laptop and on a phone.
+
+use crate::runs::{SMALL, cluster, play};
+use crate::stages;
+use kraftscope_core::beats::{Kind, Subject};
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use kraftscope_core::mode::Mode;
+use kraftscope_scenes::geometry::Rect;
+use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage};
+use kraftscope_tutorials::{Chapter, Lesson};
+use kraftscope_words::Lang;
+use kraftscope_words::words::Words;
+
+const LAPTOP: (f64, f64) = (1020.0, 719.0);
+const PHONE: (f64, f64) = (390.0, 456.0);
+const PRODUCER: NodeId = NodeId::producer(1);
+
+fn still(history: &History, size: (f64, f64)) -> Picture {
+    let subject = Subject::Partition(TopicPartition::default());
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
+    Stage::new(words, subject, size).still(&Snapshot::of(history.sim(), subject), history.now())
+}
+
+fn lesson(name: &str) -> Lesson {
+    Chapter::named(name).unwrap().lesson(Lang::English).unwrap()
+}
+
+/// The run at the end of a card, counted from 1.
+fn after_card(name: &str, card: usize) -> History {
+    let lesson = lesson(name);
+    let mut history = lesson.history(card - 1).unwrap();
+    Lesson::play(&mut history, &lesson.steps[card - 1].script).unwrap();
+    history
+}
+
+fn texts_of(picture: &Picture, owner: Option<NodeId>) -> Vec<&str> {
+    let items = picture.items.iter().filter(|item| item.owner == owner);
+    items.flat_map(Item::texts).map(|(text, _)| text).collect()
+}
+
+/// Asserts that one text of this owner has all of these parts, on both stages.
+#[track_caller]
+fn assert_says(history: &History, owner: impl Into<Option<NodeId>> + Copy, parts: &[&str]) {
+    for size in [LAPTOP, PHONE] {
+        let picture = still(history, size);
+        let texts = texts_of(&picture, owner.into());
+        assert!(texts.iter().any(|text| parts.iter().all(|part| text.contains(part))), "{size:?}: {texts:?}");
+    }
+}
+
+fn area(picture: &Picture, hit: Hit) -> Rect {
+    picture.targets.iter().find(|target| target.hit == hit).expect("a target").area
+}
+
+#[test]
+fn the_usual_lesson_fits_every_stage() {
+    let history = cluster(Mode::KRaft, 1, SMALL);
+    for screen in stages::SCREENS.iter() {
+        let picture = still(&history, screen.size);
+        assert!(picture.height * picture.scale < screen.size.1 + 1.0, "{}", screen.name);
+    }
+}
+
+#[test]
+fn a_followers_triangle_stays_behind_its_log_until_it_fetches_again() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "send producer-1 orders-0; until leo orders-0 broker-2 = 1");
+    let triangle =
+        |picture: &Picture| picture.items.iter().find(|item| item.key == "known broker-2").cloned();
+    for size in [LAPTOP, PHONE] {
+        let picture = still(&history, size);
+        let Form::Icon(_, centre, ..) = triangle(&picture).unwrap().shapes[0].form else { panic!("no icon") };
+        assert!(
+            centre.x < area(&picture, Hit::Record(TopicPartition::default(), NodeId::broker(2), Offset(0))).x
+        );
+    }
+    assert_says(&history, None, &["the leader knows"]);
+    play(&mut history, "run 1s");
+    assert_eq!(triangle(&still(&history, LAPTOP)), None);
+}
+
+#[test]
+fn the_last_replica_standing_shows_the_minimum_its_unflushed_records_and_the_elr() {
+    let name = "07-last-replica-standing";
+    assert_says(&after_card(name, 1), None, &["min 2"]);
+    assert_says(&after_card(name, 2), NodeId::broker(1), &["5 not flushed"]);
+    let with_elr = after_card(name, 6);
+    assert_says(&with_elr, NodeId::broker(2), &["ELR"]);
+    assert_says(&with_elr, NodeId::controller(1), &["ELR: 2"]);
+}
+
+#[test]
+fn a_producer_shows_an_outdated_leader_and_keeps_its_losses() {
+    assert_says(&after_card("09-zombie-leader", 4), PRODUCER, &["lead", "1"]);
+    let mut history = after_card("09-zombie-leader", 6);
+    play(&mut history, &["send producer-1 orders-0; run 200ms"; 20].join(";"));
+    assert_says(&history, PRODUCER, &["3 ", "lost"]);
+    assert!(!texts_of(&still(&history, LAPTOP), Some(NodeId::producer(2))).concat().contains("lost"));
+}
+
+#[test]
+fn records_that_are_removed_on_purpose_are_not_lost() {
+    for policy in ["cleanup.policy compact", "retention.bytes 2"] {
+        let genesis = SMALL.replace("first-broker 1", &format!("first-broker 1 segment.bytes 2 {policy}"));
+        let mut history =
+            cluster(Mode::KRaft, 1, &format!("{genesis}; set log.retention.check.interval.ms 2000"));
+        play(&mut history, &format!("{} run 40s", "send producer-1 orders-0 a; run 100ms;".repeat(7)));
+        let view = history.sim().view(8);
+        let log = &view.partitions[0].copies[0].log;
+        assert!(log.start > Offset(0) || log.cells[0].removed, "{policy}");
+        assert!(!texts_of(&still(&history, LAPTOP), Some(PRODUCER)).concat().contains("lost"), "{policy}");
+    }
+}
+
+#[test]
+fn counts_that_include_other_partitions_are_called_totals() {
+    let history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 2"));
+    assert_says(&history, PRODUCER, &["in total"]);
+    assert_says(&history, NodeId::consumer(1), &["in total"]);
+}
+
+#[test]
+fn a_phone_has_the_replica_list_and_the_epochs() {
+    let history = after_card("03-leader-dies", 6);
+    assert_says(&history, history.sim().world().active_controller(), &["replicas: 1"]);
+    assert_says(&history, NodeId::broker(2), &["epoch 1"]);
+}
+
+#[test]
+fn a_stale_controller_gives_its_own_order_and_its_successor_does_not_know() {
+    let name = "13-zombie-controllers";
+    for history in [after_card(name, 2), after_card(name, 4)] {
+        assert_says(&history, NodeId::broker(4), &["leader: ", "3"]);
+        assert_says(&history, None, &["leader: broker 2"]);
+    }
+    let mut run = lesson(name).card_run(3).unwrap();
+    let beat = run
+        .beats
+        .iter()
+        .rfind(|beat| matches!(beat.kind, Kind::Leader | Kind::Resign | Kind::Violation))
+        .unwrap();
+    let words = Words { lang: Lang::English, mode: Mode::ZooKeeper, topics: &run.history.names() };
+    let last =
+        Stage::new(words, run.subject, LAPTOP).sample(&mut run.history, beat, [1.0].into_iter()).remove(0);
+    let order = last.items.iter().find(|item| item.key.ends_with("trail")).unwrap();
+    let Form::Curve(path) = order.shapes[0].form else { panic!("no path") };
+    assert!(area(&last, Hit::Node(NodeId::broker(1))).grow(1.0).contains(path.at(0.0)));
+}
