@@ -6,7 +6,7 @@ use crate::layout::{radius, space, stroke};
 use crate::parts::CROSS;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::tracks::{Route, SIGN, Track, Trip};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::distinct;
 
@@ -32,7 +32,9 @@ pub(crate) fn is_isolated(view: &ClusterView, node: NodeId) -> bool {
     let brokers = view.brokers.iter().map(|broker| broker.id);
     let controllers = view.controllers.iter().map(|controller| controller.id);
     let servers = brokers.chain(controllers).chain(view.zookeepers.iter().map(|server| server.id));
-    let mut others = servers.filter(|other| *other != node);
+    // A client has links to brokers only.
+    let is_peer = |other: &NodeId| *other != node && (!node.is_client() || other.kind() == NodeKind::Broker);
+    let mut others = servers.filter(is_peer);
     others.clone().count() > 1 && others.all(|other| is_cut(view, node, other) && is_cut(view, other, node))
 }
 
