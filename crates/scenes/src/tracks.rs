@@ -4,6 +4,7 @@ use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::space;
 use crate::place::Place;
+use crate::script::Replacement;
 use std::fmt::Debug;
 
 /// The diameter of the sign that a message carries.
@@ -59,6 +60,11 @@ pub(crate) trait Tracks: Debug {
 
     /// The path of a record, if the scene shows it travelling.
     fn delivery(&self, _canvas: &Canvas<'_>, _shipment: Shipment) -> Option<Delivery> {
+        None
+    }
+
+    /// The path from a compacted record to its replacement, if the scene has a track between records.
+    fn replacement(&self, _canvas: &Canvas<'_>, _replacement: Replacement) -> Option<Curve> {
         None
     }
 }

@@ -59,6 +59,17 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         let initial_path = start.route(message.trip).unwrap_or(route).path;
         flights.push(Flight { message, initial_path, route, reach, badge: badge(end, &message) });
     }
+    for &replacement in &script.replacements {
+        let Some(path) = end.tracks.replacement(end, replacement) else { continue };
+        let message = replacement.arrow();
+        flights.push(Flight {
+            message,
+            initial_path: path,
+            route: Route::along(path),
+            reach: 1.0,
+            badge: Vec::new(),
+        });
+    }
     flights
 }
 

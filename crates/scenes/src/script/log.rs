@@ -1,7 +1,7 @@
 //! The choreography within one log: segments, markers, and records that are truncated, deleted or compacted away.
 
 use super::writer::{Writer, cell, copy};
-use super::{Badge, Message, Phase, Target};
+use super::{Badge, Message, Phase, Replacement, Target};
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use kraftscope_core::beats::Part;
@@ -87,7 +87,7 @@ impl Writer<'_> {
         self.label(records.replica, text, Paint::Bad);
     }
 
-    /// Shows each record that the cleaner removes, and frames the newer one with its key.
+    /// Shows each record that the cleaner removes, and points at the newer one with its key.
     fn clean(&mut self, replica: Replica) {
         self.highlight(Target::Place(Place::Cleaner), Paint::Bad);
         self.label(replica, self.stage.text("cleaned"), Paint::Bad);
@@ -105,6 +105,11 @@ impl Writer<'_> {
             let mut versions =
                 std::iter::successors(Some(gone), |old| cell(after, replica, old.replaced_by?));
             if let Some(survivor) = versions.find(|cell| !cell.removed) {
+                self.script.replacements.push(Replacement {
+                    replica,
+                    old: gone.offset,
+                    new: survivor.offset,
+                });
                 self.mark_records(replica.record(survivor.offset), self.stage.text("newer"), Paint::Blue);
             }
         }

@@ -17,7 +17,7 @@ pub(crate) use writer::partition_in;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use crate::tracks::{Track, Trip};
-use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::view::CellView;
 
 /// The description of one beat.
@@ -27,6 +27,7 @@ pub(crate) struct Script {
     pub(crate) callouts: Vec<Callout>,
     pub(crate) messages: Vec<Message>,
     pub(crate) transfers: Vec<Transfer>,
+    pub(crate) replacements: Vec<Replacement>,
     pub(crate) highlights: Vec<Highlight>,
     /// The highlights before the change, which disappear with it.
     pub(crate) warnings: Vec<Highlight>,
@@ -116,6 +117,14 @@ pub(crate) enum Load {
     Segment(Records),
 }
 
+/// An arrow from a record that the cleaner removes to the newer one with its key.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Replacement {
+    pub(crate) replica: Replica,
+    pub(crate) old: Offset,
+    pub(crate) new: Offset,
+}
+
 /// A frame that draws the eye.
 #[derive(Clone, Debug)]
 pub(crate) struct Highlight {
@@ -171,7 +180,7 @@ impl Script {
             Schedule::ALONE
         } else if has_message(Phase::Response) {
             Schedule::AFTER_EXCHANGE
-        } else if has_message(Phase::Incoming) {
+        } else if has_message(Phase::Incoming) || !self.replacements.is_empty() {
             Schedule::AFTER_MESSAGE
         } else {
             Schedule::BEFORE_MESSAGE
@@ -248,6 +257,13 @@ impl Message {
     const fn responding(mut self) -> Message {
         self.trip.track = Track::Response;
         self
+    }
+}
+
+impl Replacement {
+    /// The look and the timing of its arrow.
+    pub(crate) fn arrow(self) -> Message {
+        Message::new(self.replica, self.replica, Phase::Incoming, Paint::Blue, "")
     }
 }
 
