@@ -81,8 +81,11 @@ impl Writer<'_> {
     /// Shows these records as removed, and labels their replica.
     pub(super) fn remove(&mut self, records: Records, text: String) {
         let before = self.before;
-        for cell in records.offsets().filter_map(|offset| cell(before, records.replica, offset)) {
-            self.highlight(Target::Removed(records.replica, cell.clone()), Paint::Bad);
+        for old in records.offsets().filter_map(|offset| cell(before, records.replica, offset)) {
+            // A Raft follower truncates and appends in one step, and the new record needs the cell.
+            if cell(self.after, records.replica, old.offset).is_none_or(|new| new.epoch == old.epoch) {
+                self.highlight(Target::Removed(records.replica, old.clone()), Paint::Bad);
+            }
         }
         self.label(records.replica, text, Paint::Bad);
     }
