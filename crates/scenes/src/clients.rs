@@ -16,6 +16,10 @@ use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
 use kraftscope_words::words::Word;
 
+/// The diameter of the sign on an unreadable record, and the scale of its cross.
+const BADGE: f64 = 18.0;
+const BADGE_ICON: f64 = 0.6;
+
 /// What holds a client up.
 #[derive(Clone, Debug)]
 pub(crate) struct Holdup {
@@ -190,11 +194,12 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
             canvas.cells.iter().copied().find(|cell| cell.replica == replica && cell.offset == offset)
         });
         let Some(slot) = slot else { continue };
-        let corner = slot.area.at(1.0, 0.0).by(-1.0, 1.0);
+        let corner = slot.area.at(1.0, 0.0);
+        let side = BADGE.min(slot.area.h / 2.0);
         let shapes = vec![
             Shape::rect(slot.area, 7.0, Paint::None).edged(Paint::Bad, 3.5),
-            Shape::rect(Rect::around(corner, 18.0, 18.0), 9.0, Paint::Bad),
-            Shape::icon(CROSS, corner, 0.6, Paint::Panel),
+            Shape::rect(Rect::around(corner, side, side), side / 2.0, Paint::Bad),
+            Shape::icon(CROSS, corner, BADGE_ICON * side / BADGE, Paint::Panel),
         ];
         canvas.add(format!("unreadable {}", machine.node), Layer::Marker, Some(slot.replica.broker), shapes);
     }

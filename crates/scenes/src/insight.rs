@@ -2,6 +2,7 @@
 
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::metadata::image::Deleted;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::world::Slot;
@@ -58,7 +59,7 @@ fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership
 /// The losses among the `sent` records of a producer. They are unknown once records have been deleted on purpose.
 fn lost_records(sim: &Sim, producer: NodeId, sent: u32) -> Option<u32> {
     let world = sim.world();
-    if u64::from(sent) > MAX_RECORDS || world.truth()?.deleted != Default::default() {
+    if u64::from(sent) > MAX_RECORDS || world.truth()?.deleted != Deleted::default() {
         return None;
     }
     let replicas = world.slots.iter().flat_map(|slot| slot.logs().replicas.iter());

@@ -80,10 +80,11 @@ pub(crate) const fn tone(node: NodeId) -> Paint {
 
 /// The body of a process.
 pub(crate) fn body(area: Rect, health: Health) -> Shape {
+    let corner = radius::CARD.min(area.h / 3.0);
     match health {
-        Health::Up => Shape::rect(area, radius::CARD, Paint::Panel).edged(Paint::Line, stroke::THIN),
-        Health::Paused => Shape::rect(area, radius::CARD, Paint::Bed).edged(Paint::Quiet, stroke::THIN),
-        Health::Down => Shape::rect(area, radius::CARD, Paint::Bed).edged(Paint::Bad, stroke::THIN),
+        Health::Up => Shape::rect(area, corner, Paint::Panel).edged(Paint::Line, stroke::THIN),
+        Health::Paused => Shape::rect(area, corner, Paint::Bed).edged(Paint::Quiet, stroke::THIN),
+        Health::Down => Shape::rect(area, corner, Paint::Bed).edged(Paint::Bad, stroke::THIN),
     }
 }
 

@@ -69,10 +69,16 @@ pub(crate) fn tag_or_fact(
     node: NodeId,
     line: &mut Rect,
 ) -> Option<Fact> {
-    let [long, _, short] = names(canvas, view, view.site_of(node)?.name);
+    let short = short(view, view.site_of(node)?.name);
     if width_of(&short, canvas.fonts.small) + space::LOOSE > line.w {
-        return Some(Fact::new(long, Paint::Quiet).or_brief(short));
+        return fact(canvas, view, node);
     }
     tag(canvas, view, node, line);
     None
+}
+
+/// A process's site in words.
+pub(crate) fn fact(canvas: &Canvas<'_>, view: &ClusterView, node: NodeId) -> Option<Fact> {
+    let [long, _, short] = names(canvas, view, view.site_of(node)?.name);
+    Some(Fact::new(long, Paint::Quiet).or_brief(short))
 }

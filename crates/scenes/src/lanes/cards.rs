@@ -30,6 +30,15 @@ pub(super) struct Stack<'v> {
 }
 
 impl Member<'_> {
+    /// Whether it has a card even in a small pane, because some beats name it without giving it a label.
+    fn is_essential(self, scene: &Scene<'_, '_>) -> bool {
+        match self {
+            Member::Control(..) => false,
+            Member::Producer(_) => true,
+            Member::Consumer(_) => scene.view.object_store.is_some(),
+        }
+    }
+
     fn row_form(self, density: Density) -> CardForm {
         match self {
             Member::Control(Control::ZooKeeper | Control::Former(_), _) => CardForm::OneLine,
@@ -81,8 +90,7 @@ impl<'v> Stack<'v> {
         let viewport = Viewport::of(scene.stage);
         let fonts = viewport.fonts;
         if viewport.is_narrow {
-            let shown =
-                members.iter().filter(|member| !scene.is_bare() || matches!(member, Member::Producer(_)));
+            let shown = members.iter().filter(|member| !scene.is_bare() || member.is_essential(scene));
             let cards = shown.map(|&member| (member, member.row_form(density))).collect();
             return Stack { cards, fonts, gap: density.gap };
         }

@@ -205,7 +205,7 @@ impl Lane {
             status_line.cut_left(width_of(text, fonts.small) + space::TIGHT);
             tag_line = status_line;
         }
-        if let Some(node) = place.node() {
+        if let Place::Node(node) = place {
             facts.extend(sites::tag_or_fact(canvas, scene.view, node, &mut tag_line));
         }
         if self.form == LaneForm::Headed {
@@ -216,7 +216,10 @@ impl Lane {
         } else {
             let pitch = line_height(fonts.small);
             let height = (facts.len() as f64 * pitch).min(self.slot.h);
-            let area = Rect::around(self.slot.middle(), self.slot.w - space::NORMAL, height);
+            let mut area = Rect::around(self.slot.middle(), self.slot.w, height);
+            if self.form == LaneForm::Stacked {
+                area.cut_left(space::TIGHT);
+            }
             texts.extend(facts::in_column(&facts, area, fonts.small, pitch));
         }
         facts::add(canvas, place, self.slot, texts);

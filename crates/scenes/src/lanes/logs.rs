@@ -13,7 +13,7 @@ use crate::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::text::bold_width_of;
-use crate::{gauges, links, parts};
+use crate::{gauges, links, parts, sites};
 use kraftscope_core::view::{PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
 
@@ -68,6 +68,7 @@ fn head(
     if links::is_isolated(scene.view, copy.broker) {
         facts.push(Fact::new(canvas.say("no-network"), Paint::Bad));
     }
+    facts.extend(sites::fact(canvas, scene.view, copy.broker));
     let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
     let mut description = vec![name.as_str()];
     description.extend(facts.iter().map(|fact| fact.text.as_str()));

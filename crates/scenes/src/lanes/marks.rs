@@ -8,6 +8,7 @@ use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
+use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;
 use kraftscope_core::switches::Truncation;
 use kraftscope_core::view::{FollowerView, Health, PartitionView, ReplicaView};
@@ -15,7 +16,7 @@ use kraftscope_tutorials::Sign;
 
 const TRIANGLE: &str = "M0-8 10 8H-10Z";
 /// Its scale for each unit of the font size.
-const TRIANGLE_SCALE: f64 = 0.05;
+const TRIANGLE_SCALE: f64 = 0.045;
 
 pub(super) fn vertical(x: f64, top: f64, bottom: f64, paint: Paint) -> Shape {
     Shape::curve(Curve::line(Point::new(x, top), Point::new(x, bottom)), paint, stroke::THICK)
@@ -26,26 +27,31 @@ pub(super) fn are_positions_taught(scene: &Scene<'_, '_>) -> bool {
     shows_isr(scene) && scene.shows(Sign::HighWatermark) && scene.shows(Sign::Readers)
 }
 
-/// What the leader knows of the followers that its high watermark depends on, while it waits for any of them.
-pub(super) fn awaited_followers(row: &PartitionView) -> Vec<&FollowerView> {
+/// What the leader knows of the followers that its high watermark depends on, while it waits for any of them and in
+/// the beat that ends the wait.
+pub(super) fn awaited_followers<'v>(scene: &Scene<'_, '_>, row: &'v PartitionView) -> Vec<&'v FollowerView> {
     let Some(leader) = row.copies.iter().find(|copy| Some(copy.broker) == crowned(row)) else {
         return Vec::new();
     };
     let followers = leader.followers.iter().filter(|follower| follower.counts && follower.leo.is_some());
     let is_waiting = followers.clone().any(|follower| follower.leo < Some(leader.log.end));
-    if is_waiting { followers.collect() } else { Vec::new() }
+    if is_waiting || scene.beat.is_some_and(|beat| beat.kind == Kind::Commit) {
+        followers.collect()
+    } else {
+        Vec::new()
+    }
 }
 
 /// A triangle at the log end offset that the leader knows.
 pub(super) fn known_position(canvas: &mut Canvas<'_>, follower: &FollowerView, lane: &Lane, window: Window) {
     let Some(end) = follower.leo else { return };
-    let shape = triangle(canvas, Point::new(window.boundary(end), lane.records.bottom() + space::HAIR));
+    let shape = triangle(canvas, Point::new(window.boundary(end), lane.records.bottom() + stroke::THICK));
     canvas.add(format!("known {}", follower.broker), Layer::Marker, Some(follower.broker), vec![shape]);
 }
 
 /// The line that explains these triangles.
 pub(super) fn key(canvas: &mut Canvas<'_>, mut line: Rect) {
-    line.cut_top(space::HAIR);
+    line.cut_top(space::TIGHT);
     let mut shapes = vec![triangle(canvas, line.cut_left(space::WIDE).middle())];
     let meaning =
         Fact::new(canvas.say("known-position"), Paint::Quiet).or_brief(canvas.say("known-position.brief"));

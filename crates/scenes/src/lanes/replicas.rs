@@ -52,18 +52,16 @@ pub(super) fn draw(
     let window = window(scene, canvas, row, first);
     Heading { row, density, window, area: heading, in_sync: &lanes[..inside.len()] }.draw(scene, canvas);
 
-    let followers = if density.key > 0.0 { marks::awaited_followers(row) } else { Vec::new() };
+    let followers = if density.key > 0.0 { marks::awaited_followers(scene, row) } else { Vec::new() };
     for (copy, lane) in inside.into_iter().chain(outside).zip(&lanes) {
         let mut facts = status::facts(scene, canvas, row, copy);
         body(scene, canvas, row, copy, lane, &facts);
         // The head says what the density has no line for.
-        if has_epochs && lane.notes.is_none() {
-            facts.extend(
-                copy.log
-                    .cells
-                    .last()
-                    .map(|cell| Fact::new(canvas.count("last-epoch", cell.epoch), Paint::Quiet)),
-            );
+        if has_epochs
+            && lane.notes.is_none()
+            && let Some(last) = copy.log.cells.last()
+        {
+            facts.insert(1, Fact::new(canvas.count("last-epoch", last.epoch), Paint::Quiet));
         }
         if is_outside(scene, copy) && density.outside_heading <= 0.0 {
             facts.push(Fact::new(canvas.say("outside"), Paint::Bad));

@@ -2,7 +2,9 @@
 
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
 use crate::place::Place;
+use crate::script::Replacement;
 use crate::tracks::{Delivery, Gutter, Route, Shipment, Tracks, Trip};
 
 #[derive(Debug)]
@@ -39,6 +41,13 @@ impl Routes {
 impl Tracks for Routes {
     fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
         self.gutters.route(canvas, trip)
+    }
+
+    fn replacement(&self, canvas: &Canvas<'_>, replacement: Replacement) -> Option<Curve> {
+        let from = canvas.cell(replacement.replica, replacement.old)?.at(0.5, 1.0);
+        let to = canvas.cell(replacement.replica, replacement.new)?.at(0.5, 1.0);
+        let depth = if canvas.narrow { space::SNUG } else { space::LOOSE };
+        Some(Curve::bends(&[from, from.by(0.0, depth), to.by(0.0, depth), to]))
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {

@@ -6,7 +6,7 @@ use crate::facts::Fact;
 use crate::picture::Paint;
 use crate::{gauges, links, sites};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::view::{PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
+use kraftscope_core::view::{Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 /// A replica's status, followed by the details that matter at the moment.
@@ -18,9 +18,13 @@ pub(super) fn facts(
 ) -> Vec<Fact> {
     let mut facts = vec![status(scene, canvas, row, copy)];
     if links::is_isolated(scene.view, copy.broker) {
-        // A stale leader is the greater surprise, and the lane's outline shows the isolation too.
-        let is_stale = copy.role == ReplicaRole::Leader && !copy.is_true_leader;
-        facts.insert(usize::from(is_stale), Fact::new(canvas.say("no-network"), Paint::Bad));
+        let isolation = canvas.say("no-network");
+        // Another problem comes first, because the lane's outline shows the isolation too.
+        if facts[0].paint == Paint::Bad || copy.health != Health::Up {
+            facts.push(Fact::new(isolation, Paint::Bad));
+        } else {
+            facts[0] = Fact::new(format!("{} · {isolation}", facts[0].text), Paint::Bad).or_brief(isolation);
+        }
     }
     if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
         facts.push(Fact::new(canvas.say("diverges"), Paint::Bad));

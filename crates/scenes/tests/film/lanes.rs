@@ -7,7 +7,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage};
+use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
 use kraftscope_tutorials::{Chapter, Lesson};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -17,9 +17,14 @@ const PHONE: (f64, f64) = (390.0, 456.0);
 const PRODUCER: NodeId = NodeId::producer(1);
 
 fn still(history: &History, size: (f64, f64)) -> Picture {
+    still_for(history, size, Viewer::default())
+}
+
+fn still_for(history: &History, size: (f64, f64), viewer: Viewer<'_>) -> Picture {
     let subject = Subject::Partition(TopicPartition::default());
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    Stage::new(words, subject, size).still(&Snapshot::of(history.sim(), subject), history.now())
+    Stage { viewer, ..Stage::new(words, subject, size) }
+        .still(&Snapshot::of(history.sim(), subject), history.now())
 }
 
 fn lesson(name: &str) -> Lesson {
@@ -57,7 +62,8 @@ fn area(picture: &Picture, hit: Hit) -> Rect {
 fn the_usual_lesson_fits_every_stage() {
     let history = cluster(Mode::KRaft, 1, SMALL);
     for screen in stages::SCREENS.iter() {
-        let picture = still(&history, screen.size);
+        let picture =
+            still_for(&history, screen.size, Viewer { is_pane: screen.is_pane(), ..Viewer::default() });
         assert!(picture.height * picture.scale < screen.size.1 + 1.0, "{}", screen.name);
     }
 }
