@@ -42,12 +42,15 @@ pub(super) fn needs_stage(msg: &Msg) -> bool {
     }
 }
 
-/// A cluster with one partition.
+/// A cluster with one partition, whose records need no keys.
 fn first_cluster() -> Genesis {
     let mut genesis = Genesis::default();
     genesis.topics.truncate(1);
     genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
-    genesis.producers.iter_mut().for_each(|producer| producer.topics.truncate(1));
+    for producer in &mut genesis.producers {
+        producer.topics.truncate(1);
+        producer.keys = 0;
+    }
     genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
     genesis
 }

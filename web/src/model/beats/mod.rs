@@ -56,8 +56,11 @@ impl Model {
         self.activity.exercise().map_or(&[], |exercise| &exercise.applications)
     }
 
-    /// The indicators that the open lesson hides.
+    /// The indicators that the open lesson hides. The first screen hides those that need an explanation.
     pub fn hidden(&self) -> Rc<Vec<Sign>> {
+        if self.welcome {
+            return Rc::new(vec![Sign::Readers, Sign::Elr]);
+        }
         self.activity.lesson().map(|lesson_state| Rc::clone(&lesson_state.hidden)).unwrap_or_default()
     }
 
