@@ -44,11 +44,11 @@ pub(crate) struct Card {
 }
 
 /// The areas of a card.
-struct Areas {
-    title: Rect,
+pub(crate) struct Areas {
+    pub(crate) title: Rect,
     /// Its height is that of one line, except in a tall card.
-    facts: Rect,
-    slot: Rect,
+    pub(crate) facts: Rect,
+    pub(crate) slot: Rect,
 }
 
 /// The width of a slot in which every label fits on one line.
@@ -99,13 +99,30 @@ impl Card {
 
     /// Draws it with its anchor, target and slot. The caller connects it to a track.
     pub(crate) fn draw(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, form: CardForm) {
+        let title_width = bold_width_of(&self.title, canvas.fonts.text).min(area.w - PADDING - space::LOOSE);
+        let areas = form.arrange(area, canvas.fonts, title_width);
+        self.fill(scene, canvas, area, areas, form);
+    }
+
+    /// The same for a tall card that the caller has arranged.
+    pub(crate) fn draw_in(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, areas: Areas) {
+        self.fill(scene, canvas, area, areas, CardForm::Tall(0));
+    }
+
+    fn fill(
+        self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        mut areas: Areas,
+        form: CardForm,
+    ) {
         let fonts = canvas.fonts;
         let node = self.place.node();
         let is_tall = matches!(form, CardForm::Tall(_));
         let size = if is_tall { fonts.name } else { fonts.text };
-        let title = fit_bold(&self.title, area.w - PADDING - space::TIGHT, size);
+        let title = fit_bold(&self.title, areas.title.w, size);
         let title_width = bold_width_of(&title, size);
-        let mut areas = form.arrange(area, fonts, title_width);
         let (health, ailment) = parts::condition(canvas, node, self.health);
         let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
         canvas.add(format!("card {}", self.place), Layer::Front, node, vec![parts::body(area, health), name]);

@@ -70,7 +70,7 @@ pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Optio
 }
 
 /// A client's card with its name and what holds it up.
-fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Health) -> Card {
+pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Health) -> Card {
     let mut card = Card::new(id, health, canvas.name(id), parts::tone(id));
     if let Some(holdup) = holdup(scene, canvas, (id, health)) {
         card.progress = holdup.progress.map(|fraction| (fraction, holdup.line.1));

@@ -9,7 +9,8 @@ use crate::place::Place;
 use crate::script::{Badge, Load, Message, Script, Transfer};
 use crate::timing::{ease, within};
 use crate::tracks::{Route, SIGN, Shipment};
-use crate::{links, tier};
+use crate::{group, links, tier};
+use kraftscope_core::beats::Subject;
 
 /// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
 const ARROWHEAD: f64 = 0.8;
@@ -100,7 +101,9 @@ impl Flight {
         let along = travelled * self.reach;
         let trail = path.until(along);
         let line = Shape::curve(trail, tone, stroke::MEDIUM);
-        let mut shapes = vec![if self.message.is_lost { line.dashed() } else { line }];
+        // A solid line to a partition that was given up would look like an assignment.
+        let is_dashed = self.message.is_lost || matches!(self.message.trip.to, Place::Partition(_));
+        let mut shapes = vec![if is_dashed { line.dashed() } else { line }];
         let is_stopped = self.message.is_lost && travelled >= 1.0;
         if is_stopped {
             shapes.extend(links::cut_sign(trail.end()));
@@ -132,13 +135,10 @@ pub(crate) fn parcels(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
 }
 
 fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<Parcel> {
-    let offset = match &transfer.load {
-        Load::Record { cell, .. } => cell.offset,
-        Load::Segment(records) => records.from,
-    };
+    let offset = transfer.load.offset();
     let cell_at = |place| match place {
-        Place::Replica(replica) => start.cell(replica, offset),
-        Place::Store => tier::segment_area(end, offset),
+        Place::Replica(replica) => start.cell(replica, offset?),
+        Place::Store => tier::segment_area(end, offset?),
         _ => None,
     };
     let trip = transfer.trip;
@@ -146,6 +146,12 @@ fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<P
     let delivery = start.tracks.delivery(start, shipment)?;
     let shapes = match (delivery.size, &transfer.load) {
         (None, _) => vec![Shape::icon(RECORD, Point::default(), ICON, transfer.tone)],
+        (Some(area), Load::Partition(partition)) => {
+            group::partition_parcel(start, area, *partition, transfer.tone)
+        }
+        (Some(area), Load::Record { cell, .. }) if matches!(start.stage.subject, Subject::Group(_)) => {
+            group::unread_record(start, area, cell.offset)
+        }
         (Some(area), Load::Record { cell, is_committed }) => {
             parts::record(start, area, cell, Look { committed: *is_committed, ..Look::default() })
         }

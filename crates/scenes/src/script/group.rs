@@ -1,14 +1,15 @@
 //! The choreography of a consumer group: its members, their partitions and their committed offsets.
 
-use super::writer::Writer;
-use super::{Badge, Message, Phase, Target};
+use super::writer::{Writer, partition_in};
+use super::{Badge, Load, Message, Phase, Target};
 use crate::picture::Paint;
 use crate::place::Place;
-use kraftscope_core::beats::Part;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::beats::{Part, Subject};
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::member_node;
 use kraftscope_core::wire::Api;
+use kraftscope_words::caption::distinct;
 
 impl Writer<'_> {
     pub(super) fn group(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
@@ -16,24 +17,28 @@ impl Writer<'_> {
         let client = |member| member_node(member).unwrap_or(node);
         match note {
             Note::GroupMemberJoined { member, .. } => {
-                self.mark(client(member), stage.text("joins"), Paint::Ok)
+                self.mark(client(member), stage.text("joins"), Paint::Ok);
+                self.tell_coordinator(part, client(member), node, Paint::Ok);
             }
             Note::GroupMemberLeft { member, .. } => {
-                self.mark(client(member), stage.text("leaves"), Paint::Bad)
+                self.mark(client(member), stage.text("leaves"), Paint::Bad);
+                self.tell_coordinator(part, client(member), node, Paint::Bad);
             }
             Note::GroupMemberExpired { member, .. } => {
                 self.mark(client(member), stage.text("expelled"), Paint::Bad)
             }
             Note::GenerationBegan { .. } => self.mark(node, stage.text("all-joined"), Paint::Lead),
             Note::PartitionAssigned { partition, .. } => {
-                self.highlight(Target::Place(Place::Partition(partition)), Paint::Consumer);
-                self.mark(node, stage.count("assigned", stage.words.partition(partition)), Paint::Consumer);
+                let text = self.summary(node, note, "assigned", stage.words.partition(partition));
+                self.mark(node, text, Paint::Consumer);
+                self.hand_over(partition, Place::Partition(partition), node.into(), Paint::Consumer);
             }
             Note::PartitionRevoked { partition, .. } => {
-                self.highlight(Target::Place(Place::Partition(partition)), Paint::Bad);
-                self.mark(node, stage.count("revoked", stage.words.partition(partition)), Paint::Bad);
+                let text = self.summary(node, note, "revoked", stage.words.partition(partition));
+                self.mark(node, text, Paint::Bad);
+                self.hand_over(partition, node.into(), Place::Partition(partition), Paint::Bad);
             }
-            Note::OffsetCommitted { offset, .. } => {
+            Note::OffsetCommitted { partition, offset, .. } => {
                 let coordinator = part.via.map_or(node, |via| via.from);
                 let commit = Message::new(
                     node,
@@ -42,10 +47,54 @@ impl Writer<'_> {
                     Paint::Consumer,
                     Api::OffsetCommit.name(),
                 );
-                self.announce(commit.with(Badge::number(offset.0)), stage.count("commit-offset", offset));
+                let is_single = self.partitions_with(node, note) == 1;
+                let badge = if is_single { Badge::number(offset.0) } else { Badge::None };
+                self.announce(
+                    commit.with(badge),
+                    self.summary(node, note, "commit-offset", offset.to_string()),
+                );
+                self.highlight(Target::Place(Place::Partition(partition)), Paint::Consumer);
             }
             _ => return false,
         }
         true
+    }
+
+    const fn is_group_scene(&self) -> bool {
+        matches!(self.stage.subject, Subject::Group(_))
+    }
+
+    /// The request with which a member joins or leaves, if that is what the coordinator is handling.
+    fn tell_coordinator(&mut self, part: &Part, member: NodeId, coordinator: NodeId, tone: Paint) {
+        if self.is_group_scene()
+            && let Some(via) = part.via.filter(|via| via.from == member)
+        {
+            self.send(Message::new(member, coordinator, Phase::Incoming, tone, via.api));
+        }
+    }
+
+    /// Lets a partition travel along its assignment's line.
+    fn hand_over(&mut self, partition: TopicPartition, from: Place, to: Place, tone: Paint) {
+        self.highlight(Target::Place(Place::Partition(partition)), tone);
+        if self.is_group_scene() {
+            let arrow = Message::new(from, to, Phase::Incoming, tone, "");
+            self.send(arrow);
+            self.load(arrow, Load::Partition(partition), 0);
+        }
+    }
+
+    /// The label under `key`, or one that counts the partitions if the member does the same to several.
+    fn summary(&self, member: NodeId, note: Note, key: &str, value: String) -> String {
+        match self.partitions_with(member, note) {
+            1 => self.stage.count(key, value),
+            count => self.stage.count(&format!("{key}.several"), count),
+        }
+    }
+
+    /// The number of partitions for which a member has this kind of note in the beat.
+    fn partitions_with(&self, member: NodeId, note: Note) -> usize {
+        let alike =
+            self.beat.notes().filter(|(node, other)| *node == member && other.row().key == note.row().key);
+        distinct(alike.filter_map(|(_, other)| partition_in(other))).len()
     }
 }

@@ -115,6 +115,8 @@ pub(crate) enum Load {
     },
     /// Records on their way to or from the remote tier.
     Segment(Records),
+    /// The ownership of a partition, on its way to or from a member of a group.
+    Partition(TopicPartition),
 }
 
 /// An arrow from a record that the cleaner removes to the newer one with its key.
@@ -257,6 +259,17 @@ impl Message {
     const fn responding(mut self) -> Message {
         self.trip.track = Track::Response;
         self
+    }
+}
+
+impl Load {
+    /// The offset of its first record, if it has records.
+    pub(crate) const fn offset(&self) -> Option<Offset> {
+        match self {
+            Load::Record { cell, .. } => Some(cell.offset),
+            Load::Segment(records) => Some(records.from),
+            Load::Partition(_) => None,
+        }
     }
 }
 

@@ -4,6 +4,7 @@ mod accuracy;
 mod checks;
 mod cluster;
 mod explanations;
+mod group_and_log;
 mod labels;
 mod lanes;
 mod limits;

@@ -1,0 +1,108 @@
+//! What travels in the Group and Log scenes, and between which things.
+
+use crate::checks::{ROOMS, texts};
+use crate::runs::{SMALL, cluster, play, story};
+use kraftscope_core::beats::{Beat, Kind};
+use kraftscope_core::history::History;
+use kraftscope_core::mode::Mode;
+use kraftscope_core::note::Note;
+use kraftscope_scenes::geometry::{Curve, Rect};
+use kraftscope_scenes::{Form, Picture, Stage};
+use kraftscope_words::Lang;
+use kraftscope_words::words::Words;
+
+const GROUP: &str = "group billing";
+
+fn group() -> History {
+    let mut history = cluster(Mode::KRaft, 1, &format!("{SMALL} {GROUP}"));
+    play(&mut history, "run 10s");
+    history
+}
+
+/// The frame of a beat at this progress, on each stage.
+fn frames(history: &mut History, beat: &Beat, progress: f64) -> [Picture; 3] {
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    ROOMS.map(|size| {
+        Stage::new(words, beat.subject, size).sample(history, beat, [progress].into_iter()).remove(0)
+    })
+}
+
+/// The area, with its edge, of the target whose description starts like this.
+fn target(picture: &Picture, name: &str) -> Rect {
+    picture.targets.iter().find(|target| target.label.starts_with(name)).expect(name).area.grow(1.0)
+}
+
+fn has_arrow(picture: &Picture, from: Rect, to: Rect) -> bool {
+    let connects = |path: Curve| from.contains(path.at(0.0)) && to.contains(path.end());
+    let mut trails = picture.items.iter().filter(|item| item.key.ends_with("trail"));
+    trails.any(|trail| matches!(trail.shapes[0].form, Form::Curve(path) if connects(path)))
+}
+
+fn is_parcel_at(picture: &Picture, name: &str) -> bool {
+    let parcel = picture.items.iter().find(|item| item.key.starts_with("parcel")).expect("a parcel");
+    target(picture, name).contains(parcel.shift)
+}
+
+#[test]
+fn a_partition_travels_from_and_to_its_member() {
+    let mut history = group();
+    let beats = story(&mut history, GROUP, "shutdown consumer-1; run 2s; start consumer-1; run 10s");
+    for kind in [Kind::Revoke, Kind::Assign] {
+        let beat = beats.iter().find(|beat| beat.parts.iter().any(|part| part.kind == Some(kind))).unwrap();
+        for frame in frames(&mut history, beat, 0.081) {
+            assert_eq!(is_parcel_at(&frame, "Consumer 1"), kind == Kind::Revoke);
+        }
+        for frame in frames(&mut history, beat, 0.7) {
+            assert_eq!(is_parcel_at(&frame, "Consumer 1"), kind == Kind::Assign);
+        }
+    }
+}
+
+#[test]
+fn an_offset_commit_goes_to_the_coordinator() {
+    let mut history = group();
+    let beats = story(&mut history, GROUP, "send producer-1 orders-0 - 1; run 6s");
+    let beat = beats.iter().find(|beat| beat.kind == Kind::OffsetCommit).unwrap();
+    for frame in frames(&mut history, beat, 1.0) {
+        assert!(has_arrow(&frame, target(&frame, "Consumer 1"), target(&frame, "Broker")));
+    }
+}
+
+#[test]
+fn a_crashed_coordinator_stays_in_the_picture_and_so_do_its_members() {
+    let mut history = group();
+    let coordinator = history.sim().view(0).groups[0].coordinator;
+    let beats = story(&mut history, GROUP, &format!("crash {coordinator}; run 1ms"));
+    for frame in frames(&mut history, &beats[0], 1.0) {
+        let shown: Vec<&str> = texts(&frame).into_iter().map(|(text, _)| text).collect();
+        for text in ["crashes", "no coordinator", "reads 1 partition"] {
+            assert!(shown.contains(&text), "no '{text}' in {shown:?}");
+        }
+    }
+}
+
+#[test]
+fn an_isolated_member_has_no_network_and_reads_nothing() {
+    let mut history = group();
+    let beats = story(&mut history, GROUP, "isolate consumer-1; run 1ms");
+    for frame in frames(&mut history, &beats[0], 1.0) {
+        let shown: Vec<&str> = texts(&frame).into_iter().map(|(text, _)| text).collect();
+        assert!(shown.contains(&"no network") && shown.contains(&"nobody reads"), "{shown:?}");
+    }
+}
+
+#[test]
+fn a_compacted_record_points_at_the_newer_one_with_its_key() {
+    let genesis = "topic orders partitions 1 replicas 1 cleanup.policy compact segment.ms 5000; \
+        producer topics orders interval 0ms";
+    let mut history = cluster(Mode::KRaft, 1, genesis);
+    for key in ["ann", "bob", "eve", "joe", "ann"] {
+        play(&mut history, &format!("send producer-1 orders-0 {key} 1; run 100ms"));
+    }
+    let beats = story(&mut history, "log orders-0", "run 6s; send producer-1 orders-0 kim 1; run 30s");
+    let is_cleaning = |beat: &&Beat| beat.notes().any(|(_, note)| matches!(note, Note::LogCleaned { .. }));
+    let beat = beats.iter().find(is_cleaning).unwrap();
+    for (first, last) in frames(&mut history, beat, 0.2).iter().zip(frames(&mut history, beat, 1.0)) {
+        assert!(has_arrow(&last, target(first, "offset 0: ann"), target(&last, "offset 4: ann")));
+    }
+}
