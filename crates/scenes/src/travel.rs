@@ -6,7 +6,7 @@ use crate::layout::stroke;
 use crate::parts::{self, ARROW, CROSS, Look, RECORD, TICK};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
 use crate::place::Place;
-use crate::script::{Badge, Load, Message, Script, Transfer};
+use crate::script::{Badge, Load, Message, Phase, Script, Transfer};
 use crate::timing::{ease, within};
 use crate::tracks::{Route, SIGN, Shipment};
 use crate::{group, links, tier};
@@ -20,6 +20,8 @@ const SIGN_ICON: f64 = 0.6;
 const ARROWHEAD_LENGTH: f64 = 11.0;
 /// The part of a beat between two records on one track.
 const HEADWAY: f64 = 0.03;
+/// The part of a beat in which a question gives way to the answers.
+const HANDOVER: (f64, f64) = (0.55, 0.7);
 
 /// A message on its route.
 #[derive(Clone, Debug)]
@@ -30,6 +32,8 @@ pub(crate) struct Flight {
     route: Route,
     /// The fraction of the route that it covers.
     reach: f64,
+    /// Whether it is a question that the answers to its sender replace.
+    is_answered: bool,
     /// Its sign, around the origin.
     badge: Vec<Shape>,
 }
@@ -58,7 +62,17 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
             (true, false) => route.exit,
         };
         let initial_path = start.route(message.trip).unwrap_or(route).path;
-        flights.push(Flight { message, initial_path, route, reach, badge: badge(end, &message) });
+        let mut answers = script.messages.iter().filter(|other| other.phase == Phase::Answer);
+        let is_answered =
+            message.phase == Phase::Question && answers.any(|answer| answer.trip.to == message.trip.from);
+        flights.push(Flight {
+            message,
+            initial_path,
+            route,
+            reach,
+            is_answered,
+            badge: badge(end, &message),
+        });
     }
     for &replacement in &script.replacements {
         let Some(path) = end.tracks.replacement(end, replacement) else { continue };
@@ -113,6 +127,7 @@ impl Flight {
         }
         let item = |part: &str, layer, shapes| Item {
             title: self.message.api,
+            opacity: if self.is_answered { 1.0 - within(progress, HANDOVER) } else { 1.0 },
             ..Item::new(format!("flight {index} {part}"), layer, None, shapes)
         };
         let mut items = vec![item("trail", Layer::Trail, shapes)];
