@@ -37,7 +37,9 @@ mod insight;
 mod layout;
 mod links;
 mod machine;
+mod metadata;
 mod parts;
+mod phases;
 mod place;
 mod sites;
 mod tier;
@@ -267,7 +269,7 @@ impl<'a> Stage<'a> {
             _ if !self.subject.exists(view) => parts::absent(&scene),
             Subject::Cluster => cluster::draw(&scene),
             Subject::Partition(_) | Subject::Logs => lanes::draw(&scene),
-            Subject::Quorum if view.ensemble.is_some() => zookeeper::draw(&scene),
+            Subject::Quorum if !view.zookeepers.is_empty() => zookeeper::draw(&scene),
             Subject::Quorum | Subject::Voters(_) => quorum::draw(&scene),
             Subject::Log(partition) => log::draw(&scene, partition),
             Subject::Group(group) => group::draw(&scene, group),

@@ -1,6 +1,7 @@
 //! What a scene knows of a process beyond the cluster's view: its limits, and an [`Insight`].
 
 use crate::insight::Insight;
+use crate::metadata::MetadataTail;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
@@ -30,6 +31,7 @@ pub struct Machine {
     pub(crate) insight: Insight,
     /// Whether it has a limit, a disk fault or a record that it cannot read.
     pub(crate) is_limited: bool,
+    pub(crate) metadata: MetadataTail,
     limits: Vec<(Limit, u64)>,
     pub(crate) directories: Vec<Directory>,
     /// When a broker's network, disks and request handlers will have worked off their queues.
@@ -45,13 +47,16 @@ pub struct Machine {
 impl Machine {
     /// The machines that are limited or have an insight, if this scene shows them.
     pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
+        if subject == Subject::Quorum {
+            return sim.world().slots.iter().filter_map(Machine::of_controller).collect();
+        }
         if !Machine::are_shown(subject) {
             return Vec::new();
         }
         sim.world().slots.iter().filter_map(|slot| Machine::of(sim, slot, subject)).collect()
     }
 
-    /// Whether the snapshots of this scene have machines.
+    /// Whether the snapshots of this scene have the limits of machines.
     pub(crate) const fn are_shown(subject: Subject) -> bool {
         !matches!(subject, Subject::Quorum | Subject::Voters(_))
     }
@@ -94,12 +99,29 @@ impl Machine {
             node,
             insight,
             is_limited,
+            metadata: MetadataTail::default(),
             limits,
             directories: directories.collect(),
             idle_at: waits.map(end),
             throttled_until: end(throttle),
             task: recovery.or(batch.map(|consumer| (consumer.work.since, consumer.work.until))),
             stuck_at: consumer.and_then(|consumer| unreadable_record(world, consumer)),
+        })
+    }
+
+    /// A controller with its metadata records, and without limits.
+    fn of_controller(slot: &Slot) -> Option<Machine> {
+        Some(Machine {
+            node: slot.id,
+            metadata: MetadataTail::of(slot)?,
+            insight: Insight::default(),
+            is_limited: false,
+            limits: Vec::new(),
+            directories: Vec::new(),
+            idle_at: [Time::ZERO; 3],
+            throttled_until: Time::ZERO,
+            task: None,
+            stuck_at: None,
         })
     }
 

@@ -2,15 +2,20 @@
 
 use super::writer::{Writer, row};
 use super::{Answer, Badge, Callout, Message, Phase};
-use crate::links;
 use crate::picture::Paint;
 use crate::place::Place;
+use crate::quorum::voter;
+use crate::{Machine, links, metadata};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::note::Note;
+use kraftscope_core::note::{Note, VoteRefusal};
+use kraftscope_core::view::{ClusterView, Health, QuorumRole};
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
+
+/// The sign of a message that arrives late.
+const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
 
 /// The answers that a beat shows. Once there is a real vote, late answers to a pre-vote are left out.
 fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
@@ -57,6 +62,13 @@ impl Writer<'_> {
             Note::BecameResigned { .. } | Note::RaftLeaderResigned { .. } => {
                 self.mark(place, stage.text("steps-down"), Paint::Bad);
             }
+            Note::MetadataLogTruncated { from, to, .. } => {
+                self.mark(node, stage.text("truncated"), Paint::Bad);
+                if let Some(via) = part.via {
+                    let response = Message::new(via.from, node, Phase::Incoming, Paint::Lead, api);
+                    self.announce(response.responding(), stage.count("differs-at", from.min(to)));
+                }
+            }
             Note::ControllerElected { .. } => self.race(node, Badge::Yes, "first", Paint::Ok),
             Note::ControllerElectionLost { .. } => self.race(node, Badge::No, "too-late", Paint::Bad),
             Note::ZnodeCreated { .. } if self.beat.main().count() > 1 => {}
@@ -66,19 +78,64 @@ impl Writer<'_> {
         true
     }
 
-    /// Notes the ballots that the tally counts at the start and at the end of the beat.
+    /// Notes the ballots that the tally counts at the start of the beat.
     pub(super) fn count_ballots(&mut self) {
         if matches!(self.beat.kind, Kind::Candidate | Kind::Elected) {
             for (via, candidate) in self.beat.main().filter_map(|part| part.via.zip(part.node)) {
                 if !via.request && (via.is(Api::Vote) || via.is(Api::RequestVote)) {
-                    self.script.decisive_ballots.push(Answer { voter: via.from, candidate, is_yes: true });
+                    let is_pre_vote = self.beat.kind == Kind::Candidate;
+                    self.script.decisive_ballots.push(Answer {
+                        voter: via.from,
+                        candidate,
+                        is_yes: true,
+                        is_pre_vote,
+                    });
                 }
             }
         }
-        for Ballot { voter, candidate, refusal, .. } in ballots(self.beat) {
-            if !links::is_cut(self.after, voter, candidate) {
-                self.script.ballots.push(Answer { voter, candidate, is_yes: refusal.is_none() });
-            }
+    }
+
+    /// Finds the metadata record that the beat is about. `machines` are those after the beat.
+    pub(super) fn name_record(&mut self, machines: &[Machine]) {
+        self.script.record = self.beat.main().find_map(|part| {
+            let node = part.node?;
+            let controller = |view: &ClusterView| view.controllers.iter().position(|other| other.id == node);
+            let before = &self.before.controllers[controller(self.before)?];
+            let after = &self.after.controllers[controller(self.after)?];
+            let (machines, offsets) = match self.beat.kind {
+                Kind::Truncate => (self.machines, after.log.end..before.log.end),
+                Kind::Elected | Kind::Activate => (machines, after.epoch_start?..after.log.end),
+                Kind::Action | Kind::Other => (machines, before.log.end..after.log.end),
+                _ => return None,
+            };
+            metadata::changes(self.stage, machines, node, offsets).next()
+        });
+    }
+
+    /// Whether the election that a ballot belongs to was over before its request arrived.
+    fn is_late(&self, ballot: Ballot) -> bool {
+        let asks_now = self.beat.parts.iter().any(|part| {
+            part.node == Some(ballot.candidate) && matches!(part.kind, Some(Kind::PreVote | Kind::Candidate))
+        });
+        let voters = voter::all(self.before, self.partition());
+        let Some(candidate) = voters.iter().find(|voter| voter.id == ballot.candidate) else { return false };
+        let is_current = candidate.epoch <= ballot.epoch + u32::from(ballot.pre_vote);
+        let is_campaigning = match candidate.role {
+            QuorumRole::Prospective => ballot.pre_vote,
+            QuorumRole::Candidate | QuorumRole::Leader => !candidate.is_active,
+            _ => false,
+        };
+        !(asks_now || candidate.health == Health::Down || (is_current && is_campaigning))
+    }
+
+    fn count(&mut self, ballot: Ballot) {
+        let Ballot { voter, candidate, refusal, pre_vote, .. } = ballot;
+        let answer = Answer { voter, candidate, is_yes: refusal.is_none(), is_pre_vote: pre_vote };
+        if !links::is_cut(self.after, voter, candidate) {
+            self.script.ballots.push(answer);
+        }
+        if refusal == Some(VoteRefusal::LogBehind) {
+            self.script.log_refusals.push(answer);
         }
     }
 
@@ -96,7 +153,11 @@ impl Writer<'_> {
     /// A broker's attempt to create `/controller`.
     fn race(&mut self, node: NodeId, badge: Badge, key: &str, tone: Paint) {
         self.send(Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create").with(badge));
-        self.mark(node, self.stage.text(key), tone);
+        if badge == Badge::Yes {
+            self.mark(node, self.stage.text(key), tone);
+        } else {
+            self.add(Callout::new(node, self.stage.text(key), tone).outlined());
+        }
     }
 
     /// A request to each of the other voters.
@@ -117,12 +178,15 @@ impl Writer<'_> {
     }
 
     fn answer(&mut self, ballot: Ballot, api: &'static str) {
+        let is_late = self.is_late(ballot);
         let (key, tone, badge) = match ballot.refusal {
+            Some(VoteRefusal::LogBehind) if is_late => ("late.log-behind".to_owned(), Paint::Bad, Badge::No),
+            None if is_late => ("late.yes".to_owned(), Paint::Ok, Badge::Yes),
             Some(reason) => (format!("refusal.{}", reason.key()), Paint::Bad, Badge::No),
             None if ballot.pre_vote => ("would".to_owned(), Paint::Ok, Badge::Yes),
             None => ("yes".to_owned(), Paint::Ok, Badge::Yes),
         };
-        let phase = if self.beat.kind == Kind::PreVote { Phase::Answer } else { Phase::Outgoing };
+        let phase = if is_late || self.beat.kind == Kind::PreVote { Phase::Answer } else { Phase::Outgoing };
         let voter = self.place(ballot.voter);
         let message =
             Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(badge);
@@ -130,6 +194,13 @@ impl Writer<'_> {
             self.ask(message, self.stage.text(&key));
         } else {
             self.announce(message, self.stage.text(&key));
+        }
+        if is_late {
+            let request = Message::new(message.trip.to, voter, Phase::Request, Paint::Quiet, api);
+            self.ask(request.with(Badge::Icon(CLOCK)), self.stage.text("late.request"));
+            self.script.has_late_request = true;
+        } else {
+            self.count(ballot);
         }
         if ballot.deposes_voter(self.beat) {
             self.mark(voter, self.stage.text("steps-down"), Paint::Bad);

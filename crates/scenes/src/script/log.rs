@@ -30,7 +30,6 @@ impl Writer<'_> {
                 let offset = self.newest_record(replica(partition), base).unwrap_or(base);
                 self.mark_records(replica(partition).record(offset), stage.text("kept.future"), Paint::Bad);
             }
-            Note::MetadataLogTruncated { .. } => self.mark(node, stage.text("truncated"), Paint::Bad),
             Note::SegmentRolled { partition, base, .. } => {
                 self.mark_records(replica(partition).record(base), stage.text("new-segment"), Paint::Ink);
             }

@@ -14,6 +14,7 @@ mod writer;
 
 pub(crate) use writer::partition_in;
 
+use crate::metadata::NamedRecord;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use crate::tracks::{Track, Trip};
@@ -38,6 +39,12 @@ pub(crate) struct Script {
     /// The ballots that cause the beat, and those that are cast in it.
     pub(crate) decisive_ballots: Vec<Answer>,
     pub(crate) ballots: Vec<Answer>,
+    /// The ballots that refuse a candidate because its log is behind.
+    pub(crate) log_refusals: Vec<Answer>,
+    /// Whether a request for a vote arrives after its election is over.
+    pub(crate) has_late_request: bool,
+    /// The metadata record that the beat appends, commits or removes.
+    pub(crate) record: Option<NamedRecord>,
 }
 
 /// When something is shown, relative to the beat's change of state.
@@ -152,6 +159,7 @@ pub(crate) struct Answer {
     pub(crate) voter: NodeId,
     pub(crate) candidate: NodeId,
     pub(crate) is_yes: bool,
+    pub(crate) is_pre_vote: bool,
 }
 
 /// The parts of a beat in which the picture changes, and in which the labels of that change appear.

@@ -45,6 +45,7 @@ impl Script {
             writer.write(part);
         }
         writer.count_ballots();
+        writer.name_record(&after.machines);
         let mut script = writer.script;
         let subjects = script.callouts.iter().map(|callout| callout.subject);
         let ends = script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);

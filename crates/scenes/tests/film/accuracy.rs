@@ -127,7 +127,7 @@ fn a_tally_counts_a_vote_when_it_arrives() {
         let picture = frame(&mut history, "quorum", beat, progress);
         let tally =
             picture.items.iter().find(|it| it.owner == elected.parts[0].node && it.key.starts_with("tally"));
-        tally.expect("a tally").texts().filter(|(text, _)| text.starts_with('✓')).count()
+        tally.expect("a tally").texts().filter(|(text, _)| text.ends_with('✓')).count()
     });
     assert_eq!(counted, [1, 2, 2, 2]);
 }

@@ -3,6 +3,7 @@
 mod accuracy;
 mod checks;
 mod cluster;
+mod elections;
 mod explanations;
 mod group_and_log;
 mod labels;

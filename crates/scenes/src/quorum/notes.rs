@@ -1,0 +1,138 @@
+//! The lines below the table: what its framed records mean, and a legend.
+
+use super::logs::record_box;
+use super::voter::Voter;
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::Rect;
+use crate::layout::{line_height, space};
+use crate::metadata::{self, NamedRecord};
+use crate::picture::{Layer, Paint, Shape};
+use crate::text::{bold_width_of, width_of};
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::{Health, QuorumRole};
+
+const SWATCH_WIDTH: f64 = 26.0;
+
+/// The records that a beat is about, and a sentence about them. Both can be empty.
+pub(super) struct Focus {
+    pub(super) records: Vec<(NodeId, u64)>,
+    pub(super) tone: Paint,
+    /// The sentence, from its longest wording to its shortest.
+    wordings: Vec<String>,
+}
+
+impl Focus {
+    pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Focus {
+        let unframed = |wordings| Focus { records: Vec::new(), tone: Paint::Ink, wordings };
+        if scene.script.has_late_request {
+            return unframed(vec![scene.stage.text("late.note"), scene.stage.text("late.note.short")]);
+        }
+        if scene.is_after {
+            if let Some(comparison) = Focus::comparison(scene, voters) {
+                return comparison;
+            }
+            if let Some(record) = &scene.script.record {
+                return Focus::record(scene, record);
+            }
+        }
+        let record = stranded_record(scene, voters).or_else(|| recent_record(scene, voters));
+        record.map_or_else(|| unframed(newest_logs(scene, voters)), |record| Focus::record(scene, &record))
+    }
+
+    fn record(scene: &Scene<'_, '_>, record: &NamedRecord) -> Focus {
+        let wordings = vec![record.sentence(scene.stage), record.text.clone()];
+        Focus { records: vec![(record.node, record.offset.0)], tone: Paint::Heart, wordings }
+    }
+
+    /// The last records of a candidate and of the voters that refused it because of its log.
+    fn comparison(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Focus> {
+        let last_record = |id| voters.iter().find(|voter| voter.id == id)?.last_record();
+        let first = scene.script.log_refusals.first()?;
+        let older = last_record(first.candidate)?;
+        let newer = last_record(first.voter).filter(|newer| *newer > older)?;
+        let mut records = vec![(first.candidate, older.offset)];
+        for refusal in scene.script.log_refusals.iter().filter(|refusal| refusal.candidate == first.candidate)
+        {
+            records.extend(last_record(refusal.voter).map(|last| (refusal.voter, last.offset)));
+        }
+        let text = if newer.epoch > older.epoch {
+            scene
+                .stage
+                .fill("quorum.by-epoch", &[("a", newer.epoch.to_string()), ("b", older.epoch.to_string())])
+        } else {
+            scene.stage.text("quorum.by-length")
+        };
+        Some(Focus { records, tone: Paint::Bad, wordings: vec![text] })
+    }
+
+    /// Draws the sentence in the last line, and the legend in the first unless the sentence needs it.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, lines: &[Rect]) {
+        let Some(line) = lines.last().map(|line| line.inset(space::TIGHT, 0.0)) else { return };
+        let size = canvas.fonts.small;
+        let fitting = self.wordings.iter().find(|text| bold_width_of(text, size) <= line.w);
+        if let Some(text) = fitting.or(self.wordings.last()) {
+            let align = if canvas.narrow { 0.5 } else { 0.0 };
+            let note =
+                Shape::text(line.at(align, 0.5), text, size, self.tone).bold().aligned(align).fitted(line.w);
+            canvas.add("note", Layer::Note, None, vec![note]);
+        }
+        if self.wordings.is_empty() || lines.len() > 1 {
+            draw_legend(canvas, lines[0].inset(space::TIGHT, 0.0));
+        }
+    }
+}
+
+/// Names the voters whose logs nobody can refuse, during an election among logs that differ.
+fn newest_logs(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Vec<String> {
+    let electorate = voters.iter().filter(|voter| !voter.is_observer);
+    let newest = electorate.clone().filter_map(Voter::last_record).max();
+    let holders = electorate.clone().filter(|voter| voter.last_record() == newest);
+    let numbers: Vec<String> = holders.map(|voter| voter.id.number().to_string()).collect();
+    let is_contested =
+        voters.iter().any(|voter| matches!(voter.role, QuorumRole::Prospective | QuorumRole::Candidate));
+    if !is_contested || numbers.len() == electorate.count() {
+        return Vec::new();
+    }
+    ["quorum.newest", "quorum.newest.short"].map(|key| scene.stage.count(key, numbers.join(", "))).into()
+}
+
+/// The first change that a deposed leader has appended and cannot commit.
+fn stranded_record(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<NamedRecord> {
+    voters.iter().filter(|voter| voter.is_outdated).find_map(|voter| {
+        let mut changes =
+            metadata::changes(scene.stage, scene.machines, voter.id, voter.log.hw?..voter.log.end);
+        changes.find(|record| !voter.has_committed(record.offset.0, voters))
+    })
+}
+
+/// The latest change that the active controller has recently written, while nothing else happens.
+fn recent_record(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<NamedRecord> {
+    if scene.beat.is_some_and(|beat| !beat.is_lapse() || beat.countdown.is_some()) {
+        return None;
+    }
+    let leader =
+        voters.iter().find(|voter| voter.is_active && !voter.is_outdated && voter.health == Health::Up)?;
+    let recent = leader.log.cells.first()?.offset..leader.log.end;
+    metadata::changes(scene.stage, scene.machines, leader.id, recent).next_back()
+}
+
+/// Names the log, and explains its records as far as there is room.
+fn draw_legend(canvas: &mut Canvas<'_>, mut line: Rect) {
+    let size = canvas.fonts.small;
+    let title = match canvas.stage.subject.partition() {
+        Some(partition) => canvas.stage.words.partition(partition),
+        None => canvas.say("metadata-log"),
+    };
+    let uncommitted = canvas.say("uncommitted");
+    let mut key = line.cut_right(SWATCH_WIDTH + space::SNUG + width_of(&uncommitted, size));
+    let swatch = Rect::around(key.cut_left(SWATCH_WIDTH).middle(), SWATCH_WIDTH, line_height(size));
+    let mut shapes = record_box(swatch, 1, false);
+    shapes.push(Shape::text(key.at(1.0, 0.5), uncommitted, size, Paint::Quiet).aligned(1.0));
+    shapes.push(Shape::text(line.at(0.0, 0.5), &title, size, Paint::Heart).bold().fitted(line.w));
+    line.cut_left(bold_width_of(&title, size) + space::LOOSE);
+    let mut wordings = ["quorum.legend", "quorum.legend.short"].map(|key| canvas.say(key)).into_iter();
+    if let Some(text) = wordings.find(|text| width_of(text, size) + space::NORMAL <= line.w) {
+        shapes.push(Shape::text(line.at(0.0, 0.5), text, size, Paint::Quiet));
+    }
+    canvas.add("legend", Layer::Note, None, shapes);
+}

@@ -1,0 +1,161 @@
+//! Divides the stage among the ring, the table, the tally and the phase strip.
+//!
+//! The result depends on the stage and on the number of voters, so it holds still through an election.
+
+use super::tally;
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::Rect;
+use crate::layout::{Viewport, extent, line_height, space};
+use crate::tracks::Gutter;
+use kraftscope_tutorials::Sign;
+
+/// The least and the greatest value of a length.
+#[derive(Clone, Copy)]
+struct Limits {
+    min: f64,
+    max: f64,
+}
+
+/// The part of a wide stage that the ring takes.
+const RING_SHARE: f64 = 0.35;
+const RING_WIDTH: Limits = Limits { min: 340.0, max: 480.0 };
+const WIDE_HEIGHT: Limits = Limits { min: 380.0, max: 540.0 };
+const NARROW_RING_HEIGHT: Limits = Limits { min: 240.0, max: 420.0 };
+/// The most voters whose slots fit around a ring.
+const MAX_RING_SLOTS_WIDE: usize = 5;
+const MAX_RING_SLOTS_NARROW: usize = 3;
+const INLINE_ROW: Limits = Limits { min: 40.0, max: 76.0 };
+const STACKED_ROW_WIDE: Limits = Limits { min: 64.0, max: 96.0 };
+const STACKED_ROW_NARROW: Limits = Limits { min: 55.0, max: 84.0 };
+/// The widths of a table from which a log fits between a name and a slot, and from which it does so comfortably.
+const INLINE_TABLE: Limits = Limits { min: 600.0, max: 760.0 };
+/// The height that stays free below a wide table for an explanation, as long as rows are roomy.
+const EXPLANATION_HEIGHT: f64 = 170.0;
+const ROOMY_ROW: f64 = 58.0;
+const ROOMY_STACKED_ROW: f64 = 84.0;
+/// The height of the phase strip and the tally beside a table.
+const RING_TRIM: f64 = 100.0;
+
+pub(super) struct Plan {
+    pub(super) phases: Option<Rect>,
+    pub(super) ring: Option<Rect>,
+    pub(super) table: Option<Table>,
+    pub(super) tally: Rect,
+}
+
+pub(super) struct Table {
+    /// The track for messages, if there is no ring.
+    pub(super) gutter: Option<Rect>,
+    pub(super) ruler: Rect,
+    pub(super) rows: Vec<Rect>,
+    /// Whether a row has its log on a line of its own.
+    pub(super) is_stacked: bool,
+    /// The lines of text below the rows.
+    pub(super) notes: Vec<Rect>,
+}
+
+/// The measurements of a table.
+struct Density {
+    count: usize,
+    is_stacked: bool,
+    row: f64,
+    gap: f64,
+    /// The height of the ruler and of a note.
+    line: f64,
+    notes: usize,
+}
+
+impl Limits {
+    const fn clamp(self, length: f64) -> f64 {
+        length.clamp(self.min, self.max)
+    }
+}
+
+impl Density {
+    fn height(&self) -> f64 {
+        (1 + self.notes) as f64 * self.line + extent(self.count, self.row, self.gap) + self.gap
+    }
+
+    /// The height of a row with which the table is this high.
+    fn row_for(&self, height: f64) -> f64 {
+        (self.row + (height - self.height()) / self.count.max(1) as f64).floor()
+    }
+
+    fn arrange(&self, mut area: Rect, has_gutter: bool) -> Table {
+        let mut body = area.cut_top(self.line + extent(self.count, self.row, self.gap));
+        area.cut_top(self.gap);
+        Table {
+            gutter: has_gutter.then(|| body.cut_left(Gutter::MIN_WIDTH)),
+            ruler: body.cut_top(self.line),
+            rows: body.rows(self.count, self.row, self.gap).collect(),
+            is_stacked: self.is_stacked,
+            notes: (0..self.notes).map(|_| area.cut_top(self.line)).collect(),
+        }
+    }
+}
+
+pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize) -> (Canvas<'a>, Plan) {
+    let viewport = Viewport::of(scene.stage);
+    let max_slots = if viewport.is_narrow { MAX_RING_SLOTS_NARROW } else { MAX_RING_SLOTS_WIDE };
+    if !scene.shows(Sign::MetadataLog) && count <= max_slots && scene.view.sites.is_empty() {
+        let limits = if viewport.is_narrow { NARROW_RING_HEIGHT } else { WIDE_HEIGHT };
+        let canvas = Canvas::new(scene, limits.clamp(viewport.content_height()));
+        let plan = ring_column(viewport, canvas.area, count);
+        (canvas, plan)
+    } else if viewport.is_narrow {
+        table_only(scene, viewport, count)
+    } else {
+        side_by_side(scene, viewport, count)
+    }
+}
+
+fn ring_column(viewport: Viewport, mut area: Rect, count: usize) -> Plan {
+    let padding = if viewport.is_narrow { 0.0 } else { space::TIGHT };
+    let phases = area.cut_top(viewport.fonts.label_height(1) + padding);
+    let tally = area.cut_bottom(tally::height(viewport, count));
+    Plan { phases: Some(phases), ring: Some(area.inset(0.0, padding)), table: None, tally }
+}
+
+fn side_by_side<'a>(scene: &Scene<'a, '_>, viewport: Viewport, count: usize) -> (Canvas<'a>, Plan) {
+    let height = WIDE_HEIGHT.clamp(viewport.content_height());
+    let ring_width = RING_WIDTH.clamp(viewport.content_width() * RING_SHARE);
+    let table_width = viewport.content_width() - ring_width - space::WIDE;
+    let line = viewport.fonts.label_height(1) + space::HAIR;
+    let mut density = Density { count, is_stacked: false, row: 0.0, gap: space::NORMAL, line, notes: 2 };
+    if density.row_for(height) < STACKED_ROW_WIDE.min {
+        density = Density { gap: space::TIGHT, line: line - space::TIGHT, notes: 1, ..density };
+    }
+    let tallest = density.row_for(height);
+    density.is_stacked =
+        table_width < INLINE_TABLE.min || (table_width < INLINE_TABLE.max && tallest >= STACKED_ROW_WIDE.min);
+    let limits = if density.is_stacked { STACKED_ROW_WIDE } else { INLINE_ROW };
+    let roomy = if density.is_stacked { ROOMY_STACKED_ROW } else { ROOMY_ROW };
+    density.row = limits.clamp(density.row_for(height - EXPLANATION_HEIGHT).max(roomy).min(tallest));
+    let canvas = Canvas::new(scene, height.max(density.height()));
+    let mut area = canvas.area;
+    let table = density.arrange(area.cut_right(table_width), false);
+    let column = area.cut_left(ring_width).cut_top(height.min(ring_width + RING_TRIM));
+    (canvas, Plan { table: Some(table), ..ring_column(viewport, column, count) })
+}
+
+/// A stage that is too low does without the phase strip, and then without the note if that avoids scrolling.
+fn table_only<'a>(scene: &Scene<'a, '_>, viewport: Viewport, count: usize) -> (Canvas<'a>, Plan) {
+    let line = line_height(viewport.fonts.small) + space::HAIR;
+    let mut density =
+        Density { count, is_stacked: true, row: STACKED_ROW_NARROW.min, gap: space::TIGHT, line, notes: 1 };
+    let tally_height = tally::height(viewport, count);
+    let spare = viewport.content_height() - tally_height - density.height();
+    let strip_height = viewport.fonts.label_height(1);
+    let has_phases = spare >= strip_height + space::NORMAL;
+    if (-line..0.0).contains(&spare) {
+        density.notes = 0;
+    }
+    let header = if has_phases { strip_height + space::NORMAL } else { 0.0 };
+    density.row =
+        STACKED_ROW_NARROW.clamp(density.row_for(viewport.content_height() - header - tally_height));
+    let canvas = Canvas::new(scene, header + density.height() + tally_height);
+    let mut area = canvas.area;
+    let phases = has_phases.then(|| area.cut_top(strip_height + space::TIGHT).cut_top(strip_height));
+    let tally = area.cut_bottom(tally_height);
+    (canvas, Plan { phases, ring: None, table: Some(density.arrange(area, true)), tally })
+}

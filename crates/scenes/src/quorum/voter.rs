@@ -1,0 +1,242 @@
+//! A member of either kind of quorum: its role, its timer and its log.
+
+use crate::canvas::{Canvas, Outline, Scene};
+use crate::geometry::Rect;
+use crate::picture::{Paint, Shape};
+use crate::{links, metadata, parts};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::node::Timer;
+use kraftscope_core::time::Time;
+use kraftscope_core::view::{
+    CellView, ClusterView, ControllerView, Health, LogView, QuorumRole, RaftRoleView, ReplicaView,
+};
+use kraftscope_tutorials::Sign;
+use std::ops::Range;
+
+/// A timer turns red when less than this fraction of it is left.
+const TIMER_WARNING: f64 = 0.3;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Voter<'v> {
+    pub(crate) id: NodeId,
+    pub(crate) health: Health,
+    pub(crate) role: QuorumRole,
+    pub(crate) epoch: u32,
+    leader: Option<NodeId>,
+    pub(super) voted: Option<NodeId>,
+    pub(super) granted: NodeList,
+    pub(super) refused: NodeList,
+    pub(super) is_observer: bool,
+    /// It leads, and the first record of its epoch is committed.
+    pub(crate) is_active: bool,
+    /// Another voter that is not down has a later epoch.
+    pub(super) is_outdated: bool,
+    timer: Option<Range<Time>>,
+    pub(super) log: &'v LogView,
+}
+
+/// The last record of a log. Voters compare logs in the order of these fields.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct LastRecord {
+    pub(super) epoch: u32,
+    pub(super) offset: u64,
+}
+
+/// The replicas of a partition, or else the controllers.
+pub(crate) fn all(view: &ClusterView, partition: Option<TopicPartition>) -> Vec<Voter<'_>> {
+    let mut voters: Vec<Voter<'_>> = match partition {
+        Some(partition) => Subject::Voters(partition)
+            .partitions(view)
+            .flat_map(|row| &row.copies)
+            .map(Voter::of_replica)
+            .collect(),
+        None => view.controllers.iter().map(|node| Voter::of_controller(view, node)).collect(),
+    };
+    kraftscope_core::sort::by_key(&mut voters, |voter| voter.id);
+    let newest = voters.iter().filter(|voter| voter.health != Health::Down).map(|voter| voter.epoch).max();
+    for voter in &mut voters {
+        voter.is_outdated = Some(voter.epoch) < newest;
+    }
+    voters
+}
+
+impl<'v> Voter<'v> {
+    fn of_controller(view: &ClusterView, node: &'v ControllerView) -> Voter<'v> {
+        let mut timers = view.timers.iter().filter(|timer| timer.node == node.id);
+        let timer = timers.find(|timer| matches!(timer.timer, Timer::Election | Timer::QuorumFetch));
+        Voter {
+            id: node.id,
+            health: node.health,
+            role: node.role,
+            epoch: node.epoch.0,
+            leader: node.leader,
+            voted: node.voted,
+            granted: node.granted,
+            refused: node.refused,
+            is_observer: !node.voter,
+            is_active: node.active,
+            is_outdated: false,
+            timer: timer.map(|timer| timer.armed_at..timer.due),
+            log: &node.log,
+        }
+    }
+
+    fn of_replica(copy: &'v ReplicaView) -> Voter<'v> {
+        let raft = copy.raft.as_ref();
+        let role = match raft.map(|raft| raft.role) {
+            Some(RaftRoleView::Leader) => QuorumRole::Leader,
+            Some(RaftRoleView::Candidate) => QuorumRole::Candidate,
+            Some(RaftRoleView::Prospective) => QuorumRole::Prospective,
+            _ if copy.leader.is_some() => QuorumRole::Follower,
+            _ => QuorumRole::Unattached,
+        };
+        let last_epoch = copy.log.cells.last().map_or(0, |cell| cell.epoch.0);
+        Voter {
+            id: copy.broker,
+            health: copy.health,
+            role,
+            epoch: raft.map_or(last_epoch, |raft| raft.epoch.0),
+            leader: copy.leader,
+            voted: raft.and_then(|raft| raft.voted),
+            granted: raft.map_or(NodeList::EMPTY, |raft| raft.votes),
+            refused: NodeList::EMPTY,
+            is_observer: false,
+            is_active: role == QuorumRole::Leader && copy.log.hw > copy.epoch_start,
+            is_outdated: false,
+            timer: raft.map(|raft| Time(raft.deadline.0.saturating_sub(raft.wait_max.0))..raft.deadline),
+            log: &copy.log,
+        }
+    }
+
+    pub(super) fn cell(&self, offset: u64) -> Option<&'v CellView> {
+        self.log.cells.iter().find(|cell| cell.offset.0 == offset)
+    }
+
+    /// The epoch of its record at this offset. The leader-epoch cache knows those that the view has no cell for.
+    pub(super) fn epoch_at(&self, offset: u64) -> Option<u32> {
+        if !(self.log.start.0..self.log.end.0).contains(&offset) {
+            return None;
+        }
+        let cached =
+            || self.log.epochs.iter().rfind(|entry| entry.start.0 <= offset).map(|entry| entry.epoch.0);
+        self.cell(offset).map(|cell| cell.epoch.0).or_else(cached)
+    }
+
+    pub(super) fn last_record(&self) -> Option<LastRecord> {
+        let offset = self.log.end.0.checked_sub(1)?;
+        Some(LastRecord { epoch: self.epoch_at(offset)?, offset })
+    }
+
+    /// The first offset at which both logs have a record, but of different epochs.
+    pub(super) fn divergence_from(&self, other: &Voter<'_>) -> Option<u64> {
+        let starts = self.log.epochs.iter().chain(&other.log.epochs).map(|entry| entry.start.0);
+        starts
+            .filter(|offset| self.epoch_at(*offset).zip(other.epoch_at(*offset)).is_some_and(|(a, b)| a != b))
+            .min()
+    }
+
+    /// Whether its record at this offset is committed, even if it has not learned that.
+    pub(super) fn has_committed(&self, offset: u64, voters: &[Voter<'_>]) -> bool {
+        let epoch = self.epoch_at(offset);
+        let holds = |voter: &Voter<'_>| voter.epoch_at(offset) == epoch;
+        let knows = |voter: &Voter<'_>| {
+            voter.log.hw > Some(Offset(offset)) || voter.cell(offset).is_some_and(|cell| cell.ever_committed)
+        };
+        if voters.iter().any(|voter| holds(voter) && knows(voter)) {
+            return true;
+        }
+        if voters.iter().any(|voter| voter.role == QuorumRole::Leader && Some(voter.epoch) == epoch) {
+            return false;
+        }
+        // The high watermark is lost with the leader that knew it. What every possible successor has is committed.
+        let electorate = voters.iter().filter(|voter| !voter.is_observer);
+        let has_majority =
+            2 * electorate.clone().filter(|voter| holds(voter)).count() > electorate.clone().count();
+        let mut others = electorate.filter(|voter| !holds(voter));
+        has_majority && others.all(|voter| voter.last_record().map(|last| last.epoch) <= epoch)
+    }
+
+    /// What ails it, or else its role.
+    pub(super) fn status(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> (String, Paint) {
+        if let Some(ailment) = parts::ailment(canvas, self.health) {
+            return ailment;
+        }
+        let (key, paint) = match (self.role, self.leader, self.voted) {
+            (QuorumRole::Leader, ..) if self.is_outdated => ("stale-leader", Paint::Bad),
+            _ if links::is_isolated(scene.view, self.id) => ("no-network", Paint::Bad),
+            (QuorumRole::Leader, ..) if self.is_active && scene.stage.subject == Subject::Quorum => {
+                ("active", Paint::Lead)
+            }
+            (QuorumRole::Leader, ..) => ("leader", Paint::Lead),
+            (QuorumRole::Candidate, ..) => ("candidate", Paint::Blue),
+            (QuorumRole::Prospective, ..) => ("prospective", Paint::Blue),
+            (QuorumRole::Observer, ..) => ("observer", Paint::Quiet),
+            (QuorumRole::Resigned, ..) => ("resigned", Paint::Bad),
+            (QuorumRole::Halted, ..) => ("halted", Paint::Bad),
+            (QuorumRole::Follower, Some(leader), _) => {
+                return (canvas.count("follows", leader.number()), Paint::Quiet);
+            }
+            (_, _, Some(voted)) => return (canvas.count("voted", voted.number()), Paint::Ok),
+            _ => ("no-leader", Paint::Quiet),
+        };
+        (canvas.say(key), paint)
+    }
+
+    /// `epoch 2`, or nothing before a lesson has introduced epochs.
+    pub(super) fn epoch_text(&self, scene: &Scene<'_, '_>) -> String {
+        if scene.shows(Sign::Epochs) { scene.stage.count("epoch", self.epoch) } else { String::new() }
+    }
+
+    /// The colour of its name.
+    pub(super) fn ink(&self) -> Paint {
+        if self.health == Health::Up { Paint::Ink } else { Paint::Quiet }
+    }
+
+    /// The colour of its crown, if it believes that it leads.
+    pub(super) fn crown(&self) -> Option<Paint> {
+        if self.role != QuorumRole::Leader || self.health == Health::Down {
+            return None;
+        }
+        Some(if self.health == Health::Up && !self.is_outdated { Paint::Lead } else { Paint::Faint })
+    }
+
+    /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.
+    pub(super) fn dial(&self, scene: &Scene<'_, '_>, area: Rect, rim: f64) -> Vec<Shape> {
+        let is_up = self.health == Health::Up;
+        let left = match &self.timer {
+            _ if !is_up => 0.0,
+            _ if self.role == QuorumRole::Leader => 1.0,
+            Some(timer) if scene.shows(Sign::Votes) => parts::remaining(timer.start, timer.end, scene.time),
+            _ => 0.0,
+        };
+        let paint = self.crown().unwrap_or(if left < TIMER_WARNING { Paint::Bad } else { Paint::Blue });
+        let disc = area.grow(-rim / 2.0);
+        vec![
+            Shape::rect(disc, disc.w / 2.0, if is_up { Paint::Panel } else { Paint::Bed })
+                .edged(Paint::Line, rim),
+            Shape::arc(disc.middle(), disc.w / 2.0, left, paint, rim),
+        ]
+    }
+
+    /// Makes it a target, with a description of its role and its log.
+    pub(super) fn anchor(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        outline: Outline,
+    ) {
+        let mut facts = vec![self.status(scene, canvas).0, canvas.count("epoch", self.epoch)];
+        if scene.shows(Sign::MetadataLog)
+            && let Some(last) = self.last_record()
+        {
+            let values = [("n", last.offset.to_string()), ("epoch", last.epoch.to_string())];
+            facts.push(canvas.tell("quorum.last-record", &values));
+            let mut changes =
+                metadata::changes(scene.stage, scene.machines, self.id, self.log.start..self.log.end);
+            facts.extend(changes.next_back().map(|record| record.sentence(scene.stage)));
+        }
+        canvas.anchor(self.id, area, outline, &facts.iter().map(String::as_str).collect::<Vec<_>>());
+    }
+}
