@@ -50,10 +50,20 @@ pub(crate) struct Parcel {
 /// The messages of a script of which the scene draws both ends. Those that share a route are drawn once.
 pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Flight> {
     let mut flights: Vec<Flight> = Vec::new();
-    for &message in &script.messages {
+    for mut message in script.messages.iter().copied() {
         let Some(route) = end.route(message.trip) else { continue };
         if flights.iter().any(|other| other.route == route) {
             continue;
+        }
+        // Answers that leave one port together have one sign there.
+        let sign = |route: Route| Rect::around(route.path.at(route.entry), SIGN, SIGN);
+        let is_twin = |other: &Flight| {
+            other.message.trip.from == message.trip.from
+                && !other.badge.is_empty()
+                && sign(other.route).contains(sign(route).middle())
+        };
+        if !matches!(message.badge, Badge::Icon(_)) && flights.iter().any(is_twin) {
+            message.badge = Badge::None;
         }
         let is_sender_isolated = message.trip.from.node().is_some_and(|node| end.isolated.contains(&node));
         let reach = match (message.is_lost, is_sender_isolated) {
