@@ -200,8 +200,13 @@ impl Script {
     /// The texts of the callouts that stay until the end, without repetitions.
     pub(crate) fn texts(&self) -> Vec<String> {
         let mut kept: Vec<&Callout> = Vec::new();
-        for callout in self.callouts.iter().filter(|callout| callout.phase != Phase::Warning) {
-            if !kept.iter().any(|other| callout.repeats(other)) {
+        let lasting = self.callouts.iter().filter(|callout| callout.phase != Phase::Warning);
+        for (index, callout) in lasting.clone().enumerate() {
+            // A process's report about one more partition is only counted in its first label.
+            let is_counted = || {
+                lasting.clone().take(index).any(|other| other.text != callout.text && callout.repeats(other))
+            };
+            if kept.iter().all(|other| other.text != callout.text) && !is_counted() {
                 kept.push(callout);
             }
         }
