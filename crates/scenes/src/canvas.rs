@@ -1,7 +1,6 @@
 //! A picture under construction, with the places that messages travel between.
 
 use crate::Stage;
-use crate::cluster::Grid;
 use crate::geometry::{Point, Rect};
 use crate::insight::Insight;
 use crate::layout::{Fonts, Viewport, space};
@@ -155,8 +154,6 @@ pub(crate) struct Canvas<'a> {
     pub(crate) rings: Vec<(NodeId, Point, f64)>,
     /// The segments in the remote tier.
     pub(crate) remote: Vec<SegmentBox>,
-    /// The lanes of the Cluster scene, which replace the free routes of a close-up.
-    pub(crate) grid: Option<Grid>,
 }
 
 impl<'a> Canvas<'a> {
@@ -189,7 +186,6 @@ impl<'a> Canvas<'a> {
             narrow: viewport.is_narrow,
             fonts: viewport.fonts,
             footer,
-            grid: None,
             anchors: Vec::new(),
             slots: Vec::new(),
             tracks: Rc::new(Vec::<Gutter>::new()),
@@ -202,10 +198,6 @@ impl<'a> Canvas<'a> {
             rings: Vec::new(),
             remote: Vec::new(),
         }
-    }
-
-    pub(crate) fn grid_mut(&mut self) -> &mut Grid {
-        self.grid.get_or_insert_default()
     }
 
     /// Reserves an area for the labels of a place. It is a part of the picture, but invisible.

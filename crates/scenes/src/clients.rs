@@ -6,6 +6,7 @@ use crate::facts::Fact;
 use crate::gauges::severity;
 use crate::geometry::Rect;
 use crate::lanes::{crowned, high_watermark};
+use crate::layout::space;
 use crate::parts::{self, CROSS};
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Subject;
@@ -60,12 +61,10 @@ pub(crate) fn is_processing(scene: &Scene<'_, '_>, id: NodeId) -> bool {
     scene.machine(id).is_some_and(|machine| machine.task.is_some() && machine.stuck_at.is_none())
 }
 
-/// A bar below the bottom edge of a client's `card`.
+/// A bar on the bottom edge of a client's `card`.
 pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Option<&Holdup>) {
     let Some(&Holdup { line: (_, paint), progress: Some(progress) }) = holdup else { return };
-    // On a phone, the countdown comes right below the cards.
-    let below = if canvas.narrow { -1.0 } else { 3.0 };
-    let track = Rect::new(card.x + 10.0, card.bottom() + below, card.w - 20.0, 5.0);
+    let track = Rect::around(card.at(0.5, 1.0), card.w - space::WIDE, space::SNUG);
     card::bar(canvas, id.into(), track, progress, paint);
 }
 

@@ -1,4 +1,4 @@
-//! What a close-up shows of a process although the cluster's view leaves it out: its beliefs and its losses.
+//! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
@@ -31,7 +31,7 @@ impl Insight {
     pub(crate) fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Insight {
         let partition = subject.partition();
         match &slot.process {
-            Some(Process::Producer(producer)) if subject != Subject::Cluster => Insight {
+            Some(Process::Producer(producer)) => Insight {
                 leadership: None,
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 lost: lost_records(sim, slot.id, producer.next_value).unwrap_or(0),

@@ -112,6 +112,11 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
             callouts.push(callout);
         }
     }
+    show_labels(canvas, &callouts);
+}
+
+/// Adds labels to a picture that has no script.
+pub(crate) fn show_labels(canvas: &mut Canvas<'_>, callouts: &[Callout]) {
     // The clock has the footer, so a label that is too long for its slot goes below it.
     canvas.footer.cut_top(canvas.footer.h);
     for label in slots::fill(canvas, callouts.iter()) {

@@ -232,8 +232,10 @@ impl<'a> Stage<'a> {
         }
         let cues = Cues { beat: None, script: &script, answers: &[], is_after: true };
         let mut canvas = self.lay_out(snapshot, &snapshot.view, time, cues);
-        cluster::traffic::flights(&mut canvas, &snapshot.view, time);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
+        if self.subject == Subject::Cluster {
+            cluster::traffic::flights(&mut canvas, &snapshot.view, time);
+        }
         canvas.picture
     }
 

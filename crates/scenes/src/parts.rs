@@ -7,6 +7,7 @@ use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Replica;
 use crate::text::{bold_width_of, fit_number, width_of};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
@@ -204,7 +205,7 @@ const LARGE_TEXT: RangeInclusive<f64> = 18.0..=24.0;
 
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
-    if canvas.grid.is_some() {
+    if canvas.stage.subject == Subject::Cluster {
         return crate::cluster::record(area, cell, look);
     }
     let key = cell.record.map(|record| record.key).unwrap_or_default();

@@ -10,6 +10,7 @@ use crate::picture::{Item, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Callout, Phase};
 use crate::text::{bold_width_of, wrap_bold};
+use kraftscope_core::beats::Subject;
 use kraftscope_words::capital;
 use kraftscope_words::caption::distinct;
 
@@ -32,6 +33,8 @@ pub(crate) enum Align {
     Left,
     Centre,
     Right,
+    /// Centred at the top, in a slot that hangs from its owner.
+    Top,
 }
 
 /// A label in its slot.
@@ -70,6 +73,13 @@ pub(crate) fn fill<'c>(canvas: &Canvas<'_>, callouts: impl Iterator<Item = &'c C
             let subject = group.callouts[0].subject;
             let is_stand_in = subject.node().is_some() && subject.node() != slot.place.node();
             let text = if is_stand_in { group.named_text(canvas) } else { group.text(canvas) };
+            if let Some(text) = group.closed_row_text(canvas) {
+                pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
+                if fits(&pills, slot.area) {
+                    continue;
+                }
+                pills.pop();
+            }
             pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
             if !fits(&pills, slot.area) {
                 pills.pop();
@@ -104,6 +114,19 @@ fn group<'c>(callouts: impl Iterator<Item = &'c Callout>) -> Vec<Group<'c>> {
 }
 
 impl Group<'_> {
+    /// The first text after its partition, if the Cluster scene has none of their rows open. Without that name, the
+    /// label would seem to be about the open row.
+    fn closed_row_text(&self, canvas: &Canvas<'_>) -> Option<String> {
+        let partitions = distinct(self.callouts.iter().filter_map(|callout| callout.subject.partition()));
+        let is_open = canvas.cells.iter().any(|cell| partitions.contains(&cell.replica.partition));
+        if canvas.stage.subject != Subject::Cluster || is_open {
+            return None;
+        }
+        let first = canvas.stage.words.partition(*partitions.first()?);
+        let text = canvas.tell("named", &[("node", first), ("label", self.callouts[0].text.clone())]);
+        Some(with_count(canvas, text, partitions.len() - 1))
+    }
+
     /// The first callout's text, and the number of those with another text.
     fn text(&self, canvas: &Canvas<'_>) -> String {
         let text = &self.callouts[0].text;
@@ -204,6 +227,9 @@ fn fits(pills: &[Pill<'_>], area: Rect) -> bool {
 fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
     let rows = rows(pills, slot.area.w);
     let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
+    if slot.align == Align::Top {
+        remaining.y = slot.area.y;
+    }
     let mut labels = Vec::new();
     for row in rows {
         let mut line = remaining.cut_top(row_height(row));
@@ -211,7 +237,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         let spare = line.w - row_width(row);
         line.cut_left(match slot.align {
             Align::Left => 0.0,
-            Align::Centre => spare / 2.0,
+            Align::Centre | Align::Top => spare / 2.0,
             Align::Right => spare,
         });
         for pill in row {

@@ -1,28 +1,60 @@
 //! A broker as the header of a column or as a tile: its session, its name, its status and its limits.
 
-use super::legend::{self, Entry};
+use super::legend::Entry;
+use super::phrase::{Phrase, advance, align_right};
 use super::state::State;
-use super::{LINE, NAME, Phrase, SMALL, describe, links, seconds};
-use crate::canvas::{Anchor, Canvas, Outline};
+use super::{Drawing, LINE, NAME, describe, links, slot};
+use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
+use crate::layout::{space, stroke};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
-use crate::{gauges, parts};
+use crate::slots::Align;
+use crate::text::bold_width_of;
+use crate::{gauges, parts, sites};
+use kraftscope_core::time::Span;
 use kraftscope_core::view::{BrokerPhase, BrokerView, Health};
 
 /// The height of a header, and what a gauge adds to it.
 const HEADER: f64 = 50.0;
-const GAUGE: f64 = 42.0;
+const GAUGE: f64 = 2.0 * LINE + space::SNUG;
 /// From this width a header has a large ring beside its two lines.
-const WIDE: f64 = 168.0;
+const WIDE_HEADER: f64 = 184.0;
+/// The radii of session rings.
+const LARGE_RING: f64 = 15.0;
+const RING: f64 = 8.5;
+const SMALL_RING: f64 = 7.0;
+const MIN_DIAL_WIDTH: f64 = 28.0;
+const MAX_DIAL_WIDTH: f64 = 96.0;
+const DIAL_HEIGHT: f64 = 12.0;
+/// The height of the line with a tile's name, and the same in a small tile.
+pub(super) const TILE_TITLE: f64 = 30.0;
+const SMALL_TILE_TITLE: f64 = 24.0;
+/// A tile that is narrower or lower than this is small.
+const USUAL_TILE_WIDTH: f64 = 116.0;
+const USUAL_TILE_HEIGHT: f64 = 64.0;
+/// The least width of a tile's status.
+const MIN_STATUS_WIDTH: f64 = 70.0;
 
-pub(super) fn header_height(state: &State<'_, '_, '_>) -> f64 {
-    let has_gauges = state.view.brokers.iter().any(|it| state.scene.has_gauges(it.id));
+/// What all tiles keep free below their names.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TileContent {
+    pub(super) squares_height: f64,
+    pub(super) slot_height: Option<f64>,
+}
+
+pub(super) fn header_height(state: &State<'_>) -> f64 {
+    let has_gauges = state.view.brokers.iter().any(|broker| state.scene.has_gauges(broker.id));
     HEADER + if has_gauges { GAUGE } else { 0.0 }
 }
 
+/// A time with a fixed number of decimals, so that its width holds still while it counts.
+fn seconds(span: Span) -> String {
+    format!("{:.1} s", span.0 as f64 / Span::secs(1).0 as f64)
+}
+
 /// What is wrong with a broker, if anything is.
-fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
-    let is_recovering = state.scene.machine(broker.id).is_some_and(|it| it.task.is_some());
+fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
+    let is_recovering = state.scene.machine(broker.id).is_some_and(|machine| machine.task.is_some());
     let cause = match (broker.health, broker.phase) {
         _ if is_recovering => return Some(Phrase::new([canvas.say("recovering")], Paint::Lead)),
         (Health::Down, BrokerPhase::Starting) => {
@@ -63,7 +95,7 @@ fn problem(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) 
     Some(Phrase::new(texts, Paint::Bad))
 }
 
-fn status(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let mut phrase = problem(state, canvas, broker).unwrap_or_else(|| {
         let leads = state.leaderships(broker.id);
         Phrase::new(
@@ -87,118 +119,147 @@ fn status(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -
     phrase
 }
 
-/// Draws the frame and the ring, and makes the broker a target.
+/// Makes the broker a target, and returns its frame.
 fn body(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    (broker, status): (&BrokerView, &Phrase),
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    broker: &BrokerView,
+    status: &Phrase,
     area: Rect,
-    ring: (Point, f64),
-) -> Vec<Shape> {
-    let frame = parts::body(area, broker.health);
-    let frame = match broker.health {
-        _ if broker.fenced => frame.edged(Paint::Bad, 1.5).dashed(),
-        _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, 1.5),
-        Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, 2.5),
-        _ => frame,
-    };
+) -> Shape {
     if broker.fenced {
-        let key = match state.view.ensemble {
+        drawing.legend.note(Entry::Dashed(match state.view.ensemble {
             Some(_) => "legend.no-session",
             // A Raft group elects its leader whatever the controller thinks.
-            None if state.is_raft() => "fenced.mark",
+            None if state.is_raft() => "fenced",
             None => "legend.fenced",
-        };
-        legend::note(canvas, Entry::Dashed(key));
+        }));
     }
-    canvas.anchors.push(Anchor { place: broker.id.into(), area, outline: Outline::Card });
-    let gauges = gauges::describe(state.scene, canvas, (None, broker.id));
-    canvas.target(Hit::Node(broker.id), area, describe::broker(canvas, broker, &[status.whole(), &gauges]));
-    let left = parts::session_left(state.scene, broker.id).unwrap_or(0.0);
-    let mut shapes = vec![frame];
-    shapes.extend(parts::vitals(canvas, (broker.id, broker.health), ring, Some(left)));
-    shapes
+    let gauges = gauges::describe(state.scene, &drawing.canvas, (None, broker.id));
+    let description = describe::broker(&drawing.canvas, broker, &[status.whole(), &gauges]);
+    drawing.target(broker.id, Hit::Node(broker.id), area, description);
+    let frame = parts::body(area, broker.health);
+    match broker.health {
+        _ if broker.fenced => frame.edged(Paint::Bad, stroke::THIN).dashed(),
+        _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, stroke::THIN),
+        Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, stroke::MEDIUM),
+        _ => frame,
+    }
 }
 
-fn name(canvas: &Canvas<'_>, broker: &BrokerView, at: Point, room: f64) -> Shape {
-    let paint = if broker.health == Health::Up { Paint::Ink } else { Paint::Quiet };
-    Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], paint).shape(at, room, NAME, true)
+/// Removes a ring and the gap after it from the start of `line`, and returns the ring's centre.
+fn cut_ring(line: &mut Rect, radius: f64) -> Point {
+    let centre = line.cut_left(2.0 * radius + space::HAIR).middle();
+    line.cut_left(radius / 2.0 + 1.0);
+    centre
 }
 
-/// The header of a column. Returns the centre of its ring.
-pub(super) fn header(
-    state: &State<'_, '_, '_>,
+fn ring(
+    state: &State<'_>,
     canvas: &mut Canvas<'_>,
     broker: &BrokerView,
-    area: Rect,
-) -> Point {
-    let (corner, status) = (area.at(0.0, 0.0), status(state, canvas, broker));
-    let (ring, name_x, status_x) = if area.w >= WIDE {
-        ((corner.by(27.0, 25.0), 16.0), 53.0, 53.0)
-    } else {
-        ((corner.by(17.0, 16.0), 8.5), 32.0, 8.0)
-    };
-    let mut shapes = body(state, canvas, (broker, &status), area, ring);
-    let name = name(canvas, broker, corner.by(name_x, 16.0), area.w - name_x - 3.0);
-    let room = area.right() - name.text_area().unwrap_or_default().right() - 16.0;
-    shapes.push(name);
-    if let Some(rack) = crate::sites::other_rack(state.view, broker.id) {
+    centre: Point,
+    radius: f64,
+) -> Vec<Shape> {
+    // While no controller keeps the sessions, a ring is empty although its session has not expired.
+    let without_session = if broker.fenced { 0.0 } else { f64::EPSILON };
+    let left = parts::session_left(state.scene, broker.id).unwrap_or(without_session);
+    parts::vitals(canvas, (broker.id, broker.health), (centre, radius), Some(left))
+}
+
+/// The broker's name, which is removed from the start of `line`.
+fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect) -> Shape {
+    let paint = if broker.health == Health::Up { Paint::Ink } else { Paint::Quiet };
+    let name = Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], paint).title(*line);
+    advance(line, &name, space::NORMAL);
+    name
+}
+
+/// The header of a column, with a port above its ring.
+pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &BrokerView, area: Rect) {
+    let status = status(state, &drawing.canvas, broker);
+    let mut shapes = vec![body(state, drawing, broker, &status, area)];
+    let canvas = &mut drawing.canvas;
+    let mut rest = area.inset(space::SNUG, 0.0);
+    rest.cut_left(space::HAIR);
+    let mut lines = rest.cut_top(HEADER).inset(0.0, space::TIGHT);
+    let large_ring = (area.w >= WIDE_HEADER).then(|| cut_ring(&mut lines, LARGE_RING));
+    let mut title = lines.cut_top(LINE + space::HAIR);
+    let centre = large_ring.unwrap_or_else(|| cut_ring(&mut title, RING));
+    drawing.grid.ports.push((broker.id, Point::new(centre.x, area.y)));
+    shapes.extend(ring(state, canvas, broker, centre, if large_ring.is_some() { LARGE_RING } else { RING }));
+    shapes.push(name(canvas, broker, &mut title));
+    if let Some(rack) = sites::other_rack(state.view, broker.id) {
         let texts =
-            [rack.to_string(), crate::sites::short(state.view, rack)].map(|it| canvas.count("site.rack", it));
-        let phrase = Phrase::new(texts.into_iter().chain([String::new()]), Paint::Lead);
-        shapes.push(phrase.small(corner.by(area.w - 8.0, 16.0), room).aligned(1.0));
+            [rack.to_string(), sites::short(state.view, rack)].map(|name| canvas.count("site.rack", name));
+        shapes.push(align_right(Phrase::new(texts, Paint::Lead).optional().regular(title), title));
     }
-    shapes.push(status.small(corner.by(status_x, 37.0), area.w - status_x - 6.0));
+    shapes.push(status.status(lines.cut_top(LINE)));
     canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
-    if let Some(gauge) = gauges::most_urgent(state.scene, canvas, broker.id) {
-        let (left, room) = (corner.by(8.0, HEADER + 10.0), area.w - 16.0);
-        let name = Phrase::new([gauge.key.clone()], Paint::Quiet).small(left, room);
-        let x = name.text_area().unwrap_or_default().right() + 6.0;
-        let dial = Rect::new(x, left.y - 6.0, (area.right() - 8.0 - x).min(96.0), 12.0);
-        let paint = if gauge.paint == Paint::Bad { Paint::Bad } else { Paint::Ink };
-        let mut shapes = if dial.w >= 28.0 { gauge.dial(dial) } else { Vec::new() };
-        shapes.extend([name, Phrase::new(gauge.values.clone(), paint).small(left.by(0.0, LINE), room)]);
-        canvas.add(
-            format!("{GAUGE_KEY} {} {}", broker.id, gauge.key),
-            Layer::Record,
-            Some(broker.id),
-            shapes,
-        );
+    gauge(state, canvas, broker, rest);
+}
+
+fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
+    let Some(gauge) = gauges::most_urgent(state.scene, canvas, broker.id) else { return };
+    let mut line = area.cut_top(LINE);
+    let name = Phrase::new([gauge.key.clone()], Paint::Quiet).regular(line);
+    advance(&mut line, &name, space::SNUG);
+    let dial = Rect { w: line.w.min(MAX_DIAL_WIDTH), ..Rect::around(line.middle(), line.w, DIAL_HEIGHT) };
+    let paint = if gauge.paint == Paint::Bad { Paint::Bad } else { Paint::Ink };
+    let mut shapes = if dial.w >= MIN_DIAL_WIDTH { gauge.dial(dial) } else { Vec::new() };
+    shapes.extend([name, Phrase::new(gauge.values.clone(), paint).status(area.cut_top(LINE))]);
+    canvas.add(format!("{GAUGE_KEY} {} {}", broker.id, gauge.key), Layer::Record, Some(broker.id), shapes);
+}
+
+/// A tile has no gauge, so its status reports a limit that it is close to.
+fn tile_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+    let status = status(state, canvas, broker);
+    match gauges::most_urgent(state.scene, canvas, broker.id) {
+        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::Lead) => {
+            Phrase::new(gauge.texts, gauge.paint)
+        }
+        _ => status,
     }
-    ring.0
 }
 
 /// A tile with as much of the name and the status as fits. Returns the area that is left for its replicas.
 pub(super) fn tile(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
     broker: &BrokerView,
     area: Rect,
+    content: TileContent,
 ) -> Rect {
-    let mut status = status(state, canvas, broker);
-    let gauge = gauges::most_urgent(state.scene, canvas, broker.id)
-        .filter(|it| matches!(it.paint, Paint::Bad | Paint::Lead));
-    if let Some(gauge) = gauge.filter(|_| status.paint != Paint::Bad) {
-        status = Phrase::new(gauge.texts, gauge.paint);
+    let status = tile_status(state, &drawing.canvas, broker).optional();
+    let mut shapes = vec![body(state, drawing, broker, &status, area)];
+    let is_small = area.w < USUAL_TILE_WIDTH || area.h < USUAL_TILE_HEIGHT;
+    let radius = if is_small { SMALL_RING } else { RING };
+    let mut rest = area.inset(if is_small { space::TIGHT } else { space::NORMAL }, 0.0);
+    let mut title = rest.cut_top(if is_small { SMALL_TILE_TITLE.min(area.h) } else { TILE_TITLE });
+    let mut after_ring = title;
+    let centre = cut_ring(&mut after_ring, radius);
+    if after_ring.w >= bold_width_of(&broker.id.number().to_string(), NAME) {
+        shapes.extend(ring(state, &mut drawing.canvas, broker, centre, radius));
+        title = after_ring;
     }
-    let is_large = area.w >= 116.0 && area.h >= 84.0;
-    let (radius, line) = if is_large { (10.5, 20.0) } else { (7.0, (area.h / 2.0).min(13.0)) };
-    let has_ring = area.w >= 34.0 + crate::text::bold_width_of(&broker.id.number().to_string(), NAME) - 6.0;
-    let ring = (area.at(0.0, 0.0).by(radius + if is_large { 10.0 } else { 6.0 }, line), radius);
-    let mut shapes = body(state, canvas, (broker, &status), area, ring);
-    shapes.truncate(if has_ring { shapes.len() } else { 1 });
-    let x = if has_ring { ring.0.x + radius + if is_large { 8.0 } else { 4.0 } } else { area.x + 3.0 };
-    let name = name(canvas, broker, Point::new(x, ring.0.y), area.right() - x - 1.0);
-    let (end, mut top) = (name.text_area().unwrap_or_default().right(), area.y + 2.0 * line - 2.0);
-    shapes.push(name);
-    if area.right() - end >= 104.0 {
-        let at = Point::new(area.right() - 9.0, ring.0.y);
-        shapes.push(status.shape(at, at.x - end - 8.0, SMALL, status.paint == Paint::Bad).aligned(1.0));
-    } else if area.w >= 92.0 && area.bottom() - top >= LINE + 12.0 {
-        shapes.push(status.small(Point::new(area.x + 8.0, top + 8.0), area.w - 11.0));
-        top += LINE + 2.0;
+    shapes.push(name(&drawing.canvas, broker, &mut title));
+    rest.cut_bottom(space::TIGHT);
+    let slot = content.slot_height.map(|height| rest.cut_bottom(height));
+    if let Some(slot) = slot {
+        drawing.canvas.reserve_slot(
+            broker.id,
+            Rect::around(slot.middle(), area.w - space::TIGHT, slot.h),
+            Align::Centre,
+        );
     }
-    canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
-    let pad = if is_large { 9.0 } else { 5.0 };
-    Rect::new(area.x + pad, top, area.w - 2.0 * pad, area.bottom() - top - pad + 1.0)
+    if rest.w >= MIN_STATUS_WIDTH && rest.h >= LINE + content.squares_height {
+        shapes.push(status.status(rest.cut_top(LINE).cut_top(NAME)));
+    } else if let Some(mut slot) = slot {
+        drawing.canvas.add_idle(broker.id, vec![status.status(slot.cut_top(LINE + space::TIGHT))]);
+        slot::keep_problem(state, drawing, broker.id, &status, title);
+    } else if title.w >= MIN_STATUS_WIDTH || status.paint == Paint::Bad {
+        shapes.push(align_right(status.status(title), title));
+    }
+    drawing.canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
+    rest
 }

@@ -1,381 +1,286 @@
 //! Producers left of the rows and consumers right of them or, if width is short, both below them.
 
+use super::client::{self, Detail};
+use super::frame::{Frame, Slots};
+use super::grid::ClientPort;
+use super::phrase::Phrase;
 use super::state::State;
-use super::{Frame, LINE, NAME, Phrase, describe, links};
-use crate::canvas::{Anchor, Canvas, Outline};
-use crate::clients::{bar, holdup};
-use crate::geometry::{Point, Rect};
-use crate::lanes::high_watermark;
-use crate::parts;
-use crate::picture::{Hit, Layer, Paint};
-use kraftscope_core::id::{NodeId, Text};
+use super::{Drawing, LINE, describe, slot};
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::layout::{extent, space};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use kraftscope_core::id::{NodeId, NodeKind, Text};
 use kraftscope_core::sort;
-use kraftscope_core::view::{ConsumerView, Health, ProducerView};
+use kraftscope_words::caption::distinct;
 
 /// The width of a card beside the rows, and the least and the greatest below them.
-const WIDTH: f64 = 148.0;
-const WIDTH_BELOW: (f64, f64) = (112.0, 190.0);
-/// The height of a card with one line below its name.
-const HEIGHT: f64 = 46.0;
-const GAP: f64 = 8.0;
+const WIDTH_BESIDE: f64 = 144.0;
+const MIN_WIDTH: f64 = slot::TWO_LINES + 1.0;
+const MAX_WIDTH: f64 = slot::ONE_LINE + space::TIGHT;
+/// The lines below the name of a card beside the rows.
+const USUAL_LINES: usize = 2;
+const GAP: f64 = space::NORMAL;
 /// The height of a group's name, and of the count of the clients that are left out.
-const CAPTION: f64 = 22.0;
+const CAPTION: f64 = LINE + space::HAIR;
+/// The width of that count below the rows.
+const COUNT_WIDTH: f64 = 36.0;
 
-/// A client.
-struct Card {
+#[derive(Clone, Copy, Debug)]
+struct Client {
     id: NodeId,
-    health: Health,
-    /// Its name with its site, if it has one, and then without.
-    names: Vec<String>,
     group: Option<Text>,
-    /// The most important first.
-    lines: Vec<Phrase>,
-    description: String,
 }
 
-/// The space that clients and their lanes need left and right of the rows.
-pub(super) fn margins(state: &State<'_, '_, '_>, frame: Frame, are_beside: bool) -> (f64, f64) {
-    let side = |is_empty: bool| match (is_empty, are_beside) {
-        (true, _) => frame.margin() + if frame.narrow { 12.0 } else { 8.0 },
-        (false, false) => frame.margin() + frame.bus(),
-        (false, true) => frame.margin() + frame.bus() + WIDTH,
-    };
-    (side(state.view.producers.is_empty()), side(state.view.consumers.is_empty()))
+/// Cards side by side below the rows.
+struct Shelf {
+    clients: Vec<Client>,
+    /// The x and the width of all cards.
+    area: Rect,
+    /// The number of clients that are left out.
+    omitted: usize,
+    /// The x of a bus within their site, so that their messages stay there.
+    site_bus: Option<f64>,
 }
 
-/// The height of the lane above clients that are below the rows.
-fn floor(frame: Frame) -> f64 {
-    if frame.narrow { 18.0 } else { 32.0 }
-}
-
-/// The height that clients and their lane need below the rows.
-pub(super) fn height_below(state: &State<'_, '_, '_>, frame: Frame) -> f64 {
-    let view = state.view;
-    let count = view.producers.len() + view.consumers.len();
-    let has_captions = view.consumers.iter().any(|it| it.group.is_some()) || count > fitting_below(frame);
-    if count == 0 { 0.0 } else { floor(frame) + HEIGHT + if has_captions { CAPTION } else { 0.0 } }
-}
-
-fn fitting_below(frame: Frame) -> usize {
-    ((frame.width - 2.0 * frame.margin() + GAP) / (WIDTH_BELOW.0 + GAP)) as usize
-}
-
-/// The lines about what keeps a client from working, and a real client's last reply.
-fn problems(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, (id, health): (NodeId, Health)) -> Vec<Phrase> {
-    let plain = |(text, paint): (String, Paint)| Phrase::new([text], paint);
-    let isolation = state
-        .is_isolated(id)
-        .then(|| Phrase::new([canvas.say("no-network"), canvas.say("row.cut-off")], Paint::Bad));
-    let held = holdup(state.scene, canvas, (id, health)).map(|it| it.line);
-    let reply = canvas.stage.viewer.replies.iter().find(|it| it.client == id);
-    let reply = reply.map(|it| (it.text.clone(), if it.is_error { Paint::Bad } else { Paint::Quiet }));
-    let lines = [
-        parts::condition(canvas, Some(id), health).1.map(plain),
-        isolation,
-        held.map(plain),
-        reply.map(plain),
-    ];
-    lines.into_iter().flatten().chain(links::fault_of(state, canvas, id)).collect()
-}
-
-fn names(state: &State<'_, '_, '_>, id: NodeId, name: String) -> Vec<String> {
-    let site =
-        state.view.site_of(id).map(|site| format!("{name} · {}", crate::sites::short(state.view, site.name)));
-    site.into_iter().chain([name]).collect()
-}
-
-fn producer(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, client: &ProducerView, is_brief: bool) -> Card {
-    let mut lines = problems(state, canvas, (client.id, client.health));
-    let waiting = client.queued + client.in_flight.iter().map(|batch| batch.count).sum::<u32>();
-    let counts = ["cluster.acknowledged", "cluster.acked"].map(|key| canvas.count(key, client.acknowledged));
-    let mut rest: Vec<Phrase> =
-        [(client.failed, "failed", Paint::Bad), (waiting, "waiting", Paint::Producer)]
-            .into_iter()
-            .filter(|(count, ..)| *count > 0)
-            .map(|(count, key, paint)| Phrase::new([canvas.count(key, count)], paint))
-            .collect();
-    rest.insert(
-        if is_brief && (waiting > u32::from(client.interval.0 > 0) || client.failed > 0) {
-            rest.len()
-        } else {
-            0
-        },
-        Phrase::new(counts, Paint::Ok),
-    );
-    lines.extend(rest);
-    lines.extend(parts::transaction(canvas, client).map(|(text, paint)| Phrase::new([text], paint)));
-    let name = client
-        .outside
-        .filter(|name| !name.is_empty())
-        .map_or_else(|| canvas.name(client.id), |it| it.to_string());
-    let description = describe::producer(canvas, client, &lines);
-    Card {
-        id: client.id,
-        health: client.health,
-        names: names(state, client.id, name),
-        group: None,
-        lines,
-        description,
+impl Shelf {
+    fn cards(&self) -> impl Iterator<Item = (Client, Rect)> {
+        self.clients.iter().copied().zip(self.area.columns(self.clients.len(), GAP))
     }
 }
 
-fn consumer(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Card {
-    let mut lines = problems(state, canvas, (client.id, client.health));
-    let lag = |row: &super::state::Row<'_>| {
-        let (_, position) = client.positions.iter().find(|(it, _)| *it == row.view.partition)?;
-        let unread = *position..high_watermark(row.view);
-        // A consumer passes the entries of Raft leaders only together with the next record.
-        let cells = row.view.shown().into_iter().flat_map(|copy| &copy.log.cells);
-        let no_ops =
-            cells.filter(|it| unread.contains(&it.offset) && it.record.is_some_and(|it| it.is_no_op()));
-        Some(unread.end.0.saturating_sub(position.0 + no_ops.count() as u64))
-    };
-    if client.health != Health::Down {
-        lines.push(Phrase::new([canvas.count("has-read", client.consumed)], Paint::Ink));
-    }
-    lines.push(match state.rows.iter().filter_map(lag).reduce(|sum, lag| sum + lag) {
-        None => Phrase::new([canvas.count("member.reading", 0)], Paint::Quiet),
-        Some(0) => Phrase::new([canvas.say("cluster.no-lag")], Paint::Quiet),
-        Some(lag) => Phrase::new([canvas.count("cluster.unread", lag)], Paint::Consumer),
-    });
-    let description = describe::consumer(canvas, client, &lines);
-    Card {
-        id: client.id,
-        health: client.health,
-        names: names(state, client.id, canvas.name(client.id)),
-        group: client.group,
-        lines,
-        description,
-    }
-}
-
-/// At most `most` clients in their order: those in the beat, the selected one, and then the first.
-fn pick<'c, T>(
-    state: &State<'_, '_, '_>,
-    all: &'c [T],
-    id: impl Fn(&T) -> NodeId,
-    most: usize,
-) -> Vec<&'c T> {
-    let is_wanted = |it: &&T| {
-        state.scene.script.cast.contains(&id(it))
-            || state.scene.stage.viewer.selected == Some(Hit::Node(id(it)))
-    };
-    let mut picked: Vec<&T> =
-        all.iter().filter(is_wanted).chain(all.iter().filter(|it| !is_wanted(it))).take(most).collect();
-    sort::by_key(&mut picked, |it| id(it));
-    picked
-}
-
-fn cards(
-    state: &State<'_, '_, '_>,
-    canvas: &Canvas<'_>,
-    most: (usize, usize),
-    is_brief: bool,
-) -> [Vec<Card>; 2] {
-    let producers = pick(state, &state.view.producers, |it| it.id, most.0);
-    let mut consumers = pick(state, &state.view.consumers, |it| it.id, most.1);
-    sort::by_key(&mut consumers, |it| (it.group, it.id));
+/// The producers and the consumers.
+fn sides(state: &State<'_>) -> [Vec<Client>; 2] {
     [
-        producers.into_iter().map(|it| producer(state, canvas, it, is_brief)).collect(),
-        consumers.into_iter().map(|it| consumer(state, canvas, it)).collect(),
+        state.view.producers.iter().map(|client| Client { id: client.id, group: None }).collect(),
+        state.view.consumers.iter().map(|client| Client { id: client.id, group: client.group }).collect(),
     ]
 }
 
+/// At most `count` clients, by group: those in the beat, the selected one, and then the first.
+fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client> {
+    sort::by_key(&mut clients, |client| {
+        let role = state.scene.script.cast.iter().position(|node| *node == client.id);
+        let is_selected = state.scene.stage.viewer.selected == Some(Hit::Node(client.id));
+        (role.unwrap_or(usize::MAX), !is_selected, client.id)
+    });
+    clients.truncate(count);
+    sort::by_key(&mut clients, |client| (client.group, client.id));
+    clients
+}
+
+/// The area that the clients and their buses leave for the rows.
+pub(super) fn area_between(state: &State<'_>, frame: Frame, are_beside: bool) -> Rect {
+    let width = frame.spacing.bus + if are_beside { WIDTH_BESIDE } else { 0.0 };
+    let mut area = frame.content();
+    area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
+    area.cut_right(if state.view.consumers.is_empty() { space::LOOSE } else { width });
+    area
+}
+
+/// The x of the bus on a client's side of the rows.
+fn bus(frame: Frame, rows: Rect, client: NodeId) -> f64 {
+    let buses = rows.grow(frame.spacing.bus / 2.0);
+    if client.kind() == NodeKind::Producer { buses.x } else { buses.right() }
+}
+
 /// Whether any client is in a site.
-pub(super) fn have_sites(state: &State<'_, '_, '_>) -> bool {
+pub(super) fn have_sites(state: &State<'_>) -> bool {
     state.view.sites.iter().flat_map(|site| &site.nodes).any(|node| node.is_client())
 }
 
-/// Draws the clients around `rows`, or within the spans of their `sites` if all fit there. Returns the height that they
-/// add to a site.
-pub(super) fn draw(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    (frame, are_beside): (Frame, bool),
-    rows: Rect,
-    sites: &[Rect],
-) -> f64 {
-    canvas.grid_mut().buses = (rows.x - frame.bus() / 2.0 - 2.0, rows.right() + frame.bus() / 2.0 + 2.0);
-    if have_sites(state) && within_sites(state, canvas, frame, rows, sites).is_some() {
-        return height_below(state, frame) + 5.0;
-    }
-    if are_beside {
-        beside(state, canvas, frame, rows)
-    } else {
-        below(state, canvas, frame, rows.bottom())
-    }
-    0.0
+/// Whether the clients are drawn in the panels of their sites.
+pub(super) fn fit_sites(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> bool {
+    shelves_in_sites(state, frame, rows, sites).is_some()
 }
 
-/// Draws each client below the rows in its site, or left of the sites if it has none; `None` if they do not all fit.
-fn within_sites(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    frame: Frame,
-    rows: Rect,
-    sites: &[Rect],
-) -> Option<()> {
-    let outside = Rect { w: sites.first()?.x - rows.x - 18.0, ..rows };
-    let mut places: Vec<(Rect, Vec<Card>)> =
-        sites.iter().chain([&outside]).map(|it| (*it, Vec::new())).collect();
-    let most = fitting_below(frame);
-    (state.view.producers.len() + state.view.consumers.len() <= most).then_some(())?;
-    for mut card in cards(state, canvas, (most, most), true).into_iter().flatten() {
-        let site = state.view.sites.iter().position(|site| site.nodes.contains(&card.id));
-        let (span, cards) = &mut places[site.unwrap_or(sites.len())];
-        card.names.drain(..card.names.len() - 1);
-        cards.push(card);
-        (cards.len() as f64 * (WIDTH_BELOW.0 + GAP) <= span.w + GAP).then_some(())?;
+/// A shelf in each site and one left of them for clients without a site, if all clients fit there.
+fn shelves_in_sites(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> Option<Vec<Shelf>> {
+    if !have_sites(state) {
+        return None;
     }
-    canvas.grid_mut().floor = Some(rows.bottom() + floor(frame) / 2.0);
-    for (span, cards) in places {
+    let outside = Rect { w: (sites.first()?.x - rows.x - space::WIDE).max(0.0), ..rows };
+    let names = state.view.sites.iter().map(|site| Some(site.name));
+    let mut shelves = Vec::new();
+    for (name, span) in names.zip(sites).chain([(None, &outside)]) {
+        let mut clients = sides(state).concat();
+        clients.retain(|client| state.view.site_of(client.id).map(|site| site.name) == name);
+        if extent(clients.len(), MIN_WIDTH, GAP) > span.w {
+            return None;
+        }
+        let area = Rect { w: extent(clients.len(), MAX_WIDTH, GAP).min(span.w), ..*span };
         // On a phone the titles of the rows lie across the sites.
-        let bus = if span.x > sites[0].x { span.x - 7.0 } else { canvas.grid_mut().buses.0 };
-        canvas
-            .grid_mut()
-            .site_buses
-            .extend(cards.iter().filter(|_| !frame.narrow).map(|card| (card.id, bus)));
-        let w = ((span.w + GAP) / cards.len().max(1) as f64 - GAP).min(WIDTH_BELOW.1);
-        side_by_side(
-            state,
-            canvas,
-            &cards,
-            Rect::new(span.x, rows.bottom() + floor(frame), w, HEIGHT),
-            span.right(),
+        let site_bus =
+            (name.is_some() && !frame.is_narrow).then_some(span.x - frame.spacing.site_padding / 2.0);
+        shelves.push(Shelf { clients, area, omitted: 0, site_bus });
+    }
+    Some(shelves)
+}
+
+/// A shelf of producers and one of consumers, each as near to its bus as the other allows.
+fn shelves_by_kind(state: &State<'_>, frame: Frame, rows: Rect) -> Vec<Shelf> {
+    let [producers, consumers] = sides(state);
+    let content = frame.content();
+    let total = producers.len() + consumers.len();
+    let is_crowded = extent(total, MIN_WIDTH, GAP) > content.w;
+    let count_width = |side: &[Client]| if is_crowded && side.len() > 1 { COUNT_WIDTH } else { 0.0 };
+    let width = content.w - count_width(&producers) - count_width(&consumers);
+    let shown = (((width + GAP) / (MIN_WIDTH + GAP)) as usize).max(2).min(total);
+    let card_width = ((width + GAP) / shown.max(1) as f64 - GAP).min(MAX_WIDTH);
+    let left_count = producers.len().min((shown / 2).max(shown.saturating_sub(consumers.len())));
+    let right_count = shown - left_count;
+    let spare = width - extent(shown, card_width, GAP);
+    let mut line = content.inset((rows.x - content.x).min(spare / 2.0), 0.0);
+    line.cut_right(count_width(&consumers));
+    let shelf = |all: Vec<Client>, count: usize, area: Rect| Shelf {
+        omitted: all.len() - count,
+        clients: pick(state, all, count),
+        area,
+        site_bus: None,
+    };
+    vec![
+        shelf(producers, left_count, line.cut_left(extent(left_count, card_width, GAP))),
+        shelf(consumers, right_count, line.cut_right(extent(right_count, card_width, GAP))),
+    ]
+}
+
+/// The height that the clients need below the rows, with their gutter and their slots.
+pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> f64 {
+    let shelves =
+        shelves_in_sites(state, frame, rows, sites).unwrap_or_else(|| shelves_by_kind(state, frame, rows));
+    let has_groups = state.view.consumers.iter().any(|client| client.group.is_some());
+    let caption = if has_groups { CAPTION } else { 0.0 };
+    let heights = shelves.iter().flat_map(Shelf::cards).map(|(_, card)| {
+        frame.spacing.gutter + client::height(1) + slot::overhang(slot::height(frame, card.w)).max(caption)
+    });
+    heights.fold(0.0, f64::max) + space::HAIR
+}
+
+/// Draws the clients below `rows`, within the columns of their `sites` if all fit there.
+pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, sites: &[Rect]) {
+    let frame = drawing.frame;
+    let in_sites = shelves_in_sites(state, frame, rows, sites);
+    let detail = Detail { lines: 1, names_site: in_sites.is_none() };
+    for mut shelf in in_sites.unwrap_or_else(|| shelves_by_kind(state, frame, rows)) {
+        shelf.area.y = rows.bottom() + frame.spacing.gutter;
+        shelf.area.h = client::height(detail.lines);
+        for (Client { id, group }, card) in shelf.cards() {
+            let bus = shelf.site_bus.unwrap_or(bus(frame, rows, id));
+            draw_card(state, drawing, id, ClientPort { card, bus, is_below: true }, detail);
+            if let Some(group) = group {
+                let line = Rect { y: card.bottom() + space::HAIR, h: CAPTION, ..card };
+                let name = group_name(state, &mut drawing.canvas, group, line);
+                drawing.canvas.add_idle(id, vec![name]);
+            }
+        }
+        draw_omitted(
+            &mut drawing.canvas,
+            shelf.omitted,
+            Rect { x: shelf.area.right(), w: COUNT_WIDTH, ..shelf.area },
         );
     }
-    Some(())
 }
 
-/// Draws cards from `first` to the right, with the names of their groups below them and left of `free`.
-fn side_by_side(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    cards: &[Card],
-    mut first: Rect,
-    free: f64,
+/// The least height of rows that have clients beside them.
+pub(super) fn min_height_beside(state: &State<'_>, frame: Frame) -> f64 {
+    sides(state)
+        .iter()
+        .map(|side| column_height(frame, side, side.len().min(1), USUAL_LINES))
+        .fold(0.0, f64::max)
+}
+
+/// The space below a card beside the rows.
+fn gap_beside(frame: Frame) -> f64 {
+    if frame.slots == Slots::None {
+        GAP
+    } else {
+        slot::overhang(slot::height(frame, WIDTH_BESIDE)) + space::TIGHT
+    }
+}
+
+/// The height of any `count` of these clients, one below the other.
+fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize) -> f64 {
+    let groups = distinct(all.iter().filter_map(|client| client.group)).len();
+    let captions = groups.min(count) + usize::from(count < all.len());
+    count as f64 * (client::height(lines) + gap_beside(frame)) + captions as f64 * CAPTION
+}
+
+pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
+    let [producers, consumers] = sides(state);
+    let mut area = rows.inset(-drawing.frame.spacing.bus - WIDTH_BESIDE, 0.0);
+    // A count and what is waiting take two lines. A transaction or a real client's reply takes a third.
+    let has_more =
+        state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
+    draw_column(
+        state,
+        drawing,
+        producers,
+        rows,
+        area.cut_left(WIDTH_BESIDE),
+        USUAL_LINES + usize::from(has_more),
+    );
+    draw_column(state, drawing, consumers, rows, area.cut_right(WIDTH_BESIDE), USUAL_LINES);
+}
+
+fn draw_column(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    all: Vec<Client>,
+    rows: Rect,
+    area: Rect,
+    max_lines: usize,
 ) {
-    for members in cards.chunk_by(|a, b| a.group == b.group) {
-        let width = (members.len() as f64 * (first.w + GAP) - GAP).min(free - first.x);
-        if let Some(name) = members[0].group {
-            group(state, canvas, name, Rect::new(first.x, first.bottom(), width, CAPTION));
+    let frame = drawing.frame;
+    let height = |count, lines| column_height(frame, &all, count, lines);
+    let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
+    let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);
+    let mut rest = Rect::around(area.middle(), area.w, height(count, lines));
+    draw_omitted(&mut drawing.canvas, all.len() - count, rest.cut_bottom(CAPTION));
+    for members in pick(state, all, count).chunk_by(|a, b| a.group == b.group) {
+        if let Some(group) = members[0].group {
+            let name = group_name(state, &mut drawing.canvas, group, rest.cut_top(CAPTION));
+            drawing.canvas.add(format!("group {group}"), Layer::Body, None, vec![name]);
         }
         for member in members {
-            card(state, canvas, member, first);
-            first.x += first.w + GAP;
+            let card = rest.cut_top(client::height(lines));
+            rest.cut_top(gap_beside(frame));
+            let port = ClientPort { card, bus: bus(frame, rows, member.id), is_below: false };
+            draw_card(state, drawing, member.id, port, Detail { lines, names_site: true });
         }
     }
 }
 
-fn beside(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, frame: Frame, rows: Rect) {
-    let view = state.view;
-    let mut groups: Vec<Text> = view.consumers.iter().filter_map(|it| it.group).collect();
-    sort::by_key(&mut groups, |it| *it);
-    groups.dedup();
-    let fitting = |count: usize, groups: usize| {
-        let height = |shown: usize| {
-            shown as f64 * (HEIGHT + GAP) + (groups.min(shown) + usize::from(shown < count)) as f64 * CAPTION
-        };
-        (1..=count).rfind(|shown| height(*shown) <= rows.h + GAP).unwrap_or(1)
-    };
-    let most = (fitting(view.producers.len(), 0), fitting(view.consumers.len(), groups.len()));
-    let is_brief = most.0 as f64 * (HEIGHT + LINE + GAP) > rows.h;
-    let sides = [
-        (rows.x - frame.bus() - WIDTH - 2.0, view.producers.len()),
-        (rows.right() + frame.bus() + 2.0, view.consumers.len()),
-    ];
-    for (cards, (x, count)) in cards(state, canvas, most, is_brief).into_iter().zip(sides) {
-        let groups = cards.chunk_by(|a, b| a.group == b.group).filter(|it| it[0].group.is_some()).count();
-        let (shown, captions) =
-            (cards.len() as f64, (groups + usize::from(cards.len() < count)) as f64 * CAPTION);
-        // A count and what is waiting take two lines. A transaction or a real client's reply takes a third.
-        let has_more = view.producers.iter().any(|it| it.transaction.is_some() || it.outside.is_some());
-        let most = if has_more && x < rows.x { 2.0 } else { 1.0 };
-        let extra = (((rows.h + GAP - captions) / shown - GAP - HEIGHT) / LINE).floor().clamp(0.0, most);
-        let height = HEIGHT + extra * LINE + 2.0;
-        let mut y = rows.middle().y - (shown * (height + GAP) - GAP + captions) / 2.0;
-        for members in cards.chunk_by(|a, b| a.group == b.group) {
-            if let Some(name) = members[0].group {
-                group(state, canvas, name, Rect::new(x, y, WIDTH, CAPTION));
-                y += CAPTION;
-            }
-            for member in members {
-                card(state, canvas, member, Rect::new(x, y, WIDTH, height));
-                y += height + GAP;
-            }
-        }
-        more(canvas, count - cards.len(), Rect::new(x, y - GAP, WIDTH, CAPTION));
-    }
-}
-
-fn below(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, frame: Frame, top: f64) {
-    let (view, fitting) = (state.view, fitting_below(frame));
-    let producers = view.producers.len().min((fitting / 2).max(fitting.saturating_sub(view.consumers.len())));
-    let [producers, consumers] = cards(state, canvas, (producers, fitting - producers), true);
-    let (left, room) = (frame.margin(), frame.width - 2.0 * frame.margin());
-    let width = ((room + GAP) / (producers.len() + consumers.len()).max(1) as f64 - GAP).min(WIDTH_BELOW.1);
-    let (buses, y) = (canvas.grid_mut().buses, top + floor(frame));
-    canvas.grid_mut().floor = Some(top + floor(frame) / 2.0);
-    // Each side is as near to its bus as the other side allows.
-    let spare = (room + GAP - (producers.len() + consumers.len()) as f64 * (width + GAP)) / 2.0;
-    let inset = (buses.0 - left).clamp(0.0, spare.max(0.0));
-    let starts = [left + inset, left + room + GAP - inset - consumers.len() as f64 * (width + GAP)];
-    for ((cards, count), x) in
-        [(producers, view.producers.len()), (consumers, view.consumers.len())].into_iter().zip(starts)
-    {
-        let (left_out, end) = (count - cards.len(), x + cards.len() as f64 * (width + GAP) - GAP);
-        let free = if left_out > 0 { end - 36.0 } else { end };
-        side_by_side(state, canvas, &cards, Rect::new(x, y, width, HEIGHT), free);
-        more(canvas, left_out, Rect::new(free, y + HEIGHT, 36.0, CAPTION));
-    }
+fn draw_card(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, port: ClientPort, detail: Detail) {
+    client::draw(state, drawing, id, port.card, detail);
+    slot::hang(drawing, id, port.card, slot::height(drawing.frame, port.card.w));
+    drawing.grid.clients.push((id, port));
 }
 
 /// Says how many clients are left out.
-fn more(canvas: &mut Canvas<'_>, count: usize, line: Rect) {
+fn draw_omitted(canvas: &mut Canvas<'_>, count: usize, mut line: Rect) {
     if count > 0 {
+        line.cut_left(space::TIGHT);
         let phrase = Phrase::new([canvas.count("cluster.more", count), format!("+{count}")], Paint::Quiet);
-        let text = phrase.small(line.at(0.0, 0.5).by(4.0, 0.0), line.w - 4.0);
-        canvas.add(format!("more {}", line.x), Layer::Body, None, vec![text]);
+        canvas.add(format!("more {}", line.x), Layer::Body, None, vec![phrase.regular(line)]);
     }
 }
 
-fn group(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, name: Text, line: Rect) {
-    let is_rebalancing =
-        describe::coordinated(state.view, name).is_some_and(|it| !["Stable", "Empty"].contains(&it.state));
-    let titles = [canvas.count("group", name), name.to_string()];
-    let busy = |title: &String| {
-        canvas.tell("named", &[("node", title.clone()), ("label", canvas.say("cluster.rebalancing"))])
-    };
-    let texts = titles.iter().filter(|_| is_rebalancing).map(busy).chain(titles.clone());
-    let phrase = Phrase::new(texts, if is_rebalancing { Paint::Lead } else { Paint::Consumer });
-    let text = phrase.small(line.at(0.0, 0.5).by(4.0, 0.0), line.w - 4.0);
-    canvas.target(
-        Hit::Group(name),
-        text.text_area().unwrap_or(line).grow(3.0),
-        describe::group(canvas, state.view, name),
-    );
-    canvas.add(format!("group {name}"), Layer::Body, None, vec![text]);
-}
-
-fn card(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, card: &Card, area: Rect) {
-    let (id, corner, room) = (card.id, area.at(0.0, 0.0).by(9.0, 14.0), area.w - 12.0);
-    let paint = if card.health == Health::Up { parts::tone(id) } else { Paint::Quiet };
-    let mut shapes = vec![
-        parts::body(area, parts::condition(canvas, Some(card.id), card.health).0),
-        Phrase { texts: card.names.clone(), paint }.shape(corner, room, NAME, true),
-    ];
-    for place in 0..((area.h - HEIGHT) / LINE) as usize + 1 {
-        let at = Point::new(corner.x, corner.y + LINE * (place + 1) as f64);
-        shapes.push(
-            card.lines
-                .get(place)
-                .map_or_else(|| Phrase::new([], Paint::Quiet).small(at, room), |it| it.small(at, room)),
-        );
+/// A group's name, which is a target where it first appears.
+fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, mut line: Rect) -> Shape {
+    let mut phrase = Phrase::new([canvas.count("group", name), name.to_string()], Paint::Consumer);
+    if describe::coordinated(state.view, name)
+        .is_some_and(|group| !["Stable", "Empty"].contains(&group.state))
+    {
+        let busy = |title: &String| {
+            canvas.tell("named", &[("node", title.clone()), ("label", canvas.say("cluster.rebalancing"))])
+        };
+        phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::Lead);
     }
-    canvas.add(id.to_string(), Layer::Body, Some(id), shapes);
-    canvas.anchors.push(Anchor { place: id.into(), area, outline: Outline::Card });
-    canvas.grid_mut().clients.push((id, area));
-    canvas.target(Hit::Node(id), area, card.description.clone());
-    let held = holdup(state.scene, canvas, (id, card.health));
-    bar(canvas, id, area, held.as_ref());
+    line.cut_left(space::TIGHT);
+    let text = phrase.regular(line);
+    if canvas.picture.targets.iter().all(|target| target.hit != Hit::Group(name)) {
+        let area = text.text_area().unwrap_or(line).grow(space::TIGHT);
+        canvas.target(Hit::Group(name), area, describe::group(canvas, state.view, name));
+    }
+    text
 }

@@ -1,6 +1,6 @@
 //! What a screen reader says about each thing in the scene. The page also shows it as a tooltip.
 
-use super::Phrase;
+use super::phrase::Phrase;
 use crate::canvas::Canvas;
 use crate::parts;
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
@@ -41,12 +41,15 @@ fn offsets(canvas: &Canvas<'_>, log: &LogView) -> [(&'static str, String); 2] {
 fn quorum_member(
     canvas: &Canvas<'_>,
     key: &str,
-    (id, health, role): (NodeId, Health, impl Key),
+    id: NodeId,
+    health: Health,
+    role: impl Key,
     epoch: String,
     log: &LogView,
 ) -> String {
     let [end, hw] = offsets(canvas, log);
-    let (health, role) = (named(canvas, "health", health), named(canvas, "role", role));
+    let health = named(canvas, "health", health);
+    let role = named(canvas, "role", role);
     text(
         canvas,
         key,
@@ -58,7 +61,9 @@ pub(super) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String
     let state = quorum_member(
         canvas,
         "say.controller",
-        (server.id, server.health, server.role),
+        server.id,
+        server.health,
+        server.role,
         server.epoch.to_string(),
         &server.log,
     );
@@ -73,7 +78,9 @@ pub(super) fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> String {
     quorum_member(
         canvas,
         "say.zookeeper",
-        (server.id, server.health, server.role),
+        server.id,
+        server.health,
+        server.role,
         server.epoch.to_string(),
         &server.log,
     )
@@ -94,7 +101,8 @@ pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) 
     ];
     let is_raft = canvas.stage.words.mode.replication() == kraftscope_core::mode::ReplicationPlane::Raft;
     let proposed = row.copies.iter().find_map(|copy| copy.pending_isr);
-    let proposed = proposed.map(|it| text(canvas, "say.asked", &[("isr", numbers(canvas, &it.proposed))]));
+    let proposed =
+        proposed.map(|pending| text(canvas, "say.asked", &[("isr", numbers(canvas, &pending.proposed))]));
     let key = if is_raft { "say.raft.partition" } else { "say.partition" };
     join([text(canvas, key, &args).as_str(), status, proposed.as_deref().unwrap_or("")])
 }
@@ -147,7 +155,7 @@ pub(super) fn producer(canvas: &Canvas<'_>, producer: &ProducerView, lines: &[Ph
 pub(super) fn consumer(canvas: &Canvas<'_>, consumer: &ConsumerView, lines: &[Phrase]) -> String {
     let membership = consumer.membership.iter().map(|own| {
         let owned: Vec<String> =
-            own.owned.iter().take(12).map(|it| canvas.stage.words.partition(*it)).collect();
+            own.owned.iter().take(12).map(|partition| canvas.stage.words.partition(*partition)).collect();
         let args = [
             ("group", own.group.to_string()),
             ("phase", named(canvas, "group.phase", own.phase)),
@@ -164,7 +172,7 @@ pub(super) fn coordinated(view: &ClusterView, name: Text) -> Option<&GroupView> 
     let leads = |group: &GroupView| {
         view.partitions
             .iter()
-            .any(|it| it.partition == group.partition && it.leader == Some(group.coordinator))
+            .any(|row| row.partition == group.partition && row.leader == Some(group.coordinator))
     };
     view.groups.iter().find(|group| group.group == name && leads(group))
 }
@@ -190,22 +198,21 @@ pub(super) fn group(canvas: &Canvas<'_>, view: &ClusterView, name: Text) -> Stri
 /// What a rebalance is waiting for.
 fn waits_for(canvas: &Canvas<'_>, group: &GroupView) -> Option<String> {
     let waiting = |key: &str, is_late: &dyn Fn(&GroupMemberView) -> bool| {
-        let name = |it: &GroupMemberView| {
-            it.node().map_or_else(|| it.member.to_string(), |node| canvas.stage.words.node(node))
+        let name = |member: &GroupMemberView| {
+            member.node().map_or_else(|| member.member.to_string(), |node| canvas.stage.words.node(node))
         };
-        let late: Vec<String> = group.members.iter().filter(|it| is_late(it)).map(name).collect();
+        let late: Vec<String> = group.members.iter().filter(|member| is_late(member)).map(name).collect();
         let args = [("members", late.join(", ")), ("n", group.epoch.to_string())];
         (!late.is_empty()).then(|| text(canvas, &format!("group.waits.{key}"), &args))
     };
     match (group.state, group.protocol) {
-        ("PreparingRebalance", _) => {
-            waiting("join", &|it| it.state != "joins").or_else(|| Some(text(canvas, "group.waits.more", &[])))
-        }
-        ("CompletingRebalance", _) => waiting("share", &|it| it.leader && it.state != "syncs")
+        ("PreparingRebalance", _) => waiting("join", &|member| member.state != "joins")
+            .or_else(|| Some(text(canvas, "group.waits.more", &[]))),
+        ("CompletingRebalance", _) => waiting("share", &|member| member.leader && member.state != "syncs")
             .or_else(|| Some(text(canvas, "group.waits.log", &[]))),
-        (_, "consumer") => waiting("revoke", &|it| it.state == "UNREVOKED_PARTITIONS")
-            .or_else(|| waiting("release", &|it| it.state == "UNRELEASED_PARTITIONS"))
-            .or_else(|| waiting("epoch", &|it| it.epoch != Some(group.epoch))),
+        (_, "consumer") => waiting("revoke", &|member| member.state == "UNREVOKED_PARTITIONS")
+            .or_else(|| waiting("release", &|member| member.state == "UNRELEASED_PARTITIONS"))
+            .or_else(|| waiting("epoch", &|member| member.epoch != Some(group.epoch))),
         _ => None,
     }
 }
@@ -231,10 +238,13 @@ pub(super) fn timer(canvas: &Canvas<'_>, timer: &TimerView) -> String {
     )
 }
 
+pub(super) fn flight_name(canvas: &Canvas<'_>, flight: &FlightView) -> String {
+    if flight.request { flight.api.to_owned() } else { canvas.count("cluster.response", flight.api) }
+}
+
 pub(super) fn flight(canvas: &Canvas<'_>, flight: &FlightView) -> String {
     let words = canvas.stage.words;
-    let name =
-        if flight.request { flight.api.to_owned() } else { canvas.count("cluster.response", flight.api) };
+    let name = flight_name(canvas, flight);
     let route = canvas.tell(
         "cluster.message",
         &[("name", name), ("a", words.node(flight.from)), ("b", words.node(flight.to))],

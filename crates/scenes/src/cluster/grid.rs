@@ -1,191 +1,201 @@
-//! Where things are in the Cluster scene, and the lanes that messages take between them.
+//! The tracks of the Cluster scene.
+//!
+//! A message about a partition runs in the gutter above that row, and any other in the lane below the control plane.
+//! A client reaches both over a vertical bus. Each of these has one track for requests and one for responses.
 
+use super::frame::Frame;
+use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
+use crate::layout::space;
+use crate::place::{Place, Replica};
+use crate::script::{Load, Script};
+use crate::tracks::{Delivery, Route, SIGN, Shipment, Track, Tracks, Trip};
+use kraftscope_core::id::{NodeId, NodeKind, Offset};
 
-/// How far the lanes of the two directions are from the middle of a gutter.
-pub(super) const SIDE: f64 = 5.0;
+/// The least height of the lane.
+pub(super) const LANE: f64 = 30.0;
+/// From the edge of a card to the nearest track, so that a sign does not touch the card.
+const CLEARANCE: f64 = SIGN / 2.0 + 1.0;
+/// From a card's port for requests to its port for responses.
+const PORT_GAP: f64 = SIGN + space::TIGHT;
 
-/// A row that shows its records.
-#[derive(Clone, Debug)]
-pub(super) struct OpenRow {
-    pub(super) partition: TopicPartition,
-    /// The middle of the gutter above it.
-    pub(super) gutter: f64,
-    pub(super) cells: Vec<(NodeId, Rect)>,
+/// How a client is connected.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ClientPort {
+    pub(super) card: Rect,
+    /// The x of its bus.
+    pub(super) bus: f64,
+    /// Whether it is below the rows, and reaches its bus over a gutter of its own.
+    pub(super) is_below: bool,
 }
 
-/// The places and lanes of the scene.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Grid {
-    /// The strip at the bottom.
-    pub(crate) strip: Rect,
-    /// The line below it, if there is room for one.
-    pub(super) legend: Option<Rect>,
-    /// The greatest width of a travelling record.
-    pub(super) token: f64,
-    /// The control plane.
-    pub(super) band: Rect,
-    /// The horizontal lane below the band, if there is room for one.
-    pub(super) lane: Option<f64>,
-    pub(super) servers: Vec<(NodeId, Rect)>,
-    /// The point at which heartbeats reach the active controller.
-    pub(super) active: Option<Point>,
-    /// The point at which each broker's header meets its vertical lane. Tiles have no such lanes.
+/// The ports of everything that is drawn.
+#[derive(Debug)]
+pub(super) struct Grid {
+    frame: Frame,
+    /// The bottom edge of the control plane, if there is a lane below it.
+    pub(super) lane_top: Option<f64>,
+    /// Whether the buses extend up to the lane.
+    pub(super) has_long_buses: bool,
+    /// The active controller.
+    pub(super) active: Option<NodeId>,
+    /// The ports of servers and brokers on the lane.
     pub(super) ports: Vec<(NodeId, Point)>,
-    pub(super) rows: Vec<OpenRow>,
-    /// The replicas in thin rows.
-    pub(super) thin_cells: Vec<((TopicPartition, NodeId), Rect)>,
-    pub(super) clients: Vec<(NodeId, Rect)>,
-    /// The vertical lanes of the producers and of the consumers.
-    pub(super) buses: (f64, f64),
-    /// The vertical lane of each client that is drawn in a site, so that its messages stay in that site.
-    pub(super) site_buses: Vec<(NodeId, f64)>,
-    /// The horizontal lane above the clients, if they are below the rows.
-    pub(super) floor: Option<f64>,
-    /// The signs that the legend has to explain.
-    pub(super) signs: Vec<super::legend::Entry>,
+    /// The ports of the replicas that show their records.
+    pub(super) replicas: Vec<(Replica, Point)>,
+    pub(super) clients: Vec<(NodeId, ClientPort)>,
+    /// The record that each trip of the beat carries. Its arrow points at that record.
+    loads: Vec<(Trip, Offset)>,
 }
 
-fn find<T: Copy>(all: &[(NodeId, T)], node: NodeId) -> Option<T> {
-    all.iter().find(|(id, _)| *id == node).map(|(_, place)| *place)
+/// A port, and the y of the horizontal track that it is connected to.
+#[derive(Clone, Copy)]
+struct Junction {
+    port: Point,
+    y: f64,
 }
 
-/// From `from` to the lane at `y`, along it, and on to `to`.
-fn across(from: Point, y: f64, to: Point) -> Curve {
-    Curve::bends(&[from, Point::new(from.x, y), Point::new(to.x, y), to])
+impl Junction {
+    fn points(self) -> Vec<Point> {
+        vec![self.port, Point::new(self.port.x, self.y)]
+    }
 }
 
-/// The same, on the side of the lane that belongs to its direction, so that a response does not hide its request.
-fn on_own_side(from: Point, y: f64, to: Point) -> Curve {
-    let side = if from.x < to.x { SIDE } else { -SIDE };
-    across(from.by(side, 0.0), y + side * (from.y - y).signum(), to.by(-side, 0.0))
+fn find<K: PartialEq, V: Copy>(entries: &[(K, V)], key: K) -> Option<V> {
+    entries.iter().find(|entry| entry.0 == key).map(|entry| entry.1)
+}
+
+/// How far the track is beside the one for requests.
+fn shift(track: Track, distance: f64) -> f64 {
+    if track == Track::Response { distance } else { 0.0 }
 }
 
 impl Grid {
-    pub(super) fn new(strip: Rect, token: f64) -> Grid {
-        Grid { strip, token, ..Grid::default() }
-    }
-
-    fn row(&self, partition: TopicPartition) -> Option<&OpenRow> {
-        self.rows.iter().find(|row| row.partition == partition)
-    }
-
-    /// Whether this replica is in a row that shows its records.
-    pub(crate) fn is_open(&self, partition: TopicPartition, broker: NodeId) -> bool {
-        self.row(partition).is_some_and(|row| find(&row.cells, broker).is_some())
-    }
-
-    /// The cells of a replica: the one with its records, and then the thin one.
-    pub(crate) fn replica(
-        &self,
-        partition: TopicPartition,
-        broker: NodeId,
-    ) -> impl Iterator<Item = Rect> + use<> {
-        let thin = self.thin_cells.iter().find(|(id, _)| *id == (partition, broker)).map(|(_, area)| *area);
-        self.row(partition).and_then(|row| find(&row.cells, broker)).into_iter().chain(thin)
-    }
-
-    /// The way of a message. One about a `partition` travels in the gutter of that row, which has to be open.
-    pub(crate) fn route(
-        &self,
-        (from, to): (NodeId, NodeId),
-        partition: Option<TopicPartition>,
-    ) -> Option<Curve> {
-        let lane = |broker: NodeId| match partition {
-            Some(partition) => {
-                let row = self.row(partition)?;
-                Some((find(&row.cells, broker)?.at(0.0, 0.0).by(17.0, 0.0), row.gutter))
-            }
-            None => find(&self.ports, broker).zip(self.lane),
-        };
-        match (from.kind(), to.kind()) {
-            _ if from == to => None,
-            (NodeKind::Broker, NodeKind::Broker) => {
-                let ((start, y), (end, _)) = (lane(from)?, lane(to)?);
-                Some(on_own_side(start, y, end))
-            }
-            (NodeKind::Broker, _) => self.route((to, from), partition).map(Curve::reversed),
-            (_, NodeKind::Broker) if from.is_client() => {
-                lane(to).and_then(|(end, y)| self.via_bus(from, y, end, 0.0))
-            }
-            (_, NodeKind::Broker) => match find(&self.servers, from) {
-                Some(server) if from.kind() == NodeKind::Controller => {
-                    let (end, y) = find(&self.ports, to).zip(self.lane)?;
-                    let is_above = (server.x + 16.0..server.right() - 16.0).contains(&end.x);
-                    let x = if is_above { end.x } else { server.middle().x };
-                    Some(across(Point::new(x, server.bottom()), y, end))
-                }
-                // The scene does not say which server a broker's ZooKeeper session is with.
-                _ => self.heartbeat(to).map(Curve::reversed),
-            },
-            _ => {
-                let [start, end] = [from, to].map(|node| Some(find(&self.servers, node)?.at(0.5, 1.0)));
-                Some(on_own_side(start?, self.lane?, end?))
-            }
+    pub(super) fn new(frame: Frame, script: &Script) -> Grid {
+        let loads = script.transfers.iter().filter_map(|transfer| {
+            let Load::Record { cell, .. } = &transfer.load else { return None };
+            Some((transfer.trip, cell.offset))
+        });
+        Grid {
+            frame,
+            lane_top: None,
+            has_long_buses: false,
+            active: None,
+            ports: Vec::new(),
+            replicas: Vec::new(),
+            clients: Vec::new(),
+            loads: loads.collect(),
         }
     }
 
-    /// The way of a broker's heartbeats: to the active controller, or else straight up to the control plane.
-    pub(super) fn heartbeat(&self, broker: NodeId) -> Option<Curve> {
-        match self.active.zip(self.lane) {
-            Some((active, y)) => Some(across(find(&self.ports, broker)?, y, active)),
-            None => self.riser(broker),
+    /// The line from a port to the lane or, if there is no active controller, on to the control plane.
+    pub(super) fn riser(&self, node: NodeId) -> Option<Curve> {
+        let Junction { port, y } = self.on_lane(node, Track::Request)?;
+        let top = if self.active.is_some() { y } else { self.lane_top? };
+        Some(Curve::bends(&[port, Point::new(port.x, top)]))
+    }
+
+    fn on_lane(&self, node: NodeId, track: Track) -> Option<Junction> {
+        let port = find(&self.ports, node)?.by(shift(track, PORT_GAP), 0.0);
+        Some(Junction { port, y: self.lane_top? + space::NORMAL + shift(track, space::NORMAL) })
+    }
+
+    /// The junction of a port on a card's top edge with the gutter above it.
+    fn above(&self, port: Point, track: Track) -> Junction {
+        let y = port.y - CLEARANCE - shift(track, self.frame.spacing.gutter - 2.0 * CLEARANCE);
+        Junction { port: port.by(shift(track, PORT_GAP), 0.0), y }
+    }
+
+    fn on_gutter(&self, canvas: &Canvas<'_>, replica: Replica, trip: Trip) -> Option<Junction> {
+        let port = find(&self.replicas, replica)?;
+        let Some(offset) = find(&self.loads, trip) else { return Some(self.above(port, trip.track)) };
+        // A record is larger than a sign, so it always takes the outer track.
+        let mut junction = self.above(port, Track::Response);
+        if let Some(cell) = canvas.cell(replica, offset) {
+            junction.port.x = cell.middle().x;
         }
+        Some(junction)
     }
 
-    /// The vertical part of that way.
-    pub(super) fn riser(&self, broker: NodeId) -> Option<Curve> {
-        let port = find(&self.ports, broker)?;
-        Some(Curve::bends(&[
-            port,
-            Point::new(port.x, self.active.and(self.lane).unwrap_or(self.band.bottom())),
-        ]))
-    }
-
-    /// The way from a client to `end`, which is below the lane at `y`. It starts `clearance` away from the client.
-    fn via_bus(&self, client: NodeId, y: f64, end: Point, clearance: f64) -> Option<Curve> {
-        let card = find(&self.clients, client)?;
-        let is_left = client.kind() == NodeKind::Producer;
-        let bus = find(&self.site_buses, client).unwrap_or(if is_left { self.buses.0 } else { self.buses.1 });
-        let rest = [Point::new(bus, y), Point::new(end.x, y), end];
-        let start = match self.floor {
-            Some(floor) => {
-                let top = card.at(0.5, 0.0).by(0.0, -clearance.min(card.y - floor));
-                vec![top, Point::new(top.x, floor), Point::new(bus, floor)]
-            }
-            None => {
-                let edge = if is_left {
-                    card.at(1.0, 0.5).by(clearance, 0.0)
-                } else {
-                    card.at(0.0, 0.5).by(-clearance, 0.0)
-                };
-                vec![edge, Point::new(bus, edge.y)]
-            }
+    /// The corners from a client to the horizontal track at `y`.
+    fn via_bus(&self, client: NodeId, y: f64, track: Track) -> Option<Vec<Point>> {
+        let ClientPort { card, bus, is_below } = find(&self.clients, client)?;
+        let mut points = if is_below {
+            self.above(card.at(0.5, 0.0), track).points()
+        } else {
+            vec![card.nearest(Point::new(bus, card.middle().y + shift(track, space::LOOSE)))]
         };
-        Some(Curve::bends(&[start.as_slice(), &rest].concat()))
+        let start = *points.last()?;
+        points.extend([Point::new(bus, start.y), Point::new(bus, y)]);
+        Some(points)
     }
 
-    /// The way of a record from a client to its place in a log.
-    pub(crate) fn delivery(&self, client: NodeId, partition: TopicPartition, slot: Rect) -> Option<Curve> {
-        self.via_bus(client, self.row(partition)?.gutter, slot.middle(), self.token / 2.0)
+    /// The corners from one end of a trip to the horizontal track that it shares with the `other` end.
+    fn half(&self, canvas: &Canvas<'_>, end: Place, other: Place, trip: Trip) -> Option<Vec<Point>> {
+        let on_lane = |place: Place| self.on_lane(place.node()?, trip.track);
+        let is_client = |place: Place| place.node().is_some_and(|node| node.is_client());
+        let to_band = || {
+            let Junction { port, y } = on_lane(other)?;
+            Some(Junction { port: Point::new(port.x, self.lane_top?), y })
+        };
+        let junction = match (end, other) {
+            (Place::Node(client), Place::Replica(replica)) if client.is_client() => {
+                return self.via_bus(client, self.on_gutter(canvas, replica, trip)?.y, trip.track);
+            }
+            (Place::Node(client), _) if client.is_client() && self.has_long_buses => {
+                return self.via_bus(client, on_lane(other)?.y, trip.track);
+            }
+            (Place::Replica(replica), _) if is_client(other) || other.partition().is_some() => {
+                self.on_gutter(canvas, replica, trip)
+            }
+            (Place::Controllers, _) => self.active.map_or_else(to_band, |active| on_lane(active.into())),
+            (Place::ZooKeeper, _) => to_band(),
+            // The scene does not say which server a broker's ZooKeeper session is with.
+            (Place::Node(node), _)
+                if node.kind() == NodeKind::ZooKeeper && other.parent() != end.parent() =>
+            {
+                to_band()
+            }
+            _ => on_lane(end),
+        };
+        junction.map(Junction::points)
     }
 
-    /// The arrow that goes with [`Grid::delivery`].
-    pub(crate) fn delivery_arrow(
-        &self,
-        client: NodeId,
-        partition: TopicPartition,
-        slot: Point,
-    ) -> Option<Curve> {
-        let row = self.row(partition)?;
-        self.via_bus(client, row.gutter, Point::new(slot.x, row.cells.first()?.1.y), 0.0)
+    /// The corners of a trip, of which there are at least four.
+    fn corners(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Vec<Point>> {
+        if trip.from.node() == trip.to.node() {
+            return None;
+        }
+        let mut points = self.half(canvas, trip.from, trip.to, trip)?;
+        points.extend(self.half(canvas, trip.to, trip.from, trip)?.into_iter().rev());
+        Some(points)
+    }
+}
+
+impl Tracks for Grid {
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        // A gutter is too low for both a Fetch and the record that answers it, so that Fetch has only its label.
+        if find(&self.loads, Trip { from: trip.to, to: trip.from, track: Track::Response }).is_some() {
+            return None;
+        }
+        let path = Curve::bends(&self.corners(canvas, trip)?);
+        let share = |leg: (Point, Point)| leg.0.distance(leg.1).min(SIGN) / path.length();
+        Some(Route { path, entry: share(path.legs().next()?), exit: 1.0 - share(path.legs().last()?) })
     }
 
-    /// The way of a record from one replica to another, and the arrow that goes with it.
-    pub(crate) fn copy(&self, partition: TopicPartition, from: Point, to: Point) -> Option<[Curve; 2]> {
-        let row = self.row(partition)?;
-        let top = |at: Point| Some(Point::new(at.x, row.cells.first()?.1.y));
-        Some([across(from, row.gutter, to), across(top(from)?, row.gutter, top(to)?)])
+    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
+        let mut points = self.corners(canvas, shipment.trip)?;
+        // Outside a log, a record stops on the track, so that it does not cover a card's text.
+        let last = points.len() - 1;
+        points[0] = shipment.from_cell.map_or(points[1], |cell| cell.middle());
+        points[last] = shipment.to_cell.map_or(points[last - 1], |cell| cell.middle());
+        let max_width = self.frame.spacing.bus - space::TIGHT;
+        let size = |cell: Rect| {
+            Rect::around(Point::default(), cell.w.min(max_width), max_width.min(2.0 * CLEARANCE))
+        };
+        Some(Delivery {
+            path: Curve::bends(&points),
+            size: shipment.to_cell.or(shipment.from_cell).map(size),
+        })
     }
 }

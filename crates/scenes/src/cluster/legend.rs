@@ -1,17 +1,26 @@
-//! The line at the bottom that explains the signs in the picture.
+//! The line below the picture that explains its signs.
 
 use super::SMALL;
-use crate::canvas::Canvas;
+use super::squares::FOLLOWER_OPACITY;
+use crate::Stage;
+use crate::canvas::{Canvas, NARROW_BELOW};
 use crate::geometry::{Point, Rect};
+use crate::layout::{space, stroke};
 use crate::parts::{CROWN, HEART, TICK};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
+use kraftscope_core::view::CellView;
 
 /// The height of the line.
-pub(super) const HEIGHT: f64 = 24.0;
-/// The width of a sign, and the space after its text.
-const SIGN: f64 = 24.0;
-const GAP: f64 = 20.0;
+pub(super) const HEIGHT: f64 = 28.0;
+/// The width of a sign with the space around it.
+const SIGN_WIDTH: f64 = 28.0;
+/// The sizes of a record, a square and an icon.
+const RECORD: f64 = 17.0;
+const SQUARE: f64 = 12.0;
+const ICON_SCALE: f64 = 0.65;
+/// The space after an entry.
+const GAP: f64 = 16.0;
 
 /// A sign that the picture uses.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -64,66 +73,76 @@ impl Entry {
     }
 
     fn sign(self, at: Point) -> Vec<Shape> {
-        let cell = |paint| Shape::rect(Rect::around(at, 17.0, 17.0), 4.0, paint);
+        let cell = |paint| Shape::rect(Rect::around(at, RECORD, RECORD), space::TIGHT, paint);
         let letter = |text: &str| Shape::text(at, text, SMALL, Paint::Quiet).centred();
         match self {
-            Entry::Icon(icon, paint, _) => vec![Shape::icon(icon, at, 0.65, paint)],
+            Entry::Icon(icon, paint, _) => vec![Shape::icon(icon, at, ICON_SCALE, paint)],
             Entry::Record(epoch) => vec![cell(Paint::Record(epoch)), letter("n")],
-            Entry::Watermark => vec![Shape::rect(Rect::around(at, 2.5, 17.0), 0.0, Paint::Ink)],
+            Entry::Watermark => vec![Shape::rect(Rect::around(at, stroke::MEDIUM, RECORD), 0.0, Paint::Ink)],
             Entry::Uncommitted(epoch) => {
-                vec![cell(Paint::Record(epoch)), cell(Paint::Hatch).edged(Paint::Blue, 1.2)]
+                vec![cell(Paint::Record(epoch)), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
             }
-            Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, 1.5).dashed()],
+            Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, stroke::THIN).dashed()],
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(epoch) => vec![cell(Paint::Record(epoch))],
             Entry::Square { leads } => {
-                vec![Shape::rect(Rect::around(at, 12.0, 12.0), 2.0, Paint::Ok).faded(if leads {
-                    1.0
-                } else {
-                    0.3
-                })]
+                let square = Shape::rect(Rect::around(at, SQUARE, SQUARE), space::HAIR, Paint::Ok);
+                vec![square.faded(if leads { 1.0 } else { FOLLOWER_OPACITY })]
             }
         }
     }
-}
 
-/// Notes that the picture uses this sign.
-pub(super) fn note(canvas: &mut Canvas<'_>, entry: Entry) {
-    let signs = &mut canvas.grid_mut().signs;
-    if signs.iter().all(|known| known.key() != entry.key()) {
-        signs.push(entry);
+    fn width(self, canvas: &Canvas<'_>) -> f64 {
+        SIGN_WIDTH + width_of(&canvas.say(self.key()), SMALL) + GAP
     }
 }
 
-/// Notes that the picture has a record of this leader epoch.
-pub(super) fn note_record(canvas: &mut Canvas<'_>, epoch: u8) {
-    note(canvas, Entry::Record(epoch));
-    note(canvas, Entry::Uncommitted(epoch));
-    if !canvas.grid_mut().signs.contains(&Entry::Record(epoch)) {
-        note(canvas, Entry::Epoch(epoch));
-    }
+/// Whether this kind of stage has a legend. A lesson introduces its signs itself.
+pub(super) fn suits(stage: &Stage<'_>) -> bool {
+    stage.room.0 >= NARROW_BELOW && !stage.viewer.is_pane && stage.hidden.is_empty()
 }
 
-/// Explains as many of the noted signs as fit, if the layout has a line for them.
-pub(super) fn draw(canvas: &mut Canvas<'_>) {
-    let Some(line) = canvas.grid_mut().legend else { return };
-    note(canvas, Entry::Icon(HEART, Paint::Heart, "legend.session"));
-    note(canvas, Entry::Icon(CROWN, Paint::Lead, "leader"));
-    let mut entries = std::mem::take(&mut canvas.grid_mut().signs);
-    // The order does not depend on where a sign was first seen.
-    kraftscope_core::sort::by_key(&mut entries, |it| (it.rank().0, it.key()));
-    let width = |entry: &Entry| SIGN + width_of(&canvas.say(entry.key()), SMALL) + GAP;
-    while entries.iter().map(width).sum::<f64>() > line.w + GAP {
-        entries.remove((0..entries.len()).max_by_key(|place| entries[*place].rank().1).unwrap_or(0));
+/// The signs that the picture uses.
+#[derive(Debug, Default)]
+pub(super) struct Legend {
+    entries: Vec<Entry>,
+}
+
+impl Legend {
+    pub(super) fn note(&mut self, entry: Entry) {
+        if self.entries.iter().all(|known| known.key() != entry.key()) {
+            self.entries.push(entry);
+        }
     }
-    let widths: Vec<f64> = entries.iter().map(width).collect();
-    // The line starts at a fixed place, so that a new entry at its end moves no other.
-    let mut at = line.at(0.0, 0.5);
-    for (entry, width) in entries.into_iter().zip(widths) {
-        let mut shapes = entry.sign(at.by(9.0, 0.0));
-        shapes.push(Shape::text(at.by(SIGN, 0.0), canvas.say(entry.key()), SMALL, Paint::Quiet));
-        // An entry that changes its place fades, because it would pass its neighbours.
-        canvas.add(format!("legend {} {:.0}", entry.key(), at.x), Layer::Body, None, shapes);
-        at.x += width;
+
+    pub(super) fn note_record(&mut self, cell: &CellView) {
+        if cell.record.is_some_and(|record| record.is_no_op()) {
+            return self.note(Entry::NoOp);
+        }
+        let epoch = cell.epoch.0 as u8;
+        self.note(Entry::Record(epoch));
+        self.note(Entry::Uncommitted(epoch));
+        if !self.entries.contains(&Entry::Record(epoch)) {
+            self.note(Entry::Epoch(epoch));
+        }
+    }
+
+    /// Explains as many signs as fit. The line starts at the left, so that a new entry at its end moves no other.
+    pub(super) fn draw(mut self, canvas: &mut Canvas<'_>, mut line: Rect) {
+        self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
+        self.note(Entry::Icon(CROWN, Paint::Lead, "leader"));
+        let mut entries = self.entries;
+        // The order does not depend on where a sign was first seen.
+        kraftscope_core::sort::by_key(&mut entries, |entry| (entry.rank().0, entry.key()));
+        while entries.iter().map(|entry| entry.width(canvas)).sum::<f64>() > line.w + GAP {
+            entries.remove((0..entries.len()).max_by_key(|index| entries[*index].rank().1).unwrap_or(0));
+        }
+        for entry in entries {
+            let mut area = line.cut_left(entry.width(canvas));
+            let mut shapes = entry.sign(area.cut_left(SIGN_WIDTH).middle());
+            shapes.push(Shape::text(area.at(0.0, 0.5), canvas.say(entry.key()), SMALL, Paint::Quiet));
+            // An entry that changes its place fades, because it would pass its neighbours.
+            canvas.add(format!("legend {} {:.0}", entry.key(), area.x), Layer::Body, None, shapes);
+        }
     }
 }

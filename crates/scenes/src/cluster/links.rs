@@ -1,19 +1,24 @@
-//! Links that are cut, slow or lossy.
+//! The wires of the brokers' heartbeats, and links that are cut, slow or lossy.
 
-use super::Phrase;
+use super::Drawing;
+use super::phrase::Phrase;
 use super::state::State;
 use crate::canvas::Canvas;
-use crate::geometry::{Curve, Rect};
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
 use crate::links::cut_sign;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::view::LinkView;
+use crate::tracks::{SIGN, Track, Tracks, Trip};
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::{Health, LinkView};
 
+const WIRE_WIDTH: f64 = 2.0;
+const WIRE_OPACITY: f64 = 0.5;
 /// More lines than this would hide each other, so the processes name their links in words alone.
 const MAX_LINES: usize = 3;
 
 /// The links with a fault that neither end's isolation explains, nor a cut between their sites.
-fn faults<'s>(state: &'s State<'_, '_, '_>) -> impl Iterator<Item = &'s LinkView> {
+fn faults<'s>(state: &'s State<'_>) -> impl Iterator<Item = &'s LinkView> {
     state.view.links.iter().filter(|link| {
         let sites = state.view.site_of(link.from).zip(state.view.site_of(link.to));
         let are_apart = sites.is_some_and(|(one, other)| one.cut_from.contains(&other.name));
@@ -22,7 +27,7 @@ fn faults<'s>(state: &'s State<'_, '_, '_>) -> impl Iterator<Item = &'s LinkView
 }
 
 /// The fault of one of a process's links, in words.
-pub(super) fn fault_of(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, node: NodeId) -> Option<Phrase> {
+pub(super) fn fault_of(state: &State<'_>, canvas: &Canvas<'_>, node: NodeId) -> Option<Phrase> {
     let other = |link: &LinkView| if link.from == node { link.to } else { link.from };
     let is_own = |link: &&LinkView| (link.from == node || link.to == node) && !other(link).is_client();
     let link = faults(state).filter(is_own).min_by_key(|link| !link.cut)?;
@@ -31,45 +36,84 @@ pub(super) fn fault_of(state: &State<'_, '_, '_>, canvas: &Canvas<'_>, node: Nod
         false => (if link.loss > 0 { "lossy" } else { "slow" }, Paint::Lead),
     };
     let brief = canvas.say(&format!("cluster.link.{kind}"));
-    let is_only = faults(state).filter(is_own).all(|it| other(it) == other(link));
+    let is_only = faults(state).filter(is_own).all(|fault| other(fault) == other(link));
     let named = is_only
         .then(|| canvas.count(&format!("cluster.link.{kind}.to"), canvas.stage.words.node(other(link))));
     Some(Phrase::new(named.into_iter().chain([brief]), paint))
 }
 
-pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>) {
-    let Some(grid) = canvas.grid.as_ref().filter(|_| !state.view.links.is_empty()) else { return };
-    let silenced = state.view.brokers.iter().filter(|it| state.is_cut_from_control(it.id));
-    let active =
-        state.view.controllers.iter().find(|it| it.active).map(|it| it.id).or(state.servers().next());
-    let mut lines: Vec<((NodeId, NodeId), Curve)> =
-        silenced.filter_map(|it| Some(((it.id, active?), grid.riser(it.id)?))).collect();
-    let mut pairs: Vec<(NodeId, NodeId)> = Vec::new();
-    for link in faults(state) {
-        let pair = (link.from.min(link.to), link.from.max(link.to));
-        let is_drawn = |(broker, other): (NodeId, NodeId)| {
-            other.kind() != NodeKind::Broker
-                && !other.is_client()
-                && lines.iter().any(|(ends, _)| ends.0 == broker)
-        };
-        if pairs.len() <= MAX_LINES
-            && !pairs.contains(&pair)
-            && !is_drawn(pair)
-            && !is_drawn((pair.1, pair.0))
-        {
-            pairs.push(pair);
+/// The dotted line that routine messages follow.
+pub(super) fn wire(path: Curve, paint: Paint) -> Shape {
+    Shape::curve(path, paint, WIRE_WIDTH).dotted().faded(WIRE_OPACITY)
+}
+
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
+    draw_heartbeat_wires(state, drawing);
+    if state.view.links.is_empty() {
+        return;
+    }
+    let Drawing { canvas, grid, .. } = drawing;
+    let brokers = state.view.brokers.iter().map(|broker| broker.id);
+    let silenced: Vec<NodeId> = brokers.filter(|broker| state.is_cut_from_control(*broker)).collect();
+    for &broker in &silenced {
+        if let Some((server, path)) = grid.active.or(state.servers().next()).zip(grid.riser(broker)) {
+            draw_fault(canvas, broker, server, path, true);
         }
     }
-    if pairs.len() <= MAX_LINES {
-        lines.extend(pairs.into_iter().filter_map(|pair| Some((pair, grid.route(pair, None)?))));
+    let is_drawn =
+        |broker, other| silenced.contains(&broker) && state.servers().any(|server| server == other);
+    let mut pairs = Vec::new();
+    for link in faults(state).filter(|link| !is_drawn(link.from, link.to) && !is_drawn(link.to, link.from)) {
+        let pair = (link.from.min(link.to), link.from.max(link.to));
+        if !pairs.contains(&pair) {
+            pairs.push(pair);
+        }
+        if pairs.len() > MAX_LINES {
+            return;
+        }
     }
-    for ((a, b), way) in lines {
-        let is_cut = state.is_cut(a, b) || state.is_cut_from_control(a);
-        let mut shapes = vec![Shape::curve(way, if is_cut { Paint::Bad } else { Paint::Lead }, 2.0).dashed()];
-        shapes.extend(if is_cut { cut_sign(way.at(0.5)) } else { Vec::new() });
-        canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
-        let ends = [("a", canvas.name(a)), ("b", canvas.name(b))];
-        let label = canvas.tell(if is_cut { "link" } else { "cluster.link" }, &ends);
-        canvas.target(Hit::Link(a, b), Rect::around(way.at(0.5), 24.0, 24.0), label);
+    for (a, b) in pairs {
+        if let Some(route) = grid.route(canvas, Trip { from: a.into(), to: b.into(), track: Track::Link }) {
+            draw_fault(canvas, a, b, route.path, state.is_cut(a, b));
+        }
+    }
+}
+
+fn draw_fault(canvas: &mut Canvas<'_>, a: NodeId, b: NodeId, path: Curve, is_cut: bool) {
+    let middle = path.at(0.5);
+    let mut shapes =
+        vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::Lead }, WIRE_WIDTH).dashed()];
+    if is_cut {
+        shapes.extend(cut_sign(middle));
+    }
+    canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
+    let ends = [("a", canvas.name(a)), ("b", canvas.name(b))];
+    let description = canvas.tell(if is_cut { "link" } else { "cluster.link" }, &ends);
+    canvas.target(Hit::Link(a, b), Rect::around(middle, SIGN, SIGN).grow(space::HAIR), description);
+}
+
+/// A wire from each running broker, and the trunk that joins them and leads to the active controller.
+fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
+    let Drawing { canvas, grid, .. } = drawing;
+    let mut joints = Vec::new();
+    for broker in state.view.brokers.iter().filter(|broker| broker.health == Health::Up) {
+        if let Some(riser) = grid.riser(broker.id) {
+            joints.push(riser.end().x);
+            canvas.add(
+                format!("lane {}", broker.id),
+                Layer::Wire,
+                Some(broker.id),
+                vec![wire(riser, Paint::Heart)],
+            );
+        }
+    }
+    if !joints.is_empty()
+        && let Some(riser) = grid.active.and_then(|active| grid.riser(active))
+    {
+        let Point { x, y } = riser.end();
+        let left = Point::new(joints.iter().copied().fold(x, f64::min), y);
+        let right = Point::new(joints.iter().copied().fold(x, f64::max), y);
+        let shapes = [Curve::line(left, right), riser].map(|path| wire(path, Paint::Heart));
+        canvas.add(format!("trunk {x}"), Layer::Wire, None, shapes.into());
     }
 }

@@ -3,261 +3,262 @@
 //! Either every row shows its records, or the rows are thin and the current one is repeated above them with its
 //! records. It has a place of its own there, so that the other rows hold still from one beat to the next.
 
-use super::state::{Row, State};
-use super::{Frame, NAME, Phrase, broker, clients, control, rack, row, sites};
-use crate::canvas::Canvas;
-use crate::geometry::{Curve, Point, Rect};
+use super::control::Band;
+use super::frame::{Flexible, Frame, Slots};
+use super::phrase::Phrase;
+use super::row::{Columns, Heights};
+use super::state::State;
+use super::{Drawing, LINE, NAME, broker, clients, grid, rack, row, sites, slot};
+use crate::canvas::Scene;
+use crate::geometry::Rect;
+use crate::layout::{extent, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::bold_width_of;
-use kraftscope_core::id::NodeId;
-use kraftscope_core::view::{BrokerView, Health};
 
-/// With more brokers, tiles show more at a glance.
+/// With more brokers or partitions, tiles show more at a glance.
 const MAX_COLUMNS: usize = 8;
-/// The least and the greatest width of a column.
-const COLUMN: (f64, f64) = (108.0, 226.0);
-/// Clients are beside the rows if that leaves this much for each column, and otherwise below them.
+const MAX_ROWS: usize = 64;
+const COLUMN_WIDTH: Flexible = Flexible { min: 108.0, max: 236.0 };
+/// Clients are beside the rows only if that leaves this much for each column.
 const ROOMY_COLUMN: f64 = 132.0;
-/// The least and the greatest width of the rows' labels.
-const LABEL: (f64, f64) = (150.0, 200.0);
-/// The least and the greatest height of the space between the control plane and the brokers.
-const LANE: (f64, f64) = (50.0, 70.0);
-/// The least and the greatest distance between thin rows.
-const THIN: (f64, f64) = (25.0, 34.0);
-/// The space above the thin rows, which has the labels of the open row.
-const ABOVE_THIN: f64 = 32.0;
+const NAME_WIDTH: Flexible = Flexible { min: row::NAME_WIDTH, max: 200.0 };
+const LANE: Flexible = Flexible { min: grid::LANE, max: 60.0 };
+/// The distance between thin rows.
+const THIN_PITCH: Flexible = Flexible { min: 25.0, max: 34.0 };
+/// The space above the thin rows, which has their title.
+const THIN_TITLE: f64 = LINE + space::SNUG;
+/// The space in a column below its last row.
+const COLUMN_END: Flexible = Flexible { min: 2.0, max: 10.0 };
+const COLUMN_OPACITY: f64 = 0.55;
 
-/// A layout that fits.
+/// The choices that decide how much space a matrix needs.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Plan {
+struct Density {
     frame: Frame,
     is_thin: bool,
-    clients_beside: bool,
-    /// The left edge and the width of the labels. On a phone they are above their rows and take no width.
-    labels: (f64, f64),
-    /// The width of a column, and of all columns with their gaps.
-    column: f64,
-    columns: f64,
-    top: f64,
-    /// How much of its spare height each flexible part gets, from 0 to 1.
-    stretch: f64,
+    has_clients_beside: bool,
 }
 
-impl Plan {
-    pub(super) fn new(state: &State<'_, '_, '_>, frame: Frame, is_thin: bool) -> Option<Plan> {
-        let count = state.view.brokers.len();
-        if count > MAX_COLUMNS || count == 0 || (is_thin && frame.narrow) || state.rows.len() > 64 {
+/// A layout that fits. Its rectangles have their final x and width.
+#[derive(Debug)]
+pub(super) struct Matrix {
+    density: Density,
+    /// The rows, from their names to the last column.
+    table: Rect,
+    columns: Columns,
+    /// The columns of each rack or site.
+    groups: Vec<Rect>,
+    band: Band,
+}
+
+impl Matrix {
+    /// The first matrix that fits with one of these kinds of slots. The legend is left out before rows become thin.
+    pub(super) fn fitting(state: &State<'_>, slots: &[Slots]) -> Option<Matrix> {
+        if !(1..=MAX_COLUMNS).contains(&state.view.brokers.len()) || state.rows.len() > MAX_ROWS {
             return None;
         }
-        let words = state.scene.stage.words;
-        let names =
-            state.rows.iter().map(|row| bold_width_of(&words.partition(row.view.partition), NAME) + 14.0);
-        let least = if state.has_sites() { sites::TRIPS } else { LABEL.0 };
-        let label = if frame.narrow { 0.0 } else { names.fold(least, f64::max).min(LABEL.1) };
-        let gaps = gap(frame) * (count - 1) as f64
-            + rack_gap(state, frame) * (state.racks.len() - 1) as f64
-            + sites::brokerless(state) * (sites::sizes(frame).0 + gap(frame));
-        let are_below = frame.narrow || clients::have_sites(state);
-        [true, false].into_iter().filter(|beside| !(are_below && *beside)).find_map(|clients_beside| {
-            let (left, right) = clients::margins(state, frame, clients_beside);
-            let room = frame.width - left - right - label - gaps;
-            let column = (room / count as f64).min(COLUMN.1).floor();
-            let columns = column * count as f64 + gaps;
-            let x = left + (room + gaps - columns) / 2.0;
-            let mut plan = Plan {
-                frame,
-                is_thin,
-                clients_beside,
-                labels: (x, label),
-                column,
-                columns,
-                top: 6.0,
-                stretch: 0.0,
-            };
-            let (least, most) = (plan.height(state), Plan { stretch: 1.0, ..plan }.height(state));
-            let available = frame.strip().y - plan.top;
-            plan.stretch = ((available - least) / (most - least)).min(1.0);
-            plan.top += (available - most).max(0.0) / 2.0;
-            let fits = column >= if clients_beside { ROOMY_COLUMN } else { COLUMN.0 };
-            (fits && least <= available).then_some(plan)
-        })
+        let stage = state.scene.stage;
+        let names = state.rows.iter().map(|row| stage.words.partition(row.view.partition));
+        let longest = names.map(|name| bold_width_of(&name, NAME)).fold(0.0, f64::max);
+        let name_width = (longest + space::WIDE).clamp(NAME_WIDTH.min, NAME_WIDTH.max);
+        let mut densities = Vec::new();
+        for is_thin in [false, true] {
+            for has_legend in [true, false] {
+                for frame in slots.iter().flat_map(|slots| Frame::all(stage, *slots, has_legend)) {
+                    densities.extend([true, false].map(|has_clients_beside| Density {
+                        frame,
+                        is_thin,
+                        has_clients_beside,
+                    }));
+                }
+            }
+        }
+        let mut measured =
+            densities.into_iter().filter_map(|density| Matrix::measure(state, density, name_width));
+        measured.find(|matrix| matrix.height(state, 0.0) <= matrix.table.h)
     }
 
-    fn stretched(&self, (least, most): (f64, f64)) -> f64 {
-        (least + (most - least) * self.stretch).floor()
+    /// Divides the width, if it is enough for this density.
+    fn measure(state: &State<'_>, density: Density, name_width: f64) -> Option<Matrix> {
+        let Density { frame, is_thin, has_clients_beside } = density;
+        if (frame.is_narrow && (is_thin || has_clients_beside))
+            || (has_clients_beside && clients::have_sites(state))
+        {
+            return None;
+        }
+        let spacing = frame.spacing;
+        let name_width = if frame.is_narrow { 0.0 } else { name_width };
+        let indent =
+            if state.has_sites() && !frame.is_narrow { name_width + sites::INDENT } else { name_width };
+        let group_gap = if state.has_sites() { spacing.site_gap } else { spacing.rack_gap };
+        let group_width = |count: usize, column: f64| match count {
+            0 => spacing.small_site,
+            _ => extent(count, column, spacing.column_gap),
+        };
+        let table_width = |column: f64| {
+            let widths =
+                state.racks.iter().map(|(_, brokers)| group_width(brokers.len(), column) + group_gap);
+            indent + widths.sum::<f64>() - group_gap
+        };
+        let available = clients::area_between(state, frame, has_clients_beside);
+        let share = (available.w - table_width(0.0)) / state.view.brokers.len() as f64;
+        let column = share.min(COLUMN_WIDTH.max).floor();
+        let min_column = match frame.slots {
+            Slots::Replicas | Slots::Processes => slot::TWO_LINES - spacing.column_gap + space::HAIR,
+            Slots::None => COLUMN_WIDTH.min,
+        };
+        if column < min_column || (has_clients_beside && column < ROOMY_COLUMN) {
+            return None;
+        }
+        let table = Rect::around(available.middle(), table_width(column), available.h);
+        let mut rest = table;
+        rest.cut_left(indent);
+        let band = rest.inset(if frame.is_narrow { -space::LOOSE } else { -space::SNUG }, 0.0);
+        let mut columns = Columns { name_width, brokers: Vec::new(), host_width: 0.0 };
+        let mut groups = Vec::new();
+        for (_, brokers) in &state.racks {
+            let group = rest.cut_left(group_width(brokers.len(), column));
+            rest.cut_left(group_gap);
+            let areas = group.columns(brokers.len(), spacing.column_gap);
+            columns.brokers.extend(brokers.iter().map(|broker| broker.id).zip(areas));
+            groups.push(group);
+        }
+        let band = Band::measure(state, frame, band, Rect { w: name_width, ..table }, &groups);
+        Some(Matrix { density, table, columns, groups, band })
     }
 
-    fn sizes(&self) -> row::Sizes {
-        row::Sizes::of(self.frame, self.stretch)
+    fn replica_slot(&self) -> Option<f64> {
+        let frame = self.density.frame;
+        let (_, column) = self.columns.brokers.first()?;
+        if frame.slots == Slots::Replicas {
+            slot::height(frame, row::with_gaps(frame, *column).w.round())
+        } else {
+            None
+        }
     }
 
-    /// The space for the control plane and its title.
-    fn band(&self, state: &State<'_, '_, '_>) -> control::Band {
-        let (x, label) = self.labels;
-        let pad = if self.frame.narrow { 12.0 } else { 6.0 };
-        control::Band::new(
-            state,
-            Point::new(x + label - pad, self.top + title(state)),
-            self.columns + 2.0 * pad,
-            label - pad,
-        )
+    fn broker_slot(&self) -> Option<f64> {
+        match self.density.frame.slots {
+            Slots::Replicas if !self.density.is_thin => self.replica_slot(),
+            Slots::Replicas | Slots::Processes => Some(slot::double_height()),
+            Slots::None => None,
+        }
     }
 
-    fn rows_height(&self, state: &State<'_, '_, '_>) -> f64 {
+    /// The height of the brokers' headers with their slots.
+    fn headers_height(&self, state: &State<'_>) -> f64 {
+        let height = broker::header_height(state) + slot::overhang(self.broker_slot());
+        height.max(sites::round_trips_height(state, self.density.frame))
+    }
+
+    fn columns_height(&self, state: &State<'_>, stretch: f64) -> f64 {
         let count = state.rows.len() as f64;
-        if self.is_thin {
-            self.sizes().height() + ABOVE_THIN + count * self.stretched(THIN)
+        let open = Heights::of(self.density.frame, stretch, self.replica_slot()).total();
+        let rows = if self.density.is_thin {
+            open + THIN_TITLE + count * THIN_PITCH.at(stretch)
         } else {
-            count * self.sizes().height()
-        }
-    }
-
-    /// The space in a column below its last row.
-    fn footer(&self, state: &State<'_, '_, '_>) -> f64 {
-        if state.has_racks() || state.has_sites() { 8.0 + rack::TITLE } else { self.stretched((8.0, 14.0)) }
-    }
-
-    fn height(&self, state: &State<'_, '_, '_>) -> f64 {
-        let below = if self.clients_beside { 0.0 } else { clients::height_below(state, self.frame) };
-        let above =
-            title(state) + self.band(state).area.h + self.stretched(LANE) + broker::header_height(state);
-        above + self.rows_height(state) + self.footer(state) + below + 4.0
-    }
-
-    pub(super) fn draw<'a>(&self, state: &State<'_, 'a, '_>) -> Canvas<'a> {
-        let (mut canvas, band) = (self.frame.canvas(state.scene), self.band(state));
-        let top = band.area.bottom() + self.stretched(LANE);
-        let first_row = top + broker::header_height(state);
-        let bottom = first_row + self.rows_height(state) + self.footer(state);
-        let area = Rect::new(self.labels.0 + self.labels.1, self.top, self.columns, bottom - self.top);
-        let spans = sites::spans(state, self.frame, area, (-gap(self.frame), self.column + gap(self.frame)));
-        control::draw(state, &mut canvas, band, &spans);
-        canvas.grid_mut().lane = Some(band.area.bottom() + 14.0);
-        let columns = self.columns(state, &mut canvas, (top, bottom));
-        trunk(state, &mut canvas);
-        let across = Rect::new(self.labels.0, top, self.labels.1 + self.columns, bottom - top);
-        let cells = |row: &Row<'_>| -> Vec<(NodeId, f64)> {
-            columns
-                .iter()
-                .copied()
-                .filter(|(id, _)| row.view.copies.iter().any(|it| it.broker == *id))
-                .collect()
+            count * open
         };
-        let place = |y: f64| row::Place {
-            area: Rect { y, h: 0.0, ..across },
-            label: self.labels.1,
-            cell: self.column,
-        };
-        let sizes = self.sizes();
-        if self.is_thin {
-            if let Some(open) = state.open() {
-                row::open(
-                    state,
-                    &mut canvas,
-                    open,
-                    (place(first_row), sizes),
-                    &cells(open),
-                    state.highlighted().is_some(),
-                );
-                // This says why the open row appears twice.
-                let at = Point::new(across.x + 2.0, first_row + sizes.height() + ABOVE_THIN - 11.0);
-                let title = Phrase::new([canvas.say("cluster.all")], Paint::Quiet).small(at, self.labels.1);
-                canvas.add("all rows", Layer::Body, None, vec![title]);
-            }
-            for (number, thin) in state.rows.iter().enumerate() {
-                let y = first_row + sizes.height() + ABOVE_THIN + number as f64 * self.stretched(THIN);
-                row::thin(state, &mut canvas, thin, (place(y), self.stretched(THIN) - 3.0), &cells(thin));
-            }
+        let title = if state.has_racks() || state.has_sites() { rack::TITLE } else { 0.0 };
+        self.headers_height(state) + rows + COLUMN_END.at(stretch) + title
+    }
+
+    fn height(&self, state: &State<'_>, stretch: f64) -> f64 {
+        let above = sites::title_height(state) + self.band.height() + LANE.at(stretch);
+        let below = if self.density.has_clients_beside {
+            space::TIGHT
         } else {
-            for (number, open) in state.rows.iter().enumerate() {
-                let is_lit = state.is_lit(open.view.partition);
-                let place = place(first_row + number as f64 * sizes.height());
-                row::open(state, &mut canvas, open, (place, sizes), &cells(open), is_lit);
+            clients::height_below(state, self.density.frame, self.table, &self.groups)
+        };
+        above + self.columns_height(state, stretch) + below
+    }
+
+    pub(super) fn draw<'a>(&self, scene: &Scene<'a, '_>, state: &State<'_>) -> Drawing<'a> {
+        let min_height = self.height(state, 0.0);
+        let stretch = ((self.table.h - min_height) / (self.height(state, 1.0) - min_height)).min(1.0);
+        let whole = Rect::around(self.table.middle(), self.table.w, self.height(state, stretch));
+        let mut rest = whole;
+        rest.cut_top(sites::title_height(state));
+        let band = rest.cut_top(self.band.height());
+        rest.cut_top(LANE.at(stretch));
+        let table = rest.cut_top(self.columns_height(state, stretch));
+
+        let mut drawing = Drawing::new(scene, self.density.frame);
+        drawing.grid.lane_top = Some(band.bottom());
+        drawing.grid.has_long_buses = true;
+        let has_clients_inside = clients::fit_sites(state, drawing.frame, table, &self.groups);
+        let bottom = if has_clients_inside { whole.bottom() } else { table.bottom() };
+        sites::draw(state, &mut drawing, &self.groups, sites::Levels { band, brokers: table, bottom });
+        self.band.draw(state, &mut drawing, band.y);
+        self.draw_columns(state, &mut drawing, table);
+        self.draw_rows(state, &mut drawing, table, stretch);
+        if self.density.has_clients_beside {
+            clients::draw_beside(state, &mut drawing, table);
+        } else {
+            clients::draw_below(state, &mut drawing, table, &self.groups);
+        }
+        drawing
+    }
+
+    /// Draws the racks and the columns with their headers.
+    fn draw_columns(&self, state: &State<'_>, drawing: &mut Drawing<'_>, table: Rect) {
+        let spacing = drawing.frame.spacing;
+        let header_height = broker::header_height(state);
+        for ((rack, brokers), group) in state.racks.iter().zip(&self.groups) {
+            let group = Rect { y: table.y, h: table.h, ..*group };
+            if let Some(rack) = rack {
+                let area = Rect { h: group.h + spacing.padding, ..group.grow(spacing.padding) };
+                let title = group.inset(space::TIGHT, 0.0).cut_bottom(rack::TITLE);
+                rack::draw(state, &mut drawing.canvas, *rack, area, title);
+            }
+            for (broker, column) in brokers.iter().zip(group.columns(brokers.len(), spacing.column_gap)) {
+                if rack.is_none() && !state.has_sites() {
+                    let area = column.grow(spacing.column_gap / 2.0 - space::HAIR);
+                    let ground = Shape::rect(area, rack::RADIUS, Paint::Bed).faded(COLUMN_OPACITY);
+                    drawing.canvas.add(
+                        format!("column {}", broker.id),
+                        Layer::Ground,
+                        Some(broker.id),
+                        vec![ground],
+                    );
+                }
+                let header = Rect { h: header_height, ..column };
+                broker::header(state, drawing, broker, header);
+                slot::hang(drawing, broker.id, row::with_gaps(drawing.frame, header), self.broker_slot());
             }
         }
-        let below = clients::draw(state, &mut canvas, (self.frame, self.clients_beside), across, &spans);
-        sites::draw(state, &mut canvas, self.frame, &spans, below);
-        canvas
-    }
-
-    /// Draws the racks and the columns with their headers, and returns the left edge of each column.
-    fn columns(
-        &self,
-        state: &State<'_, '_, '_>,
-        canvas: &mut Canvas<'_>,
-        (top, bottom): (f64, f64),
-    ) -> Vec<(NodeId, f64)> {
-        let (mut x, mut columns, gap) = (self.labels.0 + self.labels.1, Vec::new(), gap(self.frame));
-        for (name, brokers) in &state.racks {
-            let width = brokers.len() as f64 * (self.column + gap) - gap;
-            let pad = if self.frame.narrow { 3.0 } else { 7.0 };
-            let area = Rect::new(x - pad, top - pad, width + 2.0 * pad, bottom - top + pad);
-            if let Some(name) = name {
-                let title = Rect::new(x + 4.0, bottom - rack::TITLE - 2.0, width - 8.0, rack::TITLE);
-                rack::draw(state, canvas, (*name, brokers), area, title);
-            }
-            for broker in brokers {
-                let column = Rect::new(x, top, self.column, bottom - top);
-                if name.is_none() && !state.has_sites() {
-                    let ground = Shape::rect(column.grow(gap / 2.0 - 2.0), 14.0, Paint::Bed).faded(0.55);
-                    canvas.add(format!("column {}", broker.id), Layer::Ground, Some(broker.id), vec![ground]);
-                }
-                let head = Rect { h: broker::header_height(state), ..column };
-                header(state, canvas, broker, head);
-                if let Some(&(left, edge)) = columns.last() {
-                    let handle = Rect::new(edge + self.column, top, x - edge - self.column, head.h);
-                    let ends = [("a", canvas.name(left)), ("b", canvas.name(broker.id))];
-                    canvas.target(Hit::Link(left, broker.id), handle, canvas.tell("cluster.link", &ends));
-                }
-                columns.push((broker.id, x));
-                x += self.column + gap;
-            }
-            x += rack_gap(state, self.frame)
-                + if brokers.is_empty() { sites::sizes(self.frame).0 + gap } else { 0.0 };
+        let canvas = &mut drawing.canvas;
+        for pair in self.columns.brokers.windows(2) {
+            let (left, left_column) = pair[0];
+            let (right, right_column) = pair[1];
+            let handle =
+                Rect::new(left_column.right(), table.y, right_column.x - left_column.right(), header_height);
+            let ends = [("a", canvas.name(left)), ("b", canvas.name(right))];
+            canvas.target(Hit::Link(left, right), handle, canvas.tell("cluster.link", &ends));
         }
-        columns
     }
-}
 
-fn gap(frame: Frame) -> f64 {
-    if frame.narrow { 5.0 } else { 12.0 }
-}
-
-/// The extra space between the columns of two racks or sites.
-fn rack_gap(state: &State<'_, '_, '_>, frame: Frame) -> f64 {
-    match frame.narrow {
-        _ if state.has_sites() => sites::sizes(frame).1 - gap(frame),
-        true => 4.0,
-        false => 12.0,
+    fn draw_rows(&self, state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect, stretch: f64) {
+        area.cut_top(self.headers_height(state));
+        let heights = Heights::of(drawing.frame, stretch, self.replica_slot());
+        let open_rows =
+            if self.density.is_thin { Vec::from_iter(state.open()) } else { Vec::from_iter(&state.rows) };
+        for open in open_rows {
+            let line = area.cut_top(heights.total());
+            row::open(state, drawing, open, &self.columns, line, heights);
+            if state.is_lit(open.view.partition) {
+                row::highlight(drawing, open, line, heights);
+            }
+        }
+        if !self.density.is_thin {
+            return;
+        }
+        // This says why the open row appears twice.
+        let line = area.cut_top(THIN_TITLE).cut_bottom(LINE).inset(row::NAME_PADDING, 0.0);
+        let title = Phrase::new([drawing.canvas.say("cluster.all")], Paint::Quiet).regular(line);
+        drawing.canvas.add("all rows", Layer::Body, None, vec![title]);
+        for thin in &state.rows {
+            row::thin(state, drawing, thin, &self.columns, area.cut_top(THIN_PITCH.at(stretch)));
+        }
     }
-}
-
-/// The height of the sites' names above the control plane.
-pub(super) fn title(state: &State<'_, '_, '_>) -> f64 {
-    if state.has_sites() { sites::TITLE } else { 0.0 }
-}
-
-/// A broker's header, and the lane of its heartbeats.
-fn header(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, broker: &BrokerView, area: Rect) {
-    let ring = broker::header(state, canvas, broker, area);
-    let (port, grid) = (Point::new(ring.x, area.y), canvas.grid_mut());
-    let top = grid.active.and(grid.lane).unwrap_or(grid.band.bottom());
-    canvas.grid_mut().ports.push((broker.id, port));
-    if broker.health == Health::Up {
-        let lane = Shape::curve(Curve::line(port, Point::new(port.x, top)), Paint::Heart, 2.0).dotted();
-        canvas.add(format!("lane {}", broker.id), Layer::Wire, Some(broker.id), vec![lane.faded(0.5)]);
-    }
-}
-
-/// The dotted line that joins the lanes of the running brokers and leads to the active controller.
-fn trunk(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>) {
-    let grid = canvas.grid_mut();
-    let Some((active, y)) = grid.active.zip(grid.lane) else { return };
-    let running = state.view.brokers.iter().filter(|it| it.health == Health::Up);
-    let ports = running.filter_map(|it| grid.ports.iter().find(|(id, _)| *id == it.id));
-    let (left, right) =
-        ports.fold((active.x, active.x), |(left, right), (_, at)| (left.min(at.x), right.max(at.x)));
-    let lines = [(Point::new(left, y), Point::new(right, y)), (Point::new(active.x, y), active)];
-    let shapes = lines.map(|(a, b)| Shape::curve(Curve::line(a, b), Paint::Heart, 2.0).dotted().faded(0.5));
-    canvas.add(format!("trunk {}", active.x), Layer::Wire, None, shapes.into());
 }

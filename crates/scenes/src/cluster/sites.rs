@@ -1,57 +1,68 @@
 //! The panel around the servers and clients of each site, and the round trips between sites.
 
-use super::state::State;
-use super::{Frame, LINE, NAME, Phrase, SMALL};
+use super::frame::Frame;
+use super::phrase::{Phrase, advance, align_right};
+use super::rack::{self, TITLE};
+use super::state::{Row, State};
+use super::{Drawing, NAME, SMALL, describe, row};
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
+use crate::layout::{line_height, space, stroke};
 use crate::links::cut_sign;
-use crate::picture::{Hit, Item, Layer, Paint, Shape};
+use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::sites::{names, only_here, other_rack, short};
-use crate::text::bold_width_of;
+use crate::text::{bold_width_of, width_of};
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, Health, SiteView};
+use kraftscope_core::view::{ClusterView, Health, ReplicaView, SiteView};
 
-/// The height of the line with a site's name, and of the one below its brokers.
-pub(super) const TITLE: f64 = 26.0;
-/// The width that the round trips need left of the sites.
-pub(super) const TRIPS: f64 = 168.0;
+/// The space between the names of the rows and the first site's columns, which has that site's bus.
+pub(super) const INDENT: f64 = space::WIDE;
 /// The most round trips that are listed.
 const MAX_TRIPS: usize = 3;
 
-/// The width of a site without brokers, the distance between the contents of two sites, and a panel's padding.
-pub(super) const fn sizes(frame: Frame) -> (f64, f64, f64) {
-    if frame.narrow { (72.0, 11.0, 3.0) } else { (150.0, 40.0, 10.0) }
+/// The heights at which all panels have their parts.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Levels {
+    /// The control plane, which is below the sites' names.
+    pub(super) band: Rect,
+    /// The brokers, whose last line is for remarks. The round trips are at its left end.
+    pub(super) brokers: Rect,
+    pub(super) bottom: f64,
 }
 
-/// The number of sites that have no brokers.
-pub(super) fn brokerless(state: &State<'_, '_, '_>) -> f64 {
-    state.racks.iter().filter(|(_, brokers)| brokers.is_empty()).count() as f64
+/// The height of the sites' names above the control plane.
+pub(super) fn title_height(state: &State<'_>) -> f64 {
+    if state.has_sites() { TITLE } else { 0.0 }
 }
 
-/// The contents of each site, side by side from the left of `area`. A site with brokers is `fixed` wide, plus `each`
-/// for every broker.
-pub(super) fn spans(
-    state: &State<'_, '_, '_>,
-    frame: Frame,
-    area: Rect,
-    (fixed, each): (f64, f64),
-) -> Vec<Rect> {
-    let (mut x, (narrowest, gap, _), mut spans) = (area.x, sizes(frame), Vec::new());
-    for (_, brokers) in state.racks.iter().take(state.view.sites.len()) {
-        let w = if brokers.is_empty() { narrowest } else { fixed + each * brokers.len() as f64 };
-        spans.push(Rect { x, w, ..area });
-        x += w + gap;
+pub(super) fn round_trips_height(state: &State<'_>, frame: Frame) -> f64 {
+    if state.has_sites() && !frame.is_narrow { (MAX_TRIPS + 1) as f64 * line_height(SMALL) } else { 0.0 }
+}
+
+/// Divides `area` among the sites. Those with brokers are equally wide.
+pub(super) fn equal_columns(state: &State<'_>, frame: Frame, mut area: Rect) -> Vec<Rect> {
+    let sites = &state.racks[..state.view.sites.len()];
+    let gap = frame.spacing.site_gap;
+    let small_width = frame.spacing.small_site.min((area.w + gap) / sites.len().max(1) as f64 - gap);
+    let small = sites.iter().filter(|(_, brokers)| brokers.is_empty()).count();
+    let width =
+        (area.w + gap - small as f64 * (small_width + gap)) / (sites.len() - small).max(1) as f64 - gap;
+    let mut columns = Vec::new();
+    for (_, brokers) in sites {
+        columns.push(area.cut_left(if brokers.is_empty() { small_width } else { width }));
+        area.cut_left(gap);
     }
-    spans
+    columns
 }
 
 /// Whether a site has servers, and none of them is running.
 fn is_down(view: &ClusterView, site: &SiteView) -> bool {
-    let voters = view.controllers.iter().map(|it| (it.id, it.health));
-    let all = voters.chain(view.zookeepers.iter().map(|it| (it.id, it.health)));
-    let all =
-        all.chain(view.brokers.iter().map(|it| (it.id, it.health))).filter(|it| site.nodes.contains(&it.0));
-    all.fold(None, |others, it| Some(others != Some(false) && it.1 == Health::Down)) == Some(true)
+    let controllers = view.controllers.iter().map(|server| (server.id, server.health));
+    let zookeepers = view.zookeepers.iter().map(|server| (server.id, server.health));
+    let brokers = view.brokers.iter().map(|server| (server.id, server.health));
+    let mut own =
+        controllers.chain(zookeepers).chain(brokers).filter(|(id, _)| site.nodes.contains(id)).peekable();
+    own.peek().is_some() && own.all(|(_, health)| health == Health::Down)
 }
 
 /// The site's failure, if it has one.
@@ -68,12 +79,43 @@ fn status(canvas: &Canvas<'_>, view: &ClusterView, site: &SiteView) -> Phrase {
     Phrase { texts, paint: Paint::Bad }
 }
 
+/// Whether the last record of a replica in this site is in no other site.
+fn has_own_records(row: &Row<'_>, site: &SiteView) -> bool {
+    let is_inside = |copy: &&ReplicaView| site.nodes.contains(&copy.broker);
+    let mut last_records = row.view.copies.iter().filter(is_inside).filter_map(|copy| copy.log.cells.last());
+    last_records.any(|last| {
+        row.view.copies.iter().filter(|copy| !is_inside(copy)).all(|copy| {
+            let differs =
+                copy.log.cells.iter().any(|cell| cell.offset == last.offset && cell.epoch != last.epoch);
+            copy.log.end <= last.offset || differs
+        })
+    })
+}
+
+/// The count of the acknowledged records that only this site has. It is below the last row, so it says which
+/// partition it is about.
+fn own_records(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Vec<String> {
+    let counts = only_here(canvas, site);
+    if state.rows.len() <= 1 {
+        return counts.into();
+    }
+    let rows: Vec<&Row<'_>> = state.rows.iter().filter(|row| has_own_records(row, site)).collect();
+    let scope = match rows[..] {
+        [row] => canvas.stage.words.partition(row.view.partition),
+        _ => canvas.say("site.total"),
+    };
+    let scoped =
+        counts.iter().map(|count| canvas.tell("named", &[("node", scope.clone()), ("label", count.clone())]));
+    scoped.chain(counts.last().cloned()).collect()
+}
+
 /// The line below a site's brokers: the records that only it has, or else a broker whose rack is another site.
-fn footer(canvas: &Canvas<'_>, view: &ClusterView, site: &SiteView) -> Phrase {
-    let is_site = |rack: &_| view.sites.iter().any(|it| it.name == *rack);
+fn remark(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
+    let view = state.view;
+    let is_site = |rack: &_| view.sites.iter().any(|other| other.name == *rack);
     let stray = site.nodes.iter().find_map(|node| Some((*node, other_rack(view, *node).filter(is_site)?)));
     let texts = match stray {
-        _ if site.only_here > 0 => only_here(canvas, site).into(),
+        _ if site.only_here > 0 => own_records(state, canvas, site),
         Some((node, rack)) => {
             let named = |node: String, rack: String| {
                 canvas.tell("named", &[("node", node), ("label", canvas.count("site.rack", rack))])
@@ -86,91 +128,115 @@ fn footer(canvas: &Canvas<'_>, view: &ClusterView, site: &SiteView) -> Phrase {
     Phrase { texts, paint: if site.powered { Paint::Lead } else { Paint::Bad } }
 }
 
-/// Draws a panel around each of these `spans`, whose last line is its footer. `below` is the height of the clients
-/// under that.
-pub(super) fn draw(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    frame: Frame,
-    spans: &[Rect],
-    below: f64,
-) {
-    let (view, (_, gap, pad), band) = (state.view, sizes(frame), canvas.grid_mut().band);
-    for (place, (site, span)) in view.sites.iter().zip(spans).enumerate() {
-        let is_short = state.racks[place].1.is_empty() && !site.nodes.iter().any(|it| it.is_client());
-        let bottom = if is_short { band.bottom() + 2.0 * TITLE } else { span.bottom() };
-        let height = bottom - span.y + if is_short { 0.0 } else { below };
-        let panel =
-            Shape::rect(Rect::new(span.x - pad, span.y, span.w + 2.0 * pad, height), 15.0, Paint::Bed);
-        let (panel, paint) = match site.powered && !is_down(view, site) {
-            true => (panel.edged(Paint::Faint, 1.0).faded(0.6), Paint::Ink),
-            false => (Shape { fill: Paint::BadBed, ..panel }.edged(Paint::Bad, 1.5).dashed(), Paint::Bad),
-        };
-        let (name, status, footer) = (
-            Phrase::new(names(canvas, view, site.name), paint),
-            status(canvas, view, site),
-            footer(canvas, view, site),
-        );
-        let (at, room) = (Point::new(span.x + 3.0, span.y + TITLE / 2.0 + 1.0), span.w - 4.0);
-        let needed = status.texts.last().map_or(0.0, |it| bold_width_of(it, SMALL) + 12.0);
-        let is_beside = bold_width_of(site.name.as_str(), NAME) + needed <= room;
-        let title = name.shape(at, room - if is_beside { needed } else { 0.0 }, NAME, true);
-        let named = title.text_area().unwrap_or_default();
-        let facts = [name.whole(), status.whole(), footer.whole()];
-        canvas.target(Hit::Site(site.name), named.grow(3.0), super::describe::join(facts));
-        // The band of the control plane lies across the panels.
-        canvas
-            .picture
-            .items
-            .insert(0, Item::new(format!("site {}", site.name), Layer::Ground, None, vec![panel, title]));
-        let last = if is_beside || site.only_here > 0 { &footer } else { &status };
-        let mut shapes = vec![last.shape(Point::new(at.x, bottom - TITLE / 2.0), room, SMALL, true)];
-        shapes.extend(is_beside.then(|| status.small(at.by(room, 0.0), room - named.w - 10.0).aligned(1.0)));
-        canvas.add(format!("site {} state", site.name), Layer::Note, None, shapes);
-        if view.sites.get(place + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
-            let top = Point::new(span.right() + gap / 2.0, at.y);
-            let wall = Curve::line(top, Point::new(top.x, span.bottom() + below));
-            let mut shapes = vec![Shape::curve(wall, Paint::Bad, 3.5).dashed()];
-            shapes.extend(if frame.narrow { Vec::new() } else { cut_sign(top) });
-            canvas.add(format!("wall {place}"), Layer::Wire, None, shapes);
+/// Draws a panel around the columns of each site, and a wall between neighbours whose link is cut.
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect], levels: Levels) {
+    let sites = &state.view.sites;
+    let frame = drawing.frame;
+    let top = levels.band.y - TITLE;
+    for (index, (site, column)) in sites.iter().zip(columns).enumerate() {
+        let mut area = Rect { y: top, h: levels.bottom - top, ..*column };
+        let mut remark = Rect { y: levels.brokers.bottom() - TITLE, h: TITLE, ..area };
+        if state.racks[index].1.is_empty() && !site.nodes.iter().any(|node| node.is_client()) {
+            remark.y = levels.brokers.y;
+            area.h = remark.bottom() - top;
+        }
+        draw_panel(state, drawing, site, area, remark);
+        if sites.get(index + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
+            let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
+            let wall = Shape::curve(
+                Curve::line(start, Point::new(start.x, levels.bottom)),
+                Paint::Bad,
+                stroke::THICK,
+            );
+            drawing.canvas.add(format!("wall {index}"), Layer::Ground, None, vec![wall.dashed()]);
+            if !frame.is_narrow {
+                drawing.canvas.add(format!("wall {index} sign"), Layer::Wire, None, cut_sign(start));
+            }
         }
     }
-    if let Some(first) = spans.first().filter(|_| !frame.narrow) {
-        round_trips(view, canvas, Point::new(first.x - TRIPS + 2.0, band.bottom() + 16.0));
-    }
+    let height = round_trips_height(state, frame).min(levels.brokers.h);
+    let area = Rect { w: row::NAME_WIDTH + row::NAME_PADDING, h: height, ..levels.brokers };
+    draw_round_trips(state.view, &mut drawing.canvas, area.inset(row::NAME_PADDING, 0.0));
 }
 
-/// Lists the round trip between each two sites from `corner` down, including any delay of their link.
-fn round_trips(view: &ClusterView, canvas: &mut Canvas<'_>, corner: Point) {
-    let mut shapes = vec![Shape::text(corner, canvas.say("site.trips"), SMALL, Paint::Quiet).bold()];
-    for (place, site) in view.sites.iter().enumerate() {
-        for other in &view.sites[place + 1..] {
-            let ends = [site, other].map(|it| it.nodes.iter().copied().find(|node| !node.is_client()));
-            let links =
-                view.links.iter().filter(|it| ends.contains(&Some(it.from)) && ends.contains(&Some(it.to)));
-            let delay: u64 = links.map(|it| it.delay.0).sum();
-            let (value, paint) = match site.distances.iter().find(|it| it.0 == other.name) {
-                _ if site.cut_from.contains(&other.name) => (canvas.say("site.cut"), Paint::Bad),
-                Some((_, distance)) => (
-                    canvas.stage.words.span(Span(2 * distance.0 + delay)),
-                    if delay > 0 { Paint::Lead } else { Paint::Ink },
-                ),
-                None => continue,
-            };
-            let at = corner.by(0.0, LINE * shapes.len().div_ceil(2) as f64);
-            let value = Shape::text(at.by(TRIPS - 20.0, 0.0), value, SMALL, paint).aligned(1.0);
-            let (one, two) = (short(view, site.name), short(view, other.name));
-            let pair = [
-                format!("{}–{}", site.name, other.name),
-                format!("{one}–{two}"),
-                format!("{one:.4}–{two:.4}"),
-            ];
-            let room = TRIPS - 25.0 - value.text_area().unwrap_or_default().w;
-            shapes.extend([Phrase::new(pair, Paint::Quiet).small(at, room), value]);
+fn draw_panel(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    site: &SiteView,
+    area: Rect,
+    mut remark_line: Rect,
+) {
+    let Drawing { canvas, frame, .. } = drawing;
+    let has_failed = !site.powered || is_down(state.view, site);
+    let panel = rack::enclosure(area.inset(-frame.spacing.site_padding, 0.0), has_failed);
+    let name =
+        Phrase::new(names(canvas, state.view, site.name), if has_failed { Paint::Bad } else { Paint::Ink });
+    let status = status(canvas, state.view, site);
+    let remark = remark(state, canvas, site);
+    let mut line = area.inset(space::HAIR, 0.0).cut_top(TITLE);
+    let status_width = status.texts.last().map_or(0.0, |text| bold_width_of(text, SMALL) + space::LOOSE);
+    let is_status_beside = bold_width_of(site.name.as_str(), NAME) + status_width <= line.w;
+    let title = name.title(if is_status_beside { Rect { w: line.w - status_width, ..line } } else { line });
+    let target = advance(&mut line, &title, space::NORMAL).grow(space::TIGHT);
+    canvas.target(
+        Hit::Site(site.name),
+        target,
+        describe::join([name.whole(), status.whole(), remark.whole()]),
+    );
+    canvas.add(format!("site {}", site.name), Layer::Ground, None, vec![panel, title]);
+    let mut shapes = Vec::new();
+    if is_status_beside {
+        shapes.push(align_right(status.bold(line), line));
+    }
+    // A record on the site's bus passes left of the remark.
+    remark_line.cut_left(frame.spacing.site_padding);
+    let last = if is_status_beside || site.only_here > 0 { remark } else { status.optional() };
+    shapes.push(last.bold(remark_line));
+    canvas.add(format!("site {} state", site.name), Layer::Note, None, shapes);
+}
+
+/// The round trip between two sites, including any delay of their link.
+fn round_trip(view: &ClusterView, canvas: &Canvas<'_>, site: &SiteView, other: &SiteView) -> Option<Phrase> {
+    if site.cut_from.contains(&other.name) {
+        return Some(Phrase::new([canvas.say("site.cut")], Paint::Bad));
+    }
+    let (_, distance) = site.distances.iter().find(|(name, _)| *name == other.name)?;
+    let ends = [site, other].map(|end| end.nodes.iter().copied().find(|node| !node.is_client()));
+    let links =
+        view.links.iter().filter(|link| ends.contains(&Some(link.from)) && ends.contains(&Some(link.to)));
+    let delay: u64 = links.map(|link| link.delay.0).sum();
+    let time = canvas.stage.words.span(Span(2 * distance.0 + delay));
+    Some(Phrase::new([time], if delay > 0 { Paint::Lead } else { Paint::Ink }))
+}
+
+/// Lists as many round trips as fit into `area`.
+fn draw_round_trips(view: &ClusterView, canvas: &mut Canvas<'_>, mut area: Rect) {
+    let height = line_height(SMALL);
+    let title = area.cut_top(height);
+    let mut shapes = Vec::new();
+    for (index, site) in view.sites.iter().enumerate() {
+        for other in &view.sites[index + 1..] {
+            if area.h >= height
+                && let Some(time) = round_trip(view, canvas, site, other)
+            {
+                let mut line = area.cut_top(height);
+                let end = line.cut_right(width_of(time.whole(), SMALL) + space::TIGHT);
+                let from = short(view, site.name);
+                let to = short(view, other.name);
+                let pair = [
+                    format!("{}–{}", site.name, other.name),
+                    format!("{from}–{to}"),
+                    format!("{from:.4}–{to:.4}"),
+                ];
+                shapes.extend([
+                    Phrase::new(pair, Paint::Quiet).regular(line),
+                    align_right(time.regular(end), end),
+                ]);
+            }
         }
     }
-    shapes.truncate(1 + 2 * MAX_TRIPS);
-    if shapes.len() > 1 {
+    if !shapes.is_empty() {
+        shapes.push(Phrase::new([canvas.say("site.trips")], Paint::Quiet).bold(title));
         canvas.add("round trips", Layer::Body, None, shapes);
     }
 }

@@ -3,6 +3,7 @@
 use crate::canvas::Scene;
 use crate::lanes::crowned;
 use crate::picture::{Hit, Paint};
+use crate::place::Place;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -48,10 +49,16 @@ pub(super) struct Row<'v> {
     pub(super) silent: u32,
 }
 
+impl Row<'_> {
+    pub(super) const fn place(&self) -> Place {
+        Place::Partition(self.view.partition)
+    }
+}
+
 /// The cluster as the scene shows it.
 #[derive(Debug)]
-pub(super) struct State<'s, 'a, 'v> {
-    pub(super) scene: &'s Scene<'a, 'v>,
+pub(super) struct State<'v> {
+    pub(super) scene: &'v Scene<'v, 'v>,
     pub(super) view: &'v ClusterView,
     pub(super) rows: Vec<Row<'v>>,
     /// The brokers of each rack. Brokers without a rack form one group. With sites, each site is a group instead.
@@ -64,14 +71,15 @@ pub(super) struct State<'s, 'a, 'v> {
     pub(super) isolated: Vec<NodeId>,
 }
 
-impl<'s, 'a, 'v> State<'s, 'a, 'v> {
-    pub(super) fn of(scene: &'s Scene<'a, 'v>) -> Self {
+impl<'v> State<'v> {
+    pub(super) fn of(scene: &'v Scene<'v, 'v>) -> Self {
         let view = scene.view;
         let dead = view.links.iter().filter(|link| link.cut || link.loss >= 1_000_000);
         let mut cuts: Vec<(NodeId, NodeId)> = dead.map(|link| (link.from, link.to)).collect();
         sort::by_key(&mut cuts, |ends| *ends);
         let mut racks: Vec<(Option<char>, Vec<&BrokerView>)> = Vec::new();
-        for broker in view.brokers.iter().filter(|_| view.sites.is_empty()) {
+        let racked = if view.sites.is_empty() { &view.brokers[..] } else { &[] };
+        for broker in racked {
             match racks.iter_mut().find(|(rack, _)| *rack == broker.rack) {
                 Some((_, brokers)) => brokers.push(broker),
                 None => racks.push((broker.rack, vec![broker])),
@@ -79,7 +87,8 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
         }
         sort::by_key(&mut racks, |(rack, _)| (rack.is_none(), *rack));
         for site in &view.sites {
-            racks.push((None, view.brokers.iter().filter(|it| site.nodes.contains(&it.id)).collect()));
+            racks
+                .push((None, view.brokers.iter().filter(|broker| site.nodes.contains(&broker.id)).collect()));
         }
         let mut state =
             State { scene, view, rows: Vec::new(), racks, cuts, leaders: Vec::new(), isolated: Vec::new() };
@@ -94,7 +103,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     fn partitions(&self, view: &'v ClusterView) -> impl Iterator<Item = &'v PartitionView> + use<'v> {
         let groups = view.groups.iter().map(|group| group.partition);
         let used = groups.chain(view.transactions.iter().map(|transaction| transaction.partition));
-        let used: Vec<TopicPartition> = used.filter(|_| self.has_details()).collect();
+        let used: Vec<TopicPartition> = if self.has_details() { used.collect() } else { Vec::new() };
         let internal = view.partitions.iter().filter(move |row| used.contains(&row.partition));
         Subject::Cluster.partitions(view).chain(internal)
     }
@@ -132,11 +141,11 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     /// The controllers or ZooKeeper servers.
     pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + Clone + use<'v> {
         let view = self.view;
-        view.controllers.iter().map(|it| it.id).chain(view.zookeepers.iter().map(|it| it.id))
+        view.controllers.iter().map(|server| server.id).chain(view.zookeepers.iter().map(|server| server.id))
     }
 
     fn find_isolated(&self) -> Vec<NodeId> {
-        let brokers = self.view.brokers.iter().map(|it| it.id);
+        let brokers = self.view.brokers.iter().map(|broker| broker.id);
         let is_alone = |node: &NodeId| {
             let servers = self.servers().filter(|_| !node.is_client());
             let mut others = brokers.clone().chain(servers).filter(|other| other != node);
@@ -149,7 +158,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
 
     /// Whether this broker's heartbeats cannot reach the control plane.
     pub(super) fn is_cut_from_control(&self, broker: NodeId) -> bool {
-        match self.view.controllers.iter().filter(|it| it.active).max_by_key(|it| it.epoch) {
+        match self.view.controllers.iter().filter(|server| server.active).max_by_key(|server| server.epoch) {
             Some(active) => self.is_cut(broker, active.id),
             None => !self.cuts.is_empty() && self.servers().all(|server| self.is_cut(broker, server)),
         }
@@ -161,32 +170,35 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
         let is_reached = |copy: &&ReplicaView| {
             health(copy) == Health::Up
                 && !self.is_isolated(copy.broker)
-                && leader.is_none_or(|it| self.is_isolated(it.broker) || !self.is_cut(it.broker, copy.broker))
+                && leader.is_none_or(|copy| {
+                    self.is_isolated(copy.broker) || !self.is_cut(copy.broker, copy.broker)
+                })
         };
         let reached = row.copies.iter().filter(is_reached);
         let sound = if self.is_raft() { reached.clone().count() as u32 } else { row.isr.len() };
         let silent = sound.saturating_sub(reached.filter(|copy| copy.in_isr).count() as u32);
         let producers = &self.view.producers;
-        let needs_isr = producers.is_empty() || producers.iter().any(|it| it.acks == Acks::All);
-        let is_stale = |it: &ReplicaView| it.role == ReplicaRole::Leader && Some(it.broker) != row.leader;
-        let has_stale_leader = row.copies.iter().any(|it| is_stale(it) && health(it) == Health::Up);
+        let needs_isr = producers.is_empty() || producers.iter().any(|producer| producer.acks == Acks::All);
+        let is_stale =
+            |copy: &ReplicaView| copy.role == ReplicaRole::Leader && Some(copy.broker) != row.leader;
+        let has_stale_leader = row.copies.iter().any(|copy| is_stale(copy) && health(copy) == Health::Up);
         let (condition, status) = match leader {
             _ if self.is_raft() && 2 * sound <= row.replicas.len() => (Condition::Unwritable, "no-majority"),
             None if self.is_raft() => (Condition::Unwritable, "electing"),
             None => (Condition::Unwritable, "offline"),
-            Some(it) if health(it) == Health::Down => (Condition::Unwritable, "leader-down"),
-            Some(it) if health(it) == Health::Paused => (Condition::Unwritable, "leader-frozen"),
-            Some(it) if self.is_isolated(it.broker) => (Condition::Unwritable, "leader-cut-off"),
-            Some(it) if self.is_raft() && it.role != ReplicaRole::Leader => {
+            Some(copy) if health(copy) == Health::Down => (Condition::Unwritable, "leader-down"),
+            Some(copy) if health(copy) == Health::Paused => (Condition::Unwritable, "leader-frozen"),
+            Some(copy) if self.is_isolated(copy.broker) => (Condition::Unwritable, "leader-cut-off"),
+            Some(copy) if self.is_raft() && copy.role != ReplicaRole::Leader => {
                 (Condition::Unwritable, "electing")
             }
-            Some(it) if it.role != ReplicaRole::Leader => (Condition::Unwritable, "handover"),
+            Some(copy) if copy.role != ReplicaRole::Leader => (Condition::Unwritable, "handover"),
             _ if self.is_raft() && has_stale_leader => (Condition::Degraded, "stale-leader"),
             _ if self.is_raft() && sound < row.replicas.len() => (Condition::Degraded, "reachable"),
             _ if self.is_raft() => (Condition::Healthy, "reachable"),
             _ if sound < row.min_isr && needs_isr => (Condition::Unwritable, "too-few"),
-            Some(it) if silent > 0 => {
-                let has_uncommitted = it.log.hw.is_some_and(|hw| hw < it.log.end);
+            Some(copy) if silent > 0 => {
+                let has_uncommitted = copy.log.hw.is_some_and(|hw| hw < copy.log.end);
                 (Condition::Waiting, if has_uncommitted { "commit-waits" } else { "replica-silent" })
             }
             _ if has_stale_leader => (Condition::Degraded, "stale-leader"),
@@ -206,7 +218,7 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     /// Whether a row is highlighted, or is another one that the beat is about.
     pub(super) fn is_lit(&self, partition: TopicPartition) -> bool {
         self.scene.script.partitions.contains(&partition)
-            || self.highlighted().is_some_and(|it| it.view.partition == partition)
+            || self.highlighted().is_some_and(|row| row.view.partition == partition)
     }
 
     /// The row that shows its records if only one can: the highlighted row, or else the worst. Among equals, it is one
@@ -216,7 +228,8 @@ impl<'s, 'a, 'v> State<'s, 'a, 'v> {
     pub(super) fn open(&self) -> Option<&Row<'v>> {
         let worst = || {
             let framing = self.scene.framing;
-            let lacks = |row: &PartitionView| row.copies.iter().filter(|it| it.health != Health::Up).count();
+            let lacks =
+                |row: &PartitionView| row.copies.iter().filter(|copy| copy.health != Health::Up).count();
             let in_cast = |id: NodeId| self.scene.script.cast.contains(&id);
             let rank = |row: &&PartitionView| {
                 let is_bystander = (!row.leader.is_some_and(in_cast), !row.replicas.iter().any(in_cast));

@@ -1,20 +1,38 @@
-//! The bar above the tiles that counts partitions by their condition, and the line that names the worst of them.
+//! The bar below the tiles that counts partitions by their condition, and the line that names the worst of them.
 
-use super::state::{Condition, Row, State};
-use super::{Frame, LINE, NAME, Phrase, SMALL, describe};
+use super::frame::Frame;
+use super::phrase::{Phrase, advance};
+use super::state::{Condition, State};
+use super::{Drawing, LINE, SMALL, describe, row};
 use crate::canvas::Canvas;
-use crate::geometry::{Point, Rect};
+use crate::geometry::Rect;
+use crate::layout::{radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
 
-const BAR: f64 = 28.0;
-const GAP: f64 = 4.0;
-/// The width of the total left of the bar.
-const TOTAL: f64 = 134.0;
+const BAR: f64 = 24.0;
+const GAP: f64 = space::TIGHT;
+/// The width that the count of the partitions that are not named needs.
+const MORE_WIDTH: f64 = 100.0;
 
-/// On a phone the bar has two lines, and no partitions are named.
+/// The partitions in one condition.
+struct Share {
+    condition: Condition,
+    count: usize,
+    /// A long and a short wording.
+    phrase: Phrase,
+}
+
+impl Share {
+    /// Its least width with one of its wordings, including the gap after it.
+    fn width(&self, wording: usize) -> f64 {
+        bold_width_of(&self.phrase.texts[wording], SMALL) + space::LOOSE + GAP
+    }
+}
+
+/// On a phone no partitions are named.
 pub(super) fn height(frame: Frame) -> f64 {
-    if frame.narrow { 2.0 * 22.0 + GAP } else { BAR + GAP + LINE }
+    if frame.is_narrow { BAR } else { BAR + GAP + LINE }
 }
 
 const fn key(condition: Condition) -> &'static str {
@@ -26,95 +44,83 @@ const fn key(condition: Condition) -> &'static str {
     }
 }
 
-pub(super) fn draw(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, frame: Frame, area: Rect) {
-    let count = |condition| (condition, state.rows.iter().filter(|row| row.condition == condition).count());
-    let counts: Vec<(Condition, usize)> =
-        Condition::ALL.map(count).into_iter().filter(|it| it.1 > 0).collect();
-    let total = canvas.count("cluster.partitions", state.rows.len());
-    if canvas.narrow {
-        let (upper, lower) = counts.split_at(counts.len() / 2);
-        let line = Rect { h: 22.0, ..area };
-        if upper.is_empty() {
-            let total = Shape::text(line.at(0.0, 0.5).by(4.0, 0.0), total, NAME, Paint::Ink).bold();
-            canvas.add("total", Layer::Body, None, vec![total]);
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect) {
+    let Drawing { canvas, frame, .. } = drawing;
+    let mut shares = Vec::new();
+    for condition in Condition::ALL {
+        let count = state.rows.iter().filter(|row| row.condition == condition).count();
+        if count > 0 {
+            let texts = ["", ".short"].map(|form| canvas.count(&format!("{}{form}", key(condition)), count));
+            shares.push(Share { condition, count, phrase: Phrase::new(texts, condition.paint()) });
         }
-        bar(canvas, upper, line);
-        return bar(canvas, lower, Rect { y: line.bottom() + GAP, ..line });
     }
-    let total = Shape::text(area.at(0.0, 0.0).by(2.0, BAR / 2.0), total, NAME, Paint::Ink).bold();
-    canvas.add("total", Layer::Body, None, vec![total]);
-    bar(canvas, &counts, Rect::new(area.x + TOTAL, area.y, area.w - TOTAL, BAR));
-    let line = Rect::new(area.x + TOTAL, area.bottom() - LINE, area.w - TOTAL, LINE);
-    match counts.last().filter(|(condition, _)| *condition != Condition::Healthy) {
-        Some(&(condition, count)) => names(state, canvas, (condition, count), line),
-        None if frame.has_legend => {}
-        None => {
+    if !frame.is_narrow || shares.len() <= 1 {
+        let line = area.cut_left(row::NAME_WIDTH).cut_top(BAR).inset(row::NAME_PADDING, 0.0);
+        let total = Phrase::new([canvas.count("cluster.partitions", state.rows.len())], Paint::Ink);
+        canvas.add("total", Layer::Body, None, vec![total.title(line)]);
+    }
+    draw_bar(canvas, &shares, area.cut_top(BAR));
+    match shares.last() {
+        _ if frame.is_narrow => {}
+        Some(worst) if worst.condition != Condition::Healthy => draw_names(state, canvas, worst, area),
+        _ if frame.has_legend => {}
+        _ => {
             let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet);
-            canvas.add("legend", Layer::Body, None, vec![legend.small(line.at(0.0, 0.5), line.w)]);
+            canvas.add("legend", Layer::Body, None, vec![legend.regular(area)]);
         }
     }
 }
 
-/// Each count gets the width of its shortest wording, and its share of the rest.
-fn bar(canvas: &mut Canvas<'_>, counts: &[(Condition, usize)], area: Rect) {
-    let phrase = |&(condition, count): &(Condition, usize)| {
-        let texts = [key(condition).to_owned(), format!("{}.short", key(condition))]
-            .map(|key| canvas.count(&key, count));
-        Phrase::new(texts, condition.paint())
-    };
-    let phrases: Vec<Phrase> = counts.iter().map(phrase).collect();
-    let widths = |form: usize| -> Vec<f64> {
-        phrases.iter().map(|it| bold_width_of(&it.texts[form], SMALL) + 14.0).collect()
-    };
-    let room = area.w - GAP * counts.len().saturating_sub(1) as f64;
-    let least = Some(widths(0)).filter(|it| it.iter().sum::<f64>() <= room).unwrap_or_else(|| widths(1));
-    let (spare, total) = (room - least.iter().sum::<f64>(), counts.iter().map(|it| it.1).sum::<usize>());
-    let mut x = area.x;
-    for ((&(condition, count), phrase), least) in counts.iter().zip(&phrases).zip(least) {
-        let part = Rect { x, w: least + spare * count as f64 / total as f64, ..area };
-        let ground = match condition {
-            Condition::Unwritable => Shape::rect(part, 8.0, Paint::BadBed).edged(Paint::Bad, 2.0),
-            Condition::Waiting => Shape::rect(part, 8.0, Paint::LeadBed).edged(Paint::Lead, 1.0),
-            Condition::Degraded => Shape::rect(part, 8.0, Paint::LeadBed),
-            Condition::Healthy => Shape::rect(part, 8.0, Paint::OkBed),
+/// Each count gets the width of its wording, and its share of the rest. A bar that is too short keeps the worst.
+fn draw_bar(canvas: &mut Canvas<'_>, mut shares: &[Share], mut area: Rect) {
+    let available = area.w + GAP;
+    let spare =
+        |shares: &[Share], wording| available - shares.iter().map(|share| share.width(wording)).sum::<f64>();
+    let wording = usize::from(spare(shares, 0) < 0.0);
+    while shares.len() > 1 && spare(shares, wording) < 0.0 {
+        shares = &shares[1..];
+    }
+    let total: usize = shares.iter().map(|share| share.count).sum();
+    let spare_each = spare(shares, wording) / total as f64;
+    for share in shares {
+        let mut part = area.cut_left(share.width(wording) + spare_each * share.count as f64);
+        part.cut_right(GAP);
+        let ground = |paint| Shape::rect(part, radius::RECORD, paint);
+        let ground = match share.condition {
+            Condition::Unwritable => ground(Paint::BadBed).edged(Paint::Bad, stroke::THIN),
+            Condition::Waiting => ground(Paint::LeadBed).edged(Paint::Lead, 1.0),
+            Condition::Degraded => ground(Paint::LeadBed),
+            Condition::Healthy => ground(Paint::OkBed),
         };
-        let text = phrase.shape(part.middle(), part.w - 8.0, SMALL, true).centred();
-        canvas.add(format!("{} {}", key(condition), counts.len()), Layer::Body, None, vec![ground, text]);
-        x = part.right() + GAP;
+        let text = share.phrase.bold(part.inset(GAP, 0.0)).moved_to(part.middle()).centred();
+        canvas.add(
+            format!("{} {}", key(share.condition), shares.len()),
+            Layer::Body,
+            None,
+            vec![ground, text],
+        );
     }
 }
 
 /// As many partitions in this condition as fit on the line.
-fn names(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    (condition, count): (Condition, usize),
-    line: Rect,
-) {
-    let (y, paint) = (line.middle().y, condition.paint());
-    let title =
-        Shape::text(Point::new(line.x, y), canvas.say(&format!("{}.title", key(condition))), SMALL, paint)
-            .bold();
-    let mut x = title.text_area().unwrap_or_default().right() + 12.0;
+fn draw_names(state: &State<'_>, canvas: &mut Canvas<'_>, share: &Share, mut line: Rect) {
+    let Share { condition, count, .. } = *share;
+    let title = Phrase::new([canvas.say(&format!("{}.title", key(condition)))], condition.paint()).bold(line);
+    advance(&mut line, &title, space::LOOSE);
     let mut shapes = vec![title];
-    let rows = state.rows.iter().filter(|row| row.condition == condition);
-    for (place, Row { view, .. }) in rows.enumerate() {
-        let name = canvas.stage.words.partition(view.partition);
-        if x + width_of(&name, SMALL) + 90.0 > line.right() {
-            shapes.push(Shape::text(
-                Point::new(x, y),
-                canvas.count("cluster.more", count - place),
-                SMALL,
-                Paint::Quiet,
-            ));
+    let mut rows = state.rows.iter().filter(|row| row.condition == condition).peekable();
+    let first = rows.peek().map(|row| row.view.partition);
+    for (index, row) in rows.enumerate() {
+        let name = canvas.stage.words.partition(row.view.partition);
+        if width_of(&name, SMALL) + MORE_WIDTH > line.w {
+            shapes
+                .push(Phrase::new([canvas.count("cluster.more", count - index)], Paint::Quiet).regular(line));
             break;
         }
-        let text = Shape::text(Point::new(x, y), name, SMALL, Paint::Ink);
-        let area = text.text_area().unwrap_or_default();
-        canvas.target(Hit::Partition(view.partition), area.grow(2.0), describe::partition(canvas, view, ""));
+        let text = Phrase::new([name], Paint::Ink).regular(line);
+        let area = advance(&mut line, &text, space::LOOSE).grow(space::HAIR);
+        canvas.target(Hit::Partition(row.view.partition), area, describe::partition(canvas, row.view, ""));
         shapes.push(text);
-        x = area.right() + 16.0;
     }
-    let first = state.rows.iter().find(|row| row.condition == condition).map(|row| row.view.partition);
     canvas.add(format!("names {condition:?} {count} {first:?}"), Layer::Body, None, shapes);
 }

@@ -1,264 +1,209 @@
 //! Brokers as tiles with one square per replica, for a cluster that has too many brokers or partitions for a matrix.
 //!
-//! A summary of all partitions is above the tiles, and the current partition is below them with its records.
+//! Below the tiles are a summary of all partitions, and the current partition with its records.
 
-use super::legend::{self, Entry};
-use super::state::{Condition, Row, State};
-use super::{Frame, LINE, Phrase, broker, clients, control, matrix, rack, row, sites, summary};
-use crate::canvas::Canvas;
-use crate::geometry::{Point, Rect};
-use crate::picture::{Form, Hit, Layer, Paint, Shape};
-use kraftscope_core::id::{NodeId, TopicPartition};
+use super::broker::{self, TileContent};
+use super::control::Band;
+use super::frame::{Flexible, Frame, Slots};
+use super::legend::Entry;
+use super::phrase::Phrase;
+use super::row::{Columns, Heights};
+use super::squares::{self, Squares};
+use super::state::{Row, State};
+use super::tiling::Tiling;
+use super::{Drawing, FONTS, LINE, clients, grid, rack, row, sites, slot, summary};
+use crate::canvas::Scene;
+use crate::geometry::Rect;
+use crate::layout::{extent, space};
+use crate::picture::{Layer, Paint};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::sort;
-use kraftscope_core::view::{BrokerView, Health};
 
-/// The greatest size of a tile.
-const TILE: (f64, f64) = (270.0, 150.0);
-/// The least height of a tile that has room for its name.
-const LEAST_HEIGHT: f64 = 22.0;
-/// The greatest distance between squares, and the least at which each can be clicked.
-const PITCH: f64 = 20.0;
-const CLICKABLE_PITCH: f64 = 8.0;
-/// The least and the greatest width of a replica of the open row.
-const CELL: (f64, f64) = (106.0, 200.0);
-/// The height of the lane below the control plane.
-const LANE: f64 = 34.0;
+/// The least height of a stage on which tiles leave space for the legend.
+const MIN_HEIGHT_FOR_LEGEND: f64 = 500.0;
+/// From this width, the clients are beside the open row.
+const MIN_WIDTH_FOR_CLIENTS: f64 = 900.0;
+/// The least height of a tile that shows both its name and its squares.
+const USEFUL_HEIGHT: f64 = 40.0;
+/// The step by which a picture that does not fit its stage grows, and its greatest height.
+const GROWTH: f64 = 12.0;
+const MAX_HEIGHT: f64 = 2400.0;
+/// The width of a replica of the open row, and of its end with its broker's name.
+const REPLICA_WIDTH: Flexible = Flexible { min: 96.0, max: 270.0 };
+const HOST_WIDTH: f64 = 88.0;
 
-/// A replica as a square. The order puts problems first, and leaders before followers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Square {
-    broker: NodeId,
-    condition: Condition,
-    follows: bool,
-    partition: TopicPartition,
-}
-
-/// How racks and their tiles divide an area.
-#[derive(Clone, Copy, Debug, Default)]
-struct Tiling {
-    /// The racks side by side, and the columns and rows of tiles in each.
-    racks: usize,
-    columns: usize,
-    rows: usize,
-    tile: (f64, f64),
-    gap: f64,
-    /// The space around the tiles of a rack, and above them for its name.
-    pad: f64,
-    title: f64,
-}
-
-impl Tiling {
-    /// The tiling with the most readable tiles. With sites, each site is tiled separately.
-    fn best(state: &State<'_, '_, '_>, (width, height): (f64, f64)) -> Tiling {
-        let most = state.racks.iter().map(|(_, brokers)| brokers.len()).max().unwrap_or(1);
-        let gap = if state.view.brokers.len() > 24 || width < 500.0 { 3.0 } else { 8.0 };
-        let (pad, title) = if state.has_racks() { (gap + 1.0, rack::TITLE) } else { (0.0, 0.0) };
-        let count = if state.has_sites() { 1 } else { state.racks.len() };
-        let tiling = |(racks, columns): (usize, usize)| {
-            let (rows, lines) = (most.div_ceil(columns), count.div_ceil(racks).max(1));
-            let share = |room: f64, count: usize| (room + gap) / count as f64 - gap;
-            let w = share(share(width, racks) - 2.0 * pad, columns);
-            let h = share(share(height, lines) - pad - title, rows);
-            Tiling {
-                racks,
-                columns,
-                rows,
-                tile: (w.min(TILE.0).floor(), h.min(TILE.1).floor()),
-                gap,
-                pad,
-                title,
-            }
-        };
-        let all = (1..=count.max(1)).flat_map(|racks| (1..=most).map(move |columns| (racks, columns)));
-        let score =
-            |it: &Tiling| (it.tile.0 / 1.5).min(it.tile.1) + (it.tile.0 * it.tile.1).max(0.0).sqrt() / 4.0;
-        all.map(tiling).max_by(|a, b| score(a).total_cmp(&score(b))).unwrap_or_default()
-    }
-
-    /// The size of a rack.
-    fn rack(&self) -> (f64, f64) {
-        let span = |count: usize, size: f64| count as f64 * (size + self.gap) - self.gap;
-        (
-            span(self.columns, self.tile.0) + 2.0 * self.pad,
-            span(self.rows, self.tile.1) + self.pad + self.title,
-        )
-    }
-
-    fn is_legible(&self) -> bool {
-        self.tile.1 >= LEAST_HEIGHT && self.tile.0 >= 26.0
-    }
-}
-
-pub(super) fn draw<'a>(state: &State<'_, 'a, '_>, frame: Frame) -> Canvas<'a> {
-    let mut canvas = frame.canvas(state.scene);
-    let margin = if frame.narrow { 5.0 } else { 14.0 };
-    let whole = Rect::new(margin, 6.0, frame.width - 2.0 * margin, frame.strip().y - 8.0);
-    let (has_sites, named) = (state.has_sites(), matrix::title(state));
-    let title = match has_sites {
-        _ if frame.narrow => 0.0,
-        true => sites::TRIPS,
-        false => 134.0,
-    };
-    // The summary is about all sites, so it goes above them.
-    let bar = summary::height(frame) + 6.0;
-    let corner = Point::new(whole.x + title, whole.y + if has_sites { bar + named } else { 0.0 });
-    let band = control::Band::new(state, corner, whole.w - title, title);
-    let sizes = row::Sizes::of(frame, 0.0);
-    let are_beside = frame.width >= 960.0;
-    let open =
-        sizes.height() + LINE + 10.0 + if are_beside { 0.0 } else { clients::height_below(state, frame) };
-    let lane = if whole.h >= 480.0 { LANE } else { 6.0 };
-    let top = band.area.bottom() + lane + if has_sites { 0.0 } else { bar };
-    let area = Rect::new(whole.x, top, whole.w, whole.bottom() - open - top);
-    let ((narrowest, gap, _), count) = (sites::sizes(frame), state.racks.len() as f64);
-    let spare = band.area.w - gap * (count - 1.0) - narrowest * sites::brokerless(state);
-    let width = if has_sites { spare / (count - sites::brokerless(state)).max(1.0) } else { area.w };
-    let across = Rect { y: corner.y - named, h: area.bottom() - corner.y + named, ..band.area };
-    let spans = sites::spans(state, frame, across, (width, 0.0));
-    let tiling = Tiling::best(state, (width, area.h - named));
-    if !tiling.is_legible() && frame.scale > 0.3 {
-        return draw(
-            state,
-            Frame { width: frame.width / 0.9, height: frame.height / 0.9, scale: frame.scale * 0.9, ..frame },
-        );
-    }
-    control::draw(state, &mut canvas, band, &spans);
-    sites::draw(state, &mut canvas, frame, &spans, 0.0);
-    canvas.grid_mut().lane = (lane >= LANE).then(|| band.area.bottom() + 14.0);
-    summary::draw(
-        state,
-        &mut canvas,
-        frame,
-        Rect {
-            y: if has_sites { whole.y } else { band.area.bottom() + lane },
-            h: summary::height(frame),
-            ..whole
-        },
-    );
-    racks(state, &mut canvas, Rect { h: area.h - named, ..area }, tiling, &spans);
-    for leads in [true, false] {
-        legend::note(&mut canvas, Entry::Square { leads });
-    }
-    let (left, right) = clients::margins(state, frame, are_beside);
-    let rows = Rect::new(left, area.bottom() + 4.0, frame.width - left - right, sizes.height() + LINE + 4.0);
-    if let Some(open) = state.open() {
-        open_row(state, &mut canvas, open, rows, sizes);
-    }
-    clients::draw(state, &mut canvas, (frame, are_beside), rows, &[]);
-    canvas
-}
-
-fn racks(state: &State<'_, '_, '_>, canvas: &mut Canvas<'_>, area: Rect, tiling: Tiling, sites: &[Rect]) {
-    let mut squares: Vec<Square> = Vec::new();
-    for Row { view, condition, .. } in &state.rows {
-        // Waiting and degraded partitions have one colour.
-        let condition = if *condition == Condition::Waiting { Condition::Degraded } else { *condition };
-        let square = |broker| Square {
-            broker,
-            condition,
-            follows: view.leader != Some(broker),
-            partition: view.partition,
-        };
-        squares.extend(view.copies.iter().map(|copy| square(copy.broker)));
-    }
-    sort::by_key(&mut squares, |square| *square);
-    let most = squares.chunk_by(|a, b| a.broker == b.broker).map(<[Square]>::len).max().unwrap_or(1);
-    let ((width, height), gap) = (tiling.rack(), tiling.gap);
-    let lines = state.racks.len().div_ceil(tiling.racks.max(1)) as f64;
-    let left = area.middle().x - (tiling.racks as f64 * (width + gap) - gap) / 2.0;
-    let top = area.middle().y - (lines * (height + gap) - gap) / 2.0;
-    for (number, (name, brokers)) in state.racks.iter().enumerate() {
-        let (column, line) = ((number % tiling.racks) as f64, (number / tiling.racks) as f64);
-        let rack = Rect::new(left + column * (width + gap), top + line * (height + gap), width, height);
-        let rack = sites
-            .get(number)
-            .map_or(rack, |site| Rect::around(Point { x: site.middle().x, ..area.middle() }, width, height));
-        if let Some(name) = name {
-            rack::draw(
-                state,
-                canvas,
-                (*name, brokers),
-                rack,
-                Rect::new(rack.x + 10.0, rack.y + 1.0, width - 14.0, rack::TITLE),
-            );
-        }
-        for (place, broker) in brokers.iter().enumerate() {
-            let (column, line) = ((place % tiling.columns) as f64, (place / tiling.columns) as f64);
-            let (w, h) = tiling.tile;
-            let tile = Rect::new(
-                rack.x + tiling.pad + column * (w + gap),
-                rack.y + tiling.title + line * (h + gap),
-                w,
-                h,
-            );
-            let free = broker::tile(state, canvas, broker, tile);
-            let first = squares.partition_point(|it| it.broker < broker.id);
-            let own = &squares[first..squares.partition_point(|it| it.broker <= broker.id)];
-            replicas(canvas, broker, (own, most), free);
-        }
-    }
-}
-
-/// A broker's replicas as squares of a size at which `most` of them fill `area`.
-fn replicas(canvas: &mut Canvas<'_>, broker: &BrokerView, (squares, most): (&[Square], usize), area: Rect) {
-    let fits = |pitch: &f64| (area.w / pitch).floor() * (area.h / pitch).floor() >= most as f64;
-    let Some(pitch) = (3..=2 * PITCH as u32).rev().map(|halves| f64::from(halves) / 2.0).find(fits) else {
-        return;
-    };
-    let (columns, mut first, mut shapes) = ((area.w / pitch) as u32, 0, Vec::new());
-    for condition in [Condition::Unwritable, Condition::Degraded, Condition::Healthy] {
-        for follows in [false, true] {
-            let count =
-                squares.iter().filter(|it| (it.condition, it.follows) == (condition, follows)).count() as u32;
-            let form = Form::Squares { corner: area.at(0.0, 0.0), pitch, columns, first, count };
-            shapes.push(match condition {
-                Condition::Unwritable => Shape::new(form, Paint::Bad),
-                _ if broker.health != Health::Up => Shape::new(form, Paint::Faint).faded(0.5),
-                Condition::Degraded => Shape::new(form, Paint::Amber).faded(if follows { 0.35 } else { 1.0 }),
-                _ => Shape::new(form, condition.paint()).faded(if follows { 0.3 } else { 1.0 }),
-            });
-            first += count;
-        }
-    }
-    canvas.add(format!("squares {}", broker.id), Layer::Record, Some(broker.id), shapes);
-    for (place, square) in (0..).zip(squares).filter(|_| pitch >= CLICKABLE_PITCH) {
-        let (x, y) = (f64::from(place % columns) * pitch, f64::from(place / columns) * pitch);
-        canvas.target(
-            Hit::Replica(square.partition, broker.id),
-            Rect::new(area.x + x, area.y + y, pitch, pitch),
-            String::new(),
-        );
-    }
-}
-
-/// The current partition, with the name of each replica's broker below it.
-fn open_row(
-    state: &State<'_, '_, '_>,
-    canvas: &mut Canvas<'_>,
-    open: &Row<'_>,
+/// A layout with tiles.
+#[derive(Debug)]
+pub(super) struct Tiles {
+    frame: Frame,
+    band: Band,
+    levels: sites::Levels,
+    /// The x and the width of each site.
+    sites: Vec<Rect>,
+    /// The area of all tiles.
     area: Rect,
-    sizes: row::Sizes,
-) {
-    let (label, gap) = if canvas.narrow { (0.0, 5.0) } else { (160.0, 12.0) };
-    let fitting = (((area.w - label + gap) / (CELL.0 + gap)) as usize).max(1);
+    tiling: Tiling,
+    content: TileContent,
+    summary: Rect,
+    open_row: Rect,
+}
+
+fn frames(state: &State<'_>, slots: Slots) -> [Frame; 3] {
+    let stage = state.scene.stage;
+    Frame::all(stage, slots, stage.room.1 >= MIN_HEIGHT_FOR_LEGEND)
+}
+
+fn has_clients_beside(frame: Frame) -> bool {
+    frame.width >= MIN_WIDTH_FOR_CLIENTS
+}
+
+impl Tiles {
+    /// A layout in which every tile has a slot, if there is one.
+    pub(super) fn with_slots(state: &State<'_>) -> Option<Tiles> {
+        let mut layouts =
+            frames(state, Slots::Processes).into_iter().map(|frame| Tiles::measure(state, frame));
+        layouts.find(|tiles| tiles.content.slot_height.is_some())
+    }
+
+    /// A layout for any cluster. It is taller than the stage if the tiles would otherwise be illegible.
+    pub(super) fn small(state: &State<'_>) -> Tiles {
+        let mut candidates = Vec::from(frames(state, Slots::Processes));
+        // On a phone, only the smallest text leaves the servers wide enough for slots.
+        if candidates[0].is_narrow {
+            candidates.reverse();
+        }
+        let mut layouts = candidates.into_iter().map(|frame| Tiles::measure(state, frame));
+        if let Some(tiles) =
+            layouts.find(|tiles| tiles.tiling.is_legible() && tiles.tiling.height >= USEFUL_HEIGHT)
+        {
+            return tiles;
+        }
+        let [.., mut frame] = frames(state, Slots::None);
+        loop {
+            let tiles = Tiles::measure(state, frame);
+            if tiles.tiling.is_legible() || frame.height >= MAX_HEIGHT {
+                return tiles;
+            }
+            frame.height = frame.height.max(0.0) + GROWTH;
+        }
+    }
+
+    fn measure(state: &State<'_>, frame: Frame) -> Tiles {
+        let mut rest = frame.content().inset(space::HAIR, 0.0);
+        let mut columns = rest;
+        let title = columns.cut_left(if frame.is_narrow { 0.0 } else { row::NAME_WIDTH });
+        if state.has_sites() && !frame.is_narrow {
+            columns.cut_left(sites::INDENT);
+            columns.cut_right(frame.spacing.site_padding);
+        }
+        let sites = sites::equal_columns(state, frame, columns);
+        let band = Band::measure(state, frame, columns, title, &sites);
+        rest.cut_top(sites::title_height(state));
+        let band_area = rest.cut_top(band.height());
+        rest.cut_top(if frame.slots == Slots::None { space::SNUG } else { grid::LANE });
+
+        let between = clients::area_between(state, frame, has_clients_beside(frame));
+        let mut row_height = Heights::of(frame, 0.0, None).total() + LINE + space::HAIR;
+        if has_clients_beside(frame) {
+            row_height = row_height.max(clients::min_height_beside(state, frame));
+        } else {
+            rest.cut_bottom(clients::height_below(state, frame, between, &[]));
+        }
+        let open_row = Rect { x: between.x, w: between.w, ..rest.cut_bottom(row_height) };
+        rest.cut_bottom(space::HAIR);
+        let summary = rest.cut_bottom(summary::height(frame));
+        rest.cut_bottom(space::SNUG);
+        let levels = sites::Levels { band: band_area, brokers: rest, bottom: rest.bottom() };
+        // Each site ends with a line as high as its title.
+        rest.cut_bottom(sites::title_height(state));
+        let site = sites.iter().zip(&state.racks).find(|(_, (_, brokers))| !brokers.is_empty());
+        let tiling = Tiling::best(state, site.map_or(rest.w, |(site, _)| site.w), rest.h);
+        let content = tile_content(state, frame, tiling);
+        Tiles { frame, band, levels, sites, area: rest, tiling, content, summary, open_row }
+    }
+
+    pub(super) fn draw<'a>(&self, scene: &Scene<'a, '_>, state: &State<'_>) -> Drawing<'a> {
+        let mut drawing = Drawing::new(scene, self.frame);
+        if self.frame.slots != Slots::None {
+            drawing.grid.lane_top = Some(self.levels.band.bottom());
+        }
+        sites::draw(state, &mut drawing, &self.sites, self.levels);
+        self.band.draw(state, &mut drawing, self.levels.band.y);
+        self.draw_racks(state, &mut drawing);
+        summary::draw(state, &mut drawing, self.summary);
+        if let Some(open) = state.open() {
+            draw_open_row(state, &mut drawing, open, self.open_row);
+        }
+        if has_clients_beside(self.frame) {
+            clients::draw_beside(state, &mut drawing, self.open_row);
+        } else {
+            clients::draw_below(state, &mut drawing, self.open_row, &[]);
+        }
+        drawing
+    }
+
+    fn draw_racks(&self, state: &State<'_>, drawing: &mut Drawing<'_>) {
+        let squares = Squares::of(state);
+        let spans = if state.has_sites() { &self.sites[..] } else { &[self.area] };
+        let areas =
+            spans.iter().flat_map(|span| self.tiling.racks(Rect { x: span.x, w: span.w, ..self.area }));
+        for ((rack, brokers), area) in state.racks.iter().zip(areas) {
+            if let Some(rack) = rack {
+                let title = area.inset(space::NORMAL, 0.0).cut_top(rack::TITLE);
+                rack::draw(state, &mut drawing.canvas, *rack, area, title);
+            }
+            for (broker, tile) in brokers.iter().zip(self.tiling.tiles(area)) {
+                let free = broker::tile(state, drawing, broker, tile, self.content);
+                squares.draw(&mut drawing.canvas, broker, free);
+                if self.tiling.is_single_row() {
+                    drawing.grid.ports.push((broker.id, tile.at(0.5, 0.0).by(-space::LOOSE, 0.0)));
+                }
+            }
+        }
+        for leads in [true, false] {
+            drawing.legend.note(Entry::Square { leads });
+        }
+    }
+}
+
+/// A tile has a slot if that leaves enough for its squares, and if possible one for two labels.
+fn tile_content(state: &State<'_>, frame: Frame, tiling: Tiling) -> TileContent {
+    let squares_height = squares::wanted_height(state, tiling.width);
+    let spare = tiling.height - broker::TILE_TITLE - squares_height - space::TIGHT;
+    let slot_height = slot::height(frame, tiling.width - space::TIGHT)
+        .and_then(|single| [slot::double_height(), single].into_iter().find(|height| *height <= spare));
+    TileContent { squares_height, slot_height }
+}
+
+/// The current partition. A wide replica names its broker inside and has a slot; a narrow one has the name below it.
+fn draw_open_row(state: &State<'_>, drawing: &mut Drawing<'_>, open: &Row<'_>, area: Rect) {
+    let frame = drawing.frame;
+    let gap = frame.spacing.column_gap;
+    let name_width = if frame.is_narrow { 0.0 } else { row::NAME_WIDTH + space::LOOSE };
     // The leader and the replicas in the beat matter most.
     let mut brokers: Vec<NodeId> = open.view.copies.iter().map(|copy| copy.broker).collect();
     sort::by_key(&mut brokers, |id| {
         (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id)
     });
-    brokers.truncate(fitting);
+    brokers.truncate((((area.w - name_width + gap) / (REPLICA_WIDTH.min + gap)) as usize).max(1));
     sort::by_key(&mut brokers, |id| *id);
-    let cell = ((area.w - label + gap) / brokers.len().max(1) as f64 - gap).min(CELL.1).floor();
-    let width = label + brokers.len() as f64 * (cell + gap) - gap;
-    let area = Rect { x: area.middle().x - width / 2.0, w: width, ..area };
-    let left = |place: usize| area.x + label + place as f64 * (cell + gap);
-    let cells: Vec<(NodeId, f64)> =
-        brokers.into_iter().enumerate().map(|(place, id)| (id, left(place))).collect();
-    row::open(state, canvas, open, (row::Place { area, label, cell }, sizes), &cells, false);
-    for (id, x) in cells {
+    let width = extent(brokers.len().max(1), REPLICA_WIDTH.max, gap).min(area.w - name_width);
+    let area = Rect::around(area.middle(), name_width + width, area.h);
+    let cards = Rect { x: area.x + name_width, w: width, ..area }.columns(brokers.len(), gap);
+    let is_wide = width >= extent(brokers.len(), slot::ONE_LINE, gap);
+    let host_width = if is_wide { HOST_WIDTH } else { 0.0 };
+    let columns = Columns { name_width, brokers: brokers.into_iter().zip(cards).collect(), host_width };
+    let heights = Heights::of(frame, 0.0, is_wide.then(|| FONTS.label_height(1)));
+    row::open(state, drawing, open, &columns, area, heights);
+    if is_wide {
+        return;
+    }
+    let canvas = &mut drawing.canvas;
+    for (id, card) in columns.brokers {
+        let line =
+            Rect { y: area.y + heights.total() + space::HAIR, h: LINE, ..card.inset(space::SNUG, 0.0) };
         let name =
             Phrase::new([canvas.count("on", canvas.stage.words.node(id)), canvas.name(id)], Paint::Quiet);
-        let text = name.small(Point::new(x + 6.0, area.y + sizes.height() + LINE / 2.0 + 3.0), cell - 8.0);
-        canvas.add(format!("host {id}"), Layer::Body, Some(id), vec![text]);
+        canvas.add(format!("host {id}"), Layer::Body, Some(id), vec![name.regular(line)]);
     }
 }

@@ -1,98 +1,162 @@
-//! What moves outside the choreography of a beat: the routine messages and the countdown of a wait, and the single
-//! messages that are in flight between two events.
+//! What moves outside the script of a beat: the routine messages of a wait, and the single messages that are in flight
+//! between two events.
 
-use super::grid::Grid;
-use super::{Phrase, SMALL, describe};
+use super::{describe, legend, links};
 use crate::canvas::Canvas;
-use crate::countdown::Reading;
-use crate::geometry::{Curve, Point, Rect};
-use crate::parts::{self, HEART};
+use crate::geometry::{Curve, Rect};
+use crate::lapse::{self, Stream};
+use crate::layout::stroke;
+use crate::parts;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::text::{bold_width_of, width_of};
-use crate::timing::time_at;
+use crate::place::Place;
+use crate::script::Callout;
+use crate::tracks::{Route, SIGN, Track, Trip};
+use crate::travel::ICON;
 use kraftscope_core::beats::{Beat, Cargo, Pulse};
-use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ClusterView, FlightView};
-use kraftscope_core::wire::Api;
-use kraftscope_words::caption::rounded;
+use kraftscope_words::caption::distinct;
 
 /// The most messages in flight that are drawn, and the most that are labelled while the run is paused.
 const MAX_FLIGHTS: usize = 48;
 const MAX_FLIGHT_LABELS: usize = 4;
-/// The width from which a thin cell has room for a heart behind its role.
-const THIN_WITH_HEART: f64 = 124.0;
-/// The scale of a message's icon.
-const ICON: f64 = 0.8;
+/// The part of its route that a message covers if it will not arrive.
+const LOST_REACH: f64 = 0.4;
+/// The opacity of a routine message in flight.
+const ROUTINE_OPACITY: f64 = 0.45;
 
-/// The lane of a routine message outside the rows. Records are left out: a pulse does not say which row they belong to.
-fn lane(grid: &Grid, pulse: &Pulse) -> Option<Curve> {
+/// Whether a routine message keeps a broker's session alive.
+fn is_session(pulse: &Pulse) -> bool {
+    pulse.cargo == Cargo::Heartbeat
+        && pulse.from.kind() == NodeKind::Broker
+        && pulse.to.kind() != NodeKind::Broker
+}
+
+/// The route of a routine message in the lane. Records are left out: a pulse does not say which row they belong to.
+fn lane_route(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
+    let from = Place::Node(pulse.from);
+    if is_session(pulse) {
+        // A tile without a port has a route of no length, so that the heartbeat still shows in its ring.
+        let ring = || canvas.own(pulse.from).map(|tile| Route::along(Curve::bends(&[tile.area.middle()])));
+        return canvas.route(Trip { from, to: Place::Controllers, track: Track::Request }).or_else(ring);
+    }
     match (pulse.cargo, pulse.from.kind(), pulse.to.kind()) {
-        // One Fetch is about all rows, so it takes the lane above the brokers.
-        (Cargo::Fetch, NodeKind::Broker, NodeKind::Broker) => grid.route((pulse.from, pulse.to), None),
-        (Cargo::Heartbeat, NodeKind::Broker, NodeKind::Controller | NodeKind::ZooKeeper) => {
-            grid.heartbeat(pulse.from)
+        // One Fetch is about all rows. It takes the track that the heartbeats leave free.
+        (Cargo::Fetch, NodeKind::Broker, NodeKind::Broker) => {
+            canvas.route(Trip { from, to: pulse.to.into(), track: Track::Response })
         }
         _ => None,
     }
 }
 
-/// A frame of a beat in which only time passes.
+/// The heartbeats in the gutters of Raft groups. A pulse does not say which group it belongs to, but every group that
+/// its sender leads has the same ones.
+fn raft_streams(canvas: &Canvas<'_>, view: &ClusterView, beat: &Beat) -> Vec<Stream> {
+    let open = distinct(canvas.cells.iter().map(|cell| cell.replica.partition));
+    let mut streams = Vec::new();
+    for row in view.partitions.iter().filter(|row| open.contains(&row.partition)) {
+        streams.extend(lapse::streams(beat, |pulse| {
+            if pulse.cargo != Cargo::Heartbeat || Some(pulse.from) != row.leader {
+                return None;
+            }
+            let from = Place::replica(row.partition, pulse.from);
+            canvas.route(Trip { from, to: Place::replica(row.partition, pulse.to), track: Track::Request })
+        }));
+    }
+    streams
+}
+
+/// Draws the routine messages of a beat in which only time passes.
 pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, progress: f64) {
-    let Some(grid) = canvas.grid.clone() else { return };
-    thin_heartbeats(canvas, &grid, view, beat, progress);
-}
-
-/// A thin row has no gutter, so a Raft follower's heartbeats show as a beating heart in its cell.
-fn thin_heartbeats(canvas: &mut Canvas<'_>, grid: &Grid, view: &ClusterView, beat: &Beat, progress: f64) {
-    let hears = |(partition, follower): (TopicPartition, NodeId)| {
-        let leader = view.partitions.iter().find(|row| row.partition == partition).and_then(|row| row.leader);
-        beat.pulses
-            .iter()
-            .any(|it| it.cargo == Cargo::Heartbeat && (Some(it.from), it.to) == (leader, follower))
-    };
-    let scale = 0.45 + 0.2 * (progress * 8.0).fract();
-    let cells = grid.thin_cells.iter().filter(|(replica, area)| area.w >= THIN_WITH_HEART && hears(*replica));
-    let hearts: Vec<Shape> = cells
-        .map(|(_, area)| Shape::icon(HEART, area.at(1.0, 0.5).by(-13.0, 0.0), scale, Paint::Heart))
-        .collect();
-    canvas.add("raft heartbeats", Layer::Cargo, None, hearts);
-}
-
-fn way(grid: &Grid, flight: &FlightView) -> Option<Curve> {
-    let ends = (flight.from, flight.to);
-    let is_session = matches!(Api::from_name(flight.api), Some(Api::BrokerHeartbeat | Api::ZkPing));
-    let rows = flight.partitions.iter().filter(|_| parts::is_about_records(flight.api));
-    match flight.request {
-        true if is_session => grid.heartbeat(flight.from),
-        false if is_session => grid.heartbeat(flight.to).map(Curve::reversed),
-        _ => rows.map(|row| Some(*row)).chain([None]).find_map(|row| grid.route(ends, row)),
+    let mut streams = lapse::streams(beat, |pulse| lane_route(canvas, pulse));
+    for stream in streams.iter().filter(|stream| is_session(&stream.first)) {
+        if let Some(since) = stream.since_arrival(progress) {
+            lapse::refill(canvas, stream.first.from, since);
+        }
     }
+    streams.retain(|stream| stream.route.path.length() > 0.0);
+    for (index, stream) in streams.iter().chain(&raft_streams(canvas, view, beat)).enumerate() {
+        canvas.add(format!("pulse {index}"), Layer::Cargo, None, pulse_shapes(stream, progress));
+    }
+    if legend::suits(canvas.stage) {
+        streams.retain(|stream| !is_session(&stream.first));
+    }
+    lapse::label(canvas, &streams);
 }
 
-/// The messages that are in flight at `now`, each of which can be picked.
+fn pulse_shapes(stream: &Stream, progress: f64) -> Vec<Shape> {
+    let Route { path, entry, exit } = stream.route;
+    let (icon, tone) = lapse::look(stream.first);
+    let mut along = stream.along(progress);
+    let mut shapes = Vec::new();
+    if !is_session(&stream.first) {
+        shapes.push(links::wire(path, tone));
+        // Halfway between two brokers, it would seem to have stopped at a third.
+        if progress >= 1.0 {
+            along = Some(1.0);
+        }
+    }
+    let icon = Shape::icon(icon, path.at(entry + along.unwrap_or(0.0) * (exit - entry)), ICON, tone);
+    shapes.push(icon.faded(if along.is_some() { 1.0 } else { 0.0 }));
+    shapes
+}
+
+/// The sender and the route of a message: in the gutter of the first open row that it is about, or else in the lane.
+fn flight_route(canvas: &Canvas<'_>, flight: &FlightView) -> Option<(Place, Route)> {
+    let track = if flight.request { Track::Request } else { Track::Response };
+    let partitions = if parts::is_about_records(flight.api) { &flight.partitions[..] } else { &[] };
+    partitions.iter().map(Some).chain([None]).find_map(|partition| {
+        let place = |node: NodeId| match partition {
+            Some(partition) if node.kind() == NodeKind::Broker => Place::replica(*partition, node),
+            _ => Place::Node(node),
+        };
+        let from = place(flight.from);
+        Some((from, canvas.route(Trip { from, to: place(flight.to), track })?))
+    })
+}
+
+/// Draws the messages that are in flight at `now`, each of which can be picked. With details, a paused run names the
+/// first message of each sender in that sender's slot.
 pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
-    let Some(grid) = canvas.grid.clone() else { return };
     let viewer = canvas.stage.viewer;
-    let is_notable = |it: &&FlightView| !it.routine || viewer.selected == Some(Hit::Flight(it.id));
-    let all = view.flights.iter().filter(is_notable).chain(view.flights.iter().filter(|it| !is_notable(it)));
-    let shown: Vec<(&FlightView, Curve)> =
-        all.filter_map(|it| Some((it, way(&grid, it)?))).take(MAX_FLIGHTS).collect();
-    for (flight, way) in &shown {
-        let along = 1.0 - parts::remaining(flight.sent_at, flight.deliver_at, now);
-        // The icon stays clear of the processes at both ends.
-        let margin = (11.0 / way.length().max(1.0)).min(0.5);
-        let at =
-            way.at(
-                margin + (1.0 - 2.0 * margin) * along * if flight.blocked || flight.lost { 0.4 } else { 1.0 }
-            );
-        let (icon, tone, _) = parts::payload(flight.api, flight.request);
-        let tone = if flight.blocked || flight.lost { Paint::Bad } else { tone };
-        let shapes = vec![
-            Shape::curve(*way, tone, 1.5).dotted().faded(if is_notable(flight) { 0.9 } else { 0.3 }),
-            Shape::icon(icon, at, ICON, tone).faded(if is_notable(flight) { 1.0 } else { 0.55 }),
-        ];
-        canvas.add(format!("message {}", flight.id), Layer::Cargo, None, shapes);
-        canvas.target(Hit::Flight(flight.id), Rect::around(at, 22.0, 22.0), describe::flight(canvas, flight));
+    let is_notable =
+        |flight: &&FlightView| !flight.routine || viewer.selected == Some(Hit::Flight(flight.id));
+    let all = view
+        .flights
+        .iter()
+        .filter(is_notable)
+        .chain(view.flights.iter().filter(|flight| !is_notable(flight)));
+    let shown: Vec<_> =
+        all.filter_map(|flight| Some((flight, flight_route(canvas, flight)?))).take(MAX_FLIGHTS).collect();
+    let mut callouts: Vec<Callout> = Vec::new();
+    for (flight, (sender, Route { path, entry, exit })) in shown {
+        let (icon, mut tone, _) = parts::payload(flight.api, flight.request);
+        let mut along = 1.0 - parts::remaining(flight.sent_at, flight.deliver_at, now);
+        if flight.blocked || flight.lost {
+            along *= LOST_REACH;
+            tone = Paint::Bad;
+        }
+        let at = path.at(entry + along * (exit - entry));
+        let opacity = if is_notable(&flight) { 1.0 } else { ROUTINE_OPACITY };
+        let shapes = [Shape::curve(path, tone, stroke::THIN).dotted(), Shape::icon(icon, at, ICON, tone)];
+        canvas.add(
+            format!("message {}", flight.id),
+            Layer::Cargo,
+            None,
+            shapes.map(|shape| shape.faded(opacity)).into(),
+        );
+        canvas.target(
+            Hit::Flight(flight.id),
+            Rect::around(at, SIGN, SIGN).grow(1.0),
+            describe::flight(canvas, flight),
+        );
+        let is_first = callouts.iter().all(|callout| callout.subject.node() != sender.node());
+        if viewer.is_paused && viewer.details && is_notable(&flight) && is_first {
+            callouts.push(Callout::new(sender, describe::flight_name(canvas, flight), tone).outlined());
+        }
     }
+    callouts.retain(|callout| canvas.slot(callout.subject).is_some());
+    callouts.truncate(MAX_FLIGHT_LABELS);
+    lapse::show_labels(canvas, &callouts);
 }

@@ -6,7 +6,7 @@ use crate::machine::Machine;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
 use crate::{links, parts};
-use kraftscope_core::beats::{Fact, Kind, Part};
+use kraftscope_core::beats::{Fact, Kind, Part, Subject};
 use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Loss};
@@ -128,7 +128,12 @@ impl Writer<'_> {
     }
 
     fn change_health(&mut self, node: NodeId, key: &str, tone: Paint) {
-        self.mark(node, self.stage.text(key), tone);
+        // The Cluster scene draws a site as a whole, so the site's label is enough.
+        if self.stage.subject == Subject::Cluster && !self.beat.sites.is_empty() {
+            self.highlight(Target::Place(node.into()), tone);
+        } else {
+            self.mark(node, self.stage.text(key), tone);
+        }
     }
 
     fn crash(&mut self, node: NodeId, has_lost_records: bool) {

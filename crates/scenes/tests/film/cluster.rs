@@ -109,6 +109,7 @@ fn messages_in_flight_cover_nothing_and_can_be_picked() {
     for mode in Mode::ALL {
         let mut history = cluster(mode, 1, &SMALL.replace("0ms", "100ms"));
         let mut picked = 0;
+        let mut labelled = 0;
         for _ in 0..60 {
             history.step();
             for picture in ROOMS.map(|room| still(&history, room, viewer)) {
@@ -119,9 +120,10 @@ fn messages_in_flight_cover_nothing_and_can_be_picked() {
                 );
                 let flights = picture.targets.iter().filter(|it| matches!(it.hit, Hit::Flight(_)));
                 picked += flights.count();
+                labelled += picture.items.iter().filter(|item| item.key.ends_with(" label")).count();
             }
         }
-        assert!(picked > 60, "{mode:?}: {picked}");
+        assert!(picked > 60 && labelled > 10, "{mode:?}: {picked}, {labelled}");
     }
 }
 
@@ -185,4 +187,35 @@ fn a_row_says_in_words_how_it_is() {
         play(&mut history, script);
         assert_shows(&still(&history, DESKTOP, Viewer::default()), &[status]);
     }
+}
+
+#[test]
+fn every_process_of_the_default_cluster_has_a_slot_on_the_main_stages() {
+    for mode in Mode::ALL {
+        let history = cluster(mode, 1, &SMALL.replace("partitions 1", "partitions 4"));
+        for room in [(1366.0, 558.0), (1024.0, 522.0), (390.0, 456.0)] {
+            let picture = still(&history, room, Viewer::default());
+            for node in picture.targets.iter().filter_map(|target| target.hit.node()) {
+                let has_slot = picture.items.iter().any(|item| item.key == format!("{node} slot"));
+                assert!(has_slot, "{node} in {mode:?} at {room:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn one_partition_on_three_brokers_fits_the_smallest_stages() {
+    let history = cluster(Mode::KRaft, 1, SMALL);
+    for room in [(390.0, 318.0), (358.0, 300.0), (325.0, 318.0), (664.0, 350.0)] {
+        let picture = still(&history, room, Viewer::default());
+        assert!(picture.height * picture.scale < room.1 + 1.0, "{room:?}");
+    }
+}
+
+#[test]
+fn a_producer_counts_its_lost_records() {
+    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("replicas 3", "replicas 1"));
+    play(&mut history, "send producer-1 orders-0 - 1; run 100ms; crash broker-1 unflushed");
+    assert_shows(&still(&history, DESKTOP, Viewer::default()), &["1 acknowledged", "1 of them lost"]);
+    assert_shows(&still(&history, (390.0, 456.0), Viewer::default()), &["1 acked, 1 lost"]);
 }

@@ -5,7 +5,7 @@ use crate::runs::{SMALL, cluster, story};
 use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Form, Picture, Stage};
+use kraftscope_scenes::{Form, HEART, Paint, Picture, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -42,15 +42,35 @@ fn a_follower_joins_the_isr_when_the_decision_has_arrived() {
 }
 
 #[test]
-fn a_message_has_its_label_on_its_arrow() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
+fn a_message_has_its_label_at_the_replica_that_sends_it() {
+    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 4"));
     let last = frames(&mut history, "send producer-1 orders-0 - 1; run 1s", Kind::Replicate).remove(1);
-    let (_, label) = texts(&last).into_iter().find(|(text, _)| *text == "copied by Fetch").unwrap();
-    let arrows =
-        last.items.iter().filter(|item| item.key.starts_with("flight")).flat_map(|item| &item.shapes);
-    let mut ways =
-        arrows.filter_map(|shape| if let Form::Curve(way) = shape.form { Some(way) } else { None });
-    assert!(ways.any(|way| (0..100).any(|step| label.contains(way.at(f64::from(step) / 100.0)))));
+    let (_, label) = texts(&last).into_iter().find(|(text, _)| *text == "sends a copy").unwrap();
+    let touched: Vec<_> =
+        last.targets.iter().filter(|target| target.area.overlaps(&label.grow(2.0))).collect();
+    assert!(touched.len() == 1 && touched[0].label.starts_with("orders-0 on broker 1"), "{touched:?}");
+}
+
+#[test]
+fn a_wait_shows_the_heartbeats_of_the_running_brokers() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let last = frames(&mut history, "crash broker-1; run 12s", Kind::Wait).remove(1);
+    let pulses = last.items.iter().filter(|item| item.key.starts_with("pulse")).flat_map(|item| &item.shapes);
+    assert_eq!(pulses.filter(|shape| matches!(shape.form, Form::Icon(HEART, ..))).count(), 2);
+}
+
+#[test]
+fn a_heart_fades_when_its_session_expires_but_not_when_the_controllers_fail() {
+    let full_hearts = |script, kind| {
+        let last = frames(&mut cluster(Mode::KRaft, 1, SMALL), script, kind).remove(1);
+        let shapes =
+            last.items.iter().filter(|item| item.key.starts_with("broker ")).flat_map(|item| &item.shapes);
+        shapes
+            .filter(|shape| matches!(shape.form, Form::Icon(HEART, ..)) && shape.fill == Paint::Heart)
+            .count()
+    };
+    assert_eq!(full_hearts("isolate broker-1; run 12s", Kind::Fence), 2);
+    assert_eq!(full_hearts("crash controller-1; crash controller-2; crash controller-3", Kind::Crash), 3);
 }
 
 #[test]
@@ -70,4 +90,11 @@ fn a_scene_that_does_not_know_the_old_limit_states_none() {
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     let last = Stage::new(words, Subject::Quorum, DESKTOP).sample(&mut history, beat, [1.0].into_iter());
     assert!(shows(&last[0], "1MB/s") && !shows(&last[0], "before"));
+}
+
+#[test]
+fn a_label_about_thin_rows_names_their_partitions() {
+    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 9"));
+    let last = frames(&mut history, "crash broker-1; run 12s", Kind::Fence).remove(1);
+    assert!(shows(&last, "orders-1: ↓ leaves the ISR (+7)"), "{:?}", texts(&last));
 }

@@ -122,11 +122,23 @@ fn a_site_shows_its_links_its_power_and_the_records_that_only_it_has() {
     let mut history = cluster(Mode::KRaft, 1, TWO_AND_A_HALF);
     let beats = story(&mut history, "cluster", &format!("cut site:east site:west; {}", writes(2)));
     assert!(told(&history, &beats).starts_with("The link fails between sites east and west."));
-    assert_shows(&history, "cluster", &["no link to west", "2 acknowledged records only here"]);
+    assert_shows(&history, "cluster", &["no link to west", "orders-0: 2 acknowledged records only here"]);
     assert_shows(&history, "partition orders-0", &["east", "2 records only here", "west"]);
     let beats = story(&mut history, "cluster", "crash site:west unflushed");
     assert!(told(&history, &beats).contains("Site west loses power."));
     assert_shows(&history, "cluster", &["no power"]);
+}
+
+#[test]
+fn a_power_failure_has_one_label_and_frames_every_process_of_the_site() {
+    let mut history = cluster(Mode::KRaft, 1, TWO_AND_A_HALF);
+    let beats = story(&mut history, "cluster", "crash site:west unflushed");
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let stage = Stage::new(words, Subject::Cluster, DESKTOP);
+    let last = stage.sample(&mut history, &beats[0], [1.0].into_iter()).remove(0);
+    let labels = last.items.iter().filter(|item| item.key.ends_with(" label")).flat_map(|item| item.texts());
+    assert_eq!(labels.map(|(text, _)| text).collect::<Vec<_>>(), ["west: power failure"]);
+    assert_eq!(last.items.iter().filter(|item| item.key.starts_with("mark")).count(), 4);
 }
 
 #[test]
