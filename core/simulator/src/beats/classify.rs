@@ -193,6 +193,11 @@ impl Classifier {
             // With ZooKeeper, a leader is also notified when only its epoch changes.
             Note::BecameLeader { .. } if !led && !is_raft => Main(Kind::Leader),
             Note::BecameFollower { .. } if led => Main(Kind::Resign),
+            Note::ElrChanged { old, new, .. }
+                if registrant(step).is_some_and(|it| old.contains(it) && !new.contains(it)) =>
+            {
+                Main(Kind::Other)
+            }
             Note::BatchSent { .. } | Note::ElrChanged { .. } | Note::ReassignmentCompleted { .. } => Detail,
             Note::BecameFollower { .. } if !is_raft => Detail,
             Note::BecameLeader { .. }
@@ -220,6 +225,7 @@ impl Classifier {
             Note::TransactionOpened { .. } if is_shown => Some(Detail),
             _ => match self.of_partition(step, node, note)? {
                 Main(Kind::Commit | Kind::Acknowledge) => Some(Detail),
+                _ if matches!(note, Note::ElrChanged { .. }) => Some(Detail),
                 Main(Kind::Replicate | Kind::Propose | Kind::Isr | Kind::Ballot | Kind::Follow) => None,
                 Main(Kind::Truncate | Kind::Bootstrap) if !is_shown => None,
                 role => Some(role),
@@ -355,10 +361,18 @@ impl PartitionView {
     }
 }
 
-fn partition_of(note: &Note) -> Option<TopicPartition> {
+pub(super) fn partition_of(note: &Note) -> Option<TopicPartition> {
     note.fields()
         .into_iter()
         .find_map(|(_, value)| if let Value::Partition(partition) = value { Some(partition) } else { None })
+}
+
+/// The broker that registers with the controller in this event. After an unclean shutdown, that takes it out of the ELR.
+fn registrant(step: &Step) -> Option<NodeId> {
+    step.notes.iter().find_map(|note| match *note {
+        Note::BrokerRegistered { broker, .. } => Some(broker),
+        _ => None,
+    })
 }
 
 /// The topic and the partition that a command sends records to.

@@ -7,7 +7,7 @@ use crate::view::{
 };
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
-use kraftscope_protocol::id::NodeId;
+use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::{Note, ResignReason};
 use kraftscope_protocol::sort;
@@ -105,6 +105,24 @@ impl Countdown {
     /// Whether the timer indicates a problem or unfinished work, as opposed to routine log ageing.
     pub fn is_trouble(&self) -> bool {
         self.timeout < Timeout::Transaction
+    }
+
+    /// Whether the timer belongs to one replica of a partition.
+    pub const fn is_of_replica(&self) -> bool {
+        matches!(self.timeout, Timeout::ReplicaLag | Timeout::RaftElection)
+    }
+
+    /// The partition in `view` whose replica this timer belongs to.
+    pub(super) fn partition(&self, sim: &Sim, view: &ClusterView) -> Option<TopicPartition> {
+        let mut timers = Timers { sim, view, settings: &sim.world().genesis.settings, found: Vec::new() };
+        let distances = Subject::Cluster.partitions(view).filter_map(|row| {
+            timers.found.clear();
+            timers.raft_election(row);
+            timers.lag(row);
+            let own = timers.found.iter().find(|it| it.timeout == self.timeout && it.node == self.node)?;
+            Some((own.due().0.abs_diff(self.due().0), row.partition))
+        });
+        distances.min().map(|(_, partition)| partition)
     }
 
     /// The timer whose expiry this fact reports. `running` holds the timers seen before the fact, and `began` is the

@@ -7,24 +7,28 @@
 //! `classify` decides what each note means for a subject, `countdown` finds the pending timers, and `search` groups
 //! both into beats. This module does not deal with text or rendering.
 
+mod background;
 mod classify;
 mod countdown;
 mod kind;
+mod past;
 mod pulse;
 mod search;
 mod sites;
 mod subject;
 
+pub use background::Tally;
 pub use countdown::{Countdown, Timeout, countdowns};
 pub use kind::Kind;
-pub use search::{Progress, Search, Stretch, before, between};
+pub use past::{before, between, latest};
+pub use search::{Progress, Search, Stretch};
 pub use subject::Subject;
 
 use crate::history::History;
 use crate::world::action::Action;
 use crate::world::step::Delivered;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::{NodeId, StepId, Text};
+use kraftscope_protocol::id::{NodeId, StepId, Text, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 
@@ -40,7 +44,7 @@ pub struct Position {
 /// One step of the story.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Beat {
-    /// The subject that the beat belongs to.
+    /// The subject that the beat belongs to. A wait for a replica belongs to its partition, even in a wider scene.
     pub subject: Subject,
     /// The kind of beat.
     pub kind: Kind,
@@ -66,7 +70,8 @@ pub struct Part {
     pub kind: Option<Kind>,
     /// The position of the event.
     pub at: Position,
-    /// The process that handled the event.
+    /// The process that handled the event. A part with neither a process nor a kind can be background, which only
+    /// methods such as [`Beat::tally`] read.
     pub node: Option<NodeId>,
     /// What happened.
     pub fact: Fact,
@@ -122,6 +127,11 @@ impl Part {
     /// Whether a producer sends a batch that it has sent before.
     pub const fn is_resend(&self) -> bool {
         matches!(self.note(), Some(Note::BatchSent { attempt: 2.., .. }))
+    }
+
+    /// The partition that the note is about.
+    pub fn partition(&self) -> Option<TopicPartition> {
+        classify::partition_of(&self.note()?)
     }
 
     /// The note, or `None` for an action.

@@ -1,14 +1,17 @@
 //! Finds the next beat by running a copy of the cluster ahead. The history and its cursor stay unchanged.
 
 use super::classify::Classifier;
-use super::{Beat, Cargo, Countdown, Fact, Kind, Part, Position, Pulse, Subject, Timeout, countdowns, sites};
-use crate::history::History;
+use super::{
+    Beat, Cargo, Countdown, Fact, Kind, Part, Position, Pulse, Subject, Timeout, background, countdowns,
+    sites,
+};
+use crate::history::{History, NoteLog};
 use crate::sim::Sim;
 use crate::view::{ClusterView, Detail, Health};
 use crate::world::step::{Delivered, Step};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::StepId;
+use kraftscope_protocol::id::{StepId, TopicPartition};
 use kraftscope_protocol::note::{Lane, Note};
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Api;
@@ -26,14 +29,12 @@ const MIN_IDLE_SPAN: Span = Span::millis(1500);
 /// In a run without a known end, an idle beat ends after this time.
 const MAX_IDLE_SPAN: Span = Span::secs(4);
 /// In a run without a known end, a wait ends after this many events.
-const MAX_WAIT_EVENTS: u64 = 60_000;
+pub(super) const MAX_WAIT_EVENTS: u64 = 60_000;
 /// The interval between refreshes of the running timers. It grows during a long wait.
 const REFRESH: Span = Span::millis(400);
-/// How many events after a beat can still change its meaning.
-const LOOK_AHEAD: u64 = 2000;
 const MAX_PARTS: usize = 96;
 const MAX_PULSES: usize = 512;
-/// The number of recent notes to search for the controller's choice of leader.
+/// The number of recent notes to search for what led to a beat.
 const RECENT_NOTES: usize = 400;
 
 /// The part of a run to search for beats.
@@ -75,6 +76,8 @@ pub struct Search {
     wrote_elsewhere: bool,
     /// The latest batch that a producer retried before the beat's first fact.
     resent: Option<Part>,
+    /// The divergences that leaders have reported since the beat began.
+    diverged: Vec<NoteLog>,
     /// The time at which `running` and `workload_is_routine` become stale.
     refresh_at: Time,
     /// Whether the workload's records count as routine traffic.
@@ -102,6 +105,7 @@ impl Search {
             seen: running.clone(),
             wrote_elsewhere: false,
             resent: None,
+            diverged: Vec::new(),
             running,
             refresh_at: from.time + REFRESH,
             workload_is_routine,
@@ -119,6 +123,7 @@ impl Search {
             if !follow(history, &mut self.sim, &mut self.step) {
                 return self.finish(history, last);
             }
+            self.note_divergences();
             let found = if self.is_open() { self.extend(history) } else { self.open(history, last.event) };
             if let Some(found) = found {
                 return found;
@@ -131,6 +136,12 @@ impl Search {
     fn timers(&self) -> Vec<Countdown> {
         let subject = self.classifier.subject;
         countdowns(&self.sim, &outline(&self.sim, subject), subject)
+    }
+
+    fn note_divergences(&mut self) {
+        let Step { event, time, node, .. } = self.step;
+        let notes = self.step.notes.iter().filter(|note| matches!(note, Note::LogDiverged { .. }));
+        self.diverged.extend(notes.map(|&note| NoteLog { event, time, node, note }));
     }
 
     fn is_open(&self) -> bool {
@@ -153,7 +164,7 @@ impl Search {
         let Some(kind) = kind.filter(|kind| !(self.workload_is_routine && kind.is_traffic())) else {
             if let Some(limit) = self.idle_deadline().filter(|limit| self.step.time > *limit) {
                 let countdown = self.still_running(limit);
-                return Some(self.lapse(Position { event: previous, time: limit }, countdown));
+                return Some(self.lapse(Position { event: previous, time: limit }, countdown, None));
             }
             self.resent = parts.iter().copied().find(Part::is_resend).or(self.resent);
             self.note_pulse(&parts);
@@ -161,12 +172,13 @@ impl Search {
             return None;
         };
         let settings = &self.sim.world().genesis.settings;
-        let ended = parts
-            .iter()
-            .find_map(|part| Countdown::ended_by(part, &self.seen, self.beat.from.time, settings));
+        let ending = parts.iter().find_map(|part| {
+            Some((Countdown::ended_by(part, &self.seen, self.beat.from.time, settings)?, part))
+        });
+        let (ended, expiry) = ending.unzip();
         let countdown = ended.or_else(|| self.still_running(just_before.time));
         if self.is_worth_a_beat(just_before.time, countdown) {
-            return Some(self.lapse(just_before, countdown));
+            return Some(self.lapse(just_before, countdown, expiry.and_then(Part::partition)));
         }
         self.absorb(history, kind, parts);
         let sender = self.step.delivered.map(|message| message.from);
@@ -268,7 +280,7 @@ impl Search {
         if !self.is_open() {
             let countdown = self.timers().first().copied();
             return if self.is_worth_a_beat(reached.time, countdown) {
-                self.lapse(reached, countdown)
+                self.lapse(reached, countdown, None)
             } else {
                 Progress::End
             };
@@ -285,6 +297,12 @@ impl Search {
             self.recall_election(history);
         }
         let before = &self.classifier.view;
+        if self.beat.parts.iter().any(|part| matches!(part.kind, Some(Kind::Ballot | Kind::Truncate))) {
+            let mut earlier: Vec<NoteLog> = self.diverged.iter().rev().copied().collect();
+            earlier.extend(self.recent_notes(history));
+            let background = background::of(&self.beat, before, &earlier);
+            self.beat.parts.extend(background);
+        }
         if let Some(after) =
             self.after.as_ref().filter(|_| self.beat.kind >= Kind::Action && !before.sites.is_empty())
         {
@@ -301,9 +319,7 @@ impl Search {
         else {
             return;
         };
-        let recent =
-            history.notes(0..history.first_note(self.beat.from.event.next().min(history.end().next())));
-        let found = recent.rev().take(RECENT_NOTES).find(|log| {
+        let found = self.recent_notes(history).into_iter().find(|log| {
             matches!(log.note, Note::LeaderElected { partition, leader_epoch, .. } if partition == led && leader_epoch == epoch)
         });
         if let Some(log) = found {
@@ -317,15 +333,31 @@ impl Search {
         }
     }
 
+    /// The latest notes before the beat, newest first.
+    fn recent_notes(&self, history: &History) -> Vec<NoteLog> {
+        let end = history.first_note(self.beat.from.event.next().min(history.end().next()));
+        history.notes(0..end).rev().take(RECENT_NOTES).copied().collect()
+    }
+
     fn is_worth_a_beat(&self, until: Time, countdown: Option<Countdown>) -> bool {
         let least =
             countdown.map_or(MIN_IDLE_SPAN, |it| Span(it.limit.0 / 8).clamp(MERGE_WINDOW, MIN_IDLE_SPAN));
         until.since(self.beat.from.time) >= least
     }
 
-    fn lapse(&mut self, to: Position, countdown: Option<Countdown>) -> Progress {
+    /// Ends the search with a wait or an idle beat. `expired` is the partition whose timer runs out at its end.
+    fn lapse(&self, to: Position, countdown: Option<Countdown>, expired: Option<TopicPartition>) -> Progress {
         let kind = if countdown.is_some() { Kind::Wait } else { Kind::Idle };
-        Progress::Found(Box::new(Beat { kind, to, countdown, ..self.beat.clone() }), None)
+        let mut subject = self.beat.subject;
+        if let Some(timer) = countdown.filter(Countdown::is_of_replica)
+            && subject.partition().is_none()
+        {
+            let partition = expired
+                .or_else(|| timer.partition(&self.sim, &outline(&self.sim, subject)))
+                .or_else(|| timer.partition(&self.sim, &self.classifier.view));
+            subject = partition.map_or(subject, Subject::Partition);
+        }
+        Progress::Found(Box::new(Beat { subject, kind, to, countdown, ..self.beat.clone() }), None)
     }
 
     /// The time at which a search in an endless run gives up waiting for a fact.
@@ -416,72 +448,4 @@ fn folds(view: &ClusterView, running: &[Countdown], stretch: Stretch) -> bool {
     let is_rebalancing = view.groups.iter().any(|group| !["Stable", "Empty"].contains(&group.state));
     has_workload
         && (!stretch.workload || is_joining || is_rebalancing || running.iter().any(Countdown::is_trouble))
-}
-
-/// The state after this event, which must already have been simulated.
-fn state_at(history: &History, event: StepId) -> Sim {
-    let mut sim = if history.event() == event {
-        history.sim().clone()
-    } else {
-        history.kept(|sim| sim.event() <= event)
-    };
-    let mut step = Step::default();
-    while sim.event() < event && history.again(&mut sim, &mut step) {}
-    sim
-}
-
-/// The beats between two positions of a run, which must have been simulated that far. A final stretch that is too short
-/// and uneventful for a beat is omitted.
-pub fn between(
-    history: &History,
-    subject: Subject,
-    (from, until): (Position, Position),
-    workload: bool,
-) -> Vec<Beat> {
-    let stretch = Stretch { until: Some(until), workload };
-    let (mut sim, mut time, mut step) = (state_at(history, from.event), from.time, Step::default());
-    let mut beats = Vec::new();
-    while let Progress::Found(beat, _) =
-        Search::new(sim.clone(), time, subject, stretch).advance(history, u64::MAX)
-    {
-        while sim.event() < beat.to.event && history.again(&mut sim, &mut step) {}
-        time = beat.to.time;
-        beats.push(*beat);
-    }
-    beats
-}
-
-/// Corrects a beat using later events, which show whether a send stalled and which timer a wait was for.
-fn look_ahead(history: &History, subject: Subject, beat: &mut Beat, workload: bool) {
-    let event = history.end().min(StepId(beat.to.event.0 + LOOK_AHEAD));
-    let Some(time) = history.time_of(event).filter(|_| event > beat.to.event) else { return };
-    let stretch = Stretch { until: Some(Position { event, time }), workload };
-    let mut search = Search::new(state_at(history, beat.from.event), beat.from.time, subject, stretch);
-    if let Progress::Found(found, _) = search.advance(history, u64::MAX)
-        && found.to == beat.to
-    {
-        *beat = *found;
-    }
-}
-
-/// The last few of the beats that [`between`] finds from the start of the run up to `until`.
-pub fn before(history: &History, subject: Subject, until: Position, workload: bool) -> Vec<Beat> {
-    let mut reach = 500;
-    loop {
-        let event = StepId(until.event.0.saturating_sub(reach));
-        let from = Position { event, time: Time::ZERO };
-        let mut beats = between(history, subject, (from, until), workload);
-        // The first two beats may have different boundaries than in a search from the start.
-        let is_enough = beats.len() > 2;
-        if is_enough || event.0 == 0 || reach > MAX_WAIT_EVENTS {
-            if is_enough && event.0 > 0 {
-                beats.drain(..2);
-            }
-            if let Some(last) = beats.last_mut() {
-                look_ahead(history, subject, last, workload);
-            }
-            return beats;
-        }
-        reach *= 4;
-    }
 }

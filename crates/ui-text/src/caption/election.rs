@@ -3,7 +3,7 @@
 use super::{Draft, distinct};
 use crate::keys::Key;
 use crate::tr;
-use kraftscope_core::beats::{Beat, Kind, Part};
+use kraftscope_core::beats::{Beat, Kind, Part, Tally};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::wire::Api;
@@ -32,8 +32,7 @@ impl Draft<'_> {
             | Note::RaftLeaderElected { .. }
             | Note::EnsembleLeaderElected { .. } => "elected",
             Note::BecameQuorumFollower { leader, .. } | Note::BecameFollower { leader: Some(leader), .. } => {
-                self.node("leader", leader);
-                "follow"
+                return self.follow(leader);
             }
             Note::ControllerActivated { .. } => "activate",
             Note::ControllerContextLoaded { .. } => "activate.loaded",
@@ -59,21 +58,71 @@ impl Draft<'_> {
         if self.beat.notes().any(is_new) { "race" } else { "race.lost" }
     }
 
-    /// Describes the pre-vote request, and the responses if they all went to one voter.
+    /// A voter whose pre-vote fails returns to its last leader, which may be long gone.
+    fn follow(&mut self, leader: NodeId) -> Option<&'static str> {
+        let beat = self.beat;
+        let gives_up = |part: &Part| {
+            let mut notes = beat.parts.iter().filter(|other| other.at == part.at).filter_map(Part::note);
+            notes.any(|note| matches!(note, Note::ElectionLost { .. } | Note::ElectionTimedOut { .. }))
+        };
+        let has_given_up = gives_up(beat.main().next()?);
+        self.node("leader", leader);
+        self.who(beat.main().filter(|part| gives_up(part) == has_given_up).filter_map(|part| part.node));
+        Some(if has_given_up { "follow.gave-up" } else { "follow" })
+    }
+
+    /// The answers in the beat that are late, or else those that are not. Each comes with the count of its vote.
+    fn answers(&self, is_late: bool) -> Vec<(Ballot, Option<Tally>)> {
+        let parts = self.beat.parts.iter().filter(|it| it.kind.is_some() && self.beat.is_late(it) == is_late);
+        parts.filter_map(|part| Some((Ballot::of(part)?, self.beat.tally(part)))).collect()
+    }
+
+    /// Describes the pre-vote request, and its outcome if only one voter asks.
     fn pre_vote(&mut self) -> &'static str {
         let asking = distinct(self.beat.main().filter_map(|part| part.node));
-        let answers = self.beat.parts.iter().filter_map(Ballot::of);
-        let answers: Vec<Ballot> = answers.filter(|it| asking == [it.candidate]).collect();
-        let Some(shown) = answers.iter().min_by_key(|it| it.refusal.is_some()) else {
-            // A partition's Raft group does not report a granted pre-vote.
-            let is_quorum = self.find(|_, note| matches!(note, Note::BecameProspective { .. }).then_some(()));
-            return if is_quorum.is_some() && asking.len() == 1 { "pre-vote.unanswered" } else { "pre-vote" };
-        };
-        let voters = distinct(answers.iter().filter(|it| it.refusal == shown.refusal).map(|it| it.voter));
-        self.args.extend([("voters", self.words.list(&voters)), ("m", voters.len().to_string())]);
-        self.named.extend(voters);
-        self.reason(shown.refusal);
-        if shown.refusal.is_some() { "pre-vote.no" } else { "pre-vote.yes" }
+        let mut answers = self.answers(false);
+        answers.retain(|(ballot, _)| asking == [ballot.candidate]);
+        match answers.first() {
+            Some(&(ballot, Some(tally))) => {
+                let key = self.outcome(ballot, tally);
+                if tally.is_won() { "pre-vote.won" } else { key }
+            }
+            // A partition's Raft group does not report a granted pre-vote, so the outcome is not known yet.
+            Some(&(ballot, None)) if self.refusal(ballot).is_some() => "pre-vote.refused",
+            _ => {
+                let is_quorum =
+                    self.beat.notes().any(|(_, note)| matches!(note, Note::BecameProspective { .. }));
+                if is_quorum && asking.len() == 1 { "pre-vote.unanswered" } else { "pre-vote" }
+            }
+        }
+    }
+
+    /// The outcome of the vote that `ballot` belongs to.
+    fn outcome(&mut self, ballot: Ballot, tally: Tally) -> &'static str {
+        let votes = if ballot.pre_vote { "word.pre-votes" } else { "word.votes" };
+        self.args.push(("votes", tr(self.words.lang, votes)));
+        self.node("candidate", ballot.candidate);
+        self.set("granted", &tally.granted.len());
+        self.set("needed", &tally.needed());
+        self.set("total", &tally.voters.len());
+        match self.refusal(ballot) {
+            _ if tally.is_won() && ballot.pre_vote => "tally.pre-vote",
+            _ if tally.is_won() => "tally.won",
+            Some(VoteRefusal::LogBehind) => "tally.behind",
+            Some(_) => "tally.refused",
+            None => "tally.open",
+        }
+    }
+
+    /// The first reason for a refusal in the vote that `ballot` belongs to. Sets `reason`, and `m` to how many give it.
+    fn refusal(&mut self, ballot: Ballot) -> Option<VoteRefusal> {
+        let mut answers = self.answers(false);
+        answers.retain(|(it, _)| it.candidate == ballot.candidate && it.pre_vote == ballot.pre_vote);
+        let refusal = answers.iter().find_map(|(it, _)| it.refusal);
+        let voters = distinct(answers.iter().filter(|(it, _)| it.refusal == refusal).map(|(it, _)| it.voter));
+        self.args.push(("m", voters.len().to_string()));
+        self.reason(refusal);
+        refusal
     }
 
     fn reason(&mut self, refusal: Option<VoteRefusal>) {
@@ -82,32 +131,40 @@ impl Draft<'_> {
     }
 
     fn ballots(&mut self) -> Option<&'static str> {
-        let ballots: Vec<Ballot> = self.beat.main().filter_map(Ballot::of).collect();
-        let real = ballots.iter().any(|ballot| !ballot.pre_vote);
-        let counted = || ballots.iter().filter(|ballot| ballot.pre_vote != real);
-        let rivals = distinct(counted().map(|ballot| ballot.candidate));
-        let granted = counted().find(|ballot| ballot.refusal.is_none());
-        let shown = *granted.or_else(|| counted().next())?;
-        let is_mutual = !real && counted().all(|ballot| ballot.refusal.is_none());
-        if rivals.len() > 1 && (granted.is_none() || is_mutual) {
+        let is_late = self.answers(false).is_empty();
+        let mut answers = self.answers(is_late);
+        let is_binding = answers.iter().any(|(it, _)| !it.pre_vote);
+        answers.retain(|(it, _)| it.pre_vote != is_binding);
+        let ballots = || answers.iter().map(|(ballot, _)| ballot);
+        if let Some(ballot) =
+            ballots().find(|it| is_binding && it.refusal.is_none() && it.deposes_voter(self.beat))
+        {
+            self.who([ballot.voter]);
+            self.node("candidate", ballot.candidate);
+            return Some("ballot.deposed");
+        }
+        let &(shown, tally) =
+            answers.iter().rev().max_by_key(|(_, tally)| tally.map(|it| it.granted.len()))?;
+        let rivals = distinct(ballots().map(|it| it.candidate));
+        let is_refused = ballots().all(|it| it.refusal.is_some()) && !tally.is_some_and(|it| it.is_won());
+        let is_mutual = !is_binding && answers.iter().all(|(_, tally)| tally.is_some_and(|it| it.is_won()));
+        if rivals.len() > 1 && !is_late && (is_refused || is_mutual) {
             self.who(rivals);
-            return Some(match (real, granted) {
+            return Some(match (is_binding, is_mutual) {
                 (true, _) => "ballot.tie",
-                (false, Some(_)) => "ballot.mutual",
-                (false, None) => "ballot.refused-all",
+                (false, true) => "ballot.mutual",
+                (false, false) => "ballot.refused-all",
             });
         }
-        let alike = counted().filter(|it| (it.candidate, it.refusal) == (shown.candidate, shown.refusal));
-        self.who(alike.map(|ballot| ballot.voter));
-        self.node("candidate", shown.candidate);
         self.set("epoch", &shown.epoch);
+        if let Some(tally) = tally {
+            return Some(self.outcome(shown, tally));
+        }
+        let alike = ballots().filter(|it| it.candidate == shown.candidate && it.refusal == shown.refusal);
+        self.who(alike.map(|it| it.voter));
+        self.node("candidate", shown.candidate);
         self.reason(shown.refusal);
-        Some(match (shown.refusal, real) {
-            (None, true) if shown.deposes_voter(self.beat) => "ballot.deposed",
-            (Some(_), _) => "ballot.no",
-            (None, true) => "ballot.yes",
-            (None, false) => "ballot.would",
-        })
+        if is_late { Some("ballot.late") } else { shown.refusal.map(|_| "ballot.no") }
     }
 }
 

@@ -13,7 +13,7 @@ use kraftscope_tutorials::{Chapter, Lesson, Sign, Syllabus, Term};
 /// The beat without the facts that a scene with these signs hidden does not show.
 pub fn without_hidden(beat: &Beat, hidden: &[Sign]) -> Beat {
     let is_hidden = |part: &Part| match part.note() {
-        Some(Note::ElrChanged { .. }) => hidden.contains(&Sign::Elr),
+        Some(Note::ElrChanged { .. }) => part.kind != Some(beat.kind) && hidden.contains(&Sign::Elr),
         Some(Note::HighWatermarkAdvanced { .. }) => beat.kind == Kind::Append && hidden.contains(&Sign::Isr),
         _ => false,
     };
@@ -28,6 +28,7 @@ pub fn in_lesson(
     syllabus: &Syllabus,
     is_scripted: bool,
 ) -> Caption {
+    let beat = &super::partition::narrowed(beat);
     let draft = || Draft { words, beat, lab: None, args: Vec::new(), named: Vec::new() };
     if let Some(Part { fact: Fact::Action(action), node, .. }) = beat.main().next()
         && caption.sentence() == actions::did(words, action)

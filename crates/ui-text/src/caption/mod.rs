@@ -10,6 +10,7 @@ mod harm;
 mod lesson;
 mod machines;
 mod notes;
+mod partition;
 mod records;
 mod sites;
 #[cfg(test)]
@@ -75,6 +76,7 @@ pub fn under_rule(words: &Words<'_>, beat: &Beat, rule: Option<Rule>) -> Option<
 }
 
 fn describe(words: &Words<'_>, beat: &Beat, lab: Option<Point>) -> Caption {
+    let beat = &partition::narrowed(beat);
     let mut draft = Draft { words, beat, lab, args: Vec::new(), named: Vec::new() };
     let key = draft.lapse().or_else(|| draft.fault()).or_else(|| draft.note());
     let mut caption = key.map_or_else(|| draft.generic(), |key| draft.finish(&key));
@@ -230,7 +232,7 @@ impl Draft<'_> {
     }
 
     fn finish(&self, key: &str) -> Caption {
-        let template = self.template(key).unwrap_or(key);
+        let template = self.with_partition(self.template(key).unwrap_or(key));
         let pieces = template.split('*').enumerate().filter(|(_, piece)| !piece.is_empty());
         let mut phrases: Vec<Phrase> = pieces
             .map(|(place, piece)| Phrase {

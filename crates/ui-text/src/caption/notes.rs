@@ -72,6 +72,9 @@ impl Draft<'_> {
                     _ => ("isr", Vec::new()),
                 }
             }
+            Note::ElrChanged { old, new, .. } => {
+                ("elr.leave", old.iter().filter(|node| !new.contains(*node)).collect())
+            }
             Note::IsrChangeAccepted { .. } => ("isr", Vec::new()),
             _ => return None,
         };
@@ -121,8 +124,13 @@ impl Draft<'_> {
                 if to < from =>
             {
                 self.args.push(("offsets", self.words.offsets(to, from)));
-                let via = self.beat.main().next().and_then(|part| part.via);
-                let api = via
+                let part = self.beat.main().next()?;
+                if let Some((epoch, _)) = self.beat.divergence(part).filter(|(_, end)| *end == to) {
+                    self.set("epoch", &epoch.0);
+                    return Some("truncate.epoch-end");
+                }
+                let api = part
+                    .via
                     .filter(|via| via.from.kind() == NodeKind::Broker)
                     .and_then(|via| Some((Api::from_name(via.api)?, via.request)));
                 match (note, api) {

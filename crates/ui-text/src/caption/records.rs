@@ -6,6 +6,7 @@ use kraftscope_core::beats::{Fact, Part, Subject};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
+use kraftscope_core::rule::Point;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, ErrorCode};
 
@@ -69,7 +70,7 @@ impl Draft<'_> {
             },
             Note::HighWatermarkAdvanced { .. } if !is_single => "commit.several",
             Note::HighWatermarkAdvanced { isr, .. } if isr.len() == 1 => "commit.alone",
-            Note::HighWatermarkAdvanced { .. } => "commit",
+            Note::HighWatermarkAdvanced { .. } => self.commit(),
             Note::RaftCommitted { .. } => "commit.majority",
             Note::ProduceAcknowledged { .. } => "acknowledge",
             Note::RecordsConsumed { .. } if is_single && is_shared => self.read(),
@@ -110,6 +111,18 @@ impl Draft<'_> {
     /// Whether the scene shows several partitions, so that a sentence must name the one that it refers to.
     fn has_several_logs(&self) -> bool {
         self.beat.subject.partition().is_none()
+    }
+
+    /// The high watermark also advances when the ISR shrinks, and then no follower has confirmed anything.
+    fn commit(&mut self) -> &'static str {
+        let via = self.beat.main().last().and_then(|part| part.via);
+        match via.filter(|via| via.is(Api::Fetch) && via.request && !via.from.is_client()) {
+            Some(fetch) if self.lab != Some(Point::HighWatermark) => {
+                self.node("follower", fetch.from);
+                "commit.fetch"
+            }
+            _ => "commit",
+        }
     }
 
     fn read(&mut self) -> &'static str {

@@ -1,0 +1,198 @@
+//! What a beat's facts do not say, but its caption needs: the state of a vote, and where two logs diverge.
+//!
+//! The background is kept in parts that have neither a kind nor a process, so [`Beat::main`] and [`Beat::notes`] skip
+//! it. Only this module writes and reads them.
+
+use super::{Beat, Fact, Kind, Part};
+use crate::history::NoteLog;
+use crate::view::{ClusterView, Health, QuorumRole, RaftRoleView};
+use crate::world::step::Delivered;
+use alloc::vec::Vec;
+use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_protocol::note::Note;
+use kraftscope_protocol::wire::Api;
+
+/// The state of a vote or a pre-vote once the answers in a beat have arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Tally {
+    /// All voters.
+    pub voters: NodeList,
+    /// The voters that have said yes and can reach the candidate, including the candidate itself.
+    pub granted: NodeList,
+}
+
+impl Tally {
+    /// The size of a majority.
+    pub fn needed(&self) -> u32 {
+        self.voters.len() / 2 + 1
+    }
+
+    /// Whether the candidate has a majority.
+    pub fn is_won(&self) -> bool {
+        self.granted.len() >= self.needed()
+    }
+}
+
+impl Beat {
+    /// The count of the vote that `ballot`, one of the beat's parts, belongs to. `None` for a late ballot, and for the
+    /// pre-vote of a partition's Raft group, which does not report who says yes.
+    pub fn tally(&self, ballot: &Part) -> Option<Tally> {
+        let voters = self.background(ballot).find_map(|part| match part.note()? {
+            Note::VotersCommitted { voters, .. } => Some(voters),
+            _ => None,
+        })?;
+        let granted = self.background(ballot).filter_map(|part| Some(part.via?.from)).collect();
+        Some(Tally { voters, granted })
+    }
+
+    /// Whether `ballot`, one of the beat's parts, answers a request whose sender has stopped counting the answers.
+    pub fn is_late(&self, ballot: &Part) -> bool {
+        self.background(ballot).any(|part| part.fact == ballot.fact && part.via.is_none())
+    }
+
+    /// The epoch that the leader named before `truncation`, one of the beat's parts, and its end in the leader's log.
+    /// `None` unless the follower learned of it from a Fetch response.
+    pub fn divergence(&self, truncation: &Part) -> Option<(LeaderEpoch, Offset)> {
+        self.background(truncation).find_map(|part| match part.note()? {
+            Note::LogDiverged { partition, epoch, end, .. } if truncation.partition() == Some(partition) => {
+                Some((epoch, end))
+            }
+            _ => None,
+        })
+    }
+
+    fn background(&self, of: &Part) -> impl Iterator<Item = &Part> {
+        let at = of.at;
+        self.parts.iter().filter(move |part| part.kind.is_none() && part.node.is_none() && part.at == at)
+    }
+}
+
+/// One attempt by one voter to collect a majority.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Round {
+    /// `None` in the controller quorum.
+    partition: Option<TopicPartition>,
+    candidate: NodeId,
+    epoch: LeaderEpoch,
+    pre_vote: bool,
+}
+
+impl Round {
+    /// The round that a ballot belongs to. A Raft group's refusal does not say whether it is of a pre-vote.
+    const fn answered_by(note: Note) -> Option<Round> {
+        match note {
+            Note::VoteGranted { candidate, epoch, pre_vote }
+            | Note::VoteRefused { candidate, epoch, pre_vote, .. } => {
+                Some(Round { partition: None, candidate, epoch, pre_vote })
+            }
+            Note::RaftVoteGranted { partition, candidate, epoch }
+            | Note::RaftVoteRefused { partition, candidate, epoch, .. } => {
+                Some(Round { partition: Some(partition), candidate, epoch, pre_vote: false })
+            }
+            _ => None,
+        }
+    }
+
+    /// The round that this note of `candidate` starts.
+    const fn started_by(candidate: NodeId, note: Note) -> Option<Round> {
+        match note {
+            Note::BecameProspective { epoch } => {
+                Some(Round { partition: None, candidate, epoch, pre_vote: true })
+            }
+            Note::BecameCandidate { epoch } => {
+                Some(Round { partition: None, candidate, epoch, pre_vote: false })
+            }
+            Note::RaftElectionStarted { partition, epoch, pre_vote } => {
+                Some(Round { partition: Some(partition), candidate, epoch, pre_vote })
+            }
+            _ => None,
+        }
+    }
+
+    /// The round that the same candidate is holding in `view`, and the votes that it has counted.
+    fn current(self, view: &ClusterView) -> Option<(Round, NodeList)> {
+        let Some(partition) = self.partition else {
+            let own =
+                view.controllers.iter().find(|it| it.id == self.candidate && it.health != Health::Down)?;
+            let pre_vote = own.role == QuorumRole::Prospective;
+            let is_asking = pre_vote || own.role == QuorumRole::Candidate;
+            return is_asking.then_some((Round { epoch: own.epoch, pre_vote, ..self }, own.granted));
+        };
+        let row = view.partitions.iter().find(|row| row.partition == partition)?;
+        let own = row.copies.iter().find(|copy| copy.broker == self.candidate)?.raft.as_ref()?;
+        let pre_vote = own.role == RaftRoleView::Prospective;
+        let is_asking = pre_vote || own.role == RaftRoleView::Candidate;
+        is_asking.then_some((Round { epoch: own.epoch, pre_vote, ..self }, own.votes))
+    }
+
+    fn voters(self, view: &ClusterView) -> NodeList {
+        match view.partitions.iter().find(|row| Some(row.partition) == self.partition) {
+            Some(row) => row.replicas,
+            None => view.controllers.iter().filter(|it| it.voter).map(|it| it.id).collect(),
+        }
+    }
+}
+
+/// The background of a beat. `before` is the cluster at its start, and `earlier` has the latest notes before its first
+/// fact, newest first.
+pub(super) fn of(beat: &Beat, before: &ClusterView, earlier: &[NoteLog]) -> Vec<Part> {
+    let mut found = Vec::new();
+    for part in &beat.parts {
+        match part.kind {
+            Some(Kind::Ballot) => found.extend(of_ballot(beat, part, before, earlier)),
+            Some(Kind::Truncate) => found.extend(of_truncation(part, earlier)),
+            _ => {}
+        }
+    }
+    found
+}
+
+/// A note in the background of `part`.
+const fn behind(part: &Part, note: Note) -> Part {
+    Part { kind: None, at: part.at, node: None, fact: Fact::Note(note), via: None }
+}
+
+fn of_truncation(truncation: &Part, earlier: &[NoteLog]) -> Option<Part> {
+    truncation.via.filter(|via| via.is(Api::Fetch))?;
+    let own = (truncation.partition()?, truncation.node?);
+    let answer = earlier.iter().find(|log| {
+        matches!(log.note, Note::LogDiverged { partition, follower, .. } if (partition, follower) == own)
+    })?;
+    Some(behind(truncation, answer.note))
+}
+
+/// A copy of the ballot if it is late. Otherwise the voters, and a response from each one that has said yes.
+fn of_ballot(beat: &Beat, ballot: &Part, before: &ClusterView, earlier: &[NoteLog]) -> Vec<Part> {
+    let Some(note) = ballot.note() else { return Vec::new() };
+    let Some(round) = Round::answered_by(note) else { return Vec::new() };
+    let mut started = beat.notes().filter_map(|(node, note)| Round::started_by(node, note));
+    let started = started.find(|it| it.candidate == round.candidate && it.partition == round.partition);
+    let current = started.map(|it| (it, NodeList::EMPTY)).or_else(|| round.current(before));
+    let counted = match current {
+        Some((current, counted)) if current == round => counted,
+        Some(_) if matches!(note, Note::RaftVoteRefused { .. }) => return Vec::new(),
+        _ => return Vec::from([behind(ballot, note)]),
+    };
+    let mut notes: Vec<(NodeId, Note)> = beat.notes().collect();
+    if started.is_none() {
+        // These answers may still be on their way.
+        let all = earlier.iter().filter_map(|log| Some((log.node?, log.note)));
+        notes.extend(all.take_while(|&(node, note)| Round::started_by(node, note) != Some(round)));
+    }
+    notes.retain(|&(voter, note)| {
+        let is_yes = matches!(note, Note::VoteGranted { .. } | Note::RaftVoteGranted { .. });
+        let is_cut = before.links.iter().any(|it| it.cut && it.from == voter && it.to == round.candidate);
+        is_yes && !is_cut && Round::answered_by(note) == Some(round)
+    });
+    let Round { candidate, epoch, pre_vote, .. } = round;
+    let voters = round.voters(before);
+    let mut found = Vec::from([behind(ballot, Note::VotersCommitted { voters, epoch })]);
+    for from in voters.iter() {
+        if from == candidate || counted.contains(from) || notes.iter().any(|(voter, _)| *voter == from) {
+            let via = Some(Delivered { from, api: Api::Vote.name(), request: false });
+            found.push(Part { via, ..behind(ballot, Note::VoteGranted { candidate, epoch, pre_vote }) });
+        }
+    }
+    found
+}

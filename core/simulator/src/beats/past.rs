@@ -1,0 +1,102 @@
+//! Finds the beats of a stretch that has been simulated already.
+
+use super::search::MAX_WAIT_EVENTS;
+use super::{Beat, Position, Progress, Search, Stretch, Subject};
+use crate::history::History;
+use crate::sim::Sim;
+use crate::world::step::Step;
+use alloc::vec::Vec;
+use kraftscope_protocol::id::StepId;
+use kraftscope_protocol::time::Time;
+
+/// How many events after a beat can still change its meaning.
+const LOOK_AHEAD: u64 = 2000;
+
+/// The state after this event, which must already have been simulated.
+fn state_at(history: &History, event: StepId) -> Sim {
+    let mut sim = if history.event() == event {
+        history.sim().clone()
+    } else {
+        history.kept(|sim| sim.event() <= event)
+    };
+    let mut step = Step::default();
+    while sim.event() < event && history.again(&mut sim, &mut step) {}
+    sim
+}
+
+/// The beats between two positions of a run, which must have been simulated that far. A final stretch that is too short
+/// and uneventful for a beat is omitted.
+pub fn between(
+    history: &History,
+    subject: Subject,
+    (from, until): (Position, Position),
+    workload: bool,
+) -> Vec<Beat> {
+    let stretch = Stretch { until: Some(until), workload };
+    let (mut sim, mut time, mut step) = (state_at(history, from.event), from.time, Step::default());
+    let mut beats = Vec::new();
+    while let Progress::Found(beat, _) =
+        Search::new(sim.clone(), time, subject, stretch).advance(history, u64::MAX)
+    {
+        while sim.event() < beat.to.event && history.again(&mut sim, &mut step) {}
+        time = beat.to.time;
+        beats.push(*beat);
+    }
+    beats
+}
+
+/// Corrects a beat using later events, which show whether a send stalled and which timer a wait was for.
+fn look_ahead(history: &History, subject: Subject, beat: &mut Beat, workload: bool) {
+    let event = history.end().min(StepId(beat.to.event.0 + LOOK_AHEAD));
+    let Some(time) = history.time_of(event).filter(|_| event > beat.to.event) else { return };
+    let stretch = Stretch { until: Some(Position { event, time }), workload };
+    let mut search = Search::new(state_at(history, beat.from.event), beat.from.time, subject, stretch);
+    if let Progress::Found(found, _) = search.advance(history, u64::MAX)
+        && found.to == beat.to
+    {
+        *beat = *found;
+    }
+}
+
+/// The last few of the beats that [`between`] finds from the start of the run up to `until`.
+pub fn before(history: &History, subject: Subject, until: Position, workload: bool) -> Vec<Beat> {
+    let mut reach = 500;
+    loop {
+        let event = StepId(until.event.0.saturating_sub(reach));
+        let from = Position { event, time: Time::ZERO };
+        let mut beats = between(history, subject, (from, until), workload);
+        // The first two beats may have different boundaries than in a search from the start.
+        let is_enough = beats.len() > 2;
+        if is_enough || event.0 == 0 || reach > MAX_WAIT_EVENTS {
+            if is_enough && event.0 > 0 {
+                beats.drain(..2);
+            }
+            if let Some(last) = beats.last_mut() {
+                look_ahead(history, subject, last, workload);
+            }
+            return beats;
+        }
+        reach *= 4;
+    }
+}
+
+/// The beat that playback shows last on its way to `cursor`. It can end shortly before the cursor. If it is a wait or
+/// idle, it can end after the cursor's time, but not after its event.
+pub fn latest(history: &History, subject: Subject, cursor: Position, workload: bool) -> Option<Beat> {
+    let last = before(history, subject, cursor, workload).pop()?;
+    // Playback does not know where the run ends, so it divides a quiet stretch differently.
+    let stretch = Stretch { until: None, workload };
+    let mut from = if last.is_lapse() { last.from } else { last.to };
+    let mut sim = state_at(history, from.event);
+    let mut step = Step::default();
+    while from < cursor {
+        let budget = cursor.event.0 - from.event.0 + 1;
+        match Search::new(sim.clone(), from.time, subject, stretch).advance(history, budget) {
+            Progress::Found(beat, _) if beat.to.event == cursor.event => return Some(*beat),
+            Progress::Found(beat, _) if from < beat.to && beat.to < cursor => from = beat.to,
+            _ => break,
+        }
+        while sim.event() < from.event && history.again(&mut sim, &mut step) {}
+    }
+    Some(last)
+}
