@@ -105,6 +105,8 @@ pub(crate) struct Passage {
     pub(crate) heading: Option<String>,
     /// The name of a `mark` in the scenario, and the subject of the scene that shows it.
     pub(crate) moment: Option<(String, String)>,
+    /// The processes, partitions and sites that the scene marks at that moment.
+    pub(crate) causes: Vec<String>,
     pub(crate) prose: String,
 }
 
@@ -187,6 +189,11 @@ impl Incident {
             "solution" => self.solution.push(numbered),
             "mistake" => self.mistake.push(numbered),
             "healthy" => self.goals.push(goal(line)?),
+            "moment" if let Some(names) = line.strip_prefix("cause:") => {
+                let passage = self.story.last_mut().filter(|passage| passage.moment.is_some());
+                let passage = passage.ok_or("'cause:' needs a mark and a scene on the line before it")?;
+                passage.causes.extend(names.split_whitespace().map(str::to_owned));
+            }
             "moment" => {
                 let (mark, subject) = line
                     .split_once(' ')

@@ -200,6 +200,11 @@ impl Shift {
         }
     }
 
+    /// The names of what the picture marks in this chapter of [`Debrief::story`]: `broker-1`, `orders-0` or `site:east`.
+    pub fn causes(&self, chapter: usize) -> &[String] {
+        self.incident.story.get(chapter).map_or(&[], |passage| &passage.causes)
+    }
+
     /// The debrief, once the incident has ended.
     pub fn debrief(&self) -> Option<Debrief> {
         let (outcome, alerted) = (self.outcome()?, self.alerted?);

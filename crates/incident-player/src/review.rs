@@ -5,6 +5,7 @@ use crate::incident::{Incident, Line, fill};
 use crate::metrics::Metric;
 use crate::shift::{Outcome, Shift};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeId;
 
 /// A player looks around before acting, so the solution has to work after this delay.
 const DIAGNOSIS: &str = "wait 4m";
@@ -74,6 +75,12 @@ fn problems(incident: &Incident) -> Result<Vec<String>, String> {
             found.push(format!("the debrief refers to '{mark}'; add 'mark {mark}' to the scenario"));
         }
         found.extend(Subject::parse(scene, &solved.names).err());
+    }
+    for name in incident.story.iter().flat_map(|passage| &passage.causes) {
+        if !name.starts_with("site:") && NodeId::parse(name).is_err() && solved.names.partition(name).is_err()
+        {
+            found.push(format!("the cause '{name}' is unknown; expected broker-1, orders-0 or site:east"));
+        }
     }
     Ok(found)
 }

@@ -141,6 +141,8 @@ pub struct Moment {
     pub clock: String,
     pub event: u64,
     pub scene: String,
+    /// The names of what the scene marks.
+    pub causes: Vec<String>,
     /// The id and the application's name of each client.
     pub applications: Vec<(u16, String)>,
 }

@@ -40,7 +40,7 @@ pub(crate) fn read(name: &str, lang: Lang, seed: u64) -> Result<Incident, String
 }
 
 pub(crate) fn describe(shift: &Shift) -> Reply {
-    Reply::Shift(Box::new(screen(shift.screen())), shift.debrief().map(debrief).map(Box::new))
+    Reply::Shift(Box::new(screen(shift.screen())), shift.debrief().map(|it| debrief(shift, it)).map(Box::new))
 }
 
 fn screen(it: oncall::Screen) -> Screen {
@@ -87,19 +87,20 @@ fn screen(it: oncall::Screen) -> Screen {
     }
 }
 
-fn debrief(it: oncall::Debrief) -> Debrief {
+fn debrief(shift: &Shift, it: oncall::Debrief) -> Debrief {
     let moment = |oncall::Moment { clock, event, scene, applications, .. }| Moment {
         clock,
         event,
         scene,
+        causes: Vec::new(),
         applications,
     };
-    let chapter = |oncall::Chapter { heading, html, text, links, moment: at }| Chapter {
+    let chapter = |(number, oncall::Chapter { heading, html, text, links, moment: at })| Chapter {
         heading,
         html,
         text,
         links,
-        moment: at.map(moment),
+        moment: at.map(|at| Moment { causes: shift.causes(number).to_vec(), ..moment(at) }),
     };
     let decision = |it: oncall::Decision| Decision {
         command: it.command,
@@ -124,7 +125,7 @@ fn debrief(it: oncall::Debrief) -> Debrief {
         exceeded: it.exceeded.into_iter().map(exceeded).collect(),
         weakened: it.weakened.into_iter().map(|it| (it.of, it.setting.into())).collect(),
         stopped: it.stopped,
-        story: it.story.into_iter().map(chapter).collect(),
+        story: it.story.into_iter().enumerate().map(chapter).collect(),
         decisions: it.decisions.into_iter().map(decision).collect(),
         before_first: period(it.before_first, it.before_first_breakdown),
         solution: it.solution,
