@@ -72,6 +72,18 @@ function layOutCaption({ size: [width], caption = [] }) {
   return { lines, height: Math.ceil(height + 1.5 * MARGIN) };
 }
 
+/**
+ * The shapes of a scene. A file cannot scroll, so a scene that is too tall is scaled down.
+ * @param {Element} scene @param {[number, number]} size @param {boolean} isMono
+ */
+function fitted(scene, [width, height], isMono) {
+  const scale = height / Number(scene.getAttribute('height'));
+  const drawn = shapes(scene, isMono);
+  if (scale >= 1) return drawn;
+  const left = (width - scale * Number(scene.getAttribute('width'))) / 2;
+  return `<g transform="translate(${left.toFixed(1)} 0) scale(${scale.toFixed(4)})">${drawn}</g>`;
+}
+
 /** The current scene, or a moment of the open lesson, as an SVG. @param {Studio} studio @param {Request} request */
 export async function stage(studio, request) {
   const {
@@ -102,7 +114,7 @@ export async function stage(studio, request) {
       const pen = new Pen(FONTS, theme === 'mono');
       write(pen, caption.lines, { x: MARGIN, y: height + MARGIN / 2, ...pageStyle() });
       const about = { width, height: height + caption.height, title, ground: ground ?? paper(theme) };
-      return file(about, [shapes(scene, theme === 'mono'), ...pen.shapes]);
+      return file(about, [fitted(scene, [width, height], theme === 'mono'), ...pen.shapes]);
     });
   } finally {
     studio.end();

@@ -164,6 +164,15 @@ fn is_starting(node: NodeId, view: &ClusterView) -> bool {
     view.brokers.iter().any(|broker| broker.id == node && broker.phase == BrokerPhase::Starting)
 }
 
+/// Whether the node has a cut link. A client's link to a broker that has lost more links is that broker's fault.
+fn is_cut_off(node: NodeId, view: &ClusterView) -> bool {
+    let peers = |node: NodeId| {
+        let cut = view.links.iter().filter(move |link| link.cut && (link.from == node || link.to == node));
+        cut.map(move |link| if link.from == node { link.to } else { link.from })
+    };
+    peers(node).any(|peer| !node.is_client() || peers(peer).count() <= peers(node).count())
+}
+
 fn of_node(node: NodeId, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     let name = words.node(node);
     let mut items = match health(node, view) {
@@ -174,8 +183,7 @@ fn of_node(node: NodeId, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
         Health::Up => while_up(node, view, words),
     };
     if health(node, view) != Health::Down {
-        let cut = view.links.iter().any(|link| link.cut && (link.from == node || link.to == node));
-        items.push(if cut {
+        items.push(if is_cut_off(node, view) {
             item("rejoin", vec![Action::Rejoin(node)])
         } else {
             harm("isolate", vec![Action::Isolate(node)])

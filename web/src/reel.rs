@@ -84,6 +84,8 @@ pub struct Reel {
     pub timing: Option<Timing>,
     /// How long the run has played since the user last did anything, in milliseconds of real time.
     pub unattended: f64,
+    /// The beat at the cursor is to be shown when the run has loaded.
+    pub is_recall_due: bool,
     shot: Option<Shot>,
     /// How long the beat's first frame has been shown, in milliseconds.
     led: f64,
@@ -264,6 +266,20 @@ impl Reel {
             progress: 1.0,
         });
         time
+    }
+
+    /// Shows the last frame of a beat that has led to the cursor, which stays where it is.
+    pub fn show_past(&mut self, session: &mut Session, beat: Beat) {
+        self.clear();
+        let mut ends = None;
+        if !beat.is_lapse() {
+            let cursor = session.event();
+            session.seek(beat.from.event);
+            let before = session.snapshot(self.subject);
+            session.seek(cursor);
+            ends = Some(Rc::new((before, session.snapshot(self.subject))));
+        }
+        self.shot = Some(Shot { beat: Rc::new(beat), ends, progress: 1.0 });
     }
 
     /// Updates the current beat's last frame with the effects of later events that form no beat, after the cursor has

@@ -76,7 +76,7 @@ impl Router {
         if !has_history_entry && *self.current_place.borrow() == place {
             return;
         }
-        let (fragment, mark) = entry(place.as_ref(), || model.text());
+        let (fragment, mark) = entry(place.as_ref(), || model.text(), model.scene_name());
         *self.current_place.borrow_mut() = place;
         if has_history_entry {
             files::set_fragment(&fragment, mark);
@@ -87,8 +87,8 @@ impl Router {
         know(&fragment);
     }
 
-    /// Updates the URL with the run's current text.
-    pub fn keep(&self, text: &str) {
+    /// Updates the URL with the run's current text and scene.
+    pub fn keep(&self, text: &str, scene: Option<String>) {
         let before = files::fragment();
         // The browser changes the URL before it reports the change. Writing now would overwrite the entry that the user
         // is going to.
@@ -97,7 +97,7 @@ impl Router {
         }
         // A link that the page rejected must be rejected again when it is opened, so it is not recorded as known.
         let is_rejected = !before.is_empty() && !is_written_by_page();
-        let (fragment, mark) = entry(self.current_place.borrow().as_ref(), || text.to_owned());
+        let (fragment, mark) = entry(self.current_place.borrow().as_ref(), || text.to_owned(), scene);
         files::set_fragment(&fragment, mark);
         self.last_fragment.replace(Some(files::fragment()));
         storage::save(KNOWN_FRAGMENTS, &if is_rejected { fragment } else { format!("{before} {fragment}") });
@@ -129,8 +129,9 @@ fn know(fragment: &str) {
 }
 
 /// The fragment and history tag for this target, or else for the user's own run.
-fn entry(place: Option<&Place>, run: impl Fn() -> String) -> (String, &'static str) {
-    let fragment = place.map_or_else(|| Place::Run(run()).to_string(), ToString::to_string);
+fn entry(place: Option<&Place>, run: impl Fn() -> String, scene: Option<String>) -> (String, &'static str) {
+    let own = || Address { place: Place::Run(run()), scene, lang: None, plain: None }.to_string();
+    let fragment = place.map_or_else(own, ToString::to_string);
     let mark = if place.is_some() { PLACE } else { OWN };
     (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, mark)
 }

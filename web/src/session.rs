@@ -7,6 +7,7 @@
 mod feed;
 mod notable;
 mod plan;
+mod sites;
 mod view;
 
 pub use feed::{Feed, FeedUpdate};

@@ -10,6 +10,10 @@ use kraftscope_tutorials::{Lesson, Level};
 
 /// The storage key of the displayed run.
 pub const SESSION: &str = "session";
+/// The storage key of its scene: [`SCENE_FORMAT`], and then the scene as a link names it.
+pub const SCENE: &str = "scene";
+/// The version of a stored scene.
+pub const SCENE_FORMAT: &str = "v1 ";
 /// The storage key of the open lesson.
 pub const LESSON: &str = "lesson";
 /// The storage key of the stage's level of detail.
@@ -73,7 +77,7 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
             match load(text, lang, theme) {
                 Ok(mut model) => {
                     router::arrive(&fragment);
-                    let _ = scene.map(|scene| model.show_named_scene(&scene));
+                    model.restore_view(scene.as_deref());
                     if let Some(own) = own_run().filter(|own| own.contains("\n@") && *own != model.text()) {
                         model.keep_own_run(own);
                     }
@@ -124,6 +128,9 @@ fn restore(lang: Lang, theme: Theme) -> Opening {
     };
     // A lesson belongs to the run that was stored with it, and the user's own run stays suspended until it ends.
     let lesson = storage::load(LESSON);
+    if lesson.is_none() {
+        model.restore_view(storage::load(SCENE).as_deref().and_then(|it| it.strip_prefix(SCENE_FORMAT)));
+    }
     if let Some(own) = storage::load(OWN) {
         model.restore_own_run(own);
     }

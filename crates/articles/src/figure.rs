@@ -5,7 +5,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::{Clip, ClipSource, Items};
-use kraftscope_scenes::{Picture, WIDE, svg};
+use kraftscope_scenes::{Picture, svg};
 use kraftscope_tutorials::html_text;
 use kraftscope_words::Lang;
 use kraftscope_words::caption::{Caption, Phrase};
@@ -22,11 +22,12 @@ pub(crate) enum Layout {
 impl Layout {
     pub(crate) const ALL: [Layout; 2] = [Layout::Wide, Layout::Narrow];
 
-    /// The room for the Cluster scene, which fills whatever it gets.
+    /// The room for the Cluster scene, which fills whatever it gets. The widths are those of a figure in `article.css`
+    /// on a laptop and on a phone, so text is shown at the size that the scene gave it.
     const fn room(self) -> (f64, f64) {
         match self {
-            Layout::Wide => (WIDE, 560.0),
-            Layout::Narrow => (384.0, 560.0),
+            Layout::Wide => (926.0, 560.0),
+            Layout::Narrow => (372.0, 560.0),
         }
     }
 }

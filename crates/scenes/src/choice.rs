@@ -2,7 +2,8 @@
 
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, Intervention};
-use kraftscope_core::id::NodeKind;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::node::Command;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::ClusterView;
 
@@ -14,6 +15,27 @@ pub fn for_claim(history: &History, view: &ClusterView) -> Subject {
     let last =
         history.interventions().iter().rfind(is_fault).and_then(|done| history.step_log(done.event)?.node);
     if last.is_some_and(|node| node.kind() == NodeKind::Controller) { Subject::Quorum } else { whole(view) }
+}
+
+/// The close-up that shows the faults of a run, or `None` if it has none. `view` is the cluster before them.
+///
+/// Faults of brokers are shown in a partition that they hold, preferably as its leader.
+pub fn for_faults(history: &History, view: &ClusterView) -> Option<Subject> {
+    // Any other call goes to a process but is about something else.
+    let faults = history.interventions().iter().filter(|done| match done.action {
+        Action::Call(_, command) => matches!(command, Command::ShutDown | Command::Resign),
+        _ => true,
+    });
+    let nodes: Vec<NodeId> = faults.flat_map(|done| done.action.nodes()).collect();
+    let rows = || Subject::Logs.partitions(view);
+    let led = rows().find(|row| row.leader.is_some_and(|leader| nodes.contains(&leader)));
+    if let Some(row) = led.or_else(|| rows().find(|row| row.replicas.iter().any(|it| nodes.contains(&it)))) {
+        return Some(Subject::Partition(row.partition));
+    }
+    if nodes.iter().any(|node| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper)) {
+        return Some(Subject::Quorum);
+    }
+    view.consumers.iter().filter(|it| nodes.contains(&it.id)).find_map(|it| it.group).map(Subject::Group)
 }
 
 /// The close-up that shows everything relevant in this cluster, or the Cluster scene if there is none.

@@ -47,6 +47,12 @@ pub struct Menu {
 pub fn of(target: Selection, model: &Model) -> Menu {
     let (subject, mut all) =
         model.words(|words| (name_of(target, model, words), items(target, &model.session.view(), words)));
+    let replica = replica_behind(target, model);
+    if let Some(replica) = replica {
+        let mut more = model.words(|words| items(replica, &model.session.view(), words));
+        more.retain(|item| !all.contains(item));
+        all.append(&mut more);
+    }
     // A recording cannot be changed.
     all.retain(|_| model.activity().exercise().is_none());
     // Only the cluster and the quorum scenes show an election.
@@ -77,8 +83,20 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     let rest = first.split_off(if first.len() > limit + 1 { limit } else { first.len() });
     let close_up = model.scene_of(target).filter(|scene| model.may_zoom() && *scene != model.subject());
     first.extend(close_up.map(|scene| page("zoom", PageMsg::Scene(scene.show(&model.session.names())))));
-    first.extend((!model.is_quiet() && !model.present).then(|| page("inspect", PageMsg::InspectSelected)));
+    if !model.is_quiet() && !model.present {
+        first.push(page("inspect", PageMsg::Inspect(target)));
+        first.extend(replica.map(|replica| page("inspect-replica", PageMsg::Inspect(replica))));
+    }
     Menu { subject, first, rest }
+}
+
+/// In the Partition scene, a broker's lane and its records also stand for its replica.
+fn replica_behind(target: Selection, model: &Model) -> Option<Selection> {
+    let Subject::Partition(partition) = model.subject() else { return None };
+    let (Selection::Node(broker) | Selection::Record { broker, .. }) = target else { return None };
+    let view = model.session.view();
+    let row = view.partitions.iter().find(|row| row.partition == partition)?;
+    row.replicas.contains(broker).then_some(Selection::Replica { partition, broker })
 }
 
 /// The selection's display name.
@@ -116,7 +134,7 @@ fn name_of(target: Selection, model: &Model, words: &Words<'_>) -> String {
 mod tests {
     use super::*;
     use crate::i18n::Lang;
-    use crate::model::{Overlay, Theme};
+    use crate::model::{ActMsg, LessonMsg, Overlay, Theme};
     use crate::select::{Ask, WindowPoint};
     use kraftscope_core::id::NodeId;
 
@@ -143,6 +161,24 @@ mod tests {
         model.say(menu.first.iter().find(|item| item.name == "crash").expect("Crash").msg());
         assert_eq!((model.subject(), model.player.playing, model.welcome), (Subject::Quorum, false, false));
         assert_eq!(super::super::active(&model.session.view()), None);
+    }
+
+    #[test]
+    fn a_lane_offers_to_move_its_replica() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(LessonMsg::OpenAt("35-tiered-storage".into(), 6));
+        let offered = names(&of(Selection::Node(NodeId::broker(3)), &model));
+        assert!(offered.contains(&"replica-move"), "{offered:?}");
+    }
+
+    #[test]
+    fn a_client_is_offered_a_reconnection_only_if_it_is_the_one_that_is_cut_off() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        let producer = Selection::Node(model.session.view().producers[0].id);
+        model.say(ActMsg::Line("isolate broker-1".into()));
+        assert!(!names(&of(producer, &model)).contains(&"rejoin"));
+        model.say(ActMsg::Line("isolate producer-1".into()));
+        assert!(names(&of(producer, &model)).contains(&"rejoin"));
     }
 
     #[test]

@@ -112,8 +112,10 @@ impl Model {
             return;
         }
         let lines: Vec<String> = actions.iter().map(|action| self.session.line(action)).collect();
-        let line =
-            self.words(|words| actions.first().map(|action| actions::did(words, action))).unwrap_or_default();
+        let line = self.words(|words| {
+            let site = self.session.site_sentence(words, self.player.time(), actions);
+            site.or_else(|| actions.first().map(|action| actions::did(words, action))).unwrap_or_default()
+        });
         let was_fed = self.session.is_fed();
         if was_fed && self.send_to_cluster(lines) {
             return;

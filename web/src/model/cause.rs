@@ -1,10 +1,11 @@
-//! Finds the place near a moment of a debrief at which the picture shows what the story says.
+//! Finds the place near a moment of a debrief at which the picture shows what the story says, and what to mark.
 
 use super::Model;
+use crate::i18n::caption::distinct;
 use kraftscope_core::beats::{Kind, Position, Progress, Search, Stretch};
-use kraftscope_core::id::StepId;
+use kraftscope_core::id::{NodeId, StepId, Text};
 use kraftscope_core::time::{Span, Time};
-use kraftscope_scenes::Stage;
+use kraftscope_scenes::{Hit, Stage};
 
 /// A story marks its moment at the last event before a fault, which in a quiet cluster can be this much earlier.
 const FAULT_WITHIN: Span = Span::millis(600);
@@ -15,6 +16,31 @@ const SAMPLED: Span = Span::millis(1500);
 const ROOM: (f64, f64) = (1366.0, 600.0);
 
 impl Model {
+    /// What the picture frames as the cause: in a debrief, what its story names or else where its beat happens, and in a
+    /// solved challenge, the processes that were acted on.
+    pub fn causes(&self) -> Vec<Hit> {
+        let named = self.activity.exercise().and_then(|exercise| exercise.causes_at(self.session.event()));
+        let nodes = match (named, self.activity.challenge()) {
+            (Some([]), _) => distinct(
+                self.reel.shot().into_iter().flat_map(|shot| shot.beat.main()).filter_map(|part| part.node),
+            ),
+            (Some(names), _) => return names.iter().filter_map(|name| self.hit_named(name)).collect(),
+            (None, Some(attempt)) if attempt.solved.is_some() && self.player.stop_at.is_none() => distinct(
+                attempt.begins.own(self.session.history()).iter().flat_map(|done| done.action.nodes()),
+            ),
+            (None, _) => Vec::new(),
+        };
+        nodes.into_iter().map(Hit::Node).collect()
+    }
+
+    fn hit_named(&self, name: &str) -> Option<Hit> {
+        if let Some(site) = name.strip_prefix("site:") {
+            return Text::new(site).map(Hit::Site);
+        }
+        let partition = || self.session.names().partition(name).ok().map(Hit::Partition);
+        NodeId::parse(name).ok().map(Hit::Node).or_else(partition)
+    }
+
     /// Shows the beat of a fault that follows the cursor at once. If there is none, moves the cursor to the moment soon
     /// after it at which the scene shows the most problems.
     pub(super) fn show_cause(&mut self) {

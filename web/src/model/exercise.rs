@@ -30,6 +30,8 @@ pub enum ExerciseMsg {
     Moment(Moment),
     /// Call the clients of the recording by the names of their applications.
     Applications(Vec<(NodeId, String)>),
+    /// Mark the things with these names while the moment is shown.
+    Causes(Vec<String>),
     /// Create a link to the open lab with this rule.
     Share(String),
     /// Make the recording the user's own run.
@@ -60,11 +62,25 @@ pub struct ExerciseState {
     end: Option<StepId>,
     /// The names of the recording's clients.
     pub applications: Vec<(NodeId, String)>,
+    /// The names of what is marked at the moment.
+    causes: Vec<String>,
 }
 
 impl ExerciseState {
     fn new(place: Place, covered: bool) -> ExerciseState {
-        ExerciseState { place, covered, moment: None, end: None, applications: Vec::new() }
+        ExerciseState {
+            place,
+            covered,
+            moment: None,
+            end: None,
+            applications: Vec::new(),
+            causes: Vec::new(),
+        }
+    }
+
+    /// The names of what an incident's debrief marks, if the cursor is at its moment.
+    pub(super) fn causes_at(&self, cursor: StepId) -> Option<&[String]> {
+        (self.moment.as_ref()?.event == Some(cursor) && !self.is_lab()).then_some(&self.causes)
     }
 
     /// Whether this is a lab.
@@ -107,6 +123,7 @@ impl Model {
                 }
             }
             (ExerciseMsg::Applications(names), Some(exercise)) => exercise.applications = names,
+            (ExerciseMsg::Causes(names), Some(exercise)) => exercise.causes = names,
             (ExerciseMsg::Moment(_), _) => {}
             (ExerciseMsg::Share(rule), Some(exercise)) => {
                 if let Place::Lab(name, _) = exercise.address() {

@@ -99,11 +99,15 @@ impl Model {
             }
             return self.trace(has_time);
         }
+        let is_recall_due = self.reel.is_recall_due;
         while self.go_on() && has_time() {}
         if self.has_hidden_job() {
             self.session.extend_marks();
         } else {
             self.arrive();
+        }
+        if is_recall_due {
+            self.restore_view(None);
         }
         true
     }

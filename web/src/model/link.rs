@@ -116,6 +116,7 @@ impl Model {
         }
         self.plain = address.plain.unwrap_or(self.plain);
         self.plan = None;
+        let is_run = matches!(address.place, Place::Run(_));
         effects.push(Effect::ApplyAppearance);
         if self.page.is_some() && !self.welcome && self.place_of_activity().as_ref() == Some(&address.place) {
             self.page = None;
@@ -123,8 +124,11 @@ impl Model {
         } else {
             effects.extend(self.update(address.place.open()));
         }
-        // A link that was truncated within its scene name still opens the run.
-        let _ = address.scene.map(|scene| self.show_named_scene(&scene));
+        if is_run && !self.activity.is_guided() {
+            self.restore_view(address.scene.as_deref());
+        } else if let Some(scene) = address.scene {
+            let _ = self.show_named_scene(&scene);
+        }
         effects
     }
 }

@@ -36,8 +36,8 @@ pub enum PageMsg {
     ToggleRight,
     /// Show or hide the dock, and the right panel if it fits.
     ToggleInspect,
-    /// Show the selection in the right panel.
-    InspectSelected,
+    /// Select this, and show it in the right panel.
+    Inspect(Selection),
     /// The window's width class changed.
     WidthClass(WidthClass),
     /// Set or clear the selection.
@@ -85,7 +85,8 @@ impl Model {
             PageMsg::Home => return self.show_home(),
             PageMsg::Sandbox => return self.show_sandbox(),
             PageMsg::ToggleInspect => self.toggle_inspect(),
-            PageMsg::InspectSelected => {
+            PageMsg::Inspect(target) => {
+                self.selected = Some(target);
                 self.overlay = None;
                 self.show_right(true);
             }
@@ -124,10 +125,7 @@ impl Model {
             PageMsg::Unfollow => self.unfollow(),
             PageMsg::Dismiss => self.notice = None,
             PageMsg::ToggleTools => (self.overlay, self.tools) = (None, !self.tools),
-            PageMsg::Scene(name) => {
-                self.overlay.take_if(|overlay| matches!(overlay, Overlay::Menu(..)));
-                return self.show_named_scene(&name).map_or_else(|what| self.refuse(what), |()| Vec::new());
-            }
+            PageMsg::Scene(name) => return self.choose_scene(&name),
             PageMsg::FilterLane(lane) => self.filter.toggle(lane),
             PageMsg::FilterText(text) => self.filter.search(&text),
             PageMsg::Filter(msg) => self.filter.change(msg),
@@ -135,6 +133,15 @@ impl Model {
             PageMsg::ToggleMore => self.more = !self.more,
         }
         Vec::new()
+    }
+
+    fn choose_scene(&mut self, name: &str) -> Vec<Effect> {
+        self.overlay.take_if(|overlay| matches!(overlay, Overlay::Menu(..)));
+        match self.scene_named(name) {
+            Ok(subject) => self.switch_scene(subject),
+            Err(what) => return self.refuse(what),
+        }
+        vec![Effect::Save]
     }
 
     /// Confirms that a text was copied, or else shows it. The share dialog already shows its link.
@@ -261,7 +268,7 @@ impl Model {
             self.selected = None;
             self.notice = None;
             if self.may_zoom() {
-                self.show_scene(Subject::Cluster);
+                self.switch_scene(Subject::Cluster);
             }
         }
     }

@@ -18,6 +18,7 @@ pub mod live;
 pub mod panic;
 pub mod paper;
 pub mod retention;
+pub mod scroll;
 pub mod size;
 pub mod speaker;
 pub mod storage;

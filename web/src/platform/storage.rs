@@ -12,7 +12,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::Storage;
 
 /// The keys that are stored per tab, and also for the next tab.
-const TAB_KEYS: [&str; 4] = ["session", "lesson", "own", "homework"];
+const TAB_KEYS: [&str; 5] = ["session", "scene", "lesson", "own", "homework"];
 /// The keys that are never shared with other tabs.
 const TAB_ONLY_KEYS: [&str; 6] = ["left", "making", "setting", "editing", "grading", "teaching"];
 /// The window name that records that the user was warned about missing storage. It survives even without storage.

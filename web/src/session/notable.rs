@@ -1,9 +1,10 @@
 //! Picks the most significant note of an event, or of the events before it.
 
 use super::Session;
+use kraftscope_core::beats::Subject;
 use kraftscope_core::explain;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::note::{Lane, Note};
+use kraftscope_core::note::{Lane, Note, Value};
 
 /// The maximum number of notes to scan backwards for the latest of a kind.
 const MAX_SCANNED_NOTES: usize = 3000;
@@ -18,17 +19,18 @@ impl Session {
         notes().find(|note| weight(note) == best).map(|note| (node, *note))
     }
 
-    /// The most significant note of the latest notable event at or before the cursor.
-    pub fn latest_notable(&self) -> Option<(StepId, Option<NodeId>, Note)> {
+    /// The most significant note of the latest notable event at or before the cursor. Notes about what the
+    /// scene does not show are skipped.
+    pub fn latest_notable(&self, scene: Subject) -> Option<(StepId, Option<NodeId>, Note)> {
         let until = self.history.first_note(self.event().next());
         let log = self
             .history
             .notes(0..until)
             .rev()
             .take(MAX_SCANNED_NOTES)
-            .find(|log| explain::is_notable(&log.note))?;
+            .find(|log| explain::is_notable(&log.note) && is_in_scene(&log.note, scene))?;
         let (event, node) = (log.event, log.node);
-        let notes = || self.history.notes_of(event);
+        let notes = || self.history.notes_of(event).filter(|note| is_in_scene(note, scene));
         let best = notes().map(weight).max()?;
         notes().find(|note| weight(note) == best).map(|note| (event, node, *note))
     }
@@ -41,6 +43,19 @@ impl Session {
                     .is_some_and(|lane| matches!(lane, Lane::Elections | Lane::Isr | Lane::Faults))
         })
     }
+}
+
+fn is_in_scene(note: &Note, scene: Subject) -> bool {
+    if scene == Subject::Quorum && !matches!(explain::lane(note), Some(Lane::Elections | Lane::Faults)) {
+        return false;
+    }
+    note.fields().into_iter().all(|(_, value)| match value {
+        Value::Partition(partition) => {
+            scene != Subject::Quorum && scene.partition().is_none_or(|own| own == partition)
+        }
+        Value::Topic(topic) => scene.partition().is_none_or(|own| own.topic == topic),
+        _ => true,
+    })
 }
 
 /// Ranks the notes of one event by significance. An invariant violation outranks its cause.

@@ -4,7 +4,7 @@ use super::Store;
 use crate::model::Model;
 use crate::model::homework::Homework;
 use crate::platform::storage;
-use crate::startup::{HOMEWORK, LESSON, OWN, SESSION, is_fresh};
+use crate::startup::{HOMEWORK, LESSON, OWN, SCENE, SCENE_FORMAT, SESSION, is_fresh};
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
@@ -30,7 +30,7 @@ impl Store {
         let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
         self.next_save_time.set(wall + pause);
         let (text, (_, later)) = self.save_state();
-        self.router.keep(&text);
+        self.router.keep(&text, self.model().scene_name());
         let is_at_stake =
             |model: &Model| model.activity().is_guided() || !model.session.interventions().is_empty();
         if !later && is_at_stake(&self.model()) && storage::is_news() {
@@ -45,8 +45,10 @@ impl Store {
         let model = self.model.borrow();
         let (text, own, lesson) = (model.stored_text(), model.own_text(), model.bookmark());
         let homework = model.homework.as_ref().map(|homework| &*homework.text);
+        let scene = format!("{SCENE_FORMAT}{}", model.scene_name().as_deref().unwrap_or("cluster"));
         let texts = [
             (SESSION, Some(&*text)),
+            (SCENE, Some(&*scene)),
             (OWN, own.as_deref()),
             (LESSON, lesson.as_deref()),
             (HOMEWORK, homework),

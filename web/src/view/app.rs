@@ -394,7 +394,7 @@ pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
     }
     let session = &model.session;
     model.words(|words| {
-        let notable = session.latest_notable();
+        let notable = session.latest_notable(model.subject());
         let headline =
             notable.map(|(event, node, note)| (event, sentence::note(words, node, &note), note, node));
         let here = headline.as_ref().is_some_and(|(event, ..)| *event == session.event());

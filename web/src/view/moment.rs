@@ -32,7 +32,6 @@ pub struct Narration {
 pub struct MomentProps {
     pub lang: Lang,
     pub narration: Narration,
-    pub notice: Option<Notice>,
     /// The progress of a long-running job.
     pub busy: Option<Progress>,
     pub send: Dispatcher,
@@ -40,7 +39,7 @@ pub struct MomentProps {
 
 /// The strip between the stage and the playback controls.
 pub fn moment(props: &MomentProps) -> Html {
-    let MomentProps { lang, narration, notice, busy, send } = props.clone();
+    let MomentProps { lang, narration, busy, send } = props.clone();
     html! {
         <div class="moment">
             <p class="sentence" title={(!narration.source.is_empty()).then_some(narration.source)}>
@@ -50,7 +49,6 @@ pub fn moment(props: &MomentProps) -> Html {
             if !narration.routine.is_empty() { <p class="routine" data-testid="routine">{ narration.routine }</p> }
             { for narration.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
-            { for notice.map(|notice| notice_bar(lang, notice, &send)) }
         </div>
     }
 }
@@ -87,7 +85,7 @@ fn ProgressBar(ProgressBarProps { lang, busy, send }: &ProgressBarProps) -> Html
 pub(super) fn notice_bar(lang: Lang, notice: Notice, send: &Dispatcher) -> Html {
     let role = if notice.bad { "alert" } else { "status" };
     html! {
-        <div class="notice" data-testid="notice" data-bad={notice.bad.to_string()} {role}>
+        <div class="notice" data-testid="notice" data-key={notice.key} data-bad={notice.bad.to_string()} {role}>
             <span>{ t(lang, notice.key, &notice.args) }</span>
             if let Some((key, msg)) = notice.back {
                 <button class="button small" data-testid="notice-back" onclick={send.on_click(*msg)}>{ tr(lang, key) }</button>

@@ -2,19 +2,19 @@
 
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
-use crate::platform::focus;
 use crate::platform::frame::{Frames, Tick};
 use crate::platform::size::SizeWatch;
 use crate::platform::svg::Screen;
+use crate::platform::{focus, scroll};
 use crate::reel::Shot;
 use crate::select::{Ask, Selection, WindowPoint};
-use kraftscope_core::beats::Subject;
+use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::geometry::Point;
-use kraftscope_scenes::{Hit, NARROW_BELOW, Picture, Reply, Snapshot, Stage, Take, Target, Viewer, WIDE};
+use kraftscope_scenes::{Hit, Picture, Reply, Snapshot, Stage, Take, Target, Viewer};
 use kraftscope_tutorials::Sign;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,12 +22,13 @@ use yew::prelude::*;
 
 /// How long a zoom from one scene to another takes, in milliseconds.
 const ZOOM: f64 = 450.0;
-/// The maximum width at which a scene has its compact layout.
-const COMPACT: f64 = NARROW_BELOW - 1.0;
-/// Below this width, as beside a challenge on a small screen, the wide layout's text would be smaller than 13 px.
-const CRAMPED_BELOW: f64 = WIDE * 13.0 / 16.0;
-/// The factor by which Present mode must enlarge a scene's smallest text (16 px) for the back row to read it.
-const PROJECTED: f64 = 22.0 / 16.0;
+/// The smallest text that the back row can read, in CSS pixels.
+const PROJECTED_TEXT: f64 = 22.0;
+/// The smallest text of a close-up and of the Cluster scene, before they are enlarged.
+const CLOSE_UP_TEXT: f64 = 15.0;
+const CLUSTER_TEXT: f64 = 13.0;
+/// Enlarging a scene never leaves it less width than this.
+const MIN_ROOM_WIDTH: f64 = 290.0;
 
 /// Props of [`Scene`].
 #[derive(Clone, Debug, PartialEq, Properties)]
@@ -52,6 +53,9 @@ pub struct SceneProps {
     /// The selection.
     #[prop_or_default]
     pub selected: Option<Selection>,
+    /// What a debrief frames as its cause.
+    #[prop_or_default]
+    pub causes: Vec<Hit>,
     /// Whether the Cluster scene shows high watermarks, timers and internal partitions.
     #[prop_or_default]
     pub details: bool,
@@ -75,10 +79,11 @@ pub struct SceneProps {
     pub on: Callback<Ask>,
 }
 
-/// The factor by which a scene of this width is enlarged on a projector or in a cramped stage. The scene is laid out for an area that is
-/// smaller by that factor, and uses the compact layout if the wide one would make the text too small.
-fn enlargement(width: f64) -> f64 {
-    (width / if width >= WIDE * PROJECTED { WIDE } else { COMPACT }).max(1.0)
+/// The factor by which a stage of this width is enlarged on a projector. The scene gets a room that is smaller by that
+/// factor.
+fn enlargement(subject: Subject, width: f64) -> f64 {
+    let text = if subject == Subject::Cluster { CLUSTER_TEXT } else { CLOSE_UP_TEXT };
+    (PROJECTED_TEXT / text).min(width / MIN_ROOM_WIDTH).max(1.0)
 }
 
 /// Everything that a picture depends on, apart from the props and the available space.
@@ -116,6 +121,8 @@ struct Projector {
     subject: Option<Subject>,
     /// The last picture of the previous scene, and when the zoom from it began.
     zoom: Option<(Picture, f64)>,
+    /// The end of the beat that was last scrolled into view.
+    scrolled_for: Option<Position>,
 }
 
 impl Projector {
@@ -141,12 +148,11 @@ impl Projector {
             return;
         }
         let words = Words { lang: props.lang, mode: tick.view.mode, topics: &props.names };
-        let is_cramped = props.subject != Subject::Cluster && !props.is_pane && self.room.0 < CRAMPED_BELOW;
-        let factor = if props.presenting || is_cramped { enlargement(self.room.0) } else { 1.0 };
+        let factor = if props.presenting { enlargement(props.subject, self.room.0) } else { 1.0 };
         let room = (self.room.0 / factor, self.room.1 / factor);
         let selected = props.selected.map(Selection::hit);
         let viewer = Viewer {
-            selected,
+            selected: selected.or(props.causes.first().copied()),
             details: props.details,
             is_paused: inputs.is_paused,
             note: props.note,
@@ -164,6 +170,7 @@ impl Projector {
         self.picture.scale *= factor;
         let is_cluster = props.subject == Subject::Cluster;
         selected.into_iter().filter(|_| is_cluster).for_each(|hit| self.picture.select(hit));
+        props.causes.iter().for_each(|hit| self.picture.select(*hit));
         self.zoom = self.zoom.take().filter(|(_, began)| tick.wall - began < ZOOM && !tick.reduced_motion);
         if let Some((before, began)) = &self.zoom {
             crate::platform::frame_loop::wake();
@@ -172,7 +179,23 @@ impl Projector {
         if self.screen.as_mut().is_some_and(|screen| screen.show(&self.picture)) && is_cluster {
             focus::keep_one_stop(element);
         }
+        self.scroll(inputs.shot.as_ref(), element);
         self.shown = self.zoom.is_none().then_some(inputs);
+    }
+
+    /// Lets a picture that is taller than the stage scroll, and brings the process of each new beat into view.
+    fn scroll(&mut self, shot: Option<&Shot>, element: &NodeRef) {
+        let scale = self.picture.scale;
+        let is_tall = self.picture.height * scale > self.room.1 + 1.0;
+        scroll::allow(element, is_tall);
+        let Some(Shot { beat, .. }) = shot else { return };
+        if !is_tall || self.scrolled_for.replace(beat.to) == Some(beat.to) {
+            return;
+        }
+        let node = beat.main().find_map(|part| part.node).or(beat.countdown.map(|it| it.node));
+        if let Some(target) = self.picture.targets.iter().find(|it| Some(it.hit) == node.map(Hit::Node)) {
+            scroll::reveal(element, target.area.y * scale, target.area.bottom() * scale);
+        }
     }
 
     fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, reduced_motion: bool) -> Picture {

@@ -32,16 +32,27 @@ fn extent(end: Time) -> Time {
 
 fn flags(model: &Model) -> Vec<Flag> {
     let is_clients = |action: &Action| matches!(action, Action::Call(_, command) if command.is_external());
-    let done =
-        model.session.interventions().iter().rev().filter(|done| !is_clients(&done.action)).take(MAX_FAULTS);
-    let mut flags: Vec<Flag> = model.words(|words| {
-        done.map(|done| Flag {
-            time: done.time,
-            label: actions::label(words, &done.action).trim_end_matches(['.', '。']).to_owned(),
-            is_fault: true,
-        })
-        .collect()
-    });
+    let mut flags = Vec::new();
+    for together in model.session.interventions().chunk_by(|one, next| one.time == next.time).rev() {
+        let time = together[0].time;
+        let done: Vec<Action> =
+            together.iter().map(|done| done.action).filter(|it| !is_clients(it)).collect();
+        if done.is_empty() {
+            continue;
+        }
+        let labels = model.words(|words| match model.session.site_sentence(words, time, &done) {
+            Some(sentence) => vec![sentence],
+            None => {
+                done.iter().rev().take(MAX_FAULTS - flags.len()).map(|it| actions::label(words, it)).collect()
+            }
+        });
+        for label in labels {
+            flags.push(Flag { time, label: label.trim_end_matches(['.', '。']).to_owned(), is_fault: true });
+        }
+        if flags.len() >= MAX_FAULTS {
+            break;
+        }
+    }
     flags.reverse();
     let first = flags.first().map(|flag| flag.time);
     for (mark, kind) in model
@@ -114,7 +125,42 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
 mod tests {
     use super::*;
     use crate::i18n::Lang;
-    use crate::model::{ActMsg, Theme};
+    use crate::model::{ActMsg, RunMsg, Theme};
+
+    #[test]
+    fn a_fault_of_a_site_has_one_mark_and_a_notice_that_name_the_site() {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(RunMsg::Load(
+            "release 4.2\n\
+            seed 1\n\
+            controllers 3\n\
+            brokers 4\n\
+            site east broker-1 broker-2 controller-1 producer-1\n\
+            site west broker-3 broker-4 controller-2 producer-2\n\
+            site north controller-3\n\
+            distance east west 6ms\n\
+            distance east north 15ms\n\
+            distance west north 15ms\n\
+            topic orders partitions 1 replicas 4 min.insync.replicas 2 first-broker 1\n\
+            topic audit partitions 1 replicas 4 min.insync.replicas 2 first-broker 3\n\
+            producer topics orders\n\
+            producer topics audit acks 1\n\
+            ----\n\
+            until ready\n"
+                .into(),
+        ));
+        for (line, label) in [
+            ("cut site:east site:west", "The link fails between sites east and west"),
+            ("crash site:east", "Site east loses power"),
+            ("start site:east", "Site east starts again"),
+        ] {
+            model.say(ActMsg::Line("run 1s".into()));
+            model.say(ActMsg::Line(line.into()));
+            assert_eq!(model.notice.as_ref().expect("a notice").args[0].1, format!("{label}."));
+            assert_eq!(flags(&model).iter().rfind(|flag| flag.is_fault).expect("a mark").label, label);
+        }
+        assert_eq!(flags(&model).iter().filter(|flag| flag.is_fault).count(), 3);
+    }
 
     #[test]
     fn a_crash_is_marked_with_its_consequences_and_undo_removes_them() {

@@ -34,7 +34,7 @@ pub fn stage(model: &Model, [frames, second]: [&Frames; 2], ask: &Callback<Ask>)
                     if scene.subject == Subject::Cluster { <b class="cmp-count">{ messages() }</b> }
                 </div>
                 // The second cluster only illustrates the card's text, and takes no clicks.
-                <div class="cmp-stage" inert={number > 0}><Scene ..scene /></div>
+                <div class="cmp-stage"><div inert={number > 0}><Scene ..scene /></div></div>
             </section>
         }
     };
@@ -56,11 +56,12 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         zoomed: model.zoomed,
         presenting: model.present,
         selected: model.selected,
+        causes: model.causes(),
         details: !model.plain && model.activity().lesson().is_none(),
         note: (model.reel.shot().is_none()
             && model.activity().lesson().is_none()
             && model.activity().exercise().is_none())
-        .then(|| model.session.latest_notable())
+        .then(|| model.session.latest_notable(model.subject()))
         .flatten()
         .map(|(_, _, note)| note),
         replies: replies.collect(),

@@ -1,7 +1,7 @@
 //! The playback bar: the buttons, the caption, the clock with its speed menu, and the scrubber.
 
 use super::caption::{Controls, controls};
-use super::moment::{MomentProps, Narration, moment};
+use super::moment::{MomentProps, Narration, moment, notice_bar};
 use super::overlay::popup_button;
 use super::props::Dispatcher;
 use super::scrubber::scrubber;
@@ -22,7 +22,8 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     html! {
         <div class="transport">
             { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }
-            { memo(moment, MomentProps { lang, narration, notice: model.notice.clone(), busy: model.progress(), send: send.clone() }) }
+            { memo(moment, MomentProps { lang, narration, busy: model.progress(), send: send.clone() }) }
+            { model.notice.clone().map(|notice| notice_bar(lang, notice, send)).unwrap_or_default() }
             { memo(time, (lang, model.player.pace, model.player.reached(), send.clone())) }
             { scrubber(model, send) }
         </div>

@@ -1,5 +1,6 @@
 //! Moving through a run beat by beat, and choosing the scene.
 
+mod recall;
 #[cfg(test)]
 mod tests;
 
@@ -75,14 +76,17 @@ impl Model {
 
     /// Shows the scene with this name, or returns an error message.
     pub fn show_named_scene(&mut self, name: &str) -> Result<(), String> {
+        self.scene_named(name).map(|subject| self.show_scene(subject))
+    }
+
+    pub(super) fn scene_named(&self, name: &str) -> Result<Subject, String> {
         let (names, view) = (self.session.names(), self.session.view());
         let subject = Subject::parse(name, &names)?;
         // A run that is still loading has no partitions yet.
         if self.job.is_none() && !subject.exists(&view) {
             return Err(self.words(|words| words.tell("picker.unknown", &[("name", name.to_owned())])));
         }
-        self.show_scene(subject);
-        Ok(())
+        Ok(subject)
     }
 
     /// The close-up of `target`, if it has one.

@@ -248,3 +248,34 @@ fn a_large_cluster_shows_the_same_beats_when_each_frame_has_time_for_one_step() 
     };
     assert_eq!(beats(false), beats(true));
 }
+
+#[test]
+fn a_link_and_a_change_of_scene_lead_back_to_the_same_beat() {
+    for (scene, fault) in [("quorum", "crash controller"), ("partition orders-0", "crash broker-1")] {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(PageMsg::Scene(scene.into()));
+        act(&mut model, fault);
+        for _ in 0..12 {
+            press(&mut model, TimeMsg::Forward);
+            let seen = |model: &Model| (model.caption(), kind(model), model.position());
+            let expected = seen(&model);
+            let mut other = Model::reading(model.text(), Lang::English, Theme::Auto).expect("a run");
+            other.restore_view(model.scene_name().as_deref());
+            other.work(|| true);
+            assert_eq!(seen(&other), expected, "a link to {scene}");
+            model.say(PageMsg::Scene("cluster".into()));
+            model.say(PageMsg::Scene(scene.into()));
+            assert_eq!(seen(&model), expected, "back in {scene}");
+        }
+    }
+}
+
+#[test]
+fn a_solved_challenge_marks_what_was_acted_on() {
+    let mut model = first_screen();
+    model.say(ChallengeMsg::Open("02-another-leader".into()));
+    act(&mut model, "crash broker-1");
+    assert_eq!(model.causes(), []);
+    act(&mut model, "run 15s");
+    assert_eq!(model.causes(), [kraftscope_scenes::Hit::Node(NodeId::broker(1))]);
+}

@@ -124,11 +124,12 @@ impl Model {
             CompareMsg::Toggle if self.activity.comparison().is_some() => return self.close_compare(),
             CompareMsg::Toggle => {
                 let script = Script::of_run(&self.session);
+                let shows_faults = self.selected.and_then(Selection::partition).is_none();
                 self.compare(
                     String::new(),
                     script,
                     Dimension::Modes(Mode::ALL.to_vec()),
-                    ViewOptions::default(),
+                    ViewOptions { shows_faults, ..ViewOptions::default() },
                 );
             }
             CompareMsg::Close => return self.close_compare(),
@@ -295,7 +296,7 @@ impl Model {
                     name,
                     script,
                     difference,
-                    ViewOptions { at: Some(at), focus, alone, play: false, notice },
+                    ViewOptions { at: Some(at), focus, alone, notice, ..ViewOptions::default() },
                 );
             }
             None => self.tell(Notice::good("notice.nothing-to-undo", Vec::new())),
@@ -321,7 +322,12 @@ impl Model {
             ),
         };
         self.reel.subject = Subject::Partition(TopicPartition::default());
-        self.compare(name, script, difference, ViewOptions { play: true, ..ViewOptions::default() });
+        self.compare(
+            name,
+            script,
+            difference,
+            ViewOptions { play: true, shows_faults: true, ..ViewOptions::default() },
+        );
     }
 
     fn change_differ(&mut self, msg: CompareMsg) {

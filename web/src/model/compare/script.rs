@@ -1,6 +1,8 @@
 //! The script of a comparison: a cluster and a timed list of actions.
 
 use crate::session::Session;
+use kraftscope_core::history::Intervention;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::scenario::words::show_span;
 use kraftscope_core::scenario::{Line, Scenario};
 use kraftscope_core::sim::action::Action;
@@ -58,10 +60,36 @@ pub(super) fn find(name: &str) -> Option<&'static str> {
     SCRIPTS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }
 
+/// The active controller, if this action takes it out and no other action has to find the same node.
+fn faulted_controller(session: &Session, done: &Intervention) -> Option<NodeId> {
+    let (Action::Crash(node, _) | Action::Pause(node) | Action::Isolate(node)) = done.action else {
+        return None;
+    };
+    let mut later = session.interventions().iter().filter(|other| other.event > done.event);
+    if node.kind() != NodeKind::Controller || later.any(|other| other.action.nodes().contains(&node)) {
+        return None;
+    }
+    let history = session.history();
+    let mut sim = history.kept(|sim| sim.event() < done.event);
+    let mut step = Default::default();
+    while sim.event().next() < done.event && history.again(&mut sim, &mut step) {}
+    sim.view(0).controllers.iter().any(|it| it.id == node && it.active && it.broker.is_none()).then_some(node)
+}
+
 impl Script {
     /// Builds a script from the displayed run's cluster and its actions up to the cursor.
     pub fn of_run(session: &Session) -> Script {
-        Script::of_actions(session, session.now())
+        let mut script = Script::of_actions(session, session.now());
+        // Another mode has other nodes, so a fault of the active controller goes to whichever node has that role.
+        for done in session.interventions() {
+            let Some(node) = faulted_controller(session, done) else { continue };
+            let line = session.line(&done.action);
+            if let Some(step) = script.steps.iter_mut().find(|step| step.at == done.time && step.line == line)
+            {
+                step.line = line.replace(&node.to_string(), "controller");
+            }
+        }
+        script
     }
 
     /// The same with the actions up to `until`.

@@ -7,6 +7,7 @@ use crate::session::{MAX_STEP_EVENTS, Session};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Inapplicable;
 use kraftscope_core::time::Time;
+use kraftscope_scenes::choice;
 
 /// The remaining work of preparing the panes.
 #[derive(Debug)]
@@ -35,6 +36,8 @@ pub(super) struct ViewOptions {
     pub(super) alone: bool,
     /// Whether to start playing.
     pub(super) play: bool,
+    /// Whether to open the scene that shows the script's faults.
+    pub(super) shows_faults: bool,
     pub(super) notice: Option<Notice>,
 }
 
@@ -126,11 +129,25 @@ impl Model {
         Some(staging)
     }
 
+    /// With ZooKeeper the controller is a broker, so it takes another pane to tell that a fault is aimed at the controller.
+    fn scene_of_faults(&self) -> Option<Subject> {
+        let histories =
+            (0..self.activity.comparison()?.panes.len()).map(|pane| self.pane_session(pane).history());
+        let scenes = histories.filter_map(|history| choice::for_faults(history, &history.sim().view(0)));
+        scenes.min_by_key(|scene| (*scene != Subject::Quorum, scene.partition()))
+    }
+
     /// Applies the view options once all panes are ready.
     fn staged(&mut self, options: ViewOptions, time: Time) {
         self.focus_pane(options.focus);
         if let Some(compare) = self.activity.comparison_mut() {
             compare.alone = options.alone;
+        }
+        self.session.arrive();
+        if options.shows_faults
+            && let Some(subject) = self.scene_of_faults()
+        {
+            self.reel.subject = subject;
         }
         if !self.subject().exists(&self.session.view()) {
             self.reel.subject = Subject::Cluster;

@@ -235,3 +235,14 @@ fn a_site_loses_power_in_every_compared_mode() {
         assert_eq!(view.sites.iter().map(|site| site.powered).collect::<Vec<_>>(), [true, false], "{pane}");
     }
 }
+
+#[test]
+fn a_comparison_opens_on_the_scene_that_shows_the_fault() {
+    for (fault, scene) in [("crash controller", "quorum"), ("crash broker-1", "partition orders-0")] {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.say(ActMsg::Line(fault.into()));
+        model.say(CompareMsg::Toggle);
+        assert_eq!(model.subject().show(&model.session.names()), scene);
+        assert!((0..3).all(|pane| model.pane_session(pane).interventions().len() == 1), "{fault}");
+    }
+}

@@ -263,6 +263,7 @@ impl Incident {
             IncidentMsg::Show(moment, caption) => {
                 let applications = moment.applications.iter().map(|(id, name)| (NodeId(*id), name.clone()));
                 cx.send(ExerciseMsg::Applications(applications.collect()));
+                cx.send(ExerciseMsg::Causes(moment.causes.clone()));
                 let (event, scene) = (Some(StepId(moment.event)), moment.scene.clone());
                 cx.send(ExerciseMsg::Moment(Moment { event, scene, caption: [caption, String::new()] }));
                 desk.moment = Some(moment);

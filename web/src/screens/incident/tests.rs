@@ -99,3 +99,27 @@ fn the_solution_in_each_debrief_solves_a_new_attempt() {
         assert_eq!(incident(&page).debrief.as_ref().map(|it| it.outcome), Some(Outcome::Solved), "{name}");
     }
 }
+
+#[test]
+fn every_moment_of_a_debrief_marks_something_in_its_picture() {
+    let mut unmarked = Vec::new();
+    for name in test_support::sample(kraftscope_tutorials::incidents::INCIDENTS, 2) {
+        let mut page = TestPage::open(&format!("incident={name}&seed=3"));
+        page.send(IncidentMsg::Run("give-up".into()));
+        let story = incident(&page).debrief.as_ref().expect("a debrief").story.clone();
+        for moment in story.into_iter().filter_map(|chapter| chapter.moment) {
+            page.send(IncidentMsg::Show(moment.clone(), String::new()));
+            let model = &page.model;
+            let causes = model.causes();
+            let picture = model.words(|words| {
+                let mut stage = kraftscope_scenes::Stage::new(*words, model.subject(), (942.0, 600.0));
+                stage.viewer.selected = causes.first().copied();
+                stage.still(&model.session.snapshot(stage.subject), model.session.now())
+            });
+            if !picture.targets.iter().any(|target| causes.contains(&target.hit)) {
+                unmarked.push(format!("{name} at {}: {} lacks {causes:?}", moment.clock, moment.scene));
+            }
+        }
+    }
+    assert_eq!(unmarked, Vec::<String>::new());
+}

@@ -64,6 +64,7 @@ mod shell;
 mod sites;
 mod size;
 mod smoke;
+mod stages;
 mod storage;
 mod tasks;
 mod texts;
@@ -132,6 +133,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("articles", articles::CASES),
     ("logs", logs::CASES),
     ("sites", sites::CASES),
+    ("stages", stages::CASES),
     ("claims", claims::CASES),
     ("readability", readability::CASES),
     ("export", export::CASES),
