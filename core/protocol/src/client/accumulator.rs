@@ -23,7 +23,6 @@ use crate::short::{ShortMap, ShortSet};
 use crate::time::Time;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
-use core::ops::Bound::{Excluded, Included, Unbounded};
 use serde::Serialize;
 
 /// The batch queues, and the sticky partitioner of each topic.
@@ -157,6 +156,18 @@ impl RecordAccumulator {
         self.memory
     }
 
+    /// The partitions that have a queued batch, in order. Most queues are empty, so the sender scans them once per input
+    /// and then visits only these.
+    pub(super) fn waiting_partitions(&self) -> Vec<TopicPartition> {
+        let mut waiting = Vec::new();
+        for (&partition, queue) in &self.queues {
+            if !queue.is_empty() {
+                waiting.push(partition);
+            }
+        }
+        waiting
+    }
+
     /// Finds the brokers that have a batch ready, skipping `muted` partitions, which are awaiting a response (`ready`).
     /// Also updates the load statistics for the sticky partitioner.
     pub fn ready(
@@ -166,12 +177,13 @@ impl RecordAccumulator {
         settings: &Settings,
         now: Time,
     ) -> Ready {
-        self.ready_and_expiry(metadata, muted, settings, now).0
+        self.ready_and_expiry(&self.waiting_partitions(), metadata, muted, settings, now).0
     }
 
-    /// [`RecordAccumulator::ready`] and [`RecordAccumulator::next_expiry`] in one pass over the queues.
+    /// [`RecordAccumulator::ready`] and [`RecordAccumulator::next_expiry`] in one pass over the `waiting` partitions.
     pub(super) fn ready_and_expiry(
         &mut self,
+        waiting: &[TopicPartition],
         metadata: &Metadata,
         muted: &BTreeSet<TopicPartition>,
         settings: &Settings,
@@ -180,8 +192,9 @@ impl RecordAccumulator {
         self.update_load_stats(metadata, settings);
         let mut ready = Ready::default();
         let mut expiry = None;
-        for (&partition, queue) in &mut self.queues {
-            let waiting = queue.len();
+        for &partition in waiting {
+            let Some(queue) = self.queues.get_mut(&partition) else { continue };
+            let batches = queue.len();
             let Some(batch) = queue.front_mut() else { continue };
             let deadline = batch.deadline(settings);
             expiry = Some(expiry.map_or(deadline, |expiry| deadline.min(expiry)));
@@ -194,7 +207,7 @@ impl RecordAccumulator {
             if muted.contains(&partition) {
                 continue;
             }
-            let full = waiting > 1 || batch.is_full(settings.batch_records);
+            let full = batches > 1 || batch.is_full(settings.batch_records);
             let due = batch.backs_off_until(now).or_else(|| {
                 let lingers_until = batch.last_attempt + settings.linger;
                 (!full && lingers_until > now).then_some(lingers_until)
@@ -249,6 +262,19 @@ impl RecordAccumulator {
         (node, max_bytes): (NodeId, u32),
         metadata: &Metadata,
         muted: &BTreeSet<TopicPartition>,
+        transactions: Option<&mut TransactionManager>,
+        now: Time,
+    ) -> Vec<Batch> {
+        self.drain_among(&self.waiting_partitions(), (node, max_bytes), metadata, muted, transactions, now)
+    }
+
+    /// [`RecordAccumulator::drain_up_to`] for the `waiting` partitions.
+    pub(super) fn drain_among(
+        &mut self,
+        waiting: &[TopicPartition],
+        (node, max_bytes): (NodeId, u32),
+        metadata: &Metadata,
+        muted: &BTreeSet<TopicPartition>,
         mut transactions: Option<&mut TransactionManager>,
         now: Time,
     ) -> Vec<Batch> {
@@ -256,27 +282,27 @@ impl RecordAccumulator {
         let mut batches = Vec::new();
         let mut last = None;
         let start = self.drained_last.get(&node).copied().unwrap_or_default();
-        'round: for half in [(Included(start), Unbounded), (Unbounded, Excluded(start))] {
-            for (&partition, queue) in self.queues.range_mut::<TopicPartition, _>(half) {
-                let Some(first) = queue.front_mut() else { continue };
-                if metadata.leader(partition) != Some(node) || muted.contains(&partition) {
-                    continue;
-                }
-                last = Some(partition);
-                if first.backs_off_until(now).is_some() {
-                    continue;
-                }
-                bytes += first.bytes();
-                if bytes > u64::from(max_bytes) && !batches.is_empty() {
-                    break 'round;
-                }
-                if transactions.as_deref_mut().is_some_and(|transactions| !transactions.admit(first)) {
-                    break 'round;
-                }
-                let Some(mut batch) = queue.pop_front() else { continue };
-                (batch.closed, batch.was_renumbered) = (true, false);
-                batches.push(batch);
+        let (before, after) = waiting.split_at(waiting.partition_point(|&partition| partition < start));
+        for &partition in after.iter().chain(before) {
+            if metadata.leader(partition) != Some(node) || muted.contains(&partition) {
+                continue;
             }
+            let Some(queue) = self.queues.get_mut(&partition) else { continue };
+            let Some(first) = queue.front_mut() else { continue };
+            last = Some(partition);
+            if first.backs_off_until(now).is_some() {
+                continue;
+            }
+            bytes += first.bytes();
+            if bytes > u64::from(max_bytes) && !batches.is_empty() {
+                break;
+            }
+            if transactions.as_deref_mut().is_some_and(|transactions| !transactions.admit(first)) {
+                break;
+            }
+            let Some(mut batch) = queue.pop_front() else { continue };
+            (batch.closed, batch.was_renumbered) = (true, false);
+            batches.push(batch);
         }
         if (transactions.is_some() || bytes > u64::from(max_bytes))
             && let Some(last) = last
@@ -297,8 +323,19 @@ impl RecordAccumulator {
 
     /// Removes and returns the batches that have exceeded `delivery.timeout.ms` (`expiredBatches`).
     pub fn take_expired(&mut self, settings: &Settings, now: Time) -> Vec<Batch> {
+        self.take_expired_among(&self.waiting_partitions(), settings, now)
+    }
+
+    /// [`RecordAccumulator::take_expired`] for the `waiting` partitions.
+    pub(super) fn take_expired_among(
+        &mut self,
+        waiting: &[TopicPartition],
+        settings: &Settings,
+        now: Time,
+    ) -> Vec<Batch> {
         let mut expired = Vec::new();
-        for queue in self.queues.values_mut() {
+        for partition in waiting {
+            let Some(queue) = self.queues.get_mut(partition) else { continue };
             while queue.front().is_some_and(|batch| batch.deadline(settings) <= now) {
                 expired.extend(queue.pop_front());
             }

@@ -93,9 +93,11 @@ impl Producer {
         let failed = self.network.maybe_begin_anew(now, out);
         self.fail_requests(&failed, ErrorCode::NetworkException, now, out);
         self.maybe_abort_batches(now, out);
+        // Nothing below adds a batch to a queue.
+        let waiting = self.accumulator.waiting_partitions();
         // Expiring a batch may require an epoch bump.
         if !self.obtain_producer_id(now, out)
-            || (self.expire(settings, now, out) && !self.obtain_producer_id(now, out))
+            || (self.expire(&waiting, settings, now, out) && !self.obtain_producer_id(now, out))
         {
             self.network.maybe_update(settings, now, out);
             return self.arm_while_waiting(settings, now, out);
@@ -106,14 +108,14 @@ impl Producer {
         loop {
             let muted = self.muted();
             let (ready, expiry) =
-                self.accumulator.ready_and_expiry(&self.network.metadata, &muted, settings, now);
+                self.accumulator.ready_and_expiry(&waiting, &self.network.metadata, &muted, settings, now);
             if ready.unknown_leader {
                 self.network.metadata.request_update();
             }
             self.network.maybe_update(settings, now, out);
             let mut sent_any = false;
             for &node in &ready.nodes {
-                sent_any |= self.maybe_send_to(node, &muted, settings, now, out);
+                sent_any |= self.maybe_send_to(node, &waiting, &muted, settings, now, out);
             }
             if !sent_any {
                 return self.arm((ready.next, expiry), settings, now, out);
@@ -135,6 +137,7 @@ impl Producer {
     fn maybe_send_to(
         &mut self,
         node: NodeId,
+        waiting: &[TopicPartition],
         muted: &BTreeSet<TopicPartition>,
         settings: &Settings,
         now: Time,
@@ -144,7 +147,8 @@ impl Producer {
             return false;
         }
         let metadata = &self.network.metadata;
-        let batches = self.accumulator.drain_up_to(
+        let batches = self.accumulator.drain_among(
+            waiting,
             (node, settings.max_request_size),
             metadata,
             muted,
@@ -372,7 +376,7 @@ impl Producer {
     }
 
     /// Fails the queued and in-flight batches that have exceeded `delivery.timeout.ms`. Returns whether there were any.
-    fn expire(&mut self, settings: &Settings, now: Time, out: &mut Out) -> bool {
+    fn expire(&mut self, waiting: &[TopicPartition], settings: &Settings, now: Time, out: &mut Out) -> bool {
         let mut expired = Vec::new();
         for sent in self.in_flight.iter_mut().flat_map(|request| &mut request.batches) {
             if let Some(batch) = sent.batch.take_if(|batch| batch.deadline(settings) <= now) {
@@ -380,7 +384,7 @@ impl Producer {
                 expired.push(batch);
             }
         }
-        expired.extend(self.accumulator.take_expired(settings, now));
+        expired.extend(self.accumulator.take_expired_among(waiting, settings, now));
         let any = !expired.is_empty();
         for batch in expired {
             self.on_batch_expired(&batch);
