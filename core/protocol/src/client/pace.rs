@@ -6,7 +6,6 @@
 //! Source: `FetchBuffer`, `FetchCollector.collectFetch`, `CompletedFetch.fetchRecords`, KIP-41, KIP-334.
 
 use super::consumer::Consumer;
-use super::membership::Phase;
 use super::subscription::AbortedRecords;
 use crate::config::Settings;
 use crate::id::{Offset, TopicPartition};
@@ -103,14 +102,22 @@ impl Consumer {
         }
     }
 
+    /// Drops the buffered records of partitions that have moved, or that are revoked or about to be.
+    fn discard_unfetchable(&mut self) {
+        let mut buffer = core::mem::take(&mut self.pace.buffer);
+        buffer.retain(|buffered| {
+            let position = self.positions.get(&buffered.partition).and_then(|position| position.fetchable());
+            position == Some(buffered.offset) && !self.is_revoking(buffered.partition)
+        });
+        self.pace.buffer = buffer;
+    }
+
     /// Returns buffered records to the application, which is then busy with them.
     pub(super) fn take_records(&mut self, settings: &Settings, now: Time, out: &mut Out) {
-        let positions = &self.positions;
-        let is_current =
-            |it: &Buffered| positions.get(&it.partition).and_then(|p| p.fetchable()) == Some(it.offset);
-        self.pace.buffer.retain(is_current);
-        // `poll` returns nothing until a rebalance is over, and a consumer that is closing does not poll.
-        if self.membership.as_ref().is_some_and(|it| it.phase != Phase::Stable || it.is_leaving()) {
+        if !self.pace.buffer.is_empty() {
+            self.discard_unfetchable();
+        }
+        if self.withholds_records(settings) {
             return;
         }
         let record_time = self.pace.record_time;

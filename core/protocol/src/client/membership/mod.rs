@@ -191,6 +191,16 @@ impl Consumer {
         }
     }
 
+    /// Whether `poll` returns no records: the consumer is closing, or an eager rebalance has paused all its partitions.
+    /// That begins only once the coordinator is known (`ConsumerCoordinator.poll`). Any other member keeps reading,
+    /// because `KafkaConsumer.poll` does not wait for the join.
+    pub(super) fn withholds_records(&self, settings: &Settings) -> bool {
+        let Some(membership) = &self.membership else { return false };
+        let is_eager = settings.group_protocol == GroupProtocol::Classic && !self.is_cooperative(settings);
+        let is_rejoining = membership.phase != Phase::Stable && membership.coordinator.is_some();
+        membership.is_leaving() || (is_eager && is_rejoining)
+    }
+
     /// Runs the group's part of the poll loop and sends any requests that are due.
     pub(super) fn poll_group(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let Some(mut membership) = self.membership.take() else { return };
