@@ -175,7 +175,7 @@ impl Partition {
         (now, config): (Time, &LogConfig),
         out: &mut Out,
     ) {
-        let start = self.retained_from(replica, tier.segments(id), now, config);
+        let start = self.retained_from(replica, tier.segments(id), uploading, now, config);
         self.advance_log_start(id, replica, start, out);
         let (start, first_epoch) =
             (replica.log_start(), replica.epochs.entries().first().map(|line| line.epoch));
@@ -208,20 +208,23 @@ impl Partition {
     }
 
     /// The log start offset that the total retention allows. Unfinished uploads do not count (KAFKA-17062).
+    /// Retention stops at the segment that this broker is `uploading` (`segmentIdsBeingCopied`).
     fn retained_from(
         &self,
         replica: &ReplicaLog,
         all: &[RemoteSegment],
+        uploading: Option<u32>,
         now: Time,
         config: &LogConfig,
     ) -> Offset {
-        let own = || all.iter().filter(|it| it.is_readable() && it.matches(replica));
+        let is_own = |segment: &&RemoteSegment| segment.is_readable() && segment.matches(replica);
         let uploaded = replica.tiering.as_ref().map_or(Offset(0), |tiering| tiering.uploaded);
         let local = replica.segments.iter().flat_map(|segments| segments.list());
         let only_local: u64 = local.filter(|it| it.base >= uploaded).map(|it| it.contents.bytes).sum();
-        let total = only_local + own().map(|segment| segment.bytes).sum::<u64>();
+        let total = only_local + all.iter().filter(is_own).map(|segment| segment.bytes).sum::<u64>();
         let mut excess = total.saturating_sub(long_limit(config.retention_records));
-        let expired = own().take_while(|segment| {
+        let before_upload = all.iter().take_while(|segment| Some(segment.id) != uploading);
+        let expired = before_upload.filter(is_own).take_while(|segment| {
             let goes =
                 Timestamp::of(now).since(segment.newest) >= config.retention || segment.bytes <= excess;
             excess = excess.saturating_sub(segment.bytes);
