@@ -8,9 +8,10 @@
 //! that it reports.
 //! C15 SeesLastValues: every compacted record that a consumer skips has a later record with the same key, or the key is
 //! deleted. A replica that missed a tombstone can still serve the deleted value. Source: KIP-58.
-//! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind. The exception is a member that resumes at a
+//! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind. One exception is a member that resumes at a
 //! deposed leader from an offset that was committed without its leader epoch. Only that epoch would tell it that its
-//! metadata is stale (KIP-320, `ConsumerCoordinator.refreshCommittedOffsetsIfNeeded`).
+//! metadata is stale (KIP-320, `ConsumerCoordinator.refreshCommittedOffsetsIfNeeded`). The other is a position that was
+//! deleted from the remote tier.
 
 use super::findings::{Findings, Subject};
 use super::s_loss;

@@ -187,13 +187,13 @@ table! {
             "KIP-101, KIP-279, KIP-320";
         S13 RepeatableRead: "The latest leader has every record that any consumer has read, at the same offset.",
             "v3.5 TLA+, ConsistentRead";
-        S14 AppliedHwMonotone: "A leader's high watermark never decreases, and no consumer is rewound.",
+        S14 AppliedHwMonotone: "A leader's high watermark never decreases. No consumer is rewound, unless its position was deleted from the remote tier, or it resumes at a deposed leader without a leader epoch.",
             "KIP-207";
         C2 NoAbortedRead: "No consumer reads a record that was reported to its producer as definitely not written.",
             "Jepsen, G1a";
         C3 OneValuePerOffset: "Every read of an offset returns the same record.",
             "Jepsen, inconsistent offsets";
-        C5 ConsumerOrder: "A consumer reads each partition in offset order without skipping records.",
+        C5 ConsumerOrder: "A consumer reads each partition in offset order without skipping records. It may be reset if its position was deleted, or if it resumes at a deposed leader without a leader epoch.",
             "Jepsen, poll-skip, nonmonotonic-poll";
         C7 NoReadAboveHw: "Consumers read committed records only.",
             "Jepsen, READ_COMMITTED at the high watermark";

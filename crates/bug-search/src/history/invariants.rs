@@ -10,7 +10,7 @@ promises! {
         C3 OneValuePerOffset "Every read of an offset returns the same record.";
         C4 NoDuplicates "A record from an idempotent producer appears in the log at most once, unless it was given a \
             new sequence number while unacknowledged.";
-        C5 ConsumerOrder "A consumer reads each partition in offset order without skipping records.";
+        C5 ConsumerOrder "A consumer reads each partition in offset order without skipping records. It may be reset if its position was deleted, or if it resumes at a deposed leader without a leader epoch.";
         C6 ProducerOrder "If a producer's batch is acknowledged before it sends another, the acknowledged batch comes \
             first in the log.";
         C7 NoReadAboveHw "Consumers read only committed records, and no record disappears after it is read.";
