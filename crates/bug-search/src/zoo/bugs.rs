@@ -86,8 +86,8 @@ const QUICK_RETRIES: &[(&str, &str)] = &[
     ("replica.fetch.wait.max.ms", "500"),
 ];
 
-/// Followers learn the high watermark almost at once.
-const SHORT_FETCHES: &[(&str, &str)] = &[("replica.fetch.wait.max.ms", "50")];
+/// Followers learn the high watermark almost at once. One that stops before it does shows b01 instead.
+const SHORT_FETCHES: &[(&str, &str)] = &[("replica.fetch.wait.max.ms", "10")];
 
 /// Short segments that are uploaded and deleted from the disks almost at once.
 const TIERED: &[(&str, &str)] = &[
@@ -150,8 +150,8 @@ pub const BUGS: &[Bug] = &[
     // Both predate KIP-858. Recording a new directory raises the partition epoch, which usually invalidates the stale request.
     bug("b22", "a restarted broker joins the ISR on a stale fetch", "KIP-903", V4_2, &[("broker_epoch_checked", "off"), ("broker_epoch_read_once", "off"), ("directory_assignment", "off")])
         .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Delay, Slow, PowerLoss]).brokers(3).promising(2).slowly(1000).hasty()).within(1000),
-    // A few seeds violate S9 even with the fix: a follower that has not registered fetches without a broker epoch.
-    bug("b23", "a broker epoch is read twice", "KAFKA-15221", V4_2, &[("broker_epoch_read_once", "off"), ("directory_assignment", "off")])
+    // An unregistered follower would fetch without a broker epoch, which can violate S9 even with the fix.
+    bug("b23", "a broker epoch is read twice", "KAFKA-15221", V4_2, &[("broker_epoch_read_once", "off"), ("directory_assignment", "off"), ("follows_before_registered", "off")])
         .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Loss]).brokers(3).promising(1).slowly(1000).hasty().with(QUICK_RETRIES)).within(2000),
     bug("b24", "a departing replica holds back the high watermark", "KAFKA-15021", V4_2, &[("ineligible_replicas_ignored_by_hw", "off")])
         .breaks(&["V9"]).on(SearchProfile::partition(&[Shutdown, Fence]).brokers(3).promising(1)).within(40),

@@ -54,6 +54,8 @@ fn bugs_with_narrow_windows_are_found_from_any_first_seed_and_not_with_their_fix
         let bug = Bug::find(name).unwrap();
         let fixed = Bug { switches: &bug.switches[1..], ..*bug };
         let shows = |bug: &Bug, seed| bug.shows_in(&bug.play(seed).unwrap());
+        let with_fix = (0..recorded_seeds(bug).min(FEW)).find(|&seed| shows(&fixed, seed));
+        assert_eq!(with_fix, None, "{name} with its fix");
         for first in test_support::sample([0, 10_000, 20_000], 1) {
             let mut seeds = first..first + recorded_seeds(bug).min(FEW);
             assert!(seeds.any(|seed| shows(bug, seed) && !shows(&fixed, seed)), "{name} from seed {first}");
