@@ -58,8 +58,10 @@ pub(crate) struct Figure {
 
 /// The icon of the forward button at the last step, where it starts again.
 const REPLAY: &str = "M8 2a6.5 6.5 0 1 1-6.5 6.5h2A4.5 4.5 0 1 0 8 4v2.6L3.6 3 8-.6z";
-/// A height that is too small for any scene, which then reports the height that it needs.
+/// A height that is too small for any scene, which then reports the height of its lowest density.
 const PROBE_HEIGHT: f64 = 200.0;
+/// How much taller than that a figure is, so that its scene can show its details.
+const SPACIOUS: f64 = 1.5;
 
 impl Strip {
     fn draw(clip: &Clip, cursor: &mut History, lang: Lang, layout: Layout) -> Strip {
@@ -67,7 +69,8 @@ impl Strip {
         let probe = clip.stage(lang, (room.0, PROBE_HEIGHT));
         if probe.subject != Subject::Cluster {
             let positions = clip.ends.into_iter().chain(clip.beats.iter().map(|beat| beat.to));
-            room.1 = positions.map(|at| clip.still(cursor, &probe, at).height.ceil()).fold(0.0, f64::max);
+            let least = positions.map(|at| clip.still(cursor, &probe, at).height).fold(0.0, f64::max);
+            room.1 = (least * SPACIOUS).min(room.1).max(least).ceil();
         }
         let stage = clip.stage(lang, room);
         let mut pictures = vec![clip.still(cursor, &stage, opening(clip))];

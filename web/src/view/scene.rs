@@ -28,7 +28,7 @@ const PROJECTED_TEXT: f64 = 22.0;
 const CLOSE_UP_TEXT: f64 = 15.0;
 const CLUSTER_TEXT: f64 = 13.0;
 /// Enlarging a scene never leaves it less width than this.
-const MIN_ROOM_WIDTH: f64 = 290.0;
+const MIN_ROOM_WIDTH: f64 = 320.0;
 
 /// Props of [`Scene`].
 #[derive(Clone, Debug, PartialEq, Properties)]

@@ -4,12 +4,11 @@ use super::writer::{Writer, row};
 use super::{Answer, Badge, Callout, Message, Phase};
 use crate::picture::Paint;
 use crate::place::Place;
-use crate::quorum::voter;
 use crate::{Machine, links, metadata};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
-use kraftscope_core::view::{ClusterView, Health, QuorumRole};
+use kraftscope_core::view::{ClusterView};
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
@@ -114,18 +113,7 @@ impl Writer<'_> {
 
     /// Whether the election that a ballot belongs to was over before its request arrived.
     fn is_late(&self, ballot: Ballot) -> bool {
-        let asks_now = self.beat.parts.iter().any(|part| {
-            part.node == Some(ballot.candidate) && matches!(part.kind, Some(Kind::PreVote | Kind::Candidate))
-        });
-        let voters = voter::all(self.before, self.partition());
-        let Some(candidate) = voters.iter().find(|voter| voter.id == ballot.candidate) else { return false };
-        let is_current = candidate.epoch <= ballot.epoch + u32::from(ballot.pre_vote);
-        let is_campaigning = match candidate.role {
-            QuorumRole::Prospective => ballot.pre_vote,
-            QuorumRole::Candidate | QuorumRole::Leader => !candidate.is_active,
-            _ => false,
-        };
-        !(asks_now || candidate.health == Health::Down || (is_current && is_campaigning))
+        self.beat.parts.iter().any(|part| Ballot::of(part) == Some(ballot) && self.beat.is_late(part))
     }
 
     fn count(&mut self, ballot: Ballot) {

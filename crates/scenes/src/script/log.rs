@@ -66,15 +66,16 @@ impl Writer<'_> {
         self.send(Message::new(follower, leader, Phase::Request, Paint::Blue, via.api));
         let last_epoch = cell(self.before, follower, records.last()).map(|cell| cell.epoch);
         let last_shared = cell(self.after, leader, Offset(records.from.0.wrapping_sub(1)));
-        // If the leader lacks the follower's last epoch, it answers with an earlier one, which may end elsewhere.
-        let text = match last_shared.filter(|cell| Some(cell.epoch) == last_epoch) {
-            Some(cell) => self
-                .stage
-                .fill("epoch-ends", &[("epoch", cell.epoch.to_string()), ("n", records.from.to_string())]),
+        // An OffsetForLeaderEpoch response names the follower's last epoch if the leader has it too.
+        let shared_epoch = last_shared.map(|cell| cell.epoch).filter(|epoch| Some(*epoch) == last_epoch);
+        let epoch_end = self.beat.divergence(part).or(shared_epoch.map(|epoch| (epoch, records.from)));
+        let text = match epoch_end {
+            Some((epoch, end)) => self.stage.fill("epoch-ends", &[("epoch", epoch.to_string()), ("n", end.to_string())]),
             None => self.stage.count("differs-at", records.from),
         };
+        let end = epoch_end.map_or(records.from, |(_, end)| end);
         let answer = Message::new(leader, follower, Phase::Response, Paint::Lead, via.api);
-        self.announce(answer.with(Badge::number(records.from.0)), text);
+        self.announce(answer.with(Badge::number(end.0)), text);
     }
 
     /// Shows these records as removed, and labels their replica.

@@ -8,7 +8,7 @@ use kraftscope_words::Lang;
 use std::sync::LazyLock;
 
 /// Every beat is checked on these stages in English and Chinese.
-const MAIN: [&str; 3] = ["sandbox-laptop", "lesson-tablet", "sandbox-phone"];
+const MAIN: [&str; 3] = ["laptop-sandbox", "tablet-question", "phone-sandbox"];
 /// How many other pairs of a stage and a language each beat gets. They take turns.
 const OTHERS_PER_BEAT: usize = 2;
 

@@ -68,7 +68,7 @@ fn measure(page: &Page, line: &str) -> Result<Option<String>> {
     if is_present {
         page.press(&["f"])?;
         let smallest_text = if name.ends_with("-cluster") { 13.0 } else { 15.0 };
-        factor = f64::min(22.0 / smallest_text, real_width / 290.0);
+        factor = f64::min(22.0 / smallest_text, real_width / 320.0);
     }
     let room = [real_width, real_height].map(|side| (side / factor).round());
     let fits = room[0] >= width.parse()? && room[1] >= height.parse()?;
