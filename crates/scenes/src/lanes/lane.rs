@@ -29,6 +29,11 @@ const SLOT_WIDTH: f64 = 164.0;
 const TITLE_WIDTH: f64 = 200.0;
 /// The least part of it in which there is a session ring too.
 const RINGED_TITLE_WIDTH: f64 = 116.0;
+/// The heights beyond which a lane without gauges does not grow.
+const MAX_HEIGHT: f64 = 106.0;
+const MAX_NARROW_HEIGHT: f64 = 80.0;
+/// The space left of the records of a wide, headed lane. The ruler has its name there.
+const INDENT: f64 = 64.0;
 const MAX_RECORD_HEIGHT: f64 = 66.0;
 const MIN_RECORD_HEIGHT: f64 = 22.0;
 
@@ -44,6 +49,7 @@ pub(super) enum LaneForm {
 pub(super) struct LaneStyle {
     form: LaneForm,
     fonts: Fonts,
+    is_narrow: bool,
     pub(super) height: f64,
     head_width: f64,
     /// The heights of the lines above and below the records.
@@ -85,22 +91,14 @@ pub(super) struct HeadAreas {
 }
 
 impl LaneForm {
-    pub(super) fn for_width(viewport: Viewport, width: f64) -> LaneForm {
-        if viewport.is_narrow {
+    pub(super) fn for_width(scene: &Scene<'_, '_>, width: f64) -> LaneForm {
+        // No line runs through the lanes of the Logs scene, and without a head in its path a record stays in sight.
+        if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
         } else if width >= SPREAD_FROM {
             LaneForm::Spread
         } else {
             LaneForm::Stacked
-        }
-    }
-
-    /// The height beyond which a lane without gauges does not grow.
-    const fn max_height(self) -> f64 {
-        match self {
-            LaneForm::Spread => 100.0,
-            LaneForm::Stacked => 108.0,
-            LaneForm::Headed => 80.0,
         }
     }
 }
@@ -122,11 +120,20 @@ impl LaneStyle {
             LaneForm::Headed => density.lane_height + density.notes + gauges,
         };
         let head_width = if scene.view.sites.is_empty() { HEAD_WIDTH } else { HEAD_WIDTH + SITE_WIDTH };
-        LaneStyle { form, fonts, height, head_width, notes: density.notes, gauges }
+        LaneStyle {
+            form,
+            fonts,
+            is_narrow: scene.is_narrow(),
+            height,
+            head_width,
+            notes: density.notes,
+            gauges,
+        }
     }
 
     pub(super) fn stretch(&mut self, spare: f64) {
-        self.height = (self.height + spare.floor()).min(self.form.max_height() + self.gauges);
+        let limit = if self.is_narrow { MAX_NARROW_HEIGHT } else { MAX_HEIGHT };
+        self.height = (self.height + spare.floor()).min(limit + self.gauges);
     }
 
     /// Divides a lane. While it has no notes, its records take their line.
@@ -134,6 +141,11 @@ impl LaneStyle {
         let fonts = self.fonts;
         let mut log = body.inset(space::HAIR, space::HAIR);
         let is_headed = self.form == LaneForm::Headed;
+        let is_indented = is_headed && !self.is_narrow;
+        if is_indented {
+            log.cut_top(space::HAIR);
+            log.cut_right(space::TIGHT);
+        }
         let head = if is_headed { log.cut_top(fonts.label_height(1)) } else { log.cut_left(self.head_width) };
         let mut title = head;
         let slot = match self.form {
@@ -146,12 +158,15 @@ impl LaneStyle {
             }
             LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(head.w - TITLE_WIDTH)),
         };
-        title.cut_left(if is_headed { space::TIGHT } else { space::NORMAL });
-        log.cut_left(if is_headed { space::SNUG } else { space::NORMAL });
+        title.cut_left(if self.is_narrow { space::TIGHT } else { space::NORMAL });
+        log.cut_left(if self.is_narrow { space::SNUG } else { space::NORMAL });
         let mut gauges = log.cut_bottom(self.gauges);
         gauges.cut_bottom(space::HAIR);
         gauges.cut_right(space::TIGHT);
 
+        if is_indented {
+            log.cut_left(INDENT);
+        }
         let notes_height = if has_notes { self.notes } else { 0.0 };
         let available = log.h - notes_height;
         let max_padding = if is_headed { space::NORMAL } else { space::LOOSE };
@@ -185,7 +200,7 @@ impl Lane {
         let mut status_line = Rect::around(self.title.middle(), self.title.w, height);
         let mut name_line = status_line.cut_top(line_height(fonts.name));
 
-        let size = if self.form == LaneForm::Headed { fonts.text } else { fonts.name };
+        let size = if canvas.narrow { fonts.text } else { fonts.name };
         let text = fit_partition(&head.name, name_line.w, size);
         let name = name_line.cut_left(bold_width_of(&text, size) + space::TIGHT);
         let badge = name_line.cut_left(head.badge_width);

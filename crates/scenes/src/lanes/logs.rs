@@ -36,7 +36,7 @@ pub(super) fn draw(
         let window = Window::new(canvas, lane.records, log.start, log.end);
         canvas.alias(Place::Partition(row.partition), place);
         canvas.alias(copy.broker, place);
-        routes.connect(place, lane.body);
+        routes.connect(place, Rect { x: lane.body.x, w: lane.body.w, ..lane.records });
         head(scene, canvas, row, copy, &lane);
         records::ruler(scene, canvas, row, window, ruler);
         records::draw(scene, canvas, row, copy, &lane, window);

@@ -78,7 +78,7 @@ impl<'v> Plan<'v> {
         }
         let writers = Stack::writers(scene, partition, density);
         let readers = Stack::readers(scene, density);
-        let form = LaneForm::for_width(viewport, lane_width(viewport, &writers, &readers));
+        let form = LaneForm::for_width(scene, lane_width(viewport, &writers, &readers));
         let has_gauges = rows.iter().flat_map(|row| &row.copies).any(|copy| scene.has_gauges(copy.broker));
         let gauges = if has_gauges { gauges::height(viewport.fonts) + space::HAIR } else { 0.0 };
         let lane_count = partition.map_or(rows.len(), |row| row.copies.len());

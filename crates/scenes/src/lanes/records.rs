@@ -14,9 +14,9 @@ use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 const GAP: f64 = space::SNUG;
-/// The distance from one record to the next, in ems. Records get narrower before a log scrolls.
-const USUAL_PITCH: f64 = 4.6;
-const MIN_PITCH: f64 = 3.6;
+/// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.
+const USUAL_PITCH: f64 = 4.9;
+const MIN_PITCH: f64 = 3.68;
 /// A lane has narrow records from the start if it would otherwise show fewer than these.
 const USUAL_COUNT: u64 = 6;
 
@@ -32,7 +32,7 @@ pub(super) struct Window {
 impl Window {
     /// The window across `area` that ends one free cell after `end`.
     pub(super) fn new(canvas: &Canvas<'_>, area: Rect, start: Offset, end: Offset) -> Window {
-        let em = canvas.fonts.text;
+        let em = canvas.fonts.small;
         let fitting = |pitch: f64| ((area.w / (pitch * em)) as u64).clamp(2, u64::from(CELLS));
         let usual = fitting(USUAL_PITCH);
         let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
