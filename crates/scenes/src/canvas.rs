@@ -20,8 +20,6 @@ use kraftscope_tutorials::Sign;
 use kraftscope_words::capital;
 use std::rc::Rc;
 
-/// The smallest font size.
-pub(crate) const TEXT: f64 = 16.0;
 /// Below this width in CSS pixels a scene is laid out for a phone.
 pub const NARROW_BELOW: f64 = 640.0;
 /// The width in CSS pixels from which a close-up has room for everything side by side.
@@ -244,16 +242,6 @@ impl<'a> Canvas<'a> {
         shapes: Vec<Shape>,
     ) {
         self.picture.items.push(Item::new(key, layer, owner, shapes));
-    }
-
-    /// Adds a text that the scene can do without, unless it would touch another.
-    pub(crate) fn annotate(&mut self, key: String, owner: Option<NodeId>, text: Shape) {
-        let area = text.text_area().unwrap_or_default();
-        // Texts that nearly touch read as one.
-        let area = Rect { x: area.x - 8.0, w: area.w + 16.0, ..area };
-        if !self.picture.items.iter().flat_map(Item::texts).any(|(_, other)| other.overlaps(&area)) {
-            self.add(key, Layer::Note, owner, vec![text]);
-        }
     }
 
     pub(crate) fn target(&mut self, hit: Hit, area: Rect, label: String) {

@@ -142,7 +142,7 @@ impl Card {
             facts::in_line(&facts, areas.facts, fonts.small)
         };
         facts::add(canvas, self.place, areas.slot, texts);
-        canvas.reserve_slot(self.place, areas.slot, if is_tall { Align::Centre } else { Align::Right });
+        canvas.reserve_slot(self.place, areas.slot, if is_tall { Align::Bottom } else { Align::Right });
         anchor(canvas, self.place, area, &facts);
         if let Some((fraction, paint)) = self.progress {
             let track = Rect::around(area.at(0.5, 1.0), area.w - 2.0 * PADDING, BAR_HEIGHT);

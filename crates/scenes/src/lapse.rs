@@ -80,6 +80,10 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
     for (index, stream) in streams.iter().enumerate() {
         let pulse = stream.first;
         let Route { path, entry, exit } = stream.route;
+        if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.from) {
+            // Nothing leaves its outline, and its label says so.
+            continue;
+        }
         let (icon, tone) = look(pulse);
         let mut reach = exit - entry;
         if pulse.cargo == Cargo::Blocked {
@@ -191,13 +195,10 @@ fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
         Cargo::Blocked => Track::Link,
         Cargo::Heartbeat | Cargo::Fetch => Track::Request,
     };
-    let mut route = canvas.route(Trip { from: pulse.from.into(), to: pulse.to.into(), track })?;
+    let route = canvas.route(Trip { from: pulse.from.into(), to: pulse.to.into(), track })?;
     if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.to) {
         // The outline of the isolated process says so once for all senders.
         return None;
-    }
-    if canvas.isolated.contains(&pulse.from) {
-        route.exit = route.entry;
     }
     Some(route)
 }

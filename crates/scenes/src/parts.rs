@@ -1,7 +1,7 @@
 //! What several scenes draw: icons, records, pills and session rings.
 
 use crate::Stage;
-use crate::canvas::{Canvas, Outline, Scene, TEXT};
+use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -50,23 +50,6 @@ pub(crate) fn is_about_records(api: &str) -> bool {
         Api::from_name(api),
         Some(Produce | Fetch | AppendEntries | OffsetForLeaderEpoch | Vote | RequestVote)
     )
-}
-
-/// The height of a pill.
-pub(crate) const PILL: f64 = 28.0;
-
-/// The width of a pill with this text.
-pub(crate) fn pill_width(text: &str) -> f64 {
-    bold_width_of(text, TEXT) + 20.0
-}
-
-/// A rounded label around `centre`.
-pub(crate) fn pill(centre: Point, text: &str, tone: Paint, filled: bool) -> Vec<Shape> {
-    let (ground, ink) = if filled { (tone, Paint::Panel) } else { (Paint::Panel, tone) };
-    vec![
-        Shape::rect(Rect::around(centre, pill_width(text), PILL), PILL / 2.0, ground).edged(tone, 1.5),
-        Shape::text(centre, text, TEXT, ink).bold().centred(),
-    ]
 }
 
 /// The colour of a process, which its name also has in captions.
@@ -344,20 +327,4 @@ pub(crate) fn absent<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let text = Shape::text(canvas.area.middle(), canvas.say("absent"), 18.0, Paint::Quiet).centred();
     canvas.add("absent", Layer::Body, None, vec![text]);
     canvas
-}
-
-/// `count` cards of this height, one below the other and centred in `area`.
-pub(crate) fn column(area: Rect, count: usize, height: f64) -> impl Iterator<Item = Rect> {
-    let gap = 12.0;
-    let height = height.min((area.h + gap) / count.max(1) as f64 - gap);
-    let top = area.middle().y - (count as f64 * (height + gap) - gap) / 2.0;
-    (0..count).map(move |place| Rect::new(area.x, top + place as f64 * (height + gap), area.w, height))
-}
-
-/// `count` cards side by side, centred in `area`.
-pub(crate) fn row(area: Rect, count: usize, width: f64) -> impl Iterator<Item = Rect> {
-    let gap = if area.w > 600.0 { 20.0 } else { 6.0 };
-    let width = width.min((area.w + gap) / count.max(1) as f64 - gap);
-    let left = area.middle().x - (count as f64 * (width + gap) - gap) / 2.0;
-    (0..count).map(move |place| Rect::new(left + place as f64 * (width + gap), area.y, width, area.h))
 }

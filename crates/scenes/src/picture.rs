@@ -12,9 +12,6 @@ use kraftscope_core::znode::Path;
 /// The prefix of the key of every gauge's item.
 pub(crate) const GAUGE_KEY: &str = "gauge";
 
-/// Bold words are at most this much wider than regular ones.
-pub(crate) const BOLD: f64 = 1.1;
-
 /// The parts of a change in which things fade out, move and fade in. They do not overlap, so texts do not meet.
 const FADE_OUT: (f64, f64) = (0.0, 0.2);
 pub(crate) const MOVE: (f64, f64) = (0.2, 0.8);

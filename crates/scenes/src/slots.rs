@@ -35,6 +35,8 @@ pub(crate) enum Align {
     Right,
     /// Centred at the top, in a slot that hangs from its owner.
     Top,
+    /// Centred at the bottom, where it leaves the most space for the facts above it.
+    Bottom,
 }
 
 /// A label in its slot.
@@ -160,7 +162,12 @@ fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
             let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
             let unnamed = nodes.split_off(nodes.len().min(MAX_NAMES));
             kraftscope_core::sort::by_key(&mut nodes, |node| *node);
-            let list = canvas.stage.viewer.rename(words, &capital(&words.list(&nodes)));
+            let mut list = words.list(&nodes);
+            if nodes.len() > 1 {
+                // A label's verb is in the singular.
+                list = canvas.count("each-of", list);
+            }
+            let list = canvas.stage.viewer.rename(words, &capital(&list));
             with_count(canvas, list, unnamed.len())
         }
         Place::Partition(partition) => with_count(canvas, words.partition(partition), subjects.len() - 1),
@@ -229,6 +236,8 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
     let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
     if slot.align == Align::Top {
         remaining.y = slot.area.y;
+    } else if slot.align == Align::Bottom {
+        remaining.y = slot.area.bottom() - remaining.h;
     }
     let mut labels = Vec::new();
     for row in rows {
@@ -237,7 +246,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         let spare = line.w - row_width(row);
         line.cut_left(match slot.align {
             Align::Left => 0.0,
-            Align::Centre | Align::Top => spare / 2.0,
+            Align::Centre | Align::Top | Align::Bottom => spare / 2.0,
             Align::Right => spare,
         });
         for pill in row {

@@ -103,10 +103,13 @@ fn write_shape(out: &mut String, shape: &Shape) {
             write!(out, "<circle cx=\"{}\" cy=\"{}\" r=\"{}\"", short(at.x), short(at.y), short(*radius))
         }
         Form::Arc(at, radius, fraction) => {
-            let (sin, cos) = (fraction * std::f64::consts::TAU).sin_cos();
-            let (start, end, r) =
-                (pair(at.by(0.0, -radius)), pair(at.by(radius * sin, -radius * cos)), short(*radius));
-            write!(out, "<path d=\"M{start}A{r} {r} 0 {} 1 {end}\"", u8::from(*fraction > 0.5))
+            let point = |part: f64| {
+                let (sin, cos) = (part * fraction * std::f64::consts::TAU).sin_cos();
+                pair(at.by(radius * sin, -radius * cos))
+            };
+            // Rounding would move the centre of a single arc whose ends nearly meet.
+            let arc = |part| format!("A{0} {0} 0 0 1 {1}", short(*radius), point(part));
+            write!(out, "<path d=\"M{}{}{}{}\"", point(0.0), arc(1.0 / 3.0), arc(2.0 / 3.0), arc(1.0))
         }
         Form::Curve(curve) => write!(out, "<path d=\"{}\"", path(curve)),
         Form::Squares { count: 0, .. } => return,

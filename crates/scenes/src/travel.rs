@@ -88,6 +88,7 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         let Some(path) = end.tracks.replacement(end, replacement) else { continue };
         let message = replacement.arrow();
         flights.push(Flight {
+            is_answered: false,
             message,
             initial_path: path,
             route: Route::along(path),

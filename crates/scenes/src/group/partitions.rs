@@ -79,7 +79,11 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
         return canvas.add_idle(place, texts);
     }
     canvas.add(format!("progress {place}"), Layer::Front, None, texts);
-    if scene.shows(Sign::HighWatermark) {
+    if row.has_uncounted {
+        let end = areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5);
+        let key = Shape::text(end, canvas.say("group.pale"), canvas.fonts.small, Paint::Quiet);
+        canvas.add_idle(place, vec![key.aligned(1.0)]);
+    } else if scene.shows(Sign::HighWatermark) {
         canvas.add_idle(place, legend(canvas, lanes::high_watermark(row.view), areas.slot));
     }
 }
@@ -118,7 +122,7 @@ fn location(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, copy: &ReplicaView) -> F
     let trouble = match parts::ailment(canvas, copy.health) {
         Some((ailment, _)) => ailment,
         None if links::is_isolated(scene.view, copy.broker) => canvas.say("no-network"),
-        None => return Fact::new(canvas.count("on", &broker), Paint::Quiet).or_brief(broker),
+        None => return Fact::new(canvas.count("on", &broker), Paint::Quiet),
     };
     Fact::new(canvas.tell("named", &[("node", broker.clone()), ("label", trouble)]), Paint::Bad)
         .or_brief(broker)

@@ -38,6 +38,8 @@ pub(super) struct Row<'v> {
     pub(super) position: Offset,
     /// Zero in a lesson that hides the high watermark.
     pub(super) lag: u64,
+    /// Whether the group has passed more records than its consumers count, as after a restart or a reset to the end.
+    pub(super) has_uncounted: bool,
 }
 
 impl<'v> Group<'v> {
@@ -144,6 +146,8 @@ impl<'v> Row<'v> {
             is_read: owner.is_some_and(|owner| is_reading(scene, owner)),
             committed,
             position,
+            has_uncounted: position.0.saturating_sub(start.0)
+                > consumers.iter().map(|consumer| consumer.consumed).sum(),
             lag: if scene.shows(Sign::HighWatermark) { lag } else { 0 },
         }
     }

@@ -20,6 +20,8 @@ struct Limits {
 const RING_SHARE: f64 = 0.35;
 const RING_WIDTH: Limits = Limits { min: 340.0, max: 480.0 };
 const WIDE_HEIGHT: Limits = Limits { min: 380.0, max: 540.0 };
+/// A ring needs this much height for each voter, or its chords graze the circles.
+const HEIGHT_PER_VOTER: f64 = 52.0;
 const NARROW_RING_HEIGHT: Limits = Limits { min: 240.0, max: 420.0 };
 /// The most voters whose slots fit around a ring.
 const MAX_RING_SLOTS_WIDE: usize = 5;
@@ -117,7 +119,7 @@ fn ring_column(viewport: Viewport, mut area: Rect, count: usize) -> Plan {
 }
 
 fn side_by_side<'a>(scene: &Scene<'a, '_>, viewport: Viewport, count: usize) -> (Canvas<'a>, Plan) {
-    let height = WIDE_HEIGHT.clamp(viewport.content_height());
+    let height = WIDE_HEIGHT.clamp(viewport.content_height().max(count as f64 * HEIGHT_PER_VOTER));
     let ring_width = RING_WIDTH.clamp(viewport.content_width() * RING_SHARE);
     let table_width = viewport.content_width() - ring_width - space::WIDE;
     let line = viewport.fonts.label_height(1) + space::HAIR;

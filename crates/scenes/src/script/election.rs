@@ -8,7 +8,7 @@ use crate::{Machine, links, metadata};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
-use kraftscope_core::view::{ClusterView};
+use kraftscope_core::view::{ClusterView, QuorumRole};
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
@@ -52,7 +52,11 @@ impl Writer<'_> {
                     let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
                     self.announce(claim, stage.count("i-lead", epoch));
                 }
-                self.label(place, stage.count("now-follows", stage.words.node(leader)), Paint::Blue);
+                // Only a pre-vote that times out makes a controller follow without a message.
+                let gives_up = part.via.is_none() && self.was_prospective(node);
+                let key = if gives_up { "follows-again" } else { "now-follows" };
+                let name = if gives_up { leader.number().to_string() } else { stage.words.node(leader) };
+                self.label(place, stage.count(key, name), Paint::Blue);
             }
             Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => self.activate(node),
             Note::ControllerResigned { .. } => {
@@ -75,6 +79,10 @@ impl Writer<'_> {
             _ => return false,
         }
         true
+    }
+
+    fn was_prospective(&self, node: NodeId) -> bool {
+        self.before.controllers.iter().any(|voter| voter.id == node && voter.role == QuorumRole::Prospective)
     }
 
     /// Notes the ballots that the tally counts at the start of the beat.
@@ -178,13 +186,20 @@ impl Writer<'_> {
         let voter = self.place(ballot.voter);
         let message =
             Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(badge);
+        let mut text = self.stage.text(&key);
+        let first = ballots(self.beat).find(|other| other.voter == ballot.voter);
+        if self.partition().is_none() && first.is_some_and(|first| first.candidate != ballot.candidate) {
+            text = self
+                .stage
+                .fill("addressed", &[("label", text), ("n", ballot.candidate.number().to_string())]);
+        }
         if ballot.pre_vote {
-            self.ask(message, self.stage.text(&key));
+            self.ask(message, text);
         } else {
-            self.announce(message, self.stage.text(&key));
+            self.announce(message, text);
         }
         if is_late {
-            let request = Message::new(message.trip.to, voter, Phase::Request, Paint::Quiet, api);
+            let request = Message::new(message.trip.to, voter, Phase::Question, Paint::Quiet, api);
             self.ask(request.with(Badge::Icon(CLOCK)), self.stage.text("late.request"));
             self.script.has_late_request = true;
         } else {

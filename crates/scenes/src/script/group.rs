@@ -36,7 +36,9 @@ impl Writer<'_> {
             Note::PartitionRevoked { partition, .. } => {
                 let text = self.summary(node, note, "revoked", stage.words.partition(partition));
                 self.mark(node, text, Paint::Bad);
-                self.hand_over(partition, node.into(), Place::Partition(partition), Paint::Bad);
+                if !self.has_other_owner(partition, node) {
+                    self.hand_over(partition, node.into(), Place::Partition(partition), Paint::Bad);
+                }
             }
             Note::OffsetCommitted { partition, offset, .. } => {
                 let coordinator = part.via.map_or(node, |via| via.from);
@@ -58,6 +60,15 @@ impl Writer<'_> {
             _ => return false,
         }
         true
+    }
+
+    /// Whether another member already reads a partition that `member` still believed it had.
+    fn has_other_owner(&self, partition: TopicPartition, member: NodeId) -> bool {
+        let consumers = self.before.consumers.iter();
+        let group =
+            consumers.clone().find(|consumer| consumer.id == member).and_then(|consumer| consumer.group);
+        let others = consumers.filter(|consumer| consumer.id != member && consumer.group == group);
+        others.filter_map(|other| other.membership.as_ref()).any(|other| other.owned.contains(&partition))
     }
 
     const fn is_group_scene(&self) -> bool {

@@ -70,7 +70,9 @@ impl Writer<'_> {
         let shared_epoch = last_shared.map(|cell| cell.epoch).filter(|epoch| Some(*epoch) == last_epoch);
         let epoch_end = self.beat.divergence(part).or(shared_epoch.map(|epoch| (epoch, records.from)));
         let text = match epoch_end {
-            Some((epoch, end)) => self.stage.fill("epoch-ends", &[("epoch", epoch.to_string()), ("n", end.to_string())]),
+            Some((epoch, end)) => {
+                self.stage.fill("epoch-ends", &[("epoch", epoch.to_string()), ("n", end.to_string())])
+            }
             None => self.stage.count("differs-at", records.from),
         };
         let end = epoch_end.map_or(records.from, |(_, end)| end);

@@ -135,8 +135,8 @@ impl Writer<'_> {
         // The message that announces a Raft leader carries its empty entry.
         if !(is_pushed && self.beat.kind == Kind::Follow) {
             self.announce(message, self.stage.text("copy"));
+            self.carry(message, &stored(self.after, records));
         }
-        self.carry(message, &stored(self.after, records));
     }
 
     fn commit(&mut self, part: &Part, records: Records, holders: NodeList) {

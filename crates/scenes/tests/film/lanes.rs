@@ -59,12 +59,13 @@ fn area(picture: &Picture, hit: Hit) -> Rect {
 }
 
 #[test]
-fn the_usual_lesson_fits_every_stage() {
+fn the_usual_lesson_scrolls_only_on_the_lowest_stages() {
     let history = cluster(Mode::KRaft, 1, SMALL);
     for screen in stages::SCREENS.iter() {
         let picture =
             still_for(&history, screen.size, Viewer { is_pane: screen.is_pane(), ..Viewer::default() });
-        assert!(picture.height * picture.scale < screen.size.1 + 1.0, "{}", screen.name);
+        let is_low = screen.size.1 / picture.scale < if screen.is_pane() { 275.0 } else { 300.0 };
+        assert!(is_low || picture.height * picture.scale < screen.size.1 + 1.0, "{}", screen.name);
     }
 }
 

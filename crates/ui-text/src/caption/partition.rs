@@ -14,7 +14,9 @@ pub(super) fn narrowed(beat: &Beat) -> Beat {
     let mut narrowed = beat.clone();
     if is_election || matches!(beat.kind, Truncate | Bootstrap | Roll | Reject | Duplicate) {
         let first = beat.main().next().and_then(Part::partition);
-        narrowed.parts.retain(|part| part.kind.is_none() || part.partition() == first);
+        narrowed
+            .parts
+            .retain(|part| part.kind.is_none() || part.partition().is_none() || part.partition() == first);
     }
     narrowed
 }
