@@ -104,15 +104,17 @@ impl Sheet {
         let names = history.names();
         let start = Position::of(history);
         history.seek(end.event);
-        let lag = if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
-        let stage = Stage {
-            words: Words { lang: self.lang, mode: history.genesis().mode, topics: &names },
-            subject,
-            room: self.room,
-            hidden,
-            viewer: Viewer { lag: &lag, ..Viewer::default() },
-        };
         for beat in beats::between(history, subject, (start, end), false) {
+            history.seek(beat.to.event);
+            let lag =
+                if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
+            let stage = Stage {
+                words: Words { lang: self.lang, mode: history.genesis().mode, topics: &names },
+                subject,
+                room: self.room,
+                hidden,
+                viewer: Viewer { lag: &lag, ..Viewer::default() },
+            };
             self.beats += 1;
             let said = stage.caption(&beat);
             let text = if self.blind {

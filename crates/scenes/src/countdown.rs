@@ -25,6 +25,11 @@ pub(crate) struct Reading {
     pub(crate) paint: Paint,
 }
 
+/// Whether a timer runs because something has failed. A new group waits for members in any case.
+fn is_alarming(countdown: Countdown) -> bool {
+    countdown.is_trouble() && countdown.timeout != Timeout::InitialRebalance
+}
+
 pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Reading {
     let span = |span: Span| match span.0 {
         _ if countdown.limit < Span::secs(1) && span < Span::secs(1) => format!("{} ms", span.0 / 1000),
@@ -47,7 +52,7 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
             canvas.stage.words.span(rounded(countdown.limit)),
         ),
         used: 1.0 - remaining(Time::ZERO, Time(countdown.limit.0), Time(elapsed.0)),
-        paint: if countdown.is_trouble() { Paint::Bad } else { Paint::Blue },
+        paint: if is_alarming(countdown) { Paint::Bad } else { Paint::Blue },
     }
 }
 
@@ -82,7 +87,8 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
     }
     canvas.add("countdown", Layer::Marker, None, shapes);
-    if countdown.is_trouble()
+    if is_alarming(countdown)
+        && !canvas.isolated.contains(&countdown.node)
         && let Some(anchor) = canvas.own(countdown.node)
     {
         let frame = halo(anchor.area, anchor.outline, Paint::Bad);

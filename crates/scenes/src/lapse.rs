@@ -35,10 +35,10 @@ pub(crate) struct Stream {
 }
 
 impl Stream {
-    /// How far along its way a message is, if one is travelling. The last frame shows one halfway.
+    /// How far along its way a message is, if one is travelling. The last frame shows one at its sender.
     pub(crate) fn along(&self, progress: f64) -> Option<f64> {
         let mut positions = self.arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL);
-        if progress >= 1.0 { Some(0.5) } else { positions.find(|it| (0.0..1.0).contains(it)) }
+        if progress >= 1.0 { Some(0.0) } else { positions.find(|it| (0.0..1.0).contains(it)) }
     }
 
     /// How much of the glow after an arrival has passed, while there is one.

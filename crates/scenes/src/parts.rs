@@ -5,7 +5,7 @@ use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Replica;
+use crate::place::{Place, Replica};
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::transactional::Phase;
@@ -274,6 +274,13 @@ pub(crate) fn stored(
     );
     canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
     canvas.target(Hit::Record(partition, broker, cell.offset), area, record_label(canvas, cell, look));
+}
+
+/// Shows that a log continues to the left of its `first` cell, with the edge of one more record.
+pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
+    let edge = Rect { x: first.x - space::SNUG, w: space::TIGHT, ..first };
+    let shapes = vec![Shape::rect(edge, space::HAIR, Paint::Faint)];
+    canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
 }
 
 /// A record in words.

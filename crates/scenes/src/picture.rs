@@ -420,7 +420,7 @@ impl Picture {
     /// `progress` is that of the label's appearance.
     pub(crate) fn vacate_slot(&mut self, place: Place, label: Rect, progress: f64) {
         let key = idle_key(place);
-        let needed = label.inset(-space::TIGHT, 0.0);
+        let needed = label.inset(-space::TIGHT, -space::HAIR);
         let is_replaced = |item: &Item| match item.key.strip_prefix(&key) {
             Some("") => true,
             Some(rest) => rest.starts_with(' ') && item.texts().any(|(_, text)| text.overlaps(&needed)),

@@ -72,9 +72,7 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
             (true, false) => route.exit,
         };
         let initial_path = start.route(message.trip).unwrap_or(route).path;
-        let mut answers = script.messages.iter().filter(|other| other.phase == Phase::Answer);
-        let is_answered =
-            message.phase == Phase::Question && answers.any(|answer| answer.trip.to == message.trip.from);
+        let is_answered = script.messages.iter().any(|answer| replaces(answer, &message, end.narrow));
         flights.push(Flight {
             message,
             initial_path,
@@ -97,6 +95,14 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         });
     }
     flights
+}
+
+/// Whether an answer takes the place of a question. A narrow gutter does not have space for a request and its response.
+fn replaces(answer: &Message, question: &Message, is_narrow: bool) -> bool {
+    let phases = (question.phase, answer.phase);
+    let is_pair = phases == (Phase::Question, Phase::Answer)
+        || (is_narrow && phases == (Phase::Request, Phase::Response));
+    is_pair && answer.trip.to == question.trip.from
 }
 
 fn badge(canvas: &Canvas<'_>, message: &Message) -> Vec<Shape> {
@@ -144,7 +150,9 @@ impl Flight {
         let mut items = vec![item("trail", Layer::Trail, shapes)];
         let Route { entry, exit, .. } = self.route;
         let position = match self.message.badge {
-            // An icon stays halfway, where it hides neither the arrowhead nor the sign of a loss.
+            // A crown halfway would seem to belong to whichever broker it is passing.
+            Badge::Icon(parts::CROWN) => entry + travelled * (exit - entry - SIGN / path.length()).max(0.0),
+            // Any other icon stays halfway, where it hides neither the arrowhead nor the sign of a loss.
             Badge::Icon(_) => entry + travelled * (exit - entry) / 2.0,
             _ => entry,
         };

@@ -248,6 +248,9 @@ fn records(state: &State<'_>, drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &R
             );
         }
     }
+    if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
+        crate::parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
+    }
     if !has_removed && let Some(note) = window.note(canvas, row, copy) {
         let text = note.optional().regular(log.inset(space::HAIR, 0.0));
         canvas.add(format!("note {} {broker}", row.place()), Layer::Record, Some(broker), vec![text]);

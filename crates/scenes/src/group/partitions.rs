@@ -131,6 +131,9 @@ fn location(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, copy: &ReplicaView) -> F
 fn records(canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ruler) {
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let place = Place::Partition(replica.partition);
+    if copy.log.start < ruler.first {
+        parts::earlier_records(canvas, replica, ruler.cell(ruler.first));
+    }
     for offset in (ruler.first.0..ruler.first.0 + ruler.count).map(Offset) {
         let area = ruler.cell(offset);
         canvas.cells.push(Cell { replica, offset, area });

@@ -52,8 +52,9 @@ impl Writer<'_> {
                     let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
                     self.announce(claim, stage.count("i-lead", epoch));
                 }
-                // Only a pre-vote that times out makes a controller follow without a message.
-                let gives_up = part.via.is_none() && self.was_prospective(node);
+                // After a failed pre-vote, a controller returns to its last leader without hearing from it.
+                let gives_up =
+                    part.via.is_none_or(|via| via.from != leader) && self.was_prospective(node, leader);
                 let key = if gives_up { "follows-again" } else { "now-follows" };
                 let name = if gives_up { leader.number().to_string() } else { stage.words.node(leader) };
                 self.label(place, stage.count(key, name), Paint::Blue);
@@ -81,8 +82,24 @@ impl Writer<'_> {
         true
     }
 
-    fn was_prospective(&self, node: NodeId) -> bool {
-        self.before.controllers.iter().any(|voter| voter.id == node && voter.role == QuorumRole::Prospective)
+    /// Whether a controller was asking for pre-votes to replace this leader.
+    fn was_prospective(&self, node: NodeId, leader: NodeId) -> bool {
+        let [before, after] =
+            [self.before, self.after].map(|view| view.controllers.iter().find(|voter| voter.id == node));
+        before.zip(after).is_some_and(|(before, after)| {
+            before.role == QuorumRole::Prospective
+                && before.epoch == after.epoch
+                && after.leader == Some(leader)
+        })
+    }
+
+    /// The leader of a controller that is a follower. It grants a pre-vote only if that leader has not answered it.
+    fn followed_leader(&self, node: NodeId) -> Option<NodeId> {
+        self.after
+            .controllers
+            .iter()
+            .find(|voter| voter.id == node && voter.role == QuorumRole::Follower)?
+            .leader
     }
 
     /// Notes the ballots that the tally counts at the start of the beat.
@@ -187,6 +204,13 @@ impl Writer<'_> {
         let message =
             Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(badge);
         let mut text = self.stage.text(&key);
+        if ballot.pre_vote
+            && ballot.refusal.is_none()
+            && !is_late
+            && let Some(leader) = self.followed_leader(ballot.voter)
+        {
+            text = self.stage.count("would.leader-silent", leader.number());
+        }
         let first = ballots(self.beat).find(|other| other.voter == ballot.voter);
         if self.partition().is_none() && first.is_some_and(|first| first.candidate != ballot.candidate) {
             text = self
