@@ -44,13 +44,14 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
         _ => now.since(countdown.since),
     };
     let args = [("node", canvas.name(countdown.node)), ("elapsed", span(elapsed))];
-    let is_random = matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection);
+    let limit_key = match countdown.timeout {
+        Timeout::Election | Timeout::RaftElection => "limit.random",
+        Timeout::CheckQuorum => "limit.check-quorum",
+        _ => "limit",
+    };
     Reading {
         title: canvas.tell(&format!("timer.{}", countdown.timeout.name()), &args),
-        limit: canvas.count(
-            if is_random { "limit.random" } else { "limit" },
-            canvas.stage.words.span(rounded(countdown.limit)),
-        ),
+        limit: canvas.count(limit_key, canvas.stage.words.span(rounded(countdown.limit))),
         used: 1.0 - remaining(Time::ZERO, Time(countdown.limit.0), Time(elapsed.0)),
         paint: if is_alarming(countdown) { Paint::Bad } else { Paint::Blue },
     }

@@ -15,6 +15,7 @@ mod tracks;
 pub(crate) use partitions::{partition_parcel, unread_record};
 
 use crate::canvas::{Canvas, Scene};
+use crate::place::Place;
 use crate::{clients, lag};
 use kraftscope_core::id::Text;
 use layout::Layout;
@@ -38,7 +39,11 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
     for (row, area) in group.rows.iter().zip(layout.rows(areas.partitions)) {
         partitions::draw(scene, &mut canvas, row, area);
         tracks.connect_partition(row.view.partition, area.port());
-        tracks.draw_assignment(&mut canvas, row);
+        // The arrow of a partition that is given up takes the place of its line.
+        let place = Place::Partition(row.view.partition);
+        if !scene.is_after || scene.script.messages.iter().all(|message| message.trip.to != place) {
+            tracks.draw_assignment(&mut canvas, row);
+        }
     }
     if let Some(area) = areas.curve {
         lag::draw(&mut canvas, area, scene.time, group.rows.iter().map(|row| row.lag).sum());

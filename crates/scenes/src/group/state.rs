@@ -138,6 +138,8 @@ impl<'v> Row<'v> {
         let start = view.shown().map(|copy| copy.log.start).unwrap_or_default();
         let position =
             owner.and_then(|owner| offset_in(&owner.positions, partition)).or(committed).unwrap_or(start);
+        // Without a reader or a committed offset, it is still open where the group will start.
+        let has_lag = scene.shows(Sign::HighWatermark) && (owner.is_some() || committed.is_some());
         let lag = lanes::high_watermark(view).0.saturating_sub(committed.unwrap_or(position).0);
         Row {
             view,
@@ -148,7 +150,7 @@ impl<'v> Row<'v> {
             position,
             has_uncounted: position.0.saturating_sub(start.0)
                 > consumers.iter().map(|consumer| consumer.consumed).sum(),
-            lag: if scene.shows(Sign::HighWatermark) { lag } else { 0 },
+            lag: if has_lag { lag } else { 0 },
         }
     }
 }

@@ -136,14 +136,7 @@ pub(super) fn draw(
         }
     }
     if window.first > log.start.0 && log.end > log.start {
-        // The edge of a record shows that the log continues to the left.
-        let edge = Rect { x: window.x - GAP, w: GAP / 2.0, ..lane.records };
-        canvas.add(
-            format!("earlier {name}"),
-            Layer::Body,
-            owner,
-            vec![Shape::rect(edge, space::HAIR, Paint::Faint)],
-        );
+        parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
     }
     if log.end.0 < window.first && canvas.removed.iter().all(|removed| removed.0 != replica) {
         let start = lane.records.at(0.0, 0.5).by(space::NORMAL, 0.0);

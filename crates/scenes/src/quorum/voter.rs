@@ -16,6 +16,8 @@ use std::ops::Range;
 
 /// A timer turns red when less than this fraction of it is left.
 const TIMER_WARNING: f64 = 0.3;
+/// A timer that has not run out shows at least this fraction, because its last milliseconds can decide a pre-vote.
+const TIMER_SLIVER: f64 = 0.04;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Voter<'v> {
@@ -211,6 +213,7 @@ impl<'v> Voter<'v> {
             _ => 0.0,
         };
         let paint = self.crown().unwrap_or(if left < TIMER_WARNING { Paint::Bad } else { Paint::Blue });
+        let left = if left > 0.0 { left.max(TIMER_SLIVER) } else { 0.0 };
         let disc = area.grow(-rim / 2.0);
         vec![
             Shape::rect(disc, disc.w / 2.0, if is_up { Paint::Panel } else { Paint::Bed })

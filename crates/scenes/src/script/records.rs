@@ -125,7 +125,9 @@ impl Writer<'_> {
         let follower = records.replica;
         let leader = Replica { broker: leader, ..follower };
         let is_pushed = part.via.is_some_and(|via| via.request);
-        self.highlight(Target::Records(records), Paint::Blue);
+        // In the Cluster scene, a blue edge is the sign of an uncommitted record.
+        let tone = if self.stage.subject == Subject::Cluster { Paint::Ink } else { Paint::Blue };
+        self.highlight(Target::Records(records), tone);
         let message = if is_pushed {
             Message::new(leader, follower, Phase::Incoming, Paint::Blue, Api::AppendEntries.name())
         } else {

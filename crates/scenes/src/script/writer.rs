@@ -9,7 +9,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::{Note, Value};
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
-use kraftscope_words::caption::{self, distinct};
+use kraftscope_words::caption;
 
 /// A script in the making.
 pub(super) struct Writer<'w> {
@@ -50,7 +50,11 @@ impl Script {
         let subjects = script.callouts.iter().map(|callout| callout.subject);
         let ends = script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
         let shown = subjects.chain(ends).filter_map(Place::node);
-        script.cast = distinct(shown.chain(beat.main().flat_map(actors)));
+        for node in shown.chain(beat.main().flat_map(actors)) {
+            if !script.cast.contains(&node) {
+                script.cast.push(node);
+            }
+        }
         script
     }
 }
