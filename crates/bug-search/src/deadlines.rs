@@ -9,7 +9,7 @@
 
 use crate::converge::{Goal, broker, leader_for_clients};
 use crate::heal::Core;
-use kraftscope_core::id::{NodeId, NodeList, Offset, TopicId, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeList, Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::note::{ChangeReason, Note};
 use kraftscope_core::process::Process;
 use kraftscope_core::record::{PartitionRegistration, TopicConfig};
@@ -55,6 +55,8 @@ pub struct LivenessDeadlines {
     min_isr_set: BTreeMap<TopicId, (Time, u32)>,
     /// The partitions whose high watermark froze, since their last ISR change, under a minimum that had been lowered.
     frozen_by_old_minimum: BTreeSet<TopicPartition>,
+    /// The groups in which a static member was replaced since their last rebalance.
+    pub(crate) groups_with_replacement: BTreeSet<Text>,
 }
 
 /// A backlog of records to replicate or read.
@@ -106,6 +108,12 @@ impl LivenessDeadlines {
                 }
                 Note::TopicConfigured { topic, key: TopicConfig::MinInsyncReplicas, value } => {
                     self.min_isr_set.insert(topic, (now, value));
+                }
+                Note::StaticMemberReplaced { group, .. } => {
+                    self.groups_with_replacement.insert(group);
+                }
+                Note::GenerationBegan { group, .. } => {
+                    self.groups_with_replacement.remove(&group);
                 }
                 Note::HighWatermarkFrozen { partition, min_isr, .. } => {
                     let set = self.min_isr_set.get(&partition.topic);

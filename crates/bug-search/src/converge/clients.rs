@@ -5,6 +5,7 @@
 //! - a producer that cannot get a producer ID from any broker;
 //! - a group whose coordinator is outside the core, cannot write, or is waiting for a high watermark that will not
 //!   advance without another write;
+//! - a group whose static member restarted between the two rounds of a cooperative rebalance;
 //! - a read_committed consumer behind a transaction that hangs because committed records were lost;
 //! - a consumer that requests its starting offset from a leader whose high watermark cannot reach the current epoch.
 
@@ -18,8 +19,10 @@ use kraftscope_core::client::producer::Producer;
 use kraftscope_core::client::subscription::Position;
 use kraftscope_core::client::transaction::TransactionManager;
 use kraftscope_core::config::OffsetReset;
+use kraftscope_core::group::classic::State;
+use kraftscope_core::group::coordinator::groups::Members;
 use kraftscope_core::group::coordinator::partition_of;
-use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::metadata::image::{Image, TopicImage};
 use kraftscope_core::process::Process;
 use kraftscope_core::record::PartitionRegistration;
@@ -48,7 +51,7 @@ pub(super) fn missing(
                     .membership
                     .as_ref()
                     .is_none_or(|group| coordinator_responds(world, core, deadlines, image, group));
-                shares(world, image, consumer, answered)
+                shares(world, deadlines, image, consumer, answered)
                     .or_else(|| reads(sim, core, image, consumer, answered))
             }
             _ => None,
@@ -73,7 +76,13 @@ fn cannot_get_producer_id(world: &World, core: &Core, producer: &Producer) -> bo
 }
 
 /// Checks that this member has joined its group and that each partition of its topics is assigned to one member.
-fn shares(world: &World, image: &Image, consumer: &Consumer, answered: bool) -> Option<UnmetGoal> {
+fn shares(
+    world: &World,
+    deadlines: &LivenessDeadlines,
+    image: &Image,
+    consumer: &Consumer,
+    answered: bool,
+) -> Option<UnmetGoal> {
     let group = consumer.membership.as_ref().filter(|_| answered)?;
     if group.phase != Phase::Stable {
         return Some(UnmetGoal::at(Goal::V18, consumer.id));
@@ -86,11 +95,33 @@ fn shares(world: &World, image: &Image, consumer: &Consumer, answered: bool) -> 
         others.filter(|other| other.group == group.group && other.owned.contains(&id)).count()
     };
     let mine = image.partitions.keys().copied().filter(|id| subscribes(consumer, image, *id));
-    mine.into_iter().find(|id| owners(*id) != 1).map(|id| UnmetGoal {
+    let is_misassigned = |id: &TopicPartition| match owners(*id) {
+        0 => {
+            !(deadlines.groups_with_replacement.contains(&group.group)
+                && awaits_second_round(world, image, group.group, *id))
+        }
+        1 => false,
+        _ => true,
+    };
+    mine.into_iter().find(is_misassigned).map(|id| UnmetGoal {
         goal: Goal::V18,
         partition: Some(id),
         node: Some(consumer.id),
     })
+}
+
+/// Whether a cooperative rebalance has left this partition unassigned until its previous owner rejoins. A static member
+/// that restarts first has nothing to revoke, and its return starts no rebalance
+/// (`GroupCoordinator.updateStaticMemberAndRebalance`).
+fn awaits_second_round(world: &World, image: &Image, group: Text, id: TopicPartition) -> bool {
+    let stored = partition_of(image, group).and_then(|shard| {
+        let coordinator = broker(world, image.partitions.get(&shard)?.leader?)?;
+        coordinator.groups.shards.get(&shard)?.groups.get(&group)
+    });
+    let Some(Members::Classic(group)) = stored.map(|stored| &stored.members) else { return false };
+    group.state == State::Stable
+        && group.protocol.is_some_and(|strategy| strategy.is_cooperative())
+        && group.members.values().all(|member| !member.assignment.contains(&id))
 }
 
 fn subscribes(consumer: &Consumer, image: &Image, id: TopicPartition) -> bool {
@@ -212,7 +243,7 @@ mod tests {
     use super::*;
     use crate::support::act;
     use kraftscope_core::config::Settings;
-    use kraftscope_core::id::{NodeList, Text};
+    use kraftscope_core::id::NodeList;
     use kraftscope_core::node::{Command, Loss};
     use kraftscope_core::record::TopicConfig;
     use kraftscope_core::release::Release;

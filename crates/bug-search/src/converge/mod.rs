@@ -48,7 +48,7 @@ promises! {
         V12 "Truncation finishes, and all replicas have the same log.";
         V10 "Every record that was sent is either acknowledged or reported as failed.";
         // Not part of the original catalogue.
-        V18 "Every partition that a group subscribes to is read by exactly one of its members.";
+        V18 "Every partition that a group subscribes to is read by exactly one of its members, unless a static member restarted during a cooperative rebalance.";
         C14 "Consumers read every committed record.";
     }
 }

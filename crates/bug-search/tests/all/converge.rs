@@ -6,6 +6,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, PacketId, Text, TopicId, TopicPartition};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
+use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
@@ -239,6 +240,45 @@ fn a_member_without_a_coordinator_must_keep_reading_unless_it_is_revoking() {
     assert_eq!(after("cut broker-3 consumer-1"), (Some(Goal::C14), 1));
     // The coordinator crashes after its heartbeat response has announced the rebalance.
     assert_eq!(after("shutdown consumer-2\nrun 1s\nstart consumer-2\nuntil time >= 12136ms"), (None, 0));
+}
+
+/// Source: `GroupCoordinator.updateStaticMemberAndRebalance`. Reduced from fuzz seed 9103986 of `transactions`.
+#[test]
+fn a_partition_may_lack_an_owner_only_after_a_static_member_restarted_in_this_generation() {
+    let text = "controllers 1
+        brokers 1
+        latency fixed
+        topic orders partitions 2 replicas 1
+        consumer topics orders group readers group.instance.id a
+        consumer topics orders group readers group.instance.id b
+        set partition.assignment.strategy cooperative-sticky
+        set offsets.topic.replication.factor 1
+        set group.initial.rebalance.delay.ms 0
+        ----
+        until running consumer-2
+        pause consumer-2
+        run 2s
+        resume consumer-2
+        until note GenerationBegan
+        run 2500us
+        crash consumer-1
+        start consumer-1";
+    let mut sim = History::from_text(text).expect("a valid scenario").sim().clone();
+    let mut deadlines = LivenessDeadlines::default();
+    let until = sim.now() + Span::millis(60_200);
+    while sim.now() < until {
+        let step = sim.step().expect("the cluster keeps running");
+        deadlines.hear(&step.notes, sim.now());
+    }
+    let unmet = |deadlines: &LivenessDeadlines| {
+        missing(&sim, &core_without(&sim, &[]), deadlines).map(|missing| missing.goal)
+    };
+    assert_eq!(unmet(&LivenessDeadlines::default()), Some(Goal::V18));
+    assert_eq!(unmet(&deadlines), None);
+    let group = Text::new("readers").expect("a name");
+    let rebalance = Note::GenerationBegan { group, generation: 3, leader: Text::EMPTY, members: 2 };
+    deadlines.hear(&[rebalance], sim.now());
+    assert_eq!(unmet(&deadlines), Some(Goal::V18));
 }
 
 /// Source: KIP-207; `Partition.fetchOffsetForTimestamp`, `OFFSET_NOT_AVAILABLE`.
