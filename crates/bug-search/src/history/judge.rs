@@ -392,7 +392,8 @@ impl<'a> Judge<'a> {
         let acked_end = log.data_end(acked_end.min(log.hw));
         for &(consumer, partition) in readers.iter().filter(|(_, partition)| *partition == end.id) {
             let next = self.place(consumer, partition).next;
-            let read_all = next >= acked_end || acked_end <= log.start;
+            // The consumer may have started at an earlier leader's log start offset.
+            let read_all = next >= acked_end || acked_end <= log.start.max(self.table(partition).deleted);
             self.table(partition).holds(read_all, ClientInvariant::C14, consumer, next)?;
         }
         Ok(())

@@ -389,6 +389,19 @@ fn c14_detects_an_acknowledged_record_that_a_consumer_never_read() {
     assert_eq!(read.readers(&[READER]).judged(), None);
 }
 
+/// Source: `RemoteLogManager.cleanupExpiredRemoteLogSegments` does not wait for followers. Reduced from fuzz seed 9108693
+/// of `tiered-unclean`.
+#[test]
+fn c14_does_not_expect_records_that_an_earlier_leader_deleted() {
+    let deleted_to = |offset| {
+        let acked = Case::default().sent(ALICE, 0..2).committed(2).acked(ALICE, 0, 0);
+        let deleted = acked.push(HistoryEvent::Deleted(ORDERS, Offset(offset)));
+        deleted.log(&[(ALICE, 0), (ALICE, 1)]).readers(&[READER]).judged()
+    };
+    assert_eq!(deleted_to(1), Some(ClientInvariant::C14));
+    assert_eq!(deleted_to(2), None);
+}
+
 /// Source: `CompletedFetch.nextFetchedRecord` skips control batches. Reduced from fuzz seed 8000184 of `transactions`,
 /// where a new leader's high watermark is frozen between a marker and an acknowledged record.
 #[test]
