@@ -306,7 +306,10 @@ impl Broker {
             _ => {}
         }
         if active_replicas == ActiveReplicas::Followers {
-            changes.partitions.retain(|id| !leads(id));
+            let ctx = self.ctx();
+            for id in changes.partitions.extract_if(.., |id| leads(id)) {
+                self.replicas.stop_following(now, id, ctx, out);
+            }
         }
         if !changes.partitions.is_empty() || changes.brokers {
             let ctx = self.ctx();

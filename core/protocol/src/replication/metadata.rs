@@ -48,6 +48,15 @@ impl ReplicaManager {
         self.serve_held_back(now, image, out);
     }
 
+    /// Stops fetching a partition that this broker has been elected to lead, but may not lead yet
+    /// (`ReplicaManager.applyLocalLeadersDelta`).
+    pub(crate) fn stop_following(&mut self, now: Time, id: TopicPartition, ctx: Ctx, out: &mut Out) {
+        if self.partitions.get(&id).is_some_and(|partition| !partition.is_leader()) {
+            self.leave_fetcher(id);
+            self.settle_fetchers(now, ctx, out);
+        }
+    }
+
     /// Finds the logs of topics that were deleted while this broker was down, so they can be removed
     /// (`LogManager.loadLog` renames their directories).
     pub fn find_strays(&self, image: &Image, out: &mut Out) -> Vec<TopicPartition> {
