@@ -57,7 +57,8 @@ pub enum VoidReason {
         /// The elected broker.
         leader: NodeId,
     },
-    /// A replica that had lost records in a crash was elected because no other in-sync replica was left.
+    /// A replica that had lost records in a crash was elected because no other in-sync replica was left. Or a leader
+    /// lost its log and its metadata, and then helped its deposed predecessor to commit.
     LeaderLostRecords {
         /// The event at which the loss took effect.
         event: StepId,

@@ -13,7 +13,7 @@ use super::seen::replica::{ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::truth::{Incarnations, PartitionDelta};
 use super::table::InvariantId;
 use crate::world::{Slot, World};
-use kraftscope_protocol::id::{NodeId, NodeList, Offset, StepId};
+use kraftscope_protocol::id::{Incarnation, NodeId, NodeList, Offset, StepId};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::replication::{IsrState, ReplicaLog};
 
@@ -181,6 +181,23 @@ impl PartitionGhost {
         }
     }
 
+    /// Handles a commit by a deposed leader whose successor has lost its log and follows it again. A starting broker
+    /// acts on a metadata snapshot before it has fetched the later records (`MetadataLoader.stillNeedToCatchUp`).
+    pub(super) fn note_forgotten_leadership(&mut self, look: &ReplicaStep<'_>, event: StepId) {
+        let epoch = look.now.leader_epoch;
+        for &(_, leader) in self.leaders.iter().rev().take_while(|&&(later, _)| later > epoch) {
+            let Some(copy) = self.copies.get(look.world.place(leader)) else { continue };
+            let has_forgotten = copy.lost_records && copy.led > Some(epoch);
+            let broker = look.world.process(leader).and_then(|process| process.broker());
+            let partition = broker.and_then(|broker| broker.replicas.partition(self.id));
+            let follows =
+                partition.is_some_and(|partition| !partition.is_leader() && partition.leader_epoch == epoch);
+            if has_forgotten && follows {
+                self.void.get_or_insert(VoidReason::LeaderLostRecords { event, leader });
+            }
+        }
+    }
+
     /// Handles a leader's proposal to add a replica that lost records back to the ISR. Clears the mark if the replica
     /// has the records that the leader believes it has. A fetch from before the crash may overstate the log, whereas a
     /// fetch from an empty log stays accurate even if the disk is replaced again.
@@ -195,6 +212,27 @@ impl PartitionGhost {
         });
         if holds && let Some(copy) = self.copies.get_mut(look.world.place(joining)) {
             copy.lost_records = false;
+        }
+    }
+
+    /// Marks a follower again if the leader counts a fetch that it sent before it lost its records. The leader can reject
+    /// that fetch only once the broker has registered again (`Replica.updateFetchStateOrThrow`).
+    pub(super) fn note_late_fetches(&mut self, look: &ReplicaStep<'_>, event: StepId) {
+        let Some(leader) = look.partition.as_leader() else { return };
+        for follower in leader.followers.iter() {
+            let Some(copy) = self.copies.get_mut(look.world.place(follower.id)) else { continue };
+            if copy.lost_records || follower.leo <= Some(copy.log.end) {
+                continue;
+            }
+            let is_late = look.broker.image.brokers.get(&follower.id).is_some_and(|registered| {
+                registered.incarnation == copy.lost_in
+                    && follower.broker_epoch == Some(registered.broker_epoch)
+            });
+            // The default incarnation means that nothing was lost; ZooKeeper registrations have it too.
+            if is_late && copy.lost_in != Incarnation::default() {
+                copy.lost_records = true;
+                s_loss::note_losses(self, event);
+            }
         }
     }
 

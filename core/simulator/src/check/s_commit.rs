@@ -38,6 +38,7 @@ pub(super) fn check_leader(
     let moved = hw > look.before.hw || look.became_leader();
     if moved {
         note_stale_min_isr(ghost, look, findings);
+        ghost.note_forgotten_leadership(look, findings.event());
         if hw > ghost.committed.end() {
             ghost.note_lost_before(look, hw, findings.event());
         }
@@ -51,6 +52,7 @@ pub(super) fn check_leader(
         return;
     }
     if look.still_leads() && hw > look.before.hw {
+        ghost.note_late_fetches(look, findings.event());
         check_rule(ghost, look, subject, findings);
         check_members(ghost, look, look.before.hw, findings);
     } else if look.before.isr.map(|isr| isr.committed()) != look.now.isr.map(|isr| isr.committed()) {
