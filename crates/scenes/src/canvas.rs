@@ -67,7 +67,7 @@ impl Scene<'_, '_> {
         self.machines
             .iter()
             .find(|machine| machine.node == node)
-            .map(|machine| machine.insight)
+            .map(|machine| machine.insight.clone())
             .unwrap_or_default()
     }
 

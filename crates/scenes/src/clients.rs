@@ -164,6 +164,10 @@ pub(crate) fn consumer(
         let position = Fact::new(canvas.count("next-offset", offset), Paint::Consumer);
         card.facts.push(position.or_brief(canvas.count("next-offset.brief", offset)));
     }
+    let skipped = scene.insight(consumer.id).skipped_count();
+    if skipped > 0 && !counts_other_partitions(scene) {
+        card.facts.push(Fact::new(canvas.count("has-skipped", skipped), Paint::Lead));
+    }
     if consumer.reads_committed {
         card.facts.push(Fact::new("read_committed", Paint::Quiet));
     }

@@ -1,17 +1,18 @@
 //! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::metadata::image::Deleted;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::world::Slot;
+use std::ops::Range;
 
 /// The most records of a producer, and of all logs together, among which losses are counted. Each snapshot counts them.
 const MAX_RECORDS: u64 = 30_000;
 
 /// It is empty for most processes.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Insight {
     /// What a controller believes about the scene's partition.
     pub(crate) leadership: Option<Leadership>,
@@ -19,6 +20,8 @@ pub(crate) struct Insight {
     pub(crate) cached_leader: Option<NodeId>,
     /// How many records were acknowledged to a producer and are on no broker any more. Zero if that is unknown.
     pub(crate) lost: u32,
+    /// The offsets that a consumer never read, because it started after them.
+    pub(crate) skipped: Vec<(TopicPartition, Range<Offset>)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -28,13 +31,20 @@ pub(crate) struct Leadership {
 }
 
 impl Insight {
+    pub(crate) fn skipped_count(&self) -> u64 {
+        self.skipped.iter().map(|(_, offsets)| offsets.end.0 - offsets.start.0).sum()
+    }
+
     pub(crate) fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Insight {
         let partition = subject.partition();
         match &slot.process {
+            _ if slot.id.kind() == NodeKind::Consumer => {
+                Insight { skipped: skipped_offsets(sim, slot.id), ..Insight::default() }
+            }
             Some(Process::Producer(producer)) => Insight {
-                leadership: None,
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 lost: lost_records(sim, slot.id, producer.next_value).unwrap_or(0),
+                ..Insight::default()
             },
             Some(process) => Insight {
                 leadership: partition.and_then(|partition| leadership(process, partition)),
@@ -43,6 +53,25 @@ impl Insight {
             None => Insight::default(),
         }
     }
+}
+
+/// The offsets before a consumer's first positions, without the empty entries that a Raft log begins with.
+fn skipped_offsets(sim: &Sim, consumer: NodeId) -> Vec<(TopicPartition, Range<Offset>)> {
+    let mut skipped: Vec<_> = sim.skipped_at_start(consumer).collect();
+    for (partition, offsets) in &mut skipped {
+        let replicas = sim.world().slots.iter().filter_map(|slot| slot.logs().replicas.get(partition));
+        let is_no_op = |offset| {
+            replicas
+                .clone()
+                .find_map(|replica| replica.log.get(offset))
+                .is_some_and(|entry| entry.body.is_no_op())
+        };
+        while offsets.start < offsets.end && is_no_op(offsets.start) {
+            offsets.start = offsets.start.next();
+        }
+    }
+    skipped.retain(|(_, offsets)| !offsets.is_empty());
+    skipped
 }
 
 fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership> {

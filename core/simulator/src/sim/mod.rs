@@ -14,6 +14,7 @@ mod machines;
 mod memory;
 mod random_faults;
 mod setup;
+mod skipped;
 
 pub use crate::world::step::{Delivered, NotEnabled, Step};
 pub use crate::world::{self, action, adapt, clock, ensemble, genesis, queue};
@@ -86,6 +87,7 @@ pub struct Sim {
     handled: u64,
     messages: u64,
     acked_records: acked_records::AckedRecords,
+    first_positions: Vec<skipped::FirstPosition>,
     checker: Option<Checker>,
     meter: Option<Box<Meter>>,
     out: Out,
@@ -126,6 +128,7 @@ impl Sim {
             messages: 0,
             acked_records: acked_records::AckedRecords::default(),
             checker: genesis.checks.then(|| Checker::new(&genesis)),
+            first_positions: Vec::new(),
             meter: None,
             out: Out::default(),
         };
@@ -390,6 +393,7 @@ impl Sim {
         if !step.notes.is_empty() {
             self.acked_records.observe(&self.world, step);
         }
+        self.note_first_positions(step);
         if let Some(checker) = &mut self.checker {
             checker.observe_touched(&self.world, step);
         }

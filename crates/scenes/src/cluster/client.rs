@@ -126,7 +126,19 @@ fn producer(state: &State<'_>, canvas: &Canvas<'_>, client: &ProducerView, detai
 fn consumer(state: &State<'_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Card {
     let mut lines = problems(state, canvas, client.id, client.health);
     if client.health != Health::Down {
-        lines.push(Phrase::new([canvas.count("has-read", client.consumed)], Paint::Ink));
+        let read = canvas.count("has-read", client.consumed);
+        match state.scene.insight(client.id).skipped_count() {
+            0 => lines.push(Phrase::new([read], Paint::Ink)),
+            count => {
+                let skipped = canvas.count("has-skipped", count);
+                let both = canvas.tell("cluster.both", &[("a", read.clone()), ("b", skipped.clone())]);
+                if canvas.narrow {
+                    lines.push(Phrase::new([both, read], Paint::Ink));
+                } else {
+                    lines.extend([Phrase::new([read], Paint::Ink), Phrase::new([skipped], Paint::Lead)]);
+                }
+            }
+        }
     }
     lines.push(match state.rows.iter().filter_map(|row| lag(client, row)).reduce(|sum, lag| sum + lag) {
         None => Phrase::new([canvas.count("member.reading", 0)], Paint::Quiet),

@@ -216,8 +216,11 @@ impl<'v> Window<'v> {
         let is_behind =
             own_end <= self.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
         if is_behind && self.first > 0 && copy.log.end.0 < self.end {
-            let texts =
-                [canvas.count("row.behind", self.end - copy.log.end.0), canvas.say("row.behind.short")];
+            // The longest log can be a deposed leader's.
+            let leader_end =
+                self.framed.shown().map(|leader| leader.log.end).filter(|end| *end > copy.log.end);
+            let distance = leader_end.map_or(self.end, |end| end.0) - copy.log.end.0;
+            let texts = [canvas.count("row.behind", distance), canvas.say("row.behind.short")];
             return Some(Phrase::new(texts, if copy.in_isr { Paint::Lead } else { Paint::Bad }));
         }
         let is_empty = own_end + self.first == 0 || self.end == self.start;

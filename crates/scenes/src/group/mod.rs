@@ -45,7 +45,9 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
             tracks.draw_assignment(&mut canvas, row);
         }
     }
-    if let Some(area) = areas.curve {
+    // A group has no lag until it has a position.
+    let has_started = group.rows.iter().any(|row| row.owner.is_some() || row.committed.is_some());
+    if has_started && let Some(area) = areas.curve {
         lag::draw(&mut canvas, area, scene.time, group.rows.iter().map(|row| row.lag).sum());
     }
     canvas.tracks = Rc::new(tracks);

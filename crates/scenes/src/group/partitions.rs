@@ -79,9 +79,14 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
         return canvas.add_idle(place, texts);
     }
     canvas.add(format!("progress {place}"), Layer::Front, None, texts);
-    if row.has_uncounted {
+    if !row.skipped.is_empty() {
         let end = areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5);
-        let key = Shape::text(end, canvas.say("group.pale"), canvas.fonts.small, Paint::Quiet);
+        let key = Shape::text(
+            end,
+            canvas.count("group.skipped", row.skipped.end.0 - row.skipped.start.0),
+            canvas.fonts.small,
+            Paint::Lead,
+        );
         canvas.add_idle(place, vec![key.aligned(1.0)]);
     } else if scene.shows(Sign::HighWatermark) {
         canvas.add_idle(place, legend(canvas, lanes::high_watermark(row.view), areas.slot));
@@ -142,6 +147,8 @@ fn records(canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ru
         }
         let shapes = if !(copy.log.start..copy.log.end).contains(&offset) {
             vec![Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed()]
+        } else if offset < row.position && row.skipped.contains(&offset) {
+            vec![Shape::rect(area, radius::RECORD, Paint::LeadBed), number(canvas, area, offset, Paint::Lead)]
         } else if offset < row.position {
             let ground = Shape::rect(area, radius::RECORD, Paint::Record(0)).faded(READ_OPACITY);
             vec![ground, number(canvas, area, offset, Paint::Quiet)]

@@ -10,6 +10,7 @@ use kraftscope_core::view::{
     BrokerView, ClusterView, ConsumerView, GroupMemberView, GroupView, Health, PartitionView, ProducerView,
 };
 use kraftscope_tutorials::Sign;
+use std::ops::Range;
 
 const MAX_ROWS: usize = 6;
 const MAX_MEMBERS: usize = 5;
@@ -38,8 +39,8 @@ pub(super) struct Row<'v> {
     pub(super) position: Offset,
     /// Zero in a lesson that hides the high watermark.
     pub(super) lag: u64,
-    /// Whether the group has passed more records than its consumers count, as after a restart or a reset to the end.
-    pub(super) has_uncounted: bool,
+    /// The offsets before the group's first position.
+    pub(super) skipped: Range<Offset>,
 }
 
 impl<'v> Group<'v> {
@@ -141,6 +142,7 @@ impl<'v> Row<'v> {
         // Without a reader or a committed offset, it is still open where the group will start.
         let has_lag = scene.shows(Sign::HighWatermark) && (owner.is_some() || committed.is_some());
         let lag = lanes::high_watermark(view).0.saturating_sub(committed.unwrap_or(position).0);
+        let mut skipped = consumers.iter().flat_map(|consumer| scene.insight(consumer.id).skipped);
         Row {
             view,
             owner: owner.map(|owner| owner.id),
@@ -148,8 +150,7 @@ impl<'v> Row<'v> {
             is_read: owner.is_some_and(|owner| is_reading(scene, owner)),
             committed,
             position,
-            has_uncounted: position.0.saturating_sub(start.0)
-                > consumers.iter().map(|consumer| consumer.consumed).sum(),
+            skipped: skipped.find(|entry| entry.0 == partition).map(|entry| entry.1).unwrap_or_default(),
             lag: if has_lag { lag } else { 0 },
         }
     }

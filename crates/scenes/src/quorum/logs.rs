@@ -58,7 +58,7 @@ impl Logs<'_> {
             }
         }
         offsets.extend(self.focus.records.iter().map(|(_, offset)| *offset));
-        distinct(offsets.into_iter())
+        distinct(offsets)
     }
 
     fn draw_column(

@@ -86,7 +86,7 @@ impl Writer<'_> {
         for old in records.offsets().filter_map(|offset| cell(before, records.replica, offset)) {
             // A Raft follower truncates and appends in one step, and the new record needs the cell.
             if cell(self.after, records.replica, old.offset).is_none_or(|new| new.epoch == old.epoch) {
-                self.highlight(Target::Removed(records.replica, old.clone()), Paint::Bad);
+                self.highlight(Target::Removed(records.replica, *old), Paint::Bad);
             }
         }
         self.label(records.replica, text, Paint::Bad);
@@ -102,7 +102,7 @@ impl Writer<'_> {
             let Some(old) = cell(self.before, replica, gone.offset).filter(|old| !old.removed) else {
                 continue;
             };
-            self.highlight(Target::Removed(replica, old.clone()), Paint::Bad);
+            self.highlight(Target::Removed(replica, *old), Paint::Bad);
             if old.tombstone && gone.replaced_by.is_none() {
                 self.label(replica, self.stage.text("tombstone.expired"), Paint::Bad);
             }

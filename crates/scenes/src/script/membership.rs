@@ -78,7 +78,7 @@ impl Writer<'_> {
                 if let Some(sender) = control_sender(part) {
                     self.order(
                         Message::new(sender, node, Phase::Incoming, Paint::Heart, ""),
-                        stage.text("replaced"),
+                        stage.count("replaces", stage.words.node(node)),
                     );
                 }
             }

@@ -80,7 +80,7 @@ impl Writer<'_> {
         let limit = if self.stage.subject == Subject::Cluster { 1 } else { MAX_RECORDS };
         for (followers, &cell) in cells.iter().rev().take(limit).enumerate().rev() {
             let is_committed = cell.ever_committed && self.beat.kind != Kind::Append;
-            self.load(message, Load::Record { cell: cell.clone(), is_committed }, followers);
+            self.load(message, Load::Record { cell: *cell, is_committed }, followers);
         }
     }
 

@@ -28,14 +28,14 @@ fn still_for(history: &History, size: (f64, f64), viewer: Viewer<'_>) -> Picture
 }
 
 fn lesson(name: &str) -> Lesson {
-    Chapter::named(name).unwrap().lesson(Lang::English).unwrap()
+    Chapter::named(name).expect("a lesson").lesson(Lang::English).expect("a lesson")
 }
 
 /// The run at the end of a card, counted from 1.
 fn after_card(name: &str, card: usize) -> History {
     let lesson = lesson(name);
-    let mut history = lesson.history(card - 1).unwrap();
-    Lesson::play(&mut history, &lesson.steps[card - 1].script).unwrap();
+    let mut history = lesson.history(card - 1).expect("a valid card");
+    Lesson::play(&mut history, &lesson.steps[card - 1].script).expect("a valid card");
     history
 }
 

@@ -1,0 +1,67 @@
+//! Tracks the records that consumers skip because they start at the end of a log, so that views can show them.
+
+use super::Sim;
+use crate::world::step::Step;
+use kraftscope_protocol::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
+use kraftscope_protocol::process::Process;
+use kraftscope_protocol::wire::Api;
+
+/// Where a consumer, or the first member of its group, began to read a partition.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FirstPosition {
+    consumer: NodeId,
+    group: Option<Text>,
+    partition: TopicPartition,
+    log_start: Offset,
+    position: Offset,
+}
+
+impl Sim {
+    /// The offsets before a consumer's first position in each partition, as with `auto.offset.reset=latest`. In a group
+    /// they count for the member that had the partition first. Later resets are not included.
+    pub fn skipped_at_start(
+        &self,
+        consumer: NodeId,
+    ) -> impl Iterator<Item = (TopicPartition, core::ops::Range<Offset>)> {
+        let own = self.first_positions.iter().filter(move |first| first.consumer == consumer);
+        own.map(|first| (first.partition, first.log_start..first.position))
+            .filter(|(_, offsets)| !offsets.is_empty())
+    }
+
+    /// Records the positions that a consumer looked up in this step.
+    pub(super) fn note_first_positions(&mut self, step: &Step) {
+        let Some((node, response)) = step.node.zip(step.delivered) else { return };
+        if node.kind() != NodeKind::Consumer || !response.is(Api::ListOffsets) {
+            return;
+        }
+        let Some((client, broker)) = self.world.slot(node).zip(self.world.slot(response.from)) else {
+            return;
+        };
+        let Some(Process::Consumer(consumer)) = &client.process else { return };
+        // Once it has read something, a position may no longer be the first.
+        if consumer.consumed > 0 {
+            return;
+        }
+        let group = consumer.spec.group;
+        for (&partition, position) in &consumer.positions {
+            let Some((position, replica)) = position.offset.zip(broker.logs().replicas.get(&partition))
+            else {
+                continue;
+            };
+            let is_known = self.first_positions.iter().any(|first| {
+                first.partition == partition
+                    && (first.consumer == node || (group.is_some() && first.group == group))
+            });
+            if !is_known {
+                let log_start = replica.log.start();
+                self.first_positions.push(FirstPosition {
+                    consumer: node,
+                    group,
+                    partition,
+                    log_start,
+                    position,
+                });
+            }
+        }
+    }
+}
