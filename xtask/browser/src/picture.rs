@@ -14,11 +14,13 @@ use xtask::Profile;
 pub(crate) const FILE: &str = "static/opening.html";
 
 /// The CSS class that `index.html` shows for each window size, and the size at which it is rendered.
-const WINDOWS: [(&str, u32, u32); 6] = [
+const WINDOWS: [(&str, u32, u32); 8] = [
     ("still-wide", 1440, 900),
     ("still-laptop", 1366, 768),
-    // From this shape on, a wider window only adds margins to the scene.
     ("still-flat", 1440, 770),
+    // A lower window gets a lower density, so these common laptop windows need their own pictures.
+    ("still-low", 1536, 730),
+    ("still-lowest", 1366, 650),
     ("still-middle", 1024, 768),
     ("still-narrow", 390, 844),
     ("still-short", 390, 664),

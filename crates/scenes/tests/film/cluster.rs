@@ -223,8 +223,8 @@ fn a_producer_counts_its_lost_records() {
 #[test]
 fn a_consumer_that_starts_at_the_end_counts_what_it_skipped() {
     let text = "controllers 1\nbrokers 1\ntopic orders partitions 1 replicas 1\nproducer topics orders interval 0ms\n\
-        consumer topics orders group billing\n----\nuntil ready\npause consumer-1\nsend producer-1 orders-0 - 2\n\
-        run 2s\nresume consumer-1\nrun 20s\nsend producer-1 orders-0 - 1\nrun 2s";
+        consumer topics orders group billing\n----\nuntil ready\nrun 500ms\nsend producer-1 orders-0 - 2\n\
+        run 20s\nsend producer-1 orders-0 - 1\nrun 2s";
     let history = History::from_text(text).unwrap();
     assert_shows(&still(&history, DESKTOP, Viewer::default()), &["1 read", "2 skipped"]);
 }

@@ -1,5 +1,5 @@
 //! The placeholder image shown while the page loads.
-use super::{Case, Page, View};
+use super::{Case, Page};
 use crate::picture;
 use crate::shell;
 use anyhow::{Result, ensure};
@@ -35,9 +35,7 @@ const DISTANCE: &str = "return (async () => {
   })()";
 
 fn stays_in_place(page: &mut Page) -> Result<()> {
-    // No picture is drawn for these two common laptop windows.
-    let others = [(1536, 730), (1366, 650)].map(|(width, height)| View { width, height, ..View::default() });
-    for view in picture::windows().chain(others) {
+    for view in picture::windows() {
         page.reset()?;
         page.look(view)?;
         page.open("?newcomer")?;

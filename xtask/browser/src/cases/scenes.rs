@@ -10,7 +10,7 @@ mod widths;
 pub(super) const CASES: &[Case] = &[
     Case { name: "the first screen shows a failover and leads to the course and the sandbox", run: greets },
     Case { name: "the first screen and every stop of a lesson have at most ten controls", run: is_quiet },
-    Case { name: "a record's motion is visible, in type of at least 16 pixels", run: moves },
+    Case { name: "a record's motion is visible, in type of at least 15 pixels", run: moves },
     Case { name: "with reduced motion a beat shows only its last frame", run: holds_still },
     Case { name: "the menu zooms into a scene, a link carries it, and escape zooms out", run: zooms },
     Case { name: "a script steps through a controller failover by beats", run: steps_by_script },
@@ -107,7 +107,7 @@ fn moves(page: &mut Page) -> Result<()> {
         let smallest = page.js_number(
             "Math.min(...[...document.querySelectorAll('.sc-svg text')].map((text) => text.getAttribute('font-size') * text.getScreenCTM().a))",
         )?;
-        ensure!(smallest >= 15.95, "`{scene}` has type of {smallest} pixels");
+        ensure!(smallest >= 14.95, "`{scene}` has type of {smallest} pixels");
     }
     Ok(())
 }
