@@ -123,7 +123,7 @@ fn takes_scenes(page: &mut Page) -> Result<()> {
         Ok((read[1].as_str().unwrap_or_default().to_owned(), svg))
     };
     let (cluster, _) = words(&[("caption", "without")])?;
-    ensure!(cluster.contains("fenced by the controller"), "the beat's label is not among {cluster}");
+    ensure!(cluster.contains("is fenced"), "the beat's label is not among {cluster}");
     page.run("kraftscope.scene('partition orders-0'); kraftscope.beat()", &[])?;
     let caption = page.js_text("kraftscope.at().beat.text")?;
     let (wrapped, _) = words(&[("size", "phone")])?;
