@@ -46,7 +46,7 @@ pub(crate) struct Card {
 /// The areas of a card.
 pub(crate) struct Areas {
     pub(crate) title: Rect,
-    /// Its height is that of one line, except in a tall card.
+    /// It is one line high, except in a tall card.
     pub(crate) facts: Rect,
     pub(crate) slot: Rect,
 }

@@ -417,7 +417,7 @@ impl Picture {
     }
 
     /// Replaces what a slot shows while it has no label. Of separate facts, only those go that the `label` touches.
-    /// `progress` is that of the label's appearance.
+    /// `progress` is how far the label has appeared.
     pub(crate) fn vacate_slot(&mut self, place: Place, label: Rect, progress: f64) {
         let key = idle_key(place);
         let needed = label.inset(-space::TIGHT, -space::HAIR);

@@ -9,7 +9,7 @@ use crate::layout::{Fonts, space};
 /// The scene is enlarged on a stage that is both wider and taller than this.
 const USUAL_WIDTH: f64 = 1440.0;
 const USUAL_HEIGHT: f64 = 640.0;
-/// The least width of a layout, which is less than that of any phone or pane.
+/// The least width of a layout, which is narrower than any phone or pane.
 const MIN_WIDTH: f64 = 330.0;
 /// The sizes of small print, in CSS pixels, at which a density is tried before the next one.
 const TEXT_SIZES: [f64; 3] = [SMALL, 14.0, Fonts::NARROW.small];

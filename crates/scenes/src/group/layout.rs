@@ -40,7 +40,7 @@ const MIN_MEMBERS_WIDTH: f64 = 136.0;
 /// The share of the width that the assignments have.
 const WIDE_ASSIGNMENTS_SHARE: f64 = 0.1;
 const NARROW_ASSIGNMENTS_SHARE: f64 = 0.075;
-/// The width of a member's facts next to its slot, and that of its session ring with the space around it.
+/// The width of a member's facts next to its slot, and of its session ring with the space around it.
 const FACTS_WIDTH: f64 = 146.0;
 const RING_WIDTH: f64 = 62.0;
 /// What a card's name, and a partition's name and state, need next to a slot, in ems.

@@ -18,7 +18,7 @@ use kraftscope_words::caption::distinct;
 pub(super) enum Control {
     ZooKeeper,
     Active(NodeId),
-    /// No controller is active. The card is that of the controller in the beat, if there is one.
+    /// No controller is active. The card shows the controller in the beat, if there is one.
     Vacant(Option<NodeId>),
     /// A controller that has a successor, but still acts or has a message in flight.
     Former(NodeId),

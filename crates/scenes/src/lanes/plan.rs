@@ -41,7 +41,7 @@ pub(super) struct Areas {
 }
 
 impl<'v> Plan<'v> {
-    /// The most generous plan that fits the stage, or else the tightest. `partition` is that of the Partition scene.
+    /// The most generous plan that fits the stage, or else the tightest. `partition` is set in the Partition scene.
     pub(super) fn choose(
         scene: &Scene<'_, 'v>,
         rows: &[&PartitionView],
