@@ -179,7 +179,9 @@ impl Consumer {
                         self.positions.values_mut().for_each(|p| p.awaits_update = false);
                         self.maybe_reassign(assigned_topics);
                     }
-                    Answer::Connected | Answer::Unexpected => {}
+                    // The response that completes a connection has metadata too.
+                    Answer::Connected => self.maybe_reassign(assigned_topics),
+                    Answer::Unexpected => {}
                 }
             }
             Input::Disconnected(node) => {

@@ -153,6 +153,7 @@ impl Consumer {
         membership.failures = 0;
         membership.phase = Phase::Syncing;
         membership.leads = joined.leader == joined.member;
+        membership.is_assignment_stale = false;
         let assignments = if membership.leads {
             self.compute_assignment(joined.protocol.unwrap_or_default(), &joined.members)
         } else {
@@ -186,19 +187,22 @@ impl Consumer {
     pub(in super::super) fn assigned_topics(&self) -> Option<Vec<(TopicId, u16)>> {
         let membership = self.membership.as_ref()?;
         let metadata = &self.network.metadata;
-        let leads = membership.leads && membership.phase == Phase::Stable;
+        let leads = membership.leads && matches!(membership.phase, Phase::Syncing | Phase::Stable);
         let count = |topic| (topic, metadata.partition_count(topic));
         leads.then(|| self.subscribed().into_iter().map(count).collect())
     }
 
     /// Called after a metadata update. If the partition counts differ from `before`, the leader rejoins to compute a
-    /// new assignment (`ConsumerCoordinator.rejoinNeededOrPending`).
+    /// new assignment, after any SyncGroup in flight (`ConsumerCoordinator.rejoinNeededOrPending`).
     pub(in super::super) fn maybe_reassign(&mut self, before: Option<Vec<(TopicId, u16)>>) {
         if before.is_some()
             && before != self.assigned_topics()
             && let Some(membership) = &mut self.membership
         {
-            membership.phase = Phase::Unjoined;
+            membership.is_assignment_stale = true;
+            if membership.phase == Phase::Stable {
+                membership.phase = Phase::Unjoined;
+            }
         }
     }
 
@@ -221,8 +225,8 @@ impl Consumer {
         let mine = synced.assignment;
         let before = membership.owned.len();
         self.revoke(membership, |at| !mine.contains(&at), out);
-        if membership.owned.len() < before {
-            // Revoked partitions can be reassigned only after this member has rejoined without them.
+        // Revoked partitions can be reassigned only after this member has rejoined without them.
+        if membership.owned.len() < before || membership.is_assignment_stale {
             membership.phase = Phase::Unjoined;
         }
         self.add_partitions(membership, &mine, out);

@@ -108,6 +108,9 @@ pub struct Membership {
     /// Commits requested by the application, oldest first.
     manual: Vec<manual::ManualCommit>,
     leads: bool,
+    /// Whether partition counts have changed since this member, as the leader, computed the assignment.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    is_assignment_stale: bool,
 }
 
 impl Membership {
@@ -134,6 +137,7 @@ impl Membership {
             leaving: false,
             manual: Vec::new(),
             leads: false,
+            is_assignment_stale: false,
         }
     }
 
