@@ -100,6 +100,7 @@ impl ReplicaManager {
         };
         if partition.accept_isr(&answer, out) {
             self.reconsider_hw(now, image, id, out);
+            self.serve_held_back(now, image, out);
         }
         true
     }

@@ -98,9 +98,10 @@ impl ReplicaManager {
         self.produces.iter().any(|(_, produce)| produce.from == producer)
     }
 
-    /// Handles the queued produce requests that are no longer blocked.
+    /// Handles the queued produce requests that are no longer blocked, unless the broker has just halted.
     pub(super) fn serve_held_back(&mut self, now: Time, image: &Image, out: &mut Out) {
         while let Some(next) = self.held_back.iter().position(|held| !self.is_busy_with(held.from))
+            && !out.exits()
             && let Some(HeldProduce { from, correlation, request, verification }) =
                 self.held_back.remove(next)
         {
