@@ -9,12 +9,16 @@
 //! connections that preserve message order. A restarted leader remembers only one batch per producer. Retrying an
 //! earlier batch makes the producer bump its epoch and renumber its batches, so records may be written again
 //! (`TransactionManager.bumpIdempotentProducerEpoch`). Both invariants therefore hold only within an epoch.
+//!
+//! A replica that starts copying after all of a producer's records were deleted has no state for that producer
+//! (`UnifiedLog.truncateFullyAndStartAt`). As the leader, it appends a retry again (`ProducerAppendInfo.checkSequence`).
 
 use super::findings::{Findings, Subject};
 use super::seen::partition::{LastRecord, PartitionGhost};
 use super::table::InvariantId;
 use kraftscope_protocol::id::Offset;
 use kraftscope_protocol::record::{Entry, Record};
+use kraftscope_protocol::sequence::ProducerId;
 
 /// Checks a record or a series that was committed at `offset`, which is beyond the end of `ghost.committed`.
 pub(super) fn check_committed(
@@ -34,10 +38,11 @@ pub(super) fn check_committed(
         epoch: stamp.epoch,
         value: value.wrapping_add(count - 1),
     };
-    let Some(newest) = found.map(|place| &mut ghost.newest[place]) else {
+    let Some(place) = found else {
         ghost.newest.push(this);
         return;
     };
+    let newest = &mut ghost.newest[place];
     if newest.epoch != stamp.epoch {
         *newest = this;
         return;
@@ -50,7 +55,17 @@ pub(super) fn check_committed(
             && (known.producer_id, known.epoch) == (stamp.producer_id, stamp.epoch)
     };
     let is_twice = !in_order && ghost.committed.iter(Offset(0), offset).any(|other| same(&other));
+    if is_twice && !retains_records_of(ghost, stamp.producer_id) {
+        ghost.newest[place] = this;
+        return;
+    }
     let subject = Subject { partition: Some(ghost.id), node: Some(producer), offset: Some(offset) };
     findings.check(InvariantId::C4, !is_twice, subject);
     findings.check(InvariantId::C6, in_order || is_twice, subject);
+}
+
+/// Whether any committed record or marker of this producer has not been deleted.
+fn retains_records_of(ghost: &PartitionGhost, producer_id: ProducerId) -> bool {
+    let mut retained = ghost.committed.iter(ghost.readable_from(), ghost.committed.end());
+    retained.any(|(_, entry)| entry.body.stamp.producer_id == producer_id)
 }

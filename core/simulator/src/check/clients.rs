@@ -11,7 +11,7 @@
 //! S14 AppliedHwMonotone, consumer side: no consumer is forced to rewind. One exception is a member that resumes at a
 //! deposed leader from an offset that was committed without its leader epoch. Only that epoch would tell it that its
 //! metadata is stale (KIP-320, `ConsumerCoordinator.refreshCommittedOffsetsIfNeeded`). The other is a position that was
-//! deleted from the remote tier.
+//! deleted, because the next leader may have an older log start offset.
 
 use super::findings::{Findings, Subject};
 use super::s_loss;
@@ -198,9 +198,9 @@ impl ClientGhost {
             if let Note::PositionReset { partition, from, to } = *note {
                 let refused_in = self.place(slot, partition).refused_in.take();
                 let ghost = partitions.ghost(partition);
-                // A leader deletes remote segments without waiting for its followers, so its successor may report an
-                // older log start offset (`RemoteLogManager.cleanupExpiredRemoteLogSegments`).
-                let is_deleted = ghost.tiered_start.is_some_and(|start| from < start);
+                // A leader deletes segments without waiting for its followers, so its successor may report an older log
+                // start offset (`UnifiedLog.deletableSegments`, `RemoteLogManager.cleanupExpiredRemoteLogSegments`).
+                let is_deleted = from < ghost.readable_from();
                 if ghost.void.is_none() && !is_deleted {
                     let subject = Subject::copy(partition, slot.id).at(to);
                     let resumes_without_epoch = self.place(slot, partition).next == UNKNOWN_OFFSET

@@ -187,7 +187,7 @@ table! {
             "KIP-101, KIP-279, KIP-320";
         S13 RepeatableRead: "The latest leader has every record that any consumer has read, at the same offset.",
             "v3.5 TLA+, ConsistentRead";
-        S14 AppliedHwMonotone: "A leader's high watermark never decreases. No consumer is rewound, unless its position was deleted from the remote tier, or it resumes at a deposed leader without a leader epoch.",
+        S14 AppliedHwMonotone: "A leader's high watermark never decreases. No consumer is rewound, unless its position was deleted, or it resumes at a deposed leader without a leader epoch.",
             "KIP-207";
         C2 NoAbortedRead: "No consumer reads a record that was reported to its producer as definitely not written.",
             "Jepsen, G1a";
@@ -203,7 +203,7 @@ table! {
             "Jepsen, lost-write";
     }
     Idempotent {
-        C4 NoDuplicates: "No record from an idempotent producer is committed twice within a producer epoch.",
+        C4 NoDuplicates: "No record from an idempotent producer is committed twice within a producer epoch, unless all of that producer's records in the partition were deleted before the retry.",
             "KIP-98, Jepsen, duplicate";
         C6 ProducerOrder: "Within a partition and producer epoch, an idempotent producer's records are committed in the order they were produced.",
             "KAFKA-5494, Jepsen, nonmonotonic-send";
