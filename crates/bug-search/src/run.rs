@@ -272,7 +272,9 @@ impl Run {
         self.judged = true;
         if self.violation.is_none() {
             let ends = history::ends(&self.sim, self.settled.then_some(&self.core));
-            let broken = history::judge(&self.history, &ends, &history::readers(&self.sim));
+            let mut readers = history::readers(&self.sim);
+            readers.retain(|&(_, partition)| converge::must_be_read(&self.sim, &self.core, partition));
+            let broken = history::judge(&self.history, &ends, &readers);
             self.violation = broken.map(|broken| Violation::of_history(&self.sim, &broken));
         }
     }

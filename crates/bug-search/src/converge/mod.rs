@@ -172,6 +172,14 @@ fn ahead_of(world: &World, core: &Core, leader: NodeId) -> Vec<NodeId> {
     world.genesis.broker_ids().filter(|id| core.has(*id) && epoch(*id) > epoch(leader)).collect()
 }
 
+/// Whether the goals require consumers to read this partition to its end: its leader is healed and not exempt.
+pub(crate) fn must_be_read(sim: &Sim, core: &Core, id: TopicPartition) -> bool {
+    let world = sim.world();
+    let ahead = world.active_controller().map(|leader| ahead_of(world, core, leader)).unwrap_or_default();
+    let found = world.truth().and_then(|image| image.partitions.get(&id));
+    found.is_some_and(|found| leader_for_clients(world, &core.without(&ahead), id, found).is_some())
+}
+
 /// The active controller, if a majority of all voters recognize it as the leader.
 fn settled_controller(world: &World, core: &Core) -> Option<NodeId> {
     let leader = world.active_controller().filter(|id| core.has(*id))?;
