@@ -158,8 +158,9 @@ fn is_displaced(sim: &Sim, slot: &Slot) -> bool {
         return false;
     }
     let mine = slot.process.as_ref().and_then(Process::broker).and_then(|broker| broker.broker_epoch());
+    let Some(mine) = mine else { return false };
     let registered = truth(sim).and_then(|image| image.brokers.get(&slot.id));
-    mine.zip(registered).is_some_and(|(mine, registered)| registered.broker_epoch > mine)
+    registered.is_some_and(|registered| registered.broker_epoch > mine)
 }
 
 /// Whether a timer has more time left than a single postponement could explain.

@@ -5,7 +5,7 @@
 //! written to every partition, and all goals must be reached again. Finally, the client history is checked. Every
 //! action is recorded so that the run can be replayed without the driver.
 
-use crate::converge;
+use crate::converge::{self, MatchedLogs};
 use crate::deadlines::LivenessDeadlines;
 use crate::driver::Driver;
 use crate::heal::Core;
@@ -66,6 +66,7 @@ pub struct Run {
     phase: Phase,
     core: Core,
     deadlines: LivenessDeadlines,
+    matched_logs: MatchedLogs,
     rng: SearchRng,
     /// The actions performed during the storm.
     script: Vec<ScriptedAction>,
@@ -131,6 +132,7 @@ impl Run {
             phase: Phase::Storm,
             core: Core::default(),
             deadlines: LivenessDeadlines::default(),
+            matched_logs: MatchedLogs::default(),
             rng,
             script: Vec::new(),
             done: Vec::new(),
@@ -394,7 +396,7 @@ impl Run {
         // A broker exits on its own if it cannot register in time.
         self.core.raise(&self.sim, &mut self.acts);
         self.deadlines.look(&self.sim, &self.core);
-        match converge::missing(&self.sim, &self.core, &self.deadlines) {
+        match converge::missing_with(&self.sim, &self.core, &self.deadlines, &mut self.matched_logs) {
             None if probed => {
                 self.settled = true;
                 self.phase = Phase::Over;

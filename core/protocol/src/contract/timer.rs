@@ -42,12 +42,19 @@ macro_rules! timers {
 
         impl Timer {
             /// Equivalent to `==`, but faster when most comparisons are between different variants.
-            #[inline]
+            // As a call, this takes almost 2 % of the fuzzer's instructions.
+            #[inline(always)]
             pub fn is(self, other: Timer) -> bool {
                 core::mem::discriminant(&self) == core::mem::discriminant(&other)
-                    && match other {
-                        $(Timer::$name $(($argument))? => timers!(@same self $name $($argument)?),)*
-                    }
+                    && self.has_argument_of(other)
+            }
+
+            /// Compares two timers of the same variant.
+            #[inline]
+            fn has_argument_of(self, other: Timer) -> bool {
+                match other {
+                    $(Timer::$name $(($argument))? => timers!(@same self $name $($argument)?),)*
+                }
             }
 
             /// The component that owns the timer.

@@ -10,7 +10,10 @@
 //! Left out: the resignation of a removed leader (V4).
 
 mod clients;
+mod matched_logs;
 mod rafts;
+
+pub(crate) use matched_logs::MatchedLogs;
 
 use crate::deadlines::LivenessDeadlines;
 use crate::heal::Core;
@@ -96,6 +99,16 @@ impl UnmetGoal {
 
 /// Returns the first goal that has not been reached.
 pub fn missing(sim: &Sim, core: &Core, deadlines: &LivenessDeadlines) -> Option<UnmetGoal> {
+    missing_with(sim, core, deadlines, &mut MatchedLogs::default())
+}
+
+/// Like [`missing`], for repeated checks of one run.
+pub(crate) fn missing_with(
+    sim: &Sim,
+    core: &Core,
+    deadlines: &LivenessDeadlines,
+    matched: &mut MatchedLogs,
+) -> Option<UnmetGoal> {
     let world = sim.world();
     let (image, ahead) = match world.genesis.mode.metadata() {
         // In this mode the controller is one of the brokers.
@@ -124,9 +137,9 @@ pub fn missing(sim: &Sim, core: &Core, deadlines: &LivenessDeadlines) -> Option<
     let partitions = || {
         image.partitions.iter().find_map(|(id, found)| {
             if by_raft {
-                rafts::partition(world, core, *id, found)
+                rafts::partition(world, core, *id, found, matched)
             } else {
-                partition(world, core, deadlines, image, *id, found)
+                partition(world, core, deadlines, image, *id, found, matched)
             }
         })
     };
@@ -289,6 +302,7 @@ fn partition(
     image: &Image,
     id: TopicPartition,
     found: &PartitionRegistration,
+    matched: &mut MatchedLogs,
 ) -> Option<UnmetGoal> {
     let lacks = |goal, node| Some(UnmetGoal { goal, partition: Some(id), node });
     let Some(leader) = found.leader.filter(|leader| core.has(*leader)) else {
@@ -323,10 +337,10 @@ fn partition(
         return lacks(Goal::V9, Some(leader));
     }
     let log = |of: NodeId| broker(world, of)?.replicas.disk.replicas.get(&id).map(|replica| &replica.log);
-    let same = |of: NodeId| {
+    let mut same = |of: NodeId| {
         // The high watermark is never below the log start offset (`UnifiedLog.updateHighWatermark`).
         let hw = log(of).map_or(hw, |log| hw.max(log.start()));
-        copy(of) == Some((hw, end)) && log(of).zip(log(leader)).is_some_and(|(a, b)| a.has_same_records(b))
+        copy(of) == Some((hw, end)) && matched.compare(world, id, leader, of)
     };
     replicas.iter().find(|of| *of != leader && !same(*of)).and_then(|of| lacks(Goal::V12, Some(of)))
 }

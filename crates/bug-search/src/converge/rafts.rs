@@ -1,6 +1,6 @@
 //! Liveness goals for a partition's healed Raft group: it has a leader, everything is committed, and all logs match.
 
-use super::{Goal, UnmetGoal, broker, members};
+use super::{Goal, MatchedLogs, UnmetGoal, broker, members};
 use crate::heal::Core;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::quorum::majority;
@@ -19,6 +19,7 @@ pub(super) fn partition(
     core: &Core,
     id: TopicPartition,
     found: &PartitionRegistration,
+    matched: &mut MatchedLogs,
 ) -> Option<UnmetGoal> {
     let lacks = |goal, node| Some(UnmetGoal { goal, partition: Some(id), node });
     if !has_majority(core, found) {
@@ -36,6 +37,7 @@ pub(super) fn partition(
     if hw != log.end() {
         return lacks(Goal::V9, Some(leader));
     }
-    let same = |of: NodeId| copy(of).is_some_and(|(mine, copy)| mine == hw && log.has_same_records(copy));
+    let mut same =
+        |of: NodeId| copy(of).is_some_and(|(mine, _)| mine == hw) && matched.compare(world, id, leader, of);
     replicas.iter().find(|of| *of != leader && !same(*of)).and_then(|of| lacks(Goal::V12, Some(of)))
 }
