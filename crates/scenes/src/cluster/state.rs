@@ -170,8 +170,8 @@ impl<'v> State<'v> {
         let is_reached = |copy: &&ReplicaView| {
             health(copy) == Health::Up
                 && !self.is_isolated(copy.broker)
-                && leader.is_none_or(|copy| {
-                    self.is_isolated(copy.broker) || !self.is_cut(copy.broker, copy.broker)
+                && leader.is_none_or(|leader| {
+                    self.is_isolated(leader.broker) || !self.is_cut(leader.broker, copy.broker)
                 })
         };
         let reached = row.copies.iter().filter(is_reached);

@@ -178,6 +178,8 @@ fn a_row_says_in_words_how_it_is() {
     let mut history = cluster(Mode::KRaft, 1, &genesis);
     for (script, status) in [
         ("run 1s", "3 of 3 in sync"),
+        ("cut broker-1 broker-3; run 100ms", "silent"),
+        ("heal all; run 1s", "3 of 3 in sync"),
         ("crash broker-3; send producer-1 orders-0 - 1; run 1s", "commit is waiting"),
         ("run 11s", "2 of 3 in sync"),
         ("crash broker-2; run 11s", "only 1 of 3"),
