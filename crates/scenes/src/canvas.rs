@@ -214,6 +214,13 @@ impl<'a> Canvas<'a> {
         self.add(idle_key(place), Layer::Front, place.node(), shapes);
     }
 
+    /// Adds a clock to the footer, in place of what that shows while it is empty.
+    pub(crate) fn add_to_footer(&mut self, key: &str, shapes: Vec<Shape>) {
+        let idle = idle_key(Place::Scene);
+        self.picture.items.retain(|item| item.key != idle);
+        self.add(key, Layer::Marker, None, shapes);
+    }
+
     /// Lets `host` represent a place. A label of another process than the host starts with that process's name.
     pub(crate) fn alias(&mut self, place: impl Into<Place>, host: impl Into<Place>) {
         self.aliases.push((place.into(), host.into()));

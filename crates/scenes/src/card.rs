@@ -18,6 +18,8 @@ const PADDING: f64 = 10.0;
 const BAR_HEIGHT: f64 = 4.0;
 /// The width of the longest label on one line, in ems.
 const LABEL_EMS: f64 = 14.16;
+/// The same for a client's usual labels, `write` and `read`.
+const USUAL_LABEL_EMS: f64 = 4.3;
 
 /// How a card is arranged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,6 +140,8 @@ impl Card {
         }
         let texts = if is_tall {
             facts::in_column(&facts, areas.facts, fonts.small, fact_pitch(fonts))
+        } else if form == CardForm::OneLine && node.is_some_and(|node| node.is_client()) {
+            facts::in_shared_line(&facts, areas.facts, fonts.small, fonts.small * USUAL_LABEL_EMS)
         } else {
             facts::in_line(&facts, areas.facts, fonts.small)
         };

@@ -153,20 +153,25 @@ pub(crate) fn consumer(
     {
         card.facts.push(Fact::new(canvas.count("lag", lag), if lag > 0 { Paint::Bad } else { Paint::Quiet }));
     }
-    // The count is in the process's memory, so a stopped consumer has none.
-    if consumer.health != Health::Down {
-        let read = Fact::new(canvas.count("has-read", consumer.consumed), Paint::Ink);
-        let total = Fact::new(canvas.count("has-read.total", consumer.consumed), Paint::Ink)
-            .or_brief(canvas.count("has-read.total.brief", consumer.consumed));
-        card.facts.push(if counts_other_partitions(scene) { total } else { read });
+    let count = if counts_other_partitions(scene) {
+        Fact::new(canvas.count("has-read.total", consumer.consumed), Paint::Ink)
+            .or_brief(canvas.count("has-read", consumer.consumed))
+    } else {
+        Fact::new(canvas.count("has-read", consumer.consumed), Paint::Ink)
+    };
+    card.facts.extend(since_start(scene, canvas, consumer, count));
+    let skipped = scene.insight(consumer.id).skipped_count(partition);
+    if skipped > 0 {
+        let fact = Fact::new(canvas.count("has-skipped.long", skipped), Paint::Lead);
+        card.facts.push(fact.or_brief(canvas.count("has-skipped", skipped)));
     }
     if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
         let position = Fact::new(canvas.count("next-offset", offset), Paint::Consumer);
         card.facts.push(position.or_brief(canvas.count("next-offset.brief", offset)));
-    }
-    let skipped = scene.insight(consumer.id).skipped_count();
-    if skipped > 0 && !counts_other_partitions(scene) {
-        card.facts.push(Fact::new(canvas.count("has-skipped", skipped), Paint::Lead));
+    } else if let Some(partition) = partition
+        && consumer.membership.as_ref().is_some_and(|membership| !membership.owned.contains(&partition))
+    {
+        card.facts.push(Fact::new(canvas.say("not-assigned"), Paint::Quiet));
     }
     if consumer.reads_committed {
         card.facts.push(Fact::new("read_committed", Paint::Quiet));
@@ -174,6 +179,23 @@ pub(crate) fn consumer(
     card.facts
         .extend(consumer.rack_name.map(|rack| Fact::new(canvas.count("cluster.rack", rack), Paint::Quiet)));
     card
+}
+
+/// A consumer's `count` of records, which is in its memory: a stopped one has none, and a restarted one says so.
+pub(crate) fn since_start(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    consumer: &ConsumerView,
+    count: Fact,
+) -> Option<Fact> {
+    if consumer.health == Health::Down {
+        return None;
+    }
+    if !scene.insight(consumer.id).has_restarted {
+        return Some(count);
+    }
+    let fact = Fact::new(canvas.count("has-read.restarted", consumer.consumed), count.paint);
+    Some(fact.or_brief(canvas.count("has-read.restarted.brief", consumer.consumed)))
 }
 
 /// A consumer's lag in those partitions of the scene that it reads. As in the Group scene, it is counted from the

@@ -87,7 +87,7 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
     if is_session && now > countdown.due() && width_of(&remark, size) <= parts.setting.w {
         shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
     }
-    canvas.add("countdown", Layer::Marker, None, shapes);
+    canvas.add_to_footer("countdown", shapes);
     if is_alarming(countdown)
         && !canvas.isolated.contains(&countdown.node)
         && let Some(anchor) = canvas.own(countdown.node)

@@ -45,7 +45,12 @@ impl From<(String, Paint)> for Fact {
 }
 
 /// As many facts as fit side by side. Later ones are abbreviated first.
-pub(crate) fn in_line(facts: &[Fact], mut line: Rect, size: f64) -> Vec<Shape> {
+pub(crate) fn in_line(facts: &[Fact], line: Rect, size: f64) -> Vec<Shape> {
+    in_shared_line(facts, line, size, 0.0)
+}
+
+/// The same, but abbreviated as far as possible to leave the last `label_width` of the line free.
+pub(crate) fn in_shared_line(facts: &[Fact], mut line: Rect, size: f64, label_width: f64) -> Vec<Shape> {
     let mut spare = line.w + GAP;
     let mut shown = Vec::new();
     for fact in facts {
@@ -56,6 +61,7 @@ pub(crate) fn in_line(facts: &[Fact], mut line: Rect, size: f64) -> Vec<Shape> {
         spare -= width + GAP;
         shown.push((fact, width));
     }
+    spare -= label_width;
     let mut shapes = Vec::new();
     for (fact, least_width) in shown {
         let text = fact.wording(least_width + spare, size);

@@ -8,6 +8,7 @@ use crate::picture::{Form, Item, Layer, Paint, Shape};
 use crate::place::{Place, Records};
 use crate::script::{Highlight, Target};
 use crate::{links, tier};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::view::CellView;
 
 /// A highlight as it is drawn.
@@ -26,7 +27,11 @@ pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> 
         let (place, shapes) = match *target {
             Target::Place(place) => {
                 let Some(place) = canvas.find(place).map(|anchor| anchor.place) else { continue };
-                if framed.contains(&place) {
+                // An isolated process has a red outline already.
+                let is_outlined = *tone == Paint::Bad
+                    && canvas.stage.subject != Subject::Cluster
+                    && place.node().is_some_and(|node| canvas.isolated.contains(&node));
+                if is_outlined || framed.contains(&place) {
                     continue;
                 }
                 framed.push(place);

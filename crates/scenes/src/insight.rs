@@ -22,6 +22,8 @@ pub(crate) struct Insight {
     pub(crate) lost: u32,
     /// The offsets that a consumer never read, because it started after them.
     pub(crate) skipped: Vec<(TopicPartition, Range<Offset>)>,
+    /// Whether a consumer has restarted, which resets its count of records.
+    pub(crate) has_restarted: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -31,16 +33,20 @@ pub(crate) struct Leadership {
 }
 
 impl Insight {
-    pub(crate) fn skipped_count(&self) -> u64 {
-        self.skipped.iter().map(|(_, offsets)| offsets.end.0 - offsets.start.0).sum()
+    /// How many records a consumer skipped in this partition, or else in all.
+    pub(crate) fn skipped_count(&self, only: Option<TopicPartition>) -> u64 {
+        let counted = self.skipped.iter().filter(|(partition, _)| only.is_none_or(|only| only == *partition));
+        counted.map(|(_, offsets)| offsets.end.0 - offsets.start.0).sum()
     }
 
     pub(crate) fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Insight {
         let partition = subject.partition();
         match &slot.process {
-            _ if slot.id.kind() == NodeKind::Consumer => {
-                Insight { skipped: skipped_offsets(sim, slot.id), ..Insight::default() }
-            }
+            _ if slot.id.kind() == NodeKind::Consumer => Insight {
+                skipped: skipped_offsets(sim, slot.id),
+                has_restarted: slot.incarnation.0 > 1,
+                ..Insight::default()
+            },
             Some(Process::Producer(producer)) => Insight {
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 lost: lost_records(sim, slot.id, producer.next_value).unwrap_or(0),

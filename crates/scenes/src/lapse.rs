@@ -64,7 +64,7 @@ pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let passed = canvas.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
     let Some(timer) = beat.countdown else {
         let text = Shape::text(canvas.footer.middle(), passed, canvas.fonts.text, Paint::Quiet);
-        return canvas.add("later", Layer::Marker, None, vec![text.bold().centred()]);
+        return canvas.add_to_footer("later", vec![text.bold().centred()]);
     };
     let mut reading = countdown::read(canvas, timer, now);
     // A timer can start in the middle of a wait, and until then only the clock moves.

@@ -127,7 +127,8 @@ fn body(
     status: &Phrase,
     area: Rect,
 ) -> Shape {
-    if broker.fenced {
+    // A highlight hides the dashed edge.
+    if broker.fenced && !state.scene.script.frames(broker.id.into()) {
         drawing.legend.note(Entry::Dashed(match state.view.ensemble {
             Some(_) => "legend.no-session",
             // A Raft group elects its leader whatever the controller thinks.

@@ -10,8 +10,10 @@ use crate::lanes::high_watermark;
 use crate::layout::space;
 use crate::picture::{Hit, Layer, Paint};
 use crate::{parts, sites};
+use kraftscope_core::config::Acks;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
+use kraftscope_words::words::Word;
 
 /// What a card shows.
 struct Card {
@@ -89,27 +91,29 @@ fn problems(state: &State<'_>, canvas: &Canvas<'_>, id: NodeId, health: Health) 
 
 fn producer(state: &State<'_>, canvas: &Canvas<'_>, client: &ProducerView, detail: Detail) -> Card {
     let waiting = client.queued + client.in_flight.iter().map(|batch| batch.count).sum::<u32>();
-    let acknowledged =
-        ["cluster.acknowledged", "cluster.acked"].map(|key| canvas.count(key, client.acknowledged));
+    let acked = canvas.count("cluster.acked", client.acknowledged);
+    let after_acked = |text: String| canvas.tell("cluster.both", &[("a", acked.clone()), ("b", text)]);
+    // With weaker acks, a record is acknowledged before it is committed.
+    let acknowledged = match client.acks {
+        Acks::All => canvas.count("cluster.acknowledged", client.acknowledged),
+        acks => after_acked(format!("acks={}", acks.word(&canvas.stage.words))),
+    };
     let lost = state.scene.insight(client.id).lost;
-    let mut counts = vec![Phrase::new(acknowledged, if lost > 0 { Paint::Ink } else { Paint::Ok })];
+    let mut counts =
+        vec![Phrase::new([acknowledged, acked.clone()], if lost > 0 { Paint::Ink } else { Paint::Ok })];
     if lost > 0 {
         let brief = canvas.count("acked.lost.brief", lost);
-        let whole = if detail.lines == 1 {
-            canvas.tell(
-                "cluster.both",
-                &[("a", canvas.count("cluster.acked", client.acknowledged)), ("b", brief.clone())],
-            )
-        } else {
-            canvas.count("acked.lost", lost)
-        };
+        let whole =
+            if detail.lines == 1 { after_acked(brief.clone()) } else { canvas.count("acked.lost", lost) };
         counts.push(Phrase::new([whole, brief], Paint::Bad));
     }
     if client.failed > 0 {
         counts.push(Phrase::new([canvas.count("failed", client.failed)], Paint::Bad));
     }
     if waiting > 0 {
-        counts.push(Phrase::new([canvas.count("waiting", waiting)], Paint::Producer));
+        let brief = canvas.count("waiting", waiting);
+        let whole = if detail.lines == 1 { after_acked(brief.clone()) } else { brief.clone() };
+        counts.push(Phrase::new([whole, brief], Paint::Producer));
     }
     // A single line shows trouble first. One waiting record is normal for a producer that writes steadily.
     if detail.lines == 1 && (lost > 0 || client.failed > 0 || waiting > u32::from(client.interval.0 > 0)) {
@@ -127,7 +131,7 @@ fn consumer(state: &State<'_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Ca
     let mut lines = problems(state, canvas, client.id, client.health);
     if client.health != Health::Down {
         let read = canvas.count("has-read", client.consumed);
-        match state.scene.insight(client.id).skipped_count() {
+        match state.scene.insight(client.id).skipped_count(None) {
             0 => lines.push(Phrase::new([read], Paint::Ink)),
             count => {
                 let skipped = canvas.count("has-skipped", count);
@@ -135,13 +139,21 @@ fn consumer(state: &State<'_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Ca
                 if canvas.narrow {
                     lines.push(Phrase::new([both, read], Paint::Ink));
                 } else {
-                    lines.extend([Phrase::new([read], Paint::Ink), Phrase::new([skipped], Paint::Lead)]);
+                    lines.push(Phrase::new([read], Paint::Ink));
+                    lines.push(Phrase::new([canvas.count("has-skipped.long", count), skipped], Paint::Lead));
                 }
             }
         }
     }
     lines.push(match state.rows.iter().filter_map(|row| lag(client, row)).reduce(|sum, lag| sum + lag) {
-        None => Phrase::new([canvas.count("member.reading", 0)], Paint::Quiet),
+        // It can own partitions before it has looked up its positions in them.
+        None => {
+            let owned = client.membership.as_ref().map_or(0, |membership| membership.owned.len());
+            Phrase::new(
+                ["member.reading", "member.reading.short"].map(|key| canvas.count(key, owned)),
+                Paint::Quiet,
+            )
+        }
         Some(0) => Phrase::new([canvas.say("cluster.no-lag")], Paint::Quiet),
         Some(lag) => Phrase::new([canvas.count("cluster.unread", lag)], Paint::Consumer),
     });

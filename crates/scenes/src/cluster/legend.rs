@@ -9,6 +9,7 @@ use crate::layout::{space, stroke};
 use crate::parts::{CROWN, HEART, TICK};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
+use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::CellView;
 
 /// The height of the line.
@@ -31,6 +32,8 @@ pub(super) enum Entry {
     Record(u8),
     Uncommitted(u8),
     Watermark,
+    /// The edge of the records that have scrolled out of view.
+    Earlier,
     NoOp,
     /// The frame of a broker that the control plane has excluded, and the key of its meaning.
     Dashed(&'static str),
@@ -49,6 +52,7 @@ impl Entry {
             Entry::Record(_) => "legend.record",
             Entry::Uncommitted(_) => "uncommitted",
             Entry::Watermark => "hw.name",
+            Entry::Earlier => "legend.earlier",
             Entry::NoOp => "legend.no-op",
             Entry::Epoch(_) => "legend.epoch",
             Entry::Square { leads: true } => "legend.leader-square",
@@ -67,6 +71,7 @@ impl Entry {
             Entry::Uncommitted(_) => (5, 4),
             Entry::Watermark => (6, 1),
             Entry::Epoch(_) => (6, 4),
+            Entry::Earlier => (6, 3),
             Entry::NoOp => (7, 0),
             Entry::Icon(..) | Entry::Dashed(_) => (8, 0),
         }
@@ -83,6 +88,9 @@ impl Entry {
                 vec![cell(Paint::Record(epoch)), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
             }
             Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, stroke::THIN).dashed()],
+            Entry::Earlier => {
+                vec![Shape::rect(Rect::around(at, space::TIGHT, RECORD), space::HAIR, Paint::Faint)]
+            }
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(epoch) => vec![cell(Paint::Record(epoch))],
             Entry::Square { leads } => {
@@ -130,7 +138,8 @@ impl Legend {
     /// Explains as many signs as fit. The line starts at the left, so that a new entry at its end moves no other.
     pub(super) fn draw(mut self, canvas: &mut Canvas<'_>, mut line: Rect) {
         self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
-        self.note(Entry::Icon(CROWN, Paint::Lead, "leader"));
+        let is_raft = canvas.stage.words.mode.replication() == ReplicationPlane::Raft;
+        self.note(Entry::Icon(CROWN, Paint::Lead, if is_raft { "legend.raft-leader" } else { "leader" }));
         let mut entries = self.entries;
         // The order does not depend on where a sign was first seen.
         kraftscope_core::sort::by_key(&mut entries, |entry| (entry.rank().0, entry.key()));

@@ -97,7 +97,8 @@ fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
     let Drawing { canvas, grid, .. } = drawing;
     let mut joints = Vec::new();
     for broker in state.view.brokers.iter().filter(|broker| broker.health == Health::Up) {
-        if let Some(riser) = grid.riser(broker.id) {
+        let lacks_session = broker.fenced && state.view.ensemble.is_some();
+        if !lacks_session && let Some(riser) = grid.riser(broker.id) {
             joints.push(riser.end().x);
             canvas.add(
                 format!("lane {}", broker.id),

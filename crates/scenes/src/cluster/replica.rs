@@ -67,7 +67,8 @@ impl Role {
         let (key, icon, paint) = match health {
             Health::Down => ("down", if leads { CROWN } else { CROSS }, Paint::Quiet),
             Health::Paused => ("frozen", if leads { CROWN } else { PAUSE }, Paint::Quiet),
-            Health::Up if leads && state.is_isolated(copy.broker) => ("row.cut-off", CROWN, Paint::Bad),
+            // A red crown is a stale leader's, and this one has no successor yet.
+            Health::Up if leads && state.is_isolated(copy.broker) => ("row.cut-off", CROWN, Paint::Quiet),
             Health::Up if leads => ("leader", CROWN, Paint::Lead),
             Health::Up if copy.role == ReplicaRole::Leader => ("row.stale", CROWN, Paint::Bad),
             Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", BROKEN, Paint::Bad),
@@ -80,11 +81,11 @@ impl Role {
 
     fn legend_entry(self) -> Option<Entry> {
         let meaning = match (self.key, self.icon) {
-            // Grey means a dead process whatever the sign.
-            (_, CROWN) if !self.is_up => return None,
             ("row.stale", _) => "stale-leader",
             ("row.synced", _) => "legend.synced",
             ("row.cut-off", CROWN) => "row.leader-cut-off.short",
+            // The legend always has the leader's crown.
+            (_, CROWN) => return None,
             _ => self.key,
         };
         Some(Entry::Icon(self.icon, self.paint, meaning))
@@ -252,7 +253,8 @@ fn records(state: &State<'_>, drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &R
         }
     }
     if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
-        crate::parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
+        legend.note(Entry::Earlier);
+        parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
     }
     if !has_removed && let Some(note) = window.note(canvas, row, copy) {
         let text = note.optional().regular(log.inset(space::HAIR, 0.0));

@@ -137,7 +137,7 @@ fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect) {
 }
 
 fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect) {
-    add_target(drawing, row, area);
+    add_target(drawing, row, area.grow(space::HAIR));
     let canvas = &mut drawing.canvas;
     let mut line = area.inset(NAME_PADDING, 0.0);
     let name = name(canvas, row, Rect { w: line.w * NAME_SHARE, ..line });

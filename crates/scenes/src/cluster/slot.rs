@@ -15,7 +15,7 @@ use kraftscope_core::id::NodeId;
 pub(super) const ONE_LINE: f64 = 212.0;
 pub(super) const TWO_LINES: f64 = 130.0;
 /// How far a hanging label overlaps its card, which shows whose it is.
-const OVERLAP: f64 = 5.0;
+const OVERLAP: f64 = 3.0;
 
 /// The least height of a slot of this width, if there can be one.
 pub(super) fn height(frame: Frame, width: f64) -> Option<f64> {

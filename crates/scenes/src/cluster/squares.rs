@@ -84,7 +84,7 @@ impl Squares {
                 let form = Form::Squares { corner: area.at(0.0, 0.0), pitch, columns, first, count };
                 let opacity = if follows { FOLLOWER_OPACITY } else { 1.0 };
                 shapes.push(match condition {
-                    Condition::Unwritable => Shape::new(form, Paint::Bad),
+                    Condition::Unwritable => Shape::new(form, Paint::Bad).faded(opacity),
                     _ if broker.health != Health::Up => Shape::new(form, Paint::Faint).faded(DOWN_OPACITY),
                     Condition::Degraded | Condition::Waiting => Shape::new(form, Paint::Amber).faded(opacity),
                     Condition::Healthy => Shape::new(form, Paint::Ok).faded(opacity),

@@ -8,6 +8,7 @@ use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::{radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::{bold_width_of, width_of};
 
 const BAR: f64 = 24.0;
@@ -61,7 +62,11 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect)
     }
     draw_bar(canvas, &shares, area.cut_top(BAR));
     match shares.last() {
-        _ if frame.is_narrow => {}
+        _ if frame.is_narrow => {
+            let line = canvas.footer;
+            let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet).optional();
+            canvas.add_idle(Place::Scene, vec![legend.regular(line).moved_to(line.middle()).centred()]);
+        }
         Some(worst) if worst.condition != Condition::Healthy => draw_names(state, canvas, worst, area),
         _ if frame.has_legend => {}
         _ => {

@@ -151,11 +151,10 @@ fn member(
     if card.facts.is_empty() && consumer.health == Health::Up && !links::is_isolated(scene.view, id) {
         card.facts.push(activity(canvas, group, consumer));
     }
-    if consumer.health != Health::Down {
-        // It includes the partitions that the consumer had earlier.
-        let total = Fact::new(canvas.count("has-read.total", consumer.consumed), Paint::Quiet);
-        card.facts.push(total.or_brief(canvas.count("has-read", consumer.consumed)));
-    }
+    // It includes the partitions that the consumer had earlier.
+    let total = Fact::new(canvas.count("has-read.total", consumer.consumed), Paint::Quiet)
+        .or_brief(canvas.count("has-read", consumer.consumed));
+    card.facts.extend(clients::since_start(scene, canvas, consumer, total));
     let (areas, ring) = layout.member(body);
     card.draw_in(scene, canvas, body, areas);
     let (health, _) = parts::condition(canvas, Some(id), consumer.health);

@@ -55,7 +55,10 @@ impl Member<'_> {
             Member::Control(..) if scene.view.ensemble.is_some() => MAX_LINES,
             Member::Control(..) => 3,
             Member::Producer(_) if scene.shows(Sign::Acks) => 3,
-            Member::Consumer(_) if scene.stage.subject.partition().is_some() => 2,
+            // A member of a group often starts late, and then has a line for what it skipped.
+            Member::Consumer(consumer) if scene.stage.subject.partition().is_some() => {
+                2 + usize::from(consumer.group.is_some())
+            }
             Member::Producer(_) | Member::Consumer(_) => 1,
         }
     }

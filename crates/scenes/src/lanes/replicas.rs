@@ -174,7 +174,11 @@ fn head(
         let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Lead);
         canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
     } else if has_crown {
-        let paint = if leads && health == Health::Up { Paint::Lead } else { Paint::Faint };
+        let paint = match health {
+            Health::Up if leads => Paint::Lead,
+            Health::Up => Paint::Bad,
+            Health::Down | Health::Paused => Paint::Faint,
+        };
         let crown = Shape::icon(CROWN, badge.middle(), badge.w / CROWN_WIDTH, paint);
         canvas.add(format!("crown {id}"), Layer::Front, Some(id), vec![crown]);
     } else if has_sign {

@@ -50,6 +50,12 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         let full = if is_fenced { canvas.count("and-fenced", &text) } else { text.clone() };
         return Fact::new(full, paint).or_brief(gauges::brief(canvas, text));
     }
+    // A leader that has restarted is also unaware of its role, but it follows nobody.
+    let is_unaware = row.leader == Some(copy.broker) && copy.role == ReplicaRole::Follower;
+    if is_unaware && copy.raft.is_none() && scene.shows(Sign::Controller) {
+        return Fact::new(canvas.say("elected.unaware"), Paint::Lead)
+            .or_brief(canvas.say("elected.unaware.brief"));
+    }
     let (key, paint) = match copy.raft.as_ref().map(|raft| raft.role) {
         _ if crowned(row) == Some(copy.broker) => ("leader", Paint::Lead),
         _ if copy.role == ReplicaRole::Leader => ("stale-leader", Paint::Bad),

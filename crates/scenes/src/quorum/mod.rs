@@ -43,7 +43,11 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         tally.draw(&mut canvas, plan.tally);
     }
     if let Some(area) = plan.phases {
-        let step = tally.map_or_else(|| leader_step(&voters), |tally| tally.step);
+        let step = match tally {
+            Some(tally) => tally.step,
+            None if scene.beat.is_some_and(|beat| beat.countdown.is_some()) => Step::Timeout,
+            None => leader_step(&voters),
+        };
         phases::draw(&mut canvas, area, &STEP_KEYS, step as usize);
     }
     canvas

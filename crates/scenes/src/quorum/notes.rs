@@ -5,11 +5,14 @@ use super::voter::Voter;
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::{line_height, space};
+use crate::links;
 use crate::metadata::{self, NamedRecord};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, QuorumRole};
+use kraftscope_words::capital;
 
 const SWATCH_WIDTH: f64 = 26.0;
 
@@ -35,8 +38,10 @@ impl Focus {
                 return Focus::record(scene, record);
             }
         }
-        let record = stranded_record(scene, voters).or_else(|| recent_record(scene, voters));
-        record.map_or_else(|| unframed(newest_logs(scene, voters)), |record| Focus::record(scene, &record))
+        if let Some(record) = stranded_record(scene, voters).or_else(|| recent_record(scene, voters)) {
+            return Focus::record(scene, &record);
+        }
+        unframed(remark(scene, voters).unwrap_or_default())
     }
 
     fn record(scene: &Scene<'_, '_>, record: &NamedRecord) -> Focus {
@@ -66,7 +71,7 @@ impl Focus {
     }
 
     /// Draws the sentence in the last line, and the legend in the first unless the sentence needs it.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, lines: &[Rect]) {
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], lines: &[Rect]) {
         let Some(line) = lines.last().map(|line| line.inset(space::TIGHT, 0.0)) else { return };
         let size = canvas.fonts.small;
         let fitting = self.wordings.iter().find(|text| bold_width_of(text, size) <= line.w);
@@ -77,23 +82,55 @@ impl Focus {
             canvas.add("note", Layer::Note, None, vec![note]);
         }
         if self.wordings.is_empty() || lines.len() > 1 {
-            draw_legend(canvas, lines[0].inset(space::TIGHT, 0.0));
+            let newest = voters.iter().filter_map(Voter::last_record).max();
+            draw_legend(canvas, newest.map_or(1, |last| last.epoch), lines[0].inset(space::TIGHT, 0.0));
         }
     }
 }
 
-/// Names the voters whose logs nobody can refuse, during an election among logs that differ.
-fn newest_logs(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Vec<String> {
+/// A long and a short wording of what the table alone would leave puzzling.
+fn remark(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Vec<String>> {
+    let (key, mut nodes) = if let Some(follower) = scene.script.unanswered_follower {
+        ("unanswered", vec![follower])
+    } else if scene.script.candidates.len() > 1 {
+        ("rivals", scene.script.candidates.clone())
+    } else if let Some(former) = resigned_leader(scene, voters) {
+        ("resigned", vec![former])
+    } else {
+        ("newest", newest_logs(voters)?)
+    };
+    kraftscope_core::sort::sort(&mut nodes);
+    let numbers: Vec<String> = nodes.iter().map(|node| format!("#{}", node.number())).collect();
+    let long = scene.stage.count(&format!("quorum.{key}"), scene.stage.words.list(&nodes));
+    Some(vec![capital(&long), scene.stage.count(&format!("quorum.{key}.short"), numbers.join(", "))])
+}
+
+/// An isolated controller that led the previous epoch. It has entered the next one without hearing of its election.
+fn resigned_leader(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<NodeId> {
+    if scene.stage.subject != Subject::Quorum {
+        return None;
+    }
+    let has_own_tail = |voter: &Voter<'_>| {
+        voter.last_record().is_some_and(|last| {
+            let holders = voters.iter().filter(|other| other.epoch_at(last.offset) == Some(last.epoch));
+            voter.epoch == last.epoch + 1 && holders.count() == 1
+        })
+    };
+    let mut isolated = voters.iter().filter(|voter| links::is_isolated(scene.view, voter.id));
+    isolated
+        .find(|voter| voter.voted.is_none() && voter.leader.is_none() && has_own_tail(voter))
+        .map(|voter| voter.id)
+}
+
+/// The voters whose logs nobody can refuse, during an election among logs that differ.
+fn newest_logs(voters: &[Voter<'_>]) -> Option<Vec<NodeId>> {
     let electorate = voters.iter().filter(|voter| !voter.is_observer);
     let newest = electorate.clone().filter_map(Voter::last_record).max();
     let holders = electorate.clone().filter(|voter| voter.last_record() == newest);
-    let numbers: Vec<String> = holders.map(|voter| voter.id.number().to_string()).collect();
+    let holders: Vec<NodeId> = holders.map(|voter| voter.id).collect();
     let is_contested =
         voters.iter().any(|voter| matches!(voter.role, QuorumRole::Prospective | QuorumRole::Candidate));
-    if !is_contested || numbers.len() == electorate.count() {
-        return Vec::new();
-    }
-    ["quorum.newest", "quorum.newest.short"].map(|key| scene.stage.count(key, numbers.join(", "))).into()
+    (is_contested && holders.len() < electorate.count()).then_some(holders)
 }
 
 /// The first change that a deposed leader has appended and cannot commit.
@@ -116,8 +153,8 @@ fn recent_record(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<NamedRec
     metadata::changes(scene.stage, scene.machines, leader.id, recent).next_back()
 }
 
-/// Names the log, and explains its records as far as there is room.
-fn draw_legend(canvas: &mut Canvas<'_>, mut line: Rect) {
+/// Names the log, and explains a record of this epoch as far as there is room.
+fn draw_legend(canvas: &mut Canvas<'_>, epoch: u32, mut line: Rect) {
     let size = canvas.fonts.small;
     let title = match canvas.stage.subject.partition() {
         Some(partition) => canvas.stage.words.partition(partition),
@@ -126,11 +163,12 @@ fn draw_legend(canvas: &mut Canvas<'_>, mut line: Rect) {
     let uncommitted = canvas.say("uncommitted");
     let mut key = line.cut_right(SWATCH_WIDTH + space::SNUG + width_of(&uncommitted, size));
     let swatch = Rect::around(key.cut_left(SWATCH_WIDTH).middle(), SWATCH_WIDTH, line_height(size));
-    let mut shapes = record_box(swatch, 1, false);
+    let mut shapes = record_box(swatch, epoch, false);
     shapes.push(Shape::text(key.at(1.0, 0.5), uncommitted, size, Paint::Quiet).aligned(1.0));
     shapes.push(Shape::text(line.at(0.0, 0.5), &title, size, Paint::Heart).bold().fitted(line.w));
     line.cut_left(bold_width_of(&title, size) + space::LOOSE);
-    let mut wordings = ["quorum.legend", "quorum.legend.short"].map(|key| canvas.say(key)).into_iter();
+    let mut wordings =
+        ["quorum.legend", "quorum.legend.short"].map(|key| canvas.count(key, epoch)).into_iter();
     if let Some(text) = wordings.find(|text| width_of(text, size) + space::NORMAL <= line.w) {
         shapes.push(Shape::text(line.at(0.0, 0.5), text, size, Paint::Quiet));
     }

@@ -72,7 +72,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Vot
     if scene.shows(Sign::MetadataLog) {
         let focus = Focus::of(scene, voters);
         Logs { scene, voters, focus: &focus }.draw(canvas, table.ruler, &log_areas);
-        focus.draw(canvas, &table.notes);
+        focus.draw(canvas, voters, &table.notes);
     }
 }
 

@@ -14,7 +14,7 @@ use kraftscope_core::view::{Health, QuorumRole};
 const CHIP_WIDTH: f64 = 56.0;
 const MIN_CHIP_WIDTH: f64 = 34.0;
 /// The width of the short title, which shares a line with the chips.
-const TITLE_WIDTH: f64 = 186.0;
+const TITLE_WIDTH: f64 = 194.0;
 
 pub(super) struct Tally {
     candidate: NodeId,
@@ -60,7 +60,7 @@ impl Tally {
         let is_one_line = area.h < 2.0 * line;
         let chips_width = if is_one_line { extent(count, MIN_CHIP_WIDTH, space::TIGHT) } else { 0.0 };
         if bold_width_of(&title, size) + space::NORMAL + chips_width > area.w {
-            title = self.title(canvas, self.candidate.number().to_string());
+            title = self.title(canvas, format!("#{}", self.candidate.number()));
         }
         let heading = if is_one_line {
             let width = bold_width_of(&title, size) + space::NORMAL;

@@ -25,7 +25,7 @@ pub(crate) struct Voter<'v> {
     pub(crate) health: Health,
     pub(crate) role: QuorumRole,
     pub(crate) epoch: u32,
-    leader: Option<NodeId>,
+    pub(super) leader: Option<NodeId>,
     pub(super) voted: Option<NodeId>,
     pub(super) granted: NodeList,
     pub(super) refused: NodeList,
@@ -200,7 +200,11 @@ impl<'v> Voter<'v> {
         if self.role != QuorumRole::Leader || self.health == Health::Down {
             return None;
         }
-        Some(if self.health == Health::Up && !self.is_outdated { Paint::Lead } else { Paint::Faint })
+        Some(match self.health {
+            Health::Up if self.is_outdated => Paint::Bad,
+            Health::Up => Paint::Lead,
+            Health::Down | Health::Paused => Paint::Faint,
+        })
     }
 
     /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.

@@ -55,9 +55,8 @@ impl Writer<'_> {
                 // After a failed pre-vote, a controller returns to its last leader without hearing from it.
                 let gives_up =
                     part.via.is_none_or(|via| via.from != leader) && self.was_prospective(node, leader);
-                let key = if gives_up { "follows-again" } else { "now-follows" };
-                let name = if gives_up { leader.number().to_string() } else { stage.words.node(leader) };
-                self.label(place, stage.count(key, name), Paint::Blue);
+                let key = if gives_up { "pre-vote-failed" } else { "now-follows" };
+                self.label(place, stage.count(key, stage.words.node(leader)), Paint::Blue);
             }
             Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => self.activate(node),
             Note::ControllerResigned { .. } => {
@@ -184,10 +183,18 @@ impl Writer<'_> {
         let is_answered = self.beat.parts.iter().any(|part| part.kind == Some(Kind::Ballot));
         let phase = if is_answered { Phase::Question } else { Phase::Outgoing };
         let from = self.place(candidate);
+        // A rival's requests have another colour and another track.
+        let is_rival = self.partition().is_none()
+            && self.script.candidates.first().is_some_and(|first| *first != candidate);
+        let tone = if is_rival { Paint::Heart } else { Paint::Blue };
         for voter in voters.into_iter().filter(|voter| *voter != candidate) {
-            self.send(Message::new(from, self.place(voter), phase, Paint::Blue, Api::Vote.name()));
+            let request = Message::new(from, self.place(voter), phase, tone, Api::Vote.name());
+            self.send(if is_rival && !is_answered { request.responding() } else { request });
         }
-        self.add(Callout { phase, is_filled: is_binding, ..Callout::new(from, text, Paint::Blue) });
+        self.add(Callout { phase, is_filled: is_binding, ..Callout::new(from, text, tone) });
+        if !self.script.candidates.contains(&candidate) {
+            self.script.candidates.push(candidate);
+        }
     }
 
     fn answer(&mut self, ballot: Ballot, api: &'static str) {
@@ -210,6 +217,7 @@ impl Writer<'_> {
             && let Some(leader) = self.followed_leader(ballot.voter)
         {
             text = self.stage.count("would.leader-silent", leader.number());
+            self.script.unanswered_follower = Some(ballot.voter);
         }
         let first = ballots(self.beat).find(|other| other.voter == ballot.voter);
         if self.partition().is_none() && first.is_some_and(|first| first.candidate != ballot.candidate) {

@@ -86,8 +86,8 @@ impl Writer<'_> {
 
     /// Lets a partition travel along its assignment's line.
     fn hand_over(&mut self, partition: TopicPartition, from: Place, to: Place, tone: Paint) {
-        self.highlight(Target::Place(Place::Partition(partition)), tone);
         if self.is_group_scene() {
+            self.highlight(Target::Place(Place::Partition(partition)), tone);
             let arrow = Message::new(from, to, Phase::Incoming, tone, "");
             self.send(arrow);
             self.load(arrow, Load::Partition(partition), 0);

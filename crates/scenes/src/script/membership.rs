@@ -73,13 +73,14 @@ impl Writer<'_> {
                     part.via.map_or("", |via| via.api),
                 );
             }
-            Note::BecameFollower { .. } if part.kind == Some(Kind::Resign) => {
+            Note::BecameFollower { leader, .. } if part.kind == Some(Kind::Resign) => {
                 self.mark(self.place(node), stage.text("steps-down"), Paint::Bad);
                 if let Some(sender) = control_sender(part) {
-                    self.order(
-                        Message::new(sender, node, Phase::Incoming, Paint::Heart, ""),
-                        stage.count("replaces", stage.words.node(node)),
-                    );
+                    let news = match leader {
+                        Some(leader) => stage.count("leads-now", stage.words.node(leader)),
+                        None => stage.text("no-leader"),
+                    };
+                    self.order(Message::new(sender, node, Phase::Incoming, Paint::Heart, ""), news);
                 }
             }
             _ => return false,

@@ -41,6 +41,10 @@ pub(crate) struct Script {
     pub(crate) ballots: Vec<Answer>,
     /// The ballots that refuse a candidate because its log is behind.
     pub(crate) log_refusals: Vec<Answer>,
+    /// The voters that ask for votes or pre-votes in the beat.
+    pub(crate) candidates: Vec<NodeId>,
+    /// A follower that grants a pre-vote because its leader has not answered it yet.
+    pub(crate) unanswered_follower: Option<NodeId>,
     /// Whether a request for a vote arrives after its election is over.
     pub(crate) has_late_request: bool,
     /// The metadata record that the beat appends, commits or removes.
@@ -195,6 +199,13 @@ impl Script {
         } else {
             Schedule::BEFORE_MESSAGE
         }
+    }
+
+    /// Whether a highlight frames this place.
+    pub(crate) fn frames(&self, place: Place) -> bool {
+        self.highlights
+            .iter()
+            .any(|highlight| matches!(highlight.target, Target::Place(framed) if framed == place))
     }
 
     /// The texts of the callouts that stay until the end, without repetitions.

@@ -94,7 +94,7 @@ impl Writer<'_> {
         let written = cell(self.after, records.replica, records.from).and_then(|cell| cell.record);
         let producer = written.map_or(sender, |record| record.producer);
         let write = Message::new(producer, records.replica, Phase::Incoming, Paint::Producer, PRODUCE);
-        let key = if self.beat.parts.iter().any(Part::is_resend) { "again" } else { "write" };
+        let key = if self.beat.parts.iter().any(Part::is_resend) { "resent" } else { "write" };
         self.announce(write, self.stage.text(key));
         self.carry(write, &stored(self.after, records));
         self.mark_records(records, self.stage.text("appended"), Paint::Producer);

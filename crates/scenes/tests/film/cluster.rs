@@ -138,7 +138,7 @@ fn a_lost_rack_is_named_and_its_unwritable_partitions_are_counted() {
     assert_eq!(offline, 4);
     assert_shows(
         &still(&history, DESKTOP, Viewer::default()),
-        &["Rack b: down", "4 cannot be written", "36 under-replicated"],
+        &["Rack b: down", "4 unwritable partitions", "36 under-replicated"],
     );
     assert_shows(&still(&history, (390.0, 520.0), Viewer::default()), &["Rack b: down", "4 "]);
 }
@@ -212,6 +212,14 @@ fn one_partition_on_three_brokers_fits_the_smallest_stages() {
         let picture = still(&history, room, Viewer::default());
         assert!(picture.height * picture.scale < room.1 + 1.0, "{room:?}");
     }
+}
+
+#[test]
+fn a_phone_explains_its_squares_and_weak_acks() {
+    let genesis =
+        "brokers 4; topic orders partitions 3 replicas 3; producer topics orders interval 0ms acks 1";
+    let picture = still(&cluster(Mode::KRaft, 1, genesis), (390.0, 456.0), Viewer::default());
+    assert_shows(&picture, &["Each square is a replica", "acks=1"]);
 }
 
 #[test]

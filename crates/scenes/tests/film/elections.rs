@@ -99,7 +99,7 @@ fn an_observer_has_a_row_but_no_place_in_the_tally() {
     let pictures = endings(&mut history, &script, Kind::Candidate);
     let picture = showing(&pictures, "observer");
     assert_eq!(items(picture, "row").len(), 4);
-    assert!(shows(picture, "it needs 2"));
+    assert!(shows(picture, "(2 needed)"));
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn a_refusal_frames_both_last_records_and_replaces_its_question() {
     let refusal = showing(&pictures, "my log is newer");
     assert!(shows(showing(&pictures, "I would"), "Newest log"));
     assert_eq!(items(refusal, "focus").len(), 2);
-    assert!(shows(refusal, "Pre-votes for controller 3: it needs 2") && shows(refusal, "2 ✕"));
+    assert!(shows(refusal, "Pre-votes for controller 3 (2 needed)") && shows(refusal, "2 ✕"));
     assert_eq!(items(refusal, "flight").iter().filter(|item| item.key.ends_with("trail")).count(), 1);
 }
 
@@ -145,6 +145,15 @@ fn a_request_that_outlives_its_election_is_late_and_not_counted() {
     assert!(!shows(showing(&timely, "You have my vote"), "late"));
     let late = endings(&mut history, &format!("resume {old}; run 1s"), Kind::Ballot);
     assert!(items(showing(&late, "arrives late"), "tally").is_empty());
+}
+
+#[test]
+fn the_new_epoch_of_an_isolated_leader_is_explained() {
+    let mut history = cluster(Mode::KRaft, 1, ORDERS);
+    let old = controller(&history);
+    let waits = endings(&mut history, &format!("isolate {old}; run 12s"), Kind::Wait);
+    assert!(!shows(&waits[0], "raised its epoch"));
+    assert!(shows(waits.last().unwrap(), &format!("Controller {} raised its epoch", old.number())));
 }
 
 #[test]

@@ -128,6 +128,17 @@ fn counts_that_include_other_partitions_are_called_totals() {
 }
 
 #[test]
+fn a_consumers_count_is_explained_when_it_differs_from_its_position() {
+    let text = "controllers 1\nbrokers 1\ntopic orders partitions 2 replicas 1\nproducer topics orders interval 0ms\n\
+        consumer topics orders group billing\n----\nuntil ready\nrun 500ms\nsend producer-1 orders-0 - 2\n\
+        send producer-1 orders-1 - 1\nrun 20s";
+    let mut history = History::from_text(text).unwrap();
+    assert_says(&history, NodeId::consumer(1), &["2 skipped"]);
+    play(&mut history, "crash consumer-1; start consumer-1; run 1s");
+    assert_says(&history, NodeId::consumer(1), &["0 ", "since restart"]);
+}
+
+#[test]
 fn a_phone_has_the_replica_list_and_the_epochs() {
     let history = after_card("03-leader-dies", 6);
     assert_says(&history, history.sim().world().active_controller(), &["replicas: 1"]);
