@@ -49,8 +49,13 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
         Timeout::CheckQuorum => "limit.check-quorum",
         _ => "limit",
     };
+    let name = match countdown.timeout {
+        // An isolated voter restarts this timer after each pre-vote, so it does not measure the silence.
+        Timeout::QuorumFetch if canvas.isolated.contains(&countdown.node) => "quorum-fetch.isolated",
+        timeout => timeout.name(),
+    };
     Reading {
-        title: canvas.tell(&format!("timer.{}", countdown.timeout.name()), &args),
+        title: canvas.tell(&format!("timer.{name}"), &args),
         limit: canvas.count(limit_key, canvas.stage.words.span(rounded(countdown.limit))),
         used: 1.0 - remaining(Time::ZERO, Time(countdown.limit.0), Time(elapsed.0)),
         paint: if is_alarming(countdown) { Paint::Bad } else { Paint::Blue },
@@ -92,7 +97,10 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         && !canvas.isolated.contains(&countdown.node)
         && let Some(anchor) = canvas.own(countdown.node)
     {
-        let frame = halo(anchor.area, anchor.outline, Paint::Bad);
+        // A voter whose timer runs out has not failed itself.
+        let is_voter =
+            matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection | Timeout::QuorumFetch);
+        let frame = halo(anchor.area, anchor.outline, if is_voter { Paint::Blue } else { Paint::Bad });
         canvas.add(
             format!("waited for {}", countdown.node),
             Layer::Marker,

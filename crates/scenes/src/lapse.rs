@@ -14,6 +14,7 @@ use crate::travel::ICON;
 use crate::{countdown, slots};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::wire::Api;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
 
@@ -104,10 +105,12 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
     label(canvas, &streams);
 }
 
-/// Names the routine messages. A process has one such label, and a blocked message comes first.
+/// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
 pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
     let mut pulses: Vec<Pulse> = streams.iter().map(|stream| stream.first).collect();
-    kraftscope_core::sort::by_key(&mut pulses, |pulse| pulse.cargo != Cargo::Blocked);
+    kraftscope_core::sort::by_key(&mut pulses, |pulse| {
+        (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name())
+    });
     let mut callouts: Vec<Callout> = Vec::new();
     for callout in pulses.into_iter().filter_map(|pulse| callout(canvas, pulse)) {
         if canvas.slot(callout.subject).is_some()

@@ -50,7 +50,10 @@ pub(crate) struct Parcel {
 /// The messages of a script of which the scene draws both ends. Those that share a route are drawn once.
 pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Flight> {
     let mut flights: Vec<Flight> = Vec::new();
-    for mut message in script.messages.iter().copied() {
+    // Where answers share a track, a granted vote is drawn over a refusal.
+    let (grants, others): (Vec<Message>, Vec<Message>) =
+        script.messages.iter().partition(|message| message.badge == Badge::Yes);
+    for mut message in others.into_iter().chain(grants) {
         let Some(route) = end.route(message.trip) else { continue };
         if flights.iter().any(|other| other.route == route) {
             continue;
@@ -62,7 +65,11 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
                 && !other.badge.is_empty()
                 && sign(other.route).contains(sign(route).middle())
         };
-        if !matches!(message.badge, Badge::Icon(_)) && flights.iter().any(is_twin) {
+        let has_room = match message.badge {
+            Badge::Icon(_) => route.path.length() >= SIGN + 2.0 * ARROWHEAD_LENGTH,
+            _ => !flights.iter().any(is_twin),
+        };
+        if !has_room {
             message.badge = Badge::None;
         }
         let is_sender_isolated = message.trip.from.node().is_some_and(|node| end.isolated.contains(&node));

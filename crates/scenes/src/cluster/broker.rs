@@ -3,7 +3,7 @@
 use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
 use super::state::State;
-use super::{Drawing, LINE, NAME, describe, links, slot};
+use super::{Drawing, LINE, NAME, describe, links, slot, squares};
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::layout::{space, stroke};
@@ -257,7 +257,14 @@ pub(super) fn tile(
         shapes.push(status.status(rest.cut_top(LINE).cut_top(NAME)));
     } else if let Some(mut slot) = slot {
         drawing.canvas.add_idle(broker.id, vec![status.status(slot.cut_top(LINE + space::TIGHT))]);
-        slot::keep_problem(state, drawing, broker.id, &status, title);
+        let beside = squares::free_end(state, rest);
+        slot::keep_problem(
+            state,
+            drawing,
+            broker.id,
+            &status,
+            if beside.w > title.w { beside } else { title },
+        );
     } else if title.w >= MIN_STATUS_WIDTH || status.paint == Paint::Bad {
         shapes.push(align_right(status.status(title), title));
     }

@@ -70,7 +70,7 @@ impl Entry {
             Entry::Record(_) => (4, 2),
             Entry::Uncommitted(_) => (5, 4),
             Entry::Watermark => (6, 1),
-            Entry::Epoch(_) => (6, 4),
+            Entry::Epoch(_) => (6, 2),
             Entry::Earlier => (6, 3),
             Entry::NoOp => (7, 0),
             Entry::Icon(..) | Entry::Dashed(_) => (8, 0),

@@ -100,7 +100,15 @@ impl Role {
             Paint::Lead => body.edged(self.paint, stroke::MEDIUM),
             _ => body.edged(self.paint, stroke::THIN),
         };
-        vec![body, Shape::icon(self.icon, area.cut_left(SIGN_WIDTH).middle(), style.sign_scale, self.paint)]
+        vec![
+            body,
+            Shape::icon(
+                self.icon,
+                area.cut_left(SIGN_WIDTH - space::TIGHT).middle(),
+                style.sign_scale,
+                self.paint,
+            ),
+        ]
     }
 }
 

@@ -9,6 +9,7 @@ use crate::layout::space;
 use crate::picture::{Layer, Paint};
 use crate::place::Place;
 use crate::slots::Align;
+use kraftscope_core::beats::Kind;
 use kraftscope_core::id::NodeId;
 
 /// The widths from which a label fits on one line, and on two.
@@ -52,6 +53,10 @@ pub(super) fn keep_problem(
     status: &Phrase,
     line: Rect,
 ) {
+    // The label of a fencing is that problem.
+    if state.scene.beat.is_some_and(|beat| beat.kind == Kind::Fence) {
+        return;
+    }
     let canvas = &mut drawing.canvas;
     let mut slots = state.scene.script.callouts.iter().filter_map(|callout| canvas.slot(callout.subject));
     if status.paint == Paint::Bad && state.scene.is_after && slots.any(|slot| slot.place == Place::Node(node))

@@ -3,6 +3,7 @@
 use super::state::{Condition, Row, State};
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
+use crate::lanes::crowned;
 use crate::picture::{Form, Hit, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::sort;
@@ -41,16 +42,23 @@ pub(super) fn wanted_height(state: &State<'_>, width: f64) -> f64 {
     ((count * CLICKABLE_PITCH / width).ceil() * CLICKABLE_PITCH).max(MIN_HEIGHT)
 }
 
+/// The end of `area` that no broker's squares reach.
+pub(super) fn free_end(state: &State<'_>, mut area: Rect) -> Rect {
+    area.cut_left(state.rows.len() as f64 * area.h.min(MAX_PITCH));
+    area
+}
+
 impl Squares {
     pub(super) fn of(state: &State<'_>) -> Squares {
         let mut squares: Vec<Square> = Vec::new();
         for Row { view, condition, .. } in &state.rows {
             // Waiting and degraded partitions have one colour.
             let condition = if *condition == Condition::Waiting { Condition::Degraded } else { *condition };
+            let leader = crowned(view);
             let square = |broker| Square {
                 broker,
                 condition,
-                follows: view.leader != Some(broker),
+                follows: leader != Some(broker),
                 partition: view.partition,
             };
             squares.extend(view.copies.iter().map(|copy| square(copy.broker)));

@@ -65,10 +65,12 @@ impl GroupTracks {
     /// The line from a partition to the member that owns it, or else to the one that the coordinator has chosen.
     pub(super) fn draw_assignment(&self, canvas: &mut Canvas<'_>, row: &Row<'_>) {
         let place = Place::Partition(row.view.partition);
-        let Some(member) = row.owner.or(row.assignee) else { return };
+        // An expelled consumer's belief matters only while it reads.
+        let owner = row.owner.filter(|owner| row.is_read || Some(*owner) == row.assignee);
+        let Some(member) = owner.or(row.assignee) else { return };
         let Some(connection) = self.connection(place, member.into()) else { return };
         let path = self.path(&connection);
-        let line = match row.owner {
+        let line = match owner {
             Some(_) => {
                 Shape::curve(path, if row.is_read { Paint::Consumer } else { Paint::Bad }, stroke::THICK)
             }

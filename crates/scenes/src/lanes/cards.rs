@@ -54,7 +54,7 @@ impl Member<'_> {
             Member::Control(Control::ZooKeeper | Control::Former(_), _) => 1,
             Member::Control(..) if scene.view.ensemble.is_some() => MAX_LINES,
             Member::Control(..) => 3,
-            Member::Producer(_) if scene.shows(Sign::Acks) => 3,
+            Member::Producer(_) if scene.shows(Sign::Acks) => MAX_LINES,
             // A member of a group often starts late, and then has a line for what it skipped.
             Member::Consumer(consumer) if scene.stage.subject.partition().is_some() => {
                 2 + usize::from(consumer.group.is_some())

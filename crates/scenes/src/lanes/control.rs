@@ -112,7 +112,8 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
         let belief = belief(scene, node).unwrap_or(Leadership { leader: row.leader, isr: row.isr });
         card.facts.push(leader(canvas, belief.leader));
         if scene.shows(Sign::Isr) {
-            card.facts.push(list("isr-is", belief.isr.sorted(), Paint::Quiet));
+            let key = if belief.isr.sorted() == row.isr.sorted() { "isr-is" } else { "isr-believed" };
+            card.facts.push(list(key, belief.isr.sorted(), Paint::Quiet));
         }
         if scene.shows(Sign::Elr) && !row.elr.is_empty() {
             card.facts.push(list("elr-is", row.elr.sorted(), Paint::Lead));

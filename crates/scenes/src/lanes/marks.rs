@@ -46,7 +46,7 @@ pub(super) fn awaited_followers<'v>(scene: &Scene<'_, '_>, row: &'v PartitionVie
 pub(super) fn known_position(canvas: &mut Canvas<'_>, follower: &FollowerView, lane: &Lane, window: Window) {
     let Some(end) = follower.leo else { return };
     let shape = triangle(canvas, Point::new(window.boundary(end), lane.records.bottom() + stroke::THICK));
-    canvas.add(format!("known {}", follower.broker), Layer::Marker, Some(follower.broker), vec![shape]);
+    canvas.add(format!("known {}", follower.broker), Layer::Front, Some(follower.broker), vec![shape]);
 }
 
 /// The line that explains these triangles.

@@ -1,6 +1,6 @@
 //! What the head of a replica's lane says about it.
 
-use super::{crowned, marks};
+use super::{crowned, marks, shows_isr};
 use crate::canvas::{Canvas, Scene};
 use crate::facts::Fact;
 use crate::picture::Paint;
@@ -26,6 +26,9 @@ pub(super) fn facts(
             facts[0] = Fact::new(format!("{} · {isolation}", facts[0].text), Paint::Bad).or_brief(isolation);
         }
     }
+    if shows_isr(scene) && copy.in_isr && row.isr.len() > 1 && is_fenced(scene, copy.broker) {
+        facts.push(Fact::new(canvas.say("isr.pending"), Paint::Lead));
+    }
     if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
         facts.push(Fact::new(canvas.say("diverges"), Paint::Bad));
     }
@@ -41,13 +44,22 @@ pub(super) fn facts(
     facts
 }
 
+fn is_fenced(scene: &Scene<'_, '_>, id: NodeId) -> bool {
+    scene.shows(Sign::Sessions) && scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced)
+}
+
 fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaView) -> Fact {
     let broker = scene.view.brokers.iter().find(|broker| broker.id == copy.broker);
-    let is_fenced = broker.is_some_and(|broker| broker.fenced) && scene.shows(Sign::Sessions);
+    let is_fenced = is_fenced(scene, copy.broker);
+    let fencing_key = if scene.view.ensemble.is_some() { "cluster.no-session" } else { "fenced" };
     let is_slow = broker.is_some_and(|broker| broker.slowed.0 > 0);
     let ailment = gauges::ailment(scene, canvas, (row.partition, copy.broker), copy.health);
     if let Some((text, paint)) = ailment.or_else(|| is_slow.then(|| (canvas.say("slow"), Paint::Bad))) {
-        let full = if is_fenced { canvas.count("and-fenced", &text) } else { text.clone() };
+        let full = if is_fenced {
+            canvas.tell("cluster.both", &[("a", text.clone()), ("b", canvas.say(fencing_key))])
+        } else {
+            text.clone()
+        };
         return Fact::new(full, paint).or_brief(gauges::brief(canvas, text));
     }
     // A leader that has restarted is also unaware of its role, but it follows nobody.
@@ -60,7 +72,7 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         _ if crowned(row) == Some(copy.broker) => ("leader", Paint::Lead),
         _ if copy.role == ReplicaRole::Leader => ("stale-leader", Paint::Bad),
         Some(RaftRoleView::Candidate | RaftRoleView::Prospective) => ("candidate", Paint::Lead),
-        _ if is_fenced => ("fenced", Paint::Bad),
+        _ if is_fenced => (fencing_key, Paint::Bad),
         _ => ("follower", Paint::Quiet),
     };
     let role = canvas.say(key);

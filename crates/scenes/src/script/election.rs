@@ -55,8 +55,11 @@ impl Writer<'_> {
                 // After a failed pre-vote, a controller returns to its last leader without hearing from it.
                 let gives_up =
                     part.via.is_none_or(|via| via.from != leader) && self.was_prospective(node, leader);
-                let key = if gives_up { "pre-vote-failed" } else { "now-follows" };
-                self.label(place, stage.count(key, stage.words.node(leader)), Paint::Blue);
+                if gives_up {
+                    self.label(place, stage.text("pre-vote-failed"), Paint::Bad);
+                } else {
+                    self.label(place, stage.count("now-follows", stage.words.node(leader)), Paint::Blue);
+                }
             }
             Note::ControllerActivated { .. } | Note::ControllerContextLoaded { .. } => self.activate(node),
             Note::ControllerResigned { .. } => {
@@ -220,7 +223,11 @@ impl Writer<'_> {
             self.script.unanswered_follower = Some(ballot.voter);
         }
         let first = ballots(self.beat).find(|other| other.voter == ballot.voter);
-        if self.partition().is_none() && first.is_some_and(|first| first.candidate != ballot.candidate) {
+        let differs =
+            first.is_some_and(|first| first.candidate != ballot.candidate && first.refusal != ballot.refusal);
+        // Next to its own question, a candidate's consent would look like the answer to that.
+        let is_rival = key == "would" && self.script.candidates.contains(&ballot.voter);
+        if self.partition().is_none() && (differs || is_rival) {
             text = self
                 .stage
                 .fill("addressed", &[("label", text), ("n", ballot.candidate.number().to_string())]);
