@@ -10,9 +10,11 @@ use crate::layout::space;
 use crate::parts::{self, CROSS};
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
+use kraftscope_core::wire::Api;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
 use kraftscope_words::words::Word;
@@ -103,7 +105,12 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
     if waiting > 0 {
-        card.facts.push(Fact::new(canvas.count("waiting", waiting), Paint::Producer));
+        // Followers can copy a record before its acknowledgement arrives, which would look like `acks=all`.
+        let mut responses = scene.view.flights.iter().filter(|flight| flight.to == producer.id);
+        let is_answered =
+            producer.acks != Acks::All && responses.any(|flight| flight.api == Api::Produce.name());
+        let text = canvas.count(if is_answered { "waiting.answered" } else { "waiting" }, waiting);
+        card.facts.push(Fact::new(text, Paint::Producer).or_brief(canvas.count("waiting", waiting)));
     }
     if producer.failed > 0 {
         card.facts.push(Fact::new(canvas.count("failed", producer.failed), Paint::Bad));

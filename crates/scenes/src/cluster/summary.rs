@@ -45,7 +45,7 @@ const fn key(condition: Condition) -> &'static str {
     }
 }
 
-pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect) {
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect, has_squares: bool) {
     let Drawing { canvas, frame, .. } = drawing;
     let mut shares = Vec::new();
     for condition in Condition::ALL {
@@ -62,6 +62,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect)
     }
     draw_bar(canvas, &shares, area.cut_top(BAR));
     match shares.last() {
+        _ if frame.is_narrow && !has_squares => {}
         _ if frame.is_narrow => {
             let line = canvas.footer;
             let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet).optional();

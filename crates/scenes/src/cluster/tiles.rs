@@ -130,7 +130,7 @@ impl Tiles {
         sites::draw(state, &mut drawing, &self.sites, self.levels);
         self.band.draw(state, &mut drawing, self.levels.band.y);
         self.draw_racks(state, &mut drawing);
-        summary::draw(state, &mut drawing, self.summary);
+        summary::draw(state, &mut drawing, self.summary, self.tiling.height >= USEFUL_HEIGHT);
         if let Some(open) = state.open() {
             draw_open_row(state, &mut drawing, open, self.open_row);
         }

@@ -16,6 +16,8 @@ use kraftscope_tutorials::Sign;
 /// The part of a wide stage that each gutter takes. It is enough for a record.
 const GUTTER_SHARE: f64 = 0.056;
 const MAX_LANE_WIDTH: f64 = 960.0;
+/// A single column that is wider than this gets a right margin to balance its gutter.
+const USUAL_COLUMN_WIDTH: f64 = 420.0;
 
 /// The sizes of a scene.
 pub(super) struct Plan<'v> {
@@ -123,7 +125,7 @@ impl<'v> Plan<'v> {
     pub(super) fn arrange(&self, mut area: Rect) -> Areas {
         if self.viewport.is_narrow {
             let left_gutter = area.cut_left(Gutter::MIN_WIDTH);
-            area.cut_right(space::HAIR);
+            area.cut_right((area.w - USUAL_COLUMN_WIDTH).clamp(space::HAIR, Gutter::MIN_WIDTH));
             let writers = area.cut_top(self.writers.outer_height()).cut_top(self.writers.height());
             let readers = area.cut_bottom(self.readers.outer_height()).cut_bottom(self.readers.height());
             return Areas { writers, left_gutter, lanes: area, right_gutter: None, readers };

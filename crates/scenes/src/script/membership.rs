@@ -5,7 +5,7 @@ use super::{Badge, Message, Phase};
 use crate::parts::{self, CROWN, HEART};
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
-use kraftscope_core::beats::{Kind, Part};
+use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::wire::Api;
@@ -28,7 +28,10 @@ impl Writer<'_> {
     pub(super) fn membership(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
         let stage = self.stage;
         match note {
-            Note::BrokerFenced { broker, .. } => self.mark(broker, stage.text("fenced.mark"), Paint::Bad),
+            Note::BrokerFenced { broker, .. } => {
+                let key = if self.is_fenced_out_of_isr(broker) { "fenced.left-isr" } else { "fenced.mark" };
+                self.mark(broker, stage.text(key), Paint::Bad);
+            }
             Note::SessionExpired { client, .. } => self.expire_session(client),
             Note::BrokerUnfenced { broker } => {
                 let heartbeat =
@@ -95,6 +98,15 @@ impl Writer<'_> {
         }
     }
 
+    /// Whether the Partition scene shows a broker being fenced and so leaving the ISR. Its lane has one label for both.
+    fn is_fenced_out_of_isr(&self, node: NodeId) -> bool {
+        let mut notes = self.beat.parts.iter().filter(|part| part.kind.is_some()).filter_map(Part::note);
+        let is_fenced =
+            notes.clone().any(|note| matches!(note, Note::BrokerFenced { broker, .. } if broker == node));
+        let leaves = |note| matches!(note, Note::IsrChanged { old, new, .. } if old.contains(node) && !new.contains(node));
+        matches!(self.stage.subject, Subject::Partition(_)) && is_fenced && notes.any(leaves)
+    }
+
     fn expire_session(&mut self, client: NodeId) {
         self.mark(client, self.stage.text("session-expired"), Paint::Bad);
         for (_, note) in self.beat.notes() {
@@ -132,7 +144,9 @@ impl Writer<'_> {
     fn change_isr(&mut self, partition: TopicPartition, old: NodeList, new: NodeList, sender: Option<Place>) {
         let stage = self.stage;
         for broker in old.iter().filter(|broker| !new.contains(*broker)) {
-            self.mark(self.place(broker), stage.text("left-isr"), Paint::Bad);
+            if !self.is_fenced_out_of_isr(broker) {
+                self.mark(self.place(broker), stage.text("left-isr"), Paint::Bad);
+            }
         }
         for broker in new.iter().filter(|broker| !old.contains(*broker)) {
             self.mark(self.place(broker), stage.text("joined-isr"), Paint::Ok);

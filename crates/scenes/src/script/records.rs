@@ -40,7 +40,12 @@ impl Writer<'_> {
             | Note::RaftCommitted { partition, from, to, holders } => {
                 self.commit(part, Replica { partition, broker: node }.records(from, to), holders);
             }
-            Note::ProduceAcknowledged { .. } => {
+            Note::ProduceAcknowledged { partition, base, count, .. } => {
+                let replica = Replica { partition, broker: sender };
+                self.highlight(
+                    Target::Records(Records { replica, ..batch(partition, base, count) }),
+                    Paint::Ok,
+                );
                 let ack = Message::new(self.place(sender), node, Phase::Incoming, Paint::Ok, PRODUCE);
                 self.announce(ack.responding().with(Badge::Yes), stage.text("ack"));
             }
