@@ -55,7 +55,12 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         script.messages.iter().partition(|message| message.badge == Badge::Yes);
     for mut message in others.into_iter().chain(grants) {
         let Some(route) = end.route(message.trip) else { continue };
-        if flights.iter().any(|other| other.route == route) {
+        // A candidate's answer to a rival takes the same chord as its own question.
+        let is_answer = |message: &Message| message.phase == Phase::Answer;
+        if flights
+            .iter()
+            .any(|other| other.route == route && is_answer(&other.message) == is_answer(&message))
+        {
             continue;
         }
         // Answers that leave one port together have one sign there.
