@@ -88,6 +88,9 @@ fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Optio
                 Paint::Lead,
             ));
         }
+        _ if state.stale_leaders.contains(&broker.id) => {
+            vec![canvas.say("stale-leader"), canvas.say("row.stale")]
+        }
         _ if broker.slowed.0 > 0 => vec![canvas.say("slow")],
         _ => return links::fault_of(state, canvas, broker.id),
     };

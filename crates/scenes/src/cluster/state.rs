@@ -67,6 +67,8 @@ pub(super) struct State<'v> {
     cuts: Vec<(NodeId, NodeId)>,
     /// The crowned broker of each row, in order.
     leaders: Vec<NodeId>,
+    /// The brokers that believe they lead a row of which they are no longer the leader.
+    pub(super) stale_leaders: Vec<NodeId>,
     /// The processes that are cut off from every server that they talk to.
     pub(super) isolated: Vec<NodeId>,
 }
@@ -90,12 +92,23 @@ impl<'v> State<'v> {
             racks
                 .push((None, view.brokers.iter().filter(|broker| site.nodes.contains(&broker.id)).collect()));
         }
-        let mut state =
-            State { scene, view, rows: Vec::new(), racks, cuts, leaders: Vec::new(), isolated: Vec::new() };
+        let mut state = State {
+            scene,
+            view,
+            rows: Vec::new(),
+            racks,
+            cuts,
+            leaders: Vec::new(),
+            stale_leaders: Vec::new(),
+            isolated: Vec::new(),
+        };
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
         state.leaders = state.rows.iter().filter_map(|row| crowned(row.view)).collect();
         sort::by_key(&mut state.leaders, |id| *id);
+        let copies = state.rows.iter().flat_map(|row| &row.view.copies);
+        let stale = copies.filter(|copy| copy.role == ReplicaRole::Leader && !copy.is_true_leader);
+        state.stale_leaders = stale.map(|copy| copy.broker).collect();
         state
     }
 

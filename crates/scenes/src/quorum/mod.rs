@@ -13,7 +13,7 @@ mod tally;
 pub(crate) mod voter;
 
 use crate::canvas::{Canvas, Scene};
-use crate::phases;
+use crate::{links, phases};
 use kraftscope_core::view::{Health, QuorumRole};
 use voter::Voter;
 
@@ -46,7 +46,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         let step = match tally {
             Some(tally) => tally.step,
             None if scene.beat.is_some_and(|beat| beat.countdown.is_some()) => Step::Timeout,
-            None => leader_step(&voters),
+            None => leader_step(scene, &voters),
         };
         phases::draw(&mut canvas, area, &STEP_KEYS, step as usize);
     }
@@ -54,9 +54,10 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
 }
 
 /// The step while nobody is counting votes.
-fn leader_step(voters: &[Voter<'_>]) -> Step {
+fn leader_step(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Step {
     let is_in_office = |voter: &Voter<'_>| {
-        voter.health == Health::Up && voter.role == QuorumRole::Leader && !voter.is_outdated
+        let is_cut_off = voters.len() > 1 && links::is_isolated(scene.view, voter.id);
+        voter.health == Health::Up && !is_cut_off && voter.role == QuorumRole::Leader && !voter.is_outdated
     };
     match voters.iter().find(|voter| is_in_office(voter)) {
         Some(leader) if leader.is_active => Step::Active,

@@ -111,6 +111,10 @@ fn choose<'q, 'v>(scene: &Scene<'_, '_>, voters: &'q [Voter<'v>]) -> Option<(&'q
         let step = if ballot.is_pre_vote { Step::PreVote } else { Step::Vote };
         return campaigning(candidate).or(scene.is_after.then_some((candidate, step)));
     }
+    // The answer to a late request would seem to count in any other tally.
+    if scene.script.has_late_request {
+        return None;
+    }
     let mut cast = scene.script.cast.iter().filter_map(|id| find(*id));
     if let Some(actor) =
         cast.find(|voter| campaign(voter).is_some() || (voter.is_active && !voter.is_outdated))

@@ -27,7 +27,11 @@ impl Writer<'_> {
             Note::GroupMemberExpired { member, .. } => {
                 self.mark(client(member), stage.text("expelled"), Paint::Bad)
             }
-            Note::GenerationBegan { .. } => self.mark(node, stage.text("all-joined"), Paint::Lead),
+            Note::GenerationBegan { .. } => {
+                // Only the Group scene names the coordinator.
+                let key = if self.is_group_scene() { "all-joined" } else { "rebalances" };
+                self.mark(node, stage.text(key), Paint::Lead);
+            }
             Note::PartitionAssigned { partition, .. } => {
                 let text = self.summary(node, note, "assigned", stage.words.partition(partition));
                 self.mark(node, text, Paint::Consumer);
