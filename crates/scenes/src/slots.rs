@@ -16,8 +16,6 @@ use kraftscope_words::caption::distinct;
 
 /// The space left and right of a label's text.
 const PADDING: f64 = space::NORMAL;
-/// The most processes that one label in the footer lists by name.
-const MAX_NAMES: usize = 9;
 
 /// The area that is reserved for the labels of one place.
 #[derive(Clone, Debug)]
@@ -160,15 +158,13 @@ fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
     let name = match subjects[0] {
         Place::Node(_) | Place::Replica(_) | Place::ControllerRole(_) => {
             let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
-            let unnamed = nodes.split_off(nodes.len().min(MAX_NAMES));
             kraftscope_core::sort::by_key(&mut nodes, |node| *node);
             let mut list = words.list(&nodes);
             if nodes.len() > 1 {
                 // A label's verb is in the singular.
                 list = canvas.count("each-of", list);
             }
-            let list = canvas.stage.viewer.rename(words, &capital(&list));
-            with_count(canvas, list, unnamed.len())
+            canvas.stage.viewer.rename(words, &capital(&list))
         }
         Place::Partition(partition) => with_count(canvas, words.partition(partition), subjects.len() - 1),
         Place::Controllers => canvas.say("controllers"),
