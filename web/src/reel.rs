@@ -6,6 +6,10 @@
 //! Invariant: `trail` is contiguous and ends where the current shot starts. Any code that moves the cursor by other
 //! means must call [`Reel::clear`].
 
+mod recall;
+
+pub use recall::Recall;
+
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::sim::Sim;
@@ -19,7 +23,7 @@ const MAX_TRAIL_BEATS: usize = 200;
 /// A frame never counts as longer than this many milliseconds, so a suspended tab does not skip a beat.
 const MAX_FRAME_MS: f64 = 100.0;
 /// The number of slices in a frame's event budget. The clock is checked after each slice.
-const SLICES: u64 = 16;
+pub const SLICES: u64 = 16;
 
 /// A beat on the screen.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,6 +90,10 @@ pub struct Reel {
     pub unattended: f64,
     /// The beat at the cursor is to be shown when the run has loaded.
     pub is_recall_due: bool,
+    /// The searches for the beat at the cursor: one for each pane of a comparison, or else one.
+    pub recalls: Vec<Recall>,
+    /// Whether their result counts only if it ends at the cursor.
+    pub is_recall_exact: bool,
     shot: Option<Shot>,
     /// How long the beat's first frame has been shown, in milliseconds.
     led: f64,
@@ -214,6 +222,7 @@ impl Reel {
 
     /// Shows a beat that starts at the cursor.
     pub fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
+        self.recalls.clear();
         match self.shot.take() {
             Some(last) if last.beat.to == beat.from => self.trail.push(last.beat),
             _ => self.trail.clear(),
@@ -241,6 +250,7 @@ impl Reel {
         workload: bool,
     ) -> Time {
         let subject = self.subject;
+        self.recalls.clear();
         if self.trail.last().is_none_or(|last| last.to != until) {
             let beats = match floor {
                 Some(floor) => beats::between(session.history(), subject, (floor, until), workload),
@@ -269,17 +279,9 @@ impl Reel {
     }
 
     /// Shows the last frame of a beat that has led to the cursor, which stays where it is.
-    pub fn show_past(&mut self, session: &mut Session, beat: Beat) {
+    pub fn show_past(&mut self, shot: Shot) {
         self.clear();
-        let mut ends = None;
-        if !beat.is_lapse() {
-            let cursor = session.event();
-            session.seek(beat.from.event);
-            let before = session.snapshot(self.subject);
-            session.seek(cursor);
-            ends = Some(Rc::new((before, session.snapshot(self.subject))));
-        }
-        self.shot = Some(Shot { beat: Rc::new(beat), ends, progress: 1.0 });
+        self.shot = Some(shot);
     }
 
     /// Updates the current beat's last frame with the effects of later events that form no beat, after the cursor has

@@ -116,7 +116,7 @@ impl Router {
 }
 
 /// Whether the page, rather than the user, wrote the current URL.
-fn is_written_by_page() -> bool {
+pub fn is_written_by_page() -> bool {
     files::is_marked(OWN) || files::is_marked(PLACE)
 }
 

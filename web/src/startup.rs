@@ -67,6 +67,11 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
     if let Some(Ok(Address { place: Place::Page(_), .. })) = link {
         return Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) };
     }
+    // The stored run may be further along than a link that is opened again, but the link still chooses the scene.
+    let asked_scene = match &link {
+        Some(Ok(address)) if !router::is_written_by_page() => address.scene.clone(),
+        _ => None,
+    };
     match link.filter(|_| !is_known) {
         Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain }))
             if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>
@@ -102,7 +107,10 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
         }
         Some(Err(_)) => Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) },
         None => {
-            let opening = restore(lang, theme);
+            let mut opening = restore(lang, theme);
+            if asked_scene.is_some() && opening.message_before_mount.is_none() {
+                opening.model.restore_view(asked_scene.as_deref());
+            }
             // The Back button has to find the user's own run here, not the first screen.
             if fragment.is_empty() && !opening.model.welcome && opening.message_before_mount.is_none() {
                 router::arrive("");
@@ -128,8 +136,17 @@ fn restore(lang: Lang, theme: Theme) -> Opening {
     };
     // A lesson belongs to the run that was stored with it, and the user's own run stays suspended until it ends.
     let lesson = storage::load(LESSON);
+    let scene = storage::load(SCENE).and_then(|it| it.strip_prefix(SCENE_FORMAT).map(str::to_owned));
     if lesson.is_none() {
-        model.restore_view(storage::load(SCENE).as_deref().and_then(|it| it.strip_prefix(SCENE_FORMAT)));
+        model.restore_view(scene.as_deref());
+    } else {
+        model.stored_scene = scene;
+        // An activity can resume only on its whole run.
+        if model.job.is_some() {
+            model.work(|| true);
+            model.notice = None;
+            model.report_unplayed();
+        }
     }
     if let Some(own) = storage::load(OWN) {
         model.restore_own_run(own);

@@ -97,7 +97,7 @@ impl Model {
                 self.pass_live(0.0, has_time);
                 return true;
             }
-            return self.trace(has_time);
+            return self.continue_recall(&has_time) | self.trace(&has_time);
         }
         let is_recall_due = self.reel.is_recall_due;
         while self.go_on() && has_time() {}

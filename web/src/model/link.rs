@@ -70,11 +70,12 @@ impl Model {
         Some(Place::Claim(self.activity.claim()?.shown()?.name.clone()))
     }
 
-    /// The scene's name in a link. `None` for the Cluster scene, or if the name has characters that a link cannot contain.
+    /// The scene's name in a link. `None` for the default scene, or if the name has characters that a link cannot contain.
     pub fn scene_name(&self) -> Option<String> {
         let name = self.subject().show(&self.session.names()).replacen(' ', ":", 1);
         let is_plain = name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-:".contains(letter));
-        (is_plain && self.subject() != Subject::Cluster).then_some(name)
+        let is_default = self.subject() == Subject::Cluster && self.activity.comparison().is_none();
+        (is_plain && !is_default).then_some(name)
     }
 
     /// Creates a link to this target with the current display options.

@@ -127,6 +127,8 @@ pub struct Model {
     pub right_open: bool,
     /// The window's width class.
     pub room: WidthClass,
+    /// The scene of the activity that is being resumed after a reload.
+    pub stored_scene: Option<String>,
     /// The panel that covers the stage when it does not fit beside it.
     pub sheet: Option<Sheet>,
     /// The open dialog or menu.
@@ -202,6 +204,7 @@ impl Model {
             left_open: false,
             right_open: false,
             room: WidthClass::Wide,
+            stored_scene: None,
             sheet: None,
             overlay: None,
             is_link_copied: false,

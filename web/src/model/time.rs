@@ -181,6 +181,7 @@ impl Model {
     pub fn is_in_motion(&self) -> bool {
         self.player.moves()
             || self.reel.stepping
+            || !self.reel.recalls.is_empty()
             || self.job.is_some()
             || self.notice.is_some()
             || self.session.follows()

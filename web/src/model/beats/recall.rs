@@ -1,18 +1,23 @@
-//! Finds the beat at the cursor again after a reload, a link or a change of scene.
+//! Shows the beat at the cursor again after a reload, a link or a change of scene.
 
+use super::SLICES_AT_ONCE;
 use crate::model::Model;
-use kraftscope_core::beats::{self, Beat, Subject};
+use crate::reel::{Recall, SLICES};
+use kraftscope_core::beats::{Position, Stretch, Subject};
 
 impl Model {
     /// Shows another scene at the user's request. If a beat was paused, that scene's latest beat takes its place.
     pub(in crate::model) fn switch_scene(&mut self, subject: Subject) {
-        let has_beat = self.reel.shot().is_some() && subject != self.subject();
+        if subject == self.subject() {
+            return;
+        }
+        let has_beat = self.reel.shot().is_some() || !self.reel.recalls.is_empty();
         if has_beat && self.reel.stepping {
             self.finish_beat();
         }
         self.show_scene(subject);
-        if has_beat && let Some(beat) = self.latest_beat() {
-            self.reel.show_past(&mut self.session, beat);
+        if has_beat {
+            self.recall_beat(false);
         }
     }
 
@@ -23,20 +28,73 @@ impl Model {
             let _ = self.show_named_scene(scene);
         }
         self.reel.is_recall_due = self.job.is_some();
-        let Some(beat) = self.latest_beat().filter(|beat| beat.to.event == self.session.event()) else {
-            return;
-        };
-        // A run's text has its last event, but not the time that passed after it.
-        self.player.jump(beat.to.time);
-        self.reel.show_past(&mut self.session, beat);
+        self.recall_beat(true);
     }
 
-    /// `None` during playback, which finds its own beats, and where searching the past would stall the page.
-    fn latest_beat(&self) -> Option<Beat> {
-        if self.player.playing || self.job.is_some() || self.session.is_large() || self.session.is_fed() {
-            return None;
+    /// Starts the search for the latest beat, which with `is_exact` must end at the cursor. In a small cluster it usually
+    /// ends at once.
+    pub(in crate::model) fn recall_beat(&mut self, is_exact: bool) {
+        let comparison = self.activity.comparison();
+        let lesson = self.activity.lesson();
+        let floor = lesson.map(|it| it.start).filter(|start| *start <= self.position()).unwrap_or_default();
+        let stretch = if comparison.is_some() {
+            Stretch { until: None, workload: false }
+        } else if self.is_card_concluded() {
+            Stretch { until: Some(self.position()), workload: false }
+        } else {
+            self.stretch()
+        };
+        let recall = |pane: usize| {
+            let session = self.pane_session(pane);
+            let cursor = Position { event: session.event(), time: self.player.time().max(session.now()) };
+            Recall::new(self.subject(), stretch, floor, cursor)
+        };
+        self.reel.recalls = (0..comparison.map_or(1, |it| it.panes.len())).map(recall).collect();
+        self.reel.is_recall_exact = is_exact;
+        let mut slices = if self.session.is_large() { 0..0 } else { 0..SLICES_AT_ONCE };
+        self.continue_recall(|| slices.next().is_some());
+    }
+
+    /// Continues the search while `has_time` allows. Returns whether it has just ended.
+    pub(in crate::model) fn continue_recall(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
+        let mut recalls = std::mem::take(&mut self.reel.recalls);
+        // Playback finds its own beats.
+        if recalls.is_empty() || self.player.playing || self.reel.stepping || self.job.is_some() {
+            return false;
         }
-        let workload = self.stretch().workload && self.activity.comparison().is_none();
-        beats::latest(self.session.history(), self.subject(), self.position(), workload)
+        let events = (self.session.slice_events() / SLICES).max(1);
+        while !recalls
+            .iter_mut()
+            .enumerate()
+            .all(|(pane, it)| it.advance(self.pane_session(pane).history(), events))
+        {
+            if !has_time() {
+                self.reel.recalls = recalls;
+                return false;
+            }
+        }
+        let is_exact = self.reel.is_recall_exact;
+        let shots = recalls.into_iter().enumerate().map(|(pane, it)| it.into_shot(self.pane_session(pane)));
+        let mut shots: Vec<_> = shots.collect();
+        if self.activity.comparison().is_some() {
+            self.show_shared_past(shots, is_exact);
+        } else if let Some(shot) = shots.pop().flatten()
+            && (!is_exact || shot.beat.to.event == self.session.event())
+        {
+            self.reel.show_past(shot);
+        }
+        if self.is_card_concluded() && self.ends_with_idle_wait() {
+            self.reel.clear();
+        }
+        if is_exact && let Some(shot) = self.reel.shot() {
+            // A run's text has its last event, but not the time that passed after it.
+            self.player.jump(shot.beat.to.time);
+        }
+        true
+    }
+
+    /// Whether a lesson's card has no more to play.
+    pub(in crate::model) fn is_card_concluded(&self) -> bool {
+        self.player.stop_at.is_none() && self.activity.lesson().is_some_and(|it| !it.is_acting())
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::i18n::Lang;
 use crate::model::{
-    ActMsg, ChallengeMsg, ClaimMsg, LessonMsg, Model, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg,
+    ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, LessonMsg, Model, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg,
 };
 use crate::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::{Kind, Position, Subject};
@@ -267,6 +267,56 @@ fn a_link_and_a_change_of_scene_lead_back_to_the_same_beat() {
             model.say(PageMsg::Scene(scene.into()));
             assert_eq!(seen(&model), expected, "back in {scene}");
         }
+    }
+}
+
+#[test]
+fn a_large_cluster_finds_its_beat_over_several_frames() {
+    let text = "brokers 3\ntopic orders partitions 210 replicas 2\n----\nuntil ready\ncrash broker-1\n";
+    let mut model = loaded(text.to_owned());
+    model.say(TimeMsg::ForwardNotable);
+    let mut other = loaded(model.text());
+    other.restore_view(None);
+    assert!(other.session.is_large() && other.caption().is_none() && other.is_in_motion());
+    let frames = (0..100_000).take_while(|_| !other.work(|| false)).count();
+    assert!(frames > 10 && model.caption().is_some());
+    assert_eq!(other.caption(), model.caption());
+}
+
+fn loaded(text: String) -> Model {
+    let mut model = Model::reading(text, Lang::English, Theme::Auto).expect("a run");
+    model.work(|| true);
+    model
+}
+
+#[test]
+fn a_reloaded_challenge_keeps_its_scene_and_its_beat() {
+    let mut model = first_screen();
+    model.say(ChallengeMsg::Open("02-another-leader".into()));
+    model.say(PageMsg::Scene("logs".into()));
+    act(&mut model, "crash broker-1");
+    model.say(TimeMsg::ForwardNotable);
+    let mut other = loaded(model.text());
+    other.stored_scene = model.scene_name();
+    other.say(LessonMsg::Resume(model.bookmark().expect("a challenge is open")));
+    assert!(model.caption().is_some());
+    assert_eq!((other.subject(), other.caption()), (Subject::Logs, model.caption()));
+}
+
+#[test]
+fn a_link_to_a_comparison_leads_back_to_the_same_pane_and_beat() {
+    let mut model = Model::opening(Lang::English, Theme::Auto);
+    model.say(CompareMsg::Toggle);
+    model.say(CompareMsg::Do("crash leader:orders-0".into()));
+    for _ in 0..12 {
+        press(&mut model, TimeMsg::Forward);
+        let mut other = first_screen();
+        other.say(CompareMsg::Load(model.text()));
+        other.restore_view(model.scene_name().as_deref());
+        other.work(|| true);
+        let sentence = |model: &Model| model.caption().map(|caption| caption.sentence());
+        assert!(model.caption().is_some());
+        assert_eq!(sentence(&other), sentence(&model));
     }
 }
 

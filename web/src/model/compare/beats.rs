@@ -97,6 +97,33 @@ impl Model {
         }
     }
 
+    /// Shows the latest of the panes' past beats, and beside it those of the same moment. With `is_exact`, it must end with
+    /// the latest event of all panes.
+    pub(in crate::model) fn show_shared_past(&mut self, mut shots: Vec<Option<Shot>>, is_exact: bool) {
+        let Some(focus) = self.activity.comparison().map(|compare| compare.focus) else { return };
+        let now = (0..shots.len()).map(|pane| self.pane_session(pane).now()).max();
+        let rank = |pane: usize| {
+            let beat = &shots[pane].as_ref()?.beat;
+            let end = self.pane_session(pane).history().time_of(beat.to.event);
+            let is_kept = !is_exact && pane == focus;
+            (!is_exact || end == now).then_some((is_kept, end, !beat.is_lapse(), pane == focus, pane))
+        };
+        let Some((.., pane)) = (0..shots.len()).filter_map(rank).max() else { return };
+        let Some(shot) = shots[pane].take() else { return };
+        let lead = Rc::clone(&shot.beat);
+        self.turn_to(pane);
+        self.reel.show_past(shot);
+        let is_beside = |Shot { beat, .. }: &Shot| {
+            beat.is_lapse() == lead.is_lapse() && (beat.is_lapse() || moment(beat) >= moment(&lead))
+        };
+        let Some(compare) = self.activity.comparison_mut() else { return };
+        for (pane, shot) in compare.panes.iter_mut().zip(shots) {
+            let cue =
+                |shot: Shot| Cue { lead: Rc::clone(&lead), limit: shot.beat.to.event, shot: Some(shot) };
+            pane.cue = shot.filter(is_beside).map(cue);
+        }
+    }
+
     /// Shows the last frame of the latest beat that any pane began before `time`.
     pub(in crate::model) fn show_shared_beat_before(&mut self, time: Time) {
         let Some(panes) = self.activity.comparison().map(|compare| compare.panes.len()) else { return };

@@ -11,6 +11,7 @@ mod pacing;
 #[cfg(test)]
 mod pacing_tests;
 mod record;
+mod resume;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -21,9 +22,7 @@ pub(super) use record::record_of;
 pub use state::{Attempt, LessonState, PartProgress, Progress};
 
 use super::activity::StoredRun;
-use super::claims::ClaimState;
 use super::compare::Beside;
-use super::navigation::HOME;
 use super::{Activity, Effect, Model, Notice, Overlay, RunMsg};
 use crate::i18n::Lang;
 use crate::session::Session;
@@ -70,16 +69,6 @@ pub enum LessonMsg {
 /// The id of a lesson's primary button.
 pub const MAIN_BUTTON: &str = "lesson-main";
 
-/// The prefix of a claim's bookmark. No chapter has this name.
-const CLAIM: &str = "claim";
-/// The prefix of a challenge's bookmark, followed by its progress and its name or text.
-const LEVEL: &str = "level";
-
-/// The prefix of a task's bookmark, followed by its progress and its text.
-const TASK: &str = "task";
-
-/// The prefix of an incident's or a lab's bookmark, followed by its address.
-const EXERCISE: &str = "incident";
 /// The maximum total number of events in a user-written lesson, which the page computes while the user waits.
 const MAX_LESSON_EVENTS: u64 = 100_000;
 
@@ -119,7 +108,11 @@ impl Model {
                 }
             }
             LessonMsg::Resume(bookmark) => {
-                return self.resume(&bookmark).err().unwrap_or_else(|| vec![Effect::Save]);
+                if let Err(instead) = self.resume(&bookmark) {
+                    return instead;
+                }
+                self.resume_view();
+                return vec![Effect::Save];
             }
             LessonMsg::Read(text) => {
                 if let Err(instead) = self.read_lesson(&text) {
@@ -234,83 +227,6 @@ impl Model {
     pub(super) fn terms(&self) -> Vec<Term> {
         let text = self.assets.text(&glossary_file(self.lang));
         text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
-    }
-
-    /// The open activity and its progress, for restoring them after a reload.
-    pub fn bookmark(&self) -> Option<String> {
-        if let Activity::Home = self.activity {
-            return Some(HOME.to_owned());
-        }
-        if let Some(exercise) = self.activity.exercise() {
-            return Some(format!("{EXERCISE} {}", exercise.address()));
-        }
-        if let Some(shown) = self.activity.claim().and_then(ClaimState::shown) {
-            return Some(format!("{CLAIM} {}", shown.name));
-        }
-        if let Some(homework) = self.activity.challenge().and_then(|attempt| attempt.homework.as_ref()) {
-            return Some(format!("{TASK} {}", homework.bookmark()));
-        }
-        if let Some(attempt) = self.activity.challenge() {
-            return Some(format!("{LEVEL} {}", attempt.bookmark()));
-        }
-        let Some(lesson_state) = self.activity.lesson() else { return self.assets.bookmark() };
-        let state = match self.player.stop_at {
-            Some(_) => "watched",
-            None if lesson_state.progress().reached => "reached",
-            None if lesson_state.progress().ran => "ran",
-            None => "open",
-        };
-        let own = lesson_state.own.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
-        Some(format!("{} {state}{own}", lesson_state.chapter.name))
-    }
-
-    /// Resumes a lesson that was open on the displayed run. A script that was still playing is not part of that run, so
-    /// its card restarts.
-    fn resume(&mut self, bookmark: &str) -> Result<(), Vec<Effect>> {
-        let (name, state) = bookmark.split_once(' ').unwrap_or_default();
-        let again = LessonMsg::Resume(bookmark.to_owned());
-        if bookmark == HOME {
-            self.resume_home();
-            return Ok(());
-        }
-        if name == CLAIM {
-            return self.resume_claim(state, again);
-        }
-        if name == EXERCISE {
-            self.resume_exercise(state);
-            return Ok(());
-        }
-        if name == TASK {
-            return self.resume_task(state, again);
-        }
-        if name == LEVEL {
-            return self.resume_level(state, again);
-        }
-        let (mut lesson_state, state) = if name == Chapter::OWN.name {
-            let (state, text) = state.split_once(' ').unwrap_or_default();
-            (LessonState::open(Chapter::OWN, text, self.terms()).map_err(|what| self.refuse(what))?, state)
-        } else {
-            let Some(chapter) = Chapter::named(name) else { return Ok(()) };
-            (self.load_lesson(chapter, again)?, state)
-        };
-        self.recall(&mut lesson_state);
-        lesson_state.progress_mut().reached = state == "reached";
-        lesson_state.progress_mut().solved |= state == "reached";
-        lesson_state.progress_mut().ran = state == "ran" || state == "reached";
-        // Only the text of the run was stored, so the card's start is found by playing the lesson.
-        if let Ok(history) = lesson_state.lesson.history(lesson_state.step) {
-            lesson_state.start = Position::of(&history);
-        }
-        lesson_state.ends = self.session.event();
-        lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);
-        lesson_state.look(&self.session);
-        self.reenter(Activity::Lesson(Box::new(lesson_state)));
-        self.stage_card();
-        if state == "watched" {
-            self.turn_page(0);
-        }
-        self.check_goal();
-        Ok(())
     }
 
     /// Restores a lesson's stored progress.
@@ -476,7 +392,7 @@ impl Model {
 
     /// Whether a card has ended in a wait that it is not about. The last frame of such a wait has heartbeats frozen in
     /// mid-air, and a duration or a timer that is not the card's.
-    fn ends_with_idle_wait(&self) -> bool {
+    pub(super) fn ends_with_idle_wait(&self) -> bool {
         let Some((lesson_state, shot)) = self.activity.lesson().zip(self.reel.shot()) else { return false };
         let only_waits = matches!(lesson_state.now().script.as_slice(), [line] if line.starts_with("run "));
         let is_timed =

@@ -64,15 +64,20 @@ fn a_reload_reopens_the_lesson_at_its_card() {
 }
 
 #[test]
-fn a_partly_watched_script_restarts_after_a_reload() {
+fn a_partly_watched_script_keeps_its_beat_after_a_reload() {
     let mut model = lesson_state("leader-dies");
     say(&mut model, [LessonMsg::Next, LessonMsg::Next]);
-    let (event, digest) = (model.session.event(), model.session.history().digest());
     say(&mut model, [LessonMsg::Answer(0)]);
-    model.session.step_notable();
-    let later = reloaded(&model);
-    assert_eq!((later.session.event(), later.session.history().digest()), (event, digest));
-    assert_eq!(step(&later), (2, false, false));
+    let seen = |model: &Model| {
+        let sentence = model.caption().map(|caption| caption.sentence());
+        (sentence, step(model), model.player.stop_at, model.session.history().digest())
+    };
+    assert!(model.player.stop_at.is_some());
+    while model.player.stop_at.is_some() {
+        model.say(crate::model::TimeMsg::Forward);
+        model.complete_step();
+        assert_eq!(seen(&reloaded(&model)), seen(&model));
+    }
 }
 
 #[test]

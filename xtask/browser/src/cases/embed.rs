@@ -116,6 +116,8 @@ fn links_a_scene(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.scene('partition orders-0')", &[])?;
     let link = page.js_text("kraftscope.share()")?;
     ensure!(link.ends_with("&scene=partition=orders-0"), "{link}");
+    // From then on, the tab takes the link for an older state of its own run.
+    page.wait_until("location.hash.includes('scene=')")?;
     page.run("kraftscope.scene('cluster')", &[])?;
     page.open_url(&link)?;
     page.wait_until("kraftscope.at().scene === 'partition orders-0'")
