@@ -9,7 +9,7 @@ use crate::platform::frame::{Frames, Tick};
 use crate::platform::js::{define, set};
 use crate::platform::later::{self, Canvas2d};
 use crate::store::Store;
-use crate::view::scene::{Scene, SceneProps};
+use crate::view::scene::{Fit, Scene, SceneProps};
 use crate::view::{dock, staging};
 use js_sys::{Array, Object};
 use kraftscope_scenes::Snapshot;
@@ -57,7 +57,7 @@ impl HiddenStage {
         } else {
             Vec::new()
         };
-        let props = SceneProps { subject, hidden, names, lag, presenting: false, selected: None, ..shown };
+        let props = SceneProps { subject, hidden, names, lag, fit: Fit::Exact, selected: None, ..shown };
         let Snapshot { view, countdowns, machines } = now;
         let tick =
             Tick { time, view, shot, countdowns, machines, playing: false, reduced_motion: false, wall: 0.0 };

@@ -75,6 +75,9 @@ pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
     if let Some((_, next)) = near.min_by(|(a, _), (b, _)| a.total_cmp(b)) {
         let _ = next.focus();
         keep_one_stop(stage);
+    } else if let Some(stage) = stage.cast::<Element>() {
+        // A tall picture has text beyond its last element.
+        stage.scroll_by_with_x_and_y(0.0, y * f64::from(stage.client_height()) / 2.0);
     }
     true
 }

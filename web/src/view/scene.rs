@@ -1,5 +1,9 @@
 //! Shows a scene. Frames are drawn outside the virtual DOM.
 
+mod room;
+
+pub use room::Fit;
+
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use crate::platform::frame::{Frames, Tick};
@@ -13,22 +17,16 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::geometry::Point;
-use kraftscope_scenes::{Hit, Picture, Reply, Snapshot, Stage, Take, Target, Viewer};
+use kraftscope_scenes::geometry::{Point, Rect};
+use kraftscope_scenes::{Hit, Item, Layer, Picture, Reply, Snapshot, Stage, Take, Target, Viewer};
 use kraftscope_tutorials::Sign;
+use room::Room;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// How long a zoom from one scene to another takes, in milliseconds.
 const ZOOM: f64 = 450.0;
-/// The smallest text that the back row can read, in CSS pixels.
-const PROJECTED_TEXT: f64 = 22.0;
-/// The smallest text of a close-up and of the Cluster scene, before they are enlarged.
-const CLOSE_UP_TEXT: f64 = 15.0;
-const CLUSTER_TEXT: f64 = 13.0;
-/// Enlarging a scene never leaves it less width than this.
-const MIN_ROOM_WIDTH: f64 = 320.0;
 
 /// Props of [`Scene`].
 #[derive(Clone, Debug, PartialEq, Properties)]
@@ -47,9 +45,9 @@ pub struct SceneProps {
     /// Whether a change of the scene is shown as a zoom.
     #[prop_or_default]
     pub zoomed: bool,
-    /// On a projector, the scene fills the available space.
+    /// How the scene uses the stage.
     #[prop_or_default]
-    pub presenting: bool,
+    pub fit: Fit,
     /// The selection.
     #[prop_or_default]
     pub selected: Option<Selection>,
@@ -77,13 +75,6 @@ pub struct SceneProps {
     /// Receives clicks.
     #[prop_or_default]
     pub on: Callback<Ask>,
-}
-
-/// The factor by which a stage of this width is enlarged on a projector. The scene gets a room that is smaller by that
-/// factor.
-fn enlargement(subject: Subject, width: f64) -> f64 {
-    let text = if subject == Subject::Cluster { CLUSTER_TEXT } else { CLOSE_UP_TEXT };
-    (PROJECTED_TEXT / text).min(width / MIN_ROOM_WIDTH).max(1.0)
 }
 
 /// Everything that a picture depends on, apart from the props and the available space.
@@ -121,8 +112,8 @@ struct Projector {
     subject: Option<Subject>,
     /// The last picture of the previous scene, and when the zoom from it began.
     zoom: Option<(Picture, f64)>,
-    /// The end of the beat that was last scrolled into view.
-    scrolled_for: Option<Position>,
+    /// The end of the beat and the selection that were last scrolled into view.
+    scrolled_for: Option<(Option<Position>, Option<Hit>)>,
 }
 
 impl Projector {
@@ -148,8 +139,7 @@ impl Projector {
             return;
         }
         let words = Words { lang: props.lang, mode: tick.view.mode, topics: &props.names };
-        let factor = if props.presenting { enlargement(props.subject, self.room.0) } else { 1.0 };
-        let room = (self.room.0 / factor, self.room.1 / factor);
+        let Room { size: room, factor } = props.fit.room(props.subject, self.room);
         let selected = props.selected.map(Selection::hit);
         let viewer = Viewer {
             selected: selected.or(props.causes.first().copied()),
@@ -165,6 +155,7 @@ impl Projector {
         if self.subject.replace(props.subject).is_some_and(|before| before != props.subject) {
             self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
             self.screen.iter_mut().for_each(Screen::clear_targets);
+            self.scrolled_for = None;
         }
         self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
         self.picture.scale *= factor;
@@ -179,23 +170,43 @@ impl Projector {
         if self.screen.as_mut().is_some_and(|screen| screen.show(&self.picture)) && is_cluster {
             focus::keep_one_stop(element);
         }
-        self.scroll(inputs.shot.as_ref(), element);
+        self.scroll(inputs.shot.as_ref(), viewer.selected, element);
         self.shown = self.zoom.is_none().then_some(inputs);
     }
 
-    /// Lets a picture that is taller than the stage scroll, and brings the process of each new beat into view.
-    fn scroll(&mut self, shot: Option<&Shot>, element: &NodeRef) {
+    /// Lets a picture that is taller than the stage scroll, and brings each new beat or selection into view.
+    fn scroll(&mut self, shot: Option<&Shot>, selected: Option<Hit>, element: &NodeRef) {
         let scale = self.picture.scale;
         let is_tall = self.picture.height * scale > self.room.1 + 1.0;
         scroll::allow(element, is_tall);
-        let Some(Shot { beat, .. }) = shot else { return };
-        if !is_tall || self.scrolled_for.replace(beat.to) == Some(beat.to) {
+        if !is_tall {
             return;
         }
-        let node = beat.main().find_map(|part| part.node).or(beat.countdown.map(|it| it.node));
-        if let Some(target) = self.picture.targets.iter().find(|it| Some(it.hit) == node.map(Hit::Node)) {
-            scroll::reveal(element, target.area.y * scale, target.area.bottom() * scale);
+        let shown = (shot.map(|shot| shot.beat.to), selected);
+        if self.scrolled_for.replace(shown) == Some(shown) {
+            return;
         }
+        let mut areas = shot.map(|shot| self.areas_of(shot)).unwrap_or_default();
+        areas.extend(area_of(&self.picture, selected));
+        for area in areas {
+            scroll::reveal(element, area.y * scale, area.bottom() * scale);
+        }
+    }
+
+    /// Where a beat happens in its last frame. The most important area comes last, so it is shown if not all fit.
+    fn areas_of(&self, Shot { beat, ends, .. }: &Shot) -> Vec<Rect> {
+        let last = ends.as_ref().and(self.take.as_ref()).map(|(_, take)| take.frame(1.0));
+        let picture = last.as_ref().unwrap_or(&self.picture);
+        let mut areas = Vec::new();
+        if beat.countdown.is_some() {
+            // A countdown is in the footer.
+            areas.push(Rect::new(0.0, picture.height, 0.0, 0.0));
+        }
+        let node = beat.main().find_map(|part| part.node).or(beat.countdown.map(|it| it.node));
+        areas.extend(area_of(picture, node.map(Hit::Node)));
+        let labels = picture.items.iter().rev().filter(|item| item.layer == Layer::Label);
+        areas.extend(labels.flat_map(Item::texts).map(|(_, area)| area.grow(area.h)));
+        areas
     }
 
     fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, reduced_motion: bool) -> Picture {
@@ -235,6 +246,10 @@ impl Projector {
     }
 }
 
+fn area_of(picture: &Picture, hit: Option<Hit>) -> Option<Rect> {
+    picture.targets.iter().find(|it| Some(it.hit) == hit).map(|it| it.area)
+}
+
 /// The greatest width of a tooltip, as in the style sheet.
 const TIP_WIDTH: f64 = 300.0;
 
@@ -261,6 +276,7 @@ fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<R
             let watch = SizeWatch::of(&frame, move |width, height| {
                 let mut projector = projector.borrow_mut();
                 projector.room = (width, height);
+                projector.scrolled_for = None;
                 projector.forget();
             });
             move || drop(watch)
@@ -322,7 +338,7 @@ pub fn Scene(props: &SceneProps) -> Html {
         }
     };
     html! {
-        <div class="sc" ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
+        <div class={classes!("sc", (props.fit == Fit::Placeholder).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
             onclick={move |event: MouseEvent| click(&event, (event.detail() > 0).then(|| spot(&event)))}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={move |event: MouseEvent| if is_cluster { focus::decline(&event) }}

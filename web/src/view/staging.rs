@@ -1,6 +1,6 @@
 //! The stage, which shows the model's scene.
 
-use super::scene::{Scene, SceneProps};
+use super::scene::{Fit, Scene, SceneProps};
 use crate::i18n::{t, tr};
 use crate::model::Model;
 use crate::platform::frame::Frames;
@@ -54,7 +54,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         lang: model.lang,
         frames,
         zoomed: model.zoomed,
-        presenting: model.present,
+        fit: fit(model),
         selected: model.selected,
         causes: model.causes(),
         details: !model.plain && model.activity().lesson().is_none(),
@@ -72,5 +72,15 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         },
         is_pane: false,
         on,
+    }
+}
+
+const fn fit(model: &Model) -> Fit {
+    if model.present {
+        Fit::Projected
+    } else if model.welcome {
+        Fit::Placeholder
+    } else {
+        Fit::Exact
     }
 }

@@ -13,17 +13,20 @@ use xtask::Profile;
 /// The output path, relative to the project root.
 pub(crate) const FILE: &str = "static/opening.html";
 
-/// The CSS class that `index.html` shows for each window size, and the size at which it is rendered.
-const WINDOWS: [(&str, u32, u32); 8] = [
-    ("still-wide", 1440, 900),
-    ("still-laptop", 1366, 768),
-    ("still-flat", 1440, 770),
-    // A lower window gets a lower density, so these common laptop windows need their own pictures.
-    ("still-low", 1536, 730),
-    ("still-lowest", 1366, 650),
-    ("still-middle", 1024, 768),
-    ("still-narrow", 390, 844),
-    ("still-short", 390, 664),
+/// The CSS class of each picture, which names the size of its layout, and a window that gets that layout.
+const WINDOWS: [(&str, u32, u32); 12] = [
+    ("still-1248x560", 1440, 900),
+    ("still-1366x514", 1366, 768),
+    ("still-1260x460", 1280, 720),
+    ("still-1024x482", 1024, 768),
+    ("still-1260x390", 1280, 660),
+    ("still-900x390", 960, 700),
+    ("still-640x500", 768, 1024),
+    ("still-640x342", 800, 640),
+    ("still-360x510", 390, 844),
+    ("still-390x370", 390, 664),
+    ("still-360x330", 360, 640),
+    ("still-320x330", 320, 640),
 ];
 
 /// Returns the stage as a tree or, given the tree for another language, the markup that both share.

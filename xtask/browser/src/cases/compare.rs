@@ -197,5 +197,10 @@ fn fits_a_phone(page: &mut Page) -> Result<()> {
     ensure!(page.run(stacked, &[])? == json!(true), "the panes stand below each other");
     let wide = "return document.querySelector('.compare').scrollWidth <= window.innerWidth";
     ensure!(page.run(wide, &[])? == json!(true), "nothing sticks out");
+    page.run("document.querySelector('[data-testid=pane-focus-2]').click()", &[])?;
+    page.wait_until(
+        "[document.querySelector('[data-testid=pane-2] .sc').getBoundingClientRect()].every((scene) => \
+         scene.height > 0 && scene.bottom <= document.querySelector('.compare').getBoundingClientRect().bottom)",
+    )?;
     Ok(())
 }

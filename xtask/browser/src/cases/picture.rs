@@ -1,5 +1,5 @@
 //! The placeholder image shown while the page loads.
-use super::{Case, Page};
+use super::{Case, Page, View};
 use crate::picture;
 use crate::shell;
 use anyhow::{Result, ensure};
@@ -35,12 +35,18 @@ const DISTANCE: &str = "return (async () => {
   })()";
 
 fn stays_in_place(page: &mut Page) -> Result<()> {
-    for view in picture::windows() {
+    // No picture is drawn in these windows.
+    let others = [(1536, 730), (1366, 650), (1920, 1080), (1180, 820), (844, 390), (412, 780), (375, 553)];
+    let others = others.map(|(width, height)| View { width, height, ..View::default() });
+    for view in picture::windows().chain(others) {
         page.reset()?;
         page.look(view)?;
         page.open("?newcomer")?;
         page.run(picture::OPENING, &[])?;
         page.wait_for_paint()?;
+        let smallest = page.js_number(super::stages::SMALLEST_TEXT)?;
+        let least = if view.width < 760 { 12.95 } else { 14.95 };
+        ensure!(smallest >= least, "{view:?}: text of {smallest} pixels");
         let distance = page.run(DISTANCE, &[])?;
         ensure!(distance.as_f64().is_some_and(|pixels| pixels < 3.0), "{view:?}: off by {distance} pixels");
     }

@@ -8,6 +8,9 @@ use anyhow::{Context, Result, bail, ensure};
 pub(super) const CASES: &[Case] = &[
     Case { name: "no stage is smaller than the film tests assume", run: has_its_room },
     Case { name: "a notice never covers the picture", run: keeps_notices_apart },
+    Case { name: "details, definitions and the inspector never cover the picture", run: keeps_panels_apart },
+    Case { name: "a presented comparison has text of at least 22 pixels", run: projects_panes },
+    Case { name: "a tall picture scrolls to its beat, and with the keyboard", run: scrolls },
     Case { name: "a reload shows the same scene and the same beat", run: keeps_the_beat },
 ];
 
@@ -16,6 +19,10 @@ const STAGES: &str = include_str!("../../../../crates/scenes/tests/film/stages.t
 const SCREENS: [&str; 9] =
     ["first", "sandbox", "pane-3", "pane-2", "question", "playing", "task", "lesson-pane", "challenge"];
 const SCENE: &str = "document.querySelector('[data-testid=scene]')";
+/// The size of the smallest text in the visible scenes, in CSS pixels.
+pub(super) const SMALLEST_TEXT: &str = "Math.min(...[...document.querySelectorAll('.sc-svg text')] \
+    .filter((text) => text.closest('.sc').offsetWidth > 0) \
+    .map((text) => text.getAttribute('font-size') * text.getScreenCTM().a))";
 
 fn window(name: &str) -> Result<View> {
     let (width, height) = match name {
@@ -67,7 +74,7 @@ fn measure(page: &Page, line: &str) -> Result<Option<String>> {
     let mut factor = 1.0;
     if is_present {
         page.press(&["f"])?;
-        let smallest_text = if name.ends_with("-cluster") { 13.0 } else { 15.0 };
+        let smallest_text = if name.ends_with("-cluster") || real_width < 660.0 { 13.0 } else { 15.0 };
         factor = f64::min(22.0 / smallest_text, real_width / 320.0);
     }
     let room = [real_width, real_height].map(|side| (side / factor).round());
@@ -121,13 +128,107 @@ fn keeps_notices_apart(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
+/// Fails unless the element is shown below or beside a picture of a useful size.
+fn ensure_apart(page: &Page, css: &str, name: &str) -> Result<()> {
+    page.wait_until(&format!("document.querySelector('{css}')?.offsetHeight > 0"))?;
+    let is_apart = format!(
+        "const scene = {SCENE}.getBoundingClientRect(); \
+         const other = document.querySelector('{css}').getBoundingClientRect(); \
+         return (other.top >= scene.bottom - 1 || other.left >= scene.right - 1) && other.top < innerHeight \
+           && scene.top >= 0 && scene.height >= 240 && scene.width >= 390"
+    );
+    ensure!(page.run(&is_apart, &[])? == true, "{name}: {css} leaves too little of the picture");
+    Ok(())
+}
+
+fn keeps_panels_apart(page: &mut Page) -> Result<()> {
+    for screen in ["sandbox", "challenge"] {
+        show(page, screen)?;
+        for name in ["phone", "tablet"] {
+            page.look(window(name)?)?;
+            page.wait_for_paint()?;
+            page.press(&["w"])?;
+            ensure_apart(page, ".side.right", name)?;
+        }
+    }
+    page.run("location.hash = 'lesson=03-leader-dies&card=1'", &[])?;
+    page.wait_until("document.querySelector('[data-testid=before]')")?;
+    page.run("kraftscope.play()", &[])?;
+    page.wait_long_until("document.querySelector('.prose-more')")?;
+    page.click_css(".prose-more > summary")?;
+    for name in ["phone", "tablet", "laptop"] {
+        page.look(window(name)?)?;
+        ensure_apart(page, ".prose-more > .prose", name)?;
+        page.run("document.querySelector('.term').focus()", &[])?;
+        ensure_apart(page, ".term-tip", name)?;
+    }
+    Ok(())
+}
+
+fn projects_panes(page: &mut Page) -> Result<()> {
+    for (screen, panes) in [("pane-3", 3), ("pane-2", 2)] {
+        show(page, screen)?;
+        page.press(&["f"])?;
+        for (name, fitting) in [("tablet", 1), ("laptop", 2), ("hall", panes)] {
+            page.look(window(name)?)?;
+            for (pane, scene) in (0..panes).zip(["partition orders-0", "cluster", "quorum"]) {
+                page.run("kraftscope.scene(arguments[0])", &[scene.into()])?;
+                page.click_css(&format!("[data-testid=pane-focus-{pane}]"))?;
+                page.wait_until(&format!(
+                    "document.querySelector('[data-testid=pane-{pane}] .sc').offsetWidth > 0 \
+                     && [...document.querySelectorAll('.sc')].filter((it) => it.offsetWidth > 0 \
+                       && Math.abs(it.firstChild.clientWidth - it.clientWidth) < 2).length === {fitting}"
+                ))?;
+                page.wait_for_paint()?;
+                let smallest = page.js_number(SMALLEST_TEXT)?;
+                ensure!(smallest >= 21.95, "{name}, {screen}, {scene}: text of {smallest} pixels");
+                let hidden = "const all = document.querySelector('.compare'); return all.scrollHeight - all.clientHeight";
+                ensure!(page.run(hidden, &[])? == 0, "{name}, {screen}: the comparison scrolls");
+            }
+        }
+        page.press(&["f"])?;
+    }
+    Ok(())
+}
+
+fn scrolls(page: &mut Page) -> Result<()> {
+    page.look(window("embed_phone")?)?;
+    let run = "controllers 9\nbrokers 1\n----\nuntil ready\n";
+    page.run("const k = kraftscope; k.load(arguments[0]); k.pause(); k.scene('quorum')", &[run.into()])?;
+    page.wait_until(&format!("{SCENE}.hasAttribute('data-tall')"))?;
+    page.run(&format!("{SCENE}.scrollTop = 0; kraftscope.act('crash controller-9')"), &[])?;
+    page.wait_until(&format!(
+        "{SCENE}.scrollTop > 0 && [...{SCENE}.querySelectorAll('text')].some((it) => it.textContent.includes('crash') \
+         && it.getBoundingClientRect().bottom <= {SCENE}.getBoundingClientRect().bottom)"
+    ))?;
+    page.run(&format!("{SCENE}.querySelector('.sc-target').focus(); {SCENE}.scrollTop = 0"), &[])?;
+    page.press(&["ArrowDown"])?;
+    page.wait_until(&format!("{SCENE}.scrollTop > 0"))
+}
+
 fn keeps_the_beat(page: &mut Page) -> Result<()> {
     page.run(
         "const k = kraftscope; k.pause(); k.scene('quorum'); k.act('crash controller'); k.beat(3)",
         &[],
     )?;
+    survives_a_reload(page)?;
+    show(page, "question")?;
+    show(page, "playing")?;
+    page.run("kraftscope.beat(2)", &[])?;
+    survives_a_reload(page)?;
+    // This run is too long to load at once.
+    show(page, "challenge")?;
+    page.run(
+        "const k = kraftscope; k.scene('logs'); k.act('run 300s'); k.act('crash broker-3'); k.beat(2)",
+        &[],
+    )?;
+    survives_a_reload(page)
+}
+
+fn survives_a_reload(page: &mut Page) -> Result<()> {
     let before = page.js("kraftscope.at()")?;
     page.reload()?;
+    page.wait_until("kraftscope.at().beat")?;
     let after = page.js("kraftscope.at()")?;
     ensure!(before["beat"].is_object() && before == after, "{before} became {after}");
     Ok(())
