@@ -14,7 +14,7 @@ use kraftscope_core::view::PartitionView;
 use kraftscope_tutorials::Sign;
 
 /// The part of a wide stage that each gutter takes. It is enough for a record.
-const GUTTER_SHARE: f64 = 0.056;
+const GUTTER_SHARE: f64 = 0.053;
 const MAX_LANE_WIDTH: f64 = 960.0;
 /// A single column that is wider than this gets a right margin to balance its gutter.
 const USUAL_COLUMN_WIDTH: f64 = 420.0;

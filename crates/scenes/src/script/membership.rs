@@ -209,6 +209,12 @@ impl Writer<'_> {
         let controller = Place::controller(controller);
         let tone = if self.is_stale(controller) { Paint::Bad } else { Paint::Lead };
         self.mark(controller, self.stage.count("elects", self.stage.words.node(leader.broker)), tone);
+        // That label counts the other leaders without naming them, and the Quorum scene has no partitions.
+        let elects_another =
+            |(_, note)| matches!(note, Note::LeaderElected { leader: other, .. } if other != leader.broker);
+        if self.stage.subject == Subject::Quorum && self.beat.notes().any(elects_another) {
+            self.label(leader.broker, self.stage.text("new-leader"), tone);
+        }
         self.complete_reassignment(leader.partition);
     }
 

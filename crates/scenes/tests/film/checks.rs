@@ -269,7 +269,7 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
             || (node.kind() == NodeKind::ZooKeeper
                 && texts(last).iter().any(|(text, _)| text.contains("ZooKeeper")))
             || rules::is_named(last, &name);
-        require(is_shown, || format!("{:?} lacks {node}", beat.kind))?;
+        require(is_shown, || format!("'{}' lacks {node}", stage.caption(beat).sentence()))?;
     }
     Ok(())
 }
