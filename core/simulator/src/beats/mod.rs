@@ -20,7 +20,7 @@ mod subject;
 pub use background::Tally;
 pub use countdown::{Countdown, Timeout, countdowns};
 pub use kind::Kind;
-pub use past::{before, between, latest};
+pub use past::{before, between};
 pub use search::{Progress, Search, Stretch};
 pub use subject::Subject;
 

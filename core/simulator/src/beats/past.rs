@@ -79,24 +79,3 @@ pub fn before(history: &History, subject: Subject, until: Position, workload: bo
         reach *= 4;
     }
 }
-
-/// The beat that playback shows last on its way to `cursor`. It can end shortly before the cursor. If it is a wait or
-/// idle, it can end after the cursor's time, but not after its event.
-pub fn latest(history: &History, subject: Subject, cursor: Position, workload: bool) -> Option<Beat> {
-    let last = before(history, subject, cursor, workload).pop()?;
-    // Playback does not know where the run ends, so it divides a quiet stretch differently.
-    let stretch = Stretch { until: None, workload };
-    let mut from = if last.is_lapse() { last.from } else { last.to };
-    let mut sim = state_at(history, from.event);
-    let mut step = Step::default();
-    while from < cursor {
-        let budget = cursor.event.0 - from.event.0 + 1;
-        match Search::new(sim.clone(), from.time, subject, stretch).advance(history, budget) {
-            Progress::Found(beat, _) if beat.to.event == cursor.event => return Some(*beat),
-            Progress::Found(beat, _) if from < beat.to && beat.to < cursor => from = beat.to,
-            _ => break,
-        }
-        while sim.event() < from.event && history.again(&mut sim, &mut step) {}
-    }
-    Some(last)
-}
