@@ -155,8 +155,17 @@ impl Heading<'_> {
 
     fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Option<String> {
         let is_running = self.row.copies.iter().any(|copy| copy.health != Health::Down);
-        let key = if scene.view.mode.replication() == ReplicationPlane::Isr { "hw" } else { "commit-index" };
-        (is_running && scene.shows(Sign::HighWatermark)).then(|| canvas.count(key, high_watermark(self.row)))
+        let hw = high_watermark(self.row);
+        // A new leader starts with the high watermark that it had as a follower.
+        let mut cells = self.row.shown().into_iter().flat_map(|copy| &copy.log.cells);
+        let key = match scene.view.mode.replication() {
+            ReplicationPlane::Isr if cells.any(|cell| cell.ever_committed && cell.offset >= hw) => {
+                "hw.lagging"
+            }
+            ReplicationPlane::Isr => "hw",
+            ReplicationPlane::Raft => "commit-index",
+        };
+        (is_running && scene.shows(Sign::HighWatermark)).then(|| canvas.count(key, hw))
     }
 }
 

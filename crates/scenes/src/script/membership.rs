@@ -78,11 +78,8 @@ impl Writer<'_> {
             }
             Note::BecameFollower { leader, .. } if part.kind == Some(Kind::Resign) => {
                 self.mark(self.place(node), stage.text("steps-down"), Paint::Bad);
-                if let Some(sender) = control_sender(part) {
-                    let news = match leader {
-                        Some(leader) => stage.count("leads-now", stage.words.node(leader)),
-                        None => stage.text("no-leader"),
-                    };
+                if let Some((sender, leader)) = control_sender(part).zip(leader) {
+                    let news = stage.count("leads-now", stage.words.node(leader));
                     self.order(Message::new(sender, node, Phase::Incoming, Paint::Heart, ""), news);
                 }
             }
