@@ -146,9 +146,11 @@ impl Countdown {
                 .copied()
                 .find(|it| timeouts.contains(&it.timeout) && node.is_none_or(|node| it.node == node))
         };
-        // The length of an election timeout is random.
+        // The length of an election timeout is random. A voter that changes its role on a timeout arms the timer again
+        // with no delay, and that is not the timer that it waited for.
         let drawn = |timeout| {
-            let elapsed = now.since(seen(&[timeout], Some(at)).map_or(began, |it| it.since));
+            let timer = seen(&[timeout], Some(at)).filter(|timer| timer.limit > Span::ZERO);
+            let elapsed = now.since(timer.map_or(began, |timer| timer.since));
             after(timeout, at, elapsed, elapsed)
         };
         match part.note()? {

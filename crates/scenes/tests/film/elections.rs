@@ -157,6 +157,17 @@ fn the_new_epoch_of_an_isolated_leader_is_explained() {
 }
 
 #[test]
+fn an_election_timer_that_was_waited_for_has_a_length() {
+    for seed in 1..=10 {
+        let mut history = cluster(Mode::KRaft, seed, "controllers 5; brokers 3");
+        let script = format!("isolate {}; run 24s", controller(&history));
+        let beats = story(&mut history, "quorum", &script);
+        let shortest = beats.iter().filter_map(|beat| beat.countdown).map(|timer| timer.limit.0).min();
+        assert!(shortest > Some(0), "seed {seed}");
+    }
+}
+
+#[test]
 fn a_new_metadata_record_says_what_it_is() {
     let mut history = cluster(Mode::KRaft, 1, ORDERS);
     let pictures = endings(&mut history, "crash broker-1; run 12s", Kind::Idle);
