@@ -145,7 +145,8 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     let mut inside = area.grow(-PADDING);
     let mut title = inside.cut_top(TITLE).inset(space::TIGHT, 0.0).cut_bottom(LINE);
     if area.w >= NAME_WIDTH + SIGN_WIDTH {
-        shapes.extend(sign(state, &mut drawing.canvas, &server, title.cut_left(SIGN_WIDTH).middle()));
+        let centre = title.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
+        shapes.extend(sign(state, &mut drawing.canvas, &server, centre));
     }
     let mut lines = Rect { y: inside.y, h: inside.h, ..title };
     let line = lines.cut_top(lines.h.min(TITLE));

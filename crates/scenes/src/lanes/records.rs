@@ -19,6 +19,8 @@ const USUAL_PITCH: f64 = 4.9;
 const MIN_PITCH: f64 = 3.68;
 /// A lane has narrow records from the start if it would otherwise show fewer than these.
 const USUAL_COUNT: u64 = 6;
+/// The narrowest lanes squeeze their records to show this many.
+const MIN_COUNT: u64 = 5;
 
 /// The offsets that a lane shows.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +38,7 @@ impl Window {
         let fitting = |pitch: f64| ((area.w / (pitch * em)) as u64).clamp(2, u64::from(CELLS));
         let usual = fitting(USUAL_PITCH);
         let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
-        let count = if needed > usual { fitting(MIN_PITCH) } else { usual };
+        let count = if needed > usual { fitting(MIN_PITCH).max(MIN_COUNT) } else { usual };
         let first = (end.0 + 1).saturating_sub(count).max(start.0.min(end.0));
         Window { first, count, x: area.x, pitch: area.w / count as f64 }
     }
