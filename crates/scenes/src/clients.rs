@@ -226,8 +226,10 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
             canvas.cells.iter().copied().find(|cell| cell.replica == replica && cell.offset == offset)
         });
         let Some(slot) = slot else { continue };
-        let corner = slot.area.at(1.0, 0.0);
         let side = BADGE.min(slot.area.h / 2.0);
+        // In the Log scene, a record has its age along its top edge.
+        let lift = if matches!(scene.stage.subject, Subject::Log(_)) { side / 2.0 - 1.0 } else { 0.0 };
+        let corner = slot.area.at(1.0, 0.0).by(0.0, -lift);
         let shapes = vec![
             Shape::rect(slot.area, 7.0, Paint::None).edged(Paint::Bad, 3.5),
             Shape::rect(Rect::around(corner, side, side), side / 2.0, Paint::Bad),

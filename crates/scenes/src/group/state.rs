@@ -137,10 +137,10 @@ impl<'v> Row<'v> {
             None => owner.and_then(|owner| offset_in(&owner.membership.as_ref()?.committed, partition)),
         };
         let start = view.shown().map(|copy| copy.log.start).unwrap_or_default();
-        let position =
-            owner.and_then(|owner| offset_in(&owner.positions, partition)).or(committed).unwrap_or(start);
-        // Without a reader or a committed offset, it is still open where the group will start.
-        let has_lag = scene.shows(Sign::HighWatermark) && (owner.is_some() || committed.is_some());
+        let known_position = owner.and_then(|owner| offset_in(&owner.positions, partition)).or(committed);
+        let position = known_position.unwrap_or(start);
+        // Without a position or a committed offset, it is still open where the group will start.
+        let has_lag = scene.shows(Sign::HighWatermark) && known_position.is_some();
         let lag = lanes::high_watermark(view).0.saturating_sub(committed.unwrap_or(position).0);
         let mut skipped = consumers.iter().flat_map(|consumer| scene.insight(consumer.id).skipped);
         Row {
