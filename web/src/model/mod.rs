@@ -35,6 +35,7 @@ pub mod present;
 pub mod run;
 pub mod task;
 pub mod time;
+pub mod why;
 
 pub use act::ActMsg;
 pub use activity::Activity;

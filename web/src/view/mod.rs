@@ -3,6 +3,7 @@
 
 pub mod app;
 pub mod caption;
+pub mod cards;
 #[cfg(test)]
 mod colours;
 pub mod compare;
