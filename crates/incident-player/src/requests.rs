@@ -12,7 +12,7 @@ use kraftscope_core::id::{NodeId, Offset, StepId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 /// An unanswered request is forgotten after this time, which is longer than any queue or request timeout.
 const MAX_AGE: Span = Span::secs(120);
@@ -38,8 +38,8 @@ pub(crate) struct RequestTimes {
 /// Matches each acknowledgement with the events in which its batch was appended and answered.
 #[derive(Debug, Default)]
 pub(crate) struct RequestTimer {
-    /// The recent events on brokers, any of which may have sent a response.
-    events: BTreeMap<StepId, BrokerEvent>,
+    /// The recent events on brokers in order, any of which may have sent a response.
+    events: VecDeque<BrokerEvent>,
     appends: BTreeMap<(TopicPartition, Offset), BrokerEvent>,
     times: BTreeMap<NodeId, RequestTimes>,
 }
@@ -55,7 +55,7 @@ impl RequestTimer {
         let (time, load) = (sim.now(), sim.world().machines.loads.get(&broker));
         let disk_backlog = load.map(|load| load.disk.backlog(time)).unwrap_or_default();
         let event = BrokerEvent { broker, id, time, disk_backlog };
-        self.events.insert(id, event);
+        self.events.push_back(event);
         for note in notes {
             if let Note::RecordsAppended { partition, base, .. } = *note {
                 self.appends.insert((partition, base), event);
@@ -65,7 +65,8 @@ impl RequestTimer {
 
     /// Records the notes of a producer that has received what the event `cause` sent.
     pub(crate) fn on_response<'a>(&mut self, cause: StepId, notes: impl Iterator<Item = &'a Note>) {
-        let Some(answer) = self.events.get(&cause) else { return };
+        let Ok(index) = self.events.binary_search_by_key(&cause, |event| event.id) else { return };
+        let answer = self.events[index];
         for note in notes {
             let Note::ProduceAcknowledged { partition, base, .. } = *note else { continue };
             let append = self.appends.remove(&(partition, base));
@@ -83,7 +84,9 @@ impl RequestTimer {
 
     /// The times since the last call, for each broker that has answered a request.
     pub(crate) fn take(&mut self, now: Time) -> BTreeMap<NodeId, RequestTimes> {
-        self.events.retain(|_, event| now.since(event.time) < MAX_AGE);
+        while self.events.front().is_some_and(|event| now.since(event.time) >= MAX_AGE) {
+            self.events.pop_front();
+        }
         self.appends.retain(|_, event| now.since(event.time) < MAX_AGE);
         std::mem::take(&mut self.times)
     }

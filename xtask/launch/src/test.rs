@@ -149,7 +149,7 @@ impl<'a> Options<'a> {
         }
         let (budget, args): (u64, &[&str]) = match self.suite {
             Suite::Dist => return jobs,
-            Suite::All if self.full => (1500, &["test", "--release", self.filter]),
+            Suite::All if self.full => (1500, &["test", "--release", "--after-dist", self.filter]),
             Suite::All if self.filter.is_empty() => (480, &["test", "--sample"]),
             _ => (self.seconds(960, 1800), &["test", self.filter]),
         };

@@ -149,6 +149,6 @@ const AREAS: &[(&str, &[Case])] = &[
 /// repeat a check on every screen, or repeat a feature in the single file, which is slow to open.
 const SWEEPS: [(&str, usize); 3] = [("scorm::", 1), ("the single file", 2), ("axe finds", 3)];
 
-/// The areas that also run on `dist/`. They cover what the release build or its packaging could break: loading, the
+/// The areas that run on `dist/` when it is built. They cover what the release build or its packaging could break: loading, the
 /// simulator's results, the search worker, the service worker, the SCORM package and the articles.
 const DIST_AREAS: [&str; 6] = ["smoke", "script_api", "search", "offline", "scorm", "articles"];

@@ -42,13 +42,18 @@ struct Runner {
 
 /// Runs every case whose `area::name` contains a `|`-separated part of the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
 /// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
-/// runs only the first [`SAMPLED_CASES`] of each area. `--release` builds the page as `dist` does.
+/// runs only the first [`SAMPLED_CASES`] of each area. `--release` builds the page as `dist` does, and `--after-dist` leaves
+/// out the cases that `--dist` has run on that build.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let (strict, dist, is_sample) = (args.flag("--strict"), args.flag("--dist"), args.flag("--sample"));
     let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
+    let is_after_dist = args.flag("--after-dist");
     let filter = args.word().unwrap_or_default();
     args.finish()?;
-    let (in_chromium, elsewhere) = select(&filter, dist);
+    let (mut in_chromium, elsewhere) = select(&filter, dist);
+    if is_after_dist && filter.is_empty() {
+        in_chromium.retain(|(name, _)| !DIST_AREAS.iter().any(|area| name.split("::").next() == Some(area)));
+    }
     let in_chromium = if is_sample { first_of_each_area(in_chromium) } else { in_chromium };
     ensure!(!in_chromium.is_empty() || !elsewhere.is_empty(), "no browser test has `{filter}` in its name");
     let stage = if dist { Stage::of_dist()? } else { Stage::new(profile)? };
