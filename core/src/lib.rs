@@ -35,9 +35,10 @@
 #![no_std]
 
 pub use kraftscope_protocol::{
-    alarms, client, config, digest, directories, epochs, gaps, group, id, kraft, log, log_config, metadata,
-    mode, node, note, process, quorum, raft, rare, record, release, replication, rng, rule, segments,
-    sequence, short, sizes, sort, switches, time, transaction, voters, wire, zk_controller, znode, zookeeper,
+    alarms, client, config, decision, digest, directories, epochs, gaps, group, id, kraft, log, log_config,
+    metadata, mode, node, note, process, quorum, raft, rare, record, release, replication, rng, rule,
+    segments, sequence, short, sizes, sort, switches, time, transaction, voters, wire, zk_controller, znode,
+    zookeeper,
 };
 pub use kraftscope_simulator::world::net;
 pub use kraftscope_simulator::{

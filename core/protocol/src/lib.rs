@@ -33,6 +33,8 @@
 //! The messages behind [`node::RequestHandle`] are in a second table, which frees those that nothing owns. A
 //! [`rule::Rule`] is interned like a text.
 //!
+//! [`decision::collect`] keeps its reports in a thread-local variable until it returns.
+//!
 //! # Layers
 //!
 //! Each folder is a layer, and may use only the layers declared before it in this file: first basic values, settings
@@ -52,6 +54,8 @@ mod settings;
 mod stored;
 
 mod contract;
+
+pub mod decision;
 
 pub mod kraft;
 

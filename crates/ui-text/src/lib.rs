@@ -18,6 +18,7 @@
 
 pub mod actions;
 pub mod caption;
+pub mod decision;
 pub mod goal;
 pub mod keys;
 pub mod sentence;

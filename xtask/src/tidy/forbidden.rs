@@ -52,10 +52,13 @@ fn only_plain_collections(source: &Source, findings: &mut Findings) {
     }
 }
 
-/// `std::sync` is allowed, because a lock protects the shared table of long names.
+/// `std::sync` is allowed, because a lock protects the shared table of long names. Only the collector of decisions may
+/// be thread-local, because no node reads it.
 fn no_std(source: &Source, findings: &mut Findings) {
+    let is_collector = source.path == "core/protocol/src/decision/collector.rs";
+    let allowed = if is_collector { "::thread_local!" } else { "::sync::" };
     for (number, line) in source.product_lines() {
-        let forbidden = |rest: &str| rest.starts_with("::") && !rest.starts_with("::sync::");
+        let forbidden = |rest: &str| rest.starts_with("::") && !rest.starts_with(allowed);
         if words(line, "std").any(|at| forbidden(&line[at + 3..])) {
             findings.add(
                 &source.path,
@@ -92,6 +95,13 @@ mod tests {
     fn the_core_uses_no_std_and_no_hash_map_outside_its_tests() {
         let text = "use std::fmt;\nlet a: HashMap<u8, u8>;\n#[cfg(test)]\nmod tests { use std::fmt; }\n";
         assert_eq!(found(check, "core/protocol/src/a.rs", text).len(), 2);
+    }
+
+    #[test]
+    fn only_the_collector_of_decisions_is_thread_local() {
+        let text = "std::thread_local! {}\n";
+        assert_eq!(found(check, "core/protocol/src/a.rs", text).len(), 1);
+        assert!(found(check, "core/protocol/src/decision/collector.rs", text).is_empty());
     }
 
     #[test]

@@ -5,9 +5,11 @@
 
 use super::Quorum;
 use super::role::Role;
+use crate::decision::report;
 use crate::id::{Correlation, NodeId};
 use crate::node::{Out, Timer};
 use crate::note::{Note, ResignReason};
+use crate::quorum::majority;
 use crate::time::{Span, Time};
 use crate::wire::{BeginQuorumEpochRequest, EndQuorumEpochRequest, ErrorCode, Message, QuorumResponse};
 
@@ -122,6 +124,15 @@ impl Quorum {
     /// Steps down because a majority of voters has not fetched in time (KIP-595, check quorum).
     pub(super) fn on_check_quorum_timeout(&mut self, out: &mut Out) {
         if let Role::Leader(leader) = &self.role {
+            report!(begin(Procedure::CheckQuorum, None));
+            report!(failed(
+                Question::MajorityReachable,
+                &[
+                    Reachable.is(leader.fetched_voters().len() + u32::from(leader.is_voter())),
+                    Majority.is(majority(self.voters().len()))
+                ]
+            ));
+            report!(finish(Conclusion::Resigned));
             self.become_resigned(leader.successors(), ResignReason::CheckQuorum, out);
         }
     }

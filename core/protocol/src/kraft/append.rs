@@ -76,7 +76,7 @@ impl Quorum {
     pub(super) fn after_append(&mut self, now: Time, out: &mut Out) {
         let end = self.disk.log.end();
         let Role::Leader(leader) = &mut self.role else { return };
-        let moved = leader.update_local_end(end, self.hw);
+        let moved = leader.update_local_end(end, self.hw, self.log_hw);
         if let Some(hw) = moved {
             self.advance_leader_high_watermark(hw, out);
         }

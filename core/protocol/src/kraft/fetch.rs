@@ -13,6 +13,7 @@ use super::Quorum;
 use super::leader::ParkedFetch;
 use super::role::Role;
 use super::snapshot::Validity;
+use crate::decision::report;
 use crate::epochs::EpochEnd;
 use crate::id::{Correlation, LeaderEpoch, NodeId, Offset, ReplicaKey, SnapshotId};
 use crate::node::{Out, Timer};
@@ -37,6 +38,12 @@ impl Quorum {
     ) {
         let error = self.fetch_error(request);
         if !error.is_none() {
+            // Repeating the checks keeps reporting out of the path of valid fetches.
+            report!(
+                begin(Procedure::QuorumRequest, None)
+                    .subject(Some(from))
+                    .refuse(Conclusion::RequestRefused, self.fetch_error(request))
+            );
             self.note_refusal(from, error, out);
             let response = self.empty_fetch_response(error, None);
             return out.respond(from, correlation, Message::MetadataFetchResponse(response));
@@ -44,7 +51,9 @@ impl Quorum {
         let (replica, fetch_offset) = (from, request.fetch_offset);
         match self.validate_fetch(request) {
             Validity::Valid => {}
-            Validity::Diverging(EpochEnd { epoch, end }) => {
+            Validity::Diverging(mine @ EpochEnd { epoch, end }) => {
+                report!(begin(Procedure::QuorumRequest, None).subject(Some(from)));
+                report!(finish_divergence(request.last_fetched_epoch, fetch_offset, mine));
                 out.note(Note::MetadataLogDiverged { replica, fetch_offset, epoch, end });
                 let data = Fetched::Diverging(EpochEnd { epoch, end });
                 let response = self.fetch_response(self.hw, data);
@@ -83,12 +92,22 @@ impl Quorum {
     /// The error, if any, for a leader-only request from a sender in `epoch`.
     pub(super) fn leader_only_error(&self, epoch: LeaderEpoch) -> ErrorCode {
         if epoch < self.epoch() {
+            report!(failed(
+                Question::EpochCurrent,
+                &[Epoch.is(epoch).in_field("CurrentLeaderEpoch"), Epoch.is(self.epoch())]
+            ));
             ErrorCode::FencedLeaderEpoch
         } else if epoch > self.epoch() {
+            report!(failed(
+                Question::EpochKnown,
+                &[Epoch.is(epoch).in_field("CurrentLeaderEpoch"), Epoch.is(self.epoch())]
+            ));
             ErrorCode::UnknownLeaderEpoch
         } else if !self.is_leader() {
+            report!(failed(Question::Leads, &[]));
             ErrorCode::NotLeaderOrFollower
         } else if self.shutting_down {
+            report!(failed(Question::LeaderStays, &[]));
             ErrorCode::BrokerNotAvailable
         } else {
             ErrorCode::None
@@ -107,7 +126,7 @@ impl Quorum {
     /// Records progress and liveness for a replica whose log matches the leader's and ends at `offset`.
     fn count_valid_fetch(&mut self, now: Time, position: u32, offset: Offset, out: &mut Out) {
         let Role::Leader(leader) = &mut self.role else { return };
-        let moved = leader.update_replica(position, now, offset, self.hw);
+        let moved = leader.update_replica(position, now, offset, self.hw, self.log_hw);
         self.count_towards_quorum(position, now, out);
         if let Some(hw) = moved {
             self.advance_leader_high_watermark(hw, out);

@@ -9,6 +9,7 @@
 
 use super::Quorum;
 use super::role::Role;
+use crate::decision::{check, inputs, report, shared_end};
 use crate::epochs::EpochEnd;
 use crate::id::{LeaderEpoch, Offset};
 use crate::node::{Out, Timer};
@@ -82,14 +83,18 @@ impl Quorum {
     /// Truncates the log where it diverges from the leader's. The next fetch continues from there.
     fn truncate_to_divergence(&mut self, at: EpochEnd, out: &mut Out) -> bool {
         let end = self.disk.log.end();
-        let mut to = if at.epoch == LeaderEpoch(0) {
-            at.end.min(end)
-        } else {
-            let mine = self.disk.end_offset_for_epoch(at.epoch);
-            if mine.epoch == at.epoch { mine.end.min(at.end) } else { mine.end }
-        };
-        if to < self.log_hw || self.hw.is_some_and(|hw| at.end < hw) {
+        report!(begin(Procedure::QuorumTruncation, None).subject(self.leader()).inputs(inputs::truncation(
+            Some(at),
+            self.disk.epochs.entries(),
+            end,
+            self.log_hw
+        )));
+        let mine = (at.epoch != LeaderEpoch(0)).then(|| self.disk.end_offset_for_epoch(at.epoch));
+        let mut to = shared_end(mine, at, end);
+        let loses_committed = to < self.log_hw || self.hw.is_some_and(|hw| at.end < hw);
+        if !check!(KeepsCommitted, !loses_committed, EpochEnd.is(to), HighWatermark.is(self.log_hw)) {
             if self.settings.features.metadata_truncation_guard {
+                report!(result(end.into()).finish(Conclusion::Halted));
                 self.halt(HaltReason::TruncationBelowHw, to, out);
                 return false;
             }
@@ -97,6 +102,7 @@ impl Quorum {
             to = to.max(self.disk.log.start());
             (self.hw, self.log_hw) = (self.hw.map(|hw| hw.min(to)), self.log_hw.min(to));
         }
+        report!(finish_truncation(end, to));
         self.disk.epochs.truncate_from_end(to);
         if self.disk.log.truncate_to(to) {
             out.note(Note::MetadataLogTruncated { from: end, to, epoch: self.epoch() });
@@ -111,10 +117,16 @@ impl Quorum {
         if self.shutting_down || self.is_observer() {
             return;
         }
-        if succeeds_after.is_none() {
+        report!(begin(Procedure::Timeout, None).subject(Some(leader)));
+        if check!(LeaderStays, succeeds_after.is_none()) {
             let timeout = self.settings.controller_quorum_fetch_timeout;
+            report!(failed(
+                Question::LeaderHeard,
+                &[Setting("controller.quorum.fetch.timeout.ms").is(timeout)]
+            ));
             out.note(Note::FetchTimedOut { epoch: self.epoch(), leader, timeout });
         }
+        report!(finish(Conclusion::ElectionStarted));
         self.start_election(1, now, out);
     }
 }

@@ -10,6 +10,7 @@
 //! replaced and it fetches with the new directory id.
 
 use super::reconfig::VoterChange;
+use crate::decision::{Origin, Procedure, Question, Reporter, is_reporting};
 use crate::id::{Correlation, NodeId, NodeList, Offset, ReplicaKey};
 use crate::quorum::{majority, offset_of_majority};
 use crate::record::MetadataRecord;
@@ -261,11 +262,16 @@ impl LeaderState {
     ///
     /// # Panics
     /// If the log end offset decreases: a leader's log only grows.
-    pub(super) fn update_local_end(&mut self, end: Offset, hw: Option<Offset>) -> Option<Offset> {
+    pub(super) fn update_local_end(
+        &mut self,
+        end: Offset,
+        hw: Option<Offset>,
+        committed: Offset,
+    ) -> Option<Offset> {
         let mine = &mut self.replicas[self.me as usize];
         assert!(mine.end.is_none_or(|old| old <= end), "leader's log end moved from {:?} to {end}", mine.end);
         mine.end = Some(end);
-        self.new_high_watermark(hw)
+        self.new_high_watermark(hw, committed)
     }
 
     /// Sets a replica's log end offset from a valid fetch at `offset`. Returns the new high watermark if it advances.
@@ -275,10 +281,11 @@ impl LeaderState {
         now: Time,
         offset: Offset,
         hw: Option<Offset>,
+        committed: Offset,
     ) -> Option<Offset> {
         let moved = self.record_fetch(position, now, offset);
         if moved && position < self.voters && hw.is_none_or(|hw| offset > hw) {
-            return self.new_high_watermark(hw);
+            return self.new_high_watermark(hw, committed);
         }
         None
     }
@@ -300,7 +307,8 @@ impl LeaderState {
     }
 
     /// The offset that a majority of voters has reached, if the high watermark may move there.
-    fn new_high_watermark(&self, hw: Option<Offset>) -> Option<Offset> {
+    /// `committed` is only reported, in place of the high watermark that a new leader lacks.
+    pub(super) fn new_high_watermark(&self, hw: Option<Offset>, committed: Offset) -> Option<Offset> {
         let mut ends = [None; crate::id::NODE_LIST_CAPACITY as usize + 1];
         for (end, replica) in ends.iter_mut().zip(self.voters()) {
             *end = replica.end;
@@ -310,9 +318,33 @@ impl LeaderState {
             ends[counted] = self.replicas[self.me as usize].end;
             counted += 1;
         }
-        let candidate = offset_of_majority(&mut ends[..counted], self.voters)?;
-        let moves = candidate > self.epoch_start && hw.is_none_or(|hw| candidate > hw);
-        moves.then_some(candidate)
+        let candidate = offset_of_majority(&mut ends[..counted], self.voters);
+        let is_own_epoch = candidate > Some(self.epoch_start);
+        let new_hw = if is_own_epoch && candidate > hw { candidate } else { None };
+        if is_reporting() {
+            let leo = self.replicas[self.me as usize].end.unwrap_or_default();
+            self.report_majority(leo, candidate, is_own_epoch).finish_commit(
+                hw.unwrap_or(committed),
+                new_hw,
+                leo,
+            );
+        }
+        new_hw
+    }
+
+    #[cold]
+    fn report_majority(&self, leo: Offset, candidate: Option<Offset>, is_own_epoch: bool) -> Reporter {
+        let report = Reporter.begin(Procedure::Commit, None);
+        if self.is_voter() || self.counts_itself {
+            report.term(Question::OwnEnd, Origin::LogEnd.is(leo), leo);
+        }
+        for (position, voter) in (0..).zip(self.voters()) {
+            if position != self.me {
+                report.term(Question::FollowerEnd, Origin::FetchOffset.is(voter.end).of(voter.key.id), leo);
+            }
+        }
+        let operands = [Origin::MajorityOffset.is(candidate), Origin::EpochStart.is(self.epoch_start)];
+        report.chosen(candidate).check(Question::OwnEpochReplicated, None, Some(is_own_epoch), &operands)
     }
 
     /// The other voters by descending log end offset. Unknown offsets come last, and ties are ordered by key.

@@ -371,6 +371,14 @@ impl Quorum {
         self.send_due_requests(out);
     }
 
+    /// Reports a candidate's tally or a leader's commit as of now.
+    pub(crate) fn review(&self) {
+        self.count_votes();
+        if let Some(leader) = self.role.as_leader() {
+            leader.new_high_watermark(self.hw, self.log_hw);
+        }
+    }
+
     /// Halts the replica permanently.
     pub(crate) fn halt(&mut self, reason: HaltReason, offset: Offset, out: &mut Out) {
         self.halted = Some(reason);

@@ -169,12 +169,15 @@ impl Quorum {
 
     /// Advances from prospective to candidate, or from candidate to leader, once a majority has granted its vote.
     pub(super) fn maybe_win(&mut self, now: Time, out: &mut Out) -> bool {
+        if self.count_votes() != Some(Tally::Won) {
+            return false;
+        }
         match self.role {
-            Role::Prospective { retries, ballots } if ballots.tally(self.voters()) == Tally::Won => {
+            Role::Prospective { retries, .. } => {
                 self.become_candidate(retries, now, out);
                 true
             }
-            Role::Candidate { ballots, .. } if ballots.tally(self.voters()) == Tally::Won => {
+            Role::Candidate { ballots, .. } => {
                 self.become_leader(ballots.granted, now, out);
                 true
             }

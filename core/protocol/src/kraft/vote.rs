@@ -9,6 +9,7 @@
 use super::Quorum;
 use super::role::Role;
 use super::transition::ElectionTimer;
+use crate::decision::{LogPosition, check, inputs, is_up_to_date, report};
 use crate::id::{Correlation, LeaderEpoch, NodeId, ReplicaKey};
 use crate::node::{Out, Timer};
 use crate::note::{Note, VoteRefusal};
@@ -17,6 +18,7 @@ use crate::rule::{Point, Value};
 use crate::switches::CandidateBackoff;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, Message, VoteRequest, VoteResponse};
+use alloc::vec::Vec;
 
 impl Quorum {
     pub(super) fn on_vote_request(
@@ -26,10 +28,16 @@ impl Quorum {
         request: &VoteRequest,
         out: &mut Out,
     ) {
+        report!(
+            begin(if request.pre_vote { Procedure::PreVote } else { Procedure::Vote }, None)
+                .subject(Some(request.replica.id))
+                .inputs(self.vote_inputs(request, self.voted()))
+        );
         let (error, refusal) = match self.decide_vote(request, out) {
             Ok(()) => (ErrorCode::None, None),
             Err((error, refusal)) => (error, Some(refusal)),
         };
+        report!(finish_vote(refusal.is_none()));
         let (candidate, pre_vote) = (request.replica.id, request.pre_vote);
         let epoch = request.replica_epoch;
         out.note(match refusal {
@@ -48,6 +56,7 @@ impl Quorum {
     /// The checks are in Kafka's order: the epoch is adopted before the voter key is checked.
     fn decide_vote(&mut self, request: &VoteRequest, out: &mut Out) -> Result<(), (ErrorCode, VoteRefusal)> {
         if request.pre_vote && !self.settings.features.pre_vote {
+            report!(failed(Question::ValidRequest, &[]));
             return Err((ErrorCode::UnsupportedVersion, VoteRefusal::Invalid));
         }
         let last_epoch = request.last_offset_epoch.unwrap_or_default();
@@ -56,17 +65,23 @@ impl Quorum {
         } else {
             last_epoch >= request.replica_epoch
         };
-        if impossible {
+        if !check!(ValidRequest, !impossible) {
             return Err((ErrorCode::InvalidRequest, VoteRefusal::Invalid));
         }
-        if request.replica_epoch < self.epoch() {
+        let epoch = request.replica_epoch;
+        if !check!(
+            EpochCurrent,
+            epoch >= self.epoch(),
+            Epoch.is(epoch).in_field("ReplicaEpoch"),
+            Epoch.is(self.epoch())
+        ) {
             return Err((ErrorCode::FencedLeaderEpoch, VoteRefusal::OldEpoch));
         }
         if request.replica_epoch > self.epoch() {
             let timer = self.election_timer_of_unattached();
             self.become_unattached(request.replica_epoch, timer, out);
         }
-        if request.voter != self.me {
+        if !check!(RightVoter, request.voter == self.me) {
             return Err((ErrorCode::InvalidVoterKey, VoteRefusal::Invalid));
         }
         self.can_grant(request, out).map_err(|refusal| (ErrorCode::None, refusal))?;
@@ -78,22 +93,30 @@ impl Quorum {
 
     /// Whether this role grants that vote (`canGrantVote` of each state).
     fn can_grant(&self, request: &VoteRequest, out: &mut Out) -> Result<(), VoteRefusal> {
-        let trusts_any_leader = !self.settings.features.pre_vote_until_fetched;
-        match &self.role {
-            Role::Leader(_) => Err(VoteRefusal::IsLeader),
-            Role::Follower { has_fetched_from_leader, .. }
-                if request.pre_vote && (*has_fetched_from_leader || trusts_any_leader) =>
-            {
-                Err(VoteRefusal::LeaderAlive)
-            }
-            _ if request.pre_vote => self.judge_candidate(request, None, out),
-            Role::Follower { .. } => Err(VoteRefusal::LeaderKnown),
-            Role::Candidate { .. } | Role::Resigned { .. } => Err(VoteRefusal::OwnCandidacy),
-            Role::Unattached {} | Role::Prospective { .. } => match (self.voted(), self.leader()) {
-                (None, Some(_)) => Err(VoteRefusal::LeaderKnown),
-                (voted, _) => self.judge_candidate(request, voted, out),
-            },
+        if !check!(NotLeading, !self.is_leader()) {
+            return Err(VoteRefusal::IsLeader);
         }
+        if request.pre_vote {
+            let trusts_leader = match self.role {
+                Role::Follower { has_fetched_from_leader, .. } => {
+                    has_fetched_from_leader || !self.settings.features.pre_vote_until_fetched
+                }
+                _ => false,
+            };
+            if !check!(LeaderSilent, !trusts_leader, Leader.is(self.leader())) {
+                return Err(VoteRefusal::LeaderAlive);
+            }
+            return self.judge_candidate(request, None, out);
+        }
+        if !check!(NotCampaigning, !matches!(self.role, Role::Candidate { .. } | Role::Resigned { .. })) {
+            return Err(VoteRefusal::OwnCandidacy);
+        }
+        let follows = matches!(self.role, Role::Follower { .. });
+        let knows_leader = follows || (self.voted().is_none() && self.leader().is_some());
+        if !check!(EpochLeaderless, !knows_leader, Leader.is(self.leader())) {
+            return Err(VoteRefusal::LeaderKnown);
+        }
+        self.judge_candidate(request, self.voted(), out)
     }
 
     /// A voter keeps to the vote that it has cast. Otherwise it votes for a candidate whose log is at least as up to
@@ -104,21 +127,46 @@ impl Quorum {
         voted: Option<ReplicaKey>,
         out: &mut Out,
     ) -> Result<(), VoteRefusal> {
-        let mine = (self.disk.last_epoch().unwrap_or_default(), self.disk.log.end());
-        let theirs = (request.last_offset_epoch.unwrap_or_default(), request.last_offset);
-        let verdict = match voted {
-            Some(voted) if voted == request.replica => Ok(()),
-            Some(_) => Err(VoteRefusal::VotedForOther),
-            None if theirs >= mine => Ok(()),
-            None => Err(VoteRefusal::LogBehind),
+        report!(inputs(self.vote_inputs(request, voted)));
+        let is_available = request.pre_vote
+            || check!(
+                VoteAvailable,
+                voted.is_none_or(|voted| voted == request.replica),
+                Vote.is(voted.map(|voted| voted.id))
+            );
+        let verdict = if !is_available {
+            Err(VoteRefusal::VotedForOther)
+        } else if voted.is_some() || is_up_to_date(candidate_position(request), self.log_position()) {
+            Ok(())
+        } else {
+            Err(VoteRefusal::LogBehind)
         };
         let Some(rule) = self.settings.rule_for(Point::Vote) else { return verdict };
-        let inputs = alloc::vec![
-            Value::object(&[request.replica.id.into(), theirs.0.into(), theirs.1.into()]),
-            Value::object(&[self.me.id.into(), mine.0.into(), mine.1.into()]),
-            voted.map_or(Value::Null, |voted| voted.id.into()),
-        ];
-        if rule.decide(inputs, &mut out.rule_calls) { Ok(()) } else { verdict.and(Err(VoteRefusal::ByRule)) }
+        let granted = rule.decide(self.vote_inputs(request, voted), &mut out.rule_calls);
+        report!(by_student(granted));
+        if granted { Ok(()) } else { verdict.and(Err(VoteRefusal::ByRule)) }
+    }
+
+    fn vote_inputs(&self, request: &VoteRequest, voted: Option<ReplicaKey>) -> Vec<Value> {
+        inputs::vote(candidate_position(request), self.log_position(), voted.map(|voted| voted.id))
+    }
+
+    fn log_position(&self) -> LogPosition {
+        LogPosition {
+            node: self.me.id,
+            last_epoch: self.disk.last_epoch().unwrap_or_default(),
+            end: self.disk.log.end(),
+        }
+    }
+
+    /// The state of the election that this replica is running in.
+    pub(super) fn count_votes(&self) -> Option<Tally> {
+        let ballots = self.role.ballots()?;
+        let tally = ballots.tally(self.voters());
+        let pre_vote = matches!(self.role, Role::Prospective { .. });
+        report!(begin(Procedure::Election, None).subject(Some(self.me.id)));
+        report!(finish_tally(self.voters().ids(), ballots.granted, ballots.refused, tally, pre_vote));
+        Some(tally)
     }
 
     pub(super) fn on_vote_response(
@@ -175,23 +223,32 @@ impl Quorum {
             Role::Leader(_) | Role::Follower { .. } => {}
             _ if self.shutting_down => {}
             Role::Unattached {} => {
-                out.note(Note::ElectionTimedOut { epoch });
+                self.note_election_timeout(out);
                 self.start_election(1, now, out);
             }
             Role::Prospective { .. } => {
-                out.note(Note::ElectionTimedOut { epoch });
+                self.note_election_timeout(out);
                 self.leave_prospective(ElectionTimer::Expired, out);
             }
             Role::Candidate { backing_off: true, timed_out, .. } => *timed_out = true,
             Role::Candidate { timed_out, .. } => {
                 *timed_out = true;
-                out.note(Note::ElectionTimedOut { epoch });
+                self.note_election_timeout(out);
                 self.on_candidate_timeout(now, out);
             }
             Role::Resigned { .. } if self.votes && self.settings.features.resigned_becomes_candidate => {
                 self.become_candidate(1, now, out);
             }
             Role::Resigned { .. } => self.become_unattached(epoch.next(), ElectionTimer::Expired, out),
+        }
+    }
+
+    fn note_election_timeout(&self, out: &mut Out) {
+        out.note(Note::ElectionTimedOut { epoch: self.epoch() });
+        report!(begin(Procedure::Timeout, None));
+        match self.role.ballots() {
+            Some(ballots) => report!(abandon_election(self.voters().ids(), ballots.granted, ballots.refused)),
+            None => report!(failed(Question::LeaderHeard, &[]).finish(Conclusion::ElectionStarted)),
         }
     }
 
@@ -263,5 +320,13 @@ impl Quorum {
             return if payload_counts { None } else { Some(error) };
         }
         if error.is_none() { None } else { Some(error) }
+    }
+}
+
+fn candidate_position(request: &VoteRequest) -> LogPosition {
+    LogPosition {
+        node: request.replica.id,
+        last_epoch: request.last_offset_epoch.unwrap_or_default(),
+        end: request.last_offset,
     }
 }

@@ -10,6 +10,7 @@
 //! Left out: request versions below 3.
 
 use crate::config::Settings;
+use crate::decision::{Procedure, check, report};
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, PartitionEpoch};
 use crate::metadata::decision::Decision;
 use crate::metadata::fencing::{BrokerTransition, builder};
@@ -31,9 +32,14 @@ pub fn alter_partitions(
     let mut answers = Vec::with_capacity(request.partitions.len());
     for proposal in &request.partitions {
         let partition = proposal.partition;
+        report!(begin(Procedure::AlterPartition, Some(partition)).subject(Some(broker)));
         answers.push(match validate(image, &settings.features, broker, proposal) {
-            Ok(registration) => accept(image, settings, proposal, &registration, decision),
+            Ok(registration) => {
+                report!(finish(Conclusion::IsrAccepted));
+                accept(image, settings, proposal, &registration, decision)
+            }
             Err(error) => {
+                report!(refuse(Conclusion::IsrRefused, error));
                 decision.note(Note::AlterPartitionRefused { partition, broker, error });
                 refusal(proposal, error)
             }
@@ -101,25 +107,60 @@ fn validate(
         *image.partitions.get(&proposal.partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
     let ahead = proposal.leader_epoch > registration.leader_epoch
         || proposal.partition_epoch > registration.partition_epoch;
-    if ahead && features.not_controller_when_behind {
+    if features.not_controller_when_behind && !check!(EpochKnown, !ahead) {
         return Err(ErrorCode::NotController);
     }
-    if proposal.leader_epoch != registration.leader_epoch {
+    if !has_leader_epoch(proposal, registration.leader_epoch) {
         return Err(ErrorCode::FencedLeaderEpoch);
     }
-    if registration.leader != Some(sender) {
+    if !check!(SenderLeads, registration.leader == Some(sender), Leader.is(registration.leader)) {
         return Err(ErrorCode::InvalidRequest);
     }
-    if proposal.partition_epoch != registration.partition_epoch {
+    if !has_partition_epoch(proposal, registration.partition_epoch) {
         return Err(ErrorCode::InvalidUpdateVersion);
     }
-    if !is_valid_isr(&registration, sender, proposal) || !is_valid_recovery(&registration, proposal) {
+    let is_valid =
+        is_valid_isr(&registration, sender, proposal) && is_valid_recovery(&registration, proposal);
+    if !check!(ValidRequest, is_valid) {
         return Err(ErrorCode::InvalidRequest);
     }
-    if !proposal.new_isr.iter().all(|&(id, epoch)| may_join(image, features, id, epoch)) {
+    if !proposal
+        .new_isr
+        .iter()
+        .all(|&(id, epoch)| check!(EligibleMember(id), may_join(image, features, id, epoch)))
+    {
         return Err(ErrorCode::IneligibleReplica);
     }
     Ok(registration)
+}
+
+pub(crate) fn has_leader_epoch(proposal: &IsrProposal, current: LeaderEpoch) -> bool {
+    check!(
+        SameLeaderEpoch,
+        proposal.leader_epoch == current,
+        Epoch.is(proposal.leader_epoch).in_field("LeaderEpoch"),
+        Epoch.is(current)
+    )
+}
+
+pub(crate) fn has_partition_epoch(proposal: &IsrProposal, current: PartitionEpoch) -> bool {
+    check!(
+        SameVersion,
+        proposal.partition_epoch == current,
+        PartitionEpoch.is(proposal.partition_epoch.0).in_field("PartitionEpoch"),
+        PartitionEpoch.is(current.0)
+    )
+}
+
+/// Reports each proposal of a request that is rejected as a whole.
+pub(crate) fn report_refusal(procedure: Procedure, request: &AlterPartitionRequest, error: ErrorCode) {
+    for proposal in &request.partitions {
+        report!(
+            begin(procedure, Some(proposal.partition))
+                .subject(Some(request.broker))
+                .refuse_broker(Conclusion::IsrRefused, error)
+        );
+    }
 }
 
 /// Whether the broker is unfenced, not shutting down (KIP-841), and has the broker epoch that the leader sent

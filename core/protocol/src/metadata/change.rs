@@ -11,8 +11,9 @@
 //! differs only if an ISR outlives its leader; the last known leader -1 (none), which Kafka writes when it bumps the
 //! leader epoch of a partition that has had no leader since its ELR was cleared.
 
+use crate::decision::{check, inputs, meets_min_isr, report};
 use crate::directories::{Directories, DiskNumber};
-use crate::id::{NodeId, NodeList};
+use crate::id::{NodeId, NodeList, TopicPartition};
 use crate::metadata::reassignment::{Completed, Reassignment};
 use crate::note::LeaderChoice;
 use crate::record::{LeaderRecoveryState, PartitionChange, PartitionRegistration};
@@ -61,6 +62,8 @@ pub struct PartitionChangeBuilder<'a> {
     pub use_last_known_leader: bool,
     /// A student's rule that decides which replicas may replace the leader.
     pub(super) rule: Option<Rule>,
+    /// The partition that reported decisions name.
+    pub(super) partition: Option<TopicPartition>,
     /// Replicas whose log directory is set by this change, and their directories.
     moved: (NodeList, Directories),
     target_elr: NodeList,
@@ -106,6 +109,7 @@ impl<'a> PartitionChangeBuilder<'a> {
             unclean_shutdown: NodeList::EMPTY,
             use_last_known_leader: true,
             rule: None,
+            partition: None,
             moved: (NodeList::EMPTY, Directories::default()),
             target_elr: registration.elr,
             target_last_known_elr: registration.last_known_elr,
@@ -127,7 +131,14 @@ impl<'a> PartitionChangeBuilder<'a> {
         self.maybe_complete_reassignment();
         self.populate_elr();
         let mut change = PartitionChange::default();
+        report!(begin(Procedure::Leader, self.partition).subject(None));
         let choice = self.elect_into(&mut change, calls);
+        report!(finish(match (choice, change.leader) {
+            (Some(choice), _) => choice.into(),
+            (None, Some(_)) => Conclusion::LeaderLost,
+            (None, None) if self.registration.leader.is_some() => Conclusion::LeaderKept,
+            (None, None) => Conclusion::NoLeader,
+        }));
         self.bump_for_dropped_replicas(&mut change);
         self.write_elr(&mut change);
         // An unclean election has already set the ISR. The ISR may become empty only with ELR, which tracks the other
@@ -167,7 +178,7 @@ impl<'a> PartitionChangeBuilder<'a> {
         if !self.features.elr {
             return;
         }
-        if self.target_isr.len() >= self.min_isr {
+        if meets_min_isr(self.target_isr, self.min_isr) {
             (self.target_elr, self.target_last_known_elr) = (NodeList::EMPTY, NodeList::EMPTY);
             return;
         }
@@ -189,6 +200,9 @@ impl<'a> PartitionChangeBuilder<'a> {
         calls: &mut Vec<RuleCall>,
     ) -> Option<LeaderChoice> {
         let Elected { leader, choice } = self.elect(calls);
+        if let Some(leader) = leader {
+            report!(subject(Some(leader)).inputs(self.rule_inputs(leader)));
+        }
         if leader == self.registration.leader {
             return None;
         }
@@ -228,8 +242,16 @@ impl<'a> PartitionChangeBuilder<'a> {
         if let Some(last_known) = self.last_known_leader() {
             return elected(last_known, LeaderChoice::LastKnown);
         }
-        if self.election == Election::Unclean
-            && let Some(anybody) = self.target_replicas.iter().find(|&id| self.acceptable.contains(id))
+        let unclean = self.election == Election::Unclean;
+        let is_available = |&id: &NodeId| {
+            check!(
+                Available(id),
+                self.acceptable.contains(id),
+                Liveness.is(self.acceptable.contains(id)).of(id)
+            )
+        };
+        if check!(UncleanAllowed, unclean, Setting("unclean.leader.election.enable").is(unclean))
+            && let Some(anybody) = self.target_replicas.iter().find(is_available)
         {
             return elected(anybody, LeaderChoice::Unclean);
         }
@@ -239,17 +261,28 @@ impl<'a> PartitionChangeBuilder<'a> {
     /// Whether the replica may replace the leader, by Kafka's rule or a student's.
     fn may_lead(&self, replica: NodeId, calls: &mut Vec<RuleCall>) -> bool {
         let Some(rule) = self.rule else { return self.is_valid(replica) };
-        let [alive, in_isr, in_elr] =
-            [self.acceptable, self.target_isr, self.target_elr].map(|set| Value::from(set.contains(replica)));
-        let ids = |set: NodeList| set.iter().map(Value::from).collect();
-        let candidate = Value::object(&[replica.into(), alive, in_isr, in_elr]);
-        rule.decide(alloc::vec![candidate, ids(self.target_isr), ids(self.target_elr)], calls)
+        let may_lead = rule.decide(self.rule_inputs(replica), calls);
+        report!(inputs(self.rule_inputs(replica)).by_student(may_lead));
+        may_lead
+    }
+
+    fn rule_inputs(&self, replica: NodeId) -> Vec<Value> {
+        inputs::leader(replica, self.acceptable, self.target_isr, self.target_elr)
     }
 
     /// Whether the replica is in the ISR, or in the ELR if the ISR is empty.
     fn is_valid(&self, replica: NodeId) -> bool {
-        let eligible = self.target_isr.is_empty() && self.target_elr.contains(replica);
-        (eligible || self.target_isr.contains(replica)) && self.acceptable.contains(replica)
+        let uses_elr = self.target_isr.is_empty() && !self.target_elr.is_empty();
+        let is_member =
+            if uses_elr { self.target_elr.contains(replica) } else { self.target_isr.contains(replica) };
+        let is_available = self.acceptable.contains(replica);
+        report!(inputs(self.rule_inputs(replica)));
+        check!(
+            CanLead(replica),
+            is_available && is_member,
+            Liveness.is(is_available).of(replica),
+            (if uses_elr { Elr } else { Isr }).is(is_member).of(replica)
+        )
     }
 
     /// Balanced recovery: when ISR and ELR are both empty, the previous leader most likely has the longest log,
@@ -261,7 +294,13 @@ impl<'a> PartitionChangeBuilder<'a> {
         }
         let anybody = !self.features.last_known_leader_must_be_active;
         match *self.registration.last_known_elr.as_slice() {
-            [leader] if anybody || self.acceptable.contains(leader) => Some(leader),
+            [leader] => check!(
+                LastLeaderBack(leader),
+                anybody || self.acceptable.contains(leader),
+                Leader.is(leader),
+                Liveness.is(self.acceptable.contains(leader)).of(leader)
+            )
+            .then_some(leader),
             _ => None,
         }
     }

@@ -9,6 +9,7 @@
 //! registration changes.
 
 use crate::config::Settings;
+use crate::decision::{is_reporting, report};
 use crate::directories::LogDirSet;
 use crate::id::{NodeId, NodeList, TopicPartition};
 use crate::metadata::change::{Election, PartitionChangeBuilder};
@@ -139,11 +140,28 @@ fn leave(
     if settings.replication == ReplicationPlane::Raft {
         return;
     }
+    let (BrokerTransition::Leaves(broker) | BrokerTransition::LostRecords(broker)) = changing else { return };
     for (&partition, registration) in image.partitions.iter().filter(|(_, p)| concerns(p)) {
         let builder = builder(image, settings, partition, registration, changing);
-        if let Some(built) = builder.build_recording(&mut decision.rule_calls) {
-            decision.change(partition, registration, built, reason);
+        report!(begin(Procedure::IsrRemoval, Some(partition)).unavailable(broker));
+        let built = builder.build_recording(&mut decision.rule_calls);
+        let after = built.map(|built| decision.change(partition, registration, built, reason));
+        if is_reporting() {
+            finish_removal(broker, registration, after.as_ref().unwrap_or(registration));
         }
+    }
+}
+
+#[cold]
+fn finish_removal(broker: NodeId, before: &PartitionRegistration, after: &PartitionRegistration) {
+    if !before.isr.contains(broker) {
+        report!(cancel());
+    } else if after.isr.contains(broker) {
+        report!(failed(Question::OthersInIsr, &[]).finish(Conclusion::KeptAsLast));
+    } else if after.elr.contains(broker) {
+        report!(finish(Conclusion::MovedToElr));
+    } else {
+        report!(finish(Conclusion::Removed));
     }
 }
 
@@ -168,6 +186,7 @@ pub fn builder<'a>(
     let min_isr = image.topic_min_isr(partition.topic, settings);
     let mut builder = PartitionChangeBuilder::new(*registration, acceptable, min_isr, &settings.features);
     builder.rule = settings.rule_for(Point::Leader);
+    builder.partition = Some(partition);
     let by_config = settings.features.unclean_election_by_config;
     if by_config && image.unclean_election_enabled(partition.topic, settings.unclean_leader_election_enable) {
         builder.election = Election::Unclean;

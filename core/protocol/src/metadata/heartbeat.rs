@@ -5,6 +5,7 @@
 //! knows no partitions and writes no records. Invariants: a session belongs to one broker incarnation (id and epoch); a
 //! fenced broker is never in controlled shutdown.
 
+use crate::decision::check;
 use crate::id::{BrokerEpoch, NodeId, Offset};
 use crate::short::ShortMap;
 use crate::time::{Span, Time};
@@ -53,16 +54,24 @@ impl HeartbeatContext {
     /// The state that this heartbeat leads to (`calculateNextBrokerState`).
     pub fn next(&self, request: &BrokerHeartbeatRequest) -> BrokerControlState {
         use BrokerControlState::{ControlledShutdown, Fenced, ShutdownNow, Unfenced};
+        let stops = || !check!(KeepsRunning, !request.want_shut_down);
+        let is_ready = || check!(ReadyToServe, !request.want_fence);
+        let leads = || !check!(LeadershipsMoved, !self.leads);
         match self.current {
-            Fenced if request.want_shut_down => ShutdownNow,
-            Fenced if !request.want_fence && self.is_caught_up(request) => Unfenced,
+            Fenced if stops() => ShutdownNow,
+            Fenced if is_ready() && self.is_caught_up(request) => Unfenced,
             Fenced => Fenced,
-            Unfenced if request.want_fence && request.want_shut_down => ShutdownNow,
-            Unfenced if request.want_fence => Fenced,
-            Unfenced if request.want_shut_down && self.leads => ControlledShutdown,
-            Unfenced if request.want_shut_down => ShutdownNow,
-            Unfenced => Unfenced,
-            ControlledShutdown if !self.leads && self.others_caught_up => ShutdownNow,
+            Unfenced if !is_ready() => {
+                if stops() {
+                    ShutdownNow
+                } else {
+                    Fenced
+                }
+            }
+            Unfenced if !stops() => Unfenced,
+            Unfenced if leads() => ControlledShutdown,
+            Unfenced => ShutdownNow,
+            ControlledShutdown if !leads() && check!(OthersInformed, self.others_caught_up) => ShutdownNow,
             ControlledShutdown => ControlledShutdown,
             ShutdownNow => ShutdownNow,
         }
@@ -70,7 +79,12 @@ impl HeartbeatContext {
 
     /// Whether the broker has applied its own registration.
     pub fn is_caught_up(&self, request: &BrokerHeartbeatRequest) -> bool {
-        request.current_metadata_offset >= Some(self.registered_at)
+        check!(
+            MetadataCaughtUp,
+            request.current_metadata_offset >= Some(self.registered_at),
+            MetadataOffset.is(request.current_metadata_offset).in_field("CurrentMetadataOffset"),
+            Registration.is(self.registered_at)
+        )
     }
 }
 
@@ -103,6 +117,12 @@ pub struct Session {
     pub last_contact: Time,
 }
 
+impl Session {
+    pub(super) fn is_current(&self, now: Time, timeout: Span) -> bool {
+        now.since(self.last_contact) <= timeout
+    }
+}
+
 /// Sessions and heartbeat states of all brokers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
@@ -132,15 +152,15 @@ impl HeartbeatTable {
         broker_epoch: BrokerEpoch,
         timeout: Span,
     ) -> bool {
-        self.sessions.iter().any(|s| {
-            s.broker == broker && s.broker_epoch == broker_epoch && now.since(s.last_contact) <= timeout
-        })
+        self.sessions
+            .iter()
+            .any(|s| s.broker == broker && s.broker_epoch == broker_epoch && s.is_current(now, timeout))
     }
 
     /// Removes one expired session (`maybeRemoveExpired`). Sessions expire one at a time so that each fencing takes
     /// effect before the next.
     pub fn remove_expired(&mut self, now: Time, timeout: Span) -> Option<Session> {
-        let at = self.sessions.iter().position(|s| now.since(s.last_contact) > timeout)?;
+        let at = self.sessions.iter().position(|s| !s.is_current(now, timeout))?;
         Some(self.sessions.remove(at))
     }
 

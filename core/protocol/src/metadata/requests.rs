@@ -5,9 +5,10 @@
 //! and all other responses once committed; a heartbeat renews its session before any other check.
 
 use crate::config::Settings;
+use crate::decision::{Conclusion, Procedure, report};
 use crate::id::{Correlation, NodeId};
 use crate::kraft::Quorum;
-use crate::metadata::alter_partition::alter_partitions;
+use crate::metadata::alter_partition::{alter_partitions, report_refusal};
 use crate::metadata::controller::QuorumController;
 use crate::metadata::decision::Decision;
 use crate::metadata::deferred::{Reply, error_response};
@@ -147,7 +148,9 @@ impl QuorumController {
         let offline = known.union(request.offline_log_dirs);
         // A state change must see the offline directories, so it waits for the next heartbeat.
         let (next, decision) = if offline == known {
+            report!(begin(Procedure::Heartbeat, None).subject(Some(broker)));
             let next = circumstances.next(request);
+            report!(finish(conclusion(circumstances.current, next)));
             (next, transition(image, &self.settings, broker, circumstances.current, next))
         } else {
             (circumstances.current, take_offline(image, &self.settings, broker, offline))
@@ -231,16 +234,34 @@ fn transition(
     decision
 }
 
+fn conclusion(current: BrokerControlState, next: BrokerControlState) -> Conclusion {
+    match next {
+        BrokerControlState::Fenced if current == next => Conclusion::StaysFenced,
+        BrokerControlState::Fenced => Conclusion::Fenced,
+        BrokerControlState::Unfenced if current == next => Conclusion::StaysUnfenced,
+        BrokerControlState::Unfenced => Conclusion::Unfenced,
+        BrokerControlState::ControlledShutdown if current == next => Conclusion::ShutdownWaits,
+        BrokerControlState::ControlledShutdown => Conclusion::ShutdownBegins,
+        BrokerControlState::ShutdownNow => Conclusion::ShutdownAllowed,
+    }
+}
+
 fn note_refusal(request: &Message, error: ErrorCode, out: &mut Out) {
     match request {
         Message::BrokerRegistrationRequest(request) => {
             out.note(Note::RegistrationRefused { broker: request.broker, error });
         }
         Message::BrokerHeartbeatRequest(request) => {
+            report!(
+                begin(Procedure::Heartbeat, None)
+                    .subject(Some(request.broker))
+                    .refuse_broker(Conclusion::RequestRefused, error)
+            );
             out.note(Note::HeartbeatRefused { broker: request.broker, error });
         }
         Message::AlterPartitionRequest(request) => {
             let broker = request.broker;
+            report_refusal(Procedure::AlterPartition, request, error);
             for proposal in &request.partitions {
                 out.note(Note::AlterPartitionRefused { partition: proposal.partition, broker, error });
             }

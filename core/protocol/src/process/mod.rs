@@ -14,7 +14,8 @@ pub use zookeeper::ZooKeeperPlane;
 
 use crate::client::{Consumer, ExternalClient, Producer};
 use crate::config::Settings;
-use crate::id::{BrokerEpoch, CallId};
+use crate::decision::{Decision, collect};
+use crate::id::{BrokerEpoch, CallId, TopicPartition};
 use crate::kraft::{Quorum, QuorumDisk};
 use crate::metadata::controller::QuorumController;
 use crate::node::{Command, Effect, Input, Loss, Out, Outcome, Timer};
@@ -243,6 +244,31 @@ impl Process {
             Process::Consumer(consumer) => consumer.on(now, input, out),
             Process::External(client) => client.on(now, input, out),
         }
+    }
+
+    /// What this process would decide if it applied its rules at `now`: about one partition, or else about the quorum and
+    /// the brokers' sessions. The caller sets the node, time and event of each decision.
+    pub fn review(&self, now: Time, partition: Option<TopicPartition>) -> Vec<Decision> {
+        let ((), mut decisions) = collect(|| match (self, partition) {
+            (Process::Broker(broker), Some(id)) => {
+                broker.replicas.review(now, &broker.image, id);
+                if let Some(plane) = broker.zookeeper() {
+                    plane.review_leader(&broker.image, id);
+                }
+            }
+            (Process::Controller(controller), Some(id)) => controller.control.review_leader(id),
+            (Process::Controller(controller), None) => {
+                controller.quorum.review();
+                controller.control.review_sessions(now);
+            }
+            (Process::ZooKeeper(server), None) => server.review(now),
+            _ => {}
+        });
+        for decision in &mut decisions {
+            decision.is_review = true;
+            decision.changed = false;
+        }
+        decisions
     }
 
     /// The state left on disk when the process exits. `clean` is true after a graceful shutdown.

@@ -6,6 +6,8 @@
 use super::group::{RaftGroup, RaftRole};
 use super::out::{RaftEvent, RaftOut};
 use super::storage::{RaftRecord, RaftStorage, width_of};
+use crate::decision::{inputs, report};
+use crate::epochs::EpochEntry;
 use crate::id::{NodeId, Offset};
 use crate::record::Entry;
 use crate::time::Time;
@@ -24,6 +26,12 @@ impl RaftGroup {
     ) {
         let round = request.round;
         let outcome = if request.epoch < disk.epoch() {
+            report!(begin_in_group(Procedure::RaftRequest).subject(Some(leader)));
+            report!(failed(
+                Question::EpochCurrent,
+                &[Epoch.is(request.epoch).in_field("Epoch"), Epoch.is(disk.epoch())]
+            ));
+            report!(finish(Conclusion::RequestRefused));
             AppendOutcome::Stale
         } else {
             self.on_leader_contact(disk, now, (leader, &request), out);
@@ -91,6 +99,15 @@ impl RaftGroup {
             let Some(epoch) = disk.epoch_at(offset) else { break };
             if epoch != entry.epoch {
                 let end = disk.log().end();
+                report!(begin_in_group(Procedure::RaftTruncation).subject(Some(leader)));
+                report!(failed(
+                    Question::SameRecordEpoch,
+                    &[LastEpoch.is(epoch), LastEpoch.is(entry.epoch).in_field("Entries")]
+                ));
+                report!(
+                    inputs(inputs::truncation(None, &epochs_of(disk), end, self.hw))
+                        .finish_truncation(end, offset)
+                );
                 disk.truncate_to(offset);
                 self.hw = self.hw.min(offset);
                 out.tell(RaftEvent::Truncated { from: end, to: offset, leader });
@@ -117,4 +134,11 @@ impl RaftGroup {
         self.hw = to;
         true
     }
+}
+
+/// The first offset of each epoch in the log.
+fn epochs_of<R: RaftRecord>(disk: &impl RaftStorage<R>) -> Vec<EpochEntry> {
+    let entry_at = |start| disk.epoch_at(start).map(|epoch| EpochEntry { epoch, start });
+    let next = |last: &EpochEntry| entry_at(disk.start_of(last.epoch.next()));
+    core::iter::successors(entry_at(disk.log().start()), next).collect()
 }

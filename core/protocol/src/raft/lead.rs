@@ -9,6 +9,7 @@
 use super::group::{RaftGroup, RaftRole};
 use super::out::{RaftEvent, RaftOut};
 use super::storage::{RaftRecord, RaftStorage, width_of};
+use crate::decision::{Origin, Procedure, Question, Reporter, check, is_reporting, report};
 use crate::id::{LeaderEpoch, NodeId, NodeList, Offset};
 use crate::quorum::majority_offset;
 use crate::record::Entry;
@@ -156,7 +157,23 @@ impl RaftGroup {
     fn has_lost_majority(&self, now: Time) -> bool {
         let Some(leader) = self.as_leader().filter(|_| self.options.check_quorum) else { return false };
         let connected = leader.progress.iter().filter(|follower| follower.connected).count() as u32;
-        connected + 1 < self.majority() || self.is_in_doubt(now)
+        report!(begin_in_group(Procedure::RaftCheckQuorum));
+        let has_majority = check!(
+            MajorityReachable,
+            connected + 1 >= self.majority(),
+            Reachable.is(connected + 1),
+            Majority.is(self.majority())
+        ) && check!(
+            MajorityHeard,
+            !self.is_in_doubt(now),
+            LastContact.is(self.confirmed(now).map(|then| now.since(then)))
+        );
+        if has_majority {
+            report!(cancel());
+        } else {
+            report!(finish(Conclusion::Resigned));
+        }
+        !has_majority
     }
 
     /// Whether this leader has not heard from a majority within the allowed silence, so another leader may exist.
@@ -242,14 +259,49 @@ impl RaftGroup {
     /// Advances the high watermark to the offset that a majority has reached, if the last entry is from this leader's
     /// epoch (figure 8).
     fn maybe_commit<R: RaftRecord>(&mut self, disk: &impl RaftStorage<R>, out: &mut RaftOut<R>) {
-        let Some(leader) = self.as_leader() else { return };
+        if let Some(to) = self.new_high_watermark(disk) {
+            self.maybe_advance_hw(to, out);
+        }
+    }
+
+    fn new_high_watermark<R: RaftRecord>(&self, disk: &impl RaftStorage<R>) -> Option<Offset> {
+        let leader = self.as_leader()?;
         let mut ends: Vec<Option<Offset>> =
             leader.progress.iter().map(|follower| Some(follower.matched)).collect();
         ends.push(Some(disk.log().flushed()));
-        let Some(to) = majority_offset(&mut ends) else { return };
-        if !self.options.counts_own_epoch_only || disk.epoch_before(to) == Some(disk.epoch()) {
-            self.maybe_advance_hw(to, out);
+        let to = majority_offset(&mut ends)?;
+        let is_own_epoch =
+            self.options.counts_own_epoch_only.then(|| disk.epoch_before(to) == Some(disk.epoch()));
+        let new_hw = (is_own_epoch != Some(false) && to > self.hw).then_some(to);
+        if is_reporting() {
+            let leo = disk.log().flushed();
+            leader.report_majority(leo, to, is_own_epoch).finish_commit(self.hw, new_hw, leo);
         }
+        new_hw
+    }
+
+    /// Reports a candidate's tally or a leader's commit as of now.
+    pub(crate) fn review<R: RaftRecord>(&self, disk: &impl RaftStorage<R>) {
+        if let RaftRole::Prospective(votes) | RaftRole::Candidate(votes) = self.role {
+            self.has_won(votes);
+        }
+        self.new_high_watermark(disk);
+    }
+}
+
+impl RaftLeader {
+    #[cold]
+    fn report_majority(&self, leo: Offset, reached: Offset, is_own_epoch: Option<bool>) -> Reporter {
+        let report = Reporter.begin_in_group(Procedure::RaftCommit).term(
+            Question::OwnEnd,
+            Origin::LogEnd.is(leo),
+            leo,
+        );
+        for follower in &self.progress {
+            report.term(Question::MatchedEnd, Origin::FetchOffset.is(follower.matched).of(follower.id), leo);
+        }
+        let operands = [Origin::MajorityOffset.is(reached), Origin::EpochStart.is(self.epoch_start)];
+        report.chosen(Some(reached)).check(Question::OwnEpochReplicated, None, is_own_epoch, &operands)
     }
 }
 

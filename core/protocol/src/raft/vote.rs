@@ -6,8 +6,10 @@
 use super::group::{RaftGroup, RaftRole};
 use super::out::{RaftEvent, RaftOut};
 use super::storage::{RaftRecord, RaftStorage};
+use crate::decision::{LogPosition, check, inputs, is_up_to_date, report};
 use crate::id::{LeaderEpoch, NodeId, NodeList, Offset};
 use crate::note::VoteRefusal;
+use crate::quorum::Tally;
 use crate::time::Time;
 use crate::wire::RaftMessage;
 
@@ -22,6 +24,19 @@ impl RaftGroup {
         now: Time,
         out: &mut RaftOut<R>,
     ) {
+        report!(begin_in_group(Procedure::RaftTimeout).subject(self.leader));
+        match self.role {
+            RaftRole::Prospective(votes) | RaftRole::Candidate(votes) => {
+                report!(abandon_election(self.members, votes, NodeList::EMPTY))
+            }
+            RaftRole::Follower | RaftRole::Leader(_) => report!(
+                failed(
+                    Question::LeaderHeard,
+                    &[LastContact.is(self.last_leader_contact.map(|then| now.since(then)))]
+                )
+                .finish(Conclusion::ElectionStarted)
+            ),
+        }
         self.leader = None;
         self.last_leader_contact = None;
         self.wait_for_election(now, out);
@@ -72,7 +87,21 @@ impl RaftGroup {
         end: LogEnd,
         out: &mut RaftOut<R>,
     ) {
-        let granted = epoch > disk.epoch() && end >= log_end(disk) && !self.has_live_leader(now);
+        let theirs = position(candidate, end);
+        let mine = position(self.me, log_end(disk));
+        report!(
+            begin_in_group(Procedure::RaftPreVote)
+                .subject(Some(candidate))
+                .inputs(inputs::vote(theirs, mine, None))
+        );
+        let granted = check!(
+            EpochNewer,
+            epoch > disk.epoch(),
+            Epoch.is(epoch).in_field("Epoch"),
+            Epoch.is(disk.epoch())
+        ) && self.is_leader_silent(now)
+            && is_up_to_date(theirs, mine);
+        report!(finish_vote(granted));
         self.send(candidate, RaftMessage::Vote { epoch: disk.epoch(), granted, pre_vote: true }, out);
     }
 
@@ -84,12 +113,23 @@ impl RaftGroup {
         end: LogEnd,
         out: &mut RaftOut<R>,
     ) {
-        let verdict = if self.options.check_quorum && self.has_live_leader(now) {
+        let theirs = position(candidate, end);
+        let mine = position(self.me, log_end(disk));
+        report!(begin_in_group(Procedure::RaftVote).subject(Some(candidate)));
+        let verdict = if self.options.check_quorum && !self.is_leader_silent(now) {
             Err(VoteRefusal::LeaderAlive)
-        } else {
+        } else if check!(
+            EpochCurrent,
+            epoch >= disk.epoch(),
+            Epoch.is(epoch).in_field("Epoch"),
+            Epoch.is(disk.epoch())
+        ) {
             self.maybe_follow_epoch(disk, now, epoch, out);
-            may_vote(disk, candidate, epoch, end)
+            may_vote(disk.voted(), theirs, mine)
+        } else {
+            Err(VoteRefusal::OldEpoch)
         };
+        report!(inputs(inputs::vote(theirs, mine, disk.voted())).finish_vote(verdict.is_ok()));
         match verdict {
             Ok(()) => {
                 if disk.voted().is_none() {
@@ -123,12 +163,25 @@ impl RaftGroup {
         self.maybe_win(disk, now, out);
     }
 
+    fn is_leader_silent(&self, now: Time) -> bool {
+        check!(LeaderSilent, !self.has_live_leader(now), Leader.is(self.leader))
+    }
+
+    /// Whether these votes are a majority. A candidate does not count refusals.
+    pub(super) fn has_won(&self, votes: NodeList) -> bool {
+        let tally = if votes.len() >= self.majority() { Tally::Won } else { Tally::Open };
+        let pre_vote = matches!(self.role, RaftRole::Prospective(_));
+        report!(begin_in_group(Procedure::RaftElection).subject(Some(self.me)));
+        report!(finish_tally(self.members, votes, NodeList::EMPTY, tally, pre_vote));
+        tally == Tally::Won
+    }
+
     fn maybe_win<R: RaftRecord>(&mut self, disk: &mut impl RaftStorage<R>, now: Time, out: &mut RaftOut<R>) {
         match self.role {
-            RaftRole::Prospective(votes) if votes.len() >= self.majority() => {
+            RaftRole::Prospective(votes) if self.has_won(votes) => {
                 self.become_candidate(disk, now, out);
             }
-            RaftRole::Candidate(votes) if votes.len() >= self.majority() => {
+            RaftRole::Candidate(votes) if self.has_won(votes) => {
                 self.become_leader(disk, now, votes, out);
             }
             _ => {}
@@ -141,18 +194,14 @@ fn log_end<R: RaftRecord>(disk: &impl RaftStorage<R>) -> LogEnd {
     (disk.epoch_before(disk.log().end()), disk.log().end())
 }
 
-/// Whether a vote may go to `candidate` in `epoch`.
-fn may_vote<R: RaftRecord>(
-    disk: &impl RaftStorage<R>,
-    candidate: NodeId,
-    epoch: LeaderEpoch,
-    end: LogEnd,
-) -> Result<(), VoteRefusal> {
-    if epoch < disk.epoch() {
-        return Err(VoteRefusal::OldEpoch);
-    }
-    if disk.voted().is_some_and(|voted| voted != candidate) {
+fn position(node: NodeId, (last_epoch, end): LogEnd) -> LogPosition {
+    LogPosition { node, last_epoch: last_epoch.unwrap_or_default(), end }
+}
+
+/// Whether this epoch's vote may go to the candidate.
+fn may_vote(voted: Option<NodeId>, theirs: LogPosition, mine: LogPosition) -> Result<(), VoteRefusal> {
+    if !check!(VoteAvailable, voted.is_none_or(|voted| voted == theirs.node), Vote.is(voted)) {
         return Err(VoteRefusal::VotedForOther);
     }
-    if end < log_end(disk) { Err(VoteRefusal::LogBehind) } else { Ok(()) }
+    if is_up_to_date(theirs, mine) { Ok(()) } else { Err(VoteRefusal::LogBehind) }
 }

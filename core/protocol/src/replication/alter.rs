@@ -10,7 +10,6 @@ use super::isr::IsrState;
 use super::leader::LeaderState;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{Partition, Role};
-use super::rule_hooks;
 use crate::id::{BrokerEpoch, Correlation, NodeId, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -74,8 +73,7 @@ impl AlterPartitionManager {
 }
 
 impl ReplicaManager {
-    /// Proposes adding `joining` to the ISR, unless the partition has an unanswered proposal. Kafka rejects a second
-    /// one with `OPERATION_NOT_ATTEMPTED` and rolls back immediately.
+    /// Proposes adding `joining` to the ISR.
     pub(super) fn propose_expand(
         &mut self,
         id: TopicPartition,
@@ -86,9 +84,6 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(&id) else { return false };
         let hw = partition.hw;
         let Role::Leader(leader) = &mut partition.role else { return false };
-        if self.alter.items.contains_key(&id) {
-            return false;
-        }
         let isr = leader.isr.committed();
         let leo = leader.follower(joining).and_then(|follower| follower.leo).unwrap_or_default();
         leader.isr = IsrState::PendingExpand { isr, joining };
@@ -112,16 +107,8 @@ impl ReplicaManager {
     }
 
     fn maybe_shrink(&mut self, now: Time, id: TopicPartition, limit: Span, ctx: Ctx, out: &mut Out) {
-        let Some(leo) = self.disk.replicas.get(&id).map(|log| log.leo()) else { return };
-        let Some(Partition { hw, role: Role::Leader(leader), .. }) = self.partitions.get_mut(&id) else {
-            return;
-        };
-        let by_rule =
-            |follower: &_| rule_hooks::is_in_sync(&self.settings, (leader, follower), (*hw, leo), now, out);
-        let (lagging, silent) = leader.out_of_sync(self.me, leo, now, limit, by_rule);
-        if lagging.is_empty() || self.alter.items.contains_key(&id) {
-            return;
-        }
+        let Some((lagging, silent)) = self.out_of_sync(now, id, out) else { return };
+        let Some(Partition { role: Role::Leader(leader), .. }) = self.partitions.get_mut(&id) else { return };
         let isr = leader.isr.committed();
         leader.isr = IsrState::PendingShrink { isr, out: lagging };
         out.note(Note::IsrShrinkProposed { partition: id, out: lagging, isr, silent, limit });

@@ -14,7 +14,8 @@ use super::purgatory::DelayedFetch;
 use super::rafts::ReadRequest;
 use super::read::{FetchingReplica, Readable, check_fetch, check_leader};
 use super::read_replica::preferred;
-use super::rule_hooks;
+use crate::decision::{is_reporting, report};
+use crate::epochs::EpochEnd;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -220,19 +221,18 @@ impl ReplicaManager {
                     Err(error) => checked = Err(error),
                 }
             }
-            if let Ok(Readable::Diverging(end)) = checked {
-                let (partition, fetch_offset) = (asked.partition, asked.fetch_offset);
-                let note = Note::LogDiverged {
-                    partition,
-                    follower: from,
-                    fetch_offset,
-                    epoch: end.epoch,
-                    end: end.end,
-                };
-                out.note(note);
-            }
-            if let Err(error) = checked {
-                out.note(Note::FetchRefused { partition: asked.partition, from, error });
+            match checked {
+                Ok(Readable::Diverging(end)) => note_divergence(asked, from, end, out),
+                Err(error) => {
+                    out.note(Note::FetchRefused { partition: asked.partition, from, error });
+                    if is_reporting() {
+                        // Repeating the checks keeps reporting out of the path of valid fetches.
+                        report!(begin(Procedure::Request, Some(asked.partition)).subject(Some(from)));
+                        let _ = self.check(image, request, (asked, hosted), replica);
+                        report!(refuse(Conclusion::RequestRefused, error));
+                    }
+                }
+                Ok(_) => {}
             }
             let mut answer = self.read_one(image, (asked, hosted), limit.max(1), checked);
             if !remote.is_empty() {
@@ -344,15 +344,16 @@ impl ReplicaManager {
                 Ok(Readable::Diverging(_)) if !features.diverging_fetch_is_no_progress => {}
                 Ok(Readable::Diverging(_) | Readable::Elsewhere(_) | Readable::Remote) | Err(_) => continue,
             }
-            let (epoch, hw, leo) = (partition.leader_epoch, partition.hw, log.leo());
+            let epoch = partition.leader_epoch;
+            let leo = log.leo();
             let Role::Leader(leader) = &mut partition.role else { continue };
             let Some(follower) = leader.follower_mut(replica.id) else { continue };
             let epochs = (replica.broker_epoch, asked.current_leader_epoch.unwrap_or(epoch));
             let moved = follower.on_fetch(asked.fetch_offset, epochs, leo, now);
             follower.log_start = Some(asked.log_start_offset);
-            let by_rule = |it: &_| rule_hooks::is_in_sync(&self.settings, (leader, it), (hw, leo), now, out);
-            if let Some(eligibility) = replica.eligibility
-                && leader.should_expand(replica.id, (epoch, hw), eligibility, features, by_rule)
+            if !leader.isr.committed().contains(replica.id)
+                && let Some(eligibility) = replica.eligibility
+                && self.should_expand(now, id, replica.id, eligibility, out)
             {
                 proposed |= self.propose_expand(id, replica.id, ctx, out);
             }
@@ -463,4 +464,11 @@ pub(super) fn not_hosted(image: &Image, partition: TopicPartition) -> ErrorCode 
     } else {
         ErrorCode::UnknownTopicId
     }
+}
+
+fn note_divergence(asked: &FetchPartition, follower: NodeId, mine: EpochEnd, out: &mut Out) {
+    let FetchPartition { partition, fetch_offset, last_fetched_epoch, .. } = *asked;
+    out.note(Note::LogDiverged { partition, follower, fetch_offset, epoch: mine.epoch, end: mine.end });
+    report!(begin(Procedure::Request, Some(partition)).subject(Some(follower)));
+    report!(finish_divergence(last_fetched_epoch, fetch_offset, mine));
 }

@@ -11,6 +11,7 @@ use super::fetcher::Busy;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{FetchState, Following, Partition, Role};
 use super::{rule_hooks, truncation};
+use crate::decision::{Procedure, is_reporting, report};
 use crate::id::{Correlation, LeaderEpoch, NodeId, Offset, TopicPartition};
 use crate::log_config::LogConfig;
 use crate::metadata::image::Image;
@@ -21,6 +22,7 @@ use crate::switches::Features;
 use crate::time::Time;
 use crate::wire::{ErrorCode, FetchResponse, Fetched, FetchedPartition, OffsetSpec};
 use alloc::vec::Vec;
+use core::ops::Range;
 
 /// The next step for a partition after a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -150,6 +152,7 @@ impl ReplicaManager {
                 if !features.diverging_answer_hw_ignored {
                     partition.hw = answer.high_watermark.clamp(replica.log.start(), replica.leo());
                 }
+                partition.begin_truncation(Procedure::Truncation, id, replica, Some(end));
                 let by_rule = rule_hooks::truncation(&self.settings, (replica, partition.hw), end, out);
                 let to = by_rule.unwrap_or_else(|| truncation::target(replica, end));
                 partition.cut(id, replica, to, features, out);
@@ -169,6 +172,9 @@ impl ReplicaManager {
                 let start_moved = partition.advance_log_start(id, replica, answer.log_start_offset, out);
                 *committed_more = partition.hw > hw;
                 if start_moved || partition.hw != hw {
+                    if is_reporting() && partition.hw != hw {
+                        report_watermark(id, leader, answer.high_watermark, replica.leo(), hw..partition.hw);
+                    }
                     self.partitions.touch(id);
                 }
                 if replica.segments.is_some() {
@@ -216,4 +222,26 @@ impl Partition {
             out.note(Note::RecordsReplicated { partition: id, base, count, leader });
         }
     }
+}
+
+/// Reports that a follower has moved its high watermark from the start to the end of `moved`.
+#[cold]
+fn report_watermark(
+    id: TopicPartition,
+    leader: NodeId,
+    leader_hw: Offset,
+    leo: Offset,
+    moved: Range<Offset>,
+) {
+    report!(
+        begin(Procedure::FollowerWatermark, Some(id))
+            .subject(Some(leader))
+            .term(Question::OwnEnd, LogEnd.is(leo), leo)
+            .term(Question::LeaderWatermark, HighWatermark.is(leader_hw).in_field("HighWatermark"), leo)
+    );
+    // Otherwise the log start offset has raised it.
+    if moved.end <= leader_hw {
+        report!(chosen(Some(moved.end)));
+    }
+    report!(result(moved.end.into()).offsets(moved).finish(Conclusion::WatermarkAdopted));
 }

@@ -9,10 +9,10 @@
 //! Left out: before 4.2, an ISR of more than four members is in the order of Scala's `HashSet`. Here it keeps its order.
 
 use super::leader::{FollowerState, LeaderState};
+use crate::decision::check;
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use crate::metadata::image::Image;
 use crate::switches::Features;
-use crate::time::{Span, Time};
 use serde::Serialize;
 
 /// The committed ISR and any pending change.
@@ -132,58 +132,47 @@ impl IsrEligibility {
         let active = self.alive_epoch.is_some() && !self.shutting_down;
         let same_life = follower.leo.is_some()
             && follower.broker_epoch.is_none_or(|epoch| self.alive_epoch.is_none_or(|alive| epoch == alive));
-        (active || !features.ineligible_replicas_refused) && (same_life || !features.broker_epoch_checked)
+        (!features.ineligible_replicas_refused
+            || check!(BrokerActive, active, Liveness.is(active).of(follower.id)))
+            && (!features.broker_epoch_checked
+                || check!(
+                    FetchedSinceStart,
+                    same_life,
+                    BrokerEpoch.is(follower.broker_epoch.map(|epoch| epoch.0)).of(follower.id),
+                    Registration.is(self.alive_epoch.map(|epoch| epoch.0)).of(follower.id)
+                ))
     }
 }
 
 impl LeaderState {
-    /// Whether `id` should be proposed for the ISR: it is not a member, no change is in flight, its broker is eligible,
-    /// and it has reached both the high watermark and the start of this epoch (below which it may lack committed
-    /// records). If `by_rule` has an answer, it replaces that last test.
-    pub(super) fn should_expand(
+    /// Whether a follower outside the ISR may join it: its broker is eligible, and it has reached both the high watermark
+    /// and the start of this epoch (below which it may lack committed records). If `by_rule` has an answer, it replaces
+    /// that last test.
+    pub(super) fn may_join(
         &self,
-        id: NodeId,
+        follower: &FollowerState,
         (epoch, hw): (LeaderEpoch, Offset),
         standing: IsrEligibility,
         features: &Features,
-        by_rule: impl FnOnce(&FollowerState) -> Option<bool>,
+        by_rule: impl FnOnce() -> Option<bool>,
     ) -> bool {
-        if self.isr.is_in_flight() || self.isr.committed().contains(id) {
+        if features.expansion_needs_current_epoch && !check!(HasFetched, follower.leader_epoch == epoch) {
             return false;
         }
-        let Some(follower) = self.follower(id) else { return false };
-        if features.expansion_needs_current_epoch && follower.leader_epoch != epoch {
-            return false;
-        }
-        let from = if features.expansion_waits_for_epoch_start { self.epoch_start.max(hw) } else { hw };
         standing.allows(follower, features)
-            && by_rule(follower).unwrap_or_else(|| follower.leo.is_some_and(|leo| leo >= from))
+            && by_rule().unwrap_or_else(|| self.has_committed_records(follower, hw, features))
     }
 
-    /// The ISR members that have lagged for longer than `max_lag`, and the longest lag among them. Empty while a change
-    /// is in flight. A member that is not an assigned replica counts as lagging. If `by_rule` has an answer, it decides
-    /// whether a member stays.
-    pub(super) fn out_of_sync(
-        &self,
-        me: NodeId,
-        leo: Offset,
-        now: Time,
-        max_lag: Span,
-        mut by_rule: impl FnMut(&FollowerState) -> Option<bool>,
-    ) -> (NodeList, Span) {
-        let mut out = NodeList::EMPTY;
-        let mut silent = Span::ZERO;
-        if self.isr.is_in_flight() {
-            return (out, silent);
-        }
-        for id in self.isr.committed().iter().filter(|&id| id != me) {
-            let follower = self.follower(id);
-            if follower.is_none_or(|f| !by_rule(f).unwrap_or_else(|| f.is_caught_up(leo, now, max_lag))) {
-                out.push(id);
-                let then = follower.and_then(|f| f.last_caught_up).unwrap_or_default();
-                silent = silent.max(now.since(then));
-            }
-        }
-        (out, silent)
+    fn has_committed_records(&self, follower: &FollowerState, hw: Offset, features: &Features) -> bool {
+        let FollowerState { id, leo, .. } = *follower;
+        let reaches = |from| leo.is_some_and(|leo| leo >= from);
+        check!(ReachedWatermark, reaches(hw), FetchOffset.is(leo).of(id), HighWatermark.is(hw))
+            && (!features.expansion_waits_for_epoch_start
+                || check!(
+                    ReachedEpochStart,
+                    reaches(self.epoch_start),
+                    FetchOffset.is(leo).of(id),
+                    EpochStart.is(self.epoch_start)
+                ))
     }
 }

@@ -11,6 +11,7 @@
 
 use super::alter::is_still_pending;
 use super::manager::ReplicaManager;
+use crate::decision::report;
 use crate::id::{PartitionEpoch, TopicPartition};
 use crate::metadata::image::Image;
 use crate::mode::MetadataPlane;
@@ -72,6 +73,17 @@ impl ReplicaManager {
         out: &mut Out,
     ) -> bool {
         let id = write.partition;
+        report!(begin(Procedure::IsrWrite, Some(id)).subject(Some(self.me)));
+        report!(check(
+            Question::ZnodeWritten,
+            None,
+            Some(version.is_ok()),
+            &[PartitionEpoch.is(write.version.0)]
+        ));
+        match version {
+            Ok(_) => report!(finish(Conclusion::IsrAccepted)),
+            Err(error) => report!(refuse(Conclusion::IsrRefused, error)),
+        }
         let Some(item) = self.alter.items.get(&id).filter(|item| item.sent).cloned() else {
             return version.is_ok();
         };

@@ -5,6 +5,7 @@
 //! Source: `Replica.java` (`updateFetchStateOrThrow`, `resetReplicaState`), `ReplicaState.isCaughtUp`.
 
 use super::isr::IsrState;
+use crate::decision::check;
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use crate::time::{Span, Time};
 use alloc::vec::Vec;
@@ -96,7 +97,7 @@ impl LeaderState {
 }
 
 impl FollowerState {
-    fn unknown(id: NodeId) -> FollowerState {
+    pub(super) fn unknown(id: NodeId) -> FollowerState {
         FollowerState {
             id,
             leo: None,
@@ -135,6 +136,17 @@ impl FollowerState {
     /// Whether the follower is caught up, or was within `max_lag`. A follower at the leader's log end never lags,
     /// however long it has been silent.
     pub fn is_caught_up(&self, leader_leo: Offset, now: Time, max_lag: Span) -> bool {
-        self.leo == Some(leader_leo) || self.last_caught_up.is_some_and(|then| now.since(then) <= max_lag)
+        let lag = self.last_caught_up.map(|then| now.since(then));
+        check!(
+            HasWholeLog,
+            self.leo == Some(leader_leo),
+            FetchOffset.is(self.leo).of(self.id),
+            LogEnd.is(leader_leo)
+        ) || check!(
+            CaughtUpRecently,
+            lag.is_some_and(|lag| lag <= max_lag),
+            LastCaughtUp.is(lag).of(self.id),
+            Setting("replica.lag.time.max.ms").is(max_lag)
+        )
     }
 }

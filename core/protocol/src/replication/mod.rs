@@ -15,10 +15,12 @@
 //! Left out: fetch sessions (KIP-227: every request and response is a full one); a parked produce blocks its
 //! producer's next produce, but no other request on that connection.
 
+mod acknowledgement;
 pub mod alter;
 pub mod cleaner;
 mod control;
 pub mod disk;
+mod duplicates;
 mod fetch;
 pub mod fetcher;
 mod follower;
@@ -30,6 +32,7 @@ mod log_dir;
 mod log_reader;
 pub mod log_start;
 pub mod manager;
+mod membership;
 mod metadata;
 mod offset_for_epoch;
 mod offsets;
@@ -42,6 +45,7 @@ pub mod rafts;
 mod read;
 mod read_replica;
 mod retention;
+mod review;
 mod rule_hooks;
 mod throttled;
 pub mod tiered;

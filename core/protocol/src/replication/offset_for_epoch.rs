@@ -14,6 +14,7 @@ use super::manager::{Ctx, ReplicaManager};
 use super::partition::{FetchState, Role};
 use super::read::check_leader;
 use super::{rule_hooks, truncation};
+use crate::decision::Procedure;
 use crate::epochs::EpochEnd;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
@@ -115,18 +116,19 @@ impl ReplicaManager {
             ErrorCode::None => {}
             error => return Next::after(error),
         }
-        let (to, done) = truncation::target_of(replica, partition.hw, answer);
         let reply = answer.leader_epoch.zip(answer.end_offset).map(|(epoch, end)| EpochEnd { epoch, end });
+        partition.begin_truncation(Procedure::Truncation, id, replica, reply);
+        let (to, done) = truncation::target_of(replica, partition.hw, answer);
         let by_rule =
             reply.and_then(|it| rule_hooks::truncation(&self.settings, (replica, partition.hw), it, out));
         let to = by_rule.unwrap_or(to);
         if done {
-            following.fetch = FetchState::Fetching;
+            partition.begin_to_fetch();
         }
         partition.cut(id, replica, to, features, out);
         // A log with an empty epoch cache cannot be compared by epoch.
         if !done && replica.epochs.is_empty() {
-            partition.cut(id, replica, partition.hw, features, out);
+            partition.cut_to_hw(id, replica, features, out);
             partition.begin_to_fetch();
         }
         Next::Go

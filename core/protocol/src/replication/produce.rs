@@ -10,23 +10,21 @@
 //!
 //! Left out: Kafka closes the connection when it rejects an acks=0 produce; here the producer never finds out.
 
-use super::disk::ReplicaLog;
 use super::fetch::not_hosted;
 use super::manager::ReplicaManager;
 use super::partition::{Partition, Role};
-use super::producer_state::Verdict;
 use super::purgatory::{DelayedBatch, DelayedProduce};
+use super::read::refuse;
 use super::verification::Verification;
-use super::{rule_hooks, validation};
+use super::{duplicates, validation};
 use crate::config::{Acks, CleanupPolicy};
+use crate::decision::{Conclusion, Question, check, is_reporting, report};
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::{Image, TopicImage};
 use crate::node::{Out, Timer};
 use crate::note::Note;
 use crate::record::{Entry, Record, RecordAttributes};
-use crate::rule::Point;
-use crate::sequence::{BatchHeader, ProducerEpoch, Sequence};
-use crate::switches::Features;
+use crate::sequence::BatchHeader;
 use crate::time::Time;
 use crate::wire::{ErrorCode, Message, ProduceBatch, ProduceRequest, ProduceResponse, ProduceResult};
 use alloc::vec::Vec;
@@ -41,37 +39,6 @@ pub struct HeldProduce {
     request: ProduceRequest,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     verification: Option<Verification>,
-}
-
-/// Validates a batch that starts with this record against its producer's state.
-fn validate_batch(
-    replica: &mut ReplicaLog,
-    features: &Features,
-    first: Option<&Record>,
-    count: u32,
-) -> Result<Verdict, ErrorCode> {
-    let stamp = first.map_or(BatchHeader::NONE, |record| record.stamp);
-    if let Some(end) = first.filter(|record| record.is_control()) {
-        let counts_epochs = features.transaction_version_2 && !end.marks.has(RecordAttributes::SAME_EPOCH);
-        let strict = counts_epochs && features.late_ends_refused;
-        replica.producers.check_end(end, strict)?;
-        return Ok(Verdict::New);
-    }
-    if !features.producer_state_outlives_records {
-        replica.producers.forget_deleted(replica.log.start());
-    }
-    let starts_midway = stamp.sequence.is_some()
-        && stamp.sequence != Sequence::FIRST
-        && !replica.producers.producers().contains_key(&stamp.producer_id);
-    if starts_midway && !features.unknown_producers_accepted {
-        return Err(ErrorCode::UnknownProducerId);
-    }
-    // An earlier batch may still be waiting for verification (`VerificationStateEntry.lowestSequence`).
-    if starts_midway && features.transactions_verified && first.is_some_and(Record::is_transactional) {
-        let (error, expected) = (ErrorCode::OutOfOrderSequenceNumber, Sequence::FIRST);
-        return Ok(Verdict::Refused { error, expected, epoch: stamp.epoch });
-    }
-    Ok(replica.producers.check(stamp.producer(), stamp.sequence, count))
 }
 
 impl ReplicaManager {
@@ -120,10 +87,13 @@ impl ReplicaManager {
     ) {
         let mut batches = Vec::with_capacity(request.batches.len());
         for batch in &request.batches {
+            report!(begin(Procedure::Write, Some(batch.partition)).subject(Some(from)));
             let verified = verification.as_ref().map_or(Ok(()), |it| it.check(self, batch.partition));
-            let appended =
-                verified.and_then(|()| self.append_to_leader(now, image, batch, request.acks, out));
+            let appended = verified
+                .map_err(|error| refuse(Question::TransactionOpen, error))
+                .and_then(|()| self.append_to_leader(now, image, batch, request.acks, out));
             if let Err(error) = appended {
+                report!(refuse(Conclusion::WriteRefused, error));
                 out.note(Note::ProduceRefused { partition: batch.partition, producer: from, error });
             }
             batches.push(self.first_answer(image, batch, appended));
@@ -178,17 +148,20 @@ impl ReplicaManager {
         let bytes = || batch.records.iter().map(Record::bytes).sum();
         let leads = self.partitions.get(&id).is_some_and(Partition::is_leader);
         if self.disk.is_offline(id) || (leads && self.append_fails(id, bytes, out)) {
-            return Err(ErrorCode::KafkaStorageError);
+            return Err(refuse(Question::DiskWorks, ErrorCode::KafkaStorageError));
         }
         let (Some(partition), Some(replica)) =
             (self.partitions.get_mut(&id), self.disk.replicas.get_mut(&id))
         else {
-            return Err(not_hosted(image, id));
+            return Err(refuse(Question::Leads, not_hosted(image, id)));
         };
-        let Role::Leader(leader) = &partition.role else { return Err(ErrorCode::NotLeaderOrFollower) };
+        let Role::Leader(leader) = &partition.role else {
+            return Err(refuse(Question::Leads, ErrorCode::NotLeaderOrFollower));
+        };
+        report!(passed(Question::DiskWorks, &[]).passed(Question::Leads, &[]));
         let min_isr = image.effective_min_isr(id, &self.settings);
         let raft = self.rafts.is_some();
-        if acks == Acks::All && !raft && leader.isr.committed().len() < min_isr {
+        if acks == Acks::All && !raft && !has_enough_replicas(leader.isr.committed().len(), min_isr) {
             return Err(ErrorCode::NotEnoughReplicas);
         }
         let mut config = image.log_config(id.topic, &self.settings);
@@ -197,27 +170,22 @@ impl ReplicaManager {
             config.policy = CleanupPolicy::Delete;
         }
         let is_internal = image.topics.get(&id.topic).is_some_and(TopicImage::is_internal);
-        let records = validation::validate(&batch.records, &config, is_internal, now)?;
+        let records = validation::validate(&batch.records, &config, is_internal, now)
+            .map_err(|error| refuse(Question::ValidRecords, error))?;
+        report!(passed(Question::ValidRecords, &[]));
         let count = Record::count_of(&records);
         let first = batch.records.first();
         let stamp = first.map_or(BatchHeader::NONE, |record| record.stamp);
-        let judged = validate_batch(replica, &self.settings.features, first, count)?;
-        let open = replica.producers.transactions().open().get(&stamp.producer_id).copied();
-        match (judged, rule_hooks::is_duplicate(&self.settings, replica, (stamp, count), out)) {
-            (Verdict::Duplicate(appended), None | Some(true)) => {
-                out.note(duplicate_note(id, stamp, appended.first_offset(), count));
-                return Ok((appended.first_offset(), appended.last_offset.next()));
-            }
-            (_, Some(true)) => {
-                out.note(duplicate_note(id, stamp, replica.leo(), count));
-                return Ok((replica.leo(), replica.leo()));
-            }
-            (Verdict::New | Verdict::Duplicate(_), _) => {}
-            (Verdict::Refused { error, expected, epoch }, _) => {
-                out.note(refused_note(id, stamp, error, (epoch, expected)));
-                return Err(error);
-            }
+        let duplicate = duplicates::find(replica, &self.settings, batch, count, out)
+            .map_err(|error| refuse(Question::NextBatch, error))?;
+        if let Some(offsets) = duplicate {
+            report!(
+                failed(Question::NextBatch, &[]).offsets(offsets.clone()).finish(Conclusion::AlreadyAppended)
+            );
+            return Ok((offsets.start, offsets.end));
         }
+        report!(offsets(replica.leo()..replica.leo().plus(count.into())).finish(acceptance(acks)));
+        let open = replica.producers.transactions().open().get(&stamp.producer_id).copied();
         if raft {
             return self.append_to_group(now, image, id, records, out).ok_or(ErrorCode::NotLeaderOrFollower);
         }
@@ -288,7 +256,7 @@ impl ReplicaManager {
         let Some(mut produce) = self.produces.take(key) else { return false };
         for batch in &mut produce.batches {
             let Some(required) = batch.required else { continue };
-            if let Some(error) = self.batch_verdict(image, &batch.result, required, out) {
+            if let Some(error) = self.batch_verdict(image, produce.from, &batch.result, required, out) {
                 batch.result = self.with_error(image, batch.result, error);
                 batch.required = None;
             }
@@ -301,40 +269,6 @@ impl ReplicaManager {
         false
     }
 
-    /// The outcome of a batch that ends at `required`; `None` while it must wait (`checkEnoughReplicasReachOffset`).
-    pub(super) fn verdict(&self, image: &Image, id: TopicPartition, required: Offset) -> Option<ErrorCode> {
-        let Some(partition) = self.partitions.get(&id) else { return Some(not_hosted(image, id)) };
-        let Role::Leader(leader) = &partition.role else { return Some(ErrorCode::NotLeaderOrFollower) };
-        if partition.hw < required {
-            return None;
-        }
-        let min_isr = image.effective_min_isr(id, &self.settings);
-        let enough = self.rafts.is_some() || leader.isr.maximal().len() >= min_isr;
-        Some(if enough { ErrorCode::None } else { ErrorCode::NotEnoughReplicasAfterAppend })
-    }
-
-    /// Like [`Self::verdict`], but a student's rule decides when a producer's batch is acknowledged.
-    fn batch_verdict(
-        &self,
-        image: &Image,
-        batch: &ProduceResult,
-        required: Offset,
-        out: &mut Out,
-    ) -> Option<ErrorCode> {
-        let id = batch.partition;
-        let verdict = self.verdict(image, id, required);
-        let Some(rule) = self.settings.rule_for(Point::Acknowledgement) else { return verdict };
-        let Some((partition, log)) = self.hosted(id).filter(|(partition, _)| partition.is_leader()) else {
-            return verdict;
-        };
-        let offsets = (batch.base_offset.unwrap_or_default(), required);
-        let min_isr = image.effective_min_isr(id, &self.settings);
-        if rule_hooks::acknowledges(rule, (partition, log.leo()), offsets, min_isr, out) {
-            return Some(ErrorCode::None);
-        }
-        verdict.filter(|error| !error.is_none())
-    }
-
     /// Times out the unresolved batches of a parked produce. Their records stay in the log.
     pub(super) fn expire_produce(&mut self, image: &Image, key: u32, out: &mut Out) {
         let Some(mut produce) = self.produces.take(key) else { return };
@@ -342,11 +276,26 @@ impl ReplicaManager {
         for batch in &mut produce.batches {
             let Some(waiting_for) = batch.required.take() else { continue };
             let partition = batch.result.partition;
+            if is_reporting() {
+                self.report_timeout(image, producer, &batch.result, waiting_for);
+            }
             batch.result = self.with_error(image, batch.result, ErrorCode::RequestTimedOut);
             let hw = self.partitions.get(&partition).map_or(Offset(0), |state| state.hw);
             out.note(Note::ProduceTimedOut { partition, producer, waiting_for, hw });
         }
         respond(produce, out);
+    }
+}
+
+fn has_enough_replicas(in_sync: u32, min_isr: u32) -> bool {
+    check!(EnoughInSync, in_sync >= min_isr, Isr.is(in_sync), Setting("min.insync.replicas").is(min_isr))
+}
+
+const fn acceptance(acks: Acks) -> Conclusion {
+    match acks {
+        Acks::Zero => Conclusion::AppendedWithoutReply,
+        Acks::One => Conclusion::AppendedAndAcknowledged,
+        Acks::All => Conclusion::Appended,
     }
 }
 
@@ -367,26 +316,6 @@ fn note_transaction(id: TopicPartition, record: &Record, at: Offset, open: Optio
     } else if record.is_transactional() && open.is_none() {
         out.note(Note::TransactionOpened { partition: id, producer_id, epoch, offset: at });
     }
-}
-
-/// The note for a duplicate batch.
-fn duplicate_note(partition: TopicPartition, stamp: BatchHeader, base: Offset, count: u32) -> Note {
-    let BatchHeader { producer_id, epoch, sequence, .. } = stamp;
-    Note::DuplicateBatch { partition, producer_id, epoch, sequence, count, base }
-}
-
-/// The note for a batch that was rejected for an old epoch or a sequence gap.
-fn refused_note(
-    partition: TopicPartition,
-    stamp: BatchHeader,
-    error: ErrorCode,
-    (known, expected): (ProducerEpoch, Sequence),
-) -> Note {
-    let BatchHeader { producer_id, epoch, sequence, .. } = stamp;
-    if error == ErrorCode::InvalidProducerEpoch {
-        return Note::ProducerEpochRefused { partition, producer_id, epoch, known };
-    }
-    Note::OutOfOrderSequence { partition, producer_id, epoch, sequence, expected }
 }
 
 fn respond(produce: DelayedProduce, out: &mut Out) {

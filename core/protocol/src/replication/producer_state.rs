@@ -10,6 +10,7 @@
 //! replica appended it.
 
 use super::transactions::Transactions;
+use crate::decision::{check, report};
 use crate::id::{LeaderEpoch, Offset};
 use crate::log::Log;
 use crate::record::Record;
@@ -192,6 +193,7 @@ impl ProducerStateManager {
     /// `ProducerAppendInfo.checkProducerEpoch`, `checkSequence`).
     pub fn check(&self, producer: ProducerIdAndEpoch, base: Sequence, count: u32) -> Verdict {
         let Some(entry) = self.producers.get(&producer.producer_id).filter(|_| producer.is_some()) else {
+            report!(failed(Question::KnownProducer, &[]));
             // An unknown producer may start at any sequence number, because its records may have been deleted.
             return Verdict::New;
         };
@@ -208,15 +210,30 @@ impl ProducerStateManager {
         if producer.epoch == entry.epoch
             && let Some(&batch) = entry.batches().iter().find(same)
         {
+            report!(failed(Question::UnseenSequence, &[Sequence.is(base.0).in_field("BaseSequence")]));
             return Verdict::Duplicate(batch);
         }
+        report!(passed(Question::UnseenSequence, &[Sequence.is(base.0).in_field("BaseSequence")]));
         let epoch = entry.epoch;
         let expected = if producer.epoch > epoch { Sequence::FIRST } else { entry.last_sequence().plus(1) };
-        let error = match () {
-            () if producer.epoch < epoch => ErrorCode::InvalidProducerEpoch,
-            () if base != expected => ErrorCode::OutOfOrderSequenceNumber,
-            () => return Verdict::New,
-        };
+        let is_current = check!(
+            ProducerEpochCurrent,
+            producer.epoch >= epoch,
+            ProducerEpoch.is(producer.epoch.0).in_field("ProducerEpoch"),
+            ProducerEpoch.is(epoch.0)
+        );
+        if is_current
+            && check!(
+                NextSequence,
+                base == expected,
+                Sequence.is(base.0).in_field("BaseSequence"),
+                Sequence.is(expected.0)
+            )
+        {
+            return Verdict::New;
+        }
+        let error =
+            if is_current { ErrorCode::OutOfOrderSequenceNumber } else { ErrorCode::InvalidProducerEpoch };
         Verdict::Refused { error, expected, epoch }
     }
 

@@ -1,11 +1,12 @@
 //! The checks that a leader runs, in order, before it serves a fetch of one partition.
 //!
-//! These functions have no side effects and know nothing about parked requests.
+//! These functions change no state and know nothing about parked requests.
 //! Source: `Partition.fetchRecords`, `localLogWithEpochOrThrow`, `followerReplicaOrThrow`, `readRecords`.
 
 use super::disk::ReplicaLog;
 use super::isr::IsrEligibility;
 use super::partition::Partition;
+use crate::decision::{Question, report};
 use crate::epochs::EpochEnd;
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, Offset};
 use crate::switches::Features;
@@ -36,14 +37,20 @@ pub(super) struct FetchingReplica {
 /// Checks that this broker leads `partition` in exactly the sender's epoch. An epoch of `None` (-1) is not checked.
 pub(super) fn check_leader(partition: &Partition, epoch: Option<LeaderEpoch>) -> Result<(), ErrorCode> {
     check_epoch(partition, epoch)?;
-    if partition.is_leader() { Ok(()) } else { Err(ErrorCode::NotLeaderOrFollower) }
+    if partition.is_leader() { Ok(()) } else { Err(refuse(Question::Leads, ErrorCode::NotLeaderOrFollower)) }
 }
 
 /// Checks that the sender's leader epoch equals the local one.
 fn check_epoch(partition: &Partition, epoch: Option<LeaderEpoch>) -> Result<(), ErrorCode> {
     match epoch {
-        Some(epoch) if epoch < partition.leader_epoch => Err(ErrorCode::FencedLeaderEpoch),
-        Some(epoch) if epoch > partition.leader_epoch => Err(ErrorCode::UnknownLeaderEpoch),
+        Some(epoch) if epoch < partition.leader_epoch => {
+            report_epochs(Question::EpochCurrent, epoch, partition);
+            Err(ErrorCode::FencedLeaderEpoch)
+        }
+        Some(epoch) if epoch > partition.leader_epoch => {
+            report_epochs(Question::EpochKnown, epoch, partition);
+            Err(ErrorCode::UnknownLeaderEpoch)
+        }
         Some(_) | None => Ok(()),
     }
 }
@@ -68,27 +75,47 @@ pub(super) fn check_fetch(
         && partition.as_leader().is_none_or(|leader| leader.follower(replica.id).is_none())
     {
         let known = asked.current_leader_epoch.is_some();
-        return Err(if known { ErrorCode::UnknownLeaderEpoch } else { ErrorCode::NotLeaderOrFollower });
+        let error = if known { ErrorCode::UnknownLeaderEpoch } else { ErrorCode::NotLeaderOrFollower };
+        return Err(refuse(Question::Assigned, error));
     }
     if let Some(last_epoch) = asked.last_fetched_epoch {
-        let end = log.end_offset_for(last_epoch).ok_or(ErrorCode::OffsetOutOfRange)?;
+        let end = log
+            .end_offset_for(last_epoch)
+            .ok_or_else(|| refuse(Question::HasItsEpoch, ErrorCode::OffsetOutOfRange))?;
         if asked.fetch_offset < log.log_start() {
-            return Err(ErrorCode::OffsetOutOfRange);
+            return Err(refuse(Question::OffsetInLog, ErrorCode::OffsetOutOfRange));
         }
         if end.epoch < last_epoch || end.end < asked.fetch_offset {
             return Ok(Readable::Diverging(end));
         }
     }
     if asked.fetch_offset < log.log_start() || asked.fetch_offset > log.leo() {
-        return Err(ErrorCode::OffsetOutOfRange);
+        return Err(refuse(Question::OffsetInLog, ErrorCode::OffsetOutOfRange));
     }
     if asked.fetch_offset < log.log.start() {
-        return replica.map_or(Ok(Readable::Remote), |_| Err(ErrorCode::OffsetMovedToTieredStorage));
+        return replica.map_or(Ok(Readable::Remote), |_| {
+            Err(refuse(Question::OffsetInLog, ErrorCode::OffsetMovedToTieredStorage))
+        });
     }
     let Some(replica) = replica else { return Ok(Readable::Until(partition.hw)) };
     let outdated = |eligibility: IsrEligibility| eligibility.outdates(replica.broker_epoch);
     if features.broker_epoch_read_once && replica.eligibility.is_some_and(outdated) {
-        return Err(ErrorCode::NotLeaderOrFollower);
+        return Err(refuse(Question::SameRegistration, ErrorCode::NotLeaderOrFollower));
     }
     Ok(Readable::Until(log.leo()))
+}
+
+/// Reports the check that has failed, and returns its error.
+#[cold]
+pub(super) fn refuse(question: Question, error: ErrorCode) -> ErrorCode {
+    report!(failed(question, &[]));
+    error
+}
+
+#[cold]
+fn report_epochs(question: Question, epoch: LeaderEpoch, partition: &Partition) {
+    report!(failed(
+        question,
+        &[Epoch.is(epoch).in_field("CurrentLeaderEpoch"), Epoch.is(partition.leader_epoch)]
+    ));
 }

@@ -1,10 +1,11 @@
-//! Asks a student's rule instead of Kafka's. Each function builds the inputs that [`Point::inputs`] lists, in order.
+//! Builds the inputs that [`Point::inputs`] lists, for decisions and students' rules, and asks such a rule instead of Kafka's.
 
 use super::disk::ReplicaLog;
 use super::leader::{FollowerState, LeaderState};
 use super::partition::Partition;
 use super::producer_state::BatchMetadata;
 use crate::config::Settings;
+use crate::decision::{inputs, report};
 use crate::epochs::EpochEnd;
 use crate::id::{NodeId, Offset};
 use crate::node::Out;
@@ -13,6 +14,7 @@ use crate::sequence::{BatchHeader, ProducerEpoch, ProducerId, Sequence};
 use crate::time::Time;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 /// The leader, all replicas and the maximal ISR, sorted by id. An unknown log end offset is 0.
 fn replicas(partition: &Partition, leo: Offset) -> Option<[Value; 3]> {
@@ -35,8 +37,18 @@ pub(super) fn high_watermark(
     leo: Offset,
     out: &mut Out,
 ) -> Option<Offset> {
+    rule.offset(watermark_inputs(partition, leo)?, (partition.hw, leo), &mut out.rule_calls)
+}
+
+pub(super) fn watermark_inputs(partition: &Partition, leo: Offset) -> Option<Vec<Value>> {
     let [leader, replicas, isr] = replicas(partition, leo)?;
-    rule.offset(vec![leader, replicas, isr, partition.hw.into()], (partition.hw, leo), &mut out.rule_calls)
+    Some(vec![leader, replicas, isr, partition.hw.into()])
+}
+
+fn ask(rule: Rule, inputs: Vec<Value>, out: &mut Out) -> bool {
+    let answer = rule.decide(inputs, &mut out.rule_calls);
+    report!(by_student(answer));
+    answer
 }
 
 /// Whether a follower belongs in the ISR. `None` if the run has no such rule.
@@ -48,10 +60,19 @@ pub(super) fn is_in_sync(
     out: &mut Out,
 ) -> Option<bool> {
     let rule = settings.rule_for(Point::Isr)?;
+    Some(ask(rule, isr_inputs(settings, (leader, follower), (hw, leo), now), out))
+}
+
+pub(super) fn isr_inputs(
+    settings: &Settings,
+    (leader, follower): (&LeaderState, &FollowerState),
+    (hw, leo): (Offset, Offset),
+    now: Time,
+) -> Vec<Value> {
     let since = |then: Option<Time>| {
         then.map_or(Value::Number(f64::INFINITY), |then| (now.since(then).0 / 1000).into())
     };
-    let inputs = vec![
+    vec![
         Value::object(&[
             follower.id.into(),
             leader.isr.committed().contains(follower.id).into(),
@@ -62,8 +83,7 @@ pub(super) fn is_in_sync(
         Value::object(&[leo.into(), leader.epoch_start.into()]),
         hw.into(),
         (settings.replica_lag_time_max.0 / 1000).into(),
-    ];
-    Some(rule.decide(inputs, &mut out.rule_calls))
+    ]
 }
 
 /// Where a follower truncates; a rule that fails keeps the whole log. `None` if the run has no such rule.
@@ -74,13 +94,9 @@ pub(super) fn truncation(
     out: &mut Out,
 ) -> Option<Offset> {
     let rule = settings.rule_for(Point::Truncation)?;
-    let (entries, leo) = (own.epochs.entries(), own.leo());
-    let epochs = entries.iter().enumerate().map(|(index, entry)| {
-        let end = entries.get(index + 1).map_or(leo, |next| next.start);
-        Value::object(&[entry.epoch.into(), entry.start.into(), end.into()])
-    });
-    let reply = Value::object(&[reply.epoch.into(), reply.end.into()]);
-    let inputs = vec![reply, epochs.collect(), leo.into(), hw.into()];
+    let leo = own.leo();
+    let inputs = inputs::truncation(Some(reply), own.epochs.entries(), leo, hw);
+    report!(by_student(true));
     Some(rule.offset(inputs, (own.log.start(), leo), &mut out.rule_calls).unwrap_or(leo))
 }
 
@@ -92,10 +108,21 @@ pub(super) fn acknowledges(
     min_isr: u32,
     out: &mut Out,
 ) -> bool {
-    let Some([_, replicas, isr]) = replicas(partition, leo) else { return false };
-    let batch = Value::object(&[first.into(), end.0.saturating_sub(1).into()]);
-    let inputs = vec![batch, replicas, isr, partition.hw.into(), u64::from(min_isr).into()];
-    rule.decide(inputs, &mut out.rule_calls)
+    replicas(partition, leo).is_some()
+        && ask(rule, acknowledgement_inputs(Some((partition, leo)), first..end, min_isr), out)
+}
+
+/// The lists are empty where there is no ISR: in a Raft group, or on a broker that no longer leads.
+pub(super) fn acknowledgement_inputs(
+    hosted: Option<(&Partition, Offset)>,
+    batch: Range<Offset>,
+    min_isr: u32,
+) -> Vec<Value> {
+    let known = hosted.and_then(|(partition, leo)| replicas(partition, leo));
+    let [_, replicas, isr] = known.unwrap_or_else(|| core::array::from_fn(|_| Value::from_iter([])));
+    let hw = hosted.map_or(Value::Null, |(partition, _)| partition.hw.into());
+    let batch = Value::object(&[batch.start.into(), batch.end.0.saturating_sub(1).into()]);
+    vec![batch, replicas, isr, hw, u64::from(min_isr).into()]
 }
 
 /// Whether an idempotent producer's batch of `count` records is a duplicate. `None` if the run has no such rule, or
@@ -107,6 +134,10 @@ pub(super) fn is_duplicate(
     out: &mut Out,
 ) -> Option<bool> {
     let rule = settings.rule_for(Point::Duplicate).filter(|_| stamp.sequence.is_some())?;
+    Some(ask(rule, duplicate_inputs(replica, stamp, count), out))
+}
+
+pub(super) fn duplicate_inputs(replica: &ReplicaLog, stamp: BatchHeader, count: u32) -> Vec<Value> {
     let batch = |id: ProducerId, epoch: ProducerEpoch, first: Sequence, last: Sequence| {
         [id.0 as f64, epoch.0 as f64, first.0 as f64, last.0 as f64]
             .into_iter()
@@ -122,6 +153,5 @@ pub(super) fn is_duplicate(
         .iter()
         .map(|&(known, id, epoch)| batch(id, epoch, known.first_sequence(), known.last_sequence));
     let last = stamp.sequence.plus(count.saturating_sub(1));
-    let inputs = vec![batch(stamp.producer_id, stamp.epoch, stamp.sequence, last), recent.collect()];
-    Some(rule.decide(inputs, &mut out.rule_calls))
+    vec![batch(stamp.producer_id, stamp.epoch, stamp.sequence, last), recent.collect()]
 }

@@ -10,6 +10,7 @@
 use super::KafkaController;
 use super::context::ControllerContext;
 use super::thread::{Answers, Continuation, Event, Io, Step};
+use crate::decision::report;
 use crate::id::NodeId;
 use crate::node::{Out, Timer};
 use crate::note::{ChangeReason, Note};
@@ -86,6 +87,13 @@ impl KafkaController {
         self.controller = node_of(answers.first());
         if let Some(Err(ZooKeeperError::NoNode)) = answers.first() {
             self.read_epoch(io);
+        } else if self.controller.is_some_and(|controller| controller != self.me) {
+            report!(
+                begin(Procedure::Controller, None)
+                    .subject(self.controller)
+                    .failed(Question::ControllerVacant, &[Leader.is(self.controller)])
+                    .finish(Conclusion::RaceLost)
+            );
         }
     }
 
@@ -152,6 +160,7 @@ impl KafkaController {
             }
             _ => {
                 if let Some(controller) = winner {
+                    report_race(controller, false);
                     io.out.note(Note::ControllerElectionLost { controller });
                 }
                 self.thread.push([Step::MaybeResign]);
@@ -160,6 +169,7 @@ impl KafkaController {
     }
 
     fn become_controller(&mut self, epoch: u32, version: u32, io: &mut Io<'_>) {
+        report_race(self.me, true);
         self.controller = Some(self.me);
         self.context = ControllerContext { epoch, epoch_version: version, ..ControllerContext::default() };
         self.thread.elected_at = io.now;
@@ -191,4 +201,15 @@ fn node_of(answer: Option<&Result<ZkReply, ZooKeeperError>>) -> Option<NodeId> {
         Some(Ok(ZkReply::Data(Data::Node(node), _))) => Some(*node),
         _ => None,
     }
+}
+
+/// Reports an attempt to create `/controller`, which a broker makes only after it has found none.
+fn report_race(winner: NodeId, has_won: bool) {
+    report!(
+        begin(Procedure::Controller, None)
+            .subject(Some(winner))
+            .passed(Question::ControllerVacant, &[])
+            .check(Question::CreatedFirst, None, Some(has_won), &[Leader.is(winner)])
+            .finish(if has_won { Conclusion::RaceWon } else { Conclusion::RaceLost })
+    );
 }

@@ -5,6 +5,7 @@
 //! Source: `Election`, `PartitionLeaderElectionAlgorithms`, `LeaderAndIsr`.
 
 use super::context::{ControlledPartition, ControllerContext};
+use crate::decision::{check, inputs, report};
 use crate::id::{NodeId, NodeList};
 use crate::note::LeaderChoice;
 use crate::record::LeaderRecoveryState;
@@ -78,7 +79,7 @@ pub fn elect(
         Strategy::ControlledShutdown => {
             let up: NodeList = replicas.iter().filter(|id| context.live_brokers.contains_key(id)).collect();
             let stays = |id: &NodeId| !context.shutting_down.contains(id);
-            let leader = up.iter().find(|id| old.isr.contains(*id) && stays(id))?;
+            let leader = first_live_in_sync(&replicas, &old.isr, &up.iter().filter(stays).collect())?;
             let isr = old.isr.iter().filter(stays).collect();
             let state = old.with_leader_and_isr(Some(leader), isr);
             Some(Elected { state, recipients: up, choice: LeaderChoice::InSync })
@@ -94,18 +95,34 @@ pub fn offline_partition_leader(
     live: &NodeList,
     unclean: bool,
 ) -> Option<NodeId> {
-    let anybody = || assignment.iter().find(|&id| live.contains(id));
-    first_live_in_sync(assignment, isr, live).or_else(|| if unclean { anybody() } else { None })
+    let clean = first_live_in_sync(assignment, isr, live);
+    if clean.is_some()
+        || !check!(UncleanAllowed, unclean, Setting("unclean.leader.election.enable").is(unclean))
+    {
+        return clean;
+    }
+    let leader = assignment
+        .iter()
+        .find(|&id| check!(Available(id), live.contains(id), Liveness.is(live.contains(id)).of(id)))?;
+    report!(inputs(inputs::leader(leader, *live, *isr, NodeList::EMPTY)));
+    Some(leader)
 }
 
 /// `reassignPartitionLeaderElection`: the first of `replicas` that is live and in the ISR.
 pub fn first_live_in_sync(replicas: &NodeList, isr: &NodeList, live: &NodeList) -> Option<NodeId> {
-    replicas.iter().find(|&id| live.contains(id) && isr.contains(id))
+    replicas.iter().find(|&id| can_lead(id, isr, live))
 }
 
 /// `preferredReplicaPartitionLeaderElection`: the first assigned replica, if it is live and in the ISR.
 pub fn preferred_leader(assignment: &NodeList, isr: &NodeList, live: &NodeList) -> Option<NodeId> {
-    assignment.first().filter(|&id| live.contains(id) && isr.contains(id))
+    assignment.first().filter(|&id| can_lead(id, isr, live))
+}
+
+fn can_lead(id: NodeId, isr: &NodeList, live: &NodeList) -> bool {
+    let is_live = live.contains(id);
+    let in_isr = isr.contains(id);
+    report!(inputs(inputs::leader(id, *live, *isr, NodeList::EMPTY)));
+    check!(CanLead(id), is_live && in_isr, Liveness.is(is_live).of(id), Isr.is(in_isr).of(id))
 }
 
 impl PartitionState {

@@ -13,6 +13,7 @@ use super::context::PartitionStatus;
 use super::election::{Elected, Strategy, elect};
 use super::thread::{Answers, Continuation, Io, PartitionTarget, Read, Step, Written};
 use super::znodes::{WriteStatus, read_states, state_of, write_status};
+use crate::decision::report;
 use crate::id::{LeaderEpoch, TopicId, TopicPartition};
 use crate::metadata::internal::TRANSACTIONS_TOPIC;
 use crate::node::Out;
@@ -66,7 +67,9 @@ impl KafkaController {
     /// `initializeLeaderAndIsrForPartitions`: the live replicas form the ISR, and the first becomes the leader.
     fn initialize(&mut self, partitions: &[TopicPartition], io: &mut Io<'_>) {
         let first_state = |id: &TopicPartition| {
-            let isr = self.context.live_of(&self.context.partitions.get(id)?.assignment.replicas);
+            let replicas = self.context.partitions.get(id)?.assignment.replicas;
+            let isr = self.context.live_of(&replicas);
+            report!(begin(Procedure::ZkNewPartition, Some(*id)).finish_first_leader(replicas, isr));
             let state = PartitionState {
                 leader: Some(isr.first()?),
                 leader_epoch: LeaderEpoch(0),
@@ -184,10 +187,8 @@ impl KafkaController {
         for read in reads {
             let nobody_in_sync = self.context.live_of(&read.known.state.isr).is_empty();
             let unclean = nobody_in_sync && (asked_for || allowed.contains(&read.partition.topic));
-            let Some(partition) = self.context.partitions.get(&read.partition) else { continue };
-            let features = &self.settings.features;
-            let old = &read.known.state;
-            let Some(mut elected) = elect(strategy, &self.context, features, partition, old, unclean) else {
+            let Some(mut elected) = self.elect_one(read.partition, &read.known.state, strategy, unclean)
+            else {
                 continue;
             };
             elected.state.controller_epoch = self.context.epoch;
@@ -196,6 +197,35 @@ impl KafkaController {
         let requests =
             written.iter().map(|Written { read, elected }| self.write_state(read, elected.state)).collect();
         self.ask(requests, Continuation::ElectionWritten(written, strategy), io);
+    }
+
+    fn elect_one(
+        &self,
+        id: TopicPartition,
+        old: &PartitionState,
+        strategy: Strategy,
+        unclean: bool,
+    ) -> Option<Elected> {
+        let partition = self.context.partitions.get(&id)?;
+        report!(begin(Procedure::ZkLeader, Some(id)));
+        let elected = elect(strategy, &self.context, &self.settings.features, partition, old, unclean);
+        report!(subject(elected.and_then(|elected| elected.state.leader)));
+        report!(finish(match elected {
+            Some(elected) => elected.choice.into(),
+            None if old.leader.is_some() && matches!(strategy, Strategy::OfflinePartition { .. }) =>
+                Conclusion::LeaderLost,
+            None => Conclusion::NoLeader,
+        }));
+        elected
+    }
+
+    /// Reports whom it would elect now, if the partition has no live leader. `unclean` is the topic's setting.
+    pub(crate) fn review(&self, id: TopicPartition, unclean: bool) {
+        if let Some(known) = self.context.partitions.get(&id).and_then(|partition| partition.leadership)
+            && !self.has_live_leader(id)
+        {
+            self.elect_one(id, &known.state, Strategy::OfflinePartition { allow_unclean: false }, unclean);
+        }
     }
 
     fn allows_unclean(&self, topic: TopicId, answer: &Result<ZkReply, crate::znode::ZooKeeperError>) -> bool {

@@ -9,6 +9,7 @@
 use super::KafkaController;
 use super::thread::{Answers, Continuation, Io, Read, ReplicaTarget, Step};
 use super::znodes::{WriteStatus, read_states, write_status};
+use crate::decision::{check, report};
 use crate::id::{NodeId, PartitionEpoch, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
@@ -119,7 +120,10 @@ impl KafkaController {
             let mut state = read.known.state;
             if state.isr.contains(broker) {
                 let leader = state.leader.filter(|&leader| leader != broker);
-                let isr = if state.isr.len() == 1 { state.isr } else { state.isr.without(broker) };
+                report!(begin(Procedure::ZkIsrRemoval, Some(read.partition)).unavailable(broker));
+                let has_others = check!(OthersInIsr, state.isr.len() > 1);
+                report!(finish(if has_others { Conclusion::Removed } else { Conclusion::KeptAsLast }));
+                let isr = if has_others { state.isr.without(broker) } else { state.isr };
                 state = state.with_leader_and_isr(leader, isr);
                 state.controller_epoch = self.context.epoch;
                 shrinking.push((read, state));

@@ -10,8 +10,9 @@ use super::context::Leadership;
 use super::election::Strategy;
 use super::thread::{Answers, Asker, Continuation, Io, PartitionTarget, Read, ReplicaTarget, Step, refuse};
 use super::znodes::{WriteStatus, write_status};
+use crate::decision::{Procedure, check, report};
 use crate::id::{BrokerEpoch, NodeId, NodeList, Offset, TopicPartition};
-use crate::metadata::alter_partition::refusal;
+use crate::metadata::alter_partition::{has_leader_epoch, has_partition_epoch, refusal, report_refusal};
 use crate::metadata::producer_ids::PRODUCER_ID_BLOCK_SIZE;
 use crate::node::{self, Out};
 use crate::note::{ChangeReason, Note};
@@ -48,13 +49,22 @@ impl KafkaController {
     pub(super) fn begin_alter_partition(&mut self, request: &AlterPartitionRequest, io: &mut Io<'_>) {
         self.thread.reason = ChangeReason::AlterPartition;
         if !self.is_current_broker_epoch(request.broker, request.broker_epoch) {
+            report_refusal(Procedure::ZkAlterPartition, request, ErrorCode::StaleBrokerEpoch);
             return self.fail_request(ErrorCode::StaleBrokerEpoch, io.out);
         }
         let (mut asked, mut written, mut answers) = (Vec::new(), Vec::new(), Vec::new());
         for proposal in &request.partitions {
             let partition = proposal.partition;
             asked.push(partition);
-            match self.validate_isr_change(request.broker, proposal) {
+            report!(begin(Procedure::ZkAlterPartition, Some(partition)).subject(Some(request.broker)));
+            let validated = self.validate_isr_change(request.broker, proposal);
+            match validated {
+                PartitionDecision::Refuse(error) => report!(refuse(Conclusion::IsrRefused, error)),
+                PartitionDecision::Already(_) | PartitionDecision::Write(..) => {
+                    report!(finish(Conclusion::IsrAccepted))
+                }
+            }
+            match validated {
                 PartitionDecision::Already(known) => answers.push(accepted(partition, &known)),
                 PartitionDecision::Write(read, state) => written.push((read, state)),
                 PartitionDecision::Refuse(error) => {
@@ -81,22 +91,22 @@ impl KafkaController {
         let isr: NodeList = proposal.new_isr.iter().map(|&(id, _)| id).collect();
         let (epoch, recovery) = (proposal.leader_epoch, proposal.leader_recovery_state);
         let ahead = proposal.partition_epoch > version || epoch > state.leader_epoch;
-        if ahead && self.settings.features.not_controller_when_behind {
+        if self.settings.features.not_controller_when_behind && !check!(EpochKnown, !ahead) {
             return PartitionDecision::Refuse(ErrorCode::NotController);
         }
         let wanted = PartitionState { leader: Some(broker), isr, recovery, ..state };
         let recovers_with_others = recovery == LeaderRecoveryState::Recovering
             && (isr.len() > 1 || state.recovery == LeaderRecoveryState::Recovered);
-        if epoch != state.leader_epoch {
+        if !has_leader_epoch(proposal, state.leader_epoch) {
             PartitionDecision::Refuse(ErrorCode::FencedLeaderEpoch)
         } else if wanted == state && proposal.partition_epoch <= version {
             PartitionDecision::Already(known)
-        } else if proposal.partition_epoch != version {
+        } else if !has_partition_epoch(proposal, version) {
             PartitionDecision::Refuse(ErrorCode::InvalidUpdateVersion)
-        } else if recovers_with_others {
+        } else if !check!(ValidRequest, !recovers_with_others) {
             PartitionDecision::Refuse(ErrorCode::InvalidRequest)
         } else if self.settings.features.ineligible_replicas_refused
-            && !isr.iter().all(|id| self.context.is_live(id))
+            && !isr.iter().all(|id| check!(Available(id), self.context.is_live(id)))
         {
             PartitionDecision::Refuse(ErrorCode::IneligibleReplica)
         } else {

@@ -23,6 +23,7 @@ use super::watches::WatchManager;
 use super::work::Work;
 use crate::alarms::Alarms;
 use crate::config::Settings;
+use crate::decision::{check, is_reporting, report};
 use crate::id::{CallId, Correlation, LeaderEpoch, NodeId, NodeKind, NodeList, Offset};
 use crate::node::{Command, Input, Out, Outcome, Timer};
 use crate::note::Note;
@@ -201,6 +202,12 @@ impl ZooKeeperServer {
         if sessions.is_empty() {
             return Outcome::Refused(ErrorCode::InvalidRequest);
         }
+        report!(
+            begin(Procedure::Session, None)
+                .subject(Some(client))
+                .failed(Question::OperatorAllows, &[])
+                .finish(Conclusion::SessionExpired)
+        );
         for session in sessions {
             self.propose(None, Proposal::CloseSession { session, expired: true });
         }
@@ -208,10 +215,37 @@ impl ZooKeeperServer {
     }
 
     fn expire_sessions(&mut self, now: Time) {
+        if is_reporting() {
+            self.report_sessions(now);
+        }
         let ServerState::Leading { tracker, .. } = &mut self.state else { return };
         for session in tracker.take_expired(now) {
             self.propose(None, Proposal::CloseSession { session, expired: true });
         }
+    }
+
+    /// Reports which sessions expire now, by expiring them in a copy of the tracker.
+    #[cold]
+    fn report_sessions(&self, now: Time) {
+        let Some(tracker) = self.tracker() else { return };
+        let expired = tracker.clone().take_expired(now);
+        for (id, session) in self.database.sessions() {
+            let Some(tracked) = tracker.get(*id) else { continue };
+            report!(begin(Procedure::Session, None).subject(Some(session.client)));
+            let is_alive = check!(
+                SessionCurrent,
+                !expired.contains(id),
+                LastContact.is(now.since(tracked.heard)).of(session.client),
+                Setting("zookeeper.session.timeout.ms").is(tracked.timeout)
+            );
+            report!(finish(if is_alive { Conclusion::SessionAlive } else { Conclusion::SessionExpired }));
+        }
+    }
+
+    /// Reports the ensemble's tally or commit, and every session, as of now.
+    pub(crate) fn review(&self, now: Time) {
+        self.raft.review(&self.disk);
+        self.report_sessions(now);
     }
 
     /// Runs an action on the Raft group, sends its messages and reports its events.
@@ -221,6 +255,7 @@ impl ZooKeeperServer {
         out: &mut Out,
         act: impl FnOnce(&mut RaftGroup, &mut ZooKeeperDisk, &mut RaftOut<Txn>),
     ) {
+        report!(enter_group(None));
         let mut raft_out = RaftOut::new(out.dice);
         act(&mut self.raft, &mut self.disk, &mut raft_out);
         let committed = |event: &RaftEvent| matches!(event, RaftEvent::Committed { .. });

@@ -19,7 +19,9 @@ mod shutdown;
 
 use super::broker::{Broker, Plane};
 use crate::config::Settings;
+use crate::id::TopicPartition;
 use crate::id::{BrokerEpoch, NodeId, NodeList};
+use crate::metadata::image::Image;
 use crate::metadata::lifecycle::BrokerState;
 use crate::node::{Out, Timer};
 use crate::short::ShortMap;
@@ -211,5 +213,13 @@ impl Broker {
             plane.controller.on_event(now, &event, &mut plane.client, out);
             plane.resume_stop(now, out);
         }
+    }
+}
+
+impl ZooKeeperPlane {
+    /// Reports whom this broker would elect now, if it is the controller.
+    pub(super) fn review_leader(&self, image: &Image, id: TopicPartition) {
+        let unclean = image.unclean_election_enabled(id.topic, self.settings.unclean_leader_election_enable);
+        self.controller.review(id, unclean);
     }
 }

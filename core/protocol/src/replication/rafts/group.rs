@@ -5,6 +5,7 @@ use super::super::manager::ReplicaManager;
 use super::super::partition::{FetchState, Following, Partition, Role};
 use super::Due;
 use super::storage::ReplicaStorage;
+use crate::decision::report;
 use crate::id::{Correlation, LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
@@ -95,11 +96,13 @@ impl ReplicaManager {
         }
         let as_it_was = replica.is_about_to_fail().then(|| group.clone());
         let before = group.deadline();
+        report!(enter_group(Some(id)));
         let mut raft = RaftOut::new(out.dice);
         let given = input(group, &mut ReplicaStorage { replica, now, blocks_after_failure }, &mut raft);
         out.dice = raft.dice;
         if let Some(as_it_was) = as_it_was.filter(|_| !replica.is_about_to_fail()) {
             *group = as_it_was;
+            report!(roll_back_group());
             rafts.due.remove(&(before, Due::Group(id)));
             self.report_append_failure(id, out);
             return T::default();
@@ -120,6 +123,17 @@ impl ReplicaManager {
             self.complete_delayed_requests(image, id, out);
         }
         given
+    }
+
+    /// Reports a group's tally or commit as of now.
+    pub(in super::super) fn review_group(
+        &mut self,
+        now: Time,
+        image: &Image,
+        id: TopicPartition,
+        out: &mut Out,
+    ) {
+        self.with_group(now, image, id, None, out, |group, disk, _| group.review(disk));
     }
 
     /// Reports a group's event and keeps the corresponding partition in sync. Returns whether waiting requests may now

@@ -1,0 +1,216 @@
+//! Puts a decision into words: a title, the rule, one question per check, and a conclusion.
+
+use crate::words::{Word, Words};
+use crate::{capital, has, t, tr};
+use kraftscope_core::decision::{Check, Decision, Formula, Operand, Origin, Question, Status, Value};
+use std::cmp::Ordering;
+
+/// The explanation of one decision.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Card {
+    /// Such as "Why controller 2 says no".
+    pub title: String,
+    /// The rule in one line.
+    pub rule: String,
+    /// Such as "Kafka: handleVoteRequest".
+    pub source: String,
+    /// One row for each of the decision's checks, in the same order.
+    pub rows: Vec<Row>,
+    /// Such as "min(5, 5, 4) = 4".
+    pub formula: Option<String>,
+    /// The result in one sentence.
+    pub conclusion: String,
+}
+
+/// One check in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Row {
+    /// What the node asks itself.
+    pub question: String,
+    /// The compared values, such as "e1 < e2", or a short answer.
+    pub values: String,
+    /// The answer.
+    pub status: Status,
+    /// Whether this check settled the result.
+    pub decided: bool,
+    /// Whether the row can be hidden, because it is a routine check that has passed.
+    pub routine: bool,
+}
+
+/// Explains a decision.
+pub fn card(words: &Words<'_>, decision: &Decision) -> Card {
+    let writer = CardWriter { words, decision };
+    let formula = decision.formula.as_ref().filter(|formula| formula.terms.len() > 1);
+    let mut card = Card {
+        title: capital(&writer.text(&key("title", decision.conclusion.name()), &[])),
+        rule: writer.rule(),
+        source: writer.source(),
+        rows: decision.checks.iter().map(|check| writer.row(check)).collect(),
+        formula: formula.map(|formula| writer.formula(formula)),
+        conclusion: writer.conclusion(),
+    };
+    if decision.is_review && decision.conclusion.is_change() {
+        card.title = capital(&writer.text("decision.due.title", &[]));
+        card.conclusion = t(words.lang, "decision.due.conclusion", &[("conclusion", card.conclusion)]);
+    }
+    card
+}
+
+struct CardWriter<'a> {
+    words: &'a Words<'a>,
+    decision: &'a Decision,
+}
+
+impl CardWriter<'_> {
+    fn rule(&self) -> String {
+        let lang = self.words.lang;
+        let own = key("rule", self.decision.procedure.name());
+        if self.decision.by_student {
+            tr(lang, "decision.student.rule")
+        } else if has(lang, &own) {
+            tr(lang, &own)
+        } else {
+            tr(lang, &key("rule", self.decision.rule.name()))
+        }
+    }
+
+    fn source(&self) -> String {
+        let source = self.decision.procedure.source();
+        if self.decision.by_student {
+            tr(self.words.lang, "decision.student.source")
+        } else if source.contains(':') {
+            source.to_owned()
+        } else {
+            format!("Kafka: {}", source.split_once('.').map_or(source, |(_, method)| method))
+        }
+    }
+
+    /// The failed check that decided may have a sentence of its own.
+    fn conclusion(&self) -> String {
+        let deciding: Vec<&Check> = self.decision.checks.iter().filter(|check| check.decided).collect();
+        let failed = deciding.iter().find(|check| check.status == Status::Failed);
+        let key = match failed.map(|check| key("because", check.question.name())) {
+            _ if self.decision.by_student => "decision.student.conclusion".to_owned(),
+            Some(reason) if has(self.words.lang, &reason) => reason,
+            _ => key("conclusion", self.decision.conclusion.name()),
+        };
+        capital(&self.text(&key, &deciding))
+    }
+
+    fn row(&self, check: &Check) -> Row {
+        Row {
+            question: capital(&self.text(&key("check", check.question.name()), &[check])),
+            values: self.values(check),
+            status: check.status,
+            decided: check.decided,
+            routine: check.question.is_routine() && check.status == Status::Passed && !check.decided,
+        }
+    }
+
+    fn values(&self, check: &Check) -> String {
+        let lang = self.words.lang;
+        let own = key(check.status.name(), check.question.name());
+        let answer = tr(lang, &format!("decision.{}", check.status.name()));
+        match &check.operands[..] {
+            [] if check.question == Question::StudentRule
+                && matches!(self.decision.result, Value::Offset(_))
+                && check.decided =>
+            {
+                self.value(self.decision.result)
+            }
+            [_, ..] if has(lang, &own) => self.text(&own, &[check]),
+            [offset] if check.question.is_term() => self.value(offset.value),
+            [Operand { value: Value::Node(_) | Value::Nodes(_), .. }] if check.status == Status::Passed => {
+                answer
+            }
+            [] | [Operand { value: Value::Unknown, .. }, ..] => answer,
+            [a, b] if let Some(sign) = sign(a.value, b.value) => {
+                format!("{} {sign} {}", self.value(a.value), self.value(b.value))
+            }
+            operands => {
+                let parts: Vec<String> = operands.iter().map(|operand| self.operand(operand)).collect();
+                parts.join(&tr(lang, "word.comma"))
+            }
+        }
+    }
+
+    fn operand(&self, operand: &Operand) -> String {
+        let lang = self.words.lang;
+        match (operand.origin, operand.value) {
+            (Origin::Liveness | Origin::Isr | Origin::Elr, Value::Boolean(is)) => {
+                t(lang, &key("value", operand.origin.name()), &[("is", is.word(self.words))])
+            }
+            (Origin::Setting(_), Value::Span(_)) => {
+                t(lang, "decision.value.limit", &[("limit", self.value(operand.value))])
+            }
+            _ => self.value(operand.value),
+        }
+    }
+
+    fn value(&self, value: Value) -> String {
+        match value {
+            Value::Boolean(true) => tr(self.words.lang, "decision.passed"),
+            Value::Boolean(false) => tr(self.words.lang, "decision.failed"),
+            Value::Number(number) => number.to_string(),
+            Value::Offset(offset) => offset.to_string(),
+            Value::Epoch(epoch) => format!("e{epoch}"),
+            Value::Span(span) => self.words.span(span),
+            Value::Node(node) => self.words.node(node),
+            Value::Nodes(nodes) => self.words.nodes(&nodes),
+            _ => "?".to_owned(),
+        }
+    }
+
+    fn formula(&self, formula: &Formula) -> String {
+        let terms: Vec<String> = formula.terms.iter().map(|&term| self.value(term)).collect();
+        let terms = terms.join(", ");
+        let value = self.value(formula.value);
+        if formula.by_majority {
+            t(self.words.lang, "decision.formula.majority", &[("terms", terms), ("value", value)])
+        } else {
+            format!("min({terms}) = {value}")
+        }
+    }
+
+    /// Fills in a text. `{who}` names the nodes of `checks`, and `{a}` and `{b}` are the operands of the first. A
+    /// placeholder without a value stays in the text, where tests find it.
+    fn text(&self, key: &str, checks: &[&Check]) -> String {
+        let CardWriter { words, decision } = *self;
+        let nodes: Vec<_> = checks.iter().filter_map(|check| check.node).collect();
+        let operand = |index: usize| Some(self.value(checks.first()?.operands.get(index)?.value));
+        let args = [
+            ("node", Some(words.node(decision.node))),
+            ("subject", decision.subject.map(|subject| words.node(subject))),
+            ("partition", decision.partition.map(|partition| words.partition(partition))),
+            ("offsets", decision.offsets.as_ref().map(|offsets| words.offsets(offsets.start, offsets.end))),
+            ("result", Some(self.value(decision.result))),
+            ("error", decision.error.map(|error| error.word(words))),
+            ("who", (!nodes.is_empty()).then(|| words.list(&nodes))),
+            ("a", operand(0)),
+            ("b", operand(1)),
+        ];
+        words.tell(key, &args.map(|(name, value)| (name, value.unwrap_or_else(|| format!("{{{name}}}")))))
+    }
+}
+
+fn key(group: &str, name: &str) -> String {
+    format!("decision.{group}.{name}")
+}
+
+/// How two values compare, if they are of the same ordered type.
+fn sign(a: Value, b: Value) -> Option<char> {
+    let ordering = match (a, b) {
+        (Value::Number(a), Value::Number(b)) => a.cmp(&b),
+        (Value::Offset(a), Value::Offset(b)) => a.cmp(&b),
+        (Value::Epoch(a), Value::Epoch(b)) => a.cmp(&b),
+        (Value::Span(a), Value::Span(b)) => a.cmp(&b),
+        _ => return None,
+    };
+    Some(match ordering {
+        Ordering::Less => '<',
+        Ordering::Equal => '=',
+        Ordering::Greater => '>',
+    })
+}
