@@ -1,6 +1,7 @@
 //! A picture under construction, with the places that messages travel between.
 
 use crate::Stage;
+use crate::belief::Belief;
 use crate::geometry::{Point, Rect};
 use crate::insight::Insight;
 use crate::layout::{Fonts, Viewport, space};
@@ -33,6 +34,8 @@ pub(crate) struct Scene<'a, 'v> {
     pub(crate) stage: &'a Stage<'a>,
     pub(crate) view: &'v ClusterView,
     pub(crate) machines: &'v [Machine],
+    /// The point of view, unless the scene shows everything.
+    pub(crate) belief: Option<&'v Rc<Belief>>,
     /// The cluster for which logs are scrolled.
     pub(crate) framing: &'v ClusterView,
     pub(crate) time: Time,
@@ -127,6 +130,8 @@ pub(crate) struct Cell {
 #[derive(Clone, Debug)]
 pub(crate) struct Canvas<'a> {
     pub(crate) stage: &'a Stage<'a>,
+    /// The point of view, unless the scene shows everything.
+    pub(crate) belief: Option<Rc<Belief>>,
     pub(crate) picture: Picture,
     /// The part that the scene fills.
     pub(crate) area: Rect,
@@ -179,6 +184,7 @@ impl<'a> Canvas<'a> {
         });
         Canvas {
             stage: scene.stage,
+            belief: scene.belief.cloned(),
             picture,
             area,
             narrow: viewport.is_narrow,

@@ -73,6 +73,13 @@ pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Optio
 /// A client's card with its name and what holds it up.
 pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Health) -> Card {
     let mut card = Card::new(id, health, canvas.name(id), parts::tone(id));
+    if scene.is_peer(id) {
+        card.facts.push(scene.contact(id));
+    } else if scene.belief.is_some()
+        && scene.stage.subject.partitions(scene.view).all(|row| row.leader.is_none())
+    {
+        card.facts.push(Fact::new(canvas.say("row.leader-unknown"), Paint::Bad));
+    }
     if let Some(holdup) = holdup(scene, canvas, (id, health)) {
         card.progress = holdup.progress.map(|fraction| (fraction, holdup.line.1));
         card.facts.push(holdup.line.into());
@@ -83,6 +90,9 @@ pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, hea
 /// A producer's card.
 pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &ProducerView) -> Card {
     let mut card = client(scene, canvas, producer.id, producer.health);
+    if scene.is_peer(producer.id) {
+        return card;
+    }
     if let Some(name) = producer.outside.filter(|name| !name.is_empty()) {
         card.title = name.to_string();
     }
@@ -155,6 +165,9 @@ pub(crate) fn consumer(
     partition: Option<TopicPartition>,
 ) -> Card {
     let mut card = client(scene, canvas, consumer.id, consumer.health);
+    if scene.is_peer(consumer.id) {
+        return card;
+    }
     if scene.machine(consumer.id).is_some()
         && let Some(lag) = lag(scene, consumer)
     {

@@ -80,7 +80,7 @@ fn skipped_offsets(sim: &Sim, consumer: NodeId) -> Vec<(TopicPartition, Range<Of
     skipped
 }
 
-fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership> {
+pub(crate) fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership> {
     if let Some(control) = process.control() {
         let known = control.image().partitions.get(&partition)?;
         return control.is_active().then_some(Leadership { leader: known.leader, isr: known.isr });

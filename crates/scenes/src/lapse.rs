@@ -140,6 +140,10 @@ fn callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
             let (_, _, name) = parts::payload(pulse.api, sender == NodeKind::Producer);
             Callout::new(pulse.from, canvas.count("blocked", canvas.say(name)), Paint::Bad)
         }
+        // The sender cannot know that they arrive.
+        (Cargo::Heartbeat, ..) if canvas.belief.as_ref().is_some_and(|belief| belief.node == pulse.from) => {
+            Callout::new(pulse.from, canvas.say("heartbeats.sends"), tone)
+        }
         (Cargo::Heartbeat, NodeKind::Broker, NodeKind::Broker) => {
             Callout::new(pulse.from, canvas.say("heartbeats.sends"), tone)
         }

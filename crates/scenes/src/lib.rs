@@ -62,6 +62,7 @@ mod timing;
 mod tracks;
 mod travel;
 
+pub mod belief;
 pub mod choice;
 pub mod clip;
 
@@ -264,9 +265,23 @@ impl<'a> Stage<'a> {
     fn lay_out(&self, shown: &Snapshot, framing: &ClusterView, time: Time, cues: Cues<'_>) -> Canvas<'_> {
         let view = &*shown.view;
         let machines = &shown.machines;
+        let belief = shown.belief();
         let Cues { beat, script, answers, is_after } = cues;
-        let scene =
-            canvas::Scene { stage: self, view, machines, framing, time, beat, script, answers, is_after };
+        let scene = canvas::Scene {
+            stage: self,
+            view,
+            machines,
+            belief,
+            framing,
+            time,
+            beat,
+            script,
+            answers,
+            is_after,
+        };
+        if let Some(canvas) = belief::hearsay::ignorance(&scene) {
+            return canvas;
+        }
         let mut canvas = match self.subject {
             _ if !self.subject.exists(view) => parts::absent(&scene),
             Subject::Cluster => cluster::draw(&scene),
@@ -277,6 +292,7 @@ impl<'a> Stage<'a> {
             Subject::Group(group) => group::draw(&scene, group),
         };
         clients::unreadable_records(&scene, &mut canvas);
+        belief::hearsay::mark_peers(&scene, &mut canvas);
         if self.subject != Subject::Cluster {
             links::draw(&mut canvas, view);
         }

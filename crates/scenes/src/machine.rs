@@ -1,6 +1,7 @@
 //! What a scene knows of a process beyond the cluster's view: its limits, and an [`Insight`].
 
-use crate::insight::Insight;
+use crate::belief::Belief;
+use crate::insight::{self, Insight};
 use crate::metadata::MetadataTail;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::Consumer;
@@ -10,6 +11,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_core::world::{Slot, World};
+use std::rc::Rc;
 
 /// A log directory.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,6 +31,8 @@ pub(crate) struct Directory {
 pub struct Machine {
     pub(crate) node: NodeId,
     pub(crate) insight: Insight,
+    /// Set if the scene is drawn from its point of view. It is then the snapshot's only machine.
+    pub(crate) belief: Option<Rc<Belief>>,
     /// Whether it has a limit, a disk fault or a record that it cannot read.
     pub(crate) is_limited: bool,
     pub(crate) metadata: MetadataTail,
@@ -98,6 +102,7 @@ impl Machine {
         Some(Machine {
             node,
             insight,
+            belief: None,
             is_limited,
             metadata: MetadataTail::default(),
             limits,
@@ -111,9 +116,24 @@ impl Machine {
 
     /// A controller with its metadata records, and without limits.
     fn of_controller(slot: &Slot) -> Option<Machine> {
-        Some(Machine {
-            node: slot.id,
-            metadata: MetadataTail::of(slot)?,
+        Some(Machine { metadata: MetadataTail::of(slot)?, ..Machine::unlimited(slot.id) })
+    }
+
+    /// The process from whose point of view a scene is drawn.
+    pub(crate) fn of_witness(slot: &Slot, subject: Subject, belief: Belief) -> Machine {
+        let mut machine = Machine::of_controller(slot).unwrap_or_else(|| Machine::unlimited(slot.id));
+        machine.belief = Some(Rc::new(belief));
+        if let Some((process, partition)) = slot.process.as_ref().zip(subject.partition()) {
+            machine.insight.leadership = insight::leadership(process, partition);
+        }
+        machine
+    }
+
+    fn unlimited(node: NodeId) -> Machine {
+        Machine {
+            node,
+            belief: None,
+            metadata: MetadataTail::default(),
             insight: Insight::default(),
             is_limited: false,
             limits: Vec::new(),
@@ -122,7 +142,7 @@ impl Machine {
             throttled_until: Time::ZERO,
             task: None,
             stuck_at: None,
-        })
+        }
     }
 
     pub(crate) fn limit(&self, limit: Limit) -> Option<u64> {

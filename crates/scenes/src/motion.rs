@@ -52,6 +52,7 @@ pub struct Take {
 impl Stage<'_> {
     /// Prepares a beat in which something happens.
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
+        let beat = &*after.witnessed(beat);
         let script = Script::of(self, beat, before, after);
         let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: false };
         // A log that is cut short stays scrolled as it was, so that the records that go can be seen.
@@ -128,6 +129,7 @@ impl Stage<'_> {
 
     /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
     pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        let beat = &*now.witnessed(beat);
         let script =
             Script { cast: beat.countdown.iter().map(|timer| timer.node).collect(), ..Script::default() };
         let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: true };

@@ -1,6 +1,7 @@
 //! What several scenes draw: icons, records, pills and session rings.
 
 use crate::Stage;
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
@@ -101,6 +102,13 @@ pub(crate) fn vitals(
     (centre, radius): (Point, f64),
     left: Option<f64>,
 ) -> Vec<Shape> {
+    if let Some(belief) = &canvas.belief
+        && !belief.has_sessions
+        && health == Health::Up
+    {
+        let icon = if node == belief.node { HEART } else { hearsay::QUESTION };
+        return vec![Shape::icon(icon, centre, radius.min(12.0) / 14.0, Paint::Heart)];
+    }
     canvas.rings.extend(left.map(|_| (node, centre, radius)));
     let width = if radius < 12.0 { 3.5 } else { 6.0 };
     let (icon, paint) = match health {

@@ -2,7 +2,7 @@
 
 use super::{Item, in_lesson, items, page};
 use crate::i18n::words::Words;
-use crate::model::{Model, PageMsg};
+use crate::model::{Model, PageMsg, ViewpointMsg};
 use crate::select::Selection;
 use kraftscope_core::beats::Subject;
 use kraftscope_tutorials::verb;
@@ -81,6 +81,7 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     }
     let limit = if model.is_quiet() && !model.welcome { MAX_LESSON_ACTIONS } else { MAX_FIRST_ACTIONS };
     let rest = first.split_off(if first.len() > limit + 1 { limit } else { first.len() });
+    first.extend(see_as(target, model));
     let close_up = model.scene_of(target).filter(|scene| model.may_zoom() && *scene != model.subject());
     first.extend(close_up.map(|scene| page("zoom", PageMsg::Scene(scene.show(&model.session.names())))));
     if !model.is_quiet() && !model.present {
@@ -88,6 +89,19 @@ pub fn of(target: Selection, model: &Model) -> Menu {
         first.extend(replica.map(|replica| page("inspect-replica", PageMsg::Inspect(replica))));
     }
     Menu { subject, first, rest }
+}
+
+/// The point of view of a process, or of the broker that has a replica or a record.
+fn see_as(target: Selection, model: &Model) -> Option<Item> {
+    let (Selection::Node(node)
+    | Selection::Replica { broker: node, .. }
+    | Selection::Record { broker: node, .. }) = target
+    else {
+        return None;
+    };
+    let item =
+        page("see-as", ViewpointMsg::Set(Some(node))).with("node", model.words(|words| words.node(node)));
+    (model.may_see_as(node) && model.shown_viewpoint() != Some(node)).then_some(item)
 }
 
 /// In the Partition scene, a broker's lane and its records also stand for its replica.

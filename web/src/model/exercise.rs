@@ -59,7 +59,7 @@ pub struct ExerciseState {
     /// The last moment that was asked for. Once it is shown, its event is known.
     moment: Option<Moment>,
     /// The event at which playback ends. Only a lab has one.
-    end: Option<StepId>,
+    pub(super) end: Option<StepId>,
     /// The names of the recording's clients.
     pub applications: Vec<(NodeId, String)>,
     /// The names of what is marked at the moment.

@@ -6,6 +6,7 @@
 
 use super::compare::Staging;
 use super::mode::Origin;
+use super::viewpoint::{Lookahead, ViewpointMsg};
 use super::{CompareMsg, Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::i18n::Lang;
 use crate::session::{Plan, Session};
@@ -30,6 +31,8 @@ pub enum Job {
     Wait(String, u64),
     /// Preparing the panes of a comparison.
     Stage(Staging),
+    /// Looking for the moment when a node corrects a belief.
+    FindOut(Box<Lookahead>),
 }
 
 /// What to report after a plan has been applied.
@@ -182,6 +185,7 @@ impl Model {
                 }
             }
             Some(Job::Wait(condition, left)) => self.continue_wait(condition, left, slice_events),
+            Some(Job::FindOut(search)) => self.continue_lookahead(search, slice_events),
             Some(Job::Stage(staging)) => {
                 self.job = self.continue_staging(staging, slice_events).map(Job::Stage);
             }
@@ -212,6 +216,7 @@ impl Model {
                         | TimeMsg::Faster
                         | TimeMsg::Slower
                 ),
+                Msg::Viewpoint(msg) => !matches!(msg, ViewpointMsg::Set(_)),
                 Msg::Compare(msg) => !matches!(msg, CompareMsg::Close | CompareMsg::Toggle),
                 Msg::Run(msg) => !matches!(msg, RunMsg::Stop | RunMsg::Share | RunMsg::Export),
                 Msg::Act(_) | Msg::Lesson(_) | Msg::Challenge(_) | Msg::Claim(_) | Msg::Task(_) => true,
@@ -235,7 +240,7 @@ impl Model {
                     Notice::good("notice.stopped", at).with_button("notice.stopped.on", RunMsg::Load(text)),
                 );
             }
-            Some(Job::Line(..)) => self.tell(Notice::good("notice.stopped", at)),
+            Some(Job::Line(..) | Job::FindOut(_)) => self.tell(Notice::good("notice.stopped", at)),
             Some(Job::Follow(..)) => self.show_previous(),
             Some(Job::Wait(condition, _)) => {
                 self.tell(
@@ -261,6 +266,9 @@ impl Model {
             Job::Read(..) | Job::Line(..) => Progress { key: "busy.script", args: args(now), percent: None },
             Job::Follow(plan, _) => {
                 Progress { key: "busy.follow", args: args(plan.until), percent: share(plan.until) }
+            }
+            Job::FindOut(search) => {
+                Progress { key: "belief.busy", args: vec![("now", search.now().to_string())], percent: None }
             }
             Job::Wait(condition, _) => {
                 let args = vec![("now", now.to_string()), ("condition", condition.clone())];

@@ -35,6 +35,7 @@ pub mod present;
 pub mod run;
 pub mod task;
 pub mod time;
+pub mod viewpoint;
 pub mod why;
 
 pub use act::ActMsg;
@@ -54,6 +55,7 @@ pub use present::PresentMsg;
 pub use run::RunMsg;
 pub use task::TaskMsg;
 pub use time::TimeMsg;
+pub use viewpoint::ViewpointMsg;
 
 use crate::address::{Page, Place};
 use crate::i18n::words::Words;
@@ -67,7 +69,7 @@ use assets::AssetCache;
 use filter::Filter;
 use job::Job;
 use journey::Followed;
-use kraftscope_core::id::StepId;
+use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
 use mode::Origin;
@@ -101,6 +103,10 @@ pub struct Model {
     pub reel: Reel,
     /// The scene was opened from the Cluster scene, so it zooms in.
     pub zoomed: bool,
+    /// The node whose point of view was chosen. See [`Model::shown_viewpoint`].
+    pub viewpoint: Option<NodeId>,
+    /// The result of the last search for the moment when it finds out.
+    discovery: Option<(viewpoint::Situation, viewpoint::Discovery)>,
     /// The size of one step.
     pub step: StepSize,
     /// The language.
@@ -191,6 +197,8 @@ impl Model {
             player: Player::default(),
             reel: Reel::default(),
             zoomed: false,
+            viewpoint: None,
+            discovery: None,
             beside: None,
             step: StepSize::Beat,
             lang,
@@ -265,6 +273,7 @@ impl Model {
             Msg::Act(msg) => self.update_act(msg),
             Msg::Run(msg) => self.update_run(msg),
             Msg::Page(msg) => self.update_page(msg),
+            Msg::Viewpoint(msg) => self.update_viewpoint(msg),
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::Challenge(msg) => self.update_challenge(msg),
             Msg::Claim(msg) => self.update_claim(msg),

@@ -3,7 +3,7 @@
 use super::task::Start;
 use super::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg, PlanMsg,
-    PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg,
+    PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg, ViewpointMsg,
 };
 use crate::address::{Address, Place};
 use crate::select::{Selection, WindowPoint};
@@ -224,6 +224,8 @@ pub enum Msg {
     Run(RunMsg),
     /// Selection, panels and appearance.
     Page(PageMsg),
+    /// The point of view.
+    Viewpoint(ViewpointMsg),
     /// The lesson.
     Lesson(LessonMsg),
     /// The challenge.
@@ -267,6 +269,7 @@ wrap!(
     Link(LinkMsg),
     Task(TaskMsg)
 );
+wrap!(Viewpoint(ViewpointMsg));
 wrap!(Present(PresentMsg), Plan(PlanMsg), Live(LiveMsg));
 
 /// Work for the browser to perform after an update.

@@ -114,6 +114,7 @@ impl Model {
                     self.open_menu(selected, WindowPoint::default());
                 }
             }
+            PageMsg::Close if self.is_viewpoint_on_top() => return self.set_viewpoint(None),
             PageMsg::Close if self.present && self.overlay.is_none() && self.selected.is_none() => {
                 return self.update_present(PresentMsg::Toggle);
             }

@@ -298,6 +298,8 @@ impl Model {
         self.page = None;
         self.filter.restart();
         self.selected = None;
+        self.viewpoint = None;
+        self.discovery = None;
         self.zoom = None;
         self.welcome = false;
         self.reel.clear();

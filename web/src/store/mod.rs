@@ -7,6 +7,7 @@ mod commands;
 mod jobs;
 mod saving;
 mod ticks;
+mod viewpoint;
 mod workers;
 
 use crate::address::{Address, Place};
@@ -54,6 +55,7 @@ pub struct Store {
     draw_progress: RefCell<Callback<()>>,
     /// The page has been rendered since a job last ran.
     is_rendered: Cell<bool>,
+    beliefs: RefCell<viewpoint::BeliefCache>,
     /// The subscribers that draw each frame.
     pub frames: Frames,
     /// The subscribers for each pane of a comparison.
@@ -106,6 +108,7 @@ impl Store {
             model: RefCell::new(model),
             draw: RefCell::new(Callback::noop()),
             draw_progress: RefCell::default(),
+            beliefs: RefCell::default(),
             is_rendered: Cell::new(false),
             frames: Frames::default(),
             panes: std::array::from_fn(|_| Frames::default()),

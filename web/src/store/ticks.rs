@@ -14,7 +14,7 @@ impl Store {
         } else {
             model.session.snapshot(model.subject())
         };
-        Tick {
+        let tick = Tick {
             time: model.player.time(),
             view,
             shot: model.reel.shot().cloned(),
@@ -23,7 +23,8 @@ impl Store {
             playing: model.player.moves() || model.reel.stepping,
             reduced_motion: dom::prefers_reduced_motion(),
             wall,
-        }
+        };
+        self.beliefs.borrow_mut().apply(&model, &tick).unwrap_or(tick)
     }
 
     /// In a large cluster, a render that was put off gets two frames to itself: one to build the view, and one to draw

@@ -15,7 +15,7 @@ use super::props::Dispatcher;
 use super::right::{RightProps, right};
 use super::toolbar::toolbar;
 use super::transport::transport;
-use super::{cards, staging, welcome};
+use super::{cards, staging, viewpoint, welcome};
 use crate::address::Page;
 use crate::i18n::{Lang, actions, sentence, tr};
 use crate::model::compare::MAX_PANES;
@@ -279,7 +279,7 @@ impl App {
     fn stage(&self, model: &Model) -> Html {
         let store = self.send.store();
         let stage = staging::stage(model, [&store.frames, &store.panes[0]], &self.ask);
-        cards::beside(stage, model, &self.send)
+        cards::beside(viewpoint::framed(stage, model, &self.send), model, &self.send)
     }
 
     fn lesson(&self, model: &Model) -> Html {

@@ -25,4 +25,5 @@ mod scrubber;
 pub mod staging;
 mod toolbar;
 pub mod transport;
+mod viewpoint;
 mod welcome;

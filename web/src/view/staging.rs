@@ -59,6 +59,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         causes: model.causes(),
         details: !model.plain && model.activity().lesson().is_none(),
         note: (model.reel.shot().is_none()
+            && model.shown_viewpoint().is_none()
             && model.activity().lesson().is_none()
             && model.activity().exercise().is_none())
         .then(|| model.session.latest_notable(model.subject()))

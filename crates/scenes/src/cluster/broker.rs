@@ -100,6 +100,9 @@ fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Optio
 
 fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let mut phrase = problem(state, canvas, broker).unwrap_or_else(|| {
+        if state.scene.is_peer(broker.id) {
+            return Phrase::contact(state.scene, broker.id);
+        }
         let leads = state.leaderships(broker.id);
         Phrase::new(
             [canvas.count("cluster.leads.long", leads), canvas.count("cluster.leads", leads)],

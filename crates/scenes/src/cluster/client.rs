@@ -48,6 +48,10 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     let consumer =
         view.consumers.iter().find(|client| client.id == id).map(|client| consumer(state, canvas, client));
     let Some(mut card) = producer.or(consumer) else { return };
+    if state.scene.is_peer(id) {
+        card.lines = vec![Phrase::contact(state.scene, id)];
+        card.description = describe::client(canvas, canvas.name(id), &card.lines, &[]);
+    }
     let mut names = Vec::new();
     if detail.names_site
         && let Some(site) = view.site_of(id)

@@ -4,6 +4,7 @@ use super::frame::{Frame, Slots};
 use super::phrase::{Phrase, advance};
 use super::state::State;
 use super::{Drawing, FONTS, LINE, describe, rack, server};
+use crate::belief::hearsay;
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::{extent, space};
@@ -80,7 +81,9 @@ impl Band {
             });
             drawing.canvas.add("band title", Layer::Body, None, shapes.into());
         }
-        if let Some(ensemble) = &state.view.ensemble {
+        if let Some(ensemble) = &state.view.ensemble
+            && !state.scene.is_seen_by_client()
+        {
             draw_znodes(state, &mut drawing.canvas, ensemble, heading);
         }
         let line = area.inset(0.0, PADDING).cut_bottom(self.server_height);
@@ -100,7 +103,7 @@ fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
     let running = voters.filter(|(id, health)| *health == Health::Up && !state.is_isolated(*id)).count();
     let args = [("n", running.to_string()), ("of", count.to_string())];
     let majority = match running {
-        _ if running == count => Phrase::new([], Paint::Ok),
+        _ if running == count || state.scene.belief.is_some() => Phrase::new([], Paint::Ok),
         _ if 2 * running > count => Phrase::new([canvas.tell("cluster.majority", &args)], Paint::Ok),
         _ => Phrase::new([canvas.say("no-majority")], Paint::Bad),
     };
@@ -142,6 +145,7 @@ fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Ve
         // The race for the znode is shown when its winner learns of it.
         Some(owner) if is_unaware(owner) => Phrase::new([canvas.say("cluster.contested")], Paint::Lead),
         Some(owner) => Phrase::new([canvas.stage.words.node(owner)], Paint::Heart),
+        None if state.scene.belief.is_some() => Phrase::new([hearsay::UNKNOWN.to_owned()], Paint::Heart),
         None => Phrase::new([canvas.say("vacant")], Paint::Bad),
     };
     let brokers = Phrase::new(

@@ -1,6 +1,7 @@
 //! What a screen reader says about each thing in the scene. The page also shows it as a tooltip.
 
 use super::phrase::Phrase;
+use crate::belief::hearsay;
 use crate::canvas::Canvas;
 use crate::parts;
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
@@ -91,6 +92,14 @@ pub(super) fn broker(canvas: &Canvas<'_>, broker: &BrokerView, facts: &[&str]) -
 }
 
 pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) -> String {
+    if let Some(belief) = &canvas.belief
+        && (belief.node.is_client() || row.leader.is_none())
+    {
+        let words = &canvas.stage.words;
+        let label =
+            row.leader.map_or_else(|| status.to_owned(), |id| canvas.count("leader-is", words.node(id)));
+        return canvas.tell("named", &[("node", words.partition(row.partition)), ("label", label)]);
+    }
     let leader = row.leader.map_or_else(|| text(canvas, "nobody", &[]), |id| id.number().to_string());
     let args = [
         ("name", canvas.stage.words.partition(row.partition)),
@@ -108,6 +117,13 @@ pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) 
 }
 
 pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaView) -> String {
+    if canvas.belief.as_ref().is_some_and(|belief| belief.node != copy.broker) {
+        let words = &canvas.stage.words;
+        let role = if copy.is_true_leader { canvas.say("leader") } else { String::new() };
+        let name =
+            format!("{} {}", words.partition(row.partition), canvas.count("on", words.node(copy.broker)));
+        return join([name.as_str(), &role, &hearsay::describe_log(canvas, &copy.log)]);
+    }
     let [end, hw] = offsets(canvas, &copy.log);
     let (role, membership) = match &copy.raft {
         Some(raft) => (named(canvas, "role", raft.role), canvas.count("epoch", raft.epoch)),
@@ -138,7 +154,7 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
     ])
 }
 
-fn client(canvas: &Canvas<'_>, name: String, lines: &[Phrase], rest: &[String]) -> String {
+pub(super) fn client(canvas: &Canvas<'_>, name: String, lines: &[Phrase], rest: &[String]) -> String {
     let facts = join(lines.iter().map(Phrase::whole).chain(rest.iter().map(String::as_str)));
     canvas.tell("named", &[("node", name), ("label", facts)])
 }
@@ -219,6 +235,9 @@ fn waits_for(canvas: &Canvas<'_>, group: &GroupView) -> Option<String> {
 
 pub(super) fn znode(canvas: &Canvas<'_>, ensemble: &EnsembleView, path: Path, value: &str) -> String {
     match ensemble.znode(path) {
+        _ if canvas.belief.is_some() => {
+            canvas.tell("named", &[("node", path.to_string()), ("label", value.to_owned())])
+        }
         Some(znode) => {
             let args = [
                 ("path", path.to_string()),

@@ -3,6 +3,7 @@
 use super::SMALL;
 use super::squares::FOLLOWER_OPACITY;
 use crate::Stage;
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, NARROW_BELOW};
 use crate::geometry::{Point, Rect};
 use crate::layout::{space, stroke};
@@ -137,7 +138,12 @@ impl Legend {
 
     /// Explains as many signs as fit. The line starts at the left, so that a new entry at its end moves no other.
     pub(super) fn draw(mut self, canvas: &mut Canvas<'_>, mut line: Rect) {
-        self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
+        if canvas.belief.as_ref().is_none_or(|belief| belief.has_sessions) {
+            self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
+        }
+        if canvas.belief.is_some() {
+            self.note(Entry::Icon(hearsay::QUESTION, Paint::Heart, "belief.unknown"));
+        }
         let is_raft = canvas.stage.words.mode.replication() == ReplicationPlane::Raft;
         self.note(Entry::Icon(CROWN, Paint::Lead, if is_raft { "legend.raft-leader" } else { "leader" }));
         let mut entries = self.entries;

@@ -48,7 +48,10 @@ pub(super) fn wire(path: Curve, paint: Paint) -> Shape {
 }
 
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
-    draw_heartbeat_wires(state, drawing);
+    // Only the keeper of the sessions knows who sends heartbeats.
+    if state.scene.belief.is_none_or(|belief| belief.has_sessions) {
+        draw_heartbeat_wires(state, drawing);
+    }
     if state.view.links.is_empty() {
         return;
     }

@@ -1,9 +1,12 @@
 //! A fact with several wordings, of which a line shows the longest that fits.
 
 use super::{NAME, SMALL};
+use crate::belief::hearsay;
+use crate::canvas::Scene;
 use crate::geometry::Rect;
 use crate::picture::{Paint, Shape};
 use crate::text::{bold_width_of, width_of};
+use kraftscope_core::id::NodeId;
 
 /// Wordings of one fact from the longest to the shortest, and its colour.
 #[derive(Clone, Debug)]
@@ -15,6 +18,14 @@ pub(super) struct Phrase {
 impl Phrase {
     pub(super) fn new(texts: impl IntoIterator<Item = String>, paint: Paint) -> Phrase {
         Phrase { texts: texts.into_iter().collect(), paint }
+    }
+
+    /// When the scene's point of view last heard from a peer, or else a question mark.
+    pub(super) fn contact(scene: &Scene<'_, '_>, peer: NodeId) -> Phrase {
+        Phrase::new(
+            scene.last_heard(peer).into_iter().flatten().chain([hearsay::UNKNOWN.to_owned()]),
+            Paint::Heart,
+        )
     }
 
     /// The same, but left out where no wording fits.

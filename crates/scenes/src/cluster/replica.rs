@@ -4,6 +4,7 @@ use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
 use super::state::{Row, State};
 use super::{Drawing, SMALL, describe};
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Cell};
 use crate::geometry::{Curve, Rect};
 use crate::lanes::{crowned, high_watermark, look};
@@ -72,6 +73,9 @@ impl Role {
             Health::Up if leads => ("leader", CROWN, Paint::Lead),
             Health::Up if copy.role == ReplicaRole::Leader => ("row.stale", CROWN, Paint::Bad),
             Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", BROKEN, Paint::Bad),
+            Health::Up if state.is_raft() && state.scene.is_peer(copy.broker) && copy.leader.is_none() => {
+                ("belief.unknown", hearsay::QUESTION, Paint::Heart)
+            }
             Health::Up if is_candidate => ("candidate", DOTS, Paint::Blue),
             Health::Up if is_out_of_sync => ("row.lagging", ALERT, Paint::Bad),
             Health::Up => (if state.is_raft() { "follower" } else { "row.synced" }, TICK, Paint::Ok),
@@ -207,7 +211,9 @@ impl<'v> Window<'v> {
         let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
         let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
         let count = ((width / (record_width + RECORD_GAP)) as u64).clamp(1, crate::CELLS.into());
-        let first = end.saturating_sub(count).max(start.min(end));
+        // A point of view has a question mark after the records that it knows of.
+        let spare = u64::from(state.scene.belief.is_some() && count > 1);
+        let first = (end + spare).saturating_sub(count).max(start.min(end));
         Window { framed, start, end, first, count, record_width }
     }
 
@@ -258,19 +264,24 @@ fn records(state: &State<'_>, drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &R
                 area,
                 record_label(canvas, cell, look),
             );
+        } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.first) {
+            hearsay::unknown_records(canvas, replica, area);
         }
     }
     if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
         legend.note(Entry::Earlier);
         parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
     }
-    if !has_removed && let Some(note) = window.note(canvas, row, copy) {
+    if !has_removed
+        && !state.scene.is_peer(broker)
+        && let Some(note) = window.note(canvas, row, copy)
+    {
         let text = note.optional().regular(log.inset(space::HAIR, 0.0));
         canvas.add(format!("note {} {broker}", row.place()), Layer::Record, Some(broker), vec![text]);
     }
     let hw = high_watermark(row.view);
     let is_in_window = window.end > 0 && (window.first..=window.first + window.count).contains(&hw.0);
-    if state.has_details() && crowned(row.view) == Some(broker) && is_in_window {
+    if state.has_details() && crowned(row.view) == Some(broker) && is_in_window && copy.log.hw.is_some() {
         legend.note(Entry::Watermark);
         let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
         let line =

@@ -6,6 +6,7 @@ use super::phrase::{Phrase, advance, align_right};
 use super::replica::{self, ALERT};
 use super::state::{Condition, Row, State};
 use super::{Drawing, FONTS, LINE, NAME, describe, slot};
+use crate::belief::hearsay;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
 use crate::layout::{radius, space, stroke};
@@ -185,6 +186,7 @@ pub(super) fn thin(
         Shape::icon(icon, end.middle(), SIGN_SCALE, paint)
     };
     let sign = match row.condition {
+        _ if state.knows_only_leaders() => icon(hearsay::QUESTION, "belief.unknown"),
         Condition::Unwritable => {
             name.fill = paint;
             icon(CROSS, "legend.unwritable")

@@ -88,6 +88,28 @@ fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
     }
 }
 
+/// Reduces a server to what another node knows: whether it is active, and when it was last heard from.
+fn as_peer(state: &State<'_>, canvas: &Canvas<'_>, server: &mut Server, has_epoch_line: bool) {
+    let mut status = Phrase::contact(state.scene, server.id);
+    if server.is_active {
+        let role = canvas.say("active");
+        let ages = state.scene.last_heard(server.id).into_iter().flatten();
+        status.texts =
+            ages.map(|age| canvas.tell("cluster.both", &[("a", role.clone()), ("b", age)])).collect();
+        status.texts.push(role);
+        if has_epoch_line && let Some([_, age]) = state.scene.last_heard(server.id) {
+            status.texts = vec![canvas.say("active")];
+            server.epoch = age;
+        }
+    } else {
+        server.epoch.clear();
+    }
+    server.description =
+        canvas.tell("named", &[("node", canvas.name(server.id)), ("label", status.whole().to_owned())]);
+    server.claims_epoch = false;
+    server.status = status;
+}
+
 /// The timer that decides what a server does next.
 fn timer(view: &ClusterView, node: NodeId) -> Option<&TimerView> {
     let order = [
@@ -133,8 +155,12 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
         view.controllers.iter().find(|server| server.id == id).map(|server| controller(canvas, view, server));
     let zookeeper =
         view.zookeepers.iter().find(|server| server.id == id).map(|server| zookeeper(canvas, server));
-    let Some(server) = controller.or(zookeeper) else { return };
+    let Some(mut server) = controller.or(zookeeper) else { return };
     let has_epoch_line = area.h >= TITLE + 2.0 * LINE;
+    if state.scene.is_peer(id) {
+        as_peer(state, canvas, &mut server, has_epoch_line);
+    }
+
     let status = status(state, canvas, &server, has_epoch_line).optional();
     drawing.target(id, Hit::Node(id), area, server.description.clone());
     drawing.grid.ports.push((id, area.at(0.5, 1.0).by(-space::LOOSE, 0.0)));

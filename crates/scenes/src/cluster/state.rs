@@ -134,6 +134,11 @@ impl<'v> State<'v> {
         self.view.mode.replication() == ReplicationPlane::Raft
     }
 
+    /// Whether the scene's point of view cannot tell how many replicas of a partition are in sync.
+    pub(super) fn knows_only_leaders(&self) -> bool {
+        self.scene.is_seen_by_client() || (self.scene.belief.is_some() && self.is_raft())
+    }
+
     pub(super) fn has_racks(&self) -> bool {
         self.racks.iter().any(|(rack, _)| rack.is_some())
     }
@@ -195,7 +200,10 @@ impl<'v> State<'v> {
         let is_stale =
             |copy: &ReplicaView| copy.role == ReplicaRole::Leader && Some(copy.broker) != row.leader;
         let has_stale_leader = row.copies.iter().any(|copy| is_stale(copy) && health(copy) == Health::Up);
+        let knows_only_leader = self.knows_only_leaders();
         let (condition, status) = match leader {
+            None if knows_only_leader => (Condition::Degraded, "leader-unknown"),
+            Some(_) if knows_only_leader => (Condition::Healthy, "leader-known"),
             _ if self.is_raft() && 2 * sound <= row.replicas.len() => (Condition::Unwritable, "no-majority"),
             None if self.is_raft() => (Condition::Unwritable, "electing"),
             None => (Condition::Unwritable, "offline"),

@@ -51,7 +51,12 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect,
     for condition in Condition::ALL {
         let count = state.rows.iter().filter(|row| row.condition == condition).count();
         if count > 0 {
-            let texts = ["", ".short"].map(|form| canvas.count(&format!("{}{form}", key(condition)), count));
+            let name = match condition {
+                _ if !state.knows_only_leaders() => key(condition),
+                Condition::Healthy => "belief.count.known",
+                _ => "belief.count.unknown",
+            };
+            let texts = ["", ".short"].map(|form| canvas.count(&format!("{name}{form}"), count));
             shares.push(Share { condition, count, phrase: Phrase::new(texts, condition.paint()) });
         }
     }
@@ -68,7 +73,9 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect,
             let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet).optional();
             canvas.add_idle(Place::Scene, vec![legend.regular(line).moved_to(line.middle()).centred()]);
         }
-        Some(worst) if worst.condition != Condition::Healthy => draw_names(state, canvas, worst, area),
+        Some(worst) if worst.condition != Condition::Healthy && !state.knows_only_leaders() => {
+            draw_names(state, canvas, worst, area)
+        }
         _ if frame.has_legend => {}
         _ => {
             let legend = Phrase::new([canvas.say("cluster.legend")], Paint::Quiet);

@@ -51,6 +51,13 @@ impl Member<'_> {
     /// How many lines of facts a label should leave visible in its tall card.
     fn lines(self, scene: &Scene<'_, '_>) -> usize {
         match self {
+            Member::Control(Control::Active(node), _) if scene.is_peer(node) => 1,
+            Member::Producer(&ProducerView { id, .. }) | Member::Consumer(&ConsumerView { id, .. })
+                if scene.is_peer(id) =>
+            {
+                0
+            }
+            Member::Control(Control::Vacant(_), _) if scene.belief.is_some() => 1,
             Member::Control(Control::ZooKeeper | Control::Former(_), _) => 1,
             Member::Control(..) if scene.view.ensemble.is_some() => MAX_LINES,
             Member::Control(..) => 3,
@@ -73,17 +80,23 @@ impl<'v> Stack<'v> {
         let mut members = Vec::new();
         if let Some(row) = partition
             && scene.shows(Sign::Controller)
+            && !scene.is_seen_by_client()
         {
             members.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
         }
         let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
         let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, count);
         members.extend(producers.into_iter().map(Member::Producer));
+        if has_one_stack(scene) {
+            let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
+            let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, count);
+            members.extend(consumers.into_iter().map(Member::Consumer));
+        }
         Stack::new(scene, &members, density)
     }
 
     pub(super) fn readers(scene: &Scene<'_, 'v>, density: Density) -> Stack<'v> {
-        let count = capacity(scene).clamp(1, density.max_clients);
+        let count = if has_one_stack(scene) { 0 } else { capacity(scene).clamp(1, density.max_clients) };
         let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, count);
         let members: Vec<Member<'v>> = consumers.into_iter().map(Member::Consumer).collect();
         Stack::new(scene, &members, density)
@@ -142,6 +155,11 @@ impl<'v> Stack<'v> {
             card.draw(scene, canvas, body, form);
         }
     }
+}
+
+/// A broker knows so little about its clients that they all fit on one side, which leaves more width for the logs.
+fn has_one_stack(scene: &Scene<'_, '_>) -> bool {
+    scene.belief.is_some() && !scene.is_seen_by_client() && !scene.is_narrow()
 }
 
 /// How many of the smallest cards fit the stage's height.

@@ -30,7 +30,8 @@ pub(super) fn all(scene: &Scene<'_, '_>) -> Vec<Control> {
     let newest = view.controllers.iter().filter(|node| node.active).max_by_key(|node| node.epoch);
     let active = newest.map(|node| node.id).or_else(|| parts::controller_broker(view));
     let ends = scene.script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
-    let mut acting = distinct(ends.filter_map(controller_at).chain(claimants(view)));
+    let own = scene.belief.and_then(|belief| controller_at(belief.node.into()));
+    let mut acting = distinct(own.into_iter().chain(ends.filter_map(controller_at)).chain(claimants(view)));
     let mut labelled = scene.script.callouts.iter().filter_map(|callout| controller_at(callout.subject));
     let main = active.or(acting.first().copied()).or_else(|| labelled.next());
     acting.retain(|node| Some(*node) != main);
@@ -57,6 +58,23 @@ fn claimants(view: &ClusterView) -> impl Iterator<Item = NodeId> {
 
 impl Control {
     pub(super) fn card(self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
+        let mut card = self.own_card(scene, canvas, row);
+        if scene.belief.is_none() {
+            return card;
+        }
+        if let Control::Vacant(_) = self {
+            card.facts = vec![Fact::new(canvas.say("belief.no-controller"), Paint::Heart)];
+        } else if card.place.node().is_none_or(|node| scene.is_peer(node)) {
+            // The first fact of a ZooKeeper-mode controller names its broker.
+            let names_broker = matches!(self, Control::Active(node) if node.kind() == NodeKind::Broker);
+            card.facts.truncate(usize::from(names_broker));
+            card.facts.push(scene.contact(card.place));
+        }
+        card
+    }
+
+    /// The card with what its own process believes.
+    fn own_card(self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
         match self {
             Control::ZooKeeper => zookeeper(scene, canvas, row),
             Control::Active(node) => active(scene, canvas, row, node),

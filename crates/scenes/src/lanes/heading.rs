@@ -139,6 +139,8 @@ impl Heading<'_> {
         let is_too_small = self.row.isr.len() < self.row.min_isr;
         let keys = if is_too_small {
             ["isr.short", "isr.minimum.brief"]
+        } else if scene.belief.is_some_and(|belief| !belief.has_sessions) {
+            ["belief.isr", "belief.isr.brief"]
         } else if self.row.min_isr > 1 && scene.shows(Sign::Acks) {
             ["isr.minimum", "isr.minimum.brief"]
         } else {
@@ -154,7 +156,8 @@ impl Heading<'_> {
     }
 
     fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Option<String> {
-        let is_running = self.row.copies.iter().any(|copy| copy.health != Health::Down);
+        let is_running =
+            self.row.copies.iter().any(|copy| copy.health != Health::Down && copy.log.hw.is_some());
         let hw = high_watermark(self.row);
         // A new leader starts with the high watermark that it had as a follower.
         let mut cells = self.row.shown().into_iter().flat_map(|copy| &copy.log.cells);

@@ -21,6 +21,8 @@ use kraftscope_core::view::Health;
 
 /// From this width, a lane has six records between its head and its slot.
 const SPREAD_FROM: f64 = 730.0;
+/// The same with narrow records. A point of view prefers this form, because the slot shows an age.
+const TIGHT_SPREAD_FROM: f64 = 680.0;
 const HEAD_WIDTH: f64 = 172.0;
 /// What the tag of a site adds to the head.
 const SITE_WIDTH: f64 = 32.0;
@@ -95,7 +97,7 @@ impl LaneForm {
         // No line runs through the lanes of the Logs scene, and without a head in its path a record stays in sight.
         if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
-        } else if width >= SPREAD_FROM {
+        } else if width >= SPREAD_FROM || (scene.belief.is_some() && width >= TIGHT_SPREAD_FROM) {
             LaneForm::Spread
         } else {
             LaneForm::Stacked

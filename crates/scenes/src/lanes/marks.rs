@@ -35,7 +35,7 @@ pub(super) fn awaited_followers<'v>(scene: &Scene<'_, '_>, row: &'v PartitionVie
     };
     let followers = leader.followers.iter().filter(|follower| follower.counts && follower.leo.is_some());
     let is_waiting = followers.clone().any(|follower| follower.leo < Some(leader.log.end));
-    if is_waiting || scene.beat.is_some_and(|beat| beat.kind == Kind::Commit) {
+    if is_waiting || scene.belief.is_some() || scene.beat.is_some_and(|beat| beat.kind == Kind::Commit) {
         followers.collect()
     } else {
         Vec::new()

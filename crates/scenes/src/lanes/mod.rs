@@ -47,9 +47,11 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     canvas
 }
 
-/// Whether partitions have an ISR, and the lesson has introduced it.
+/// Whether partitions have an ISR, and the lesson has introduced it. A client does not know it.
 fn shows_isr(scene: &Scene<'_, '_>) -> bool {
-    scene.view.mode.replication() == ReplicationPlane::Isr && scene.shows(Sign::Isr)
+    scene.view.mode.replication() == ReplicationPlane::Isr
+        && scene.shows(Sign::Isr)
+        && !scene.is_seen_by_client()
 }
 
 /// The high watermark of a partition: the leader's, or the last one that any leader had while there is none.

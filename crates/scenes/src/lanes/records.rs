@@ -2,6 +2,7 @@
 
 use super::lane::Lane;
 use super::{high_watermark, look};
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{radius, space, stroke};
@@ -76,7 +77,7 @@ pub(super) fn ruler(
     window: Window,
     line: Rect,
 ) {
-    if line.h <= 0.0 {
+    if line.h <= 0.0 || !row.copies.iter().any(|copy| hearsay::is_known(&copy.log)) {
         return;
     }
     // The frame of a highlighted lane needs a little of the line.
@@ -132,6 +133,10 @@ pub(super) fn draw(
         canvas.cells.push(Cell { replica, offset, area });
         if let Some(cell) = log.cells.iter().find(|cell| cell.offset == offset) {
             parts::stored(canvas, (row.partition, copy.broker), area, cell, look(scene, row, copy, cell));
+        } else if scene.is_peer(copy.broker) {
+            if offset.0 <= log.end.0.max(window.first) && !canvas.removed.contains(&(replica, offset)) {
+                hearsay::unknown_records(canvas, replica, area);
+            }
         } else if !tier::placeholder(canvas, &name, log, offset, area) && offset == log.end {
             let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, stroke::THIN);
             canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
@@ -140,7 +145,10 @@ pub(super) fn draw(
     if window.first > log.start.0 && log.end > log.start {
         parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
     }
-    if log.end.0 < window.first && canvas.removed.iter().all(|removed| removed.0 != replica) {
+    if log.end.0 < window.first
+        && !scene.is_peer(copy.broker)
+        && canvas.removed.iter().all(|removed| removed.0 != replica)
+    {
         let start = lane.records.at(0.0, 0.5).by(space::NORMAL, 0.0);
         let text = Shape::text(start, canvas.count("behind", log.end), canvas.fonts.small, Paint::Bad);
         let ground = parts::body(

@@ -6,6 +6,7 @@ use super::plan::Plan;
 use super::records::{self, Window};
 use super::routes::Routes;
 use super::{crowned, framed, marks, shows_isr, status};
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
@@ -59,6 +60,7 @@ pub(super) fn draw(
         // The head says what the density has no line for.
         if has_epochs
             && lane.notes.is_none()
+            && !scene.is_peer(copy.broker)
             && let Some(last) = copy.log.cells.last()
         {
             facts.insert(1, Fact::new(canvas.count("last-epoch", last.epoch), Paint::Quiet));
@@ -98,7 +100,8 @@ fn is_eligible(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView) -
 
 /// The offsets that all lanes show.
 fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &Lane) -> Window {
-    let logs = framed(scene.framing, row).copies.iter().map(|copy| &copy.log);
+    let logs =
+        framed(scene.framing, row).copies.iter().map(|copy| &copy.log).filter(|log| hearsay::is_known(log));
     let start = logs.clone().map(|log| log.tiering.map_or(log.start, |tiering| tiering.start)).min();
     let end = logs.map(|log| log.end).max();
     Window::new(canvas, lane.records, start.unwrap_or_default(), end.unwrap_or_default())
@@ -136,7 +139,11 @@ fn body(
         membership = canvas.say("outside");
     }
     canvas.add(format!("lane {}", copy.broker), Layer::Body, Some(copy.broker), vec![shape]);
-    let end = canvas.count("log-end", copy.log.end);
+    let end = if scene.is_peer(copy.broker) {
+        hearsay::describe_log(canvas, &copy.log)
+    } else {
+        canvas.count("log-end", copy.log.end)
+    };
     let limits = gauges::describe(scene, canvas, (Some(row.partition), copy.broker));
     let description: Vec<&str> =
         facts.iter().map(|fact| &fact.text).chain([&membership, &end, &limits]).map(String::as_str).collect();
@@ -159,7 +166,8 @@ fn head(
     let leads = crowned(row) == Some(id);
     let has_crown = leads || copy.role == ReplicaRole::Leader;
     let has_tag = is_eligible(scene, row, copy);
-    let ring = if scene.shows(Sign::Sessions) { lane.cut_ring(fonts) } else { None };
+    let has_ring = scene.shows(Sign::Sessions) && scene.belief.is_none_or(|belief| belief.has_sessions);
+    let ring = if has_ring { lane.cut_ring(fonts) } else { None };
     // Without a ring, the sign of a crash or a freeze follows the name.
     let has_sign = ring.is_none() && copy.health != Health::Up;
     let badge_width = match (has_tag, has_crown || has_sign) {

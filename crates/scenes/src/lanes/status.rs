@@ -1,11 +1,12 @@
 //! What the head of a replica's lane says about it.
 
 use super::{crowned, marks, shows_isr};
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Scene};
 use crate::facts::Fact;
 use crate::picture::Paint;
 use crate::{gauges, links, sites};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::view::{Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
@@ -17,6 +18,10 @@ pub(super) fn facts(
     copy: &ReplicaView,
 ) -> Vec<Fact> {
     let mut facts = vec![status(scene, canvas, row, copy)];
+    facts.extend(scene.age(copy.broker));
+    if scene.belief.is_some() {
+        facts.extend(awaited(canvas, copy));
+    }
     if links::is_isolated(scene.view, copy.broker) {
         let isolation = canvas.say("no-network");
         // Another problem comes first, because the lane's outline shows the isolation too.
@@ -42,6 +47,15 @@ pub(super) fn facts(
     }
     facts.extend(location(scene, canvas, row, copy.broker));
     facts
+}
+
+/// The followers that keep a leader from committing its last record.
+fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
+    let end = Some(copy.log.end);
+    let behind = copy.followers.iter().filter(|follower| follower.counts && follower.leo < end);
+    let brokers: NodeList = behind.map(|follower| follower.broker).collect();
+    let text = canvas.count("belief.waits-for", canvas.stage.words.nodes(&brokers.sorted()));
+    (copy.log.hw < end && !brokers.is_empty()).then(|| Fact::new(text, Paint::Producer))
 }
 
 fn is_fenced(scene: &Scene<'_, '_>, id: NodeId) -> bool {
@@ -76,7 +90,21 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         _ => ("follower", Paint::Quiet),
     };
     let role = canvas.say(key);
+    if scene.is_peer(copy.broker) && key == "follower" {
+        // Without an ISR, only its leader knows that a replica follows.
+        if scene.is_seen_by_client() || (row.isr.is_empty() && copy.leader.is_none()) {
+            return Fact::new(canvas.say("belief.no-role"), Paint::Quiet)
+                .or_brief(hearsay::UNKNOWN.to_owned());
+        }
+    }
     match &copy.raft {
+        None if scene.belief.is_some()
+            && !scene.is_seen_by_client()
+            && key == "leader"
+            && scene.shows(Sign::Epochs) =>
+        {
+            Fact::new(format!("{role} · e{}", row.leader_epoch), paint).or_brief(role)
+        }
         Some(raft) if scene.shows(Sign::Epochs) => {
             Fact::new(format!("{role} · e{}", raft.epoch), paint).or_brief(role)
         }

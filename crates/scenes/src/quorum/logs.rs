@@ -3,6 +3,7 @@
 use super::columns::{self, Column, Widths};
 use super::notes::Focus;
 use super::voter::{self, Voter};
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::{radius, space, stroke};
@@ -33,7 +34,12 @@ impl Logs<'_> {
         let size = canvas.fonts.small;
         let newest = self.voters.iter().map(|voter| voter.epoch).max().unwrap_or_default();
         let min_record = bold_width_of(&format!("e{newest}"), size).ceil() + space::LOOSE;
-        let widths = Widths { total: first_line.w, record: min_record.max(RECORD_WIDTH * size), min_record };
+        let unknown_width = if self.scene.belief.is_some() { space::WIDE } else { 0.0 };
+        let widths = Widths {
+            total: first_line.w - unknown_width,
+            record: min_record.max(RECORD_WIDTH * size),
+            min_record,
+        };
         let columns = columns::choose(&self.required_offsets(&earlier), widths);
         draw_ruler(canvas, &columns, Rect { x: first_line.x, ..ruler });
         for (voter, &line) in self.voters.iter().zip(lines) {
@@ -41,7 +47,11 @@ impl Logs<'_> {
             for column in &columns {
                 self.draw_column(canvas, voter, former, column, column.within(line));
             }
-            if voter.log.end.0 == 0 && former.log.end.0 == 0 {
+            if self.scene.is_peer(voter.id) {
+                let last = columns.iter().rfind(|column| column.offsets.start < voter.log.end.0);
+                let x = last.map_or(line.x, |column| column.within(line).right());
+                hearsay::unknown_records(canvas, voter.id, Rect { x, w: unknown_width, ..line });
+            } else if voter.log.end.0 == 0 && former.log.end.0 == 0 {
                 let text = Shape::text(line.at(0.0, 0.5), canvas.say("quorum.empty"), size, Paint::Quiet);
                 canvas.add(format!("empty {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
             }
@@ -72,7 +82,7 @@ impl Logs<'_> {
         let id = voter.id;
         let offset = column.offsets.start;
         let is_removed = offset >= voter.log.end.0;
-        let holder = if is_removed { former } else { voter };
+        let holder = if is_removed && !self.scene.is_peer(id) { former } else { voter };
         if offset >= holder.log.end.0 {
             return;
         }
@@ -84,7 +94,11 @@ impl Logs<'_> {
             return canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), vec![dots]);
         };
         let area = area.inset(space::HAIR, 0.0);
-        let is_committed = !is_removed && voter.has_committed(offset, self.voters);
+        let is_committed = match self.scene.belief {
+            _ if is_removed => false,
+            Some(_) => voter.log.hw.is_some_and(|hw| offset < hw.0),
+            None => voter.has_committed(offset, self.voters),
+        };
         let mut shapes = record_box(area, epoch, is_committed);
         if is_removed {
             shapes[0].fill = Paint::BadBed;

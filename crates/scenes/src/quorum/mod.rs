@@ -62,6 +62,9 @@ fn leader_step(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Step {
     match voters.iter().find(|voter| is_in_office(voter)) {
         Some(leader) if leader.is_active => Step::Active,
         Some(_) => Step::Leader,
+        None if voters.iter().any(|voter| scene.is_peer(voter.id) && voter.role == QuorumRole::Candidate) => {
+            Step::Vote
+        }
         None => Step::Timeout,
     }
 }

@@ -198,12 +198,12 @@ fn draw_voter(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>,
         let (detail, paint) = match voter.health {
             Health::Up if has_words => (voter.epoch_text(scene), Paint::Ink),
             _ if has_words => (status, status_paint),
-            _ if scene.shows(Sign::Epochs) => (format!("e{}", voter.epoch), Paint::Quiet),
+            _ if scene.shows(Sign::Epochs) => (format!("e{}", voter.known_epoch(scene)), Paint::Quiet),
             _ => (String::new(), Paint::Quiet),
         };
         let size = (radius * NUMBER_SIZE).round().max(canvas.fonts.text);
         let drop = if has_words { space::HAIR } else { 0.0 };
-        let number = voter.id.number().to_string();
+        let number = voter.short_name();
         shapes.push(Shape::text(below(drop - small / 2.0), number, size, voter.ink()).bold().centred());
         shapes.push(Shape::text(below(2.0 * drop + size / 2.0 + 1.0), detail, small, paint).centred());
     }

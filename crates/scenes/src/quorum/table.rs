@@ -60,6 +60,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Vot
             heading_with_timer(scene, canvas, voter, &row);
         } else {
             heading(scene, canvas, voter, row.heading, table.is_stacked);
+            if let Some([age, _]) = scene.last_heard(voter.id) {
+                let text = Shape::text(row.slot.at(1.0, 0.5), age, canvas.fonts.small, Paint::Heart);
+                canvas.add_idle(voter.id, vec![text.aligned(1.0)]);
+            }
         }
         if !scene.view.sites.is_empty() {
             sites::tag(canvas, scene.view, voter.id, &mut row.log.cut_right(SITE_WIDTH));
@@ -122,8 +126,7 @@ fn heading_with_timer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Vo
     let diameter = line.h.min(MAX_DIAL);
     let dial = Rect::around(line.cut_left(diameter).middle(), diameter, diameter);
     let mut shapes = voter.dial(scene, dial, stroke::THICK);
-    shapes
-        .push(Shape::text(dial.middle(), voter.id.number().to_string(), size, voter.ink()).bold().centred());
+    shapes.push(Shape::text(dial.middle(), voter.short_name(), size, voter.ink()).bold().centred());
     line.cut_left(space::TIGHT);
     let (status, paint) = voter.status(scene, canvas);
     let mut secondary = Vec::new();
@@ -149,6 +152,9 @@ fn heading_with_timer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Vo
     }
     canvas.add(format!("heading {}", voter.id), Layer::Front, Some(voter.id), shapes);
     crown(canvas, voter, line);
+    if let Some([age, _]) = scene.last_heard(voter.id) {
+        secondary = vec![age];
+    }
     let idle = Shape::text(
         row.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5),
         secondary.join(" · "),

@@ -46,7 +46,8 @@ fn campaign(voter: &Voter<'_>) -> Option<Step> {
 
 impl Tally {
     pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Tally> {
-        let (candidate, step) = choose(scene, voters)?;
+        let (candidate, step) =
+            choose(scene, voters).filter(|(candidate, _)| !scene.is_peer(candidate.id))?;
         let electorate = voters.iter().filter(|voter| !voter.is_observer);
         let answers = electorate.map(|voter| (voter.id, answer(scene, candidate, step, voter))).collect();
         Some(Tally { candidate: candidate.id, step, answers })

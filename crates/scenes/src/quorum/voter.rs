@@ -1,11 +1,12 @@
 //! A member of either kind of quorum: its role, its timer and its log.
 
+use crate::belief::hearsay;
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::Rect;
 use crate::picture::{Paint, Shape};
 use crate::{links, metadata, parts};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::node::Timer;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{
@@ -55,7 +56,7 @@ pub(crate) fn all(view: &ClusterView, partition: Option<TopicPartition>) -> Vec<
             .collect(),
         None => view.controllers.iter().map(|node| Voter::of_controller(view, node)).collect(),
     };
-    kraftscope_core::sort::by_key(&mut voters, |voter| voter.id);
+    kraftscope_core::sort::by_key(&mut voters, |voter| (voter.id.kind() == NodeKind::Broker, voter.id));
     let newest = voters.iter().filter(|voter| voter.health != Health::Down).map(|voter| voter.epoch).max();
     for voter in &mut voters {
         voter.is_outdated = Some(voter.epoch) < newest;
@@ -159,12 +160,25 @@ impl<'v> Voter<'v> {
         has_majority && others.all(|voter| voter.last_record().map(|last| last.epoch) <= epoch)
     }
 
+    /// Whether the scene's point of view knows neither its role nor its epoch.
+    pub(super) fn is_unknown(&self, scene: &Scene<'_, '_>) -> bool {
+        scene.is_peer(self.id) && self.role == QuorumRole::Unattached
+    }
+
+    /// Its number. A broker that observes the controllers also has a letter.
+    pub(super) fn short_name(&self) -> String {
+        let letter = if self.is_observer && self.id.kind() == NodeKind::Broker { "B" } else { "" };
+        format!("{letter}{}", self.id.number())
+    }
+
     /// What ails it, or else its role.
     pub(super) fn status(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> (String, Paint) {
         if let Some(ailment) = parts::ailment(canvas, self.health) {
             return ailment;
         }
         let (key, paint) = match (self.role, self.leader, self.voted) {
+            _ if self.is_unknown(scene) => ("belief.no-role", Paint::Quiet),
+            (QuorumRole::Leader, ..) if scene.is_peer(self.id) => ("leader", Paint::Lead),
             (QuorumRole::Leader, ..) if self.is_outdated => ("stale-leader", Paint::Bad),
             _ if links::is_isolated(scene.view, self.id) => ("no-network", Paint::Bad),
             (QuorumRole::Leader, ..) if self.is_active && scene.stage.subject == Subject::Quorum => {
@@ -187,7 +201,15 @@ impl<'v> Voter<'v> {
 
     /// `epoch 2`, or nothing before a lesson has introduced epochs.
     pub(super) fn epoch_text(&self, scene: &Scene<'_, '_>) -> String {
-        if scene.shows(Sign::Epochs) { scene.stage.count("epoch", self.epoch) } else { String::new() }
+        if scene.shows(Sign::Epochs) {
+            scene.stage.count("epoch", self.known_epoch(scene))
+        } else {
+            String::new()
+        }
+    }
+
+    pub(super) fn known_epoch(&self, scene: &Scene<'_, '_>) -> String {
+        if self.is_unknown(scene) { hearsay::UNKNOWN.to_owned() } else { self.epoch.to_string() }
     }
 
     /// The colour of its name.
@@ -211,7 +233,7 @@ impl<'v> Voter<'v> {
     pub(super) fn dial(&self, scene: &Scene<'_, '_>, area: Rect, rim: f64) -> Vec<Shape> {
         let is_up = self.health == Health::Up;
         let left = match &self.timer {
-            _ if !is_up => 0.0,
+            _ if !is_up || scene.is_peer(self.id) => 0.0,
             _ if self.role == QuorumRole::Leader => 1.0,
             Some(timer) if scene.shows(Sign::Votes) => parts::remaining(timer.start, timer.end, scene.time),
             _ => 0.0,
@@ -234,8 +256,10 @@ impl<'v> Voter<'v> {
         area: Rect,
         outline: Outline,
     ) {
-        let mut facts = vec![self.status(scene, canvas).0, canvas.count("epoch", self.epoch)];
-        if scene.shows(Sign::MetadataLog)
+        let mut facts = vec![self.status(scene, canvas).0, canvas.count("epoch", self.known_epoch(scene))];
+        if scene.is_peer(self.id) {
+            facts.push(hearsay::describe_log(canvas, self.log));
+        } else if scene.shows(Sign::MetadataLog)
             && let Some(last) = self.last_record()
         {
             let values = [("n", last.offset.to_string()), ("epoch", last.epoch.to_string())];

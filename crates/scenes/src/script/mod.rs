@@ -10,6 +10,7 @@ mod log;
 mod membership;
 mod records;
 mod tier;
+mod viewpoint;
 mod writer;
 
 pub(crate) use writer::partition_in;

@@ -26,6 +26,14 @@ pub(super) struct Writer<'w> {
 
 impl Script {
     pub(crate) fn of(stage: &Stage<'_>, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Script {
+        match after.belief() {
+            Some(belief) => Script::seen_by(belief, stage, beat, before, after),
+            None => Script::whole(stage, beat, before, after),
+        }
+    }
+
+    /// The script of all facts of a beat.
+    pub(super) fn whole(stage: &Stage<'_>, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Script {
         let mut writer = Writer {
             stage,
             beat,

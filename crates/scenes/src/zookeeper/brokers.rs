@@ -91,6 +91,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, broker: &Brok
     let mut slot = inner.cut_right(density.slot_width);
     sites::tag(canvas, scene.view, id, &mut slot.cut_bottom(site_height(scene)));
     canvas.reserve_slot(id, slot, Align::Right);
+    if let Some(age) = scene.age(id) {
+        let text = Shape::text(slot.at(1.0, 0.5), age.wording(slot.w, fonts.small), fonts.small, age.paint);
+        canvas.add_idle(id, vec![text.aligned(1.0)]);
+    }
     let heart = inner.cut_left(2.0 * density.session_radius + space::TIGHT).middle();
     inner.cut_left(density.padding);
     let line = line_height(fonts.name).min(inner.h / 2.0);
@@ -135,6 +139,11 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -> (V
         let znode = |path| scene.view.ensemble.as_ref()?.znode(path);
         return match ailment {
             Some((text, paint)) => (vec![text], paint),
+            None if scene.is_peer(broker.id) => {
+                let key = if broker.fenced { "cluster.no-session" } else { "registered" };
+                let is_known = broker.fenced || znode(Path::Broker(broker.id)).is_some();
+                (vec![canvas.say(if is_known { key } else { "belief.unknown" })], Paint::Quiet)
+            }
             None if znode(Path::Controller).is_some_and(|znode| znode.watchers.contains(&broker.id)) => {
                 (vec![canvas.say("zookeeper.watches"), canvas.say("watching")], Paint::Quiet)
             }

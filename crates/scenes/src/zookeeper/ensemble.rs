@@ -1,5 +1,6 @@
 //! ZooKeeper's panel: its servers, the `/controller` znode and the brokers' znodes.
 
+use crate::belief::hearsay;
 use crate::canvas::{Anchor, Canvas, Outline, Scene};
 use crate::geometry::Rect;
 use crate::layout::{Viewport, extent, line_height, radius, space, stroke};
@@ -86,6 +87,10 @@ impl Panel {
         canvas.add("ensemble", Layer::Ground, None, shapes);
         canvas.anchors.push(Anchor { place: Place::ZooKeeper, area, outline: Outline::Card });
         canvas.reserve_slot(Place::ZooKeeper, title, Align::Right);
+        if let Some([age, _]) = scene.last_heard(Place::ZooKeeper) {
+            let text = Shape::text(title.at(1.0, 0.5), age, canvas.fonts.small, Paint::Heart);
+            canvas.add_idle(Place::ZooKeeper, vec![text.aligned(1.0)]);
+        }
         let lines = servers.rows(self.server_lines, self.server + self.site, space::TIGHT);
         let cards = lines.flat_map(|line| line.columns(SERVERS_PER_LINE, space::TIGHT));
         for (server, card) in scene.view.zookeepers.iter().zip(cards) {
@@ -119,8 +124,8 @@ impl Panel {
             QuorumRole::Follower => ("follower", Paint::Quiet),
             _ => ("no-leader", Paint::Quiet),
         };
-        let (status, paint) =
-            parts::ailment(canvas, server.health).unwrap_or_else(|| (canvas.say(key), paint));
+        let role = if scene.is_peer(id) { hearsay::UNKNOWN.to_owned() } else { canvas.say(key) };
+        let (status, paint) = parts::ailment(canvas, server.health).unwrap_or((role, paint));
         canvas.anchor(id, area, Outline::Card, &[&status]);
         // The usual status has to fit too, so that the servers are named alike.
         let name = canvas.count("server", id.number());
@@ -143,6 +148,7 @@ fn draw_controller_znode(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: R
         Some(owner) => {
             canvas.tell("owned", &[("node", canvas.stage.words.node(owner)), ("n", epoch.to_string())])
         }
+        None if scene.belief.is_some() => hearsay::UNKNOWN.to_owned(),
         None if ensemble.is_some() => canvas.say("vacant"),
         None => canvas.say("zookeeper.unavailable"),
     };

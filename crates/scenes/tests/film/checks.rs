@@ -43,7 +43,7 @@ impl Findings {
         assert!(self.broken.is_empty(), "\n{}", self.broken.iter().map(text).collect::<String>());
     }
 
-    fn check(&mut self, rule: &str, place: impl FnOnce() -> String, verdict: CheckResult) {
+    pub(crate) fn check(&mut self, rule: &str, place: impl FnOnce() -> String, verdict: CheckResult) {
         let Err(problem) = verdict else { return };
         let (count, examples) = self.broken.entry(rule.to_owned()).or_default();
         *count += 1;
@@ -193,7 +193,7 @@ pub(crate) fn texts(picture: &Picture) -> Vec<(&str, Rect)> {
     picture.items.iter().filter(|item| item.opacity > 0.0).flat_map(Item::texts).collect()
 }
 
-fn translated(picture: &Picture, lang: Lang) -> CheckResult {
+pub(crate) fn translated(picture: &Picture, lang: Lang) -> CheckResult {
     let labels = picture
         .targets
         .iter()
@@ -341,7 +341,7 @@ fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
 }
 
 /// No text is below 15 px in a close-up that is wider than a phone, or else below 13 px.
-fn size(stage: &Stage<'_>, last: &Picture) -> CheckResult {
+pub(crate) fn size(stage: &Stage<'_>, last: &Picture) -> CheckResult {
     let sizes = last.items.iter().flat_map(|item| &item.shapes).filter_map(|shape| match shape.form {
         Form::Text { size, .. } => Some(size * last.scale),
         _ => None,

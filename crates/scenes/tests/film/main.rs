@@ -1,6 +1,7 @@
 //! Tests of the film: beats, their captions and their frames, for lessons and for runs with random faults.
 
 mod accuracy;
+mod belief;
 mod checks;
 mod cluster;
 mod elections;

@@ -1,5 +1,7 @@
 //! The cards that explain the picture. They have a column beside the stage, or a sheet below a narrow one.
 
+mod belief;
+
 use super::props::Dispatcher;
 use crate::i18n::{Lang, tr};
 use crate::model::Model;
@@ -10,7 +12,7 @@ use yew::prelude::*;
 type Card = fn(&Model, &Dispatcher) -> Option<Html>;
 
 /// The cards from top to bottom.
-const CARDS: &[Card] = &[];
+const CARDS: &[Card] = &[belief::card];
 
 /// The stage with the open cards.
 pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {

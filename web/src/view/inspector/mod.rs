@@ -3,6 +3,7 @@
 //! It shows, in order, the state, timers with their remaining time, relevant settings, the causal chain (supplied by
 //! the page) and available actions. It knows nothing about how that state came about.
 
+mod belief;
 mod ensemble;
 mod facts;
 mod group;
@@ -92,7 +93,7 @@ pub fn inspector(props: &InspectorProps) -> Html {
             if facts.is_empty() {
                 <p class="note">{ ctx.say("gone") }</p>
             } else {
-                { list(&facts, "inspector-facts") }
+                { belief::state(&ctx, selected, &facts) }
             }
             { section(&ctx, "timers", &timers) }
             { memo(why, WhyProps { lang: props.lang, links: Rc::clone(&props.why), on: props.on.clone() }) }

@@ -69,6 +69,7 @@ mod storage;
 mod tasks;
 mod texts;
 mod verdict;
+mod viewpoint;
 
 pub(crate) use runner::run;
 pub(crate) use script_api::compare_with_native;
@@ -133,6 +134,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("articles", articles::CASES),
     ("logs", logs::CASES),
     ("sites", sites::CASES),
+    ("viewpoint", viewpoint::CASES),
     ("stages", stages::CASES),
     ("claims", claims::CASES),
     ("readability", readability::CASES),

@@ -1,0 +1,308 @@
+//! *See as*: the node from whose point of view the stage is drawn, and the search for the moment when it finds out.
+
+use super::job::Job;
+use super::{ActMsg, Effect, Model, Overlay};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::sim::Sim;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::{Span, Time};
+use kraftscope_core::view::Health;
+use kraftscope_core::world::step::Step;
+use kraftscope_scenes::belief::{self, Difference};
+use kraftscope_tutorials::Sign;
+
+/// How far the search looks ahead. An idle client refreshes its metadata after five minutes (`metadata.max.age.ms`).
+const HORIZON: Span = Span::secs(360);
+/// A large or busy cluster is searched for this many slices instead.
+const MAX_SLICES: u32 = 400;
+
+/// Messages for the point of view.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ViewpointMsg {
+    /// See the scene as this node, or else see everything.
+    Set(Option<NodeId>),
+    /// Go to the moment when the node corrects its most serious mistake.
+    FindOut,
+    /// Repair a fault with this action, and then do the same.
+    Repair(Action),
+}
+
+/// How a search ended.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Discovery {
+    /// The node corrected this belief, so long after the search's start.
+    Found(Difference, Span),
+    /// It did not for this long.
+    Never(Span),
+    /// It did not before the end of the card's script, the recording or the live run.
+    OutOfScript,
+}
+
+/// The situation that a [`Discovery`] applies to.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Situation {
+    viewpoint: Option<NodeId>,
+    subject: Subject,
+    past: u64,
+    event: StepId,
+}
+
+/// A search on a copy of the cluster. The cursor moves only if it succeeds.
+#[derive(Debug)]
+pub struct Lookahead {
+    node: NodeId,
+    difference: Difference,
+    copy: Sim,
+    start: Time,
+    slices: u32,
+    /// Whether the copy has reached the moment, and the cursor is on its way there.
+    is_found: bool,
+}
+
+impl Lookahead {
+    /// The time that it has reached.
+    pub(super) fn now(&self) -> Time {
+        self.copy.now()
+    }
+}
+
+impl Model {
+    pub(super) fn update_viewpoint(&mut self, msg: ViewpointMsg) -> Vec<Effect> {
+        match msg {
+            ViewpointMsg::Set(node) => self.set_viewpoint(node),
+            ViewpointMsg::FindOut => {
+                self.find_out();
+                // The button that was pressed may disappear.
+                vec![Effect::Focus("belief"), Effect::Save]
+            }
+            ViewpointMsg::Repair(action) => {
+                let mut effects = self.update(ActMsg::Do(vec![action]).into());
+                effects.extend(self.update_viewpoint(ViewpointMsg::FindOut));
+                effects
+            }
+        }
+    }
+
+    pub(super) fn set_viewpoint(&mut self, node: Option<NodeId>) -> Vec<Effect> {
+        let was_menu = self.overlay.take_if(|overlay| matches!(overlay, Overlay::Menu(..))).is_some();
+        self.job.take_if(|job| matches!(job, Job::FindOut(_)));
+        self.viewpoint = node;
+        if node.is_some() && !belief::supports(self.subject()) && self.may_zoom() {
+            self.switch_scene(self.subject().partition().map_or(Subject::Cluster, Subject::Partition));
+        }
+        if !was_menu {
+            return vec![Effect::Save];
+        }
+        self.selected = None;
+        vec![Effect::Focus("viewpoint"), Effect::Save]
+    }
+
+    /// Whether the page offers this node's point of view.
+    pub fn may_see_as(&self, node: NodeId) -> bool {
+        let has_one_stage = self.activity.comparison().is_none() && self.beside().is_none();
+        self.may_explain()
+            && has_one_stage
+            && (belief::supports(self.subject()) || self.may_zoom())
+            && !self.hidden().contains(&Sign::Brokers)
+            && belief::viewpoints(self.session.history().sim()).any(|other| other == node)
+    }
+
+    /// The point of view that the stage shows. The chosen one is suspended during a question and in other scenes.
+    pub fn shown_viewpoint(&self) -> Option<NodeId> {
+        self.viewpoint.filter(|node| belief::supports(self.subject()) && self.may_see_as(*node))
+    }
+
+    /// Whether Escape leaves the point of view, because nothing covers it.
+    pub(super) fn is_viewpoint_on_top(&self) -> bool {
+        self.shown_viewpoint().is_some()
+            && self.overlay.is_none()
+            && self.sheet.is_none()
+            && self.page.is_none()
+    }
+
+    /// Where that node is out of date, the most serious first.
+    pub fn differences(&self) -> Vec<Difference> {
+        let Some(node) = self.shown_viewpoint() else { return Vec::new() };
+        belief::differences(self.session.history().sim(), node, self.subject())
+    }
+
+    /// The result of the last search, until the cursor or the point of view changes.
+    pub fn discovery(&self) -> Option<Discovery> {
+        self.discovery.filter(|(situation, _)| *situation == self.situation()).map(|(_, discovery)| discovery)
+    }
+
+    fn situation(&self) -> Situation {
+        Situation {
+            viewpoint: self.viewpoint,
+            subject: self.subject(),
+            past: self.session.past(),
+            event: self.session.event(),
+        }
+    }
+
+    /// The last event that the cursor may move to, unless the run is free.
+    fn search_limit(&self) -> Option<StepId> {
+        if let Some(exercise) = self.activity.exercise() {
+            return exercise.end;
+        }
+        if self.is_card_concluded() && !self.tools {
+            return Some(self.session.event());
+        }
+        self.player.stop_at.or(self.session.is_fed().then(|| self.session.end()))
+    }
+
+    /// Whether there is a future to search.
+    pub fn may_look_ahead(&self) -> bool {
+        self.search_limit().is_none_or(|limit| limit > self.session.event())
+    }
+
+    /// The repair that is most likely to let news reach `node`.
+    pub fn remedy(&self, node: NodeId) -> Option<Action> {
+        let sim = self.session.history().sim();
+        let view = self.session.view();
+        let revive = |id| match sim.world().health(id) {
+            Health::Paused => Some(Action::Resume(id)),
+            Health::Down => Some(Action::Start(id)),
+            Health::Up => None,
+        };
+        let mut broken = view.links.iter().filter(|link| link.cut || link.loss > 0);
+        if sim.world().health(node) != Health::Up {
+            revive(node)
+        } else if broken.clone().next().is_none() {
+            let servers =
+                sim.world().slots.iter().filter(|slot| !slot.id.is_client() && slot.incarnation.0 > 0);
+            servers.map(|slot| slot.id).find_map(revive)
+        } else if broken.all(|link| link.loss == 0 && [link.from, link.to].contains(&node)) {
+            Some(Action::Rejoin(node))
+        } else {
+            Some(Action::HealAll)
+        }
+    }
+
+    fn find_out(&mut self) {
+        let Some((node, &difference)) = self.viewpoint.zip(self.differences().first()) else { return };
+        self.reel.stepping = false;
+        let copy = self.session.history().sim().clone();
+        let search = Lookahead { node, difference, start: copy.now(), copy, slices: 0, is_found: false };
+        self.begin_job(Job::FindOut(Box::new(search)));
+    }
+
+    /// Runs one slice of the search, and keeps it as the job unless it is over.
+    pub(super) fn continue_lookahead(&mut self, mut search: Box<Lookahead>, events: u64) {
+        let result = if search.is_found {
+            self.approach(&search, events)
+        } else {
+            self.look_ahead(&mut search, events)
+        };
+        match result {
+            Some(discovery) => self.discovery = Some((self.situation(), discovery)),
+            None => self.job = Some(Job::FindOut(search)),
+        }
+    }
+
+    fn look_ahead(&self, search: &mut Lookahead, events: u64) -> Option<Discovery> {
+        let limit = self.search_limit();
+        let mut step = Step::default();
+        search.slices += 1;
+        for _ in 0..events {
+            let passed = search.now().since(search.start);
+            if limit.is_some_and(|limit| search.copy.event() >= limit) {
+                return Some(Discovery::OutOfScript);
+            }
+            if passed >= HORIZON || search.slices > MAX_SLICES {
+                return Some(Discovery::Never(passed));
+            }
+            if !belief::advance(self.session.history(), &mut search.copy, &mut step) {
+                return Some(Discovery::Never(HORIZON));
+            }
+            if step.node == Some(search.node) && search.difference.is_corrected(&search.copy, search.node) {
+                search.is_found = true;
+                break;
+            }
+        }
+        None
+    }
+
+    /// Moves the cursor towards the moment that was found.
+    fn approach(&mut self, search: &Lookahead, events: u64) -> Option<Discovery> {
+        self.reel.clear();
+        for _ in 0..events {
+            if self.session.event() >= search.copy.event() || !self.session.roll() {
+                self.session.arrive();
+                self.follow();
+                self.recall_beat(true);
+                return Some(Discovery::Found(search.difference, search.now().since(search.start)));
+            }
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+    use crate::menu;
+    use crate::model::{PageMsg, Theme};
+    use crate::select::Selection;
+    use crate::session::Session;
+    use kraftscope_scenes::belief::Aspect;
+
+    fn cut_off_leader_as(node: NodeId) -> Model {
+        let text = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
+                    producer topics orders interval 2000ms\n----\nuntil ready\nrun 3s\nisolate broker-1\nrun 12s";
+        let mut model = Model::new(Session::load(text).unwrap(), Lang::English, Theme::ALL[0]);
+        let items = menu::of(Selection::Node(node), &model).first;
+        model.update(items.iter().find(|item| item.name == "see-as").unwrap().msg());
+        model
+    }
+
+    fn has_wrong_leader(model: &Model) -> bool {
+        model.differences().iter().any(|difference| difference.aspect == Aspect::Leader)
+    }
+
+    #[test]
+    fn the_search_stops_at_the_event_that_corrects_the_producer() {
+        let mut model = cut_off_leader_as(NodeId::producer(1));
+        model.sync_slices = 1;
+        model.update(ViewpointMsg::FindOut.into());
+        assert_eq!(model.progress().unwrap().key, "belief.busy");
+        model.work(|| true);
+        assert!(matches!(model.discovery(), Some(Discovery::Found(..))));
+        assert!(!has_wrong_leader(&model));
+        model.session.back();
+        assert!(has_wrong_leader(&model));
+        assert_eq!(model.discovery(), None);
+    }
+
+    #[test]
+    fn a_cut_off_leader_finds_out_only_after_the_repair() {
+        let broker = NodeId::broker(1);
+        let mut model = cut_off_leader_as(broker);
+        let run = model.session.text();
+        model.update(ViewpointMsg::FindOut.into());
+        assert!(matches!(model.discovery(), Some(Discovery::Never(_))));
+        assert_eq!(model.session.text(), run);
+        assert_eq!(model.remedy(broker), Some(Action::Rejoin(broker)));
+        model.update(ViewpointMsg::Repair(Action::Rejoin(broker)).into());
+        assert!(!has_wrong_leader(&model));
+    }
+
+    #[test]
+    fn escape_leaves_the_point_of_view_before_the_scene() {
+        let mut model = cut_off_leader_as(NodeId::controller(1));
+        model.show_scene(Subject::Quorum);
+        model.update(PageMsg::Close.into());
+        assert_eq!(model.viewpoint, None);
+        assert_eq!(model.subject(), Subject::Quorum);
+    }
+
+    #[test]
+    fn nothing_is_shown_while_the_page_may_not_explain() {
+        let mut model = cut_off_leader_as(NodeId::broker(1));
+        model.welcome = true;
+        assert_eq!(model.shown_viewpoint(), None);
+        assert_eq!(model.differences(), []);
+    }
+}
