@@ -74,7 +74,8 @@ pub enum Command {
         /// The new value.
         value: u32,
     },
-    /// Active controller: `ElectLeaders` PREFERRED or UNCLEAN.
+    /// Active controller: `ElectLeaders` PREFERRED or UNCLEAN. Broker in kafkaraft mode: its replica starts an
+    /// election, as if its election timer had run out.
     ElectLeader {
         /// The partition that needs an election.
         partition: TopicPartition,
@@ -83,7 +84,7 @@ pub enum Command {
     },
     /// Active controller: fence this broker as if its session had expired.
     FenceBroker(NodeId),
-    /// ZooKeeper: expire this client's session even though the client is alive.
+    /// ZooKeeper, or a consumer's group coordinator: expire this client's session even though the client is alive.
     ExpireSession(NodeId),
     /// Active controller: fail an event with an unexpected exception.
     FailController,

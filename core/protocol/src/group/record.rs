@@ -257,6 +257,11 @@ pub fn member_id(consumer: NodeId, number: u32) -> Text {
     short(&format!("{MEMBER}{}-{}", consumer.number(), number % 100_000))
 }
 
+/// Whether this member id was issued to this consumer.
+pub(super) fn is_member_id_of(member: Text, consumer: NodeId) -> bool {
+    member.as_str().starts_with(&format!("{MEMBER}{}-", consumer.number()))
+}
+
 /// A `Text` is large enough for the longest name plus the rest of the key.
 fn short(text: &str) -> Text {
     Text::new(text).expect("a group name has at most 249 characters")

@@ -7,7 +7,7 @@ use super::kraft::KRaftPlane;
 use super::zookeeper::ZooKeeperPlane;
 use crate::config::Settings;
 use crate::group::coordinator::{GroupCoordinator, Host};
-use crate::id::{BrokerEpoch, CallId, Incarnation, NodeId, NodeList, Offset};
+use crate::id::{BrokerEpoch, CallId, Incarnation, NodeId, NodeKind, NodeList, Offset};
 use crate::kraft::Quorum;
 use crate::metadata::image::Image;
 use crate::metadata::lifecycle::{BrokerState, Lifecycle};
@@ -322,6 +322,17 @@ impl Broker {
             Command::ResetOffsets { group, partition, offset } => {
                 let mut host = Host { image: &self.image, replicas: &mut self.replicas };
                 self.groups.on_reset(now, &mut host, call, (group, partition, offset), out);
+            }
+            Command::ExpireSession(client) if client.kind() == NodeKind::Consumer => {
+                let mut host = Host { image: &self.image, replicas: &mut self.replicas };
+                let is_done = self.groups.expire_member(now, &mut host, client, out);
+                out.reply(call, super::done_or_not(is_done));
+            }
+            Command::ElectLeader { partition, unclean: false }
+                if self.replicas.has_election_timer(partition) =>
+            {
+                self.replicas.expire_election_timer(now, &self.image, partition, out);
+                out.reply(call, Outcome::Done);
             }
             Command::ShutDown => {
                 self.replicas.begin_controlled_shutdown();

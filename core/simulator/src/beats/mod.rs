@@ -75,7 +75,7 @@ pub struct Part {
     pub node: Option<NodeId>,
     /// What happened.
     pub fact: Fact,
-    /// The message that triggered the event.
+    /// The message that triggered the event, or that an action dropped, delayed or duplicated. `node` is its receiver.
     pub via: Option<Delivered>,
 }
 

@@ -150,9 +150,16 @@ impl Search {
 
     /// The facts of the latest event and the kind of the most important one.
     fn facts(&self, history: &History) -> (Vec<Part>, Option<Kind>) {
-        let scripted =
-            history.interventions().binary_search_by_key(&self.step.event, |done| done.event).is_ok();
-        let parts = self.classifier.parts(&self.step, scripted);
+        let script = history.interventions();
+        let scripted = script.binary_search_by_key(&self.step.event, |done| done.event).ok();
+        let mut parts = self.classifier.parts(&self.step, scripted.is_some());
+        // Only the script knows which message was dropped or delayed.
+        if let Some(message) = scripted.and_then(|index| script[index].message) {
+            for part in &mut parts {
+                part.node = Some(message.to);
+                part.via = Some(Delivered { from: message.from, api: message.api, request: message.request });
+            }
+        }
         let kind = parts.iter().filter_map(|part| part.kind).max();
         (parts, kind)
     }

@@ -12,8 +12,8 @@ use crate::group::consumer::ConsumerGroup;
 use crate::group::offset_expiration::{OffsetTimestamps, Readers};
 use crate::group::offsets::Offsets;
 use crate::group::reconcile::{self, MemberState};
-use crate::group::record::{GroupRecord, Kind, joined, parted};
-use crate::id::{LeaderEpoch, Offset, Text, TopicId, TopicPartition};
+use crate::group::record::{GroupRecord, Kind, is_member_id_of, joined, parted};
+use crate::id::{LeaderEpoch, NodeId, Offset, Text, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::sequence::ProducerId;
 use crate::short::ShortMap;
@@ -92,6 +92,25 @@ pub enum Section {
 pub type Sections = ShortMap<Section, Vec<GroupRecord>>;
 
 impl Group {
+    /// Moves the end of this consumer's session to `now`, and returns whether it has one. A restarted consumer can have
+    /// two, of which the older one ends.
+    pub(super) fn end_session(&mut self, consumer: NodeId, now: Time) -> bool {
+        let earliest = match &mut self.members {
+            Members::Nobody => None,
+            Members::Classic(group) => {
+                let own = group.members.iter_mut().filter(|(id, _)| is_member_id_of(**id, consumer));
+                own.filter_map(|(_, member)| member.session_ends.as_mut()).min()
+            }
+            Members::Consumer(group) => {
+                let own = group.members.iter_mut().filter(|(id, _)| is_member_id_of(**id, consumer));
+                own.map(|(_, member)| &mut member.session_ends).min()
+            }
+        };
+        let Some(session_ends) = earliest else { return false };
+        *session_ends = now;
+        true
+    }
+
     /// The group's earliest deadline.
     pub fn next_deadline(&self) -> Option<Time> {
         let members = match &self.members {

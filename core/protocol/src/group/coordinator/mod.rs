@@ -196,6 +196,28 @@ impl GroupCoordinator {
         }
     }
 
+    /// Ends this consumer's session early. Returns whether it had one.
+    pub(crate) fn expire_member(
+        &mut self,
+        now: Time,
+        host: &mut Host<'_>,
+        consumer: NodeId,
+        out: &mut Out,
+    ) -> bool {
+        let mut affected = Vec::new();
+        for (&id, shard) in self.shards.iter_mut() {
+            for (&name, group) in shard.groups.iter_mut() {
+                if group.end_session(consumer, now) {
+                    affected.push((id, name));
+                }
+            }
+        }
+        for &(id, name) in &affected {
+            self.on_group_time(now, id, name, host, out);
+        }
+        !affected.is_empty()
+    }
+
     fn on_group_time(
         &mut self,
         now: Time,

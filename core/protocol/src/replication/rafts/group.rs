@@ -297,6 +297,25 @@ impl ReplicaManager {
         self.arm_rafts(now, out);
     }
 
+    /// Whether this broker is in the partition's Raft group and does not lead it.
+    pub(crate) fn has_election_timer(&self, id: TopicPartition) -> bool {
+        self.rafts.as_ref().and_then(|rafts| rafts.group(id)).is_some_and(|group| !group.is_leader())
+    }
+
+    /// Ends one group's election timeout early. Firing the broker's timer cannot do that, because all groups share it.
+    pub(crate) fn expire_election_timer(
+        &mut self,
+        now: Time,
+        image: &Image,
+        id: TopicPartition,
+        out: &mut Out,
+    ) {
+        self.forget_answers(now);
+        self.with_group(now, image, id, None, out, |group, disk, out| group.on_deadline(disk, now, out));
+        self.settle_reads(now, image, id, out);
+        self.arm_rafts(now, out);
+    }
+
     /// Keeps a group with an unchanged deadline in the index, unless its disk has failed.
     fn keep_deadline(&mut self, id: TopicPartition, time: Time) {
         let blocks_after_failure = self.settings.features.io_error_fences_log;
