@@ -42,6 +42,8 @@ declare global {
     beatBack: (count?: number) => Beat | null;
     beats: (from?: number, to?: number) => Beat[];
     scene: (name: string) => string | null;
+    why: (question?: string) => string | null;
+    seeAs: (node: string) => string | null;
     scenes: () => string[];
   };
 }

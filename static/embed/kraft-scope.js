@@ -45,6 +45,16 @@
     throw new Error(`${url}: ${why}`);
   };
 
+  /**
+   * The attributes that change the view and keep the run: the call for each, and its argument if the attribute is empty or absent.
+   * @type {Record<string, { call: string, empty: string, absent: string }>}
+   */
+  const VIEWS = {
+    scene: { call: 'scene', empty: 'cluster', absent: 'cluster' },
+    why: { call: 'why', empty: 'step', absent: '' },
+    'see-as': { call: 'seeAs', empty: '', absent: '' },
+  };
+
   const style = new CSSStyleSheet();
   style.replaceSync(`
     :host { display: block; aspect-ratio: 16 / 10; min-height: 320px; }
@@ -54,7 +64,7 @@
   `);
 
   class KraftScope extends HTMLElement {
-    static observedAttributes = ['scenario', 'lesson', 'scene', 'controls', 'lang', 'theme', 'page'];
+    static observedAttributes = ['scenario', 'lesson', ...Object.keys(VIEWS), 'controls', 'lang', 'theme', 'page'];
     /** The folder that contains the page. */
     static page = script ? new URL('./', script.src).href : '';
 
@@ -89,15 +99,16 @@
     /** @param {string} name */
     attributeChangedCallback(name) {
       if (!this.isConnected) return;
-      // Changing the scene keeps the run and its cursor.
-      if (name !== 'scene') this.#show();
-      else if (!this.#isAsked) this.#showScene(this.getAttribute('scene') || 'cluster');
+      if (!(name in VIEWS)) this.#show();
+      else if (!this.#isAsked) this.#showView(name);
     }
 
-    /** Shows a scene. An unknown name is reported, and the current scene stays. @param {string} name */
-    async #showScene(name) {
+    /** Applies one of these attributes. An unknown value is reported, and the view stays. @param {string} name */
+    async #showView(name) {
+      const { call, empty, absent } = VIEWS[name];
+      const value = this.getAttribute(name);
       // The call is rejected if the element has been given another run meanwhile.
-      const message = await this.scene(name).catch(() => null);
+      const message = await this.call(call, value === null ? absent : value || empty).catch(() => null);
       if (message) this.dispatchEvent(new ErrorEvent('error', { message }));
     }
 
@@ -110,9 +121,12 @@
         this.#close('the element was reloaded with different attributes');
         const frame = document.createElement('iframe');
         this.#frame = frame;
-        // The cards of a lesson choose their own scenes.
-        const scene = !this.getAttribute('lesson') && this.getAttribute('scene');
-        if (scene) this.#showScene(scene);
+        // The cards of a lesson choose their own views.
+        if (!this.getAttribute('lesson')) {
+          if (this.getAttribute('scene')) this.#showView('scene');
+          if (this.hasAttribute('why')) this.#showView('why');
+          if (this.getAttribute('see-as')) this.#showView('see-as');
+        }
         try {
           const url = await this.#address();
           if (this.#frame !== frame || !this.isConnected) return;
@@ -222,6 +236,15 @@
     /** @param {string} name */
     scene(name) {
       return this.call('scene', name);
+    }
+
+    why(question = 'step') {
+      return this.call('why', question);
+    }
+
+    /** @param {string} node */
+    seeAs(node) {
+      return this.call('seeAs', node);
     }
 
     scenes() {

@@ -26,6 +26,7 @@ const CALLS = new Set([
   'playing',
   'scene',
   'scenes',
+  'seeAs',
   'seek',
   'seekTime',
   'share',
@@ -33,6 +34,7 @@ const CALLS = new Set([
   'text',
   'until',
   'view',
+  'why',
 ]);
 
 /** @typedef {ReturnType<typeof globalThis.kraftscope.at>} At */

@@ -6,9 +6,11 @@
 use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
+use crate::query::Query;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::history::History;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::scenario::{Condition, Line, play_line};
 
@@ -173,6 +175,18 @@ impl Lesson {
             .and_then(|line| read_variant(line).ok())
     }
 
+    /// The question of the Why card that this card opens, if its `scene` block has a `why` line.
+    pub fn why(&self, step: usize, names: &Names) -> Option<Query> {
+        let text = self.staging(step).iter().rev().find_map(|line| argument(line, WHY))?;
+        Query::parse(text, names).ok()
+    }
+
+    /// The node whose point of view this card shows, if its `scene` block has a `see-as` line.
+    pub fn viewpoint(&self, step: usize) -> Option<NodeId> {
+        let name = self.staging(step).iter().rev().find_map(|line| argument(line, SEE_AS))?;
+        NodeId::parse(name).ok()
+    }
+
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.
     pub fn breaks_a_promise(&self) -> bool {
         let lines = self.steps.iter().flat_map(|step| &step.script);
@@ -225,6 +239,16 @@ fn read_scene(lines: &[String], names: &Names) -> ParsedScene {
 /// The start of the line of a `scene` block that shows another cluster beside the card's own.
 const COMPARE: &str = "compare ";
 
+/// The keywords of the lines that open a Why card and a point of view.
+const WHY: &str = "why";
+const SEE_AS: &str = "see-as";
+
+/// The rest of a line that starts with this keyword.
+fn argument<'a>(line: &'a str, keyword: &str) -> Option<&'a str> {
+    let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    (first == keyword).then(|| rest.trim())
+}
+
 fn read_variant(line: &str) -> Result<Variant, String> {
     match Dimension::parse(line).map(|it| it.variants()).as_deref() {
         Some([variant]) => Ok(variant.clone()),
@@ -243,6 +267,14 @@ pub(crate) fn read_scene_line(
 ) -> Result<(), String> {
     if line.starts_with(COMPARE) {
         return read_variant(line).map(drop);
+    }
+    if let Some(text) = argument(line, WHY) {
+        return Query::parse(text, names).map(drop);
+    }
+    if let Some(name) = argument(line, SEE_AS) {
+        let error =
+            |_| format!("'{line}' must name one node: write 'see-as broker-1' or 'see-as producer-1'");
+        return NodeId::parse(name).map(drop).map_err(error);
     }
     let Some(words) = line.strip_prefix("hide ") else {
         *subject = Subject::parse(line, names)?;

@@ -192,6 +192,12 @@ impl Lesson {
                 found.push(format!("{card}: {what}"));
                 return found;
             }
+            if !(step.staging.is_empty() && step.genesis.is_empty()) {
+                let asked = self.why(number, &history.names()).and_then(|query| query.node);
+                for node in asked.into_iter().chain(self.viewpoint(number)) {
+                    found.extend(picture::check_node(node, &history).map(|it| format!("{card}: {it}")));
+                }
+            }
             match scenes.scene(&history.names()) {
                 Ok((subject, _)) if subject.exists(&history.sim().view(0)) => {}
                 Ok((subject, _)) => found

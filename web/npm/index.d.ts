@@ -65,6 +65,10 @@ export class KraftScope extends HTMLElement {
   beats(from?: number, to?: number): Promise<Beat[]>;
   /** Shows a scene, such as `partition orders-0`. Resolves to null, or to an error message. */
   scene(name: string): Promise<string | null>;
+  /** Opens the Why card with a question such as `isr orders-0`; an empty one closes it. Resolves to null, or to an error message. */
+  why(question?: string): Promise<string | null>;
+  /** Shows the point of view of a node such as `broker-1`; an empty name ends it. Resolves to null, or to an error message. */
+  seeAs(node: string): Promise<string | null>;
   /** The names of this run's scenes. */
   scenes(): Promise<string[]>;
 

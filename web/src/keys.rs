@@ -1,6 +1,6 @@
 //! Keyboard shortcuts, including the keys that a presentation remote sends.
 
-use crate::model::{ActMsg, CompareMsg, Msg, Overlay, PageMsg, PresentMsg, TimeMsg};
+use crate::model::{ActMsg, CompareMsg, Msg, Overlay, PageMsg, PresentMsg, TimeMsg, WhyMsg};
 
 /// A key press, using the browser's key names.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -131,7 +131,7 @@ fn other(key: &str) -> Option<Msg> {
         "/" => PageMsg::Open(Overlay::Palette).into(),
         "?" => PageMsg::Open(Overlay::Help).into(),
         "f" | "F" => PresentMsg::Toggle.into(),
-        "w" | "W" => PageMsg::Why.into(),
+        "w" | "W" => WhyMsg::Toggle.into(),
         "v" | "V" => CompareMsg::Toggle.into(),
         "m" | "M" | "ContextMenu" => PageMsg::MenuOfSelected.into(),
         "k" | "K" => ActMsg::Kill.into(),

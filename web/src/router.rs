@@ -130,7 +130,7 @@ fn know(fragment: &str) {
 
 /// The fragment and history tag for this target, or else for the user's own run.
 fn entry(place: Option<&Place>, run: impl Fn() -> String, scene: Option<String>) -> (String, &'static str) {
-    let own = || Address { place: Place::Run(run()), scene, lang: None, plain: None }.to_string();
+    let own = || Address { scene, ..Place::Run(run()).into() }.to_string();
     let fragment = place.map_or_else(own, ToString::to_string);
     let mark = if place.is_some() { PLACE } else { OWN };
     (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, mark)

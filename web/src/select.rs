@@ -2,12 +2,13 @@
 //!
 //! These are plain values. The only pixel coordinates are the position where a menu opens.
 
-use kraftscope_core::id::{NodeId, Offset, PacketId, StepId, Text, TopicPartition};
+use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
 use kraftscope_core::journey::Track;
 use kraftscope_core::node::Timer;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::znode::Path;
 use kraftscope_scenes::Hit;
+use kraftscope_tutorials::Query;
 
 /// A selectable part of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,6 +101,15 @@ impl Selection {
         }
     }
 
+    /// What *Why?* asks about it.
+    pub fn query(self) -> Query {
+        let query = Query::STEP.within(self.partition()).about(self.node());
+        match self {
+            Selection::Record { offset, .. } | Selection::MetadataRecord { offset, .. } => query.at(offset),
+            _ => query,
+        }
+    }
+
     /// The process that the selection belongs to, if any.
     pub const fn node(self) -> Option<NodeId> {
         match self {
@@ -157,8 +167,8 @@ pub enum Ask {
     Menu(Selection, WindowPoint),
     /// Perform this action now.
     Act(Action),
-    /// Seek to this event.
-    Seek(StepId),
+    /// Open the Why card with this question.
+    Why(Query),
     /// Follow this record.
     Follow(Track),
     /// Have this producer send a record to this partition, and follow it.

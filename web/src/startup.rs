@@ -2,7 +2,7 @@
 
 use crate::address::{Address, Place};
 use crate::i18n::Lang;
-use crate::model::{CompareMsg, LessonMsg, LiveMsg, Model, Msg, RunMsg, Theme, WidthClass};
+use crate::model::{CompareMsg, LessonMsg, LiveMsg, Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
 use crate::platform::{dom, files, storage};
 use crate::router;
 use kraftscope_core::compare::Dimension;
@@ -73,7 +73,7 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
         _ => None,
     };
     match link.filter(|_| !is_known) {
-        Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain }))
+        Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain, explanation }))
             if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>
         {
             if is_fresh() {
@@ -83,6 +83,7 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
                 Ok(mut model) => {
                     router::arrive(&fragment);
                     model.restore_view(scene.as_deref());
+                    model.update(WhyMsg::Open(explanation).into());
                     if let Some(own) = own_run().filter(|own| own.contains("\n@") && *own != model.text()) {
                         model.keep_own_run(own);
                     }

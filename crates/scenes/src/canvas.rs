@@ -4,6 +4,7 @@ use crate::Stage;
 use crate::belief::Belief;
 use crate::geometry::{Point, Rect};
 use crate::insight::Insight;
+use crate::landmarks::Landmark;
 use crate::layout::{Fonts, Viewport, space};
 use crate::machine::Machine;
 use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
@@ -151,6 +152,7 @@ pub(crate) struct Canvas<'a> {
     /// The brokers whose bandwidth is limited.
     pub(crate) bottlenecks: Vec<NodeId>,
     pub(crate) cells: Vec<Cell>,
+    pub(crate) landmarks: Vec<(Landmark, Rect)>,
     /// Whether records are coloured by key and not by epoch.
     pub(crate) by_key: bool,
     /// The centre and radius of each session ring.
@@ -198,6 +200,7 @@ impl<'a> Canvas<'a> {
             isolated: Vec::new(),
             bottlenecks: limited.map(|machine| machine.node).collect(),
             cells: Vec::new(),
+            landmarks: Vec::new(),
             by_key: false,
             rings: Vec::new(),
             remote: Vec::new(),
@@ -259,6 +262,11 @@ impl<'a> Canvas<'a> {
 
     pub(crate) fn target(&mut self, hit: Hit, area: Rect, label: String) {
         self.picture.targets.push(Target { hit, area, label });
+    }
+
+    /// Lets a click in this area ask why.
+    pub(crate) fn landmark(&mut self, landmark: Landmark, area: Rect) {
+        self.landmarks.push((landmark, area));
     }
 
     /// Makes a process reachable for messages and for the user. `facts` describe it to a screen reader.

@@ -34,6 +34,7 @@ mod countdown;
 mod facts;
 mod gauges;
 mod insight;
+mod landmarks;
 mod layout;
 mod links;
 mod machine;
@@ -69,6 +70,7 @@ pub mod clip;
 pub use canvas::{NARROW_BELOW, WIDE};
 pub use journey::thumbnail;
 pub use lag::lag_history;
+pub use landmarks::Landmarks;
 pub use machine::Machine;
 pub use motion::Take;
 pub use parts::{CROWN, HEART};
@@ -227,17 +229,18 @@ impl<'a> Stage<'a> {
 
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
-        let mut script = Script::default();
-        if self.viewer.is_paused {
-            script.partitions.extend(self.viewer.note.and_then(script::partition_in));
-        }
-        let cues = Cues { beat: None, script: &script, answers: &[], is_after: true };
-        let mut canvas = self.lay_out(snapshot, &snapshot.view, time, cues);
+        let mut canvas = self.lay_out_at_rest(None, snapshot, time);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
         if self.subject == Subject::Cluster {
             cluster::traffic::flights(&mut canvas, &snapshot.view, time);
         }
         canvas.picture
+    }
+
+    /// What can be asked about in [`Stage::still`], or in a frame of [`Stage::lapse`].
+    pub fn landmarks(&self, lapse: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Landmarks {
+        let lapse = lapse.map(|beat| snapshot.witnessed(beat));
+        Landmarks::of(&self.lay_out_at_rest(lapse.as_deref(), snapshot, time))
     }
 
     /// The caption of a beat. Unlike [`caption::of`], it does not mention what this stage hides.
@@ -259,6 +262,22 @@ impl<'a> Stage<'a> {
     /// The same with these values.
     fn fill(&self, key: &str, args: &[(&str, String)]) -> String {
         t(self.words.lang, &format!("scene.{key}"), args)
+    }
+
+    /// Draws a moment between beats, or within a beat in which only time passes.
+    fn lay_out_at_rest(&self, beat: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Canvas<'_> {
+        let mut script = Script::default();
+        if let Some(beat) = beat {
+            script.cast.extend(beat.countdown.map(|timer| timer.node));
+        } else if self.viewer.is_paused {
+            script.partitions.extend(self.viewer.note.and_then(script::partition_in));
+        }
+        self.lay_out(
+            snapshot,
+            &snapshot.view,
+            time,
+            Cues { beat, script: &script, answers: &[], is_after: true },
+        )
     }
 
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.

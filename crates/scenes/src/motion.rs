@@ -3,6 +3,7 @@
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::highlights::{self, Mark};
+use crate::landmarks::{Landmark, Landmarks};
 use crate::layout::space;
 use crate::picture::{Item, Layer, MOVE, Picture};
 use crate::place::Place;
@@ -47,6 +48,7 @@ pub struct Take {
     /// The process that passes over the others, if they change their order.
     lifted: Option<NodeId>,
     texts: Vec<String>,
+    landmarks: Landmarks,
 }
 
 impl Stage<'_> {
@@ -83,9 +85,11 @@ impl Stage<'_> {
         let moves = moves(&start, &end);
         let flights = travel::flights(&script, &start, &end);
         let parcels = travel::parcels(&script, &start, &end);
+        let counted = (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
+            landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
             first: if is_large { start.picture.clone() } else { lay_out_start(before).picture },
-            counted: (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots).picture),
+            counted: counted.map(|canvas| canvas.picture),
             schedule: script.schedule(!flights.is_empty() || !parcels.is_empty()),
             flights,
             parcels,
@@ -130,10 +134,7 @@ impl Stage<'_> {
     /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
     pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
         let beat = &*now.witnessed(beat);
-        let script =
-            Script { cast: beat.countdown.iter().map(|timer| timer.node).collect(), ..Script::default() };
-        let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: true };
-        let mut canvas = self.lay_out(now, &now.view, time_at(beat, progress), cues);
+        let mut canvas = self.lay_out_at_rest(Some(beat), now, time_at(beat, progress));
         lapse::draw_clock(&mut canvas, beat, progress);
         if self.subject == Subject::Cluster {
             cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
@@ -142,6 +143,18 @@ impl Stage<'_> {
         }
         canvas.picture
     }
+}
+
+/// The landmarks of a beat's last frame, in which a voter's label is its ballot.
+fn landmarks(end: &Canvas<'_>, beat: &Beat, script: &Script, labels: &[Label]) -> Landmarks {
+    let mut landmarks = Landmarks::of(end);
+    for ballot in &script.ballots {
+        let partition = beat.main().find_map(|part| part.partition());
+        for label in labels.iter().filter(|label| label.place.node() == Some(ballot.voter)) {
+            landmarks.add(Landmark::Ballot(partition, ballot.voter), label.area);
+        }
+    }
+    landmarks
 }
 
 fn moves(start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<(Place, Point)> {
@@ -206,6 +219,11 @@ impl Take {
             self.lift(&mut picture);
         }
         picture
+    }
+
+    /// What can be asked about in the last frame.
+    pub const fn landmarks(&self) -> &Landmarks {
+        &self.landmarks
     }
 
     /// What the labels of the last frame say, the most important first.

@@ -20,6 +20,8 @@ use std::ops::RangeInclusive;
 pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
 /// The path of the symbol for a leader.
 pub const CROWN: &str = "M-10 8-12-6-5 0 0-9 5 0 12-6 10 8Z";
+/// A triangle that points at the position which a leader knows of a follower.
+pub(crate) const POSITION: &str = "M0-8 10 8H-10Z";
 pub(crate) const CROSS: &str = "M-8-5-5-8 0-3 5-8 8-5 3 0 8 5 5 8 0 3-5 8-8 5-3 0Z";
 pub(crate) const PAUSE: &str = "M-7-8H-2V8H-7ZM2-8H7V8H2Z";
 pub(crate) const ARROW: &str = "M2 0-11-7-8 0-11 7Z";

@@ -58,6 +58,17 @@ pub fn card(words: &Words<'_>, decision: &Decision) -> Card {
     card
 }
 
+/// One input of a decision with its name, such as "Broker 3: last reported position = 4".
+pub fn input(words: &Words<'_>, decision: &Decision, operand: &Operand) -> String {
+    let value = ("value", CardWriter { words, decision }.value(operand.value));
+    if let Origin::Setting(name) = operand.origin {
+        return words.tell("why-card.input", &[("name", name.to_owned()), value]);
+    }
+    let name = ("name", words.tell(&format!("why-card.origin.{}", operand.origin.name()), &[]));
+    let node = ("node", words.node(operand.node.unwrap_or(decision.node)));
+    capital(&words.tell("why-card.input.of", &[node, name, value]))
+}
+
 struct CardWriter<'a> {
     words: &'a Words<'a>,
     decision: &'a Decision,

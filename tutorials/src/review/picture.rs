@@ -4,6 +4,7 @@ use crate::lesson::Step;
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::History;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
 
@@ -33,4 +34,13 @@ pub(super) fn check_variant(variant: &Variant, own: &Genesis) -> Option<String> 
         Err(error) => Err(error.to_string()),
     });
     other.err().map(|why| format!("the cluster of the 'compare' line is not usable: {why}"))
+}
+
+/// Reports a node of a `why` or `see-as` line that the cluster does not have.
+pub(super) fn check_node(node: NodeId, history: &History) -> Option<String> {
+    let names: Vec<String> = history.sim().world().slots.iter().map(|slot| slot.id.to_string()).collect();
+    if names.contains(&node.to_string()) {
+        return None;
+    }
+    Some(format!("this cluster has no {node}: expected one of {}", names.join(", ")))
 }

@@ -16,6 +16,8 @@
 //! | `beat(n = 1)`, `beatBack(n = 1)` | moves by beats and pauses | `{kind, event, time, text, why}` of the beat, or null |
 //! | `beats(from, to)` | | the same for each beat of the scene between two events that have been computed |
 //! | `scene(name)` | shows a scene, such as `partition orders-0` | null or an error |
+//! | `why(question = 'step')` | opens the Why card; an empty question closes it | null or an error |
+//! | `seeAs(node)` | shows a node's point of view; an empty name ends it | null or an error |
 //! | `scenes()` | | the names of this run's scenes |
 //! | `seek(event)`, `seekTime(ms)` | moves the cursor | the event at the cursor |
 //! | `until(condition)` | runs until the condition holds | the event, or -1 |
@@ -35,9 +37,10 @@
 //! | `opened()` | | milliseconds from navigation to the first frame of a running cluster |
 
 use super::bench;
+use crate::address::Explanation;
 use crate::i18n::sentence;
 use crate::model::{
-    ActMsg, ChallengeMsg, ClaimMsg, LessonMsg, Model, Msg, PageMsg, RunMsg, StepSize, TimeMsg,
+    ActMsg, ChallengeMsg, ClaimMsg, LessonMsg, Model, Msg, PageMsg, RunMsg, StepSize, TimeMsg, WhyMsg,
 };
 use crate::platform::js::set;
 use crate::platform::window;
@@ -203,6 +206,13 @@ fn by_beat(object: &Object, store: &Rc<Store>) {
             .into()
     });
     define(object, "scene", store, |store, a, _| send(store, PageMsg::Scene(text(&a))));
+    define(object, "why", store, |store, question, _| {
+        let question = question.as_string().unwrap_or_else(|| "step".to_owned());
+        send(store, WhyMsg::Open(Explanation { why: Some(question), see_as: None }))
+    });
+    define(object, "seeAs", store, |store, node, _| {
+        send(store, WhyMsg::Open(Explanation { why: None, see_as: Some(text(&node)) }))
+    });
     define(object, "scenes", store, |store, _, _| {
         let session = &store.model().session;
         let all = Subject::all(&session.view(), MAX_LISTED_PARTITIONS).into_iter();

@@ -112,6 +112,7 @@ impl Model {
         if is_recall_due {
             self.restore_view(None);
         }
+        self.open_wanted_explanation();
         true
     }
 
@@ -220,6 +221,7 @@ impl Model {
                 Msg::Compare(msg) => !matches!(msg, CompareMsg::Close | CompareMsg::Toggle),
                 Msg::Run(msg) => !matches!(msg, RunMsg::Stop | RunMsg::Share | RunMsg::Export),
                 Msg::Act(_) | Msg::Lesson(_) | Msg::Challenge(_) | Msg::Claim(_) | Msg::Task(_) => true,
+                Msg::Why(msg) => !matches!(msg, super::WhyMsg::Open(_)),
                 Msg::Exercise(_) => self.activity.exercise().is_none(),
                 Msg::Present(msg) => matches!(msg, PresentMsg::Advance(_) | PresentMsg::Back(_)),
                 Msg::Page(PageMsg::Home) => self.activity.exercise().is_none(),

@@ -81,8 +81,12 @@ impl Model {
     /// Creates a link to this target with the current display options.
     pub(super) fn link_to(&self, place: Place) -> Vec<Effect> {
         // A card, a challenge and a claim choose their own scene.
-        let scene = self.scene_name().filter(|_| !self.activity.is_guided() && self.page.is_none());
-        vec![Effect::Link(Address { place, scene, lang: Some(self.lang), plain: Some(self.plain) })]
+        let mut address = Address { lang: Some(self.lang), plain: Some(self.plain), ..place.into() };
+        if !self.activity.is_guided() && self.page.is_none() {
+            address.scene = self.scene_name();
+            address.explanation = self.explanation();
+        }
+        vec![Effect::Link(address)]
     }
 
     pub(super) fn update_link(&mut self, msg: LinkMsg) -> Vec<Effect> {
@@ -130,6 +134,7 @@ impl Model {
         } else if let Some(scene) = address.scene {
             let _ = self.show_named_scene(&scene);
         }
+        self.wanted_explanation = address.explanation;
         effects
     }
 }

@@ -55,9 +55,10 @@ pub use present::PresentMsg;
 pub use run::RunMsg;
 pub use task::TaskMsg;
 pub use time::TimeMsg;
+pub use why::WhyMsg;
 pub use viewpoint::ViewpointMsg;
 
-use crate::address::{Page, Place};
+use crate::address::{Explanation, Page, Place};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t};
 use crate::player::Player;
@@ -124,6 +125,10 @@ pub struct Model {
     /// The event and note number of the row that was clicked last. It is explained for as long as the cursor stays
     /// there.
     pub asked: Option<(StepId, u64)>,
+    /// The Why card, if it is open.
+    why: Option<why::WhyCard>,
+    /// What a link opens as soon as its run has loaded.
+    wanted_explanation: Explanation,
     /// The dock's active tab.
     pub tab: Tab,
     /// The dock is open.
@@ -208,6 +213,8 @@ impl Model {
             plan: None,
             selected: None,
             asked: None,
+            why: None,
+            wanted_explanation: Explanation::default(),
             tab: Tab::Timeline,
             dock_open: false,
             left_open: false,
@@ -273,6 +280,7 @@ impl Model {
             Msg::Act(msg) => self.update_act(msg),
             Msg::Run(msg) => self.update_run(msg),
             Msg::Page(msg) => self.update_page(msg),
+            Msg::Why(msg) => self.update_why(msg),
             Msg::Viewpoint(msg) => self.update_viewpoint(msg),
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::Challenge(msg) => self.update_challenge(msg),
@@ -288,6 +296,7 @@ impl Model {
         };
         effects.extend(closes_page.then_some(Effect::Save));
         effects.extend(self.drain_commands());
+        self.open_wanted_explanation();
         self.check_goal();
         effects.extend(self.check_level());
         effects

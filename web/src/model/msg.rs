@@ -3,6 +3,7 @@
 use super::task::Start;
 use super::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg, PlanMsg,
+WhyMsg,
     PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg, ViewpointMsg,
 };
 use crate::address::{Address, Place};
@@ -224,6 +225,8 @@ pub enum Msg {
     Run(RunMsg),
     /// Selection, panels and appearance.
     Page(PageMsg),
+    /// The Why card.
+    Why(WhyMsg),
     /// The point of view.
     Viewpoint(ViewpointMsg),
     /// The lesson.
@@ -262,6 +265,7 @@ macro_rules! wrap {
 
 wrap!(Time(TimeMsg), Act(ActMsg), Run(RunMsg), Page(PageMsg), Lesson(LessonMsg), Challenge(ChallengeMsg));
 wrap!(
+    Why(WhyMsg),
     Claim(ClaimMsg),
     Exercise(ExerciseMsg),
     Compare(CompareMsg),

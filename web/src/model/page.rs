@@ -1,7 +1,7 @@
 //! The page's own state: the selection, open panels and appearance.
 
 use super::filter::FilterMsg;
-use super::{Effect, Model, Msg, Notice, Overlay, PresentMsg, Sheet, Tab, Theme, WidthClass};
+use super::{Effect, Model, Msg, Notice, Overlay, PresentMsg, Sheet, Tab, Theme, WhyMsg, WidthClass};
 use super::{claims, course, lesson};
 use crate::address::Page;
 use crate::i18n::{self, Lang};
@@ -56,8 +56,6 @@ pub enum PageMsg {
     Copy(String),
     /// Whether the browser has copied this text.
     Copied(String, bool),
-    /// Explain the latest notable event.
-    Why,
     /// Stop following the record.
     Unfollow,
     /// Dismiss the notice.
@@ -114,15 +112,16 @@ impl Model {
                     self.open_menu(selected, WindowPoint::default());
                 }
             }
+            PageMsg::Close
+                if self.overlay.is_none() && self.page.is_none() && self.why_contents().is_some() =>
+            {
+                return self.update_why(WhyMsg::Toggle);
+            }
             PageMsg::Close if self.is_viewpoint_on_top() => return self.set_viewpoint(None),
             PageMsg::Close if self.present && self.overlay.is_none() && self.selected.is_none() => {
                 return self.update_present(PresentMsg::Toggle);
             }
             PageMsg::Close => self.close(),
-            PageMsg::Why => {
-                self.selected = None;
-                self.show_right(true);
-            }
             PageMsg::Unfollow => self.unfollow(),
             PageMsg::Dismiss => self.notice = None,
             PageMsg::ToggleTools => (self.overlay, self.tools) = (None, !self.tools),
@@ -224,8 +223,8 @@ impl Model {
                 self.open_menu(target, at);
                 Vec::new()
             }
+            Ask::Why(query) => self.update(WhyMsg::Ask(query).into()),
             Ask::Act(action) => self.update(super::ActMsg::Do(vec![action]).into()),
-            Ask::Seek(event) => self.update(super::TimeMsg::Seek(event).into()),
             Ask::Follow(_) | Ask::Send(..) if self.activity.comparison().is_some() => {
                 self.tell(Notice { bad: true, ..Notice::good("notice.journey.compare", Vec::new()) });
                 Vec::new()

@@ -304,6 +304,7 @@ impl Model {
         self.welcome = false;
         self.reel.clear();
         self.player.stop_at = None;
+        self.why = None;
     }
 }
 

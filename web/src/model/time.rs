@@ -6,6 +6,7 @@ use crate::player::Pace;
 use kraftscope_core::history::MAX_EVENTS_PER_LINE;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
+use kraftscope_tutorials::Query;
 
 /// Messages for playback.
 #[derive(Clone, Debug, PartialEq)]
@@ -96,6 +97,10 @@ impl Model {
             TimeMsg::SeekNote(event, note) => {
                 self.asked = Some((event, note));
                 self.hold(|model| model.session.seek(event));
+                // A narrower window has no room for the card above the list of events.
+                if self.room == super::WidthClass::Wide {
+                    self.set_why(Some(Query::STEP));
+                }
             }
             TimeMsg::SeekTime(time) if self.activity.comparison().is_some() => self.seek_all(time),
             TimeMsg::SeekTime(time) => {

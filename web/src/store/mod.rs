@@ -238,8 +238,12 @@ impl Store {
     pub fn link(&self) -> String {
         let model = self.model.borrow();
         files::link(
-            &Address { place: Place::Run(model.text()), scene: model.scene_name(), lang: None, plain: None }
-                .to_string(),
+            &Address {
+                scene: model.scene_name(),
+                explanation: model.explanation(),
+                ..Place::Run(model.text()).into()
+            }
+            .to_string(),
         )
     }
 

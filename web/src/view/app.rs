@@ -23,10 +23,9 @@ use crate::model::exercise::ExerciseState;
 use crate::model::{CompareMsg, Model, PageMsg, Tab};
 use crate::same::Same;
 use crate::screens::{self, Screens};
-use crate::select::{Ask, Selection};
+use crate::select::Ask;
 use crate::session::Session;
 use crate::store::Store;
-use crate::why::WhyLink;
 use crate::widgets::memo::memo;
 use crate::{announcer, platform, why};
 use kraftscope_core::explain;
@@ -56,8 +55,6 @@ const REASONS_EVERY: f64 = 300.0;
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct ReasonsKey {
     past: u64,
-    asked: Option<(StepId, u64)>,
-    selected: Option<Selection>,
     lang: Lang,
 }
 
@@ -66,7 +63,6 @@ struct ReasonsKey {
 struct Reasons {
     about: Option<ReasonsKey>,
     at: f64,
-    chain: Rc<Vec<WhyLink>>,
     stuck: Rc<Vec<String>>,
 }
 
@@ -297,6 +293,7 @@ impl App {
                 playing: model.player.playing,
                 is_homework: model.homework_item().is_some(),
                 caption: model.caption(),
+                is_explaining: model.why_contents().is_some(),
                 controls,
                 send: self.send.clone(),
             },
@@ -315,7 +312,6 @@ impl App {
             selected: model.selected,
             settings: session.genesis().settings,
             names: session.names(),
-            chain: Rc::clone(&reasons.chain),
             stuck: Rc::clone(&reasons.stuck),
             branches: Rc::new(session.branches()),
             send: self.send.clone(),
@@ -328,7 +324,9 @@ impl App {
         let Some(look) = compare::of(model, figures, &self.send.store().panes, &self.asks) else {
             return Html::default();
         };
-        memo(comparison, ComparisonProps { lang: model.lang, state: look, send: self.send.clone() })
+        let panes =
+            memo(comparison, ComparisonProps { lang: model.lang, state: look, send: self.send.clone() });
+        cards::beside(panes, model, &self.send)
     }
 
     /// The panes' statistics. During playback they are updated a few times a second. Counting lost records scans every
@@ -350,18 +348,10 @@ impl App {
     fn reasons(&self, model: &Model) -> Reasons {
         let mut kept = self.reasons.borrow_mut();
         let now = platform::clock();
-        let about = ReasonsKey {
-            past: model.session.past(),
-            asked: model.asked,
-            selected: model.selected,
-            lang: model.lang,
-        };
+        let about = ReasonsKey { past: model.session.past(), lang: model.lang };
         if !model.player.playing || kept.about != Some(about) || now - kept.at > REASONS_EVERY {
-            let session = &model.session;
-            let (chain, stuck) = model.words(|words| {
-                (why::chain(session, model.asked, model.selected, words), why::stuck(session, words))
-            });
-            *kept = Reasons { about: Some(about), at: now, chain: Rc::new(chain), stuck: Rc::new(stuck) };
+            let stuck = model.words(|words| why::stuck(&model.session, words));
+            *kept = Reasons { about: Some(about), at: now, stuck: Rc::new(stuck) };
         }
         kept.clone()
     }

@@ -26,6 +26,8 @@ pub struct LessonProps {
     pub is_homework: bool,
     /// The caption of the beat on the screen.
     pub caption: Option<Caption>,
+    /// The Why card is open.
+    pub is_explaining: bool,
     /// The playback buttons; `None` when the sandbox's playback bar is shown.
     pub controls: Option<Controls>,
     /// Dispatches messages.
@@ -47,7 +49,11 @@ pub fn lesson(props: &LessonProps) -> Html {
     let words = match (&props.caption, &step.predict) {
         (Some(beat_caption), _) if *watching => html! {
             // A column has room to keep the premise.
-            <><div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).blocks(&step.before.text) }</div>{ caption(beat_caption) }</>
+            <>
+                <div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).blocks(&step.before.text) }</div>
+                { caption(beat_caption) }
+                if props.controls.is_some() { { super::cards::why::button(lang, props.is_explaining, send) } }
+            </>
         },
         // The premise of a task that is done no longer holds.
         (_, None) if step.goal.is_some() && progress.reached && step.after.text.is_empty() => Html::default(),

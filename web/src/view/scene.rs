@@ -13,15 +13,16 @@ use crate::platform::{focus, scroll};
 use crate::reel::Shot;
 use crate::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::decision::Decision;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::geometry::{Point, Rect};
-use kraftscope_scenes::{Hit, Item, Layer, Picture, Reply, Snapshot, Stage, Take, Target, Viewer};
-use kraftscope_tutorials::Sign;
+use kraftscope_scenes::{Hit, Item, Landmarks, Layer, Picture, Reply, Snapshot, Stage, Take, Target, Viewer};
+use kraftscope_tutorials::{Query, Sign};
 use room::Room;
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -72,9 +73,32 @@ pub struct SceneProps {
     /// Whether the scene is one of several that are compared.
     #[prop_or_default]
     pub is_pane: bool,
+    /// The decision whose inputs are highlighted.
+    #[prop_or_default]
+    pub decision: Option<Decision>,
+    /// Whether a click on a landmark or a record asks why.
+    #[prop_or_default]
+    pub explains: bool,
     /// Receives clicks.
     #[prop_or_default]
     pub on: Callback<Ask>,
+}
+
+impl SceneProps {
+    fn stage(&self, room: (f64, f64), inputs: &Inputs) -> Stage<'_> {
+        let words = Words { lang: self.lang, mode: inputs.now.view.mode, topics: &self.names };
+        let viewer = Viewer {
+            selected: self.selected.map(Selection::hit).or(self.causes.first().copied()),
+            details: self.details,
+            is_paused: inputs.is_paused,
+            note: self.note,
+            replies: &self.replies,
+            applications: &self.applications,
+            lag: &self.lag,
+            is_pane: self.is_pane,
+        };
+        Stage { words, subject: self.subject, room, hidden: &self.hidden, viewer }
+    }
 }
 
 /// Everything that a picture depends on, apart from the props and the available space.
@@ -107,6 +131,8 @@ struct Projector {
     room: (f64, f64),
     shown: Option<Inputs>,
     picture: Picture,
+    /// The landmarks of a picture that is not from `take`. They cost a second layout, so they are found on demand.
+    landmarks: OnceCell<Landmarks>,
     take: Option<(Rc<(Snapshot, Snapshot)>, Take)>,
     /// The scene of `picture`.
     subject: Option<Subject>,
@@ -138,20 +164,9 @@ impl Projector {
         {
             return;
         }
-        let words = Words { lang: props.lang, mode: tick.view.mode, topics: &props.names };
-        let Room { size: room, factor } = props.fit.room(props.subject, self.room);
+        let Room { size, factor } = props.fit.room(props.subject, self.room);
         let selected = props.selected.map(Selection::hit);
-        let viewer = Viewer {
-            selected: selected.or(props.causes.first().copied()),
-            details: props.details,
-            is_paused: inputs.is_paused,
-            note: props.note,
-            replies: &props.replies,
-            applications: &props.applications,
-            lag: &props.lag,
-            is_pane: props.is_pane,
-        };
-        let stage = Stage { words, subject: props.subject, room, hidden: &props.hidden, viewer };
+        let stage = props.stage(size, &inputs);
         if self.subject.replace(props.subject).is_some_and(|before| before != props.subject) {
             self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
             self.screen.iter_mut().for_each(Screen::clear_targets);
@@ -159,6 +174,11 @@ impl Projector {
         }
         self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
         self.picture.scale *= factor;
+        self.landmarks.take();
+        if let Some(decision) = &props.decision {
+            let marks = self.landmarks(props, &inputs).highlight(decision);
+            self.picture.items.push(marks);
+        }
         let is_cluster = props.subject == Subject::Cluster;
         selected.into_iter().filter(|_| is_cluster).for_each(|hit| self.picture.select(hit));
         props.causes.iter().for_each(|hit| self.picture.select(*hit));
@@ -170,7 +190,7 @@ impl Projector {
         if self.screen.as_mut().is_some_and(|screen| screen.show(&self.picture)) && is_cluster {
             focus::keep_one_stop(element);
         }
-        self.scroll(inputs.shot.as_ref(), viewer.selected, element);
+        self.scroll(inputs.shot.as_ref(), stage.viewer.selected, element);
         self.shown = self.zoom.is_none().then_some(inputs);
     }
 
@@ -218,6 +238,32 @@ impl Projector {
         let known = self.take.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
         let take = known.map_or_else(|| stage.take(beat, &ends.0, &ends.1), |(_, take)| take);
         self.take.insert((Rc::clone(ends), take)).1.frame(progress)
+    }
+
+    fn landmarks(&self, props: &SceneProps, inputs: &Inputs) -> &Landmarks {
+        let shot = inputs.shot.as_ref();
+        match &self.take {
+            Some((_, take)) if shot.is_some_and(|shot| shot.ends.is_some()) => take.landmarks(),
+            _ => self.landmarks.get_or_init(|| {
+                let stage = props.stage(props.fit.room(props.subject, self.room).size, inputs);
+                stage.landmarks(shot.map(|shot| &*shot.beat), &inputs.now, inputs.time)
+            }),
+        }
+    }
+
+    /// The question that a click at this position asks.
+    fn query_at(&self, props: &SceneProps, at: WindowPoint) -> Option<Query> {
+        if !props.explains {
+            return None;
+        }
+        let (left, top) = self.screen.as_ref()?.corner();
+        let point = Point::new(at.x - left, at.y - top);
+        let scale = self.picture.scale;
+        let landmarks = self.shown.as_ref().map(|inputs| self.landmarks(props, inputs));
+        landmarks.and_then(|it| it.query_at(Point::new(point.x / scale, point.y / scale))).or_else(|| {
+            let hit = self.picture.hit(point)?.hit;
+            matches!(hit, Hit::Record(..)).then(|| Selection::from(hit).query())
+        })
     }
 
     /// Forces the next frame to be drawn from scratch.
@@ -294,6 +340,13 @@ fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<R
     projector
 }
 
+/// Finds the question under the pointer.
+fn query_finder(projector: &Rc<RefCell<Projector>>, props: &SceneProps) -> impl Fn(&MouseEvent) -> Option<Query> + use<> {
+    let projector = Rc::clone(projector);
+    let props = props.clone();
+    move |event| projector.try_borrow().ok()?.query_at(&props, spot(event))
+}
+
 /// The scene; it fills its parent. The Cluster scene has too many things for a tab stop each, so it has one stop, and the
 /// arrow keys move within it.
 #[component]
@@ -325,6 +378,20 @@ pub fn Scene(props: &SceneProps) -> Html {
         }
     };
     let (hover, leave, focus_in, focus_out) = (explainer(), explainer(), explainer(), explainer());
+    let onclick = {
+        let query_at = query_finder(&projector, props);
+        let on = props.on.clone();
+        move |event: MouseEvent| match query_at(&event) {
+            Some(query) if event.detail() > 0 => on.emit(Ask::Why(query)),
+            _ => click(&event, (event.detail() > 0).then(|| spot(&event))),
+        }
+    };
+    let is_over_query = use_state_eq(|| false);
+    let onmousemove = {
+        let query_at = query_finder(&projector, props);
+        let is_over_query = is_over_query.setter();
+        move |event: MouseEvent| is_over_query.set(query_at(&event).is_some())
+    };
     let onkeydown = {
         let frame = frame.clone();
         move |event: KeyboardEvent| {
@@ -339,7 +406,7 @@ pub fn Scene(props: &SceneProps) -> Html {
     };
     html! {
         <div class={classes!("sc", (props.fit == Fit::Placeholder).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
-            onclick={move |event: MouseEvent| click(&event, (event.detail() > 0).then(|| spot(&event)))}
+            {onclick} {onmousemove} data-asks={is_over_query.then_some("")}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={move |event: MouseEvent| if is_cluster { focus::decline(&event) }}
             onpointermove={move |event: PointerEvent| hover(&event, Some(spot(&event)), event.pointer_type() == "mouse")}

@@ -2,7 +2,7 @@
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
-//! only the verdicts, `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
+//! only the verdicts, `--why` only the Why card, `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -25,6 +25,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let figure = args.flag("--space-time");
     let only_scenes = args.flag("--scenes");
     let only_labs = args.flag("--labs");
+    let only_why = args.flag("--why");
     let only_link = args.flag("--link");
     let only_loading = args.flag("--loading");
     args.finish()?;
@@ -41,6 +42,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     }
     if only_scenes {
         println!("{:#}", scenes(page)?);
+        return Ok(());
+    }
+    if only_why {
+        println!("{:#}", why(page)?);
         return Ok(());
     }
     if only_link {
@@ -66,6 +71,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         "big_stage": big_stage(page)?,
         "space_time": space_time(page)?,
         "hunt": hunt(page)?,
+        "why": why(page)?,
         "labs": labs(page)?,
     });
     println!("{}", serde_json::to_string_pretty(&report)?);
@@ -102,6 +108,35 @@ fn scenes(page: &mut Page) -> Result<Value> {
         page.wait_for_paint()?;
         let name = if run == LARGE { "64 brokers, 1000 partitions" } else { scene };
         report.insert(name.to_owned(), played(page, SCENE_FRAMES)?);
+    }
+    Ok(report.into())
+}
+
+/// Milliseconds from a question to the frame after its card, at 40 beats of a failover in the default sandbox.
+fn why(page: &mut Page) -> Result<Value> {
+    let body = "const k = kraftscope;
+        const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+        k.pause();
+        k.seekTime(60000);
+        k.act('crash broker-1');
+        return (async () => {
+            const times = [];
+            while (times.length < 40) {
+                k.why('');
+                k.beat();
+                await painted();
+                const began = performance.now();
+                k.why(arguments[0]);
+                do await painted(); while (!document.querySelector('#why-card'));
+                times.push(Math.round(performance.now() - began));
+            }
+            times.sort((a, b) => a - b);
+            return { median: times[20], max: times[39] };
+        })();";
+    let mut report = serde_json::Map::new();
+    for question in ["step", "high-watermark", "leader", "isr", "orders-0@2"] {
+        page.reset()?;
+        report.insert(question.to_owned(), page.run(body, &[json!(question)])?);
     }
     Ok(report.into())
 }

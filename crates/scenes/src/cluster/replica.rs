@@ -7,6 +7,7 @@ use super::{Drawing, SMALL, describe};
 use crate::belief::hearsay;
 use crate::canvas::{Canvas, Cell};
 use crate::geometry::{Curve, Rect};
+use crate::landmarks::Landmark;
 use crate::lanes::{crowned, high_watermark, look};
 use crate::layout::{radius, space, stroke};
 use crate::parts::{self, CROSS, CROWN, HEART, Look, PAUSE, TICK, record_label};
@@ -120,6 +121,17 @@ fn add_target(drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &ReplicaView, area
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let description = describe::replica(&drawing.canvas, row.view, copy);
     drawing.target(replica, Hit::Replica(replica.partition, replica.broker), area, description);
+    let sign = if crowned(row.view) == Some(copy.broker) || copy.role == ReplicaRole::Leader {
+        Landmark::Crown(Some(replica.partition), copy.broker)
+    } else if copy.raft.is_some() {
+        Landmark::HighWatermark(replica.partition)
+    } else {
+        Landmark::Membership(replica.partition, copy.broker)
+    };
+    // A narrow replica needs all of its area for its menu.
+    if area.w > 2.0 * SIGN_WIDTH {
+        drawing.canvas.landmark(sign, Rect { w: SIGN_WIDTH - space::TIGHT, ..area });
+    }
     replica
 }
 
@@ -286,6 +298,7 @@ fn records(state: &State<'_>, drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &R
         let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
         let line =
             Shape::curve(Curve::line(next.at(0.0, 0.0), next.at(0.0, 1.0)), Paint::Ink, stroke::MEDIUM);
+        canvas.landmark(Landmark::HighWatermark(replica.partition), Rect { w: 0.0, ..next });
         canvas.add(format!("hw {}", row.place()), Layer::Marker, Some(broker), vec![line]);
     }
 }

@@ -6,6 +6,7 @@ use super::records::{self, Window};
 use super::{high_watermark, marks, shows_isr};
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Point, Rect};
+use crate::landmarks::Landmark;
 use crate::layout::{Viewport, line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
@@ -58,7 +59,13 @@ impl Heading<'_> {
         if let Some(text) = self.watermark_text(scene, canvas) {
             let x = self.window.boundary(high_watermark(self.row));
             let mut shapes = vec![marks::vertical(x, ruler.y - space::LOOSE, self.bottom(), Paint::Ink)];
-            shapes.extend(pill(canvas, &text, x, top.cut_bottom(fonts.label_height(1) + space::HAIR)));
+            shapes.extend(pill(
+                self.row,
+                canvas,
+                &text,
+                x,
+                top.cut_bottom(fonts.label_height(1) + space::HAIR),
+            ));
             canvas.add("hw", Layer::Marker, None, shapes);
         }
     }
@@ -78,10 +85,11 @@ impl Heading<'_> {
             let x = self.window.boundary(high_watermark(self.row));
             let mut shapes = vec![marks::vertical(x, area.y, area.bottom(), Paint::Ink)];
             if self.density.pill > 0.0 {
-                shapes.extend(pill(canvas, &text, x, pill_line));
+                shapes.extend(pill(self.row, canvas, &text, x, pill_line));
             } else {
                 let end = line.cut_right(pill_width(canvas, &text));
                 idle.extend(pill(
+                    self.row,
                     canvas,
                     &text,
                     x,
@@ -134,7 +142,7 @@ impl Heading<'_> {
     }
 
     /// The longest title that fits. It has the minimum once `acks` is known, unless any ISR satisfies it.
-    fn isr_title(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>, line: Rect) -> Option<Shape> {
+    fn isr_title(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Rect) -> Option<Shape> {
         let size = canvas.fonts.small;
         let is_too_small = self.row.isr.len() < self.row.min_isr;
         let keys = if is_too_small {
@@ -149,6 +157,7 @@ impl Heading<'_> {
         let mut titles =
             keys.into_iter().map(|key| canvas.count(key, self.row.min_isr)).chain(["ISR".to_owned()]);
         let title = titles.find(|title| bold_width_of(title, size) <= line.w)?;
+        canvas.landmark(Landmark::Isr(self.row.partition), Rect { w: bold_width_of(&title, size), ..line });
         Some(
             Shape::text(line.at(0.0, 0.5), title, size, if is_too_small { Paint::Bad } else { Paint::Ok })
                 .bold(),
@@ -177,9 +186,10 @@ fn pill_width(canvas: &Canvas<'_>, text: &str) -> f64 {
 }
 
 /// The high watermark's pill, as near to `x` as `line` allows.
-fn pill(canvas: &Canvas<'_>, text: &str, x: f64, line: Rect) -> [Shape; 2] {
+fn pill(row: &PartitionView, canvas: &mut Canvas<'_>, text: &str, x: f64, line: Rect) -> [Shape; 2] {
     let width = pill_width(canvas, text);
     let area = Rect { x: (x - width / 2.0).min(line.right() - width).max(line.x), w: width, ..line };
+    canvas.landmark(Landmark::HighWatermark(row.partition), area);
     let text = Shape::text(area.middle(), text, canvas.fonts.small, Paint::Panel);
     [Shape::rect(area, area.h / 2.0, Paint::Ink), text.bold().centred()]
 }

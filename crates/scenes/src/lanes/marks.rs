@@ -7,6 +7,7 @@ use crate::canvas::{Canvas, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{space, stroke};
+use crate::parts::POSITION;
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;
@@ -14,8 +15,7 @@ use kraftscope_core::switches::Truncation;
 use kraftscope_core::view::{FollowerView, Health, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
 
-const TRIANGLE: &str = "M0-8 10 8H-10Z";
-/// Its scale for each unit of the font size.
+/// The scale of a known position's triangle for each unit of the font size.
 const TRIANGLE_SCALE: f64 = 0.045;
 
 pub(super) fn vertical(x: f64, top: f64, bottom: f64, paint: Paint) -> Shape {
@@ -60,7 +60,7 @@ pub(super) fn key(canvas: &mut Canvas<'_>, mut line: Rect) {
 }
 
 fn triangle(canvas: &Canvas<'_>, centre: Point) -> Shape {
-    Shape::icon(TRIANGLE, centre, canvas.fonts.small * TRIANGLE_SCALE, Paint::Lead).edged(Paint::Panel, 1.0)
+    Shape::icon(POSITION, centre, canvas.fonts.small * TRIANGLE_SCALE, Paint::Lead).edged(Paint::Panel, 1.0)
 }
 
 /// A follower's own high watermark, in the releases in which it decides where the follower truncates.

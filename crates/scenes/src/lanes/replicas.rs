@@ -10,6 +10,7 @@ use crate::belief::hearsay;
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
+use crate::landmarks::Landmark;
 use crate::layout::{line_height, space, stroke};
 use crate::parts::{self, CROWN};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -117,6 +118,9 @@ fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     }
     let line = Rect { y: line.y - space::HAIR, ..line.inset(space::TIGHT, 0.0) };
     let texts = facts::in_line(&facts, line, canvas.fonts.small);
+    for area in texts.iter().filter_map(Shape::text_area) {
+        canvas.landmark(Landmark::Isr(row.partition), area);
+    }
     // With the size of the ISR in its key, it fades instead of sliding over a lane.
     canvas.add(format!("outside {}", row.isr.len()), Layer::Front, None, texts);
 }
@@ -181,6 +185,7 @@ fn head(
         let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::Panel).bold().centred();
         let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Lead);
         canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
+        canvas.landmark(Landmark::Membership(row.partition, id), badge);
     } else if has_crown {
         let paint = match health {
             Health::Up if leads => Paint::Lead,
@@ -189,6 +194,7 @@ fn head(
         };
         let crown = Shape::icon(CROWN, badge.middle(), badge.w / CROWN_WIDTH, paint);
         canvas.add(format!("crown {id}"), Layer::Front, Some(id), vec![crown]);
+        canvas.landmark(Landmark::Crown(Some(row.partition), id), badge);
     } else if has_sign {
         let shapes = parts::vitals(canvas, (id, copy.health), (badge.middle(), fonts.name), None);
         canvas.add(format!("health {id}"), Layer::Front, Some(id), shapes);

@@ -6,10 +6,12 @@ use super::voter::{self, Voter};
 use crate::belief::hearsay;
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
+use crate::landmarks::Landmark;
 use crate::layout::{radius, space, stroke};
 use crate::parts::{self, Look};
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
 use crate::text::{bold_width_of, fit_number, width_of};
+use kraftscope_core::id::Offset;
 use kraftscope_words::caption::distinct;
 
 /// The width of a record's column, in small font sizes.
@@ -109,6 +111,7 @@ impl Logs<'_> {
         shapes
             .push(Shape::text(area.middle(), format!("e{epoch}"), canvas.fonts.small, ink).bold().centred());
         let cell = voter.cell(offset);
+        canvas.landmark(Landmark::Record(self.scene.stage.subject.partition(), id, Offset(offset)), area);
         canvas.picture.items.push(Item {
             title: cell.and_then(|cell| cell.metadata).unwrap_or_default(),
             ..Item::new(format!("record {id} {offset} {epoch}"), Layer::Record, Some(id), shapes)

@@ -3,6 +3,7 @@
 use super::voter::Voter;
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::{Curve, Point, Rect};
+use crate::landmarks::Landmark;
 use crate::layout::{Fonts, space};
 use crate::parts::{CROSS, CROWN, PAUSE};
 use crate::picture::{Layer, Paint, Shape};
@@ -215,7 +216,12 @@ fn draw_voter(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>,
         (None, Health::Up) => return,
     };
     if has_words {
-        let emblem = Shape::icon(icon, below(-radius * EMBLEM_RISE), radius * EMBLEM_SCALE, paint);
+        let centre = below(-radius * EMBLEM_RISE);
+        if voter.crown().is_some() {
+            let crown = Landmark::Crown(scene.stage.subject.partition(), voter.id);
+            canvas.landmark(crown, Rect::around(centre, small, small));
+        }
+        let emblem = Shape::icon(icon, centre, radius * EMBLEM_SCALE, paint);
         canvas.add(format!("emblem {}", voter.id), Layer::Marker, Some(voter.id), vec![emblem]);
     }
 }

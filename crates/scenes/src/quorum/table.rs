@@ -6,6 +6,7 @@ use super::plan::Table;
 use super::voter::Voter;
 use crate::canvas::{Anchor, Canvas, Outline, Scene};
 use crate::geometry::Rect;
+use crate::landmarks::Landmark;
 use crate::layout::{line_height, space, stroke};
 use crate::parts::{self, CROWN};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -168,7 +169,9 @@ fn crown(canvas: &mut Canvas<'_>, voter: &Voter<'_>, mut area: Rect) {
     if let Some(paint) = voter.crown()
         && area.w >= CROWN_WIDTH
     {
-        let crown = Shape::icon(CROWN, area.cut_left(CROWN_WIDTH).middle(), CROWN_SCALE, paint);
+        let area = area.cut_left(CROWN_WIDTH);
+        canvas.landmark(Landmark::Crown(canvas.stage.subject.partition(), voter.id), area);
+        let crown = Shape::icon(CROWN, area.middle(), CROWN_SCALE, paint);
         canvas.add(format!("crown {}", voter.id), Layer::Marker, Some(voter.id), vec![crown]);
     }
 }

@@ -4,6 +4,7 @@ use super::Step;
 use super::voter::Voter;
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
+use crate::landmarks::Landmark;
 use crate::layout::{Viewport, extent, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Answer;
@@ -70,9 +71,14 @@ impl Tally {
         } else {
             area.cut_top(line)
         };
+        let partition = canvas.stage.subject.partition();
+        let tally = Landmark::Tally(partition, self.candidate);
+        canvas.landmark(tally, Rect::around(heading.middle(), bold_width_of(&title, size), heading.h));
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
         for (&(voter, answer), chip) in self.answers.iter().zip(chips.columns(count, space::TIGHT)) {
+            let has_answered = answer.is_some() && voter != self.candidate;
+            canvas.landmark(if has_answered { Landmark::Ballot(partition, voter) } else { tally }, chip);
             let (sign, tone, bed) = match answer {
                 Some(true) => (" ✓", Paint::Ok, Paint::OkBed),
                 Some(false) => (" ✕", Paint::Bad, Paint::BadBed),

@@ -2,6 +2,7 @@
 
 use crate::canvas::{Canvas, Outline, Scene};
 use crate::geometry::Rect;
+use crate::landmarks::Landmark;
 use crate::layout::{Viewport, line_height, space, stroke};
 use crate::parts::{self, CROWN};
 use crate::picture::{Layer, Paint, Shape};
@@ -118,6 +119,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, broker: &Brok
     let crown = title.cut_left(CROWN_WIDTH * density.crown_scale);
     if broker.controller_epoch.is_some() {
         let paint = if is_up && !is_stale(scene, broker) { Paint::Lead } else { Paint::Faint };
+        canvas.landmark(Landmark::Crown(None, id), crown);
         let crown = Shape::icon(CROWN, crown.middle(), density.crown_scale, paint);
         canvas.add(format!("crown {id}"), Layer::Marker, Some(id), vec![crown]);
     }

@@ -127,7 +127,7 @@ impl Model {
         self.zoomed = false;
     }
 
-    fn position(&self) -> Position {
+    pub(super) fn position(&self) -> Position {
         Position { event: self.session.event(), time: self.player.time().max(self.session.now()) }
     }
 

@@ -297,6 +297,9 @@ impl Model {
         lesson_state.hidden = Rc::new(hidden);
         lesson_state.update_syllabus();
         let (variant, start) = (lesson_state.lesson.compared(lesson_state.step), lesson_state.start.time);
+        let why = lesson_state.lesson.why(lesson_state.step, &self.session.names());
+        self.viewpoint = lesson_state.lesson.viewpoint(lesson_state.step);
+        self.set_why(why);
         self.beside = variant.and_then(|variant| Beside::of(&self.session, variant, start, subject));
         self.show_scene(subject);
         self.zoomed = false;

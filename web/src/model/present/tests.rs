@@ -114,7 +114,7 @@ fn leaving_a_presentation_restores_the_page() {
     let panels = |model: &Model| (model.left_open, model.right_open, model.dock_open, model.plain);
     let before = panels(&model);
     model.say(PresentMsg::Toggle);
-    model.say(PageMsg::Why);
+    model.say(PageMsg::ToggleRight);
     model.say(PageMsg::ToggleDock);
     model.say(PageMsg::ToggleDepth);
     assert_eq!(model.stop(), None);

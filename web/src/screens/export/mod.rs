@@ -95,8 +95,7 @@ impl Export {
             (ExportMsg::Page(Some(page)), Progress::Package(task)) => {
                 let task = task.text();
                 assign::remember(&task);
-                let address =
-                    Address { place: Place::Task(task.clone()), scene: None, lang: Some(lang), plain: None };
+                let address = Address { lang: Some(lang), ..Place::Task(task.clone()).into() };
                 cx.ask(
                     Client::Export,
                     Request::Export(Order::Scorm { task, fragment: format!("#{address}"), page }),

@@ -1,5 +1,6 @@
 //! The cards that explain the picture. They have a column beside the stage, or a sheet below a narrow one.
 
+pub mod why;
 mod belief;
 
 use super::props::Dispatcher;
@@ -12,7 +13,7 @@ use yew::prelude::*;
 type Card = fn(&Model, &Dispatcher) -> Option<Html>;
 
 /// The cards from top to bottom.
-const CARDS: &[Card] = &[belief::card];
+const CARDS: &[Card] = &[belief::card, why::card];
 
 /// The stage with the open cards.
 pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {
@@ -27,10 +28,10 @@ pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {
     }
 }
 
-/// A card's box, with its title and its close button. `id` is its test id.
+/// A card's box, with its title and its close button. `id` is its element id and its test id.
 pub fn frame(id: &'static str, lang: Lang, title: &str, close: Callback<MouseEvent>, body: Html) -> Html {
     html! {
-        <section key={id} class="explainer" data-testid={id} aria-label={title.to_owned()} tabindex="-1">
+        <section key={id} {id} class="explainer" data-testid={id} aria-label={title.to_owned()} tabindex="-1">
             <header>
                 <h2 data-testid={format!("{id}-title")}>{ title }</h2>
                 <button class="button quiet icon" data-testid={format!("{id}-close")} aria-label={tr(lang, "close")} onclick={close}>

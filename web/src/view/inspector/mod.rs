@@ -13,9 +13,6 @@ mod raft;
 mod replica;
 mod settings;
 mod timers;
-mod why;
-
-pub use why::{WhyProps, why};
 
 use crate::i18n::keys::Key;
 use crate::i18n::words::Words;
@@ -23,8 +20,6 @@ use crate::i18n::{Lang, t, tr};
 use crate::menu::{self, Item};
 use crate::same::Same;
 use crate::select::{Ask, Selection};
-use crate::why::WhyLink;
-use crate::widgets::memo::memo;
 use facts::{Fact, Tone};
 use kraftscope_core::config::Settings;
 use kraftscope_core::scenario::words::Names;
@@ -46,8 +41,6 @@ pub struct InspectorProps {
     pub settings: Settings,
     /// Topic names.
     pub names: Rc<Names>,
-    /// The causal chain of the selection's most recent change, newest first.
-    pub why: Rc<Vec<WhyLink>>,
     /// The language.
     pub lang: Lang,
     /// Receives the user's requests.
@@ -96,7 +89,7 @@ pub fn inspector(props: &InspectorProps) -> Html {
                 { belief::state(&ctx, selected, &facts) }
             }
             { section(&ctx, "timers", &timers) }
-            { memo(why, WhyProps { lang: props.lang, links: Rc::clone(&props.why), on: props.on.clone() }) }
+            <button class="button why-button" data-testid="inspector-why" onclick={props.on.reform(move |_| Ask::Why(selected.query()))}>{ tr(props.lang, "do.why") }</button>
             { actions(&ctx, props, menu::items(selected, &props.view, &words)) }
             { log_entries(&ctx, props, selected) }
             { section(&ctx, "settings", &settings) }

@@ -1,4 +1,4 @@
-//! The right panel: explanations, messages in flight, and other branches of the run.
+//! The right panel: the inspector, messages in flight, and other branches of the run.
 
 mod flights;
 
@@ -7,10 +7,8 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::{ActMsg, PageMsg};
 use crate::same::Same;
 use crate::select::Selection;
-use crate::view::inspector::{InspectorProps, WhyProps, inspector, why};
-use crate::why::WhyLink;
+use crate::view::inspector::{InspectorProps, inspector};
 use crate::widgets::icon::icon;
-use crate::widgets::memo::memo;
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::BranchInfo;
 use kraftscope_core::scenario::words::Names;
@@ -28,8 +26,6 @@ pub struct RightProps {
     pub selected: Option<Selection>,
     pub settings: Settings,
     pub names: Rc<Names>,
-    /// The causal chain of the current state.
-    pub chain: Rc<Vec<WhyLink>>,
     /// The reasons why nothing is happening.
     pub stuck: Rc<Vec<String>>,
     pub branches: Rc<Vec<BranchInfo>>,
@@ -38,8 +34,7 @@ pub struct RightProps {
 
 /// The panel.
 pub fn right(props: &RightProps) -> Html {
-    let RightProps { lang, view, paused, selected, settings, names, chain, stuck, branches, send } =
-        props.clone();
+    let RightProps { lang, view, paused, selected, settings, names, stuck, branches, send } = props.clone();
     let on = {
         let send = send.clone();
         Callback::from(move |ask| send.now(PageMsg::Ask(ask)))
@@ -49,11 +44,7 @@ pub fn right(props: &RightProps) -> Html {
             <button class="button quiet icon side-close" aria-label={tr(lang, "close")} onclick={send.on_click(PageMsg::ToggleRight)}>
                 { icon("close") }
             </button>
-            if selected.is_some() {
-                { inspector(&InspectorProps { lang, view: view.clone(), selected, settings, names, why: chain, on }) }
-            } else {
-                { memo(why, WhyProps { lang, links: chain, on }) }
-            }
+            { inspector(&InspectorProps { lang, view: view.clone(), selected, settings, names, on }) }
             if !stuck.is_empty() { { waits(lang, &stuck) } }
             if paused { { flights::flights(lang, &view, &send) } }
             if branches.len() > 1 { { courses(lang, &branches, &send) } }

@@ -69,6 +69,7 @@ mod storage;
 mod tasks;
 mod texts;
 mod verdict;
+mod why;
 mod viewpoint;
 
 pub(crate) use runner::run;
@@ -122,6 +123,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("groups", groups::CASES),
     ("journey", journey::CASES),
     ("size", size::CASES),
+    ("why", why::CASES),
     ("modes", modes::CASES),
     ("compare", compare::CASES),
     ("scenes", scenes::CASES),

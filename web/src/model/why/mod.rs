@@ -1,0 +1,295 @@
+//! The state of the Why card: its question, and the answer for the moment on the screen.
+
+#[cfg(test)]
+mod tests;
+
+use super::{Effect, Model, Notice};
+use crate::address::Explanation;
+use crate::i18n::{Lang, t};
+use crate::same::Same;
+use crate::why::{self, Answer, Situation};
+use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::decision::{Decision, Operand};
+use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::view::ClusterView;
+use kraftscope_scenes::belief;
+use kraftscope_tutorials::Query;
+use std::cell::RefCell;
+use std::rc::Rc;
+
+/// The element id of the card.
+pub const CARD: &str = "why-card";
+/// The element id of the button that opens it.
+pub const BUTTON: &str = "why-button";
+
+/// Messages for the Why card.
+#[derive(Clone, Debug, PartialEq)]
+pub enum WhyMsg {
+    /// Explain the current beat, or close the card if it is open.
+    Toggle,
+    /// Answer this question.
+    Ask(Query),
+    /// Show the decision with this index in the answer.
+    Choose(usize),
+    /// Visit the moment at which the deciding node learned this input.
+    Trace(Operand),
+    /// Visit the moment of the decision.
+    Visit,
+    /// Return from such a visit.
+    Return,
+    /// Open what a link or a program names.
+    Open(Explanation),
+}
+
+/// An open Why card.
+#[derive(Debug, Default)]
+pub struct WhyCard {
+    /// The question of a lesson, a link or a program. It returns with each new beat.
+    standing: Query,
+    contents: RefCell<Option<Contents>>,
+}
+
+/// What the card shows.
+#[derive(Clone, Debug)]
+pub struct Contents {
+    /// The question.
+    pub query: Query,
+    /// Its answer.
+    pub answer: Rc<Answer>,
+    /// The index of the decision that is shown.
+    pub chosen: Option<usize>,
+    /// The earlier moment that the student is visiting.
+    pub visit: Option<Visit>,
+    moment: Moment,
+}
+
+/// A look at an earlier moment, during which the card stays as it is.
+#[derive(Clone, Copy, Debug)]
+pub struct Visit {
+    /// The input that the node learns here, or `None` if it decides here.
+    pub input: Option<Operand>,
+    origin: Position,
+    had_beat: bool,
+}
+
+/// Everything that an answer depends on, apart from its question.
+#[derive(Clone, Debug, PartialEq)]
+struct Moment {
+    view: Same<ClusterView>,
+    subject: Subject,
+    beat: Option<Position>,
+    note: Option<(StepId, u64)>,
+    lang: Lang,
+}
+
+impl Contents {
+    /// The decision that is shown.
+    pub fn decision(&self) -> Option<&Decision> {
+        self.answer.decisions.get(self.chosen?)
+    }
+}
+
+impl Model {
+    /// Whether the page may explain the picture. It may not while that would answer a lesson's question, reveal an
+    /// incident's cause, or show the rule that a lab asks for.
+    pub fn may_explain(&self) -> bool {
+        let is_asking = self.activity.lesson().is_some_and(|lesson| lesson.open_question().is_some());
+        let is_solving = self.activity.exercise().is_some_and(|it| it.covered || it.is_lab());
+        !(is_asking || is_solving || self.welcome)
+    }
+
+    /// Whether a click on a watermark, crown, vote, ISR or record asks why. During a task, it opens the usual menu.
+    pub fn explains_clicks(&self) -> bool {
+        let has_task = self.activity.lesson().is_some_and(|it| it.is_acting() && !it.progress().reached);
+        self.may_explain() && !has_task && !self.has_open_level()
+    }
+
+    pub(super) fn update_why(&mut self, msg: WhyMsg) -> Vec<Effect> {
+        match msg {
+            WhyMsg::Toggle if self.why_contents().is_some() => {
+                self.why = None;
+                return vec![Effect::Focus(BUTTON)];
+            }
+            WhyMsg::Toggle => return self.ask_why(Query::STEP),
+            WhyMsg::Ask(query) => return self.ask_why(query),
+            WhyMsg::Choose(index) => self.change_why(|_, contents| contents.chosen = Some(index)),
+            WhyMsg::Trace(input) => self.change_why(|model, contents| model.visit(contents, Some(input))),
+            WhyMsg::Visit => self.change_why(|model, contents| model.visit(contents, None)),
+            WhyMsg::Return => self.change_why(Model::end_visit),
+            WhyMsg::Open(explanation) => {
+                self.wanted_explanation = explanation;
+                return Vec::new();
+            }
+        }
+        vec![Effect::Focus(CARD)]
+    }
+
+    /// Pauses, and answers a question.
+    pub(super) fn ask_why(&mut self, query: Query) -> Vec<Effect> {
+        if !self.may_explain() {
+            if !self.welcome {
+                self.tell(Notice::good("why-card.later", Vec::new()));
+            }
+            return Vec::new();
+        }
+        self.player.playing = false;
+        if self.reel.shot().is_some_and(|shot| !shot.beat.is_lapse()) {
+            self.finish_beat();
+        }
+        self.reel.stepping = false;
+        self.overlay = None;
+        self.sheet = None;
+        let contents = self.answer_why(query);
+        self.why = Some(WhyCard { standing: Query::STEP, contents: RefCell::new(Some(contents)) });
+        vec![Effect::Focus(CARD)]
+    }
+
+    /// Opens the card with a question that lasts, or closes it.
+    pub(super) fn set_why(&mut self, query: Option<Query>) {
+        self.why = query.map(|standing| WhyCard { standing, contents: RefCell::default() });
+    }
+
+    /// What the card shows, if it is open. While the picture moves, that is still the previous answer.
+    pub fn why_contents(&self) -> Option<Contents> {
+        let card = self.why.as_ref()?;
+        if !self.may_explain() {
+            return None;
+        }
+        let mut contents = card.contents.borrow_mut();
+        let moment = self.moment();
+        let is_moving = if self.plays_beats() { self.reel.is_moving() } else { self.player.playing };
+        let query = match &*contents {
+            _ if self.job.is_some() => return contents.clone(),
+            Some(old) if is_moving || old.moment == moment => return contents.clone(),
+            Some(old) if old.moment.lang != moment.lang => old.query,
+            _ => card.standing,
+        };
+        Some(contents.insert(self.answer_why(query)).clone())
+    }
+
+    /// Whether these contents are about the moment on the screen.
+    pub fn is_current(&self, contents: &Contents) -> bool {
+        contents.moment == self.moment()
+    }
+
+    /// Whether a decision is made in the beat on the screen, so that the picture shows what it has compared.
+    pub fn is_on_screen(&self, decision: &Decision) -> bool {
+        let cursor = self.session.event();
+        let first = self.reel.shot().map_or(cursor, |shot| shot.beat.from.event.min(cursor));
+        (first..=cursor).contains(&decision.event)
+    }
+
+    /// The decision whose inputs the picture highlights.
+    pub fn highlighted_decision(&self) -> Option<Decision> {
+        let contents = self.why_contents().filter(|contents| self.is_current(contents))?;
+        contents.decision().filter(|decision| self.is_on_screen(decision)).cloned()
+    }
+
+    fn moment(&self) -> Moment {
+        Moment {
+            view: self.session.view(),
+            subject: self.subject(),
+            beat: self.reel.shot().map(|shot| shot.beat.to),
+            note: self.asked.filter(|(event, _)| *event == self.session.event()),
+            lang: self.lang,
+        }
+    }
+
+    fn answer_why(&self, query: Query) -> Contents {
+        let moment = self.moment();
+        let beat = self.reel.shot().map(|shot| &*shot.beat);
+        let situation =
+            Situation { session: &self.session, subject: moment.subject, beat, note: moment.note };
+        let answer = self.words(|words| situation.answer(query, words));
+        Contents {
+            query,
+            chosen: answer.is_direct.then_some(0),
+            answer: Rc::new(answer),
+            visit: None,
+            moment,
+        }
+    }
+
+    /// Pauses, and keeps the changed contents wherever `change` leaves the cursor.
+    fn change_why(&mut self, change: impl FnOnce(&mut Model, &mut Contents)) {
+        let Some(mut contents) = self.why_contents() else { return };
+        self.player.playing = false;
+        self.reel.stepping = false;
+        change(self, &mut contents);
+        contents.moment = self.moment();
+        self.why.get_or_insert_default().contents.replace(Some(contents));
+    }
+
+    fn visit(&mut self, contents: &mut Contents, input: Option<Operand>) {
+        let Some(decision) = contents.decision() else { return };
+        let event = input
+            .map_or(Some(decision.event), |input| why::learned_at(self.session.history(), decision, &input));
+        let Some(event) = event else { return self.tell(Notice::good("why-card.not-traced", Vec::new())) };
+        let here = Visit { input, origin: self.position(), had_beat: self.reel.shot().is_some() };
+        contents.visit = Some(Visit { input, ..contents.visit.unwrap_or(here) });
+        self.update_time(super::TimeMsg::Seek(event));
+    }
+
+    fn end_visit(&mut self, contents: &mut Contents) {
+        let Some(Visit { origin, had_beat, .. }) = contents.visit.take() else { return };
+        self.update_time(super::TimeMsg::Seek(origin.event));
+        self.player.jump(origin.time);
+        if had_beat {
+            self.recall_beat(true);
+        }
+    }
+
+    /// The open card and the point of view, for a link.
+    pub fn explanation(&self) -> Explanation {
+        let query = self.why_contents().map(|contents| match contents.decision() {
+            Some(decision) if contents.chosen != Some(0) || !contents.answer.is_direct => Query::of(decision),
+            _ => contents.query,
+        });
+        Explanation {
+            why: query.map(|query| query.show(&self.session.names())),
+            see_as: self.viewpoint.map(|node| node.to_string()),
+        }
+    }
+
+    /// Opens what a link or a program has named, once its run has loaded.
+    pub(super) fn open_wanted_explanation(&mut self) {
+        if self.job.is_some() || self.assets.is_waiting() {
+            return;
+        }
+        let wanted = std::mem::take(&mut self.wanted_explanation);
+        if let Err(what) = self.open_explanation(&wanted) {
+            self.refuse(what);
+        }
+    }
+
+    fn open_explanation(&mut self, wanted: &Explanation) -> Result<(), String> {
+        match wanted.why.as_deref().map(str::trim) {
+            None => {}
+            Some("") => self.why = None,
+            Some(text) => {
+                let query = Query::parse(text, &self.session.names())?;
+                if let Some(node) = query.node {
+                    let all = self.session.history().sim().world().slots.iter().map(|slot| slot.id);
+                    self.node_named(&node.to_string(), &all.collect::<Vec<_>>())?;
+                }
+                if let Some(partition) = query.partition {
+                    self.scene_named(&Subject::Partition(partition).show(&self.session.names()))?;
+                }
+                self.set_why(Some(query));
+            }
+        }
+        if let Some(name) = wanted.see_as.as_deref().map(str::trim) {
+            let all: Vec<NodeId> = belief::viewpoints(self.session.history().sim()).collect();
+            let node = if name.is_empty() { None } else { Some(self.node_named(name, &all)?) };
+            self.set_viewpoint(node);
+        }
+        Ok(())
+    }
+
+    fn node_named(&self, name: &str, nodes: &[NodeId]) -> Result<NodeId, String> {
+        nodes.iter().copied().find(|node| node.to_string() == name).ok_or_else(|| {
+            let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+            t(self.lang, "why-card.unknown-node", &[("name", name.to_owned()), ("nodes", names.join(", "))])
+        })
+    }
+}

@@ -1,0 +1,17 @@
+//! Finds the answer to a student's "why?".
+//!
+//! A note is a `clue` to the decision behind it. `search` repeats that part of the run with reporting on, or asks the
+//! nodes what they would decide now. `answer` chooses among the results, `causes` adds the events that led there, and
+//! `learned` finds when a node came to know an input. None of them knows a rule of the protocol.
+
+mod answer;
+mod causes;
+mod clue;
+mod learned;
+mod search;
+mod stuck;
+
+pub use answer::{Answer, Situation, label};
+pub use causes::WhyLink;
+pub use learned::{is_learned, learned_at};
+pub use stuck::{stuck, unable_to_close};

@@ -1,0 +1,106 @@
+//! The Why card.
+use super::{Case, Page, View};
+use crate::page::Pointer;
+use anyhow::{Result, ensure};
+use serde_json::json;
+
+pub(super) const CASES: &[Case] = &[
+    Case {
+        name: "a click on the watermark, the ISR or a record explains it beside the picture",
+        run: by_click,
+    },
+    Case { name: "the card is opened, traced and closed by keyboard", run: by_keyboard },
+    Case { name: "an element opens a card and a point of view", run: embedded },
+];
+
+/// The leader waits for a frozen follower.
+const RUN: &str = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
+    producer topics orders interval 2000ms\n----\nuntil ready\nrun 3s\npause broker-3\nrun 3s\n";
+
+pub(super) fn load(page: &Page) -> Result<()> {
+    page.run(
+        "kraftscope.load(arguments[0]); kraftscope.pause(); kraftscope.scene('partition orders-0')",
+        &[json!(RUN)],
+    )?;
+    page.wait_until("document.querySelector('.sc-svg').textContent.includes('high watermark')")
+}
+
+fn wait_for_title(page: &Page, words: &str) -> Result<()> {
+    page.wait_until(&format!("document.querySelector('#why-card h2')?.textContent.includes('{words}')"))
+}
+
+/// Clicks the first text of the picture that contains these words, once it has stopped moving.
+fn click_text(page: &Page, words: &str) -> Result<()> {
+    let middle = format!(
+        "(() => {{ const box = [...document.querySelectorAll('.sc-svg text')].find((it) => it.textContent.includes('{words}'))
+            .getBoundingClientRect(); return [box.x + box.width / 2, box.y + box.height / 2].map(Math.round) }})()"
+    );
+    loop {
+        let before = page.js(&middle)?;
+        page.wait_for_paint()?;
+        if page.js(&middle)? == before {
+            return page.drag(Pointer::Mouse, &[serde_json::from_value(before)?]);
+        }
+    }
+}
+
+fn by_click(page: &mut Page) -> Result<()> {
+    for view in [View::default(), View::phone()] {
+        page.look(view)?;
+        load(page)?;
+        for (thing, title) in
+            [("high watermark", "high watermark"), ("ISR", "ISR"), ("tea", "high watermark")]
+        {
+            click_text(page, thing)?;
+            wait_for_title(page, title)?;
+            let is_apart = "const [stage, cards] = ['.stage', '.explainers'].map((it) => document.querySelector(it).getBoundingClientRect());
+                return cards.left >= stage.right - 1 || cards.top >= stage.bottom - 1";
+            ensure!(page.run(is_apart, &[])? == true, "the card covers the picture");
+            page.click("why-card-close")?;
+            page.wait_for_paint()?;
+        }
+    }
+    Ok(())
+}
+
+fn by_keyboard(page: &mut Page) -> Result<()> {
+    load(page)?;
+    page.press(&["w"])?;
+    page.wait_until("document.activeElement.id === 'why-card'")?;
+    let tab_to = |words: &str| -> Result<()> {
+        for _ in 0..30 {
+            page.press(&["Tab"])?;
+            if page.js_text("document.activeElement.textContent")?.contains(words) {
+                return page.press(&["Enter"]);
+            }
+        }
+        anyhow::bail!("Tab does not reach '{words}'")
+    };
+    tab_to("high watermark")?;
+    wait_for_title(page, "high watermark")?;
+    let cursor = page.js_number("kraftscope.at().event")?;
+    tab_to("Broker 3")?;
+    tab_to("learn this")?;
+    page.wait_until(&format!(
+        "kraftscope.at().event < {cursor} && document.activeElement.id === 'why-card'"
+    ))?;
+    tab_to("Go back")?;
+    page.wait_until(&format!("kraftscope.at().event === {cursor}"))?;
+    page.press(&["Escape"])?;
+    page.wait_until("!document.querySelector('#why-card') && document.activeElement.id === 'why-button'")
+}
+
+fn embedded(page: &mut Page) -> Result<()> {
+    page.visit("examples/page.html")?;
+    let attributes = json!({ "scenario": RUN, "why": "high-watermark", "see-as": "broker-1" });
+    page.run(
+        "window.scope = document.querySelector('#crash');
+        scope.addEventListener('error', (event) => { window.said = event.message });
+        Object.entries(arguments[0]).forEach((it) => scope.setAttribute(...it))",
+        &[attributes],
+    )?;
+    let text = "scope.shadowRoot.querySelector('iframe')?.contentDocument.body?.innerText";
+    page.wait_long_until(&format!("{text}?.includes('min(') && {text}.includes('What broker 1 knows')"))?;
+    page.run("scope.removeAttribute('why'); scope.setAttribute('see-as', 'broker-9')", &[])?;
+    page.wait_until(&format!("window.said?.includes('broker-3') && !{text}.includes('min(')"))
+}
