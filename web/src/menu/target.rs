@@ -162,7 +162,7 @@ mod tests {
             (Model::opening(Lang::English, Theme::Auto), Selection::Node(NodeId::broker(2)));
         model.say(PageMsg::Ask(Ask::Click(broker, WindowPoint::default())));
         assert!(matches!(model.overlay, Some(Overlay::Menu(target, _)) if target == broker));
-        assert_eq!(names(&of(broker, &model)), ["crash", "isolate", "shutdown", "inspect"]);
+        assert_eq!(names(&of(broker, &model)), ["crash", "isolate", "shutdown", "see-as", "inspect"]);
         model.say(of(broker, &model).first[0].msg());
         assert_eq!(names(&of(broker, &model))[0], "start");
     }

@@ -9,7 +9,7 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
 use kraftscope_core::world::step::Step;
-use kraftscope_scenes::belief::{self, Difference};
+use kraftscope_scenes::belief::{self, Aspect, Difference};
 use kraftscope_tutorials::Sign;
 
 /// How far the search looks ahead. An idle client refreshes its metadata after five minutes (`metadata.max.age.ms`).
@@ -74,7 +74,7 @@ impl Model {
             ViewpointMsg::FindOut => {
                 self.find_out();
                 // The button that was pressed may disappear.
-                vec![Effect::Focus("belief"), Effect::Save]
+                vec![Effect::Focus("belief-next"), Effect::Save]
             }
             ViewpointMsg::Repair(action) => {
                 let mut effects = self.update(ActMsg::Do(vec![action]).into());
@@ -124,7 +124,10 @@ impl Model {
     /// Where that node is out of date, the most serious first.
     pub fn differences(&self) -> Vec<Difference> {
         let Some(node) = self.shown_viewpoint() else { return Vec::new() };
-        belief::differences(self.session.history().sim(), node, self.subject())
+        let hidden = self.hidden();
+        let mut differences = belief::differences(self.session.history().sim(), node, self.subject());
+        differences.retain(|difference| sign(difference.aspect).is_none_or(|sign| !hidden.contains(&sign)));
+        differences
     }
 
     /// The result of the last search, until the cursor or the point of view changes.
@@ -239,6 +242,18 @@ impl Model {
     }
 }
 
+/// What a lesson has to introduce before the card mentions this aspect.
+const fn sign(aspect: Aspect) -> Option<Sign> {
+    match aspect {
+        Aspect::LeaderEpoch | Aspect::ControllerEpoch => Some(Sign::Epochs),
+        Aspect::Isr => Some(Sign::Isr),
+        Aspect::HighWatermark => Some(Sign::HighWatermark),
+        Aspect::Leader | Aspect::Controller | Aspect::Status(_) | Aspect::Record(_) | Aspect::LogEnd(_) => {
+            None
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -247,7 +262,6 @@ mod tests {
     use crate::model::{PageMsg, Theme};
     use crate::select::Selection;
     use crate::session::Session;
-    use kraftscope_scenes::belief::Aspect;
 
     fn cut_off_leader_as(node: NodeId) -> Model {
         let text = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\

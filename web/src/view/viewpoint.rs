@@ -22,7 +22,7 @@ pub(super) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
     let Some(chosen) = model.shown_viewpoint() else { return stage };
     let title = capital(&t(model.lang, "belief.title", &[("node", name(model, chosen))]));
     html! {
-        <div class="viewpoint" role="group" aria-label={title.clone()} data-testid="viewpoint" tabindex="-1">
+        <div class="viewpoint" id="viewpoint" role="group" aria-label={title.clone()} data-testid="viewpoint" tabindex="-1">
             <div class="viewpoint-head">
                 <h2 data-testid="viewpoint-title" aria-live="polite">{ title }</h2>
                 { switch(model, chosen, send) }

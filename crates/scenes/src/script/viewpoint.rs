@@ -45,14 +45,38 @@ impl Script {
             script.warnings.clear();
             script.callouts.retain(|callout| callout.subject.partition().is_none());
         }
-        // A voter sees neither the candidate's tally nor its log.
-        script.ballots.clear();
-        script.log_refusals.clear();
+        script.show_vote_requests(stage);
         if script.callouts.is_empty() && script.messages.is_empty() {
             let text = stage.count("belief.unseen", capital(&stage.words.node(belief.node)));
             let text = stage.viewer.rename(&stage.words, &text);
             script.callouts.push(Callout::new(Place::Scene, text, Paint::Heart).outlined());
         }
         script
+    }
+
+    /// A voter sees the request that it answers, but not the candidate's tally or log.
+    fn show_vote_requests(&mut self, stage: &Stage<'_>) {
+        self.log_refusals.clear();
+        for ballot in std::mem::take(&mut self.ballots) {
+            let is_answer = |message: &&mut Message| {
+                message.trip.to.node() == Some(ballot.candidate)
+                    && matches!(message.badge, Badge::Yes | Badge::No)
+            };
+            let Some(answer) = self.messages.iter_mut().find(is_answer) else { continue };
+            for callout in &mut self.callouts {
+                if callout.subject == answer.trip.from && callout.phase == answer.phase {
+                    callout.phase = Phase::Answer;
+                }
+            }
+            answer.phase = Phase::Answer;
+            let request =
+                Message::new(answer.trip.to, answer.trip.from, Phase::Question, Paint::Blue, answer.api);
+            let text = stage.text(if ballot.is_pre_vote { "ask.pre-vote" } else { "belief.asks-vote" });
+            self.callouts.push(Callout {
+                phase: Phase::Question,
+                ..Callout::new(request.trip.from, text, Paint::Blue).outlined()
+            });
+            self.messages.push(request);
+        }
     }
 }

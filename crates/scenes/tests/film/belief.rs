@@ -207,3 +207,15 @@ fn beats_are_readable_from_any_point_of_view() {
     }
     findings.assert_none();
 }
+
+#[test]
+fn a_voter_sees_the_request_and_its_own_answer_but_no_tally() {
+    let mut history = runs::cluster(Mode::KRaft, 1, SMALL);
+    let leader = history.sim().world().active_controller().unwrap();
+    let story = runs::story(&mut history, "quorum", &format!("crash {leader}; run 6s"));
+    let beat = story.iter().rfind(|beat| beat.kind == beats::Kind::Ballot).unwrap();
+    let voter = beat.main().find_map(|part| part.node).unwrap();
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let text = text_of(&frames(&Stage::new(words, Subject::Quorum, ROOMS[0]), &history, voter, beat)[2]);
+    assert!(text.contains("Vote for me") && text.contains('✓') && !text.contains("needed"), "{text}");
+}

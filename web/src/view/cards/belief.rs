@@ -33,7 +33,7 @@ pub(super) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
             if differences.len() > MAX_ROWS {
                 <p class="explainer-note">{ widgets::count(lang, "belief.more", differences.len() - MAX_ROWS) }</p>
             }
-            <div class="belief-next">
+            <div class="belief-next" id="belief-next" tabindex="-1">
                 <p role="status" data-testid="belief-result">{ result(model, node) }</p>
                 if !differences.is_empty() && model.may_look_ahead() {
                     <div class="explainer-actions">{ for button(model, node, send) }</div>

@@ -20,6 +20,7 @@ fn finds_out(page: &mut Page) -> Result<()> {
     page.right_click_css(&thing("Broker 1"))?;
     page.click("do-see-as")?;
     page.wait_until("document.querySelector('.viewpoint .sc-svg')?.textContent.includes('s ago')")?;
+    page.wait_until("document.activeElement.id === 'viewpoint'")?;
     ensure!(page.text_of("viewpoint-title")? == "What broker 1 knows");
     ensure!(!page.text_of("scene")?.contains("fenced"), "the picture shows what broker 1 cannot know");
     ensure!(page.text_of("belief-table")?.contains("leader"));
