@@ -8,15 +8,20 @@ mod faults;
 mod lesson;
 mod limits;
 mod links;
+mod message;
 mod producer;
 mod rack;
 mod site;
 mod store;
 mod target;
+mod timeout;
+#[cfg(test)]
+mod touch_tests;
 
 pub use card::of_card;
-pub use faults::faults;
+pub use faults::{faults, split_vote};
 pub use lesson::in_lesson;
+pub use message::of_message;
 pub use target::{Menu, of};
 
 use crate::i18n::words::Words;
@@ -24,7 +29,7 @@ use crate::i18n::{Lang, has, t};
 use crate::model::{ActMsg, Msg, PageMsg};
 use crate::select::{Ask, Selection};
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
-use kraftscope_core::id::{NodeId, NodeKind, Offset, PacketId, ReplicaKey, Text, TopicId, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, ReplicaKey, Text, TopicId, TopicPartition};
 use kraftscope_core::journey::Track;
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::net::Latency;
@@ -102,7 +107,7 @@ pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<It
         Selection::Node(node) => of_node(node, view, words),
         Selection::MetadataRecord { controller, .. } => of_node(controller, view, words),
         Selection::Timer(node, timer) => of_timer(node, timer),
-        Selection::Flight(packet) => of_flight(packet),
+        Selection::Flight(_) => Vec::new(),
         Selection::Group(name) => of_group(name, view, words),
         Selection::Rack(rack) => rack::items(rack, view),
         Selection::Site(name) => site::items(name, view),
@@ -443,15 +448,4 @@ fn of_group(name: Text, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     }
     let items = items.into_iter().map(|item| item.with("group", name));
     items.chain(of_node(found.coordinator, view, words)).collect()
-}
-
-/// The actions for a message in flight.
-pub fn of_flight(packet: PacketId) -> Vec<Item> {
-    vec![
-        item("deliver", vec![Action::Deliver(packet)]),
-        harm("drop", vec![Action::Drop(packet)]),
-        harm("delay", vec![Action::Delay(packet, Span::millis(50))]).with("by", "50 ms"),
-        harm("delay", vec![Action::Delay(packet, Span::secs(5))]).with("by", "5 s"),
-        harm("duplicate", vec![Action::Duplicate(packet)]),
-    ]
 }

@@ -90,6 +90,8 @@ pub struct Reel {
     pub unattended: f64,
     /// The beat at the cursor is to be shown when the run has loaded.
     pub is_recall_due: bool,
+    /// The running job skips a wait, and the beat of its last event is to be played.
+    pub is_skipping: bool,
     /// The searches for the beat at the cursor: one for each pane of a comparison, or else one.
     pub recalls: Vec<Recall>,
     /// Whether their result counts only if it ends at the cursor.

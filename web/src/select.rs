@@ -50,9 +50,9 @@ pub enum Selection {
     Store,
     /// A znode in ZooKeeper's tree.
     Znode(Path),
-    /// A message in flight.
+    /// A message. A click opens its card instead of selecting it.
     Flight(PacketId),
-    /// An armed timer.
+    /// An armed timer, a session or a countdown.
     Timer(NodeId, Timer),
     /// The link between two nodes, in both directions.
     Link {

@@ -379,9 +379,12 @@ impl Session {
     pub fn undo(&mut self) -> bool {
         let cursor = self.event();
         let last = self.interventions().iter().rev().find(|done| done.event <= cursor).map(|done| done.event);
-        let action =
-            last.and_then(|last| self.user_actions.iter().rev().find(|(event, _)| *event == last).copied());
-        let count = action.map_or(1, |(_, count)| count);
+        // The cursor can be between the interventions of one action, which are consecutive events.
+        let action = self.user_actions.iter().rev().find_map(|&(end, count)| {
+            let done = u64::from(count).checked_sub(end.0.checked_sub(last?.0)?)?;
+            (done > 0 && self.interventions().iter().any(|it| it.event == end)).then_some((Some(end), done))
+        });
+        let (last, count) = action.unwrap_or((last, 1));
         let mut undone = false;
         for _ in 0..count {
             undone |= self.history.undo();

@@ -1,7 +1,7 @@
 //! The timer that everything is waiting for: a bar that fills up to its limit, with its setting.
 
 use crate::canvas::Canvas;
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::layout::space;
 use crate::parts::{halo, remaining};
 use crate::picture::{Layer, Paint, Shape};
@@ -93,6 +93,12 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
     }
     canvas.add_to_footer("countdown", shapes);
+    if let Some(hit) = crate::countdown_hit(countdown) {
+        let args = [("name", setting.to_owned()), ("node", canvas.stage.words.node(countdown.node))];
+        let area =
+            Rect::spanning(parts.title.at(0.0, 0.0), Point::new(limit.right(), canvas.footer.bottom()));
+        canvas.target(hit, area, canvas.stage.words.tell("touch.countdown", &args));
+    }
     if is_alarming(countdown)
         && !canvas.isolated.contains(&countdown.node)
         && let Some(anchor) = canvas.own(countdown.node)

@@ -1,8 +1,10 @@
 //! The frames of a beat in which only time passes: the countdown and the routine traffic.
 
 use crate::Stage;
+use crate::arrow::{Arrow, ArrowId};
 use crate::canvas::Canvas;
 use crate::geometry::Curve;
+use crate::handles::{self, Handles};
 use crate::layout::stroke;
 use crate::parts::{self, HEART, RECORD};
 use crate::picture::{Layer, Paint, Shape};
@@ -31,11 +33,18 @@ const PIPE_WIDTH: f64 = 9.0;
 pub(crate) struct Stream {
     pub(crate) route: Route,
     pub(crate) first: Pulse,
+    pub(crate) id: ArrowId,
     /// The progress at which each arrives.
     arrivals: Vec<f64>,
 }
 
 impl Stream {
+    /// Adds its button, which holds still where its messages start.
+    pub(crate) fn add_button(&self, stage: &Stage<'_>, handles: &mut Handles) {
+        handles.sign(self.id, self.route.path.at(self.route.entry));
+        handles.name(self.id, &handles::name(stage, &Arrow::of_pulse(self.first)));
+    }
+
     /// How far along its way a message is, if one is travelling. The last frame shows one at its sender.
     pub(crate) fn along(&self, progress: f64) -> Option<f64> {
         let mut positions = self.arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL);
@@ -78,6 +87,7 @@ pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
 /// Draws the routine messages of a close-up.
 pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let streams = streams(beat, |pulse| route_of(canvas, pulse));
+    let mut handles = Handles::default();
     for (index, stream) in streams.iter().enumerate() {
         let pulse = stream.first;
         let Route { path, entry, exit } = stream.route;
@@ -86,14 +96,18 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             continue;
         }
         let (icon, tone) = look(pulse);
+        stream.add_button(canvas.stage, &mut handles);
         let mut reach = exit - entry;
         if pulse.cargo == Cargo::Blocked {
             reach *= BLOCKED_REACH;
         } else {
             canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
+            handles.line(stream.id, path);
         }
         if let Some(along) = stream.along(progress) {
-            let icon = Shape::icon(icon, path.at(entry + along * reach), ICON, tone);
+            let at = path.at(entry + along * reach);
+            handles.sign(stream.id, at);
+            let icon = Shape::icon(icon, at, ICON, tone);
             canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon]);
         }
         if pulse.cargo == Cargo::Heartbeat
@@ -102,17 +116,20 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             refill(canvas, pulse.from, since);
         }
     }
+    handles.add_to(&mut canvas.picture);
     label(canvas, &streams);
 }
 
 /// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
 pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
-    let mut pulses: Vec<Pulse> = streams.iter().map(|stream| stream.first).collect();
-    kraftscope_core::sort::by_key(&mut pulses, |pulse| {
+    let mut pulses: Vec<(Pulse, ArrowId)> = streams.iter().map(|stream| (stream.first, stream.id)).collect();
+    kraftscope_core::sort::by_key(&mut pulses, |(pulse, _)| {
         (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name())
     });
     let mut callouts: Vec<Callout> = Vec::new();
-    for callout in pulses.into_iter().filter_map(|pulse| callout(canvas, pulse)) {
+    for (pulse, id) in pulses {
+        let Some(mut callout) = callout(canvas, pulse) else { continue };
+        callout.arrow = Some(id);
         if canvas.slot(callout.subject).is_some()
             && callouts.iter().all(|other| other.subject != callout.subject)
         {
@@ -130,6 +147,9 @@ pub(crate) fn show_labels(canvas: &mut Canvas<'_>, callouts: &[Callout]) {
         canvas.picture.vacate_slot(label.place, label.area, 1.0);
         canvas.picture.height = canvas.picture.height.max(label.area.bottom());
         canvas.picture.items.push(label.item);
+        if let Some(id) = label.arrow {
+            canvas.target(id.hit(), label.area, String::new());
+        }
     }
 }
 
@@ -214,13 +234,18 @@ fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
 pub(crate) fn streams(beat: &Beat, route_of: impl Fn(&Pulse) -> Option<Route>) -> Vec<Stream> {
     let length = beat.to.time.since(beat.from.time).0.max(1) as f64;
     let mut streams: Vec<Stream> = Vec::new();
-    for pulse in &beat.pulses {
+    for (index, pulse) in beat.pulses.iter().enumerate() {
         let Some(route) = route_of(pulse) else { continue };
         let arrival = pulse.time.since(beat.from.time).0 as f64 / length;
         match streams.iter_mut().find(|stream| stream.route == route && stream.first.cargo == pulse.cargo) {
             Some(stream) if stream.arrivals.last().is_some_and(|last| arrival - last < TRAVEL) => {}
             Some(stream) => stream.arrivals.push(arrival),
-            None => streams.push(Stream { route, first: *pulse, arrivals: vec![arrival] }),
+            None => streams.push(Stream {
+                route,
+                first: *pulse,
+                id: ArrowId::new(index),
+                arrivals: vec![arrival],
+            }),
         }
     }
     streams

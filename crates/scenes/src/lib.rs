@@ -54,6 +54,7 @@ mod log;
 mod quorum;
 mod zookeeper;
 
+mod handles;
 mod highlights;
 mod lapse;
 mod motion;
@@ -63,11 +64,14 @@ mod timing;
 mod tracks;
 mod travel;
 
+pub mod arrow;
 pub mod belief;
 pub mod choice;
 pub mod clip;
+pub mod packet;
 
 pub use canvas::{NARROW_BELOW, WIDE};
+pub use handles::countdown_hit;
 pub use journey::thumbnail;
 pub use lag::lag_history;
 pub use landmarks::Landmarks;
@@ -310,6 +314,7 @@ impl<'a> Stage<'a> {
             Subject::Log(partition) => log::draw(&scene, partition),
             Subject::Group(group) => group::draw(&scene, group),
         };
+        handles::sessions(&mut canvas);
         clients::unreadable_records(&scene, &mut canvas);
         belief::hearsay::mark_peers(&scene, &mut canvas);
         if self.subject != Subject::Cluster {

@@ -1,7 +1,9 @@
 //! The frames of a beat.
 
+use crate::arrow::ArrowId;
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
+use crate::handles::{self, Handles};
 use crate::highlights::{self, Mark};
 use crate::landmarks::{Landmark, Landmarks};
 use crate::layout::space;
@@ -48,6 +50,8 @@ pub struct Take {
     /// The process that passes over the others, if they change their order.
     lifted: Option<NodeId>,
     texts: Vec<String>,
+    /// What a screen reader calls each message of the script.
+    message_names: Vec<Option<String>>,
     landmarks: Landmarks,
 }
 
@@ -99,6 +103,7 @@ impl Stage<'_> {
             lifted: lifted(&moves),
             moves,
             texts: script.texts(),
+            message_names: script.messages.iter().map(|it| Some(handles::name(self, &it.arrow?))).collect(),
             start: start.picture,
             end: end.picture,
         }
@@ -192,12 +197,13 @@ impl Take {
             _ if changed > 0.0 => self.start.towards(&self.end, changed),
             _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
         };
+        let mut handles = Handles::default();
         for (index, flight) in self.flights.iter().enumerate() {
-            picture.items.extend(flight.items(index, progress, moved));
+            picture.items.extend(flight.items(index, progress, moved, &mut handles));
         }
         for (index, parcel) in self.parcels.iter().enumerate() {
             let opacity = 1.0 - within(changed, (0.5, 1.0));
-            picture.items.extend(parcel.item(index, progress).map(|item| item.faded(opacity)));
+            picture.items.extend(parcel.item(index, progress, &mut handles).map(|item| item.faded(opacity)));
         }
         let warned = self.opacity(Phase::Warning, progress);
         picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
@@ -211,10 +217,19 @@ impl Take {
             let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
             picture.vacate_slot(label.place, area, opacity);
             picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
+            if let Some(id) = label.arrow
+                && opacity > 0.5
+            {
+                handles.area(id, area);
+            }
             if label.area.bottom() > picture.height {
                 picture.height = label.area.bottom() + space::HAIR;
             }
         }
+        for (index, name) in self.message_names.iter().enumerate() {
+            handles.name(ArrowId::new(index), name.as_deref().unwrap_or_default());
+        }
+        handles.add_to(&mut picture);
         if 0.0 < moved && moved < 1.0 {
             self.lift(&mut picture);
         }

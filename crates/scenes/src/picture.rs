@@ -161,9 +161,9 @@ pub enum Hit {
     Store,
     /// A znode.
     Znode(Path),
-    /// A message in flight.
+    /// A message in flight, or an [arrow](crate::arrow::ArrowId) of a beat.
     Flight(PacketId),
-    /// A running timer.
+    /// A running timer, a session or a [countdown](crate::countdown_hit).
     Timer(NodeId, Timer),
 }
 

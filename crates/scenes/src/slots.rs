@@ -3,6 +3,7 @@
 //! Nothing here looks for free space. A label whose subject is not drawn, or whose slot is full, goes into the footer
 //! with the subject's name, and the footer grows if it has to. So no label is dropped or shortened.
 
+use crate::arrow::ArrowId;
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::{line_height, radius, space, stroke};
@@ -45,6 +46,8 @@ pub(crate) struct Label {
     pub(crate) phase: Phase,
     pub(crate) area: Rect,
     pub(crate) item: Item,
+    /// The message that it speaks for.
+    pub(crate) arrow: Option<ArrowId>,
 }
 
 /// Callouts that share one label: they have the same text, or report the same fact about several partitions.
@@ -248,10 +251,10 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         for pill in row {
             let area = Rect::around(line.cut_left(pill.width).middle(), pill.width, pill.height);
             line.cut_left(space::TIGHT);
-            let Callout { subject, phase, .. } = *pill.callout;
+            let Callout { subject, phase, arrow, .. } = *pill.callout;
             let key = format!("{} {}-{} label", slot.place, phase as u8, labels.len());
             let item = Item::new(key, Layer::Label, subject.node(), pill.shapes(area, canvas.fonts.small));
-            labels.push(Label { place: slot.place, phase, area, item });
+            labels.push(Label { place: slot.place, phase, area, item, arrow });
         }
     }
     labels

@@ -1,7 +1,9 @@
 //! Draws the messages and records of a script on their tracks.
 
+use crate::arrow::ArrowId;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
+use crate::handles::Handles;
 use crate::layout::stroke;
 use crate::parts::{self, ARROW, CROSS, Look, RECORD, TICK};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
@@ -27,6 +29,7 @@ const HANDOVER: (f64, f64) = (0.55, 0.7);
 #[derive(Clone, Debug)]
 pub(crate) struct Flight {
     message: Message,
+    id: Option<ArrowId>,
     /// Its path before the beat's change, which differs if one of its ends moves.
     initial_path: Curve,
     route: Route,
@@ -41,6 +44,8 @@ pub(crate) struct Flight {
 /// A record on its path.
 #[derive(Clone, Debug)]
 pub(crate) struct Parcel {
+    /// The message that carries it.
+    id: Option<ArrowId>,
     path: Curve,
     span: (f64, f64),
     /// The record, around the origin.
@@ -79,6 +84,7 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         }
         let is_sender_isolated = message.trip.from.node().is_some_and(|node| end.isolated.contains(&node));
         let reach = match (message.is_lost, is_sender_isolated) {
+            (false, _) if message.is_delayed => route.exit,
             (false, _) => 1.0,
             (true, true) => route.entry,
             (true, false) => route.exit,
@@ -86,6 +92,7 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         let initial_path = start.route(message.trip).unwrap_or(route).path;
         let is_answered = script.messages.iter().any(|answer| replaces(answer, &message, end.narrow));
         flights.push(Flight {
+            id: script.arrow_on(message.trip, message.phase),
             message,
             initial_path,
             route,
@@ -98,6 +105,7 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
         let Some(path) = end.tracks.replacement(end, replacement) else { continue };
         let message = replacement.arrow();
         flights.push(Flight {
+            id: None,
             is_answered: false,
             message,
             initial_path: path,
@@ -134,7 +142,7 @@ fn badge(canvas: &Canvas<'_>, message: &Message) -> Vec<Shape> {
 
 impl Flight {
     /// Its items at `progress` of the beat, when its ends have made the fraction `moved` of their own moves.
-    pub(crate) fn items(&self, index: usize, progress: f64, moved: f64) -> Vec<Item> {
+    pub(crate) fn items(&self, index: usize, progress: f64, moved: f64, handles: &mut Handles) -> Vec<Item> {
         let Message { tone, phase, .. } = self.message;
         let travelled = ease(within(progress, phase.span()));
         if travelled <= 0.0 {
@@ -145,7 +153,9 @@ impl Flight {
         let trail = path.until(along);
         let line = Shape::curve(trail, tone, stroke::MEDIUM);
         // A solid line to a partition that was given up would look like an assignment.
-        let is_dashed = self.message.is_lost || matches!(self.message.trip.to, Place::Partition(_));
+        let is_dashed = self.message.is_lost
+            || self.message.is_delayed
+            || matches!(self.message.trip.to, Place::Partition(_));
         let mut shapes = vec![if is_dashed { line.dashed() } else { line }];
         let is_stopped = self.message.is_lost && travelled >= 1.0;
         if is_stopped {
@@ -171,16 +181,22 @@ impl Flight {
         if !self.badge.is_empty() && along > entry {
             items.push(Item { shift: path.at(position), ..item("token", Layer::Front, self.badge.clone()) });
         }
+        if let Some(id) = self.id
+            && items[0].opacity > 0.0
+        {
+            handles.line(id, trail);
+            handles.sign(id, if items.len() > 1 { path.at(position) } else { trail.at(0.5) });
+        }
         items
     }
 }
 
 /// The records of a script that the scene shows travelling.
 pub(crate) fn parcels(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Parcel> {
-    script.transfers.iter().filter_map(|transfer| parcel(transfer, start, end)).collect()
+    script.transfers.iter().filter_map(|transfer| parcel(script, transfer, start, end)).collect()
 }
 
-fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<Parcel> {
+fn parcel(script: &Script, transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<Parcel> {
     let offset = transfer.load.offset();
     let cell_at = |place| match place {
         Place::Replica(replica) => start.cell(replica, offset?),
@@ -205,15 +221,20 @@ fn parcel(transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<P
     };
     let (departure, arrival) = transfer.phase.span();
     let span = (departure, arrival - transfer.followers as f64 * HEADWAY);
-    Some(Parcel { path: delivery.path, span, shapes })
+    Some(Parcel { id: script.arrow_on(trip, transfer.phase), path: delivery.path, span, shapes })
 }
 
 impl Parcel {
-    pub(crate) fn item(&self, index: usize, progress: f64) -> Option<Item> {
+    pub(crate) fn item(&self, index: usize, progress: f64, handles: &mut Handles) -> Option<Item> {
         if progress <= self.span.0 {
             return None;
         }
         let shift = self.path.at(ease(within(progress, self.span)));
+        if let Some(id) = self.id
+            && progress < self.span.1
+        {
+            handles.sign(id, shift);
+        }
         Some(Item { shift, ..Item::new(format!("parcel {index}"), Layer::Cargo, None, self.shapes.clone()) })
     }
 }

@@ -3,10 +3,12 @@
 use crate::words::{Word, Words};
 use crate::{capital, t};
 use kraftscope_core::history::StepLog;
-use kraftscope_core::id::NodeId;
-use kraftscope_core::node::{Command, Loss, TransactionCommand};
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::mode::Mode;
+use kraftscope_core::node::{Command, Loss, Timer, TransactionCommand};
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::words::show_timer;
+use kraftscope_core::sim::Delivered;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::StoreCondition;
@@ -44,6 +46,22 @@ pub fn label(words: &Words<'_>, action: &Action) -> String {
     }
 }
 
+/// An action on a message as a sentence that names the message, and what follows from it.
+pub(crate) fn did_to_message(
+    words: &Words<'_>,
+    action: &Action,
+    message: Delivered,
+    to: NodeId,
+) -> (String, String) {
+    let (name, mut args) = parts(words, action);
+    args.push(("message", crate::message::title(words, message.api, message.request)));
+    args.extend([("from", words.node(message.from)), ("to", words.node(to))]);
+    (
+        capital(&words.tell(&format!("touch.did.{name}"), &args)),
+        words.tell(&format!("touch.did.{name}.why"), &[]),
+    )
+}
+
 fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) {
     let node = |node: NodeId| vec![("node", words.node(node))];
     let link =
@@ -53,6 +71,12 @@ fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) {
         Action::Drop(_) => ("drop", Vec::new()),
         Action::Duplicate(_) => ("duplicate", Vec::new()),
         Action::Delay(_, by) => ("delay", vec![("by", words.span(by))]),
+        Action::Fire(at, Timer::Election | Timer::QuorumFetch | Timer::CheckQuorum) => ("time-out", node(at)),
+        Action::Call(at, Command::ElectLeader { unclean: false, .. })
+            if words.mode == Mode::KafkaRaft && at.kind() == NodeKind::Broker =>
+        {
+            ("time-out", node(at))
+        }
         Action::Fire(at, timer) => ("fire", vec![("node", words.node(at)), ("timer", show_timer(timer))]),
         Action::SetTimer(at, timer, to) => {
             let timer = show_timer(timer);

@@ -21,6 +21,7 @@ pub mod caption;
 pub mod decision;
 pub mod goal;
 pub mod keys;
+pub mod message;
 pub mod sentence;
 pub mod words;
 

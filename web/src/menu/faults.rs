@@ -19,6 +19,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
         let view = session.view();
         let mut items = of_partition(model, &view);
         items.extend(controller(model, &view));
+        items.extend(split_vote(model));
         let new_racks = || is_own.then(|| Item { harm: true, ..page("lose-new-rack", RunMsg::LoseRack) });
         items.extend(lose_rack(&view).or_else(new_racks).filter(|_| view.sites.is_empty()));
         items.extend(site::faults(&view));
@@ -78,6 +79,16 @@ fn controller(model: &Model, view: &ClusterView) -> Option<Item> {
     let node = active(view)?;
     let crash = harm("crash-controller", vec![Action::Crash(node, Loss::Nothing)]);
     Some(Item { msg: election(node, model), ..crash }.with("node", model.words(|words| words.node(node))))
+}
+
+/// The item for a split vote, if this cluster has an election that can have one.
+pub fn split_vote(model: &Model) -> Option<Item> {
+    let item = match model.split_vote_scene()?.partition() {
+        Some(partition) => page("split-partition-vote", ActMsg::SplitVote)
+            .with("partition", model.words(|words| words.partition(partition))),
+        None => page("split-vote", ActMsg::SplitVote),
+    };
+    Some(Item { harm: true, ..item })
 }
 
 fn lose_rack(view: &ClusterView) -> Option<Item> {

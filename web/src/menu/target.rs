@@ -1,6 +1,6 @@
 //! The menu that a click on a thing opens: the few actions that fit, its close-up, and the rest one click further.
 
-use super::{Item, in_lesson, items, page};
+use super::{Item, in_lesson, items, page, timeout};
 use crate::i18n::words::Words;
 use crate::model::{Model, PageMsg, ViewpointMsg};
 use crate::select::Selection;
@@ -12,7 +12,9 @@ const MAX_FIRST_ACTIONS: usize = 3;
 /// A lesson's menus are short already.
 const MAX_LESSON_ACTIONS: usize = 6;
 /// The actions that come first, in this order. Repairs precede faults.
-const USUAL: [&str; 17] = [
+const USUAL: [&str; 19] = [
+    "fire",
+    "time-out-skip",
     "start",
     "start-now",
     "resume",
@@ -45,8 +47,16 @@ pub struct Menu {
 
 /// The menu of `target`.
 pub fn of(target: Selection, model: &Model) -> Menu {
-    let (subject, mut all) =
-        model.words(|words| (name_of(target, model, words), items(target, &model.session.view(), words)));
+    let subject = model.words(|words| name_of(target, model, words));
+    let time_out = timeout::of(target, model);
+    let target = match target {
+        // It cannot be rescheduled, so the rest of its menu is its process's.
+        Selection::Timer(node, timer) if !timeout::is_trusted(timer) => Selection::Node(node),
+        _ => target,
+    };
+    let mut all = model.words(|words| items(target, &model.session.view(), words));
+    all.retain(|item| item.name != "fire");
+    all.extend(time_out);
     let replica = replica_behind(target, model);
     if let Some(replica) = replica {
         let mut more = model.words(|words| items(replica, &model.session.view(), words));
@@ -68,8 +78,9 @@ pub fn of(target: Selection, model: &Model) -> Menu {
             verb(&model.session.line(action)).is_some_and(|verb| fitting.iter().any(|it| it == verb))
         })
     };
+    let is_election = matches!(model.subject(), Subject::Quorum | Subject::Voters(_));
     let rank = |item: &Item| {
-        if fits(item) {
+        if fits(item) || (is_election && item.name == "time-out") {
             0
         } else {
             1 + USUAL.iter().position(|name| *name == item.name).unwrap_or(USUAL.len())
@@ -124,7 +135,7 @@ fn name_of(target: Selection, model: &Model, words: &Words<'_>) -> String {
             format!("{} · {}", words.partition(partition), words.node(broker))
         }
         Selection::Timer(node, timer) => {
-            format!("{} · {}", words.node(node), kraftscope_core::scenario::words::show_timer(timer))
+            format!("{} · {}", words.node(node), timeout::name(node, timer, model))
         }
         Selection::Link { from, to } => format!("{} ↔ {}", words.node(from), words.node(to)),
         Selection::Rack(rack) => {
@@ -134,13 +145,7 @@ fn name_of(target: Selection, model: &Model, words: &Words<'_>) -> String {
         Selection::Store => words.tell("inspector.kind.store", &[]),
         Selection::Znode(path) => path.to_string(),
         Selection::Group(name) => crate::i18n::t(words.lang, "stage.group", &[("group", name.to_string())]),
-        Selection::Flight(packet) => {
-            let view = model.session.view();
-            let flight = view.flights.iter().find(|flight| flight.id == packet);
-            flight.map_or_else(String::new, |flight| {
-                format!("{} {} → {}", flight.api, words.node(flight.from), words.node(flight.to))
-            })
-        }
+        Selection::Flight(_) => String::new(),
     }
 }
 

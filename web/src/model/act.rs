@@ -21,6 +21,12 @@ pub enum ActMsg {
     Do(Vec<Action>),
     /// Crash the active controller, and pause in the close-up of the election that follows.
     StartElection(NodeId),
+    /// Cause a split vote, and pause in the close-up of its election.
+    SplitVote,
+    /// Act on the open message, at a time when it is in flight.
+    Intercept(Action),
+    /// Skip to the next note with this name, and show its beat.
+    SkipTo(&'static str),
     /// Execute this line of scenario text.
     Line(String),
     /// Undo the last user action before the cursor.
@@ -57,6 +63,9 @@ impl Model {
                 if self.activity.comparison().is_some() => {}
             ActMsg::Do(actions) => self.act(&actions),
             ActMsg::StartElection(controller) => self.start_election(controller),
+            ActMsg::SplitVote => self.split_vote(),
+            ActMsg::Intercept(action) => self.intercept(action),
+            ActMsg::SkipTo(note) => self.skip_to(note),
             ActMsg::Line(line) => match self.session.read(&line) {
                 Ok(actions) => self.act(&actions),
                 Err(error) => self.carry_out(line.trim(), error),
@@ -103,7 +112,7 @@ impl Model {
 
     /// Performs the actions at the displayed time. Acting in the past forks the run and shows a notice that offers a
     /// way back.
-    fn act(&mut self, actions: &[Action]) {
+    pub(super) fn act(&mut self, actions: &[Action]) {
         self.overlay = self.overlay.take().filter(|overlay| !matches!(overlay, Overlay::Menu(..)));
         self.player.notice();
         if self.activity.comparison().is_some() {
@@ -236,7 +245,18 @@ impl Model {
 
     /// Opens the context menu for `target`.
     pub(super) fn open_menu(&mut self, target: Selection, at: WindowPoint) {
-        self.selected = Some(target);
+        // The timer would run out while its menu is being read.
+        if matches!(target, Selection::Timer(..)) {
+            self.freeze();
+        }
+        let queue = self.session.history().sim().queue();
+        self.selected = Some(match target {
+            // A session is timed by another process, so the inspector shows the session's owner.
+            Selection::Timer(node, timer) if queue.armed(node).iter().all(|it| it.timer != timer) => {
+                Selection::Node(node)
+            }
+            _ => target,
+        });
         self.overlay = Some(Overlay::Menu(target, at));
     }
 }

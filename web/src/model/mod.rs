@@ -26,6 +26,7 @@ pub mod journey;
 pub mod lesson;
 pub mod link;
 pub mod live;
+pub mod message;
 pub mod mode;
 pub mod msg;
 pub mod navigation;
@@ -33,6 +34,7 @@ pub mod page;
 pub mod plan;
 pub mod present;
 pub mod run;
+mod split_vote;
 pub mod task;
 pub mod time;
 pub mod viewpoint;
@@ -159,6 +161,8 @@ pub struct Model {
     pub suspended_card: Option<Place>,
     /// The filter of the Events tab.
     pub filter: Filter,
+    /// The message that was opened last; see [`Model::message_card`].
+    message: Option<message::MessageCard>,
     /// The record being followed.
     pub followed: Option<Followed>,
     /// The stored progress records, one line per lesson or challenge.
@@ -230,6 +234,7 @@ impl Model {
             tools: false,
             suspended_card: None,
             filter: Filter::default(),
+            message: None,
             followed: None,
             records: Vec::new(),
             homework: None,
@@ -294,6 +299,9 @@ impl Model {
             Msg::Plan(msg) => self.update_plan(msg),
             Msg::Live(msg) => self.update_live(msg),
         };
+        if self.message_card().is_none() {
+            self.message = None;
+        }
         effects.extend(closes_page.then_some(Effect::Save));
         effects.extend(self.drain_commands());
         self.open_wanted_explanation();

@@ -58,6 +58,10 @@ pub enum PageMsg {
     Copied(String, bool),
     /// Stop following the record.
     Unfollow,
+    /// Turn the message card from a request to its response, or back.
+    OpenCounterpart,
+    /// Close the message card.
+    CloseMessage,
     /// Dismiss the notice.
     Dismiss,
     /// Toggle the sandbox's tools around a lesson.
@@ -112,6 +116,7 @@ impl Model {
                     self.open_menu(selected, WindowPoint::default());
                 }
             }
+            PageMsg::Close if self.overlay.is_none() && self.message.is_some() => self.message = None,
             PageMsg::Close
                 if self.overlay.is_none() && self.page.is_none() && self.why_contents().is_some() =>
             {
@@ -123,6 +128,8 @@ impl Model {
             }
             PageMsg::Close => self.close(),
             PageMsg::Unfollow => self.unfollow(),
+            PageMsg::OpenCounterpart => return self.open_counterpart(),
+            PageMsg::CloseMessage => self.message = None,
             PageMsg::Dismiss => self.notice = None,
             PageMsg::ToggleTools => (self.overlay, self.tools) = (None, !self.tools),
             PageMsg::Scene(name) => return self.choose_scene(&name),
@@ -218,6 +225,9 @@ impl Model {
             Ask::Select(selected) => {
                 self.selected = selected;
                 Vec::new()
+            }
+            Ask::Click(Selection::Flight(id), _) | Ask::Menu(Selection::Flight(id), _) => {
+                self.open_message(id)
             }
             Ask::Click(target, at) | Ask::Menu(target, at) => {
                 self.open_menu(target, at);

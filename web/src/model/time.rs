@@ -127,6 +127,14 @@ impl Model {
         if self.player.playing { Vec::new() } else { vec![Effect::Save] }
     }
 
+    /// Pauses at once, even in the middle of a beat. A live cluster keeps running for its clients.
+    pub(super) fn freeze(&mut self) {
+        if !self.session.follows() {
+            self.player.playing = false;
+            self.reel.stepping = false;
+        }
+    }
+
     /// Pauses, moves the cursor and updates the clock to match.
     fn hold(&mut self, travel: impl FnOnce(&mut Model)) {
         self.player.playing = false;
@@ -171,6 +179,27 @@ impl Model {
         }
     }
 
+    /// Runs until the next note with this name, and plays its beat.
+    pub(super) fn skip_to(&mut self, note: &str) {
+        let start = self.session.event();
+        let condition = format!("note {note}");
+        self.overlay = None;
+        self.update_time(TimeMsg::Until(condition.clone()));
+        if self.job.is_some() {
+            self.reel.is_skipping = true;
+        } else if self.session.event() > start && self.session.holds(&condition) {
+            self.replay_last_event();
+        }
+    }
+
+    fn replay_last_event(&mut self) {
+        let time = self.session.now();
+        self.session.back();
+        self.follow();
+        self.player.jump(time);
+        self.next_beat();
+    }
+
     /// Finishes a wait, because the condition holds or the limit was reached.
     pub(super) fn waited(&mut self, condition: &str, came: bool) {
         if came {
@@ -179,7 +208,11 @@ impl Model {
             let args = vec![("condition", condition.to_owned()), ("n", MAX_EVENTS_PER_LINE.to_string())];
             self.tell(Notice { bad: true, ..Notice::good("notice.not-reached", args) });
         }
-        self.follow();
+        if came && self.reel.is_skipping {
+            self.replay_last_event();
+        } else {
+            self.follow();
+        }
     }
 
     /// Whether the model changes as time passes, without any message.

@@ -15,9 +15,10 @@ use wasm_bindgen::JsValue;
 impl Store {
     /// Updates the model and the screens. Returns whether they had anything to do.
     pub(super) fn feed(self: &Rc<Self>, input: Input) -> bool {
-        let had_overlay = self.model().overlay.is_some();
+        let takes_focus = || self.model().overlay.is_some() || self.model().message_card().is_some();
+        let took_focus = takes_focus();
         let commands = self.screens.borrow_mut().update(&mut self.model.borrow_mut(), input);
-        match (had_overlay, self.model().overlay.is_some()) {
+        match (took_focus, takes_focus()) {
             (false, true) => focus::remember(),
             (true, false) => keyboard::after_render(focus::restore),
             _ => {}

@@ -73,6 +73,12 @@ pub struct SceneProps {
     /// Whether the scene is one of several that are compared.
     #[prop_or_default]
     pub is_pane: bool,
+    /// Whether messages can be clicked.
+    #[prop_or_default]
+    pub opens_messages: bool,
+    /// Whether timers can be clicked.
+    #[prop_or_default]
+    pub opens_timers: bool,
     /// The decision whose inputs are highlighted.
     #[prop_or_default]
     pub decision: Option<Decision>,
@@ -85,6 +91,14 @@ pub struct SceneProps {
 }
 
 impl SceneProps {
+    const fn opens(&self, hit: Hit) -> bool {
+        match hit {
+            Hit::Flight(_) => self.opens_messages,
+            Hit::Timer(..) => self.opens_timers,
+            _ => true,
+        }
+    }
+
     fn stage(&self, room: (f64, f64), inputs: &Inputs) -> Stage<'_> {
         let words = Words { lang: self.lang, mode: inputs.now.view.mode, topics: &self.names };
         let viewer = Viewer {
@@ -174,6 +188,7 @@ impl Projector {
         }
         self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
         self.picture.scale *= factor;
+        self.picture.targets.retain(|target| props.opens(target.hit));
         self.landmarks.take();
         if let Some(decision) = &props.decision {
             let marks = self.landmarks(props, &inputs).highlight(decision);
@@ -413,7 +428,7 @@ pub fn Scene(props: &SceneProps) -> Html {
             onpointerleave={move |event: PointerEvent| leave(&event, None, false)}
             onfocusin={move |event: FocusEvent| focus_in(&event, None, focus::is_visible(&event))}
             onfocusout={move |event: FocusEvent| focus_out(&event, None, false)}>
-            <svg class="sc-svg" ref={picture} role="group" aria-label={tr(props.lang, "stage.picture")} />
+            <svg class="sc-svg" ref={picture} data-messages={props.opens_messages.then_some("")} role="group" aria-label={tr(props.lang, "stage.picture")} />
             if let Some(Tip { text, style }) = (*tip).clone().filter(|_| is_cluster) {
                 <div class="sc-tip" role="tooltip" data-testid="scene-tip" {style}>{ text }</div>
             }

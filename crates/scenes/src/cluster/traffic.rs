@@ -4,6 +4,7 @@
 use super::{describe, legend, links};
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
+use crate::handles::Handles;
 use crate::lapse::{self, Stream};
 use crate::layout::stroke;
 use crate::parts;
@@ -56,13 +57,15 @@ fn raft_streams(canvas: &Canvas<'_>, view: &ClusterView, beat: &Beat) -> Vec<Str
     let open = distinct(canvas.cells.iter().map(|cell| cell.replica.partition));
     let mut streams = Vec::new();
     for row in view.partitions.iter().filter(|row| open.contains(&row.partition)) {
-        streams.extend(lapse::streams(beat, |pulse| {
+        let mut own = lapse::streams(beat, |pulse| {
             if pulse.cargo != Cargo::Heartbeat || Some(pulse.from) != row.leader {
                 return None;
             }
             let from = Place::replica(row.partition, pulse.from);
             canvas.route(Trip { from, to: Place::replica(row.partition, pulse.to), track: Track::Request })
-        }));
+        });
+        own.iter_mut().for_each(|stream| stream.id.row = Some(row.partition));
+        streams.append(&mut own);
     }
     streams
 }
@@ -76,28 +79,39 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
         }
     }
     streams.retain(|stream| stream.route.path.length() > 0.0);
+    let mut handles = Handles::default();
     for (index, stream) in streams.iter().chain(&raft_streams(canvas, view, beat)).enumerate() {
-        canvas.add(format!("pulse {index}"), Layer::Cargo, None, pulse_shapes(stream, progress));
+        stream.add_button(canvas.stage, &mut handles);
+        canvas.add(
+            format!("pulse {index}"),
+            Layer::Cargo,
+            None,
+            pulse_shapes(stream, progress, &mut handles),
+        );
     }
+    handles.add_to(&mut canvas.picture);
     if legend::suits(canvas.stage) {
         streams.retain(|stream| !is_session(&stream.first));
     }
     lapse::label(canvas, &streams);
 }
 
-fn pulse_shapes(stream: &Stream, progress: f64) -> Vec<Shape> {
+fn pulse_shapes(stream: &Stream, progress: f64, handles: &mut Handles) -> Vec<Shape> {
     let Route { path, entry, exit } = stream.route;
     let (icon, tone) = lapse::look(stream.first);
     let mut along = stream.along(progress);
     let mut shapes = Vec::new();
     if !is_session(&stream.first) {
         shapes.push(links::wire(path, tone));
+        handles.line(stream.id, path);
         // Halfway between two brokers, it would seem to have stopped at a third.
         if progress >= 1.0 {
             along = Some(1.0);
         }
     }
-    let icon = Shape::icon(icon, path.at(entry + along.unwrap_or(0.0) * (exit - entry)), ICON, tone);
+    let at = path.at(entry + along.unwrap_or(0.0) * (exit - entry));
+    handles.sign(stream.id, at);
+    let icon = Shape::icon(icon, at, ICON, tone);
     shapes.push(icon.faded(if along.is_some() { 1.0 } else { 0.0 }));
     shapes
 }

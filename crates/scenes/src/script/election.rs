@@ -14,7 +14,7 @@ use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
 
 /// The sign of a message that arrives late.
-const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
+pub(super) const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
 
 /// The answers that a beat shows. Once there is a real vote, late answers to a pre-vote are left out.
 fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {

@@ -1,7 +1,7 @@
 //! The choreography of what a user, a script or chance does, and of the harm that follows.
 
 use super::writer::{Writer, copy, row};
-use super::{Callout, Highlight, Message, Phase, Target};
+use super::{Badge, Callout, Highlight, Message, Phase, Target};
 use crate::machine::Machine;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
@@ -37,9 +37,32 @@ impl Writer<'_> {
                 let tone = if condition == StoreCondition::Up { Paint::Ok } else { Paint::Bad };
                 self.mark(Place::Store, actions::label(&stage.words, &action), tone);
             }
+            (Some(Kind::Action), _, Some(node)) if action.message().is_some() => {
+                self.intercept(part, action, node)
+            }
             (Some(Kind::Action), _, node) if self.beat.sites.is_empty() => self.intervene(action, node),
             _ => {}
         }
+    }
+
+    /// The message that an action drops, delays, duplicates or delivers, unless the beat's other facts draw it.
+    fn intercept(&mut self, part: &Part, action: Action, receiver: NodeId) {
+        let Some(via) = part.via else { return };
+        if self.beat.parts.iter().any(|other| other.kind.is_some_and(|kind| kind != Kind::Action)) {
+            return;
+        }
+        let (icon, _, _) = parts::payload(via.api, via.request);
+        let (icon, tone) = match action {
+            Action::Drop(_) => (icon, Paint::Bad),
+            Action::Delay(..) => (super::election::CLOCK, Paint::Lead),
+            _ => (icon, Paint::Blue),
+        };
+        let mut message =
+            Message::new(via.from, receiver, Phase::Incoming, tone, via.api).with(Badge::Icon(icon));
+        message.is_lost = matches!(action, Action::Drop(_));
+        message.is_delayed = matches!(action, Action::Delay(..));
+        let text = actions::label(&self.stage.words, &action);
+        self.announce(if via.request { message } else { message.responding() }, text);
     }
 
     fn intervene(&mut self, action: Action, node: Option<NodeId>) {

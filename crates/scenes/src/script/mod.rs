@@ -15,6 +15,7 @@ mod writer;
 
 pub(crate) use writer::partition_in;
 
+use crate::arrow::{Arrow, ArrowId};
 use crate::metadata::NamedRecord;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
@@ -80,6 +81,8 @@ pub(crate) struct Callout {
     /// Facts, answers and commands are filled; questions are outlined.
     pub(crate) is_filled: bool,
     pub(crate) phase: Phase,
+    /// The message that it speaks for.
+    pub(crate) arrow: Option<ArrowId>,
     /// The key of the note that it reports, and that note's partition.
     fact: Option<(&'static str, TopicPartition)>,
 }
@@ -92,8 +95,12 @@ pub(crate) struct Message {
     pub(crate) tone: Paint,
     pub(crate) badge: Badge,
     pub(crate) is_lost: bool,
+    /// Whether it is still on its way when the beat ends.
+    pub(crate) is_delayed: bool,
     /// Kafka's name for it.
     pub(crate) api: &'static str,
+    /// How to find it in the run.
+    pub(crate) arrow: Option<Arrow>,
 }
 
 /// The sign on a message.
@@ -202,6 +209,13 @@ impl Script {
         }
     }
 
+    /// The id of the first message on this trip, if it can be opened.
+    pub(crate) fn arrow_on(&self, trip: Trip, phase: Phase) -> Option<ArrowId> {
+        let is_same =
+            |message: &Message| message.trip == trip && message.phase == phase && message.arrow.is_some();
+        self.messages.iter().position(is_same).map(ArrowId::new)
+    }
+
     /// Whether a highlight frames this place.
     pub(crate) fn frames(&self, place: Place) -> bool {
         self.highlights
@@ -240,14 +254,22 @@ impl Phase {
     }
 
     /// Whether a message of this phase is sent in the beat, so that its fate is not yet known.
-    const fn is_outgoing(self) -> bool {
+    pub(crate) const fn is_outgoing(self) -> bool {
         matches!(self, Phase::Outgoing | Phase::Question | Phase::Answer)
     }
 }
 
 impl Callout {
     pub(crate) fn new(subject: impl Into<Place>, text: String, tone: Paint) -> Callout {
-        Callout { subject: subject.into(), text, tone, is_filled: true, phase: Phase::Result, fact: None }
+        Callout {
+            subject: subject.into(),
+            text,
+            tone,
+            is_filled: true,
+            phase: Phase::Result,
+            arrow: None,
+            fact: None,
+        }
     }
 
     pub(crate) fn outlined(self) -> Callout {
@@ -273,7 +295,7 @@ impl Message {
         let track =
             if matches!(phase, Phase::Response | Phase::Answer) { Track::Response } else { Track::Request };
         let trip = Trip { from: from.into(), to: to.into(), track };
-        Message { trip, phase, tone, badge: Badge::None, is_lost: false, api }
+        Message { trip, phase, tone, badge: Badge::None, is_lost: false, is_delayed: false, api, arrow: None }
     }
 
     const fn with(self, badge: Badge) -> Message {

@@ -1,6 +1,7 @@
 //! Turns the facts of a beat into a script.
 
 use super::{Callout, Highlight, Message, Phase, Script, Target};
+use crate::arrow::{Arrow, ArrowId};
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use crate::{Machine, Snapshot, Stage, links};
@@ -50,7 +51,10 @@ impl Script {
         // Every fact of a beat is drawn, also one that another outranks in the caption.
         let others = beat.parts.iter().filter(|part| part.kind.is_some_and(|kind| kind != beat.kind));
         for part in beat.main().chain(others) {
+            let first_message = writer.script.messages.len();
+            let first_callout = writer.script.callouts.len();
             writer.write(part);
+            writer.identify_messages(part, first_message, first_callout);
         }
         writer.count_ballots();
         writer.name_record(&after.machines);
@@ -149,6 +153,26 @@ impl Writer<'_> {
             _ => self.place(node),
         };
         self.mark(subject, text, tone);
+    }
+
+    /// Describes the messages that were written for a fact, and links each label to its subject's message.
+    fn identify_messages(&mut self, part: &Part, first_message: usize, first_callout: usize) {
+        let Script { messages, callouts, .. } = &mut self.script;
+        for message in &mut messages[first_message..] {
+            message.arrow = Arrow::of(message, part);
+        }
+        let is_ballot = caption::Ballot::of(part).is_some();
+        for callout in &mut callouts[first_callout..] {
+            // A voter's label gives its reason, which is not in its response.
+            if is_ballot && callout.subject.node() == part.node {
+                continue;
+            }
+            let own = messages.iter().enumerate().skip(first_message);
+            let spoken = own.filter(|(_, message)| message.phase == callout.phase && message.arrow.is_some());
+            callout.arrow = spoken
+                .min_by_key(|(_, message)| (message.trip.from != callout.subject, message.is_lost))
+                .map(|(index, _)| ArrowId::new(index));
+        }
     }
 
     /// The partition of the fact that is being written.

@@ -10,6 +10,7 @@ mod group_and_log;
 mod labels;
 mod lanes;
 mod limits;
+mod messages;
 mod rules;
 mod runs;
 mod search;

@@ -207,6 +207,12 @@ impl Draft<'_> {
                 });
                 (short.unwrap_or(text), sentence::why(self.words, part.node, &note))
             }
+            Fact::Action(action)
+                if self.lab.is_none()
+                    && let Some((message, to)) = part.via.zip(part.node) =>
+            {
+                actions::did_to_message(self.words, &action, message, to)
+            }
             Fact::Action(action) => {
                 // In a lab, the actions are the search's.
                 let happened = self.lab.and_then(|_| actions::happened(self.words, &action));
@@ -214,7 +220,11 @@ impl Draft<'_> {
             }
         };
         let phrase = Phrase { text, strong: false, node: None };
-        Caption { phrases: self.link(vec![phrase], part.node.as_slice()), why }
+        let mut named = Vec::from_iter(part.node);
+        if let Fact::Action(_) = part.fact {
+            named.extend(part.via.map(|via| via.from));
+        }
+        Caption { phrases: self.link(vec![phrase], &named), why }
     }
 
     /// The text under `beat.KEY` for this mode.

@@ -1,5 +1,6 @@
 //! The cards that explain the picture. They have a column beside the stage, or a sheet below a narrow one.
 
+mod message;
 pub mod why;
 mod belief;
 
@@ -13,7 +14,7 @@ use yew::prelude::*;
 type Card = fn(&Model, &Dispatcher) -> Option<Html>;
 
 /// The cards from top to bottom.
-const CARDS: &[Card] = &[belief::card, why::card];
+const CARDS: &[Card] = &[message::card, belief::card, why::card];
 
 /// The stage with the open cards.
 pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {

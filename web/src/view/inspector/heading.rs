@@ -56,10 +56,7 @@ pub(super) fn title(ctx: &InspectorContext<'_>, selected: Selection) -> String {
         Selection::Site(name) => name.to_string(),
         Selection::Store => words.tell("scene.tier", &[]),
         Selection::Znode(path) => path.to_string(),
-        Selection::Flight(packet) => {
-            let flight = ctx.view.flights.iter().find(|flight| flight.id == packet);
-            flight.map_or_else(|| format!("#{packet}"), |flight| format!("{} #{packet}", flight.api))
-        }
+        Selection::Flight(packet) => format!("#{packet}"),
         Selection::Timer(node, timer) => on(show_timer(timer), node),
         Selection::Link { from, to } => capital(&format!("{} ↔ {}", words.node(from), words.node(to))),
     }

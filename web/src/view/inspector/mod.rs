@@ -143,7 +143,7 @@ fn facts_of(ctx: &InspectorContext<'_>, selected: Selection) -> Vec<Fact> {
         Selection::Site(name) => process::site(ctx, name),
         Selection::Store => process::store(ctx),
         Selection::Znode(path) => ensemble::znode(ctx, path),
-        Selection::Flight(packet) => process::flight(ctx, packet),
+        Selection::Flight(_) => Vec::new(),
         Selection::Timer(node, timer) => timers::one(ctx, node, timer),
         Selection::Link { from, to } => process::link(ctx, from, to),
     }

@@ -1,13 +1,13 @@
-//! Facts about processes, messages and links.
+//! Facts about processes and links.
 
 use super::facts::{Fact, Facts, Tone};
 use super::{InspectorContext, ensemble};
 use crate::i18n::keys::Key;
-use crate::i18n::{has, tr};
-use kraftscope_core::id::{NodeId, NodeKind, Offset, PacketId, Text};
+use crate::i18n::tr;
+use kraftscope_core::id::{NodeId, NodeKind, Offset, Text};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{
-    BrokerView, ConsumerView, ControllerView, FlightView, Health, ProducerView, QuorumRole, StoreCondition,
+    BrokerView, ConsumerView, ControllerView, Health, ProducerView, QuorumRole, StoreCondition,
 };
 
 /// Facts about a process.
@@ -214,45 +214,6 @@ pub(super) fn metadata_record(ctx: &InspectorContext<'_>, controller: NodeId, of
     facts.add("epoch", cell.epoch).flag("committed", cell.committed, true);
     facts.flag("durable", log.flushed > offset, true);
     facts.done()
-}
-
-/// Facts about a message.
-pub(super) fn flight(ctx: &InspectorContext<'_>, packet: PacketId) -> Vec<Fact> {
-    let Some(shown) = ctx.view.flights.iter().find(|flight| flight.id == packet) else { return Vec::new() };
-    let words = &ctx.words;
-    let mut facts = Facts::new(ctx);
-    let what = format!("api.{}", shown.api);
-    if has(ctx.words.lang, &what) {
-        facts.add("meaning", tr(ctx.words.lang, &what));
-    }
-    facts
-        .add("api", shown.api)
-        .add("form", ctx.say(if shown.request { "form.request" } else { "form.response" }));
-    facts.add("from", words.node(shown.from)).add("to", words.node(shown.to));
-    facts.add("sent", ago(ctx, ctx.view.now.since(shown.sent_at)));
-    arrival(&mut facts, ctx, shown);
-    if !shown.summary.is_empty() {
-        facts.add("says", &shown.summary);
-    }
-    if !shown.error.is_none() {
-        facts.tone("error", shown.error.name(), Tone::Bad);
-    }
-    if !shown.partitions.is_empty() {
-        let names: Vec<String> = shown.partitions.iter().map(|id| words.partition(*id)).collect();
-        facts.add("partitions", names.join(", "));
-    }
-    facts.done()
-}
-
-fn arrival(facts: &mut Facts<'_>, ctx: &InspectorContext<'_>, shown: &FlightView) {
-    if shown.blocked {
-        facts.tone("due", ctx.say("due.blocked"), Tone::Bad);
-    } else if shown.lost {
-        facts.tone("due", ctx.say("due.lost"), Tone::Bad);
-    } else {
-        let left = ctx.words.span(shown.deliver_at.since(ctx.view.now));
-        facts.add("due", ctx.tell("in", &[("span", left)]));
-    }
 }
 
 /// Facts about both directions between two nodes.

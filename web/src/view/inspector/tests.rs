@@ -36,7 +36,6 @@ fn everything(view: &ClusterView) -> Vec<Selection> {
         Selection::Replica { partition: ORDERS, broker },
         Selection::Record { partition: ORDERS, broker, offset: Offset(0) },
         Selection::MetadataRecord { controller: keeper, offset: log.cells[0].offset },
-        Selection::Flight(view.flights[0].id),
         Selection::Timer(timer.node, timer.timer),
         Selection::Link { from: broker, to: NodeId::broker(2) },
     ];
@@ -99,6 +98,5 @@ fn a_selection_that_no_longer_exists_has_no_facts() {
         words: Words { lang: Lang::English, mode: Mode::KRaft, topics: &names },
         view: &view,
     };
-    assert_eq!(facts_of(&ctx, Selection::Flight(kraftscope_core::id::PacketId(u64::MAX))), vec![]);
     assert_eq!(facts_of(&ctx, Selection::Node(NodeId::broker(99))), vec![]);
 }

@@ -169,7 +169,9 @@ fn actions(model: &Model, words: &Words<'_>) -> Vec<Entry> {
     let mut all: Vec<Entry> = Vec::new();
     let record = model.selected.filter(|selected| matches!(selected, Selection::Record { .. }));
     let targets = record.into_iter().chain(nodes.map(Selection::Node)).chain(partitions);
-    let items = targets.map(|target| menu::items(target, &view, words)).chain([menu::of_world(&view)]);
+    let items = targets
+        .map(|target| menu::items(target, &view, words))
+        .chain([menu::of_world(&view), Vec::from_iter(menu::split_vote(model))]);
     for items in items {
         for item in items {
             let text = t(words.lang, &format!("do.{}", item.name), &item.args);

@@ -1,11 +1,10 @@
-//! A list of the messages in flight, for keyboards and screen readers. It is also easier to click than a dot.
+//! A list of the messages in flight, including those that the scene does not draw. Each opens its card.
 
 use super::super::props::Dispatcher;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t, tr};
-use crate::menu;
-use crate::model::{ActMsg, PageMsg};
-use crate::select::Selection;
+use crate::model::PageMsg;
+use crate::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::view::{ClusterView, FlightView};
 use kraftscope_core::wire::Api;
@@ -43,18 +42,10 @@ fn line(lang: Lang, view: &ClusterView, flight: &FlightView, send: &Dispatcher) 
         (false, true) => "right.flight.request",
         (false, false) => "right.flight.response",
     };
-    let target = Selection::Flight(flight.id);
-    let buttons = menu::of_flight(flight.id).into_iter().enumerate().map(|(i, item)| {
-        let label = t(lang, &format!("do.{}", item.name), &item.args);
-        html! {
-            <button key={i} class="button quiet small" data-testid={format!("flight-{}", item.name)}
-                onclick={send.on_click(ActMsg::Do(item.actions))}>{ label }</button>
-        }
-    });
+    let open = PageMsg::Ask(Ask::Click(Selection::Flight(flight.id), WindowPoint::default()));
     html! {
         <li key={flight.id.0} class="flight" data-testid="flight" data-routine={flight.routine.to_string()}>
-            <button class="flight-name" onclick={send.on_click(PageMsg::Select(Some(target)))}>{ t(lang, key, &args) }</button>
-            <span class="deeds">{ for buttons }</span>
+            <button class="flight-name" onclick={send.on_click(open)}>{ t(lang, key, &args) }</button>
         </li>
     }
 }

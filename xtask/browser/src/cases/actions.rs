@@ -15,6 +15,10 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a spare controller becomes a voter from its menu", run: gives_a_vote },
     Case { name: "a partition gets a replica from its menu and moves by a line of text", run: reassigns },
     Case { name: "a message in flight is picked in the picture and dropped", run: drops_from_the_picture },
+    Case {
+        name: "a message is opened with the keyboard after its beat, and lost",
+        run: drops_after_its_beat,
+    },
     Case { name: "a controller's timer is picked in the picture and fired", run: fires_a_timer },
     Case { name: "a rack is crashed from its menu", run: crashes_a_rack },
     Case { name: "Present hides most controls", run: presents },
@@ -94,7 +98,8 @@ fn drops_from_the_list(page: &mut Page) -> Result<()> {
     }
     page.run("while (kraftscope.view().flights.length === 0) kraftscope.step()", &[])?;
     let flights = page.js_number("kraftscope.view().flights.length")?;
-    page.click("flight-drop")?;
+    page.click_css(".flight-name")?;
+    page.click("message-drop")?;
     page.wait_until("/\\bdrop \\S+ re(quest|sponse) /.test(kraftscope.text())")?;
     let left = page.js_number("kraftscope.view().flights.length")?;
     ensure!(left < flights, "{flights} messages were in flight before, {left} after");
@@ -106,8 +111,24 @@ fn drops_from_the_picture(page: &mut Page) -> Result<()> {
     page.run("do kraftscope.step(); while (!kraftscope.view().flights.some((it) => it.api === 'Produce' && it.request))", &[])?;
     page.wait_for_paint()?;
     page.right_click_css(&thing("Produce from producer 1"))?;
-    page.click("do-drop")?;
+    page.click("message-drop")?;
     page.wait_until("kraftscope.text().includes('drop Produce request producer-1')")
+}
+
+fn drops_after_its_beat(page: &mut Page) -> Result<()> {
+    ready(page)?;
+    page.click("break-menu")?;
+    page.click("do-split-vote")?;
+    let response = format!("document.querySelector({:?})", thing("Vote response from"));
+    page.run("for (let beat = 0; beat < 2; beat++) kraftscope.beat()", &[])?;
+    page.wait_until(&response)?;
+    page.run(&format!("{response}.focus()"), &[])?;
+    page.press(&["Enter"])?;
+    page.wait_until("document.activeElement.querySelector(':scope.explainer [data-field=VoteGranted]')")?;
+    page.click("message-counterpart")?;
+    page.wait_until("document.querySelector('[data-field=LastOffsetEpoch]')")?;
+    page.click("message-drop")?;
+    page.wait_until("kraftscope.text().includes('drop Vote request controller-')")
 }
 
 fn fires_a_timer(page: &mut Page) -> Result<()> {

@@ -101,5 +101,5 @@ fn explains(page: &mut Page) -> Result<()> {
     page.click("inspect")?;
     page.wait_until(found)?;
     page.run(&format!("{found}.click()"), &[])?;
-    page.wait_until("document.querySelector('[data-testid=inspector]').innerText.includes('next generation')")
+    page.wait_until("document.querySelector('[data-testid=message]')?.innerText.includes('next generation')")
 }
