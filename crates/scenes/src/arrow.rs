@@ -97,7 +97,7 @@ impl Stage<'_> {
     ) -> Option<Arrow> {
         let index = usize::from(id.index);
         if let Some((before, after)) = ends {
-            return Script::of(self, beat, before, after).messages.get(index)?.arrow;
+            return Script::of(self, &after.witnessed(beat), before, after).messages.get(index)?.arrow;
         }
         let first = beat.pulses.get(index)?;
         let mut alike = beat.pulses.iter().filter(|pulse| Pulse { time: first.time, ..**pulse } == *first);

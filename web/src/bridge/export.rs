@@ -57,7 +57,16 @@ impl HiddenStage {
         } else {
             Vec::new()
         };
-        let props = SceneProps { subject, hidden, names, lag, fit: Fit::Exact, selected: None, ..shown };
+        let props = SceneProps {
+            subject,
+            hidden,
+            names,
+            lag,
+            fit: Fit::Exact,
+            selected: None,
+            decision: None,
+            ..shown
+        };
         let Snapshot { view, countdowns, machines } = now;
         let tick =
             Tick { time, view, shot, countdowns, machines, playing: false, reduced_motion: false, wall: 0.0 };

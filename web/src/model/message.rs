@@ -5,9 +5,10 @@ use kraftscope_core::id::{PacketId, StepId, TopicPartition};
 use kraftscope_core::net::Link;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::Health;
-use kraftscope_scenes::Stage;
 use kraftscope_scenes::arrow::ArrowId;
 use kraftscope_scenes::packet::{Fate, Packet};
+use kraftscope_scenes::{Snapshot, Stage};
+use std::borrow::Cow;
 
 /// The card's id, by which it gets the focus.
 pub const CARD_ID: &str = "message";
@@ -68,9 +69,19 @@ impl Model {
         let Some(id) = ArrowId::of(id) else { return Some((Packet::pending(history.sim(), id)?, None)) };
         let shot = self.reel.shot()?;
         let hidden = self.hidden();
+        let mut beat = Cow::Borrowed(&*shot.beat);
+        let mut ends = shot.ends.as_deref().cloned();
+        // A point of view has fewer arrows, and numbers only those.
+        if let Some(node) = self.shown_viewpoint() {
+            let seen = |event| Snapshot::seen_by(history, event, node, self.subject());
+            match &ends {
+                Some((before, after)) => ends = Some((seen(before.view.event)?, seen(after.view.event)?)),
+                None => beat = seen(history.event())?.witnessed(&shot.beat),
+            }
+        }
         let arrow = self.words(|words| {
             let stage = Stage { hidden: &hidden, ..Stage::new(*words, self.subject(), (0.0, 0.0)) };
-            stage.arrow(id, &shot.beat, shot.ends.as_deref(), self.player.time())
+            stage.arrow(id, &beat, ends.as_ref(), self.player.time())
         })?;
         Some((arrow.packet(history)?, arrow.partition))
     }

@@ -57,8 +57,8 @@ pub use present::PresentMsg;
 pub use run::RunMsg;
 pub use task::TaskMsg;
 pub use time::TimeMsg;
-pub use why::WhyMsg;
 pub use viewpoint::ViewpointMsg;
+pub use why::WhyMsg;
 
 use crate::address::{Explanation, Page, Place};
 use crate::i18n::words::Words;

@@ -3,8 +3,7 @@
 use super::task::Start;
 use super::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LinkMsg, LiveMsg, PageMsg, PlanMsg,
-WhyMsg,
-    PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg, ViewpointMsg,
+    PresentMsg, RunMsg, TaskMsg, TextMsg, TimeMsg, ViewpointMsg, WhyMsg,
 };
 use crate::address::{Address, Place};
 use crate::select::{Selection, WindowPoint};

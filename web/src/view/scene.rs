@@ -356,7 +356,10 @@ fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<R
 }
 
 /// Finds the question under the pointer.
-fn query_finder(projector: &Rc<RefCell<Projector>>, props: &SceneProps) -> impl Fn(&MouseEvent) -> Option<Query> + use<> {
+fn query_finder(
+    projector: &Rc<RefCell<Projector>>,
+    props: &SceneProps,
+) -> impl Fn(&MouseEvent) -> Option<Query> + use<> {
     let projector = Rc::clone(projector);
     let props = props.clone();
     move |event| projector.try_borrow().ok()?.query_at(&props, spot(event))

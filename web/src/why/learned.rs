@@ -90,7 +90,7 @@ struct Member<'v> {
     replica: Option<&'v ReplicaView>,
 }
 
-impl Input<'_> {
+impl<'a> Input<'a> {
     /// Whether the decision's own event brings the input. The vote that ends an election is not kept afterwards.
     fn arrives_with_decision(&self, history: &History, mut before: Sim) -> bool {
         let is_vote = matches!(self.operand.origin, Origin::Vote | Origin::Votes);
@@ -99,7 +99,7 @@ impl Input<'_> {
     }
 
     /// Counters that grow whenever an input can return to an earlier value.
-    fn version(&self, sim: &Sim) -> impl PartialEq + use<> {
+    fn version(&self, sim: &Sim) -> impl PartialEq + use<'a> {
         let registration = self.image(sim).and_then(|image| image.partitions.get(&self.decision.partition?));
         (
             sim.world().slot(self.decision.node).map(|slot| slot.incarnation),
@@ -140,8 +140,8 @@ impl Input<'_> {
         let partition = self.decision.partition.and_then(|partition| image.partitions.get(&partition));
         Some(match self.operand.origin {
             Origin::Liveness => broker.is_some_and(|it| !it.fenced && !it.in_controlled_shutdown).into(),
-            Origin::BrokerEpoch => broker?.epoch.0.into(),
-            Origin::Registration => Offset(broker?.epoch.0).into(),
+            Origin::BrokerEpoch => broker?.broker_epoch.0.into(),
+            Origin::Registration => Offset(broker?.broker_epoch.0).into(),
             Origin::Isr => self.of_set(partition?.isr),
             Origin::Elr => self.of_set(partition?.elr),
             Origin::Leader => partition?.leader.into(),

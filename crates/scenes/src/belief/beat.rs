@@ -12,7 +12,7 @@ use std::borrow::Cow;
 
 impl Snapshot {
     /// A beat without what is hidden from this snapshot's point of view.
-    pub(crate) fn witnessed<'b>(&self, beat: &'b Beat) -> Cow<'b, Beat> {
+    pub fn witnessed<'b>(&self, beat: &'b Beat) -> Cow<'b, Beat> {
         let Some(belief) = self.belief() else { return Cow::Borrowed(beat) };
         let mut seen = beat.clone();
         seen.parts.retain(|part| belief.does(part) || belief.has_sent(part));

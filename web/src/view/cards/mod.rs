@@ -1,8 +1,8 @@
 //! The cards that explain the picture. They have a column beside the stage, or a sheet below a narrow one.
 
+mod belief;
 mod message;
 pub mod why;
-mod belief;
 
 use super::props::Dispatcher;
 use crate::i18n::{Lang, tr};

@@ -99,7 +99,10 @@ impl CardView<'_> {
         let (text, link) = match self.contents.visit {
             Some(Visit { input, .. }) => {
                 let text = match input {
-                    Some(input) => self.say("learns-here", &[node, ("input", decision::input(self.words, decision, &input))]),
+                    Some(input) => self.say(
+                        "learns-here",
+                        &[node, ("input", decision::input(self.words, decision, &input))],
+                    ),
                     None => self.say("decides-here", &[node]),
                 };
                 (text, self.link("why-return", self.say("return", &[]), WhyMsg::Return))

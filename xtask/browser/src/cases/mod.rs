@@ -69,8 +69,8 @@ mod storage;
 mod tasks;
 mod texts;
 mod verdict;
-mod why;
 mod viewpoint;
+mod why;
 
 pub(crate) use runner::run;
 pub(crate) use script_api::compare_with_native;
