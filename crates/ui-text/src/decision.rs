@@ -131,19 +131,37 @@ impl CardWriter<'_> {
             {
                 self.value(self.decision.result)
             }
+            _ if check.question == Question::OwnEpochReplicated => answer,
             [_, ..] if has(lang, &own) => self.text(&own, &[check]),
             [offset] if check.question.is_term() => self.value(offset.value),
             [Operand { value: Value::Node(_) | Value::Nodes(_), .. }] if check.status == Status::Passed => {
                 answer
             }
             [] | [Operand { value: Value::Unknown, .. }, ..] => answer,
-            [a, b] if let Some(sign) = sign(a.value, b.value) => {
-                format!("{} {sign} {}", self.value(a.value), self.value(b.value))
+            // The controller has already taken an unavailable broker out of the ISR that it elects from.
+            [down, member] if down.value == Value::Boolean(false) && member.value == down.value => {
+                self.operand(down)
             }
+            [_, Operand { origin: Origin::Majority | Origin::Setting(_), value: Value::Number(_), .. }] => {
+                self.text("decision.value.needed", &[check])
+            }
+            [a, b] if let Some(sign) = sign(a.value, b.value) => self.comparison(a.value, sign, b.value),
             operands => {
                 let parts: Vec<String> = operands.iter().map(|operand| self.operand(operand)).collect();
                 parts.join(&tr(lang, "word.comma"))
             }
+        }
+    }
+
+    fn comparison(&self, a: Value, sign: char, b: Value) -> String {
+        match (a, b) {
+            // Rounding would give "9 s > 9 s".
+            (Value::Span(exact), Value::Span(_)) if a != b && self.value(a) == self.value(b) => {
+                let micros = format!("{:06}", exact.0 % 1_000_000);
+                let digits = if micros.starts_with("000") { &micros } else { &micros[..3] };
+                format!("{}.{digits} s {sign} {}", exact.0 / 1_000_000, self.value(b))
+            }
+            _ => format!("{} {sign} {}", self.value(a), self.value(b)),
         }
     }
 

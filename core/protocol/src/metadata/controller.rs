@@ -10,6 +10,7 @@
 //! overload.
 
 use crate::config::Settings;
+use crate::decision::{is_reporting, report};
 use crate::hint::Hint;
 use crate::id::{LeaderEpoch, Offset, SnapshotId};
 use crate::kraft::{Quorum, Snapshot};
@@ -19,6 +20,7 @@ use crate::metadata::heartbeat::{HeartbeatTable, Session};
 use crate::metadata::image::Image;
 use crate::metadata::replayed::{RegistrationEvent, Replayed};
 use crate::metadata::snapshot_generator::{SnapshotGenerator, snapshot_to_load};
+use crate::mode::ReplicationPlane;
 use crate::node::{Out, Timer};
 use crate::note::HaltReason;
 use crate::note::{Note, ResignReason};
@@ -204,6 +206,9 @@ impl QuorumController {
             active.replay(next, record);
             next = next.next();
         }
+        if is_reporting() && self.settings.replication == ReplicationPlane::Isr {
+            report_first_leaders(&decision.records);
+        }
         out.rule_calls.extend(decision.rule_calls);
         for note in decision.notes {
             out.note(note);
@@ -272,5 +277,17 @@ impl QuorumController {
         let mut decision = Decision::new();
         decision.record(MetadataRecord::Config { topic: None, key: TopicConfig::MinInsyncReplicas, value });
         self.write(now, quorum, decision, Reply::Nobody, out);
+    }
+}
+
+#[cold]
+fn report_first_leaders(records: &[MetadataRecord]) {
+    for record in records {
+        if let MetadataRecord::Partition { partition, registration } = record {
+            report!(
+                begin(Procedure::NewPartition, Some(*partition))
+                    .finish_first_leader(registration.replicas, registration.isr)
+            );
+        }
     }
 }

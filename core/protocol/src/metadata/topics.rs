@@ -7,7 +7,6 @@
 //!
 //! Left out: policies, quotas, `delete.topic.enable`.
 
-use crate::decision::report;
 use crate::directories::Directories;
 use crate::id::{NODE_LIST_CAPACITY, NodeId, NodeList, Text, TopicId, TopicPartition};
 use crate::metadata::decision::Decision;
@@ -114,7 +113,6 @@ fn place(
         let directories = Directories::of(&replicas, |id| image.disk_of(id));
         let registration = PartitionRegistration { directories, ..PartitionRegistration::new(replicas, isr) };
         let partition = TopicPartition { topic, partition };
-        report!(begin(Procedure::NewPartition, Some(partition)).finish_first_leader(replicas, isr));
         decision.record(MetadataRecord::Partition { partition, registration });
     }
     Ok(())
