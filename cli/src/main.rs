@@ -10,6 +10,7 @@ mod check;
 mod claims;
 mod commands;
 mod compare;
+mod decisions;
 mod describe;
 mod explore;
 mod fuzz;

@@ -1,7 +1,9 @@
 //! `kraftscope run`: runs a scenario file.
 
 use crate::arguments::read;
+use crate::decisions;
 use kraftscope_core::beats::{self, Position, Subject};
+use kraftscope_core::decision::RuleKind;
 use kraftscope_core::history::{History, ScriptRunner};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
@@ -33,7 +35,19 @@ pub(crate) struct Options {
     /// billing'
     #[arg(long, requires = "beats")]
     scene: Option<String>,
+    /// Prints every decision instead, with its checks and the compared values. With --json, prints one object per line
+    #[arg(long, conflicts_with_all = NOT_WITH_DECISIONS)]
+    decisions: bool,
+    /// Prints only the decisions of this node, such as controller-2. Can be repeated
+    #[arg(long, requires = "decisions", conflicts_with_all = NOT_WITH_DECISIONS)]
+    node: Vec<String>,
+    /// Prints only the decisions of this rule, such as vote or high-watermark. Can be repeated
+    #[arg(long, requires = "decisions", conflicts_with_all = NOT_WITH_DECISIONS, value_parser = decisions::parse_rule)]
+    rule: Vec<RuleKind>,
 }
+
+/// The options that select another kind of output than `--decisions`.
+const NOT_WITH_DECISIONS: [&str; 4] = ["trace", "digest", "beats", "scene"];
 
 /// The start of the error for a `show` with no '----' line below it.
 const UNANSWERED: &str = "a line '----' is missing";
@@ -46,7 +60,8 @@ const LISTED: usize = 3;
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = read(&options.file)?;
     let named = |error: ScenarioError| format!("{}: {error}", options.file.display());
-    let asks_for_notes = !(options.trace || options.json || options.digest || options.beats);
+    let asks_for_notes =
+        !(options.trace || options.json || options.digest || options.beats || options.decisions);
     let (mut history, mut script) = match ScriptRunner::begin(&text) {
         Err(error) if asks_for_notes && error.message.starts_with(UNANSWERED) => {
             warn_about_cluster(&options.file, &text);
@@ -56,13 +71,16 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     };
     let played = script.go_on(&mut history, u64::MAX).map(drop);
     warn(&options.file, &history);
-    if played.as_ref().is_err_and(|error| options.json || options.digest || !is_expectation(&text, error)) {
+    let needs_final_state = options.digest || (options.json && !options.decisions);
+    if played.as_ref().is_err_and(|error| needs_final_state || !is_expectation(&text, error)) {
         return played.map_err(named);
     }
     for error in history.unplayed() {
         tell!("{}: {error}; continuing with the remaining actions", options.file.display());
     }
-    if options.beats {
+    if options.decisions {
+        decisions::print(&history, &options.node, &options.rule, options.json)?;
+    } else if options.beats {
         print_beats(&history, options.scene.as_deref().unwrap_or("cluster"))?;
     } else if options.trace {
         print_trace(&history);

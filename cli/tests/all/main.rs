@@ -4,6 +4,7 @@
 
 mod advise;
 mod calls;
+mod decisions;
 mod grade;
 mod lab;
 mod live;

@@ -1,0 +1,81 @@
+//! `kraftscope run --decisions`.
+
+use crate::calls::{call, file};
+use expect_test::expect;
+use serde_json::{Value, json};
+use std::process::{Command, Stdio};
+
+const SCENARIO: &str = "brokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
+                        producer topics orders interval 1s\n----\nuntil ready\nrun 3s\ncrash broker-1\nrun 15s\n";
+
+#[test]
+fn decisions_are_printed_in_words() {
+    let (text, _, good) = call(&format!("run {} --decisions --rule leader", file("why-words.txt", SCENARIO)));
+    assert!(good);
+    let cards: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("  ")).collect();
+    expect![[r#"
+        Why broker 1 leads orders-0 (Kafka: createTopic)
+        A new partition is led by its first available replica.
+        > ✓ Is broker 1 available?  available
+        All logs were empty, so the order of the replica list decided.
+        Why broker 2 leads orders-0 (Kafka: electLeader)
+        The first available replica that has every committed record.
+          ✗ Can broker 1 lead?  unavailable
+        > ✓ Can broker 2 lead?  available, in ISR
+        Broker 2 is the first available ISR member in the replica list; log lengths are not compared."#]]
+    .assert_eq(&cards.join("\n"));
+}
+
+#[test]
+fn json_has_one_decision_per_line_with_the_inputs_of_the_lab() {
+    let path = file("why-json.txt", SCENARIO);
+    let lines = |filter: &str| -> Vec<Value> {
+        let (text, error, good) = call(&format!("run {path} --decisions --json {filter}"));
+        assert!(good, "{error}");
+        text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    };
+    let all = lines("");
+    for line in &all {
+        assert!(line["time"].is_u64() && line["node"].is_string() && line["rule"].is_string(), "{line}");
+        assert!(line["inputs"].is_object() && line["checks"][0]["name"].is_string(), "{line}");
+        assert!(line["result"].is_boolean() || line["result"].is_u64(), "{line}");
+    }
+    let election = all.iter().find(|line| line["conclusion"] == "elected-from-isr").unwrap();
+    let candidate = json!({"id": 2, "alive": true, "inIsr": true, "inElr": false});
+    assert_eq!(election["inputs"], json!({"candidate": candidate, "isr": [2, 3], "elr": []}));
+    let fencing = all.iter().find(|line| line["conclusion"] == "fenced").unwrap();
+    assert!(fencing["inputs"]["broker-1"]["lastContact"].as_f64() > Some(9000.0), "{fencing}");
+    let selected = lines("--node broker-2 --rule high-watermark");
+    assert!(!selected.is_empty());
+    assert!(
+        selected
+            .iter()
+            .eq(all.iter().filter(|line| line["node"] == "broker-2" && line["rule"] == "high-watermark"))
+    );
+}
+
+#[test]
+fn an_unknown_node_or_rule_gets_the_valid_ones() {
+    let path = file("why-errors.txt", SCENARIO);
+    for (arguments, hint) in [
+        ("--decisions --node broker-9", "broker-1, broker-2, broker-3"),
+        ("--decisions --node ü", "controller-1"),
+        ("--decisions --json --rule votes", "vote, pre-vote, election"),
+        ("--rule vote", "--decisions"),
+        ("--beats --rule vote", "--beats"),
+        ("--decisions --beats", "cannot be used with"),
+    ] {
+        let (text, error, good) = call(&format!("run {path} {arguments}"));
+        assert!(!good && text.is_empty() && error.contains(hint), "{arguments}: {error}");
+    }
+}
+
+#[test]
+fn a_closed_pipe_ends_the_output_quietly() {
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    command.args(["run", "--decisions", "--json", &file("why-pipe.txt", SCENARIO)]);
+    let output = command.stdout(writer).stderr(Stdio::piped()).output().unwrap();
+    assert_eq!((output.status.code(), output.stderr.len()), (Some(141), 0));
+}
