@@ -19,6 +19,8 @@ use kraftscope_core::wire::{Api, ControlMessage, Fetched, Message, ZkRequest, Zo
 
 /// A message that a fact causes is sent within this time.
 const MAX_SEND_DELAY: Span = Span::secs(1);
+/// A consumer can take minutes to process one response.
+const MAX_MESSAGE_AGE: Span = Span::secs(3600);
 
 /// An arrow of the beat on the screen. Its [`Hit::Flight`] has a provisional packet id, from a range that no run reaches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +35,7 @@ pub struct ArrowId {
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Arrow {
-    /// The sender, or `None` for any server of the ZooKeeper ensemble or the controller quorum.
+    /// The sender, or `None` if the beat does not say which ZooKeeper server, controller or replica it is.
     pub from: Option<NodeId>,
     /// The receiver, likewise.
     pub to: Option<NodeId>,
@@ -57,6 +59,8 @@ enum Content {
     PreVote,
     Vote,
     ZooKeeperWrite,
+    /// The records that a slow consumer fetched earlier, and processes now.
+    BufferedRecords,
     /// A new ISR, which is a response only if the leader has asked for it.
     Isr,
 }
@@ -143,6 +147,9 @@ impl Arrow {
                 ..arrow
             });
         }
+        if matches!(part.note(), Some(Note::RecordsConsumed { .. })) {
+            return Some(Arrow { from: None, content: Content::BufferedRecords, ..arrow });
+        }
         let is_reply = message.phase == Phase::Response && from == part.node;
         arrow.is_effect = message.phase.is_outgoing() || is_reply || is_decision;
         arrow.content = match part.note() {
@@ -172,7 +179,7 @@ impl Arrow {
     pub fn packet(&self, history: &History) -> Option<Packet> {
         let is_wanted = |flight: &InFlight| self.admits(flight);
         let mut fallback = None;
-        for span in SEARCH_SPANS {
+        for span in SEARCH_SPANS.into_iter().chain([MAX_MESSAGE_AGE]) {
             if span > MAX_SEND_DELAY && (self.is_effect || fallback.is_some()) {
                 break;
             }
@@ -208,6 +215,12 @@ impl Arrow {
         match (message, self.content) {
             (Message::VoteRequest(request), Content::PreVote) => request.pre_vote,
             (Message::VoteRequest(request), Content::Vote) => !request.pre_vote,
+            (Message::FetchResponse(response), Content::BufferedRecords) => {
+                response.partitions.iter().any(|it| {
+                    Some(it.partition) == self.partition
+                        && matches!(&it.data, Fetched::Records(records) if !records.is_empty())
+                })
+            }
             _ if self.is_effect && is_metadata_update(message) => {
                 self.content == Content::Isr || message.api() == self.api
             }

@@ -73,6 +73,12 @@ pub(crate) fn name(stage: &Stage<'_>, arrow: &Arrow) -> String {
     let words = &stage.words;
     let end = |node: Option<NodeId>| match (node, words.mode.metadata()) {
         (Some(node), _) => stage.viewer.rename(words, &words.node(node)),
+        (None, _)
+            if let Some(partition) = arrow.partition
+                && arrow.to.is_some_and(NodeId::is_client) =>
+        {
+            words.partition(partition)
+        }
         (None, MetadataPlane::ZooKeeper) => "ZooKeeper".to_owned(),
         (None, MetadataPlane::KRaft) => stage.text("controllers"),
     };

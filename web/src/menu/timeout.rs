@@ -70,10 +70,11 @@ fn countdown(node: NodeId, timer: Timer, model: &Model) -> Option<Countdown> {
 
 fn of_timer(node: NodeId, timer: Timer, model: &Model) -> Option<Item> {
     let view = model.session.view();
-    let skip_to = |note| {
+    let skip_until = |condition| {
         countdown(node, timer, model)?;
-        model.activity().comparison().is_none().then(|| page("time-out-skip", ActMsg::SkipTo(note)))
+        model.activity().comparison().is_none().then(|| page("time-out-skip", ActMsg::SkipUntil(condition)))
     };
+    let skip_to = |note: &str| skip_until(format!("note {note}"));
     let action = match timer {
         Timer::FenceStaleBrokers => {
             view.brokers.iter().find(|broker| broker.id == node && !broker.fenced)?;
@@ -91,12 +92,9 @@ fn of_timer(node: NodeId, timer: Timer, model: &Model) -> Option<Item> {
         Timer::Rafts => {
             campaign(node, model.reel.shot().map_or(model.subject(), |shot| shot.beat.subject), &view)?
         }
+        // What follows depends on the producer's retries, so no one note marks this timeout.
         Timer::ClientRequest(_) => {
-            let producer = view.producers.iter().find(|producer| producer.id == node)?;
-            let shown = model.subject().partition();
-            let mut batches =
-                producer.in_flight.iter().filter(|it| shown.is_none_or(|own| own == it.partition));
-            Action::Fire(node, Timer::ClientRequest(batches.find_map(|batch| batch.leader)?))
+            return skip_until(format!("time >= {}us", countdown(node, timer, model)?.due().0));
         }
         Timer::IsrCheck => return skip_to("IsrShrinkProposed"),
         Timer::ConsumerPoll => {

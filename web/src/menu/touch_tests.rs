@@ -2,7 +2,7 @@
 
 use super::{Item, of, of_message, split_vote};
 use crate::i18n::Lang;
-use crate::model::{ActMsg, LessonMsg, Model, PageMsg, Theme, TimeMsg};
+use crate::model::{ActMsg, ChallengeMsg, LessonMsg, LiveMsg, Model, PageMsg, Theme, TimeMsg};
 use crate::select::{Ask, Selection, WindowPoint};
 use crate::session::Session;
 use kraftscope_core::beats::{Kind, Timeout};
@@ -121,6 +121,45 @@ fn a_lesson_shows_messages_only_without_an_open_question_and_offers_no_untaught_
         outcomes.push(is_asking);
     }
     assert!(outcomes.contains(&true) && outcomes.contains(&false));
+}
+
+/// Opens the request of the first Fetch response that is in flight from the cursor on.
+fn open_answered_fetch(model: &mut Model) {
+    let response = loop {
+        match model.session.view().flights.iter().find(|flight| flight.api == "Fetch" && !flight.request) {
+            Some(flight) => break Selection::Flight(flight.id),
+            None => assert!(model.session.step()),
+        }
+    };
+    model.say(PageMsg::Ask(Ask::Click(response, WindowPoint::default())));
+    assert!(!buttons(model).is_empty());
+    model.say(PageMsg::OpenCounterpart);
+}
+
+#[test]
+fn a_message_from_before_a_challenge_cannot_be_changed() {
+    let mut model = Model::opening(Lang::English, Theme::Auto);
+    model.say(ChallengeMsg::Open("02-another-leader".into()));
+    model.say(TimeMsg::ToStart);
+    open_answered_fetch(&mut model);
+    let before = model.session.text();
+    model.say(buttons(&model)[0].msg());
+    assert_eq!(model.notice.as_ref().map(|notice| notice.key), Some("touch.too-early"));
+    assert_eq!(model.session.text(), before);
+}
+
+#[test]
+fn the_past_of_a_live_cluster_cannot_be_changed() {
+    let mut model = Model::opening(Lang::English, Theme::Auto);
+    model.wait_for_cluster();
+    model.update(LiveMsg::Began("controllers 3\nbrokers 2\n".into(), "127.0.0.1:9092".into()).into());
+    let news = r#"{"event":300,"time":9000000,"pace":1,"held":false,"first":0,"lines":[]}"#;
+    model.update(LiveMsg::Advanced(serde_json::from_str(news).expect("an update"), Vec::new()).into());
+    model.pass(1e6, || true);
+    model.say(TimeMsg::ToStart);
+    open_answered_fetch(&mut model);
+    assert_eq!(buttons(&model), []);
+    assert_eq!(split_vote(&model), None);
 }
 
 /// Chooses the first item of a menu, which must be *Time out now*, and checks that this note follows at once.

@@ -25,8 +25,8 @@ pub enum ActMsg {
     SplitVote,
     /// Act on the open message, at a time when it is in flight.
     Intercept(Action),
-    /// Skip to the next note with this name, and show its beat.
-    SkipTo(&'static str),
+    /// Skip to the event that makes this condition true, and play its beat.
+    SkipUntil(String),
     /// Execute this line of scenario text.
     Line(String),
     /// Undo the last user action before the cursor.
@@ -65,7 +65,7 @@ impl Model {
             ActMsg::StartElection(controller) => self.start_election(controller),
             ActMsg::SplitVote => self.split_vote(),
             ActMsg::Intercept(action) => self.intercept(action),
-            ActMsg::SkipTo(note) => self.skip_to(note),
+            ActMsg::SkipUntil(condition) => self.skip_until(&condition),
             ActMsg::Line(line) => match self.session.read(&line) {
                 Ok(actions) => self.act(&actions),
                 Err(error) => self.carry_out(line.trim(), error),

@@ -179,15 +179,14 @@ impl Model {
         }
     }
 
-    /// Runs until the next note with this name, and plays its beat.
-    pub(super) fn skip_to(&mut self, note: &str) {
+    /// Runs until the condition holds, and plays the beat of that event.
+    pub(super) fn skip_until(&mut self, condition: &str) {
         let start = self.session.event();
-        let condition = format!("note {note}");
         self.overlay = None;
-        self.update_time(TimeMsg::Until(condition.clone()));
+        self.update_time(TimeMsg::Until(condition.to_owned()));
         if self.job.is_some() {
             self.reel.is_skipping = true;
-        } else if self.session.event() > start && self.session.holds(&condition) {
+        } else if self.session.event() > start && self.session.holds(condition) {
             self.replay_last_event();
         }
     }
