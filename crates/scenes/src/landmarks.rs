@@ -88,7 +88,7 @@ impl Landmarks {
                 shapes.extend(check.operands.iter().filter_map(|operand| comparison.mark(operand)));
             }
         }
-        Item::new("compared", Layer::Marker, None, shapes)
+        Item::new("compared", Layer::Label, None, shapes)
     }
 
     fn area(&self, wanted: Landmark) -> Option<Rect> {
@@ -114,9 +114,7 @@ impl Comparison<'_> {
             (Origin::LogEnd | Origin::BatchEnd | Origin::EpochEnd, Value::Offset(end)) => {
                 self.record_before(node, end).map(|area| self.frame(area))
             }
-            (Origin::LastEpoch, _) => {
-                self.record_before(node, self.log_end(operand.node)?).map(|it| self.frame(it))
-            }
+            (Origin::LastEpoch, _) => self.last_record(node).map(|area| self.frame(area)),
             (Origin::Vote, _) if self.check.node.is_some() => framed(Landmark::Ballot(partition, node)),
             _ if !self.check.decided => None,
             (Origin::HighWatermark, _) => framed(Landmark::HighWatermark(partition?)),
@@ -129,13 +127,10 @@ impl Comparison<'_> {
         }
     }
 
-    /// The log end offset of this node, as the decision knew it.
-    fn log_end(&self, node: Option<NodeId>) -> Option<Offset> {
-        let mut operands = self.decision.checks.iter().flat_map(|check| &check.operands);
-        operands.find_map(|operand| match (operand.origin, operand.value) {
-            (Origin::LogEnd, Value::Offset(end)) if operand.node == node => Some(end),
-            _ => None,
-        })
+    /// The last record of a voter in the Quorum scene's table.
+    fn last_record(&self, node: NodeId) -> Option<Rect> {
+        let is_own = |landmark| matches!(landmark, Landmark::Record(of, voter, _) if of == self.decision.partition && voter == node);
+        self.landmarks.areas.iter().rfind(|(landmark, _)| is_own(*landmark)).map(|(_, area)| *area)
     }
 
     fn record(&self, node: NodeId, offset: Offset) -> Option<Rect> {

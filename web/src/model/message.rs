@@ -28,23 +28,18 @@ pub struct MessageCard {
 }
 
 impl Model {
-    /// Whether the messages in the picture can be opened. A comparison has no room for cards.
-    pub fn may_open_messages(&self) -> bool {
-        self.may_explain() && self.activity.comparison().is_none()
-    }
-
     /// The open message.
     pub fn message_card(&self) -> Option<&MessageCard> {
         let card = self.message.as_ref()?;
         let is_still =
             card.past == self.session.past() && card.cursor == self.session.event() && !self.plays_beats();
         // A live cluster keeps running behind the card.
-        (self.may_open_messages() && (is_still || self.session.follows())).then_some(card)
+        (self.may_explain() && (is_still || self.session.follows())).then_some(card)
     }
 
     /// Pauses, and opens a message in flight or the message of an arrow.
     pub(super) fn open_message(&mut self, id: PacketId) -> Vec<Effect> {
-        if !self.may_open_messages() || self.job.is_some() {
+        if !self.may_explain() || self.job.is_some() {
             return Vec::new();
         }
         self.freeze();
@@ -115,8 +110,9 @@ impl Model {
             (Some((end, _)), _) => StepId(end.event.0 - 1),
             (None, _) => flight.cause.max(history.event()),
         };
+        let can_rewind = !self.session.is_fed() && self.activity.comparison().is_none();
         let is_allowed = self.activity.exercise().is_none()
-            && (!self.session.is_fed() || event == history.event())
+            && (can_rewind || event == history.event())
             && self.activity.lesson().is_none_or(|lesson| event >= lesson.start.event);
         is_allowed.then_some(event)
     }

@@ -72,7 +72,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
             _ => Vec::new(),
         },
         is_pane: false,
-        opens_messages: model.may_open_messages(),
+        opens_messages: model.may_explain(),
         opens_timers: (model.present || !model.is_quiet()) && model.activity().exercise().is_none(),
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         explains: model.explains_clicks(),

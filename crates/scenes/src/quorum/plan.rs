@@ -31,10 +31,6 @@ const STACKED_ROW_WIDE: Limits = Limits { min: 64.0, max: 96.0 };
 const STACKED_ROW_NARROW: Limits = Limits { min: 55.0, max: 84.0 };
 /// The widths of a table from which a log fits between a name and a slot, and from which it does so comfortably.
 const INLINE_TABLE: Limits = Limits { min: 600.0, max: 760.0 };
-/// The height that stays free below a wide table for an explanation, as long as rows are roomy.
-const EXPLANATION_HEIGHT: f64 = 170.0;
-const ROOMY_ROW: f64 = 58.0;
-const ROOMY_STACKED_ROW: f64 = 84.0;
 /// The height of the phase strip and the tally beside a table.
 const RING_TRIM: f64 = 100.0;
 
@@ -131,8 +127,7 @@ fn side_by_side<'a>(scene: &Scene<'a, '_>, viewport: Viewport, count: usize) -> 
     density.is_stacked =
         table_width < INLINE_TABLE.min || (table_width < INLINE_TABLE.max && tallest >= STACKED_ROW_WIDE.min);
     let limits = if density.is_stacked { STACKED_ROW_WIDE } else { INLINE_ROW };
-    let roomy = if density.is_stacked { ROOMY_STACKED_ROW } else { ROOMY_ROW };
-    density.row = limits.clamp(density.row_for(height - EXPLANATION_HEIGHT).max(roomy).min(tallest));
+    density.row = limits.clamp(tallest);
     let canvas = Canvas::new(scene, height.max(density.height()));
     let mut area = canvas.area;
     let table = density.arrange(area.cut_right(table_width), false);

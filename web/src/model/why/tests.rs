@@ -171,10 +171,13 @@ fn every_decisive_beat_has_a_decision_whose_inputs_can_be_traced() {
         Kind::Race,
     ];
     let script = "cut broker-1 broker-2\ncut broker-1 broker-3\nrun 4s\ncrash broker-1\nrun 25s\nheal all\n\
-        start broker-1\nrun 10s\ncut broker-2 broker-3\nrun 50s\nheal all\nrun 5s\ncrash active-controller\nrun 25s\nseek 4s";
+        start broker-1\nrun 10s\ncut broker-2 broker-3\nrun 50s\nheal all\nrun 5s";
     let mut faults = std::collections::BTreeSet::new();
     for mode in MODES {
         let mut model = run_in(mode, script);
+        let controller = model.session.history().sim().world().active_controller().unwrap();
+        model.session.play(&[format!("crash {controller}"), "run 25s".into()]).unwrap();
+        model.say(TimeMsg::SeekTime(kraftscope_core::time::Time(4_000_000)));
         model.show_scene(Subject::Cluster);
         model.say(WhyMsg::Toggle);
         let end = model.session.end();

@@ -67,7 +67,7 @@ impl CardView<'_> {
         };
         let routine = card.rows.iter().filter(|row| row.routine).count();
         let causes = &self.contents.answer.causes;
-        let has_causes = self.contents.chosen == Some(0) && !decision.is_review && causes.len() > 1;
+        let has_causes = self.contents.chosen == Some(0) && !decision.is_review && !causes.is_empty();
         html! {
             <>
                 { self.when(decision) }
@@ -134,15 +134,21 @@ impl CardView<'_> {
                 </li>
             }
         };
+        let line = html! {
+            <>
+                <span class="why-sign" role="img" aria-label={spoken}>{ sign }</span>
+                <span class="why-question">{ &row.question }</span>
+                <span class="why-values">{ &row.values }</span>
+            </>
+        };
         html! {
-            <details class="why-check" data-status={status} data-decided={row.decided.to_string()}>
-                <summary>
-                    <span class="why-sign" role="img" aria-label={spoken}>{ sign }</span>
-                    <span class="why-question">{ &row.question }</span>
-                    <span class="why-values">{ &row.values }</span>
-                </summary>
-                <ul>{ for check.operands.iter().map(input) }</ul>
-            </details>
+            <div class="why-check" data-status={status} data-decided={row.decided.to_string()}>
+                if check.operands.is_empty() {
+                    <p class="why-row">{ line }</p>
+                } else {
+                    <details><summary class="why-row">{ line }</summary><ul>{ for check.operands.iter().map(input) }</ul></details>
+                }
+            </div>
         }
     }
 
@@ -212,10 +218,17 @@ impl CardView<'_> {
 
     fn questions(&self) -> Html {
         let answer = &self.contents.answer;
-        let others =
-            answer.decisions.iter().enumerate().filter(|(index, _)| Some(*index) != self.contents.chosen);
-        let decisions =
-            others.map(|(index, it)| (decision::card(self.words, it).title, WhyMsg::Choose(index)));
+        let titles: Vec<String> =
+            answer.decisions.iter().map(|it| decision::card(self.words, it).title).collect();
+        let others = titles.iter().enumerate().filter(|(index, _)| Some(*index) != self.contents.chosen);
+        let decisions = others.map(|(index, title)| {
+            let mut text = title.clone();
+            // A stale leader asks itself the same questions as its successor.
+            if titles.iter().filter(|other| *other == title).count() > 1 {
+                text += &format!(" · {}", self.words.node(answer.decisions[index].node));
+            }
+            (text, WhyMsg::Choose(index))
+        });
         let questions = answer.questions.iter().map(|it| (why::label(*it, self.words), WhyMsg::Ask(*it)));
         html! {
             <ul class="why-more" aria-label={self.say("more", &[])}>

@@ -11,13 +11,14 @@ pub(super) const CASES: &[Case] = &[
     },
     Case { name: "the card is opened, traced and closed by keyboard", run: by_keyboard },
     Case { name: "an element opens a card and a point of view", run: embedded },
+    Case { name: "axe finds nothing in the cards", run: is_accessible },
 ];
 
 /// The leader waits for a frozen follower.
 const RUN: &str = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
     producer topics orders interval 2000ms\n----\nuntil ready\nrun 3s\npause broker-3\nrun 3s\n";
 
-pub(super) fn load(page: &Page) -> Result<()> {
+fn load(page: &Page) -> Result<()> {
     page.run(
         "kraftscope.load(arguments[0]); kraftscope.pause(); kraftscope.scene('partition orders-0')",
         &[json!(RUN)],
@@ -103,4 +104,15 @@ fn embedded(page: &mut Page) -> Result<()> {
     page.wait_long_until(&format!("{text}?.includes('min(') && {text}.includes('What broker 1 knows')"))?;
     page.run("scope.removeAttribute('why'); scope.setAttribute('see-as', 'broker-9')", &[])?;
     page.wait_until(&format!("window.said?.includes('broker-3') && !{text}.includes('min(')"))
+}
+
+fn is_accessible(page: &mut Page) -> Result<()> {
+    let open_all = "k.pause(); k.scene('partition orders-0'); while (k.beat().kind !== 'commit');
+        k.why(); k.seeAs('broker-1');
+        (await find('why-card')).querySelectorAll('details').forEach((it) => { it.open = true });
+        let arrow;
+        while (!(arrow = document.querySelector('.viewpoint .sc-target[aria-label*=Fetch]'))) await new Promise(requestAnimationFrame);
+        arrow.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+        if (!(await find('message')).textContent.includes('FetchOffset')) throw Error('another message is open')";
+    super::accessibility::look_at(page, "", &[("cards", open_all)], View::phone())
 }
