@@ -110,8 +110,8 @@ impl Comparison<'_> {
         let partition = self.decision.partition;
         let framed = |landmark| self.landmarks.area(landmark).map(|area| self.frame(area.grow(space::HAIR)));
         match (operand.origin, operand.value) {
-            (Origin::FetchOffset, Value::Offset(offset)) => self.position(node, offset),
-            (Origin::LogEnd | Origin::BatchEnd | Origin::EpochEnd, Value::Offset(end)) => {
+            (Origin::FetchOffset | Origin::EpochEnd, Value::Offset(offset)) => self.position(node, offset),
+            (Origin::LogEnd | Origin::BatchEnd, Value::Offset(end)) => {
                 self.record_before(node, end).map(|area| self.frame(area))
             }
             (Origin::LastEpoch, _) => self.last_record(node).map(|area| self.frame(area)),

@@ -94,14 +94,7 @@ impl Model {
             TimeMsg::Slower => self.player.pace = self.player.pace.shifted(false),
             TimeMsg::Until(condition) => self.until(&condition),
             TimeMsg::Seek(event) => self.hold(|model| model.session.seek(event)),
-            TimeMsg::SeekNote(event, note) => {
-                self.asked = Some((event, note));
-                self.hold(|model| model.session.seek(event));
-                // A narrower window has no room for the card above the list of events.
-                if self.room == super::WidthClass::Wide {
-                    self.set_why(Some(Query::STEP));
-                }
-            }
+            TimeMsg::SeekNote(event, note) => self.seek_note(event, note),
             TimeMsg::SeekTime(time) if self.activity.comparison().is_some() => self.seek_all(time),
             TimeMsg::SeekTime(time) => {
                 self.session.seek_time(time);
@@ -125,6 +118,15 @@ impl Model {
             }
         }
         if self.player.playing { Vec::new() } else { vec![Effect::Save] }
+    }
+
+    /// Goes to a row of the list of events, and explains it if the window has room for both.
+    fn seek_note(&mut self, event: StepId, note: u64) {
+        self.asked = Some((event, note));
+        self.hold(|model| model.session.seek(event));
+        if self.room == super::WidthClass::Wide {
+            self.set_why(Some(Query::STEP));
+        }
     }
 
     /// Pauses at once, even in the middle of a beat. A live cluster keeps running for its clients.

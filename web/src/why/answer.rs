@@ -1,8 +1,8 @@
 //! Chooses the decisions that answer a question, and the questions to offer next.
 
 use super::causes::{self, WhyLink};
-use super::clue;
 use super::search::{Search, answers, is_open};
+use super::{clue, context};
 use crate::i18n::words::Words;
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Subject};
@@ -34,6 +34,10 @@ pub struct Situation<'a> {
 pub struct Answer {
     /// The decisions that answer the question, the best first, followed by the scene's open decisions.
     pub decisions: Vec<Decision>,
+    /// The context of each decision.
+    pub remarks: Vec<Vec<String>>,
+    /// Why the quorum keeps its leader, if a voter is missing.
+    pub steady_quorum: Option<String>,
     /// Whether the first decision answers the question.
     pub is_direct: bool,
     /// The events that led here, the latest first.
@@ -76,7 +80,22 @@ impl Situation<'_> {
                     .iter()
                     .any(|known| it.rule.is_some() && answers(known, search.in_this_mode(*it)))
         });
-        Answer { decisions, is_direct, causes, obstacles: super::stuck(self.session, words), questions }
+        Answer {
+            remarks: decisions.iter().map(|decision| context::remarks(self, decision, words)).collect(),
+            steady_quorum: context::steady_quorum(self, words),
+            decisions,
+            is_direct,
+            causes,
+            obstacles: super::stuck(self.session, words),
+            questions,
+        }
+    }
+
+    /// Whether a decision is made in the beat on the screen, so that the picture shows what it has compared.
+    pub fn shows(&self, decision: &Decision) -> bool {
+        let cursor = self.session.event();
+        let first = self.beat.map_or(cursor, |beat| beat.from.event.min(cursor));
+        (first..=cursor).contains(&decision.event)
     }
 
     /// The partition of the scene, or else of the beat, or else the first one shown.

@@ -127,7 +127,7 @@ pub(super) fn offsets(note: &Note) -> Option<Range<Offset>> {
     }
 }
 
-fn partition(note: &Note) -> Option<TopicPartition> {
+pub(super) fn partition(note: &Note) -> Option<TopicPartition> {
     note.fields().into_iter().find_map(|(_, value)| match value {
         Value::Partition(partition) => Some(partition),
         _ => None,

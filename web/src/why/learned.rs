@@ -10,7 +10,7 @@ use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ClusterView, LogView, ReplicaView};
 
-/// Whether there is such a moment. There is none for a setting, or for a value that is computed from other inputs.
+/// Whether there is such a moment. There is none for a setting, or for a value that the node has computed itself.
 pub fn is_learned(operand: &Operand) -> bool {
     let is_derived = matches!(
         operand.origin,
@@ -19,13 +19,15 @@ pub fn is_learned(operand: &Operand) -> bool {
             | Origin::MajorityOffset
             | Origin::Reachable
             | Origin::PossibleVotes
+            | Origin::ProposedIsr
     );
     !is_derived && operand.value != Value::Unknown
 }
 
 /// The event since which the deciding node has known this input without interruption.
 pub fn learned_at(history: &History, decision: &Decision, operand: &Operand) -> Option<StepId> {
-    if operand.field.is_some() {
+    // A broker acts on ZooKeeper's answer about `/controller` as it arrives.
+    if operand.field.is_some() || decision.rule == RuleKind::Controller {
         return Some(decision.event);
     }
     if let Value::Span(age) = operand.value {
@@ -115,7 +117,8 @@ impl<'a> Input<'a> {
         );
         let value = match self.operand.origin {
             Origin::Sequence | Origin::ProducerEpoch => return self.is_in_producer_state(sim) == Some(true),
-            Origin::Liveness | Origin::BrokerEpoch => self.in_metadata(sim),
+            Origin::BrokerEpoch if !is_controller => self.fetched_broker_epoch(sim),
+            Origin::Liveness | Origin::Registration => self.in_metadata(sim),
             _ if is_controller => self.in_metadata(sim),
             _ => self.in_member(&self.member(&sim.view(0))),
         };
@@ -140,8 +143,10 @@ impl<'a> Input<'a> {
         let partition = self.decision.partition.and_then(|partition| image.partitions.get(&partition));
         Some(match self.operand.origin {
             Origin::Liveness => broker.is_some_and(|it| !it.fenced && !it.in_controlled_shutdown).into(),
-            Origin::BrokerEpoch => broker?.broker_epoch.0.into(),
-            Origin::Registration => Offset(broker?.broker_epoch.0).into(),
+            Origin::Registration if matches!(self.operand.value, Value::Offset(_)) => {
+                Offset(broker?.broker_epoch.0).into()
+            }
+            Origin::Registration | Origin::BrokerEpoch => broker?.broker_epoch.0.into(),
             Origin::Isr => self.of_set(partition?.isr),
             Origin::Elr => self.of_set(partition?.elr),
             Origin::Leader => partition?.leader.into(),
@@ -149,6 +154,13 @@ impl<'a> Input<'a> {
             Origin::PartitionEpoch => partition?.partition_epoch.0.into(),
             _ => return None,
         })
+    }
+
+    fn fetched_broker_epoch(&self, sim: &Sim) -> Option<Value> {
+        let partition = self.decision.partition?;
+        let replicas = &sim.world().process(self.decision.node)?.broker()?.replicas;
+        let leader = replicas.partition(partition)?.as_leader()?;
+        Some(leader.follower(self.operand.node?)?.broker_epoch?.0.into())
     }
 
     fn in_member(&self, member: &Member<'_>) -> Option<Value> {
@@ -175,7 +187,6 @@ impl<'a> Input<'a> {
             (Origin::Vote, Value::Boolean(true)) | (Origin::Votes, _) => self.of_set(member.granted),
             (Origin::Vote, _) => member.voted.into(),
             (Origin::Isr, _) => self.of_set(member.replica?.isr),
-            (Origin::ProposedIsr, _) => self.of_set(member.replica?.pending_isr?.proposed),
             _ => return None,
         })
     }

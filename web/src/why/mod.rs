@@ -1,12 +1,13 @@
 //! Finds the answer to a student's "why?".
 //!
 //! A note is a `clue` to the decision behind it. `search` repeats that part of the run with reporting on, or asks the
-//! nodes what they would decide now. `answer` chooses among the results, `causes` adds the events that led there, and
-//! `learned` finds when a node came to know an input. None of them knows a rule of the protocol.
+//! nodes what they would decide now. `answer` chooses among the results, `causes` adds the events that led there,
+//! `context` what the node could not see, and `learned` finds when a node came to know an input.
 
 mod answer;
 mod causes;
 mod clue;
+mod context;
 mod learned;
 mod search;
 mod stuck;

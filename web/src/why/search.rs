@@ -10,6 +10,7 @@ use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
 use kraftscope_tutorials::Query;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A note can follow its decision by a round trip, such as a write to ZooKeeper. The decision is sought this far back.
@@ -106,10 +107,9 @@ impl<'a> Search<'a> {
         nodes.extend(view.zookeepers.iter().map(|it| it.id));
         nodes.extend(acting.map(|it| it.id));
         let sim = self.session.history().sim();
-        crate::i18n::caption::distinct(nodes)
-            .into_iter()
-            .flat_map(|node| sim.review(node, partition))
-            .collect()
+        let mut seen = BTreeSet::new();
+        nodes.retain(|node| seen.insert(*node));
+        nodes.into_iter().flat_map(|node| sim.review(node, partition)).collect()
     }
 
     /// The same question with the rule that makes this decision in the run's mode.

@@ -172,35 +172,30 @@ impl Model {
         contents.moment == self.moment()
     }
 
-    /// Whether a decision is made in the beat on the screen, so that the picture shows what it has compared.
-    pub fn is_on_screen(&self, decision: &Decision) -> bool {
-        let cursor = self.session.event();
-        let first = self.reel.shot().map_or(cursor, |shot| shot.beat.from.event.min(cursor));
-        (first..=cursor).contains(&decision.event)
+    /// What the student is looking at.
+    pub fn on_screen(&self) -> Situation<'_> {
+        Situation {
+            session: &self.session,
+            subject: self.subject(),
+            beat: self.reel.shot().map(|shot| &*shot.beat),
+            note: self.asked.filter(|(event, _)| *event == self.session.event()),
+        }
     }
 
     /// The decision whose inputs the picture highlights.
     pub fn highlighted_decision(&self) -> Option<Decision> {
         let contents = self.why_contents().filter(|contents| self.is_current(contents))?;
-        contents.decision().filter(|decision| self.is_on_screen(decision)).cloned()
+        contents.decision().filter(|decision| self.on_screen().shows(decision)).cloned()
     }
 
     fn moment(&self) -> Moment {
-        Moment {
-            view: self.session.view(),
-            subject: self.subject(),
-            beat: self.reel.shot().map(|shot| shot.beat.to),
-            note: self.asked.filter(|(event, _)| *event == self.session.event()),
-            lang: self.lang,
-        }
+        let Situation { session, subject, beat, note } = self.on_screen();
+        Moment { view: session.view(), subject, beat: beat.map(|beat| beat.to), note, lang: self.lang }
     }
 
     fn answer_why(&self, query: Query) -> Contents {
         let moment = self.moment();
-        let beat = self.reel.shot().map(|shot| &*shot.beat);
-        let situation =
-            Situation { session: &self.session, subject: moment.subject, beat, note: moment.note };
-        let answer = self.words(|words| situation.answer(query, words));
+        let answer = self.words(|words| self.on_screen().answer(query, words));
         Contents {
             query,
             chosen: answer.is_direct.then_some(0),

@@ -257,3 +257,39 @@ fn an_incident_and_a_lab_are_not_explained() {
         assert!(model.activity.exercise().is_some() && model.why_contents().is_none(), "{place}");
     }
 }
+
+#[test]
+fn the_watermark_is_the_new_leaders_and_not_the_stale_ones() {
+    let mut model = after("isolate broker-1\nrun 12s");
+    assert_eq!(ask(&mut model, "high-watermark").node, NodeId::broker(2));
+}
+
+#[test]
+fn the_card_adds_what_the_deciding_node_cannot_know() {
+    for (script, question, expected) in [
+        ("pause broker-3\nrun 3s", "high-watermark", "Broker 3 is frozen."),
+        ("isolate broker-1\nrun 12s", "high-watermark broker-1", "Broker 2 leads now"),
+        ("pause broker-3\nrun 15s", "orders-0@3", "Broker 3 left the ISR"),
+        ("crash broker-1\nrun 15s", "leader", "1, 2, 3"),
+        (
+            "cut broker-1 broker-2\ncut broker-1 broker-3\nrun 5s\nisolate broker-1\nrun 12s\nheal all\nrun 5s",
+            "truncation",
+            "while it acted as the leader",
+        ),
+    ] {
+        let mut model = after(script);
+        ask(&mut model, question);
+        let remarks = model.why_contents().unwrap().answer.remarks[0].join(" ");
+        assert!(remarks.contains(expected), "{question}: {remarks}");
+    }
+}
+
+#[test]
+fn a_missing_follower_causes_no_election_and_the_card_says_why() {
+    let mut model = after("");
+    let follower = model.session.view().controllers.iter().find(|it| !it.active).unwrap().id;
+    model.show_scene(Subject::Quorum);
+    model.say(ActMsg::Line(format!("pause {follower}")));
+    model.say(WhyMsg::Toggle);
+    assert!(model.why_contents().unwrap().answer.steady_quorum.as_ref().unwrap().contains("2 of 3"));
+}

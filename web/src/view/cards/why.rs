@@ -66,6 +66,7 @@ impl CardView<'_> {
             pairs.map(|(row, check)| self.check(decision, row, check))
         };
         let routine = card.rows.iter().filter(|row| row.routine).count();
+        let remarks = &self.contents.answer.remarks[self.contents.chosen.unwrap_or_default()];
         let causes = &self.contents.answer.causes;
         let has_causes = self.contents.chosen == Some(0) && !decision.is_review && !causes.is_empty();
         html! {
@@ -83,7 +84,11 @@ impl CardView<'_> {
                 </div>
                 if let Some(formula) = &card.formula { <p class="why-formula" data-testid="why-formula">{ formula }</p> }
                 <p data-testid="why-conclusion" aria-live="polite">{ &card.conclusion }</p>
-                if decision.is_review { { self.obstacles() } }
+                if !remarks.is_empty() {
+                    <p class="why-context" data-testid="why-context"><b>{ self.say("context", &[]) }</b>{ " " }{ remarks.join(" ") }</p>
+                } else if decision.is_review {
+                    { self.obstacles() }
+                }
                 <p class="why-source">{ &card.source }</p>
                 { self.actions(Some(decision)) }
                 if has_causes {
@@ -107,7 +112,7 @@ impl CardView<'_> {
                 };
                 (text, self.link("why-return", self.say("return", &[]), WhyMsg::Return))
             }
-            None if decision.is_review || self.model.is_on_screen(decision) => return Html::default(),
+            None if decision.is_review || self.model.on_screen().shows(decision) => return Html::default(),
             None if !self.model.is_current(self.contents) => return Html::default(),
             None => (
                 self.say("decided-at", &[node, ("time", self.words.time(decision.time))]),
@@ -163,6 +168,7 @@ impl CardView<'_> {
         html! {
             <>
                 if !text.is_empty() { <p data-testid="why-conclusion">{ text }</p> }
+                if let Some(line) = &answer.steady_quorum { <p class="why-context">{ line }</p> }
                 { self.obstacles() }
                 { self.causes(&answer.causes) }
                 { self.actions(None) }
@@ -218,14 +224,16 @@ impl CardView<'_> {
 
     fn questions(&self) -> Html {
         let answer = &self.contents.answer;
-        let titles: Vec<String> =
-            answer.decisions.iter().map(|it| decision::card(self.words, it).title).collect();
-        let others = titles.iter().enumerate().filter(|(index, _)| Some(*index) != self.contents.chosen);
-        let decisions = others.map(|(index, title)| {
-            let mut text = title.clone();
+        let others =
+            answer.decisions.iter().enumerate().filter(|(index, _)| Some(*index) != self.contents.chosen);
+        let decisions = others.map(|(index, decision)| {
+            let mut text = decision::card(self.words, decision).title;
+            let name = self.words.node(decision.node);
             // A stale leader asks itself the same questions as its successor.
-            if titles.iter().filter(|other| *other == title).count() > 1 {
-                text += &format!(" · {}", self.words.node(answer.decisions[index].node));
+            let has_rival =
+                answer.decisions.iter().any(|it| it.rule == decision.rule && it.node != decision.node);
+            if has_rival && !text.to_lowercase().contains(&name.to_lowercase()) {
+                text += &format!(" · {name}");
             }
             (text, WhyMsg::Choose(index))
         });

@@ -53,7 +53,9 @@ fn follows_from_the_menu(page: &mut Page) -> Result<()> {
 
 fn follows_from_elsewhere(page: &mut Page) -> Result<()> {
     ready(page)?;
-    page.inspect(RECORD)?;
+    page.click_over_css(RECORD)?;
+    page.click("why-record")?;
+    page.click("do-inspect")?;
     page.click_css("[data-testid=inspector] .inspector-do")?;
     page.wait_until(READ)?;
     page.click("journey-close")?;

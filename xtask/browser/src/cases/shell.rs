@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "each section has an address, Back returns, and the logo goes home", run: navigates },
-    Case { name: "the sandbox has at most twenty controls", run: is_small },
+    Case { name: "the sandbox has at most twenty controls besides Why?", run: is_small },
     Case { name: "a click opens a menu in the sandbox, in a lesson and in a challenge", run: opens_menus },
     Case { name: "everything fits Moodle's default frame", run: fits_moodle },
 ];
@@ -47,7 +47,8 @@ fn is_small(page: &mut Page) -> Result<()> {
         page.click("notice-dismiss")?;
         page.wait_until("!document.querySelector('[data-testid=notice]')")?;
         let all = page.js(controls)?;
-        ensure!(all.as_array().is_some_and(|all| (12..=20).contains(&all.len())), "{all}");
+        let others = all.as_array().into_iter().flatten().filter(|id| *id != "why-button").count();
+        ensure!((12..=20).contains(&others), "{all}");
     }
     Ok(())
 }

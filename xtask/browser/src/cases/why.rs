@@ -1,6 +1,6 @@
 //! The Why card.
 use super::{Case, Page, View};
-use crate::page::Pointer;
+use crate::webdriver::Pointer;
 use anyhow::{Result, ensure};
 use serde_json::json;
 

@@ -1,0 +1,285 @@
+//! What an observer of the whole run can add to a decision: facts that the deciding node does not know, or did not use.
+
+use super::answer::Situation;
+use super::clue;
+use crate::i18n::capital;
+use crate::i18n::words::{Word, Words};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::decision::{Conclusion, Decision, Origin, RuleKind, Status, Value};
+use kraftscope_core::history::NoteLog;
+use kraftscope_core::id::{NodeId, NodeKind, Offset};
+use kraftscope_core::note::Note;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::{ClusterView, Health, LogView, PartitionView, QuorumRole};
+use std::ops::Range;
+
+/// How many notes before a decision are searched.
+const MAX_SCANNED_NOTES: usize = 2000;
+/// A message that has taken this long is worth mentioning.
+const LATE: Span = Span::millis(500);
+
+/// Sentences that put a decision in context.
+pub(super) fn remarks(situation: &Situation<'_>, decision: &Decision, words: &Words<'_>) -> Vec<String> {
+    let view = situation.session.view();
+    let context = Context { situation, decision, words, view: &view };
+    let mut remarks = vec![context.news(), context.late_message()];
+    if situation.shows(decision) {
+        remarks.extend([context.stale_leader(), context.unseen_fault(), context.unreported_progress()]);
+    }
+    match decision.rule {
+        RuleKind::HighWatermark | RuleKind::Commit => {
+            remarks.extend([context.earlier_commit(), context.smaller_isr(), context.empty_entry()]);
+        }
+        RuleKind::Truncation if decision.changed => remarks.push(context.removed_records()),
+        RuleKind::Write => remarks.push(context.retry()),
+        RuleKind::Leader => remarks.push(context.replica_list()),
+        RuleKind::Timeout if decision.conclusion == Conclusion::ElectionStarted => {
+            remarks.push(Some(context.say("own-timer", &[])));
+        }
+        _ => {}
+    }
+    remarks.into_iter().flatten().collect()
+}
+
+/// Why the quorum holds no election although a voter is missing.
+pub(super) fn steady_quorum(situation: &Situation<'_>, words: &Words<'_>) -> Option<String> {
+    let view = situation.session.view();
+    let voters = view.controllers.iter().filter(|it| it.voter);
+    let leader = voters.clone().filter(|it| it.role == QuorumRole::Leader).max_by_key(|it| it.epoch)?;
+    let in_contact =
+        voters.clone().filter(|it| it.epoch == leader.epoch && fault(&view, it.id, leader.id).is_none());
+    let count = in_contact.count();
+    let total = voters.count();
+    let is_shown = matches!(situation.subject, Subject::Quorum | Subject::Cluster);
+    if !is_shown || leader.health != Health::Up || count == total || 2 * count <= total {
+        return None;
+    }
+    let args = [("node", words.node(leader.id)), ("n", count.to_string()), ("total", total.to_string())];
+    Some(capital(&words.tell("why-card.context.steady-quorum", &args)))
+}
+
+/// The key of what keeps `node` from talking to `peer`.
+fn fault(view: &ClusterView, node: NodeId, peer: NodeId) -> Option<&'static str> {
+    let brokers = view.brokers.iter().map(|it| (it.id, it.health));
+    let mut all = brokers.chain(view.controllers.iter().map(|it| (it.id, it.health)));
+    let is_between = |ends| ends == [node, peer] || ends == [peer, node];
+    match all.find(|(id, _)| *id == node)?.1 {
+        Health::Down => Some("down"),
+        Health::Paused => Some("frozen"),
+        Health::Up => {
+            view.links.iter().any(|link| link.cut && is_between([link.from, link.to])).then_some("cut")
+        }
+    }
+}
+
+struct Context<'a> {
+    situation: &'a Situation<'a>,
+    decision: &'a Decision,
+    words: &'a Words<'a>,
+    /// The cluster at the cursor.
+    view: &'a ClusterView,
+}
+
+impl Context<'_> {
+    fn say(&self, key: &str, args: &[(&str, String)]) -> String {
+        let args = [args, &[("node", self.words.node(self.decision.node))]].concat();
+        capital(&self.words.tell(&format!("why-card.context.{key}"), &args))
+    }
+
+    fn say_about(&self, key: &str, other: NodeId) -> String {
+        self.say(key, &[("other", self.words.node(other))])
+    }
+
+    fn row(&self) -> Option<&PartitionView> {
+        self.view.partitions.iter().find(|row| Some(row.partition) == self.decision.partition)
+    }
+
+    fn log_of(&self, node: NodeId) -> Option<&LogView> {
+        match self.row() {
+            Some(row) => row.copies.iter().find(|copy| copy.broker == node).map(|copy| &copy.log),
+            None => self.view.log_of(node),
+        }
+    }
+
+    /// The notes of the decision's partition up to its event, the latest first.
+    fn notes(&self) -> impl Iterator<Item = &NoteLog> {
+        let history = self.situation.session.history();
+        let notes =
+            history.notes(0..history.first_note(self.decision.event.next())).rev().take(MAX_SCANNED_NOTES);
+        notes.filter(|log| clue::partition(&log.note) == self.decision.partition)
+    }
+
+    /// The offsets that both a note and the decision are about.
+    fn shared_offsets(&self, note: &Note) -> Option<Range<Offset>> {
+        let own = self.decision.offsets.as_ref()?;
+        let other = clue::offsets(note)?;
+        let shared = own.start.max(other.start)..own.end.min(other.end);
+        (!shared.is_empty()).then_some(shared)
+    }
+
+    /// How a node in this beat hears of an earlier election.
+    fn news(&self) -> Option<String> {
+        let part = self
+            .situation
+            .beat?
+            .main()
+            .find(|part| part.note().is_some_and(|note| clue::is_hearsay(&note)))?;
+        let is_election = matches!(self.decision.rule, RuleKind::Leader | RuleKind::Election);
+        if !is_election || self.situation.shows(self.decision) || part.partition() != self.decision.partition
+        {
+            return None;
+        }
+        let via = part.via?;
+        let args = [
+            ("other", self.words.node(part.node?)),
+            ("api", via.api.to_owned()),
+            ("from", self.words.node(via.from)),
+        ];
+        Some(self.say("news", &args))
+    }
+
+    fn late_message(&self) -> Option<String> {
+        let history = self.situation.session.history();
+        let step = history.step_log(self.decision.event)?;
+        let age = step.time.since(history.time_of(step.cause?)?);
+        let args = [("other", self.words.node(step.delivered?.from)), ("age", self.words.age(age))];
+        (!self.decision.is_review && age >= LATE).then(|| self.say("late", &args))
+    }
+
+    fn stale_leader(&self) -> Option<String> {
+        let row = self.row()?;
+        let own = row.copies.iter().find(|copy| copy.broker == self.decision.node)?;
+        let leader = row.leader?;
+        let is_stale =
+            own.leader == Some(own.broker) && leader != own.broker && own.leader_epoch < row.leader_epoch;
+        (is_stale && self.decision.rule != RuleKind::Leader).then(|| self.say_about("stale", leader))
+    }
+
+    /// A fault of a node that the decision waits for or relies on.
+    fn unseen_fault(&self) -> Option<String> {
+        let checks = self.decision.checks.iter().filter(|check| check.status != Status::Passed);
+        let operands = checks.clone().flat_map(|check| &check.operands);
+        let leaders = operands.filter_map(|operand| match operand.value {
+            Value::Node(leader) if operand.origin == Origin::Leader => Some(leader),
+            _ => None,
+        });
+        let nodes = checks.filter_map(|check| check.node).chain(leaders).chain(self.decision.subject);
+        let mut nodes = std::iter::once(self.decision.node).chain(nodes);
+        nodes.find_map(|node| Some(self.say_about(fault(self.view, node, self.decision.node)?, node)))
+    }
+
+    /// A follower that has more than its leader knows.
+    fn unreported_progress(&self) -> Option<String> {
+        let failed = self.decision.checks.iter().filter(|check| check.status == Status::Failed);
+        let mut positions =
+            failed.flat_map(|check| &check.operands).filter(|it| it.origin == Origin::FetchOffset);
+        positions.find_map(|position| {
+            let log = self.log_of(position.node?)?;
+            let known = if let Value::Offset(offset) = position.value { offset } else { Offset(0) };
+            let is_comparable =
+                log.diverges_at.is_none() && self.log_of(self.decision.node)?.diverges_at.is_none();
+            let args = [("other", self.words.node(position.node?)), ("end", log.end.to_string())];
+            (is_comparable && log.end > known).then(|| self.say("unreported", &args))
+        })
+    }
+
+    fn earlier_commit(&self) -> Option<String> {
+        let is_commit =
+            |note| matches!(note, Note::HighWatermarkAdvanced { .. } | Note::RaftCommitted { .. });
+        let log = self.notes().find(|log| {
+            is_commit(log.note)
+                && log.node != Some(self.decision.node)
+                && self.shared_offsets(&log.note).is_some()
+        })?;
+        let offsets = self.shared_offsets(&log.note)?;
+        // After a loss, other records take the same offsets.
+        let is_new =
+            |later: &NoteLog| matches!(later.note, Note::RecordsAppended { base, .. } if base < offsets.end);
+        if self.stale_leader().is_some() || self.notes().take_while(|it| it.event > log.event).any(is_new) {
+            return None;
+        }
+        let args = [
+            ("other", self.words.node(log.node?)),
+            ("offsets", self.words.offsets(offsets.start, offsets.end)),
+        ];
+        Some(self.say("committed-before", &args))
+    }
+
+    /// A commit that became possible because a replica left the ISR after the records were appended.
+    fn smaller_isr(&self) -> Option<String> {
+        if self.decision.conclusion != Conclusion::WatermarkAdvanced {
+            return None;
+        }
+        let first = self.decision.offsets.as_ref()?.start;
+        let mut since = self
+            .notes()
+            .take_while(|log| !matches!(log.note, Note::RecordsAppended { base, .. } if base <= first));
+        since.find_map(|log| {
+            let Note::IsrChanged { old, new, .. } = log.note else { return None };
+            let is_counted = |node| self.decision.checks.iter().any(|check| check.node == Some(node));
+            let gone = old.iter().find(|node| !new.contains(*node) && !is_counted(*node))?;
+            Some(
+                self.say(
+                    "smaller-isr",
+                    &[("other", self.words.node(gone)), ("time", self.words.time(log.time))],
+                ),
+            )
+        })
+    }
+
+    /// The record that a Raft leader writes when it is elected.
+    fn empty_entry(&self) -> Option<String> {
+        let offsets = self.decision.offsets.as_ref()?;
+        let start = self
+            .log_of(self.decision.node)?
+            .epochs
+            .iter()
+            .rfind(|entry| offsets.contains(&entry.start))?
+            .start;
+        let is_raft =
+            self.decision.rule == RuleKind::Commit && self.decision.node.kind() != NodeKind::ZooKeeper;
+        is_raft.then(|| self.say("empty-entry", &[("offset", start.to_string())]))
+    }
+
+    /// Where the records of a truncation came from.
+    fn removed_records(&self) -> Option<String> {
+        let is_own_append = |log: &&NoteLog| {
+            matches!(log.note, Note::RecordsAppended { .. }) && log.node == Some(self.decision.node)
+        };
+        let append =
+            self.notes().filter(is_own_append).find(|log| self.shared_offsets(&log.note).is_some())?;
+        let mut writes = self.situation.session.history().decisions(append.event..append.event.next());
+        let was_acknowledged = writes.any(|it| it.conclusion == Conclusion::AppendedAndAcknowledged);
+        let key = if was_acknowledged { "removed.acknowledged" } else { "removed" };
+        Some(self.say(key, &[("time", self.words.time(append.time))]))
+    }
+
+    fn retry(&self) -> Option<String> {
+        let sent = self.situation.session.history().step_log(self.decision.event)?.cause?;
+        let producer = self.decision.subject?;
+        let mut own = self.notes().filter(|log| log.node == Some(producer) && log.event <= sent);
+        own.find(|log| log.event == sent && matches!(log.note, Note::BatchSent { attempt: 2.., .. }))?;
+        own.find_map(|log| match log.note {
+            Note::ProduceRetried { error, .. } => Some(
+                self.say("retry", &[("other", self.words.node(producer)), ("error", error.word(self.words))]),
+            ),
+            _ => None,
+        })
+    }
+
+    fn replica_list(&self) -> Option<String> {
+        let history = self.situation.session.history();
+        // With ZooKeeper, the note follows the decision.
+        let mut later = history
+            .notes(history.first_note(self.decision.event)..history.note_count())
+            .take(MAX_SCANNED_NOTES);
+        later.find_map(|log| match log.note {
+            Note::LeaderElected { partition, leader, replicas, .. }
+                if Some(partition) == self.decision.partition && Some(leader) == self.decision.subject =>
+            {
+                Some(self.say("replica-list", &[("replicas", self.words.nodes(&replicas))]))
+            }
+            _ => None,
+        })
+    }
+}
