@@ -3,6 +3,7 @@
 use super::causes::{self, WhyLink};
 use super::search::{Search, answers, is_open};
 use super::{clue, context};
+use crate::i18n::decision::card;
 use crate::i18n::words::Words;
 use crate::session::Session;
 use kraftscope_core::beats::{self, Beat, Subject};
@@ -12,6 +13,7 @@ use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::LogView;
 use kraftscope_tutorials::Query;
+use std::collections::BTreeSet;
 
 /// The most decisions that an answer offers.
 const MAX_DECISIONS: usize = 8;
@@ -66,10 +68,10 @@ impl Situation<'_> {
         let causes = causes::chain(self, query, found.first(), words);
         found.extend(self.open_decisions(&reviews, partition));
         let mut decisions: Vec<Decision> = Vec::new();
+        let mut titles = BTreeSet::new();
         for decision in found {
-            let is_same =
-                |it: &Decision| Query::of(it) == Query::of(&decision) && it.conclusion == decision.conclusion;
-            if decisions.len() < MAX_DECISIONS && !decisions.iter().any(is_same) {
+            if decisions.len() < MAX_DECISIONS && titles.insert((decision.node, card(words, &decision).title))
+            {
                 decisions.push(decision);
             }
         }

@@ -24,12 +24,12 @@ fn subjects(history: &History) -> Vec<Subject> {
 
 fn still(history: &History, node: NodeId, subject: Subject, time: Time) -> Picture {
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    let snapshot = Snapshot::seen_by(history, history.event(), node, subject).unwrap();
+    let snapshot = Snapshot::seen_by(history, history.event(), node, subject).expect("the node exists");
     Stage::new(words, subject, ROOMS[0]).still(&snapshot, time)
 }
 
 fn frames(stage: &Stage<'_>, history: &History, node: NodeId, beat: &Beat) -> [Picture; 3] {
-    let seen = |event| Snapshot::seen_by(history, event, node, stage.subject).unwrap();
+    let seen = |event| Snapshot::seen_by(history, event, node, stage.subject).expect("the node exists");
     let samples = [0.4, 0.85, 1.0];
     let after = seen(beat.to.event);
     if beat.is_lapse() {

@@ -248,6 +248,7 @@ fn actors(stage: &Stage<'_>, beat: &Beat, last: &Picture) -> CheckResult {
             | Note::GroupMemberLeft { member, .. }
             | Note::GroupMemberExpired { member, .. },
         ) => kraftscope_core::view::member_node(member),
+        Some(Note::ElrChanged { old, new, .. }) => old.iter().find(|broker| !new.contains(*broker)),
         Some(Note::MessageDropped { from, .. }) => Some(from),
         Some(Note::QueueBuiltUp { node, .. }) => Some(node),
         // These are about a partition or a link, whichever process notes them.

@@ -146,7 +146,7 @@ fn every_kind_of_message_in_a_run_is_explained_and_every_response_has_its_reques
                 assert!(!message::purpose(&words, packet.api()).starts_with("api."), "{kind:?}");
                 // A ZooKeeper server can close a connection unasked.
                 if !packet.is_request() && packet.api() != Api::ZkClose.name() {
-                    let request = packet.counterpart(&history).expect(packet.api());
+                    let request = packet.counterpart(&history).unwrap_or_else(|| panic!("{}", packet.api()));
                     assert_eq!(request.counterpart(&history).map(|it| it.id), Some(id), "{kind:?}");
                 }
             }

@@ -107,6 +107,10 @@ impl Model {
     pub(super) fn update_why(&mut self, msg: WhyMsg) -> Vec<Effect> {
         match msg {
             WhyMsg::Toggle if self.why_contents().is_some() => {
+                // The text of a lesson is about the moment that the student left.
+                if self.activity.is_guided() && self.why_contents().is_some_and(|it| it.visit.is_some()) {
+                    self.change_why(Model::end_visit);
+                }
                 self.why = None;
                 return vec![Effect::Focus(BUTTON)];
             }

@@ -2,14 +2,14 @@
 
 use crate::i18n::decision::{self, Card, Row};
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, tr};
+use crate::i18n::{Lang, actions, tr};
 use crate::model::why::{BUTTON, CARD, Contents, Visit};
 use crate::model::{Model, Msg, PageMsg, TimeMsg, ViewpointMsg, WhyMsg};
 use crate::select::{Ask, Selection, WindowPoint};
 use crate::view::props::Dispatcher;
 use crate::why::{self, WhyLink};
-use kraftscope_core::decision::{Check, Decision, Operand, Status};
-use kraftscope_tutorials::Query;
+use kraftscope_core::decision::{Check, Decision, Operand, RuleKind, Status};
+use kraftscope_tutorials::{Query, Sign};
 use yew::prelude::*;
 
 /// The button beside a caption.
@@ -110,7 +110,9 @@ impl CardView<'_> {
                     ),
                     None => self.say("decides-here", &[node]),
                 };
-                (text, self.link("why-return", self.say("return", &[]), WhyMsg::Return))
+                let event =
+                    self.model.session.log().map(|log| actions::event(self.words, log)).unwrap_or_default();
+                (format!("{event} {text}"), self.link("why-return", self.say("return", &[]), WhyMsg::Return))
             }
             None if decision.is_review || self.model.on_screen().shows(decision) => return Html::default(),
             None if !self.model.is_current(self.contents) => return Html::default(),
@@ -222,6 +224,17 @@ impl CardView<'_> {
         html! { if see_as.is_some() || menu.is_some() { <div class="explainer-actions">{ for see_as }{ for menu }</div> } }
     }
 
+    /// A lesson does not suggest questions about what it has not introduced.
+    fn is_taught(&self, query: Query) -> bool {
+        let sign = match query.rule {
+            Some(RuleKind::HighWatermark | RuleKind::Commit) => Sign::HighWatermark,
+            Some(RuleKind::Isr) => Sign::Isr,
+            Some(RuleKind::Leader) => Sign::Brokers,
+            _ => return true,
+        };
+        !self.model.hidden().contains(&sign)
+    }
+
     fn questions(&self) -> Html {
         let answer = &self.contents.answer;
         let others =
@@ -237,7 +250,11 @@ impl CardView<'_> {
             }
             (text, WhyMsg::Choose(index))
         });
-        let questions = answer.questions.iter().map(|it| (why::label(*it, self.words), WhyMsg::Ask(*it)));
+        let questions = answer
+            .questions
+            .iter()
+            .filter(|it| self.is_taught(**it))
+            .map(|it| (why::label(*it, self.words), WhyMsg::Ask(*it)));
         html! {
             <ul class="why-more" aria-label={self.say("more", &[])}>
                 { for decisions.chain(questions).map(|(text, msg)| html! { <li>{ self.link("why-more", text, msg) }</li> }) }

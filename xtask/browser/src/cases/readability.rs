@@ -185,11 +185,12 @@ fn lesson_on_a_phone(page: &mut Page) -> Result<()> {
 
 fn panels_hold_their_words(page: &mut Page) -> Result<()> {
     page.run("const k = kraftscope; k.pause(); k.until('acked >= 3')", &[])?;
+    page.click("inspect")?;
     for key in ["w", "1"] {
         page.press(&[key])?;
         page.wait_for_paint()?;
         let wide = page.js_number(
-            "Math.max(...[...document.querySelectorAll('.side.right *')].map((e) => e.getBoundingClientRect().right))",
+            "Math.max(...[...document.querySelectorAll('.side.right *, .explainers *')].map((e) => e.getBoundingClientRect().right))",
         )?;
         ensure!(wide <= 1440.0, "after {key} the right panel reaches to {wide}");
     }

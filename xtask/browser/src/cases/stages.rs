@@ -16,8 +16,18 @@ pub(super) const CASES: &[Case] = &[
 
 const STAGES: &str = include_str!("../../../../crates/scenes/tests/film/stages.txt");
 /// In an order in which each can be reached from the one before it.
-const SCREENS: [&str; 9] =
-    ["first", "sandbox", "pane-3", "pane-2", "question", "playing", "task", "lesson-pane", "challenge"];
+const SCREENS: [&str; 10] = [
+    "first",
+    "sandbox",
+    "why",
+    "pane-3",
+    "pane-2",
+    "question",
+    "playing",
+    "task",
+    "lesson-pane",
+    "challenge",
+];
 const SCENE: &str = "document.querySelector('[data-testid=scene]')";
 /// The size of the smallest text in the visible scenes, in CSS pixels.
 pub(super) const SMALLEST_TEXT: &str = "Math.min(...[...document.querySelectorAll('.sc-svg text')] \
@@ -43,6 +53,7 @@ fn show(page: &Page, screen: &str) -> Result<()> {
     let (script, sign) = match screen {
         "first" => (String::new(), ".is-welcome"),
         "sandbox" => (go("sandbox"), ".transport"),
+        "why" => (click("#why-button"), ".explainers"),
         "pane-3" => (click("[data-testid=compare]"), "[data-panes=\"3\"]"),
         "pane-2" => (click("[data-testid=compare-mode-kafkaraft]"), "[data-panes=\"2\"]"),
         "question" => (go("lesson=03-leader-dies&card=4"), ".answer"),
@@ -147,7 +158,9 @@ fn keeps_panels_apart(page: &mut Page) -> Result<()> {
         for name in ["phone", "tablet"] {
             page.look(window(name)?)?;
             page.wait_for_paint()?;
-            page.press(&["w"])?;
+            page.press(&["1"])?;
+            page.press(&["m"])?;
+            page.click("do-inspect")?;
             ensure_apart(page, ".side.right", name)?;
         }
     }
