@@ -2,7 +2,7 @@
 
 use super::causes::{self, WhyLink};
 use super::search::{Search, answers, is_open};
-use super::{clue, context};
+use super::{clue, context, inaction};
 use crate::i18n::decision::card;
 use crate::i18n::words::Words;
 use crate::session::Session;
@@ -38,8 +38,8 @@ pub struct Answer {
     pub decisions: Vec<Decision>,
     /// The context of each decision.
     pub remarks: Vec<Vec<String>>,
-    /// Why the quorum keeps its leader, if a voter is missing.
-    pub steady_quorum: Option<String>,
+    /// Why nodes do nothing at this moment.
+    pub inaction: Vec<String>,
     /// Whether the first decision answers the question.
     pub is_direct: bool,
     /// The events that led here, the latest first.
@@ -84,7 +84,7 @@ impl Situation<'_> {
         });
         Answer {
             remarks: decisions.iter().map(|decision| context::remarks(self, decision, words)).collect(),
-            steady_quorum: context::steady_quorum(self, words),
+            inaction: inaction::reasons(self, words),
             decisions,
             is_direct,
             causes,
@@ -156,6 +156,10 @@ impl Situation<'_> {
         if !found.is_empty() {
             found.append(&mut unnoted);
         }
+        // An open tally, or the election of a leader that a node only follows, says least about this beat.
+        let is_secondary = |it: &Decision| it.rule == RuleKind::Election && (is_open(it) || !self.shows(it));
+        let (secondary, mut found): (Vec<_>, Vec<_>) = found.into_iter().partition(is_secondary);
+        found.extend(secondary);
         // A refusal is what needs explaining.
         let refusal = found.iter().position(|it| matches!(it.conclusion, Conclusion::VoteRefused));
         if let Some(index) = refusal.filter(|_| beat.kind != beats::Kind::Elected) {

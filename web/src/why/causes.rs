@@ -89,7 +89,10 @@ fn latest_about(session: &Session, query: Query) -> Option<(StepId, Option<NodeI
 fn describe_link(session: &Session, link: &Link, words: &Words<'_>) -> WhyLink {
     let by_person = session.interventions().iter().any(|done| done.event == link.event);
     let (sentence, why, source) = match (link.note, link.action) {
-        (_, Some(action)) if by_person => (actions::did(words, &action), String::new(), ""),
+        (note, Some(action)) if by_person => {
+            let why = note.map(|note| sentence::why(words, link.node, &note));
+            (actions::did(words, &action), why.unwrap_or_default(), "")
+        }
         (Some(note), _) => (
             sentence::note(words, link.node, &note),
             sentence::why(words, link.node, &note),

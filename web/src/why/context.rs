@@ -3,14 +3,14 @@
 use super::answer::Situation;
 use super::clue;
 use crate::i18n::capital;
+use crate::i18n::caption::distinct;
 use crate::i18n::words::{Word, Words};
-use kraftscope_core::beats::Subject;
 use kraftscope_core::decision::{Conclusion, Decision, Origin, RuleKind, Status, Value};
 use kraftscope_core::history::NoteLog;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, Health, LogView, PartitionView, QuorumRole};
+use kraftscope_core::view::{ClusterView, Health, LogView, PartitionView};
 use std::ops::Range;
 
 /// How many notes before a decision are searched.
@@ -22,52 +22,56 @@ const LATE: Span = Span::millis(500);
 pub(super) fn remarks(situation: &Situation<'_>, decision: &Decision, words: &Words<'_>) -> Vec<String> {
     let view = situation.session.view();
     let context = Context { situation, decision, words, view: &view };
-    let mut remarks = vec![context.news(), context.late_message()];
-    if situation.shows(decision) {
-        remarks.extend([context.stale_leader(), context.unseen_fault(), context.unreported_progress()]);
-    }
+    let mut remarks = vec![context.later_removal(), context.news(), context.late_message()];
     match decision.rule {
         RuleKind::HighWatermark | RuleKind::Commit => {
             remarks.extend([context.earlier_commit(), context.smaller_isr(), context.empty_entry()]);
         }
         RuleKind::Truncation if decision.changed => remarks.push(context.removed_records()),
         RuleKind::Write => remarks.push(context.retry()),
+        RuleKind::Vote | RuleKind::PreVote if situation.shows(decision) => {
+            remarks.push(context.ended_campaign())
+        }
         RuleKind::Leader => remarks.push(context.replica_list()),
         RuleKind::Timeout if decision.conclusion == Conclusion::ElectionStarted => {
-            remarks.push(Some(context.say("own-timer", &[])));
+            remarks.extend([context.trial_first(), Some(context.say("own-timer", &[]))]);
         }
         _ => {}
+    }
+    if situation.shows(decision) {
+        remarks.extend([context.stale_leader(), context.unseen_fault(), context.unreported_progress()]);
     }
     remarks.into_iter().flatten().collect()
 }
 
-/// Why the quorum holds no election although a voter is missing.
-pub(super) fn steady_quorum(situation: &Situation<'_>, words: &Words<'_>) -> Option<String> {
-    let view = situation.session.view();
-    let voters = view.controllers.iter().filter(|it| it.voter);
-    let leader = voters.clone().filter(|it| it.role == QuorumRole::Leader).max_by_key(|it| it.epoch)?;
-    let in_contact =
-        voters.clone().filter(|it| it.epoch == leader.epoch && fault(&view, it.id, leader.id).is_none());
-    let count = in_contact.count();
-    let total = voters.count();
-    let is_shown = matches!(situation.subject, Subject::Quorum | Subject::Cluster);
-    if !is_shown || leader.health != Health::Up || count == total || 2 * count <= total {
-        return None;
-    }
-    let args = [("node", words.node(leader.id)), ("n", count.to_string()), ("total", total.to_string())];
-    Some(capital(&words.tell("why-card.context.steady-quorum", &args)))
+/// What keeps a node from talking to another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fault {
+    Down,
+    Frozen,
+    Cut,
 }
 
-/// The key of what keeps `node` from talking to `peer`.
-fn fault(view: &ClusterView, node: NodeId, peer: NodeId) -> Option<&'static str> {
+impl Fault {
+    const fn key(self) -> &'static str {
+        match self {
+            Fault::Down => "down",
+            Fault::Frozen => "frozen",
+            Fault::Cut => "cut",
+        }
+    }
+}
+
+/// What keeps `node` from talking to `peer`, if anything.
+pub(super) fn fault(view: &ClusterView, node: NodeId, peer: NodeId) -> Option<Fault> {
     let brokers = view.brokers.iter().map(|it| (it.id, it.health));
     let mut all = brokers.chain(view.controllers.iter().map(|it| (it.id, it.health)));
     let is_between = |ends| ends == [node, peer] || ends == [peer, node];
     match all.find(|(id, _)| *id == node)?.1 {
-        Health::Down => Some("down"),
-        Health::Paused => Some("frozen"),
+        Health::Down => Some(Fault::Down),
+        Health::Paused => Some(Fault::Frozen),
         Health::Up => {
-            view.links.iter().any(|link| link.cut && is_between([link.from, link.to])).then_some("cut")
+            view.links.iter().any(|link| link.cut && is_between([link.from, link.to])).then_some(Fault::Cut)
         }
     }
 }
@@ -125,7 +129,10 @@ impl Context<'_> {
             .main()
             .find(|part| part.note().is_some_and(|note| clue::is_hearsay(&note)))?;
         let is_election = matches!(self.decision.rule, RuleKind::Leader | RuleKind::Election);
-        if !is_election || self.situation.shows(self.decision) || part.partition() != self.decision.partition
+        if !is_election
+            || part.node == self.decision.subject
+            || self.situation.shows(self.decision)
+            || part.partition() != self.decision.partition
         {
             return None;
         }
@@ -142,8 +149,53 @@ impl Context<'_> {
         let history = self.situation.session.history();
         let step = history.step_log(self.decision.event)?;
         let age = step.time.since(history.time_of(step.cause?)?);
-        let args = [("other", self.words.node(step.delivered?.from)), ("age", self.words.age(age))];
-        (!self.decision.is_review && age >= LATE).then(|| self.say("late", &args))
+        let sender = step.delivered?.from;
+        let has_failed = matches!(fault(self.view, sender, sender), Some(Fault::Down | Fault::Frozen));
+        if self.decision.is_review {
+            None
+        } else if age >= LATE {
+            Some(self.say("late", &[("other", self.words.node(sender)), ("age", self.words.span(age))]))
+        } else {
+            (has_failed && self.situation.shows(self.decision)).then(|| self.say_about("sent-before", sender))
+        }
+    }
+
+    fn trial_first(&self) -> Option<String> {
+        let mut notes = self.situation.session.history().notes_of(self.decision.event);
+        let is_trial = |note: &Note| {
+            matches!(note, Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. })
+        };
+        notes.any(is_trial).then(|| self.say("trial-first", &[]))
+    }
+
+    /// A request for a vote whose sender has given up since.
+    fn ended_campaign(&self) -> Option<String> {
+        let candidate = self.decision.subject?;
+        let sent = self.situation.session.history().step_log(self.decision.event)?.cause?;
+        let since = self.notes().take_while(|log| log.event > sent).filter(|log| log.node == Some(candidate));
+        let end = since
+            .filter(|log| matches!(log.note, Note::ElectionTimedOut { .. } | Note::ElectionLost { .. }))
+            .last()?;
+        Some(self.say(
+            "ended-campaign",
+            &[("other", self.words.node(candidate)), ("time", self.words.time(end.time))],
+        ))
+    }
+
+    /// A write that its leader has truncated by now.
+    fn later_removal(&self) -> Option<String> {
+        if !matches!(self.decision.rule, RuleKind::Write | RuleKind::Acknowledgement) {
+            return None;
+        }
+        let history = self.situation.session.history();
+        let offsets = self.decision.offsets.as_ref()?;
+        let later = history
+            .notes(history.first_note(self.decision.event)..history.first_note(history.event().next()));
+        let removal = later.take(MAX_SCANNED_NOTES).find(|log| {
+            log.node == Some(self.decision.node)
+                && matches!(log.note, Note::LogTruncated { partition, to, .. } if Some(partition) == self.decision.partition && to <= offsets.start)
+        })?;
+        Some(self.say("removed-since", &[("time", self.words.time(removal.time))]))
     }
 
     fn stale_leader(&self) -> Option<String> {
@@ -164,8 +216,17 @@ impl Context<'_> {
             _ => None,
         });
         let nodes = checks.filter_map(|check| check.node).chain(leaders).chain(self.decision.subject);
-        let mut nodes = std::iter::once(self.decision.node).chain(nodes);
-        nodes.find_map(|node| Some(self.say_about(fault(self.view, node, self.decision.node)?, node)))
+        let nodes = distinct(nodes.chain([self.decision.node]));
+        let fault_of = |node| fault(self.view, node, self.decision.node);
+        let cut: Vec<NodeId> =
+            nodes.iter().copied().filter(|node| fault_of(*node) == Some(Fault::Cut)).collect();
+        let others = nodes.iter().filter(|node| !cut.contains(node));
+        let mut sentences: Vec<String> =
+            others.filter_map(|&node| Some(self.say_about(fault_of(node)?.key(), node))).collect();
+        if !cut.is_empty() {
+            sentences.push(self.say(Fault::Cut.key(), &[("other", self.words.list(&cut))]));
+        }
+        (!sentences.is_empty()).then(|| sentences.join(" "))
     }
 
     /// A follower that has more than its leader knows.

@@ -8,6 +8,7 @@ mod answer;
 mod causes;
 mod clue;
 mod context;
+mod inaction;
 mod learned;
 mod search;
 mod stuck;

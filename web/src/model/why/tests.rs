@@ -291,5 +291,9 @@ fn a_missing_follower_causes_no_election_and_the_card_says_why() {
     model.show_scene(Subject::Quorum);
     model.say(ActMsg::Line(format!("pause {follower}")));
     model.say(WhyMsg::Toggle);
-    assert!(model.why_contents().unwrap().answer.steady_quorum.as_ref().unwrap().contains("2 of 3"));
+    assert!(model.why_contents().unwrap().answer.inaction.concat().contains("2 of 3"));
+    model.say(TimeMsg::Until("time >= 20s".into()));
+    model.say(ActMsg::Line(format!("resume {follower}")));
+    model.say(WhyMsg::Ask(Query::STEP));
+    assert!(model.why_contents().unwrap().answer.inaction.concat().contains("first reads"));
 }

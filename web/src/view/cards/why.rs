@@ -84,11 +84,8 @@ impl CardView<'_> {
                 </div>
                 if let Some(formula) = &card.formula { <p class="why-formula" data-testid="why-formula">{ formula }</p> }
                 <p data-testid="why-conclusion" aria-live="polite">{ &card.conclusion }</p>
-                if !remarks.is_empty() {
-                    <p class="why-context" data-testid="why-context"><b>{ self.say("context", &[]) }</b>{ " " }{ remarks.join(" ") }</p>
-                } else if decision.is_review {
-                    { self.obstacles() }
-                }
+                { self.context(remarks) }
+                if remarks.is_empty() && decision.is_review { { self.obstacles() } }
                 <p class="why-source">{ &card.source }</p>
                 { self.actions(Some(decision)) }
                 if has_causes {
@@ -170,11 +167,26 @@ impl CardView<'_> {
         html! {
             <>
                 if !text.is_empty() { <p data-testid="why-conclusion">{ text }</p> }
-                if let Some(line) = &answer.steady_quorum { <p class="why-context">{ line }</p> }
+                { self.context(&[]) }
                 { self.obstacles() }
                 { self.causes(&answer.causes) }
                 { self.actions(None) }
             </>
+        }
+    }
+
+    fn context(&self, remarks: &[String]) -> Html {
+        let mut lines = remarks.to_vec();
+        if self.contents.query.rule.is_none() && self.contents.chosen.unwrap_or_default() == 0 {
+            lines.extend_from_slice(&self.contents.answer.inaction);
+        }
+        html! {
+            if !lines.is_empty() {
+                <div class="why-context" data-testid="why-context">
+                    <b>{ self.say("context", &[]) }</b>
+                    { for lines.into_iter().map(|line| html! { <p>{ line }</p> }) }
+                </div>
+            }
         }
     }
 
