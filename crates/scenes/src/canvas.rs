@@ -21,6 +21,7 @@ use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::capital;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// Below this width in CSS pixels a scene is laid out for a phone.
 pub const NARROW_BELOW: f64 = 640.0;
@@ -36,7 +37,7 @@ pub(crate) struct Scene<'a, 'v> {
     pub(crate) view: &'v ClusterView,
     pub(crate) machines: &'v [Machine],
     /// The point of view, unless the scene shows everything.
-    pub(crate) belief: Option<&'v Rc<Belief>>,
+    pub(crate) belief: Option<&'v Arc<Belief>>,
     /// The cluster for which logs are scrolled.
     pub(crate) framing: &'v ClusterView,
     pub(crate) time: Time,
@@ -132,7 +133,7 @@ pub(crate) struct Cell {
 pub(crate) struct Canvas<'a> {
     pub(crate) stage: &'a Stage<'a>,
     /// The point of view, unless the scene shows everything.
-    pub(crate) belief: Option<Rc<Belief>>,
+    pub(crate) belief: Option<Arc<Belief>>,
     pub(crate) picture: Picture,
     /// The part that the scene fills.
     pub(crate) area: Rect,

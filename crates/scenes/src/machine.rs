@@ -11,7 +11,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_core::world::{Slot, World};
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// A log directory.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,7 +32,7 @@ pub struct Machine {
     pub(crate) node: NodeId,
     pub(crate) insight: Insight,
     /// Set if the scene is drawn from its point of view. It is then the snapshot's only machine.
-    pub(crate) belief: Option<Rc<Belief>>,
+    pub(crate) belief: Option<Arc<Belief>>,
     /// Whether it has a limit, a disk fault or a record that it cannot read.
     pub(crate) is_limited: bool,
     pub(crate) metadata: MetadataTail,
@@ -122,7 +122,7 @@ impl Machine {
     /// The process from whose point of view a scene is drawn.
     pub(crate) fn of_witness(slot: &Slot, subject: Subject, belief: Belief) -> Machine {
         let mut machine = Machine::of_controller(slot).unwrap_or_else(|| Machine::unlimited(slot.id));
-        machine.belief = Some(Rc::new(belief));
+        machine.belief = Some(Arc::new(belief));
         if let Some((process, partition)) = slot.process.as_ref().zip(subject.partition()) {
             machine.insight.leadership = insight::leadership(process, partition);
         }

@@ -160,8 +160,14 @@ impl Situation<'_> {
         let is_secondary = |it: &Decision| it.rule == RuleKind::Election && (is_open(it) || !self.shows(it));
         let (secondary, mut found): (Vec<_>, Vec<_>) = found.into_iter().partition(is_secondary);
         found.extend(secondary);
-        // A refusal is what needs explaining.
-        let refusal = found.iter().position(|it| matches!(it.conclusion, Conclusion::VoteRefused));
+        // Among the answers to one candidate, a refusal is what needs explaining.
+        let candidate = found
+            .iter()
+            .find(|it| matches!(it.rule, RuleKind::Vote | RuleKind::PreVote))
+            .map(|it| it.subject);
+        let refusal = found
+            .iter()
+            .position(|it| it.conclusion == Conclusion::VoteRefused && Some(it.subject) == candidate);
         if let Some(index) = refusal.filter(|_| beat.kind != beats::Kind::Elected) {
             found[..=index].rotate_right(1);
         }

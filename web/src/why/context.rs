@@ -6,7 +6,7 @@ use crate::i18n::capital;
 use crate::i18n::caption::distinct;
 use crate::i18n::words::{Word, Words};
 use kraftscope_core::decision::{Conclusion, Decision, Origin, RuleKind, Status, Value};
-use kraftscope_core::history::NoteLog;
+use kraftscope_core::history::{History, NoteLog};
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
@@ -36,12 +36,20 @@ pub(super) fn remarks(situation: &Situation<'_>, decision: &Decision, words: &Wo
         RuleKind::Timeout if decision.conclusion == Conclusion::ElectionStarted => {
             remarks.extend([context.trial_first(), Some(context.say("own-timer", &[]))]);
         }
+        RuleKind::Timeout => remarks.push(context.trial_first()),
         _ => {}
     }
     if situation.shows(decision) {
         remarks.extend([context.stale_leader(), context.unseen_fault(), context.unreported_progress()]);
     }
     remarks.into_iter().flatten().collect()
+}
+
+/// How long the message that a decision answers has taken, if it is late.
+pub fn delay(history: &History, decision: &Decision) -> Option<Span> {
+    let step = history.step_log(decision.event)?;
+    let age = step.time.since(history.time_of(step.cause?)?);
+    (step.delivered.is_some() && age >= LATE).then_some(age)
 }
 
 /// What keeps a node from talking to another.
@@ -148,24 +156,28 @@ impl Context<'_> {
     fn late_message(&self) -> Option<String> {
         let history = self.situation.session.history();
         let step = history.step_log(self.decision.event)?;
-        let age = step.time.since(history.time_of(step.cause?)?);
         let sender = step.delivered?.from;
         let has_failed = matches!(fault(self.view, sender, sender), Some(Fault::Down | Fault::Frozen));
         if self.decision.is_review {
             None
-        } else if age >= LATE {
+        } else if let Some(age) = delay(history, self.decision) {
             Some(self.say("late", &[("other", self.words.node(sender)), ("age", self.words.span(age))]))
         } else {
             (has_failed && self.situation.shows(self.decision)).then(|| self.say_about("sent-before", sender))
         }
     }
 
+    /// Whether an election starts with a pre-vote.
     fn trial_first(&self) -> Option<String> {
-        let mut notes = self.situation.session.history().notes_of(self.decision.event);
-        let is_trial = |note: &Note| {
-            matches!(note, Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. })
-        };
-        notes.any(is_trial).then(|| self.say("trial-first", &[]))
+        self.situation.session.history().notes_of(self.decision.event).find_map(|note| match note {
+            Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. } => {
+                Some(self.say("trial-first", &[]))
+            }
+            Note::BecameCandidate { .. } | Note::RaftElectionStarted { .. } => {
+                Some(self.say("no-trial", &[]))
+            }
+            _ => None,
+        })
     }
 
     /// A request for a vote whose sender has given up since.

@@ -4,7 +4,7 @@ use super::answer::Situation;
 use super::context::fault;
 use crate::i18n::capital;
 use crate::i18n::words::Words;
-use kraftscope_core::beats::Subject;
+use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Step;
@@ -60,6 +60,9 @@ fn steady_quorum(situation: &Situation<'_>, words: &Words<'_>) -> Option<String>
 
 /// A producer that waits for a broker which is no longer the leader.
 fn misled_producer(situation: &Situation<'_>, words: &Words<'_>) -> Option<String> {
+    if situation.beat.is_some_and(|beat| matches!(beat.kind, Kind::Acknowledge | Kind::Reject)) {
+        return None;
+    }
     let view = situation.session.view();
     let mut batches = view.producers.iter().flat_map(|it| it.in_flight.iter().map(|batch| (it.id, batch)));
     batches.find_map(|(producer, batch)| {

@@ -1,8 +1,9 @@
 //! Finds the answer to a student's "why?".
 //!
 //! A note is a `clue` to the decision behind it. `search` repeats that part of the run with reporting on, or asks the
-//! nodes what they would decide now. `answer` chooses among the results, `causes` adds the events that led there,
-//! `context` what the node could not see, and `learned` finds when a node came to know an input.
+//! nodes what they would decide now, and `answer` chooses among the results. `causes` adds the events that led there,
+//! `context` what the node could not see, and `inaction` and `stuck` why nothing is decided. `learned` finds when a node
+//! came to know an input.
 
 mod answer;
 mod causes;
@@ -15,5 +16,6 @@ mod stuck;
 
 pub use answer::{Answer, Situation, label};
 pub use causes::WhyLink;
+pub use context::delay;
 pub use learned::{is_learned, learned_at};
 pub use stuck::{stuck, unable_to_close};

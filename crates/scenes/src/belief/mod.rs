@@ -31,6 +31,7 @@ use kraftscope_core::world::queue::Armed;
 use kraftscope_core::world::step::Step;
 use kraftscope_core::{client, view::Health};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// What a scene needs to know about its point of view, besides the node's view of the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -119,7 +120,7 @@ impl Snapshot {
     }
 
     /// Its point of view, unless it shows everything.
-    pub(crate) fn belief(&self) -> Option<&Rc<Belief>> {
+    pub(crate) fn belief(&self) -> Option<&Arc<Belief>> {
         self.machines.first()?.belief.as_ref()
     }
 }

@@ -189,7 +189,14 @@ impl Model {
     /// The decision whose inputs the picture highlights.
     pub fn highlighted_decision(&self) -> Option<Decision> {
         let contents = self.why_contents().filter(|contents| self.is_current(contents))?;
-        contents.decision().filter(|decision| self.on_screen().shows(decision)).cloned()
+        let mut decision = contents.decision().filter(|decision| self.on_screen().shows(decision))?.clone();
+        // A late message describes its sender as it was, and the picture as it is.
+        if why::delay(self.session.history(), &decision).is_some() {
+            for check in &mut decision.checks {
+                check.operands.retain(|operand| operand.field.is_none());
+            }
+        }
+        Some(decision)
     }
 
     fn moment(&self) -> Moment {
