@@ -174,7 +174,7 @@ impl Projector {
         };
         if self.room.0 <= 0.0
             || self.room.1 <= 0.0
-            || self.shown.as_ref().is_some_and(|shown| shown.is(&inputs))
+            || (self.zoom.is_none() && self.shown.as_ref().is_some_and(|shown| shown.is(&inputs)))
         {
             return;
         }
@@ -206,7 +206,7 @@ impl Projector {
             focus::keep_one_stop(element);
         }
         self.scroll(inputs.shot.as_ref(), stage.viewer.selected, element);
-        self.shown = self.zoom.is_none().then_some(inputs);
+        self.shown = Some(inputs);
     }
 
     /// Lets a picture that is taller than the stage scroll, and brings each new beat or selection into view.

@@ -136,6 +136,7 @@ fn why(page: &mut Page) -> Result<Value> {
     let mut report = serde_json::Map::new();
     for question in ["step", "high-watermark", "leader", "isr", "orders-0@2"] {
         page.reset()?;
+        page.open("")?;
         report.insert(question.to_owned(), page.run(body, &[json!(question)])?);
     }
     Ok(report.into())

@@ -36,13 +36,15 @@ fn click_text(page: &Page, words: &str) -> Result<()> {
         "(() => {{ const box = [...document.querySelectorAll('.sc-svg text')].find((it) => it.textContent.includes('{words}'))
             .getBoundingClientRect(); return [box.x + box.width / 2, box.y + box.height / 2].map(Math.round) }})()"
     );
-    loop {
-        let before = page.js(&middle)?;
+    let picture = "document.querySelector('.sc-svg').outerHTML";
+    for _ in 0..200 {
+        let before = page.js(picture)?;
         page.wait_for_paint()?;
-        if page.js(&middle)? == before {
-            return page.drag(Pointer::Mouse, &[serde_json::from_value(before)?]);
+        if page.js(picture)? == before {
+            return page.drag(Pointer::Mouse, &[serde_json::from_value(page.js(&middle)?)?]);
         }
     }
+    anyhow::bail!("the picture does not come to rest")
 }
 
 fn by_click(page: &mut Page) -> Result<()> {
