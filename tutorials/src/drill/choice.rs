@@ -1,0 +1,74 @@
+//! An answer to a question of a drill.
+
+use kraftscope_core::id::NodeId;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+/// An answer. Its text is one word: `yes`, `no`, `4`, `broker-2`, `nobody` or `fail`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum Choice {
+    /// Grant the vote, have the follower in the ISR, or acknowledge the batch.
+    Yes,
+    /// Refuse the vote, have the follower outside the ISR, or let the batch wait.
+    No,
+    /// The new high watermark or log end offset.
+    Offset(u64),
+    /// The new leader.
+    Broker(NodeId),
+    /// Leave the partition without a leader.
+    Nobody,
+    /// Answer the producer with an error.
+    Fail,
+}
+
+impl From<bool> for Choice {
+    fn from(yes: bool) -> Choice {
+        if yes { Choice::Yes } else { Choice::No }
+    }
+}
+
+impl fmt::Display for Choice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Choice::Yes => f.write_str("yes"),
+            Choice::No => f.write_str("no"),
+            Choice::Offset(offset) => offset.fmt(f),
+            Choice::Broker(broker) => broker.fmt(f),
+            Choice::Nobody => f.write_str("nobody"),
+            Choice::Fail => f.write_str("fail"),
+        }
+    }
+}
+
+impl FromStr for Choice {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Choice, String> {
+        match text {
+            "yes" => Ok(Choice::Yes),
+            "no" => Ok(Choice::No),
+            "nobody" => Ok(Choice::Nobody),
+            "fail" => Ok(Choice::Fail),
+            _ if text.starts_with("broker-") => NodeId::parse(text).map(Choice::Broker),
+            _ => text.parse().map(Choice::Offset).map_err(|_| {
+                format!("'{text}' is not an answer: expected yes, no, fail, nobody, an offset or a broker")
+            }),
+        }
+    }
+}
+
+impl TryFrom<String> for Choice {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Choice, String> {
+        text.parse()
+    }
+}
+
+impl From<Choice> for String {
+    fn from(choice: Choice) -> String {
+        choice.to_string()
+    }
+}

@@ -1,0 +1,139 @@
+//! The mix of cases in each drill.
+//!
+//! Of ten questions, at most six have the same answer, and each misconception of the level fails at least three.
+
+use super::run::{Run, shuffle};
+use super::situation::Situation::{self, Acknowledgement, HighWatermark, Isr, Truncation, Vote};
+use super::{Choice, Drill, Rule, partition_runs, quorum_runs};
+use kraftscope_core::rng::Rng;
+
+/// A kind of question: a run that usually leads to it, and how to recognise it.
+#[derive(Clone, Copy)]
+pub(super) struct Case {
+    pub(super) setup: Setup,
+    pub(super) fits: fn(&Situation) -> bool,
+}
+
+type Setup = fn(Rng, Drill) -> Option<Run>;
+
+/// The case of the question with this index. Two decks are shuffled together, so that the last answers of a round of
+/// ten do not follow from the others.
+pub(super) fn case(drill: Drill, series: u64, index: u32) -> Case {
+    let mut cases = Vec::new();
+    for (counts, case) in deck(drill.rule) {
+        cases.extend(std::iter::repeat_n(*case, 2 * counts[usize::from(drill.level) - 1]));
+    }
+    let size = cases.len() as u32;
+    shuffle(&mut Rng::stream(!series, (index / size).into()), &mut cases);
+    cases[(index % size) as usize]
+}
+
+/// How many of ten questions are of a case, at each level.
+type Share = ([usize; 3], Case);
+
+const fn share(counts: [usize; 3], setup: Setup, fits: fn(&Situation) -> bool) -> Share {
+    (counts, Case { setup, fits })
+}
+
+const fn deck(rule: Rule) -> &'static [Share] {
+    match rule {
+        Rule::Vote => VOTE,
+        Rule::Leader => LEADER,
+        Rule::HighWatermark => HIGH_WATERMARK,
+        Rule::Isr => ISR,
+        Rule::Acknowledgement => ACKNOWLEDGEMENT,
+        Rule::Truncation => TRUNCATION,
+    }
+}
+
+const VOTE: &[Share] = &[
+    share([3, 3, 3], quorum_runs::two_candidates, |it| {
+        refutes(it, "votes-twice") && matches!(it, Vote(vote) if vote.voted_for != Some(vote.me.id))
+    }),
+    share([3, 1, 1], quorum_runs::shorter_log, |it| refutes(it, "ignores-log")),
+    share([3, 2, 1], quorum_runs::equal_logs, |it| refutes(it, "must-be-longer")),
+    share([1, 1, 0], quorum_runs::longer_log, |it| is_yes(it) && !refutes(it, "must-be-longer")),
+    share([0, 2, 2], quorum_runs::older_epoch, |it| !is_yes(it) && refutes(it, "longest-log")),
+    share([0, 1, 3], quorum_runs::newer_epoch, |it| is_yes(it) && refutes(it, "longest-log")),
+];
+
+const LEADER: &[Share] = &[
+    share([3, 3, 3], partition_runs::isr_survives, |it| refutes(it, "lowest-id")),
+    share([3, 0, 0], partition_runs::isr_survives, |it| refutes(it, "any-live-replica")),
+    share([0, 3, 3], partition_runs::elr_survives, |it| refutes(it, "ignores-elr")),
+    share([4, 4, 4], partition_runs::only_stale_replicas_survive, |it| it.solution() == Choice::Nobody),
+];
+
+const HIGH_WATERMARK: &[Share] = &[
+    share([4, 4, 4], partition_runs::uneven_progress, |it| {
+        ["waits-for-whole-log", "isr-majority", "every-replica"].iter().all(|name| refutes(it, name))
+    }),
+    share([3, 3, 3], partition_runs::uneven_progress, |it| refutes(it, "replica-majority")),
+    share(
+        [3, 3, 3],
+        partition_runs::uneven_progress,
+        |it| matches!(it, HighWatermark(partition) if partition.isr_end() > partition.hw),
+    ),
+];
+
+const ISR: &[Share] = &[
+    share([3, 2, 1], partition_runs::silent_follower, |it| is_clear(it) && refutes(it, "must-match-leader")),
+    share([2, 1, 0], partition_runs::silent_follower, |it| is_clear(it) && !is_yes(it)),
+    share([1, 2, 2], partition_runs::slow_follower, |it| {
+        is_clear(it) && refutes(it, "fetching-is-enough") && matches!(it, Isr(isr) if isr.follower.in_isr)
+    }),
+    share([0, 1, 1], partition_runs::idle_partition, |it| is_clear(it) && refutes(it, "fetching-is-enough")),
+    share([2, 2, 1], partition_runs::returning_follower, |it| is_outside(it) && !is_yes(it)),
+    share([2, 2, 0], partition_runs::returning_follower, |it| {
+        is_outside(it) && refutes(it, "must-match-leader")
+    }),
+    share([0, 0, 2], partition_runs::returning_to_new_leader, |it| {
+        is_outside(it) && refutes(it, "must-match-leader")
+    }),
+    share([0, 0, 3], partition_runs::returning_to_new_leader, |it| refutes(it, "ignores-epoch-start")),
+];
+
+const ACKNOWLEDGEMENT: &[Share] = &[
+    share([3, 3, 3], partition_runs::uneven_progress, |it| refutes(it, "all-means-every-replica")),
+    share([2, 2, 1], partition_runs::uneven_progress, is_yes),
+    share([4, 4, 3], partition_runs::uneven_progress, |it| refutes(it, "min-isr-copies")),
+    share(
+        [1, 1, 0],
+        partition_runs::uneven_progress,
+        |it| matches!(it, Acknowledgement(waiting) if waiting.partition.hw == waiting.batch.start),
+    ),
+    share([0, 0, 3], partition_runs::isr_too_small, |it| it.solution() == Choice::Fail),
+];
+
+const TRUNCATION: &[Share] = &[
+    share([7, 4, 3], partition_runs::ahead_of_new_leader, |it| refutes(it, "cuts-at-watermark")),
+    share([3, 1, 0], partition_runs::ahead_of_new_leader, |it| refutes(it, "keeps-whole-epoch")),
+    share([0, 5, 3], partition_runs::alternating_leaders::<2>, |it| refutes(it, "trusts-leader-end")),
+    share([0, 0, 2], partition_runs::alternating_leaders::<3>, |it| matches!(it, Truncation(_))),
+    share(
+        [0, 0, 2],
+        partition_runs::alternating_leaders::<4>,
+        |it| matches!(it, Truncation(log) if log.epochs.iter().all(|epoch| epoch.number != log.reply.number)),
+    ),
+];
+
+/// Whether the misconception with this name gives a wrong answer.
+fn refutes(situation: &Situation, name: &str) -> bool {
+    situation
+        .misconceptions()
+        .iter()
+        .any(|(known, answer)| known.name() == name && *answer != situation.solution())
+}
+
+fn is_yes(situation: &Situation) -> bool {
+    situation.solution() == Choice::Yes
+}
+
+fn is_outside(situation: &Situation) -> bool {
+    matches!(situation, Isr(it) if !it.follower.in_isr)
+}
+
+/// Whether the follower's lag is far enough from the limit that rounding does not matter.
+fn is_clear(situation: &Situation) -> bool {
+    matches!(situation, Isr(it) if it.since_caught_up.is_some_and(|lag| lag.abs_diff(it.max_lag) > 2))
+}

@@ -1,0 +1,112 @@
+//! Wrong rules that students apply, and the answers that follow from them.
+
+use super::Choice;
+use super::situation::{Replica, Replication, Situation};
+
+/// A wrong rule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Misconception(&'static str);
+
+impl Misconception {
+    /// The name in text keys and output, such as `longest-log`.
+    pub const fn name(self) -> &'static str {
+        self.0
+    }
+
+    /// The first level whose questions tell it apart from Kafka's rule.
+    pub fn level(self) -> u8 {
+        match self.0 {
+            "ignores-epoch-start" | "ignores-min-isr" => 3,
+            "longest-log" | "ignores-elr" | "trusts-leader-end" => 2,
+            _ => 1,
+        }
+    }
+}
+
+impl Situation {
+    /// The misconception that a wrong answer fits.
+    pub fn misconception(&self, choice: Choice) -> Option<Misconception> {
+        if choice == self.solution() {
+            return None;
+        }
+        self.misconceptions().into_iter().find(|(_, answer)| *answer == choice).map(|(found, _)| found)
+    }
+
+    /// The answer of each misconception about this rule, the most specific first.
+    pub fn misconceptions(&self) -> Vec<(Misconception, Choice)> {
+        let answers = match self {
+            Situation::Vote(it) => vec![
+                ("votes-twice", it.is_up_to_date().into()),
+                ("longest-log", it.vote_if(it.candidate.log_end >= it.me.log_end)),
+                ("ignores-log", it.vote_if(true)),
+                ("must-be-longer", it.vote_if(it.is_up_to_date() && it.candidate.log_end > it.me.log_end)),
+            ],
+            Situation::Leader(it) => {
+                let lowest =
+                    it.replicas.iter().filter(|replica| it.is_eligible(replica)).map(|it| it.id).min();
+                vec![
+                    (
+                        "unclean-fallback",
+                        it.first(|replica| replica.alive && (replica.in_isr || !it.has_isr())),
+                    ),
+                    ("any-live-replica", it.first(|replica| replica.alive)),
+                    ("ignores-elr", it.first(|replica| replica.alive && replica.in_isr)),
+                    ("ignores-fencing", it.first(|replica| it.is_member(replica))),
+                    ("lowest-id", lowest.map_or(Choice::Nobody, Choice::Broker)),
+                ]
+            }
+            Situation::HighWatermark(it) => vec![
+                ("own-log-end", Choice::Offset(it.me.log_end)),
+                ("isr-majority", Choice::Offset(majority_end(it.isr().collect()))),
+                ("every-replica", Choice::Offset(lowest_end(it))),
+                ("replica-majority", Choice::Offset(majority_end(it.replicas().collect()))),
+                (
+                    "waits-for-whole-log",
+                    Choice::Offset(if it.isr_end() == it.me.log_end { it.me.log_end } else { it.hw }),
+                ),
+            ],
+            Situation::Isr(it) => {
+                let Replica { log_end, in_isr, .. } = it.follower;
+                vec![
+                    ("ignores-epoch-start", if in_isr { self.solution() } else { (log_end >= it.hw).into() }),
+                    ("must-match-leader", (log_end == it.me.log_end).into()),
+                    ("fetching-is-enough", (it.since_fetch <= it.max_lag).into()),
+                    ("counts-records", (log_end + FEW_RECORDS >= it.me.log_end).into()),
+                ]
+            }
+            Situation::Acknowledgement(it) => {
+                let copies = it.partition.isr().filter(|replica| replica.log_end >= it.batch.end).count();
+                vec![
+                    ("ignores-min-isr", (it.partition.hw >= it.batch.end).into()),
+                    ("min-isr-copies", (copies as u64 >= it.min_isr).into()),
+                    ("all-means-every-replica", it.verdict(lowest_end(&it.partition) >= it.batch.end)),
+                    ("append-is-enough", Choice::Yes),
+                ]
+            }
+            Situation::Truncation(it) => vec![
+                ("trusts-leader-end", Choice::Offset(it.reply.end.min(it.log_end()))),
+                ("cuts-at-watermark", Choice::Offset(it.hw)),
+                ("keeps-whole-epoch", Choice::Offset(it.own_end())),
+                (
+                    "drops-last-epoch",
+                    Choice::Offset(it.epochs.iter().nth_back(1).map_or(0, |epoch| epoch.end)),
+                ),
+            ],
+        };
+        answers.into_iter().map(|(name, answer)| (Misconception(name), answer)).collect()
+    }
+}
+
+/// The lag that the starting rule of the ISR lab tolerates.
+const FEW_RECORDS: u64 = 10;
+
+fn lowest_end(partition: &Replication) -> u64 {
+    partition.replicas().map(|replica| replica.log_end).min().unwrap_or_default()
+}
+
+/// The highest offset that more than half of these replicas have reached.
+fn majority_end(replicas: Vec<&Replica>) -> u64 {
+    let ends = || replicas.iter().map(|replica| replica.log_end);
+    let has_majority = |end: &u64| 2 * ends().filter(|other| other >= end).count() > replicas.len();
+    ends().filter(has_majority).max().unwrap_or_default()
+}

@@ -1,0 +1,92 @@
+//! Finds a question in a seeded run.
+
+use super::deck::{self, Case};
+use super::run::{Run, shuffle};
+use super::situation::WINDOW;
+use super::{Choice, Drill, LEVELS, Situation, observe};
+use kraftscope_core::decision::Decision;
+use kraftscope_core::history::{self, History};
+use kraftscope_core::rng::Rng;
+use kraftscope_core::scenario::words::Names;
+
+/// How many runs are tried for one question. Most questions come from the first.
+const MAX_RUNS: u32 = 100;
+
+/// One decision of a run, for a student to make.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Question {
+    /// What the node decided, and why.
+    pub decision: Decision,
+    /// What it knew.
+    pub situation: Situation,
+    /// The decision as an answer.
+    pub key: Choice,
+    /// The level, which determines the concepts that the figure shows.
+    pub level: u8,
+    /// The text of the recorded run.
+    pub run: String,
+    /// The names of its topics.
+    pub topics: Names,
+}
+
+impl Question {
+    /// The question with this index in the series of `seed`. Every twenty questions have the same mix of cases.
+    ///
+    /// # Errors
+    /// If the level does not exist, or no run leads to the case.
+    pub fn generate(drill: Drill, seed: u64, index: u32) -> Result<Question, String> {
+        if !(1..=LEVELS).contains(&drill.level) {
+            return Err(format!("there is no level {}; choose one from 1 to {LEVELS}", drill.level));
+        }
+        let series = Rng::stream(seed, drill.rule as u64 * u64::from(LEVELS) + u64::from(drill.level)).next();
+        let case = deck::case(drill, series, index);
+        let mut rng = Rng::stream(series, index.into());
+        (0..MAX_RUNS)
+            .find_map(|_| Question::find(drill, case, (case.setup)(Rng::new(rng.next()), drill)?))
+            .ok_or_else(|| format!("drill {drill} has no question {index} for seed {seed}; use another seed"))
+    }
+
+    /// The question about a decision of any run, at the lowest level that shows enough. `None` if its rule has no drill,
+    /// or if it depended on something that the figure does not show.
+    pub fn at(history: &History, decision: &Decision) -> Option<Question> {
+        let situation = observe::situation(history, decision)?;
+        let key = observe::key(decision)?;
+        let refuted = situation.misconceptions().into_iter().filter(|(_, answer)| *answer != key);
+        let level = refuted.map(|(misconception, _)| misconception.level()).max().unwrap_or(1);
+        Some(Question {
+            decision: decision.clone(),
+            situation,
+            key,
+            level,
+            run: history.to_text(),
+            topics: history.names(),
+        })
+    }
+
+    /// Chooses one of the run's decisions that fit the case, and ends the run there.
+    fn find(drill: Drill, case: Case, run: Run) -> Option<Question> {
+        let Run { mut history, mut rng, first_asked, .. } = run;
+        let events = first_asked..history.event().next();
+        let mut decisions: Vec<Decision> =
+            history.decisions(events).filter(|decision| decision.rule == drill.rule.kind()).collect();
+        shuffle(&mut rng, &mut decisions);
+        let (decision, situation) = decisions.into_iter().find_map(|decision| {
+            let situation = observe::situation(&history, &decision)?;
+            let window = situation.window();
+            (window.end - window.start <= WINDOW && (case.fits)(&situation)).then_some((decision, situation))
+        })?;
+        history.seek(decision.event);
+        let script = history.interventions();
+        let script = &script[..script.partition_point(|action| action.event <= decision.event)];
+        let run = history::write(history.genesis(), &history.names(), script, history.moment());
+        Some(Question {
+            key: observe::key(&decision)?,
+            decision,
+            situation,
+            level: drill.level,
+            run,
+            topics: history.names(),
+        })
+    }
+}

@@ -1,0 +1,74 @@
+//! A run that is being steered towards a decision.
+//!
+//! A step returns `None` if the run has gone another way than planned. The caller then tries another seed.
+
+use kraftscope_core::history::{self, History};
+use kraftscope_core::id::StepId;
+use kraftscope_core::rng::Rng;
+use kraftscope_core::scenario::{Condition, Scenario};
+use kraftscope_core::time::{Span, Time};
+use std::ops::RangeInclusive;
+
+/// The most events that a run waits for a condition.
+const MAX_WAIT_EVENTS: u64 = 4_000;
+
+pub(super) struct Run {
+    pub(super) history: History,
+    pub(super) rng: Rng,
+    /// The first event whose decisions can become the question.
+    pub(super) first_asked: StepId,
+    /// The time of the next action, which can be later than the last event.
+    now: Time,
+}
+
+impl Run {
+    pub(super) fn new(mut rng: Rng, cluster: &str) -> Option<Run> {
+        let seed = rng.below(1_000_000);
+        let text = format!("seed {seed}\n{cluster}\nset metadata.max.idle.interval.ms 0\n----\n");
+        let history = History::new(Scenario::parse(&text).ok()?.genesis).ok()?;
+        Some(Run { history, rng, first_asked: StepId(1), now: Time::ZERO })
+    }
+
+    pub(super) fn pick(&mut self, range: RangeInclusive<u32>) -> u32 {
+        pick(&mut self.rng, range)
+    }
+
+    /// Performs a line of scenario text.
+    pub(super) fn act(&mut self, line: &str) -> Option<()> {
+        for action in history::read(&self.history, line).ok()? {
+            self.history.act(self.now, action).ok()?;
+        }
+        Some(())
+    }
+
+    pub(super) fn advance(&mut self, milliseconds: u32) {
+        self.now = self.now + Span::millis(milliseconds.into());
+        while self.history.next_due().is_some_and(|due| due <= self.now) && self.history.step().is_some() {}
+    }
+
+    /// Runs until the condition holds, and then until the news has spread.
+    pub(super) fn until(&mut self, condition: &str) -> Option<()> {
+        let condition = Condition::parse(condition, &self.history.names()).ok()?;
+        if !self.history.holds(&condition) && !self.history.until(&condition, MAX_WAIT_EVENTS) {
+            return None;
+        }
+        self.now = self.now.max(self.history.now());
+        self.advance(60);
+        Some(())
+    }
+
+    /// Ends the preparation: the question is one of the decisions from here on.
+    pub(super) fn begin_asking(&mut self) {
+        self.first_asked = self.history.event().next();
+    }
+}
+
+pub(super) fn pick(rng: &mut Rng, range: RangeInclusive<u32>) -> u32 {
+    range.start() + rng.below(range.end() - range.start() + 1)
+}
+
+pub(super) fn shuffle<T>(rng: &mut Rng, items: &mut [T]) {
+    for last in (1..items.len()).rev() {
+        items.swap(last, rng.below(last as u32 + 1) as usize);
+    }
+}
