@@ -12,6 +12,7 @@ mod commands;
 mod compare;
 mod decisions;
 mod describe;
+mod drill;
 mod explore;
 mod fuzz;
 mod grade;
@@ -54,6 +55,7 @@ enum CliCommand {
     Check(check::Options),
     Claims(claims::Options),
     Lesson(lesson::Options),
+    Drill(drill::Options),
     Lab(lab::Options),
     Oncall(oncall::Options),
     Grade(grade::Options),
@@ -117,6 +119,7 @@ fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
     let given = given.subcommand().map_or(given, |(_, given)| given);
     let succeeded = match verb {
         CliCommand::Lab(options) => return Ok(lab::command(&options)),
+        CliCommand::Drill(options) => drill::command(&options).map(|()| true),
         CliCommand::Oncall(options) => oncall::command(&options),
         CliCommand::Open(options) => open::command(&options).map(|()| true),
         CliCommand::Run(options) => run::command(&options).map(|()| true),

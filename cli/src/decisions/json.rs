@@ -5,7 +5,7 @@ use kraftscope_core::rule::{self, Scalar, Type};
 use kraftscope_words::words::Words;
 use serde_json::{Value as Json, json};
 
-pub(super) fn decision(words: &Words<'_>, decision: &Decision) -> Json {
+pub(crate) fn decision(words: &Words<'_>, decision: &Decision) -> Json {
     json!({
         "time": decision.time.0,
         "event": decision.event.0,

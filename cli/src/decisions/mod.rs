@@ -1,6 +1,6 @@
 //! `kraftscope run --decisions`: prints what each node decided, and why.
 
-mod json;
+pub(crate) mod json;
 
 use kraftscope_core::decision::{Decision, RuleKind, Status};
 use kraftscope_core::history::History;

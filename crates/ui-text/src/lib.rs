@@ -19,6 +19,7 @@
 pub mod actions;
 pub mod caption;
 pub mod decision;
+pub mod drill;
 pub mod goal;
 pub mod keys;
 pub mod message;

@@ -1,0 +1,91 @@
+//! A drill's question, answers and feedback in words. The page, the printed exam and the command line share them.
+
+mod figure;
+
+pub use figure::{Figure, Lane, Mark, Message, Record, Tag, figure};
+
+use crate::capital;
+use crate::words::Words;
+use kraftscope_tutorials::drill::{Choice, Situation};
+
+/// The text around a figure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Prompt {
+    /// Who the student is: "You are broker 2".
+    pub title: String,
+    /// What has just happened.
+    pub context: String,
+    /// What to decide.
+    pub question: String,
+    /// How to answer on a screen.
+    pub hint: String,
+}
+
+/// The response to an answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Feedback {
+    /// "Correct", or the mistake.
+    pub heading: String,
+    /// Why it is a mistake; empty for a correct answer.
+    pub text: String,
+}
+
+/// Asks the question.
+pub fn prompt(words: &Words<'_>, situation: &Situation, level: u8) -> Prompt {
+    let rule = situation.rule().name();
+    let subject = match situation {
+        Situation::Vote(it) => it.candidate.id,
+        Situation::Leader(it) => it.former,
+        Situation::Isr(it) => it.follower.id,
+        Situation::Truncation(it) => it.leader,
+        Situation::HighWatermark(_) | Situation::Acknowledgement(_) => situation.node(),
+    };
+    let text = |key: &str| capital(&words.tell(key, &[("node", words.node(subject))]));
+    let hint = match situation {
+        Situation::Acknowledgement(it) if !figure::shows_watermark(it, level) => "no-watermark",
+        _ => rule,
+    };
+    Prompt {
+        title: words.tell("drill.you-are", &[("node", words.node(situation.node()))]),
+        context: text(&format!("drill.context.{}", variant(situation))),
+        question: text(&format!("drill.ask.{}", variant(situation))),
+        hint: text(&format!("drill.hint.{hint}")),
+    }
+}
+
+/// An answer, as on its button.
+pub fn choice(words: &Words<'_>, situation: &Situation, choice: Choice) -> String {
+    match choice {
+        Choice::Offset(offset) => words.tell("drill.choice.offset", &[("n", offset.to_string())]),
+        Choice::Broker(broker) => capital(&words.node(broker)),
+        _ => words.tell(&format!("drill.choice.{}.{choice}", variant(situation)), &[]),
+    }
+}
+
+/// Says whether an answer is right, and names the misconception that a wrong one fits.
+pub fn feedback(words: &Words<'_>, situation: &Situation, answer: Choice) -> Feedback {
+    let text = |key: &str| words.tell(key, &[]);
+    if answer == situation.solution() {
+        return Feedback { heading: text("drill.feedback.right"), text: String::new() };
+    }
+    match situation.misconception(answer) {
+        Some(misconception) => Feedback {
+            heading: text(&format!("drill.misconception.{}", misconception.name())),
+            text: text(&format!("drill.correction.{}", misconception.name())),
+        },
+        None => Feedback {
+            heading: text("drill.feedback.wrong"),
+            text: text(&format!("drill.summary.{}", situation.rule().name())),
+        },
+    }
+}
+
+/// The rule's name in text keys. Joining the ISR and staying in it have different words.
+fn variant(situation: &Situation) -> &'static str {
+    match situation {
+        Situation::Isr(it) if !it.follower.in_isr => "join",
+        _ => situation.rule().name(),
+    }
+}
