@@ -218,8 +218,12 @@ pub fn set_value(node: &NodeRef, value: &str) -> bool {
 
 /// Moves the focus to the first button or list in an element.
 pub fn focus_within(node: &NodeRef) {
-    let first =
-        node.cast::<web_sys::Element>().and_then(|element| element.query_selector("button, select").ok()?);
+    focus_first(node, "button, select");
+}
+
+/// Moves the focus to the first match of a selector in an element.
+pub fn focus_first(node: &NodeRef, selector: &str) {
+    let first = node.cast::<web_sys::Element>().and_then(|element| element.query_selector(selector).ok()?);
     let _ = first.map(|first| first.unchecked_into::<web_sys::HtmlElement>().focus());
 }
 

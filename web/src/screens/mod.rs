@@ -9,6 +9,7 @@ pub mod assign;
 pub mod backup;
 pub mod clients;
 mod context;
+pub mod drill;
 pub mod editor;
 pub mod export;
 pub mod files;

@@ -1,11 +1,13 @@
 //! Small pieces of markup that all screens use. An `id` here is both the element's id and its test id.
 
+mod check;
 pub mod icon;
 pub mod memo;
 pub mod prose;
 mod qr;
 mod reproduction;
 
+pub use check::check;
 pub use qr::qr_code;
 pub use reproduction::reproduction;
 

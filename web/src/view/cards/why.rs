@@ -8,7 +8,8 @@ use crate::model::{Model, Msg, PageMsg, TimeMsg, ViewpointMsg, WhyMsg};
 use crate::select::{Ask, Selection, WindowPoint};
 use crate::view::props::Dispatcher;
 use crate::why::{self, WhyLink};
-use kraftscope_core::decision::{Check, Decision, Operand, RuleKind, Status};
+use crate::widgets;
+use kraftscope_core::decision::{Check, Decision, Operand, RuleKind};
 use kraftscope_tutorials::{Query, Sign};
 use yew::prelude::*;
 
@@ -123,12 +124,6 @@ impl CardView<'_> {
 
     /// A check, which unfolds to its inputs.
     fn check(&self, decision: &Decision, row: &Row, check: &Check) -> Html {
-        let (status, sign) = match row.status {
-            Status::Passed => ("passed", "✓"),
-            Status::Failed => ("failed", "✕"),
-            _ => ("skipped", "–"),
-        };
-        let spoken = self.say(&format!("status.{status}{}", if row.decided { ".decided" } else { "" }), &[]);
         let input = |operand: &Operand| {
             let question = self.say("learned", &[("node", self.words.node(decision.node))]);
             html! {
@@ -138,22 +133,7 @@ impl CardView<'_> {
                 </li>
             }
         };
-        let line = html! {
-            <>
-                <span class="why-sign" role="img" aria-label={spoken}>{ sign }</span>
-                <span class="why-question">{ &row.question }</span>
-                <span class="why-values">{ &row.values }</span>
-            </>
-        };
-        html! {
-            <div class="why-check" data-status={status} data-decided={row.decided.to_string()}>
-                if check.operands.is_empty() {
-                    <p class="why-row">{ line }</p>
-                } else {
-                    <details><summary class="why-row">{ line }</summary><ul>{ for check.operands.iter().map(input) }</ul></details>
-                }
-            </div>
-        }
+        widgets::check(self.words.lang, row, check.operands.iter().map(input).collect())
     }
 
     fn without_decision(&self) -> Html {

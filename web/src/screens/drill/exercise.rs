@@ -1,0 +1,81 @@
+//! One question with its figure and, once it is answered, the feedback and the Why card.
+
+use super::figure::Figure;
+use crate::i18n::words::Words;
+use crate::i18n::{Lang, decision, drill};
+use crate::platform::dom;
+use crate::widgets::{check, heading, parent, text};
+use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::drill::{Choice, Question};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// The properties of [`Exercise`].
+#[derive(Debug, PartialEq, Properties)]
+pub struct ExerciseProps {
+    pub lang: Lang,
+    pub question: Rc<Question>,
+    pub chosen: Option<Choice>,
+    pub on_choose: Callback<Choice>,
+    /// Shown beside the heading.
+    #[prop_or_default]
+    pub progress: Html,
+    /// The buttons below the feedback. The primary one gets the focus after an answer.
+    #[prop_or_default]
+    pub actions: Html,
+    /// Shown last.
+    #[prop_or_default]
+    pub aside: Html,
+}
+
+/// A question that is answered in its figure.
+#[function_component]
+pub fn Exercise(props: &ExerciseProps) -> Html {
+    let ExerciseProps { lang, question, chosen, .. } = props;
+    let response = use_node_ref();
+    use_effect_with((chosen.is_some(), response.clone()), |(is_answered, response)| {
+        if *is_answered {
+            dom::focus_first(response, ".primary");
+        }
+    });
+    let words = Words { lang: *lang, mode: Mode::KRaft, topics: &question.topics };
+    let prompt = drill::prompt(&words, &question.situation, question.level);
+    let head = vec![heading(prompt.title), props.progress.clone(), text("p", "lead", prompt.context)];
+    html! {
+        <div class="drill-exercise" data-testid="drill-exercise">
+            { parent("div", "drill-head", head) }
+            { parent("div", "drill-ask", vec![text("h3", "", prompt.question), text("p", "", prompt.hint)]) }
+            <Figure lang={*lang} situation={question.situation.clone()} level={question.level} chosen={*chosen}
+                key_shown={chosen.is_some()} on_choose={Some(props.on_choose.clone())} />
+            <div class="drill-side">
+                <div class="drill-response" ref={response}>
+                    <div role="status">{ for chosen.map(|chosen| feedback(&words, question, chosen)) }</div>
+                    if chosen.is_some() { { explanation(&words, question) } }
+                    { parent("div", "drill-actions", vec![props.actions.clone()]) }
+                </div>
+                { props.aside.clone() }
+            </div>
+        </div>
+    }
+}
+
+fn feedback(words: &Words<'_>, question: &Question, chosen: Choice) -> Html {
+    let feedback = drill::feedback(words, &question.situation, chosen);
+    let result = if chosen == question.key { "right" } else { "wrong" };
+    html! {
+        <div class="drill-feedback" data-testid="drill-feedback" data-result={result}>
+            { text("h4", "", feedback.heading) }
+            { text("p", "", feedback.text) }
+        </div>
+    }
+}
+
+/// The Why card, without its routine checks.
+fn explanation(words: &Words<'_>, question: &Question) -> Html {
+    let card = decision::card(words, &question.decision);
+    let rows = card.rows.iter().filter(|row| !row.routine).map(|row| check(words.lang, row, Vec::new()));
+    let mut parts = vec![parent("div", "why-checks", rows.collect())];
+    parts.extend(card.formula.map(|formula| text("p", "why-formula", formula)));
+    parts.push(text("p", "", card.conclusion));
+    parent("div", "drill-why", parts)
+}

@@ -1,0 +1,162 @@
+//! The picture of a question, in which the student answers. It is HTML, so that it wraps, prints and has real buttons.
+
+use crate::i18n::Lang;
+use crate::i18n::drill::{self, Lane, Mark, Message, Record, Tag};
+use crate::i18n::words::Words;
+use crate::widgets::icon::icon;
+use crate::widgets::{parent, text};
+use kraftscope_core::mode::Mode;
+use kraftscope_core::scenario::words::Names;
+use kraftscope_tutorials::drill::{Choice, Situation};
+use yew::prelude::*;
+
+/// The number of colours that epochs cycle through.
+const EPOCH_COLOURS: u64 = 6;
+/// A shorter log keeps the record width of a log this long.
+const MIN_COLUMNS: u64 = 7;
+
+/// The properties of [`Figure`].
+#[derive(Debug, PartialEq, Properties)]
+pub struct FigureProps {
+    pub lang: Lang,
+    pub situation: Situation,
+    pub level: u8,
+    #[prop_or_default]
+    pub chosen: Option<Choice>,
+    /// Whether Kafka's answer is marked.
+    #[prop_or_default]
+    pub key_shown: bool,
+    /// Without it, the figure is for paper.
+    #[prop_or_default]
+    pub on_choose: Option<Callback<Choice>>,
+}
+
+/// What the deciding node sees, and the answers that it can give.
+#[function_component]
+pub fn Figure(props: &FigureProps) -> Html {
+    let words = Words { lang: props.lang, mode: Mode::KRaft, topics: &Names::default() };
+    let mut contents = drill::figure(&words, &props.situation, props.level);
+    let key = props.key_shown.then(|| props.situation.solution());
+    if let Some(Choice::Offset(offset)) = props.chosen
+        && props.chosen != key
+    {
+        contents.marks.push(Mark::new(&words, "chosen", offset));
+    }
+    if let Some(Choice::Offset(offset)) = key {
+        contents.marks.push(Mark::new(&words, "key", offset));
+    }
+    FigureView { props, words: &words, contents: &contents, key }.view()
+}
+
+struct FigureView<'a> {
+    props: &'a FigureProps,
+    words: &'a Words<'a>,
+    contents: &'a drill::Figure,
+    key: Option<Choice>,
+}
+
+impl FigureView<'_> {
+    fn view(&self) -> Html {
+        let situation = &self.props.situation;
+        let mut parts: Vec<Html> = self
+            .contents
+            .others
+            .iter()
+            .map(|lane| parent("div", "drill-lane", self.lane(lane, false)))
+            .collect();
+        parts.push(parent("div", "drill-messages", self.contents.messages.iter().map(message).collect()));
+        let mut own = self.lane(&self.contents.own, true);
+        let verdicts =
+            situation.choices().into_iter().filter(|it| !matches!(it, Choice::Offset(_) | Choice::Broker(_)));
+        let buttons = verdicts
+            .map(|it| self.button(it, "drill-answer", drill::choice(self.words, situation, it).into()));
+        own.push(parent("div", "drill-answers", buttons.collect()));
+        parts.push(parent("div", "drill-lane is-own", own));
+        html! {
+            <div class="drill-figure" data-testid="drill-figure" data-rule={situation.rule().name()}
+                data-paper={self.props.on_choose.is_none().to_string()} style={format!("--columns:{}", self.columns())}>
+                { for parts }
+            </div>
+        }
+    }
+
+    fn lane(&self, lane: &Lane, is_own: bool) -> Vec<Html> {
+        let mut head = vec![text("b", "", lane.name.clone())];
+        head.extend(lane.tags.iter().map(tag));
+        let mut parts = vec![parent("div", "drill-node", head)];
+        parts.push(parent(
+            "ul",
+            "drill-facts",
+            lane.facts.iter().map(|fact| text("li", "", fact.clone())).collect(),
+        ));
+        parts.extend(lane.log.as_ref().map(|records| self.log(records, is_own)));
+        parts.extend(lane.choice.map(|choice| self.button(choice, "drill-answer is-crown", icon("crown"))));
+        parts
+    }
+
+    fn log(&self, records: &[Record], is_own: bool) -> Html {
+        let mut strip: Vec<Html> = records.iter().map(record).collect();
+        let mut labels = Vec::new();
+        for mark in &self.contents.marks {
+            let style = self.position(mark.offset);
+            strip.push(html! { <i class="drill-line" data-kind={mark.kind} style={style.clone()} /> });
+            labels.push(html! { <p class="drill-mark" data-kind={mark.kind} {style}>{ &mark.text }</p> });
+        }
+        let mut parts = vec![parent("div", "drill-records", strip)];
+        if is_own {
+            let gaps =
+                self.props.situation.choices().into_iter().filter(|it| matches!(it, Choice::Offset(_)));
+            let gaps = gaps.map(|it| self.button(it, "drill-gap", text("span", "", it.to_string())));
+            parts.push(parent("div", "drill-gaps", gaps.collect()));
+            parts.extend(labels);
+        }
+        parent("div", "drill-log", parts)
+    }
+
+    fn button(&self, choice: Choice, class: &'static str, content: Html) -> Html {
+        let (state, caption) = match self.key {
+            Some(key) if key == choice => ("key", "drill.figure.key"),
+            _ if self.props.chosen == Some(choice) => ("chosen", "drill.figure.chosen"),
+            _ => ("open", ""),
+        };
+        let mut label = drill::choice(self.words, &self.props.situation, choice);
+        if !caption.is_empty() {
+            label = self.words.tell(caption, &[("answer", label)]);
+        }
+        let onclick =
+            self.props.on_choose.as_ref().map(|on_choose| on_choose.reform(move |_: MouseEvent| choice));
+        let disabled = onclick.is_none() || self.props.chosen.is_some();
+        html! {
+            <button type="button" {class} data-testid={format!("drill-choice-{choice}")} data-state={state}
+                aria-label={label} {disabled} {onclick}>{ content }</button>
+        }
+    }
+
+    fn columns(&self) -> u64 {
+        let window = self.props.situation.window();
+        (window.end - window.start).max(MIN_COLUMNS)
+    }
+
+    fn position(&self, offset: u64) -> String {
+        format!("--at:{}", offset.saturating_sub(self.props.situation.window().start))
+    }
+}
+
+fn tag(tag: &Tag) -> Html {
+    let crown = matches!(tag.kind, "leader" | "active").then(|| icon("crown"));
+    html! { <span class="drill-tag" data-kind={tag.kind}>{ for crown }{ &tag.text }</span> }
+}
+
+fn record(record: &Record) -> Html {
+    let colour = record.epoch.map(|epoch| epoch % EPOCH_COLOURS);
+    let style = colour.map(|n| format!("--record:var(--record-{n})"));
+    let epoch = record.epoch.map(|epoch| text("b", "", format!("e{epoch}")));
+    html! {
+        <span class="drill-record" data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
+    }
+}
+
+fn message(message: &Message) -> Html {
+    let class = if message.is_own { "drill-message is-own" } else { "drill-message" };
+    parent("p", class, vec![text("b", "", message.heading.clone()), text("span", "", message.text.clone())])
+}
