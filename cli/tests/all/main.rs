@@ -5,6 +5,7 @@
 mod advise;
 mod calls;
 mod decisions;
+mod drill;
 mod grade;
 mod lab;
 mod live;

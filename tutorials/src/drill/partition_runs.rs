@@ -5,10 +5,10 @@
 
 use super::run::{Run, pick, shuffle};
 use super::{Drill, LEVELS, Rule};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::rng::Rng;
 
-const BROKERS: u32 = 6;
+const MAX_BROKER_ID: u16 = 9;
 /// A broker handles one request of a producer at a time, so each waiting batch needs its own producer.
 const PRODUCERS: u32 = 3;
 
@@ -24,7 +24,12 @@ struct Partition {
 impl Partition {
     /// A partition with a few committed records. Its replicas are in random order.
     fn new(mut rng: Rng, drill: Drill, replicas: u32, min_isr: u32) -> Option<Partition> {
-        let first = pick(&mut rng, 1..=BROKERS);
+        let mut assignment: Vec<NodeId> = (1..=MAX_BROKER_ID).map(NodeId::broker).collect();
+        shuffle(&mut rng, &mut assignment);
+        assignment.truncate(replicas as usize);
+        let leader = assignment[rng.below(replicas) as usize];
+        let first = leader.number();
+        let ids = id_list(NodeList::of(&assignment).sorted().as_slice());
         let max_lag_ms = if drill.rule == Rule::Isr { 2_000 * pick(&mut rng, 2..=5) } else { 4_000 };
         let special = match drill.rule {
             // A follower that catches up is then checked at every offset.
@@ -35,23 +40,18 @@ impl Partition {
         };
         let producers = "producer topics orders\n".repeat(PRODUCERS as usize);
         let cluster = format!(
-            "{special}\ncontrollers 1\nbrokers {BROKERS}\n\
+            "{special}\ncontrollers 1\nbrokers {ids}\n\
              topic orders partitions 1 replicas {replicas} min.insync.replicas {min_isr} first-broker {first}\n\
              {producers}set broker.session.timeout.ms 2000\nset broker.heartbeat.interval.ms 500\n\
              set replica.lag.time.max.ms {max_lag_ms}\nset replica.fetch.backoff.ms 100"
         );
         let mut run = Run::new(rng, &cluster)?;
         run.until("ready")?;
-        let broker = |index| NodeId::broker(((first - 1 + index) % BROKERS + 1) as u16);
-        let leader = broker(0);
-        let mut followers: Vec<NodeId> = (0..replicas).map(broker).collect();
-        shuffle(&mut run.rng, &mut followers);
-        let order: Vec<String> = followers.iter().map(|id| id.number().to_string()).collect();
-        run.act(&format!("reassign orders-0 {}", order.join(",")))?;
+        run.act(&format!("reassign orders-0 {}", id_list(&assignment)))?;
         run.advance(700);
-        followers.retain(|id| *id != leader);
-        let mut partition = Partition { run, leader, followers, max_lag_ms, batches: 0 };
-        partition.write(3)?;
+        assignment.retain(|id| *id != leader);
+        let mut partition = Partition { run, leader, followers: assignment, max_lag_ms, batches: 0 };
+        partition.write(if drill.rule == Rule::Truncation { 9 } else { 3 })?;
         Some(partition)
     }
 
@@ -100,6 +100,10 @@ impl Partition {
         self.run.advance(milliseconds);
         Some(self.run)
     }
+}
+
+fn id_list(brokers: &[NodeId]) -> String {
+    brokers.iter().map(|id| id.number().to_string()).collect::<Vec<_>>().join(",")
 }
 
 /// How many followers are in each state when the leader crashes.
@@ -282,7 +286,7 @@ pub(super) fn alternating_leaders<const TURNS: u32>(rng: Rng, drill: Drill) -> O
     let mut partition = Partition::new(rng, drill, 2, 2)?;
     let mut other = partition.followers[0];
     partition.run.act(&format!("cut {other} -> {}", partition.leader))?;
-    partition.write(2)?;
+    partition.write(3)?;
     partition.run.act(&format!("cut {} -> {other}", partition.leader))?;
     partition.run.act(&format!("heal {other} -> {}", partition.leader))?;
     partition.run.advance(100);

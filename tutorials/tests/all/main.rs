@@ -5,6 +5,7 @@
 mod archives;
 mod chapters;
 mod claims;
+mod drills;
 mod formats;
 mod levels;
 mod questions;

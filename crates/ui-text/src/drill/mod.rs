@@ -89,3 +89,34 @@ fn variant(situation: &Situation) -> &'static str {
         _ => situation.rule().name(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Lang;
+    use kraftscope_core::mode::Mode;
+    use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule};
+
+    /// Everything that a student can read about a question.
+    fn all_text(lang: Lang, question: &Question) -> String {
+        let Question { situation, level, topics, .. } = question;
+        let words = Words { lang, mode: Mode::KRaft, topics };
+        let answers = situation.choices().into_iter();
+        let answers: Vec<_> =
+            answers.map(|it| (choice(&words, situation, it), feedback(&words, situation, it))).collect();
+        format!("{:?} {:?} {answers:?}", prompt(&words, situation, *level), figure(&words, situation, *level))
+    }
+
+    #[test]
+    fn every_question_and_answer_has_its_text_and_the_first_level_does_not_mention_the_elr() {
+        for drill in Rule::ALL.into_iter().flat_map(|rule| [1, LEVELS].map(|level| Drill { rule, level })) {
+            for index in 0..20 {
+                let question = Question::generate(drill, 1, index).expect("a question");
+                for text in Lang::ALL.map(|lang| all_text(lang, &question)) {
+                    assert!(!text.contains("rill."), "{text}");
+                    assert!(drill.level > 1 || !text.contains("ELR"), "{text}");
+                }
+            }
+        }
+    }
+}
