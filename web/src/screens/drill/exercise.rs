@@ -5,6 +5,7 @@ use crate::i18n::words::Words;
 use crate::i18n::{Lang, decision, drill};
 use crate::platform::dom;
 use crate::widgets::{check, heading, parent, text};
+use kraftscope_core::decision::Status;
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Choice, Question};
 use std::rc::Rc;
@@ -70,10 +71,17 @@ fn feedback(words: &Words<'_>, question: &Question, chosen: Choice) -> Html {
     }
 }
 
-/// The Why card, without its routine checks.
+/// The Why card, without the checks that were routine or not reached.
 fn explanation(words: &Words<'_>, question: &Question) -> Html {
-    let card = decision::card(words, &question.decision);
-    let rows = card.rows.iter().filter(|row| !row.routine).map(|row| check(words.lang, row, Vec::new()));
+    let mut card = decision::card(words, &question.decision);
+    // The card crosses out a formula's term that is below the log end. Beside an answer, that would read as "wrong".
+    for (row, check) in card.rows.iter_mut().zip(&question.decision.checks) {
+        if card.formula.is_some() && check.operands.len() == 1 {
+            row.status = Status::Passed;
+        }
+    }
+    card.rows.retain(|row| !row.routine && row.status != Status::NotReached);
+    let rows = card.rows.iter().map(|row| check(words.lang, row, Vec::new()));
     let mut parts = vec![parent("div", "why-checks", rows.collect())];
     parts.extend(card.formula.map(|formula| text("p", "why-formula", formula)));
     parts.push(text("p", "", card.conclusion));

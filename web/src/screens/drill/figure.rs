@@ -74,6 +74,7 @@ impl FigureView<'_> {
         parts.push(parent("div", "drill-lane is-own", own));
         html! {
             <div class="drill-figure" data-testid="drill-figure" data-rule={situation.rule().name()}
+                data-scrolled={(situation.window().start > 0).to_string()}
                 data-paper={self.props.on_choose.is_none().to_string()} style={format!("--columns:{}", self.columns())}>
                 { for parts }
             </div>
