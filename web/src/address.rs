@@ -64,6 +64,8 @@ pub enum Place {
     Incident(String, Option<u32>),
     /// A lab, and a rule to put into its editor.
     Lab(String, Option<String>),
+    /// A round of questions and its seed. Without a seed, an unfinished round continues or a random one starts.
+    Drill(String, Option<u32>),
     /// The text of an assigned task.
     Task(String),
     /// The text of an answer to a task.
@@ -77,6 +79,8 @@ pub enum Page {
     Learn(String),
     /// The list of claims.
     Claims,
+    /// Revision, and the list of drills and stories.
+    Drills,
     /// The list of challenges.
     Challenges,
     /// The list of labs.
@@ -150,7 +154,7 @@ impl Place {
         Some(match kind {
             "run" => text(what).map(Place::Run),
             // A link that was truncated here has no name.
-            "lesson" | "challenge" | "claim" | "incident" | "lab"
+            "lesson" | "challenge" | "claim" | "incident" | "lab" | "drill"
                 if what.trim_start_matches('0').is_empty() =>
             {
                 return None;
@@ -162,7 +166,9 @@ impl Place {
             "sandbox" => Ok(Place::Sandbox),
             "learn" => Ok(Place::Page(Page::Learn(what.to_owned()))),
             "claims" => Ok(Place::Page(Page::Claims)),
-            "practice" | "challenges" => Ok(Place::Page(Page::Challenges)),
+            "practice" | "drills" => Ok(Place::Page(Page::Drills)),
+            "drill" => Ok(Place::Drill(what.to_owned(), seed)),
+            "challenges" => Ok(Place::Page(Page::Challenges)),
             "labs" => Ok(Place::Page(Page::Labs)),
             "incidents" => Ok(Place::Page(Page::Incidents)),
             "teach" | "plans" => Ok(Place::Page(Page::Teach)),
@@ -197,6 +203,8 @@ impl fmt::Display for Place {
             Place::Incident(name, Some(seed)) => write!(f, "incident={name}&seed={seed}"),
             Place::Lab(name, None) => write!(f, "lab={name}"),
             Place::Lab(name, Some(rule)) => write!(f, "lab={name}&rule={}", pack(rule)),
+            Place::Drill(name, None) => write!(f, "drill={name}"),
+            Place::Drill(name, Some(seed)) => write!(f, "drill={name}&seed={seed}"),
             Place::Task(text) => write!(f, "task={}", pack(text)),
             Place::Answer(text) => write!(f, "answer={}", pack(text)),
         }
@@ -209,7 +217,8 @@ impl fmt::Display for Page {
             Page::Learn(track) if track.is_empty() => "learn",
             Page::Learn(track) => return write!(f, "learn={track}"),
             Page::Claims => "claims",
-            Page::Challenges => "practice",
+            Page::Drills => "practice",
+            Page::Challenges => "challenges",
             Page::Labs => "labs",
             Page::Incidents => "incidents",
             Page::Teach => "teach",

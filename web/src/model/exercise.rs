@@ -1,9 +1,10 @@
-//! Incidents and labs: which one is open, and the recording that it shows on the stage.
+//! Incidents, labs and rounds of questions: which one is open, and the recording that it shows on the stage.
 //!
 //! The worker runs an exercise, and its screen shows it, so this module knows no particular
 //! one. While the stage is covered, the session is an empty placeholder. Otherwise it is a recording, such as a shift or
 //! a counterexample, which cannot be changed because the text next to it refers to its events by number.
 
+use super::excerpt::{self, Excerpt};
 use super::job::Job;
 use super::{Activity, Effect, LessonMsg, Model, Msg, Notice, RunMsg, TimeMsg};
 use crate::address::{Address, Page, Place};
@@ -52,18 +53,20 @@ pub struct Moment {
 /// The open incident or lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExerciseState {
-    /// The incident, the lab, or a task that sets an incident.
+    /// The incident, the lab, the round, or a task that sets an incident.
     pub place: Place,
     /// Whether the stage is hidden.
     pub covered: bool,
     /// The last moment that was asked for. Once it is shown, its event is known.
     moment: Option<Moment>,
-    /// The event at which playback ends. Only a lab has one.
+    /// The event at which playback ends. An incident has none.
     pub(super) end: Option<StepId>,
     /// The names of the recording's clients.
     pub applications: Vec<(NodeId, String)>,
     /// The names of what is marked at the moment.
     causes: Vec<String>,
+    /// How a round shows the recording.
+    pub(super) excerpt: Option<Excerpt>,
 }
 
 impl ExerciseState {
@@ -75,6 +78,7 @@ impl ExerciseState {
             end: None,
             applications: Vec::new(),
             causes: Vec::new(),
+            excerpt: None,
         }
     }
 
@@ -86,6 +90,11 @@ impl ExerciseState {
     /// Whether this is a lab.
     pub const fn is_lab(&self) -> bool {
         matches!(self.place, Place::Lab(..))
+    }
+
+    /// Whether this is a round of questions.
+    pub const fn is_round(&self) -> bool {
+        matches!(self.place, Place::Drill(..))
     }
 
     /// The place without a link's rule, which must not replace the user's later edits after a reload.
@@ -146,6 +155,7 @@ impl Model {
         let (name, all, list, key) = match &mut place {
             Place::Lab(name, _) => (name, &labs::NAMES[..], Page::Labs, "labs.unknown"),
             Place::Incident(name, _) => (name, incidents::INCIDENTS, Page::Incidents, "oncall.unknown"),
+            Place::Drill(name, seed) => return self.open_round(name, *seed),
             _ => return Vec::new(),
         };
         let numbered = name.parse::<usize>().ok().map(|number| all.get(number.wrapping_sub(1)));
@@ -183,7 +193,7 @@ impl Model {
         }
     }
 
-    fn replace_recording(&mut self, session: Session, covered: bool) {
+    pub(super) fn replace_recording(&mut self, session: Session, covered: bool) {
         if let Some(exercise) = self.activity.exercise_mut() {
             // By now the screen has taken a link's rule.
             *exercise = ExerciseState::new(exercise.address(), covered);
@@ -228,8 +238,11 @@ impl Model {
     }
 
     /// Seeks to the end of the cluster's startup. Seeks to the first event instead if the cluster is not ready by `end`,
-    /// or if the scene is the quorum, whose first election is part of the story.
+    /// or if the scene is the quorum, whose first election is part of the story. An excerpt has its own start.
     fn rewind(&mut self, end: StepId) {
+        if let Some(start) = self.excerpt().map(|excerpt| excerpt.start.event) {
+            return self.session.seek(start);
+        }
         self.session.seek(StepId(0));
         let limit = end.min(self.session.end()).0;
         if self.subject() != Subject::Quorum && self.session.until("ready", limit) != Ok(true) {
@@ -256,6 +269,7 @@ impl Model {
         let Some(exercise) = self.activity.exercise() else { return false };
         match msg {
             Msg::Time(_) | Msg::Act(_) | Msg::Compare(_) if exercise.covered => true,
+            _ if exercise.is_round() && excerpt::reveals_more(msg) => true,
             Msg::Time(msg) if self.job.is_none() => exercise.end.is_some_and(|end| self.play_until(end, msg)),
             Msg::Present(_) => !self.present,
             Msg::Act(_) => {

@@ -31,7 +31,7 @@ impl Place {
             Place::Home => PageMsg::Home.into(),
             Place::Sandbox => PageMsg::Sandbox.into(),
             Place::Page(page) => PageMsg::Show(page).into(),
-            Place::Incident(..) | Place::Lab(..) => ExerciseMsg::Open(self).into(),
+            Place::Incident(..) | Place::Lab(..) | Place::Drill(..) => ExerciseMsg::Open(self).into(),
             Place::Task(text) => TaskMsg::Open(text).into(),
             Place::Answer(text) => TaskMsg::Check(text).into(),
         }

@@ -17,6 +17,7 @@ pub mod challenge;
 pub mod claims;
 pub mod compare;
 pub mod course;
+pub mod excerpt;
 pub mod exercise;
 pub mod export;
 pub mod filter;
@@ -33,6 +34,7 @@ pub mod navigation;
 pub mod page;
 pub mod plan;
 pub mod present;
+pub mod round;
 pub mod run;
 mod split_vote;
 pub mod task;
@@ -169,6 +171,8 @@ pub struct Model {
     pub records: Vec<String>,
     /// The homework that the student is working on.
     pub homework: Option<homework::Homework>,
+    /// How often a round of questions has been opened. Opening the same address again counts too.
+    pub rounds_opened: u32,
     /// The time range that the timeline shows. `None` shows the whole run.
     pub zoom: Option<(Time, Time)>,
     /// Charts also show rarely useful data: routine messages and metrics that never changed.
@@ -238,6 +242,7 @@ impl Model {
             followed: None,
             records: Vec::new(),
             homework: None,
+            rounds_opened: 0,
             zoom: None,
             more: false,
             assets: AssetCache::default(),

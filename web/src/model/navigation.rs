@@ -26,7 +26,7 @@ impl Section {
     /// Each section with its name in keys and test ids, and its address.
     pub const ALL: [(Section, &str, Place); 4] = [
         (Section::Learn, "learn", Place::Page(Page::LEARN)),
-        (Section::Practice, "practice", Place::Page(Page::Challenges)),
+        (Section::Practice, "practice", Place::Page(Page::Drills)),
         (Section::Sandbox, "sandbox", Place::Sandbox),
         (Section::Teach, "teach", Place::Page(Page::Teach)),
     ];
@@ -86,7 +86,7 @@ impl Model {
     pub fn section(&self) -> Option<Section> {
         Some(match (&self.page, &self.activity) {
             (Some(Page::Learn(_) | Page::Claims), _) => Section::Learn,
-            (Some(Page::Challenges | Page::Labs | Page::Incidents), _) => Section::Practice,
+            (Some(Page::Drills | Page::Challenges | Page::Labs | Page::Incidents), _) => Section::Practice,
             (Some(Page::Teach | Page::Plan(_) | Page::Assign | Page::Grading), _) => Section::Teach,
             _ if self.welcome || self.shows_checklist() => return None,
             (_, Activity::Lesson(_) | Activity::Claim(_)) => Section::Learn,

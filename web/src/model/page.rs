@@ -285,7 +285,7 @@ impl Model {
 
     /// Whether a menu or Escape changes the scene. In the quiet shell the lesson chooses it.
     pub fn may_zoom(&self) -> bool {
-        !self.is_quiet() && !self.present && self.activity.comparison().is_none()
+        !self.is_quiet() && !self.present && self.activity.comparison().is_none() && self.excerpt().is_none()
     }
 
     /// Whether the dock is visible. A comparison and a recording have none.

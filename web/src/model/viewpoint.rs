@@ -110,12 +110,16 @@ impl Model {
 
     /// The point of view that the stage shows. The chosen one is suspended during a question and in other scenes.
     pub fn shown_viewpoint(&self) -> Option<NodeId> {
+        if let Some(excerpt) = self.excerpt() {
+            return excerpt.viewpoint;
+        }
         self.viewpoint.filter(|node| belief::supports(self.subject()) && self.may_see_as(*node))
     }
 
     /// Whether Escape leaves the point of view, because nothing covers it.
     pub(super) fn is_viewpoint_on_top(&self) -> bool {
         self.shown_viewpoint().is_some()
+            && self.excerpt().is_none()
             && self.overlay.is_none()
             && self.sheet.is_none()
             && self.page.is_none()

@@ -59,6 +59,7 @@ messages! {
     Assign(assign::AssignMsg),
     Backup(backup::BackupMsg),
     Clients(crate::platform::live::Signal),
+    Drill(drill::DrillMsg),
     Editor(editor::EditorMsg),
     Export(export::ExportMsg),
     Files(files::FilesMsg),
@@ -87,6 +88,7 @@ pub struct Screens {
     pub assign: assign::Assign,
     pub backup: backup::Backup,
     pub clients: clients::Clients,
+    pub drill: drill::Drills,
     pub editor: editor::Editor,
     pub export: export::Export,
     pub files: files::Files,
@@ -143,6 +145,7 @@ impl Screens {
             AppMsg::Assign(msg) => self.assign.update(msg, cx),
             AppMsg::Backup(msg) => backup::update(self, msg, cx),
             AppMsg::Clients(signal) => self.clients.update(signal, cx),
+            AppMsg::Drill(msg) => drop(self.drill.update(msg, cx)),
             AppMsg::Editor(msg) => self.editor.update(msg, cx),
             AppMsg::Export(msg) => self.export.update(msg, cx),
             AppMsg::Files(msg) => self.files.update(msg, cx),
@@ -192,6 +195,7 @@ impl Screens {
         lab::sync(&mut self.lab, cx);
         incident::sync(&mut self.incident, cx);
         self.homework.sync(cx);
+        self.drill.sync(|_| None, cx);
         self.assign.sync(cx);
         self.grading.sync(cx);
         self.plan.sync(cx);

@@ -227,7 +227,9 @@ impl Store {
 
     /// Handles a key press. Returns whether it matched a shortcut.
     fn press(self: &Rc<Self>, press: &Press<'_>) -> bool {
-        let (is_page, is_presenting) = (self.model().page.is_some(), self.model().present);
+        let is_presenting = self.model().present;
+        let is_question = self.model().activity().exercise().is_some_and(|it| it.is_round() && it.covered);
+        let is_page = self.model().page.is_some() || (is_question && !is_presenting);
         let msg = if is_page { keys::message_on_page(*press) } else { keys::message(*press, is_presenting) };
         let taken = msg.is_some();
         msg.into_iter().for_each(|msg| self.dispatch(msg.into()));

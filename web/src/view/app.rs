@@ -148,6 +148,7 @@ impl App {
             (_, Some(_)) if model.shows_checklist() => {
                 plain("", screens::homework::view(&screens.homework, model, send))
             }
+            (_, Some(exercise)) if exercise.is_round() => self.round(model, screens, exercise),
             (_, Some(exercise)) => self.exercise(model, screens, exercise),
             _ if model.shows_slide() || (model.present && model.activity().comparison().is_none()) => {
                 return lecture(model, narration(model, None), level_of(model), self.stage(model), send);
@@ -171,7 +172,9 @@ impl App {
         match page {
             Page::Learn(track) => screens::learn::view(&all.learn, track, model, send),
             Page::Claims => screens::learn::claims(model, send),
-            Page::Challenges | Page::Labs | Page::Incidents => screens::practice::view(page, model, send),
+            Page::Drills | Page::Challenges | Page::Labs | Page::Incidents => {
+                screens::practice::view(page, &all.drill, model, send)
+            }
             Page::Teach => screens::teach::view(all, model, send),
             Page::Plan(_) => screens::plan::view(all, model.lang, send),
             Page::Assign => screens::assign::view(all, model, send),
@@ -258,9 +261,36 @@ impl App {
         Body { look, toolbar: Html::default(), main, footer }
     }
 
+    /// A round of questions. Its stage has no cards, which would give the answers away.
+    fn round(&self, model: &Model, screens: &Screens, state: &ExerciseState) -> Body {
+        let send = &self.send;
+        let store = send.store();
+        let mut stage = Html::default();
+        let mut footer = Vec::new();
+        if state.covered {
+            footer.push(self.messages(model));
+        } else {
+            let scene = staging::stage(model, [&store.frames, &store.panes[0]], &self.ask);
+            stage = [scene, self.lab_strip(model)].into_iter().collect();
+        }
+        if model.present {
+            footer.push(remote(model, send));
+        }
+        let main = screens::drill::view(screens, stage, model, send);
+        Body {
+            look: "is-exercise is-round",
+            toolbar: Html::default(),
+            main,
+            footer: footer.into_iter().collect(),
+        }
+    }
+
     /// The playback buttons and the caption, as in a lesson.
     fn lab_strip(&self, model: &Model) -> Html {
-        let enabled = [model.session.event().0 > 0, true, !model.is_recording_over()];
+        let start = model.excerpt().map(|excerpt| excerpt.start.event).unwrap_or_default();
+        let has_past = model.session.event() > start;
+        let has_future = !model.is_recording_over();
+        let enabled = [has_past, has_past || has_future, has_future];
         html! {
             <>
                 <div class="teller" data-testid="lab-strip">

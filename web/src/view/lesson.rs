@@ -1,12 +1,13 @@
 //! A lesson's card, beside or below its scene: the card's text and question, then the caption of each beat, then the verdict.
 
 use super::caption::{Controls, caption, controls};
-use super::left::choice::{Choice, choice, choices};
 use super::props::Dispatcher;
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t, tr};
 use crate::model::LessonMsg;
 use crate::model::lesson::{Attempt, Button, Buttons, LessonState, MAIN_BUTTON, PartProgress};
+use crate::model::round::RoundKind;
+use crate::widgets::choice::{Choice, choice, choices};
 use crate::widgets::prose::ProseRenderer;
 use kraftscope_tutorials::{Goal, Predict, Scene};
 use yew::prelude::*;
@@ -91,17 +92,39 @@ pub fn lesson(props: &LessonProps) -> Html {
 }
 
 /// The end of a lesson: the student's predictions, and what comes next.
-fn finish(LessonProps { lang, lesson_state, is_homework, .. }: &LessonProps) -> Html {
+fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Html {
     let options = lesson_state.lesson.correct_options();
     let right = options
         .iter()
         .filter(|(card, option)| lesson_state.steps.get(*card).is_some_and(|it| it.answer == Some(*option)))
         .count();
     let next = lesson_state.chapter.next().filter(|_| !is_homework);
+    let missed = lesson_state.steps.iter().filter(|step| step.answer.is_some()).count() - right;
+    let is_passed = options.is_empty() || 2 * right > options.len();
+    let title =
+        if is_passed { format!("✓ {}", tr(*lang, "lesson.finished")) } else { tr(*lang, "lesson.ended") };
+    let mut offers = Vec::new();
+    if !is_homework && lesson_state.own.is_none() {
+        if missed > 0 {
+            let label = crate::widgets::count(*lang, "lesson.missed", missed);
+            offers.push(send.to(
+                RoundKind::Missed(lesson_state.chapter).place(),
+                "lesson-missed",
+                "finish-offer",
+                false,
+                label.into(),
+            ));
+        }
+        if let Some(drill) = RoundKind::drill_of(lesson_state.chapter) {
+            let label = t(*lang, "palette.drill", &[("title", drill.title(*lang))]);
+            offers.push(send.to(drill.place(), "lesson-drill", "finish-offer", false, label.into()));
+        }
+    }
     html! {
-        <p class="finish" data-testid="lesson-finished">
-            <b>{ "✓ " }{ tr(*lang, "lesson.finished") }</b>
+        <p class="finish" data-testid="lesson-finished" data-passed={is_passed.to_string()}>
+            <b>{ title }</b>
             if !options.is_empty() { <span>{ crate::widgets::share(*lang, "lesson.predicted", right, options.len()) }</span> }
+            { for offers }
             { for lesson_state.chapter.reproduction().map(|it| crate::widgets::reproduction(*lang, it)) }
             if let Some(next) = next { <span class="finish-next">{ t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]) }</span> }
         </p>
@@ -129,14 +152,8 @@ fn question(
 ) -> Html {
     let answers = predict.answers.iter().enumerate().map(|(number, given)| {
         let (text, is_chosen) = (renderer.runs(&given.text), answer == Some(number));
-        let shown = Choice {
-            number,
-            text,
-            why: Html::default(),
-            is_chosen,
-            verdict: "open",
-            is_settled: answer.is_some(),
-        };
+        let shown =
+            Choice { number, text, why: None, is_chosen, verdict: "open", is_settled: answer.is_some() };
         choice(lang, shown, send.on_click(LessonMsg::Answer(number)))
     });
     html! {

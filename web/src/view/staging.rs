@@ -57,7 +57,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         fit: fit(model),
         selected: model.selected,
         causes: model.causes(),
-        details: !model.plain && model.activity().lesson().is_none(),
+        details: !model.plain && model.activity().lesson().is_none() && model.excerpt().is_none(),
         note: (model.reel.shot().is_none()
             && model.shown_viewpoint().is_none()
             && model.activity().lesson().is_none()

@@ -1,6 +1,7 @@
 //! Small pieces of markup that all screens use. An `id` here is both the element's id and its test id.
 
 mod check;
+pub mod choice;
 pub mod icon;
 pub mod memo;
 pub mod prose;

@@ -2,7 +2,8 @@
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
-//! only the verdicts, `--why` only the Why card, `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
+//! only the verdicts, `--why` only the Why card, `--drills` only the next question,
+//! `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -26,6 +27,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let only_scenes = args.flag("--scenes");
     let only_labs = args.flag("--labs");
     let only_why = args.flag("--why");
+    let only_drills = args.flag("--drills");
     let only_link = args.flag("--link");
     let only_loading = args.flag("--loading");
     args.finish()?;
@@ -46,6 +48,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     }
     if only_why {
         println!("{:#}", why(page)?);
+        return Ok(());
+    }
+    if only_drills {
+        println!("{:#}", drills(page)?);
         return Ok(());
     }
     if only_link {
@@ -72,6 +78,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         "space_time": space_time(page)?,
         "hunt": hunt(page)?,
         "why": why(page)?,
+        "drills": drills(page)?,
         "labs": labs(page)?,
     });
     println!("{}", serde_json::to_string_pretty(&report)?);
@@ -138,6 +145,47 @@ fn why(page: &mut Page) -> Result<Value> {
         page.reset()?;
         page.open("")?;
         report.insert(question.to_owned(), page.run(body, &[json!(question)])?);
+    }
+    Ok(report.into())
+}
+
+/// Milliseconds from a click to the painted question, over two rounds of each drill, and the longest gap between frames.
+fn drills(page: &mut Page) -> Result<Value> {
+    let body = "const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+        const shown = async (css) => { do await painted(); while (!document.querySelector(css)); };
+        let last = performance.now(), longest = 0, frame;
+        const watch = () => {
+            longest = Math.max(longest, performance.now() - last);
+            last = performance.now();
+            frame = requestAnimationFrame(watch);
+        };
+        watch();
+        return (async () => {
+            const times = [];
+            for (const seed of [1, 2]) {
+                for (let position = 0; position < 10; position++) {
+                    const began = performance.now();
+                    if (position === 0) location.hash = `drill=${arguments[0]}&seed=${seed}`;
+                    else document.querySelector('[data-testid=drill-next]').click();
+                    await shown(`.round[data-position='${position}'][data-state=figure]`);
+                    times.push(Math.round(performance.now() - began));
+                    document.querySelector('[data-testid^=drill-choice-]').click();
+                    await shown('[data-testid=drill-next]');
+                }
+            }
+            cancelAnimationFrame(frame);
+            times.sort((a, b) => a - b);
+            return { median: times[10], max: times[19], longest_frame: Math.round(longest) };
+        })();";
+    let mut report = serde_json::Map::new();
+    for rule in ["vote", "leader", "high-watermark", "isr", "acknowledgement", "truncation"] {
+        page.reset()?;
+        page.open("#practice")?;
+        for level in 1..=3 {
+            let name = format!("{rule}-{level}");
+            let times = page.run(body, &[json!(name)])?;
+            report.insert(name, times);
+        }
     }
     Ok(report.into())
 }

@@ -44,7 +44,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --link | --loading]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --link | --loading]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
                                              --scenes measures only the frame times of the scenes, and --labs only

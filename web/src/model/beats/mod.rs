@@ -62,6 +62,9 @@ impl Model {
         if self.welcome {
             return Rc::new(vec![Sign::Readers, Sign::Elr]);
         }
+        if let Some(excerpt) = self.excerpt() {
+            return Rc::clone(&excerpt.hidden);
+        }
         self.activity.lesson().map(|lesson_state| Rc::clone(&lesson_state.hidden)).unwrap_or_default()
     }
 
@@ -269,8 +272,9 @@ impl Model {
     }
 
     pub(super) fn show_beat_before(&mut self, until: Position) {
+        let card_start = self.activity.lesson().map(|lesson_state| lesson_state.start);
         let floor =
-            self.activity.lesson().map(|lesson_state| lesson_state.start).filter(|start| *start <= until);
+            card_start.or(self.excerpt().map(|excerpt| excerpt.start)).filter(|start| *start <= until);
         let workload = self.stretch().workload;
         let time = self.reel.show_before(&mut self.session, until, floor, workload);
         self.player.jump(time);

@@ -90,13 +90,14 @@ impl Beside {
 impl Model {
     /// The cluster that the current card shows beside its own.
     pub fn beside(&self) -> Option<&Beside> {
-        self.beside.as_ref().filter(|_| self.activity.lesson().is_some())
+        self.beside.as_ref().filter(|_| self.activity.lesson().is_some() || self.excerpt().is_some())
     }
 
     /// Brings that cluster to the time of the card's own.
     pub fn follow_beside(&mut self) {
         let (own, time) = (&self.session, self.player.time());
-        let Some(mut beside) = self.beside.take_if(|_| self.activity.lesson().is_some()) else { return };
+        let is_shown = self.beside().is_some();
+        let Some(mut beside) = self.beside.take_if(|_| is_shown) else { return };
         // While the user plays on, the run grows in every frame, and only a new action needs a replay.
         let is_scripted = self.player.stop_at.is_some() && beside.repeated.1 != own.end();
         if beside.repeated.0 != own.past() || is_scripted {

@@ -229,6 +229,12 @@ impl Model {
         text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
     }
 
+    /// The option chosen on each card of a lesson, as far as its stored progress has any.
+    pub fn stored_answers(&self, chapter: &Chapter) -> Vec<Option<usize>> {
+        let line = self.records.iter().find(|record| record.split(' ').next() == Some(chapter.name));
+        line.map(|line| record::Record::read(line).answers).unwrap_or_default()
+    }
+
     /// Restores a lesson's stored progress.
     fn recall(&self, lesson_state: &mut LessonState) {
         let name = lesson_state.chapter.name;

@@ -94,7 +94,8 @@ impl Model {
     /// incident's cause, or show the rule that a lab asks for.
     pub fn may_explain(&self) -> bool {
         let is_asking = self.activity.lesson().is_some_and(|lesson| lesson.open_question().is_some());
-        let is_solving = self.activity.exercise().is_some_and(|it| it.covered || it.is_lab());
+        let is_solving =
+            self.activity.exercise().is_some_and(|it| it.covered || it.is_lab() || it.is_round());
         !(is_asking || is_solving || self.welcome)
     }
 

@@ -8,7 +8,7 @@ use crate::model::{LessonMsg, Model, Msg, Notice, PageMsg, RunMsg};
 use crate::platform::storage;
 use crate::screens::editor::{self, EditorMsg};
 use crate::screens::homework::HomeworkMsg;
-use crate::screens::{Command, Context, Screens, assign, json};
+use crate::screens::{Command, Context, Screens, assign, drill, json};
 use std::collections::VecDeque;
 
 /// The part of loading that takes several frames, because runs are replayed.
@@ -84,6 +84,7 @@ fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) {
         assign::DRAFT => screens.assign = assign::Assign::default(),
         editor::DRAFT => cx.forward(EditorMsg::Restore),
         "homework" => cx.forward(HomeworkMsg::Reload),
+        drill::STORAGE_KEY => screens.drill = drill::Drills::default(),
         "lab" => screens.lab = None,
         "oncall" => screens.incident = None,
         "grades" => screens.grading.reload_decisions(cx),

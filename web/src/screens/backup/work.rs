@@ -3,7 +3,7 @@
 use crate::model::Model;
 use crate::model::course::PROGRESS;
 use crate::platform::storage;
-use crate::screens::{Screens, assign, editor};
+use crate::screens::{Screens, assign, drill, editor};
 use crate::session::Session;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_tutorials::task::Task;
@@ -34,7 +34,7 @@ pub(super) fn split(name: &str) -> (&str, &str) {
 /// Whether the piece is the value that is stored under the same name.
 pub(super) fn is_entry(name: &str) -> bool {
     matches!(name.split_once('.'), Some(("homework" | "lab" | "oncall" | "grades", _)))
-        || [assign::DRAFT, editor::DRAFT].contains(&name)
+        || [assign::DRAFT, editor::DRAFT, drill::STORAGE_KEY].contains(&name)
 }
 
 /// Whether the value with this storage key is work, rather than a preference.

@@ -1,4 +1,206 @@
-//! Drills, in which the student makes a node's decisions.
+//! Rounds of questions in which the student decides for a node: drills, revision and stories.
 
 pub mod exercise;
 pub mod figure;
+mod lessons;
+mod listed;
+mod overview;
+mod progress;
+mod revision;
+mod round;
+mod sitting;
+mod staged;
+mod story;
+#[cfg(test)]
+mod tests;
+mod view;
+
+pub use overview::{mastery, overview, start_link};
+pub use progress::STORAGE_KEY;
+pub use round::Reply;
+pub use view::view;
+
+use super::Context;
+use crate::address::{Page, Place};
+use crate::model::Model;
+use crate::model::round::RoundKind;
+use crate::platform;
+use kraftscope_tutorials::drill::{Choice, Drill, Question};
+use lessons::LessonTracker;
+use progress::ProgressStore;
+use round::{Answer, QUESTIONS, Round, Source};
+use sitting::{Content, Sitting};
+use std::rc::Rc;
+
+/// Random seeds stay short enough to read out.
+const MAX_RANDOM_SEED: u32 = 1_000_000;
+
+/// Messages for a round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DrillMsg {
+    /// Answer the open question. The first answer is final.
+    Answer(Reply),
+    /// Continue after an answer.
+    Next,
+    /// Leave out a question that cannot be shown.
+    Skip,
+    /// Replace stored progress that cannot be read.
+    Overwrite,
+}
+
+/// A round that homework sets and stores.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Assignment {
+    /// The rule and the level.
+    pub drill: Drill,
+    /// The student's seed.
+    pub seed: u64,
+    /// The number of questions.
+    pub count: u32,
+    /// The answers so far, and whether each is right.
+    pub answers: Vec<(Choice, bool)>,
+}
+
+/// An answer in an [`Assignment`].
+#[derive(Clone, Debug)]
+pub struct FirstAnswer {
+    /// The question's index in the series.
+    pub index: u32,
+    /// The question.
+    pub question: Rc<Question>,
+    /// The student's choice.
+    pub choice: Choice,
+}
+
+/// The student's progress, and the open round.
+#[derive(Debug, Default)]
+pub struct Drills {
+    store: ProgressStore,
+    lessons: LessonTracker,
+    /// The latest round, which stays after the student has left it.
+    sitting: Option<Sitting>,
+    /// While that round is open, its value of [`Model::rounds_opened`].
+    opened: Option<u32>,
+}
+
+impl Drills {
+    /// `assigned` is asked once whenever a round opens.
+    pub(super) fn sync(&mut self, assigned: impl FnOnce(&Model) -> Option<Assignment>, cx: &mut Context<'_>) {
+        self.lessons.follow(cx.model, &mut self.store);
+        if let Some(page) = &cx.model.page {
+            if matches!(page, Page::Drills | Page::Challenges | Page::Labs | Page::Incidents) {
+                self.store.load();
+                self.lessons.import(&mut self.store, cx);
+            }
+            return;
+        }
+        let Some(Place::Drill(name, seed)) = cx.model.activity().exercise().map(|it| &it.place) else {
+            self.opened = None;
+            return;
+        };
+        if self.opened != Some(cx.model.rounds_opened)
+            && let Some(kind) = RoundKind::parse(name)
+        {
+            self.open(kind, *seed, assigned(cx.model), cx.model);
+        }
+        if let Some(sitting) = &mut self.sitting {
+            sitting.sync(cx);
+        }
+    }
+
+    fn open(
+        &mut self,
+        kind: RoundKind,
+        seed: Option<u32>,
+        assignment: Option<Assignment>,
+        model: &mut Model,
+    ) {
+        self.store.load();
+        let is_homework = assignment.is_some();
+        let round = if let Some(assignment) = assignment {
+            let round = assignment.round();
+            // Homework does not store whether the student has moved on from the last answer.
+            let last = self.sitting.take().map(|sitting| sitting.round);
+            last.filter(|last| *last == Round { position: last.position, ..round.clone() }).unwrap_or(round)
+        } else {
+            let progress = &self.store.progress;
+            let stored = seed.map_or(progress.unfinished(kind), |seed| progress.round(kind, seed.into()));
+            let round = stored.cloned().unwrap_or_else(|| self.new_round(kind, seed));
+            model.set_round_seed(u32::try_from(round.seed).ok());
+            round
+        };
+        self.sitting = Some(Sitting::new(round, is_homework));
+        self.opened = Some(model.rounds_opened);
+    }
+
+    fn new_round(&self, kind: RoundKind, seed: Option<u32>) -> Round {
+        let progress = &self.store.progress;
+        let mut unused = u64::from(platform::random(MAX_RANDOM_SEED));
+        while progress.round(kind, unused).is_some() {
+            unused += 1;
+        }
+        let seed = seed.map_or(unused, u64::from);
+        let sources = match kind {
+            RoundKind::Drill(drill) => return Round::of_drill(drill, seed, QUESTIONS),
+            RoundKind::Revision => revision::sources(progress, seed),
+            RoundKind::Missed(chapter) => {
+                progress.missed_cards().filter(|id| id.chapter == chapter).map(Source::Card).collect()
+            }
+            // Its decisions are known once it has run.
+            RoundKind::Story(_) => Vec::new(),
+        };
+        Round::new(kind, seed, sources)
+    }
+
+    /// Returns an answer that homework has to store.
+    pub(super) fn update(&mut self, msg: DrillMsg, cx: &mut Context<'_>) -> Option<FirstAnswer> {
+        if msg == DrillMsg::Overwrite {
+            self.store.overwrite();
+        }
+        self.opened?;
+        let sitting = self.sitting.as_mut()?;
+        let source = sitting.round.source()?;
+        let mut answer = None;
+        match msg {
+            DrillMsg::Answer(reply) => answer = Some(sitting.answer(reply, cx)?),
+            DrillMsg::Next => sitting.next(),
+            DrillMsg::Skip => {
+                if let (Source::Card(id), Content::Failed(_)) = (source, &sitting.content) {
+                    self.store.change(|progress| progress.forget_card(id));
+                }
+                sitting.skip();
+            }
+            DrillMsg::Overwrite => return None,
+        }
+        self.store.change(|progress| {
+            match (source, answer) {
+                (Source::Drill(drill, _), Some(answer)) => progress.record_rule(drill, answer.is_right),
+                (Source::Card(id), Some(answer)) => progress.record_card(id, answer.is_right),
+                // A story has the same questions every time, so it says little about a rule.
+                (Source::Story, _) | (_, None) => {}
+            }
+            if !sitting.is_homework {
+                progress.keep_round(&sitting.round);
+            }
+        });
+        match (source, &sitting.content, answer?.reply) {
+            (Source::Drill(_, index), Content::Figure(question), Reply::Choice(choice))
+                if sitting.is_homework =>
+            {
+                Some(FirstAnswer { index, question: Rc::clone(question), choice })
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Assignment {
+    fn round(&self) -> Round {
+        let mut round = Round::of_drill(self.drill, self.seed, self.count);
+        let answers = self.answers.iter().take(round.sources.len());
+        round.answers =
+            answers.map(|&(choice, is_right)| Answer { reply: Reply::Choice(choice), is_right }).collect();
+        round.position = round.answers.len();
+        round
+    }
+}

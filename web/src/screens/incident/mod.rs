@@ -132,7 +132,11 @@ pub(super) fn update(open: &mut Option<Incident>, msg: IncidentMsg, cx: &mut Con
 }
 
 pub(super) fn sync(open: &mut Option<Incident>, cx: &mut Context<'_>) {
-    let exercise = cx.model.activity().exercise().filter(|it| !it.is_lab() && !cx.model.shows_checklist());
+    let exercise = cx
+        .model
+        .activity()
+        .exercise()
+        .filter(|it| !it.is_lab() && !it.is_round() && !cx.model.shows_checklist());
     match (open.as_mut(), exercise) {
         (None, None) => {}
         (Some(incident), Some(exercise))

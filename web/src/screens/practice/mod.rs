@@ -1,5 +1,6 @@
-//! The lists of challenges, labs and incidents, with the user's progress in each.
+//! The lists of drills, challenges, labs and incidents, with the user's progress in each.
 
+use super::drill::{self, Drills};
 use super::incident::{Logbook, duration};
 use super::lab::Notebook;
 use super::{Context, Link, backup};
@@ -16,7 +17,7 @@ use kraftscope_tutorials::{Challenge, Group};
 use yew::prelude::*;
 
 pub(super) fn sync(cx: &mut Context<'_>) {
-    if let Some(Page::Challenges | Page::Labs | Page::Incidents) = cx.model.page {
+    if let Some(Page::Drills | Page::Challenges | Page::Labs | Page::Incidents) = cx.model.page {
         cx.text(&challenges_file(cx.model.lang));
     }
     if cx.model.page == Some(Page::Incidents) {
@@ -48,8 +49,8 @@ pub(super) fn waiting_for_catalog(model: &Model, link: &Link) -> Option<Html> {
     model.catalog.entries.is_empty().then(|| waiting(model.lang, model.catalog.error.as_deref(), link))
 }
 
-/// The page, with one of its three lists.
-pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
+/// The page, with one of its four lists.
+pub fn view(shown: &Page, drills: &Drills, model: &Model, link: &Link) -> Html {
     let (lang, groups) = (model.lang, model.challenges());
     let challenges = groups.iter().flat_map(|group| &group.challenges);
     let solved = challenges.clone().filter(|it| model.state_of(&it.name) == State::Done).count();
@@ -74,6 +75,7 @@ pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
         )
     };
     let tabs = [
+        (Page::Drills, "drills", "round.drills", drill::mastery(drills, lang)),
         (
             Page::Challenges,
             "challenges",
@@ -89,12 +91,17 @@ pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
         ),
     ];
     let (id, list) = match shown {
+        Page::Drills => ("drills", drill::overview(drills, lang, link)),
         Page::Labs => ("labs-list", labs(lang, link)),
         Page::Incidents => ("oncall-incidents", incidents(model, link)),
         _ if groups.is_empty() => ("", waiting_for(&challenges_file(lang), model, link)),
         _ => ("challenges", groups.iter().map(|group| challenge_group(group, model, link)).collect()),
     };
-    let head = parent("div", "page-head", vec![heading(tr(lang, "practice.title"))]);
+    let head = parent(
+        "div",
+        "learn-head",
+        vec![heading(tr(lang, "practice.title")), drill::start_link(drills, lang, link)],
+    );
     let tabs = html! { <nav class="tiles is-tabs" aria-label={tr(lang, "nav.practice")}>{ for tabs.map(tab) }</nav> };
     page(
         "practice",
@@ -104,7 +111,13 @@ pub fn view(shown: &Page, model: &Model, link: &Link) -> Html {
 }
 
 /// One entry of a list. `result` is `solved`, another outcome, or empty.
-fn card(place: Place, id: &str, [title, note]: [String; 2], result: &'static str, link: &Link) -> Html {
+pub(super) fn card(
+    place: Place,
+    id: &str,
+    [title, note]: [String; 2],
+    result: &'static str,
+    link: &Link,
+) -> Html {
     let sign = match result {
         "" => "",
         "solved" => "✓",

@@ -2,7 +2,6 @@
 
 mod card_header;
 mod challenge;
-pub(super) mod choice;
 mod claim;
 mod goals;
 mod task;

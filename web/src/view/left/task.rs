@@ -1,10 +1,10 @@
 //! A task: the instructor's text, one question at a time, and the submission form below the challenge.
 
 use super::super::props::Dispatcher;
-use super::choice;
 use crate::i18n::{Lang, t, tr};
 use crate::model::TaskMsg;
 use crate::model::task::TaskState;
+use crate::widgets::choice;
 use crate::widgets::prose::runs;
 use kraftscope_tutorials::task::{Choice, Enter, Question, Reply, line};
 use yew::prelude::*;
@@ -73,7 +73,7 @@ fn answer(lang: Lang, number: usize, given: &Choice, chosen: Option<usize>, send
     let shown = choice::Choice {
         number,
         text: runs(&line(&given.text)),
-        why: runs(&line(&given.why)),
+        why: Some(runs(&line(&given.why))),
         is_chosen,
         verdict,
         is_settled: chosen.is_some(),

@@ -8,6 +8,7 @@ use crate::i18n::{Lang, lower, t, tr};
 use crate::keys::HELP;
 use crate::menu;
 use crate::model::lesson::titles;
+use crate::model::round::{Role, RoundKind};
 use crate::model::{
     ActMsg, CompareMsg, LessonMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, Tab, TaskMsg, Theme,
     TimeMsg,
@@ -16,6 +17,7 @@ use crate::model::{ChallengeMsg, ClaimMsg, claims, lesson};
 use crate::platform::dom;
 use crate::select::Selection;
 use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::{Run, incidents, labs, read_claims, read_glossary};
 use yew::prelude::*;
 
@@ -34,6 +36,10 @@ const SYNONYMS: &[(&str, &[&str])] = &[
     ("lecture", &["teaching"]),
     ("workshop", &["teaching"]),
     ("备课", &["教案"]),
+    ("quiz", &["drill"]),
+    ("vote", &["voting"]),
+    ("truncation", &["truncating"]),
+    ("acknowledgement", &["acknowledging"]),
     ("backup", &["your work"]),
     ("progress", &["your work"]),
     ("grade", &["answers"]),
@@ -71,6 +77,7 @@ pub fn entries(model: &Model) -> Vec<Entry> {
         say("keys.present", PresentMsg::Toggle.into()),
         say("keys.help", PageMsg::Open(Overlay::Help).into()),
         say("course.title", Place::Page(Page::LEARN).open()),
+        say("round.drills", Place::Page(Page::Drills).open()),
         say("course.levels", Place::Page(Page::Challenges).open()),
         say("labs.open", Place::Page(Page::Labs).open()),
         say("oncall.open", Place::Page(Page::Incidents).open()),
@@ -143,6 +150,12 @@ fn material(model: &Model) -> Vec<Entry> {
     all.extend(labs::NAMES.map(|name| {
         of("lab", &tr(lang, &format!("lab.title.{name}")), Place::Lab(name.to_owned(), None).open())
     }));
+    let mut rounds = vec![RoundKind::Revision];
+    for level in 1..=LEVELS {
+        rounds.extend(Rule::ALL.map(|rule| RoundKind::Drill(Drill { rule, level })));
+    }
+    rounds.extend(Role::ALL.map(RoundKind::Story));
+    all.extend(rounds.iter().map(|kind| of("drill", &kind.title(lang), kind.place().open())));
     let incident = |name: &&str| {
         Some(of("incident", incidents::title(name, lang)?, Place::Incident((*name).to_owned(), None).open()))
     };

@@ -113,7 +113,19 @@ fn on_pages(page: &mut Page) -> Result<()> {
     let screens = [
         ("learn", "await click('nav-learn'); await find('course-01-partition')"),
         ("claims", "await click('course-claims'); await find('claims')"),
-        ("practice", "await click('nav-practice'); await find('challenges')"),
+        ("drills", "await click('nav-practice'); await find('drills')"),
+        (
+            "drill",
+            "await click('drill-vote-1'); await click('drill-choice-yes'); await find('drill-feedback')",
+        ),
+        (
+            "story",
+            "await click('nav-practice'); await click('drill-play-controller'); await click('story-play'); await click('story-skip'); await click('answer-0')",
+        ),
+        (
+            "practice",
+            "await click('nav-practice'); await click('practice-challenges'); await find('challenges')",
+        ),
         ("teach", "await click('nav-teach'); await find('plan-replication')"),
     ];
     look_at(page, "", &screens, View::default())

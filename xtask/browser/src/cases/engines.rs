@@ -23,7 +23,7 @@ fn takes_a_lesson(page: &mut Page) -> Result<()> {
 }
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
-    page.click("nav-practice")?;
+    page.click("practice-challenges")?;
     page.click("level-02-another-leader")?;
     page.wait_until("document.querySelector('[data-testid=level]')?.checkVisibility()")?;
     page.wait_for_paint()?;

@@ -220,7 +220,7 @@ fn keeps_the_run(page: &mut Page) -> Result<()> {
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
     const SOLVED: &str = "document.querySelector('[data-testid=level]')?.dataset.solved === 'true'";
-    page.click("nav-practice")?;
+    page.click("practice-challenges")?;
     page.click("level-02-another-leader")?;
     page.wait_until("document.querySelector('[data-testid=level]')")?;
     page.click("level-hint")?;

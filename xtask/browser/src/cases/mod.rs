@@ -55,6 +55,7 @@ mod picture;
 mod plans;
 mod present;
 mod readability;
+mod rounds;
 mod runner;
 mod scenes;
 mod scorm;
@@ -136,6 +137,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("articles", articles::CASES),
     ("logs", logs::CASES),
     ("sites", sites::CASES),
+    ("rounds", rounds::CASES),
     ("viewpoint", viewpoint::CASES),
     ("stages", stages::CASES),
     ("claims", claims::CASES),

@@ -1,0 +1,201 @@
+//! What the browser keeps of a student's practice.
+//!
+//! Format 1 is the line `drills 1`, followed by any of `rule NAME POINTS DUE`, `card LESSON:CARD RESULT`,
+//! `story NAME RIGHT OF` and `round ROUND`. A text that cannot be read is left as it is until the student discards it.
+
+use super::round::{CardId, Round, parse_result, result_name};
+use crate::model::round::{Role, RoundKind};
+use crate::platform::storage;
+use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
+use std::fmt;
+
+/// The storage key.
+pub const STORAGE_KEY: &str = "drills";
+const FORMAT: u32 = 1;
+/// Older rounds are dropped.
+const MAX_ROUNDS: usize = 24;
+pub(super) const MAX_POINTS: u8 = 10;
+/// The points that each level can lead to. Reaching them opens the next level in revision.
+const LEVEL_POINTS: [u8; LEVELS as usize] = [3, 6, MAX_POINTS];
+/// The number of right answers that make up for a wrong one.
+const MISS_COST: u8 = 2;
+const MAX_DUE: u8 = 4;
+
+/// How well the student knows one rule.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Skill {
+    /// From 0 to [`MAX_POINTS`].
+    pub points: u8,
+    /// The right answers that are still needed to make up for recent mistakes.
+    pub due: u8,
+}
+
+impl Skill {
+    /// The level that revision asks.
+    pub(super) fn level(self) -> u8 {
+        (1..LEVELS).find(|level| self.points < LEVEL_POINTS[usize::from(level - 1)]).unwrap_or(LEVELS)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Progress {
+    skills: [Skill; Rule::ALL.len()],
+    /// Whether the latest answer to each lesson question was right, oldest first.
+    cards: Vec<(CardId, bool)>,
+    /// The best score in each story, and its number of decisions.
+    stories: [Option<(usize, usize)>; Role::ALL.len()],
+    /// Oldest first.
+    rounds: Vec<Round>,
+}
+
+/// Why the stored text cannot be used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ReadError {
+    Damaged,
+    Newer,
+}
+
+impl Progress {
+    pub(super) const fn skill(&self, rule: Rule) -> Skill {
+        self.skills[rule as usize]
+    }
+
+    pub(super) fn record_rule(&mut self, drill: Drill, is_right: bool) {
+        let skill = &mut self.skills[drill.rule as usize];
+        if is_right {
+            skill.points += u8::from(skill.points < LEVEL_POINTS[usize::from(drill.level - 1)]);
+            skill.due = skill.due.saturating_sub(1);
+        } else {
+            skill.points = skill.points.saturating_sub(MISS_COST);
+            skill.due = (skill.due + MISS_COST).min(MAX_DUE);
+        }
+    }
+
+    pub(super) fn has_card(&self, id: CardId) -> bool {
+        self.cards.iter().any(|(known, _)| *known == id)
+    }
+
+    pub(super) fn forget_card(&mut self, id: CardId) {
+        self.cards.retain(|(known, _)| *known != id);
+    }
+
+    pub(super) fn record_card(&mut self, id: CardId, is_right: bool) {
+        self.forget_card(id);
+        self.cards.push((id, is_right));
+    }
+
+    /// The lesson questions to ask again, starting with the one that has waited longest.
+    pub(super) fn missed_cards(&self) -> impl Iterator<Item = CardId> {
+        self.cards.iter().filter(|(_, is_right)| !is_right).map(|(id, _)| *id)
+    }
+
+    pub(super) const fn best_in(&self, role: Role) -> Option<(usize, usize)> {
+        self.stories[role as usize]
+    }
+
+    pub(super) fn round(&self, kind: RoundKind, seed: u64) -> Option<&Round> {
+        self.rounds.iter().find(|round| round.kind == kind && round.seed == seed)
+    }
+
+    /// The latest round of this kind, if it has questions left.
+    pub(super) fn unfinished(&self, kind: RoundKind) -> Option<&Round> {
+        self.rounds.iter().rfind(|round| round.kind == kind).filter(|round| !round.is_complete())
+    }
+
+    pub(super) fn keep_round(&mut self, round: &Round) {
+        self.rounds.retain(|other| other.kind != round.kind || other.seed != round.seed);
+        self.rounds.push(round.clone());
+        if self.rounds.len() > MAX_ROUNDS {
+            self.rounds.remove(0);
+        }
+        if let RoundKind::Story(role) = round.kind
+            && round.is_complete()
+        {
+            self.stories[role as usize] = self.best_in(role).max(Some((round.score(), round.sources.len())));
+        }
+    }
+
+    pub(super) fn parse(text: &str) -> Result<Progress, ReadError> {
+        let mut lines = text.lines();
+        match lines.next().and_then(|line| line.strip_prefix("drills ")?.parse::<u32>().ok()) {
+            Some(FORMAT) => {}
+            Some(format) if format > FORMAT => return Err(ReadError::Newer),
+            _ => return Err(ReadError::Damaged),
+        }
+        let mut progress = Progress::default();
+        for line in lines {
+            progress.read_line(line).ok_or(ReadError::Damaged)?;
+        }
+        Ok(progress)
+    }
+
+    fn read_line(&mut self, line: &str) -> Option<()> {
+        let up_to = |word: &str, max: u8| word.parse().ok().filter(|number| *number <= max);
+        match line.split(' ').collect::<Vec<_>>().as_slice() {
+            ["rule", name, points, due] => {
+                let rule = Rule::parse(name)?;
+                self.skills[rule as usize] =
+                    Skill { points: up_to(points, MAX_POINTS)?, due: up_to(due, MAX_DUE)? };
+            }
+            ["card", id, result] => self.cards.push((CardId::parse(id)?, parse_result(result)?)),
+            ["story", name, right, of] => {
+                self.stories[Role::parse(name)? as usize] = Some((right.parse().ok()?, of.parse().ok()?));
+            }
+            ["round", words @ ..] => self.rounds.push(Round::parse(words)?),
+            _ => return None,
+        }
+        Some(())
+    }
+}
+
+impl fmt::Display for Progress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "drills {FORMAT}")?;
+        for rule in Rule::ALL.into_iter().filter(|rule| self.skill(*rule) != Skill::default()) {
+            let Skill { points, due } = self.skill(rule);
+            writeln!(f, "rule {} {points} {due}", rule.name())?;
+        }
+        for (id, is_right) in &self.cards {
+            writeln!(f, "card {id} {}", result_name(*is_right))?;
+        }
+        for role in Role::ALL {
+            if let Some((right, of)) = self.best_in(role) {
+                writeln!(f, "story {} {right} {of}", role.name())?;
+            }
+        }
+        self.rounds.iter().try_for_each(|round| writeln!(f, "round {round}"))
+    }
+}
+
+/// The progress, and its copy in the browser.
+#[derive(Debug, Default)]
+pub(super) struct ProgressStore {
+    pub progress: Progress,
+    /// While the stored text cannot be read, `progress` has only this visit's work and is not saved.
+    pub error: Option<ReadError>,
+}
+
+impl ProgressStore {
+    /// Reads the stored text, which another tab may have changed.
+    pub(super) fn load(&mut self) {
+        self.error = None;
+        match storage::load(STORAGE_KEY).map(|text| Progress::parse(&text)) {
+            Some(Ok(progress)) => self.progress = progress,
+            Some(Err(error)) => self.error = Some(error),
+            None => {}
+        }
+    }
+
+    pub(super) fn change(&mut self, change: impl FnOnce(&mut Progress)) {
+        self.load();
+        change(&mut self.progress);
+        if self.error.is_none() {
+            self.overwrite();
+        }
+    }
+
+    pub(super) fn overwrite(&mut self) {
+        storage::save_work(STORAGE_KEY, &self.progress.to_string());
+        self.error = None;
+    }
+}

@@ -1,0 +1,136 @@
+//! The parts of a round that use the stage: a lesson's question, and a story between and at its stops.
+
+use super::DrillMsg;
+use super::lessons::CardQuestion;
+use super::listed::ListedQuestion;
+use super::round::{Reply, result_name};
+use super::view::RoundView;
+use crate::i18n::{decision, t, tr};
+use crate::model::TimeMsg;
+use crate::widgets::choice::{Choice, choice, choices};
+use crate::widgets::prose::ProseRenderer;
+use crate::widgets::{heading, parent, tagged, text};
+use kraftscope_tutorials::Run;
+use yew::prelude::*;
+
+impl RoundView<'_> {
+    pub(super) fn card(&self, card: &CardQuestion, stage: Html) -> Html {
+        let prose = ProseRenderer::new(&[], &card.figures);
+        let answers = &card.predict.answers;
+        let question = card
+            .predict
+            .question
+            .iter()
+            .map(|run: &Run| run.filled(&card.figures).text().to_owned())
+            .collect();
+        let options = answers.iter().map(|answer| (prose.runs(&answer.text), answer.right)).collect();
+        let mut side = Vec::new();
+        if !card.earlier.is_empty() {
+            let texts =
+                card.earlier.iter().map(|(blocks, figures)| ProseRenderer::new(&[], figures).blocks(blocks));
+            let parts = vec![
+                text("summary", "", tr(self.lang, "round.earlier")),
+                parent("div", "prose", texts.collect()),
+            ];
+            side.push(parent("details", "prose-more", parts));
+        }
+        side.push(tagged("div", "prose", "before", prose.blocks(&card.premise)));
+        side.push(self.options(question, options));
+        let chosen = self.chosen().and_then(|option| answers.get(option));
+        side.push(
+            self.feedback(chosen.iter().map(|it| tagged("p", "", "", prose.runs(&it.explanation))).collect()),
+        );
+        side.push(self.actions());
+        let title = t(self.lang, "palette.lesson", &[("title", card.id.chapter.title(self.lang).to_owned())]);
+        self.staged(title, stage, side)
+    }
+
+    pub(super) fn playback(&self, stage: Html) -> Html {
+        let round = &self.sitting.round;
+        let button = match round.position {
+            _ if self.model.player.playing => {
+                self.main_button("story-skip", "story.skip", TimeMsg::ToEnd.into())
+            }
+            0 => self.main_button("story-play", "story.start", TimeMsg::Play.into()),
+            _ => self.main_button("story-play", "lesson.continue", TimeMsg::Play.into()),
+        };
+        let side = vec![
+            text("h3", "", round.kind.title(self.lang)),
+            text("p", "", tr(self.lang, &format!("story.{}.what", round.kind))),
+            text("p", "note", tr(self.lang, "story.how")),
+            button,
+        ];
+        self.staged(self.role(), stage, side)
+    }
+
+    pub(super) fn listed(&self, question: &ListedQuestion, stage: Html) -> Html {
+        let side = self.model.words(|words| {
+            let [event, prompt] = question.prompt(words);
+            let facts = question.facts(words).into_iter().map(|fact| text("li", "", fact));
+            let options = question.options(words).into_iter().enumerate();
+            let card = decision::card(words, &question.decision);
+            let mut reasons = vec![text("p", "", card.rule)];
+            reasons.extend(card.formula.map(|formula| text("p", "why-formula", formula)));
+            reasons.push(text("p", "", card.conclusion));
+            vec![
+                text("p", "", event),
+                parent("ul", "round-facts", facts.collect()),
+                self.options(
+                    prompt,
+                    options.map(|(number, label)| (label.into(), number == question.key)).collect(),
+                ),
+                self.feedback(reasons),
+                self.actions(),
+            ]
+        });
+        self.staged(self.role(), stage, side)
+    }
+
+    fn role(&self) -> String {
+        let Some(story) = &self.sitting.story else { return String::new() };
+        self.model.words(|words| words.tell("story.you", &[("node", words.node(story.node))]))
+    }
+
+    fn staged(&self, title: String, stage: Html, side: Vec<Html>) -> Html {
+        let look = if self.sitting.story.is_some() { "round-stage is-belief" } else { "round-stage" };
+        let head = parent("div", "round-head", vec![heading(title), self.pills()]);
+        parent(
+            "div",
+            "round-staged",
+            vec![head, tagged("div", look, "", stage), parent("div", "round-side", side)],
+        )
+    }
+
+    fn chosen(&self) -> Option<usize> {
+        match self.sitting.round.answer()?.reply {
+            Reply::Option(option) => Some(option),
+            Reply::Choice(_) => None,
+        }
+    }
+
+    /// The question with its options, each with whether it is right.
+    fn options(&self, question: String, options: Vec<(Html, bool)>) -> Html {
+        let is_settled = self.chosen().is_some();
+        let option = |(number, (text, is_right)): (usize, (Html, bool))| {
+            let is_chosen = self.chosen() == Some(number);
+            let verdict = if is_chosen || (is_settled && is_right) { result_name(is_right) } else { "open" };
+            let shown = Choice { number, text, why: None, is_chosen, verdict, is_settled };
+            choice(self.lang, shown, self.link.on_click(DrillMsg::Answer(Reply::Option(number))))
+        };
+        let list = choices(question.clone(), options.into_iter().enumerate().map(option));
+        parent("div", "round-options", vec![text("h3", "", question), list])
+    }
+
+    fn feedback(&self, reasons: Vec<Html>) -> Html {
+        let result = self.sitting.round.answer().map(|answer| result_name(answer.is_right));
+        html! {
+            <div role="status">
+                if let Some(result) = result {
+                    <div class="drill-feedback" data-testid="drill-feedback" data-result={result}>
+                        { text("h4", "", tr(self.lang, &format!("lesson.{result}"))) }{ for reasons }
+                    </div>
+                }
+            </div>
+        }
+    }
+}

@@ -1,0 +1,293 @@
+use super::progress::{Progress, ReadError};
+use super::round::CardId;
+use super::*;
+use crate::i18n::Lang;
+use crate::model::round::Role;
+use crate::model::{ActMsg, LessonMsg, PageMsg, TimeMsg, ViewpointMsg, WhyMsg};
+use crate::platform::storage;
+use crate::screens::Requests;
+use crate::screens::test_page::TestPage;
+use kraftscope_core::decision::Conclusion;
+use kraftscope_core::id::StepId;
+use kraftscope_tutorials::drill::Rule;
+use kraftscope_tutorials::{CHAPTERS, Chapter};
+
+fn sitting(page: &TestPage) -> &Sitting {
+    page.screens.drill.sitting.as_ref().expect("a round")
+}
+
+fn reply(page: &TestPage, is_right: bool) -> Reply {
+    match &sitting(page).content {
+        Content::Figure(question) => {
+            let mut choices = question.situation.choices().into_iter();
+            Reply::Choice(choices.find(|it| (*it == question.key) == is_right).expect("a choice"))
+        }
+        Content::Listed(question) => Reply::Option(question.key ^ usize::from(!is_right)),
+        Content::Card(card) => {
+            Reply::Option(card.predict.answers.iter().position(|it| it.right == is_right).expect("an option"))
+        }
+        other => panic!("not a question: {other:?}"),
+    }
+}
+
+fn answer(page: &mut TestPage, is_right: bool) {
+    page.send(DrillMsg::Answer(reply(page, is_right)));
+}
+
+fn address(page: &TestPage) -> String {
+    page.model.place().expect("a place").to_string()
+}
+
+fn missed(page: &TestPage) -> Vec<String> {
+    page.screens.drill.store.progress.missed_cards().map(|id| id.to_string()).collect()
+}
+
+#[test]
+fn a_round_has_ten_questions_and_only_first_answers_count() {
+    let mut page = TestPage::open("drill=high-watermark-1&seed=7");
+    for position in 0..10 {
+        page.send(DrillMsg::Next);
+        assert_eq!(sitting(&page).round.position, position);
+        answer(&mut page, position != 2);
+        answer(&mut page, true);
+    }
+    page.send(DrillMsg::Next);
+    assert!(matches!(sitting(&page).content, Content::Summary));
+    assert_eq!(sitting(&page).round.score(), 9);
+    assert!(matches!(sitting(&TestPage::open(&address(&page))).content, Content::Summary));
+    page.go("drill=high-watermark-1");
+    assert_ne!(sitting(&page).round.seed, 7);
+    assert_eq!(sitting(&page).round.answers, []);
+}
+
+#[test]
+fn a_round_stays_at_its_answer_after_a_reload_or_another_activity() {
+    let mut page = TestPage::open("drill=vote-2");
+    answer(&mut page, true);
+    page.send(DrillMsg::Next);
+    answer(&mut page, false);
+    let round = sitting(&page).round.clone();
+    assert_eq!(address(&page), format!("drill=vote-2&seed={}", round.seed));
+    assert_eq!(sitting(&TestPage::open(&address(&page))).round, round);
+    page.go("drill=isr-1");
+    page.go("sandbox");
+    page.go("drill=vote-2");
+    assert_eq!(sitting(&page).round, round);
+}
+
+#[test]
+fn an_unknown_drill_opens_the_list_with_a_notice() {
+    for name in ["vote-0", "vote-4", "nothing"] {
+        let page = TestPage::open(&format!("drill={name}"));
+        assert_eq!(page.model.page, Some(Page::Drills));
+        assert!(page.model.refusal().expect("a notice").contains(name));
+    }
+}
+
+#[test]
+fn an_assignment_continues_after_its_answers_and_reports_each_new_one_once() {
+    let mut page = TestPage::open("drill=vote-1");
+    let drill = Drill { rule: Rule::Vote, level: 1 };
+    let mut drills = Drills::default();
+    let mut requests = Requests::default();
+    let cx = &mut Context::new(&mut page.model, &mut requests);
+    drills.sync(
+        |_| Some(Assignment { drill, seed: u64::MAX, count: 3, answers: vec![(Choice::No, true)] }),
+        cx,
+    );
+    let msg = DrillMsg::Answer(Reply::Choice(Choice::Yes));
+    let first = drills.update(msg, cx).expect("an answer");
+    assert_eq!((first.index, first.choice), (1, Choice::Yes));
+    assert_eq!(first.question.run, Question::generate(drill, u64::MAX, 1).expect("a question").run);
+    assert!(drills.update(msg, cx).is_none());
+}
+
+#[test]
+fn revision_favours_a_missed_rule_and_raises_the_level_of_a_known_one() {
+    let levels = |progress: &Progress, seed, rule| -> Vec<u8> {
+        let level = |source| match source {
+            Source::Drill(drill, _) if drill.rule == rule => Some(drill.level),
+            _ => None,
+        };
+        revision::sources(progress, seed).into_iter().filter_map(level).collect()
+    };
+    let mut progress = Progress::default();
+    for rule in Rule::ALL {
+        assert!(matches!(levels(&progress, 0, rule)[..], [1] | [1, 1]));
+    }
+    progress.record_rule(Drill { rule: Rule::Isr, level: 1 }, false);
+    for _ in 0..20 {
+        progress.record_rule(Drill { rule: Rule::Vote, level: 1 }, true);
+    }
+    for seed in 0..6 {
+        assert!(levels(&progress, seed, Rule::Isr).len() >= 4);
+        assert_eq!(levels(&progress, seed, Rule::Vote), [2]);
+    }
+}
+
+#[test]
+fn a_missed_lesson_question_returns_with_its_picture_until_it_is_answered_right() {
+    let mut page = TestPage::open("lesson=02-election&card=2");
+    let picture = (page.model.session.history().digest(), page.model.subject(), page.model.hidden());
+    page.send(LessonMsg::Answer(0));
+    page.go("drill=revision");
+    answer(&mut page, true);
+    page.send(DrillMsg::Next);
+    page.send(TimeMsg::ToEnd);
+    assert_eq!((page.model.session.history().digest(), page.model.subject(), page.model.hidden()), picture);
+    answer(&mut page, false);
+    assert!(page.model.player.playing);
+    assert_eq!(missed(&page), ["02-election:1"]);
+    page.go("drill=02-election");
+    answer(&mut page, true);
+    page.go("lesson=02-election");
+    page.go("practice");
+    assert!(missed(&page).is_empty());
+}
+
+#[test]
+fn revision_finds_the_mistakes_in_stored_lesson_progress() {
+    let mut page = TestPage::open("sandbox");
+    page.model.merge_records("02-election v2 2 2,0,-");
+    page.go("practice");
+    assert_eq!(missed(&page), ["02-election:1"]);
+}
+
+#[test]
+fn the_last_question_of_every_lesson_is_staged_as_on_its_card() {
+    let mut page = TestPage::open("drill=02-election");
+    for chapter in CHAPTERS {
+        let lesson = chapter.lesson(Lang::English).expect("a lesson");
+        let &(card, _) = lesson.correct_options().last().expect("a question");
+        let path = format!("{}/../tutorials/{}", env!("CARGO_MANIFEST_DIR"), chapter.file(Lang::English));
+        let text = std::fs::read_to_string(path).expect("a file");
+        lessons::CardQuestion::stage(CardId { chapter, card }, &text, &mut page.model).expect("a question");
+        assert_eq!(page.model.session.history().digest(), lesson.history(card).expect("a run").digest());
+        assert_eq!(page.model.beside().is_some(), lesson.compared(card).is_some(), "{}", chapter.name);
+    }
+}
+
+#[test]
+fn a_question_that_no_longer_exists_can_be_skipped() {
+    storage::save(STORAGE_KEY, "drills 1\ncard 04-isr:99 wrong\n");
+    let mut page = TestPage::open("drill=04-isr");
+    assert!(matches!(sitting(&page).content, Content::Failed(_)));
+    page.send(DrillMsg::Skip);
+    assert!(matches!(sitting(&page).content, Content::Summary));
+    assert!(missed(&page).is_empty());
+}
+
+#[test]
+fn format_1_round_trips() {
+    let text = "drills 1\nrule vote 4 2\ncard 04-isr:1 wrong\nstory play-leader 7 9\n\
+                round revision 7 1 leader-2:0=broker-2=right 04-isr:1=option-2=wrong isr-1:0\n";
+    let progress = Progress::parse(text).expect("progress");
+    assert_eq!(progress.to_string(), text);
+    assert_eq!(progress.skill(Rule::Vote).level(), 2);
+    assert_eq!(progress.missed_cards().next().map(|id| id.chapter), Chapter::named("04-isr"));
+}
+
+#[test]
+fn unreadable_progress_is_kept_until_the_student_discards_it() {
+    for (text, error) in [
+        ("drills 2\nanything", ReadError::Newer),
+        ("drills 1\nrule vote 200 0", ReadError::Damaged),
+        ("drills 1\nround vote-1 7 5 vote-1:0", ReadError::Damaged),
+        ("{", ReadError::Damaged),
+    ] {
+        storage::save(STORAGE_KEY, text);
+        let mut page = TestPage::open("drill=vote-1");
+        answer(&mut page, true);
+        assert_eq!(page.screens.drill.store.error, Some(error));
+        assert_eq!(storage::load(STORAGE_KEY).as_deref(), Some(text));
+        page.send(DrillMsg::Overwrite);
+        assert!(storage::load(STORAGE_KEY).expect("progress").starts_with("drills 1\nrule vote 1 0\n"));
+    }
+}
+
+#[test]
+fn two_tabs_keep_each_others_results() {
+    let mut tabs = ["drill=vote-1", "drill=isr-1"].map(TestPage::open);
+    tabs.iter_mut().for_each(|tab| answer(tab, true));
+    assert!(storage::load(STORAGE_KEY).expect("progress").contains("rule vote 1 0\nrule isr 1 0\n"));
+}
+
+/// Plays a story frame by frame with the right answers, and returns what the node decided at each stop.
+fn play(role: Role) -> Vec<Conclusion> {
+    let mut page = TestPage::open(&RoundKind::Story(role).place().to_string());
+    let stops = sitting(&page).story.as_ref().expect("a story").stops.clone();
+    let watch = |page: &mut TestPage| {
+        while page.model.player.playing {
+            page.model.pass(100.0, || true);
+        }
+        page.feed(crate::screens::Input::Frame(0.0));
+    };
+    page.send(TimeMsg::Play);
+    for stop in &stops {
+        watch(&mut page);
+        assert_eq!(page.model.session.event().next(), stop.decision().event);
+        assert_eq!(page.model.shown_viewpoint(), Some(stop.decision().node));
+        answer(&mut page, true);
+        page.send(DrillMsg::Next);
+    }
+    watch(&mut page);
+    assert!(matches!(sitting(&page).content, Content::Summary));
+    assert_eq!(page.screens.drill.store.progress.best_in(role), Some((stops.len(), stops.len())));
+    stops.iter().map(|stop| stop.decision().conclusion).collect()
+}
+
+#[test]
+fn a_controller_plays_through_a_split_vote() {
+    use Conclusion::*;
+    let expected = [
+        ElectionStarted,
+        VoteGranted,
+        PreVoteWon,
+        VoteRefused,
+        ElectionOpen,
+        ElectionAbandoned,
+        ElectionWon,
+        Committed,
+    ];
+    assert_eq!(play(Role::Controller), expected);
+}
+
+#[test]
+fn a_leader_plays_while_a_follower_falls_behind_and_returns() {
+    use Conclusion::*;
+    let expected = [
+        WatermarkHeld,
+        AcknowledgementWaits,
+        WatermarkHeld,
+        StaysIn,
+        StaysIn,
+        Leaves,
+        WatermarkAdvanced,
+        Acknowledged,
+        Joins,
+    ];
+    assert_eq!(play(Role::Leader), expected);
+}
+
+#[test]
+fn a_follower_plays_through_a_failover() {
+    use Conclusion::*;
+    assert_eq!(play(Role::Follower), [WatermarkAdopted, Truncated, WatermarkAdopted, WatermarkAdopted]);
+}
+
+#[test]
+fn no_control_shows_a_decision_before_its_answer() {
+    let mut page = TestPage::open("drill=play-controller");
+    page.send(TimeMsg::ToEnd);
+    let shown = |model: &Model| (model.session.event(), model.shown_viewpoint(), model.subject());
+    let before = shown(&page.model);
+    for msg in [TimeMsg::Forward, TimeMsg::ForwardNotable, TimeMsg::Seek(StepId(9999)), TimeMsg::ToEnd] {
+        page.send(msg);
+    }
+    page.send(PageMsg::Close);
+    page.send(ViewpointMsg::Set(None));
+    page.send(WhyMsg::Toggle);
+    page.send(ActMsg::Line("run 1s".into()));
+    assert_eq!(shown(&page.model), before);
+    assert!(page.model.why_contents().is_none());
+}

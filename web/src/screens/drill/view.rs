@@ -1,0 +1,195 @@
+//! The open round: a question in its figure, the summary, and the parts that all questions share.
+
+use super::DrillMsg;
+use super::exercise::Exercise;
+use super::overview::{rules, storage_warning};
+use super::round::{Reply, Round, Source, result_name};
+use super::sitting::{Content, MAIN_BUTTON, Sitting};
+use crate::address::{Page, Place};
+use crate::i18n::{Lang, t, tr};
+use crate::model::round::RoundKind;
+use crate::model::{Model, TaskMsg};
+use crate::screens::{AppMsg, Link, Screens, practice};
+use crate::widgets::{self, button, heading, parent, row, share, tagged, text};
+use kraftscope_tutorials::drill::{Drill, LEVELS, Question};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// From this share of right answers, in percent, the summary suggests the next level.
+const PASS_PERCENT: usize = 80;
+
+pub(super) struct RoundView<'a> {
+    pub screens: &'a Screens,
+    pub sitting: &'a Sitting,
+    pub model: &'a Model,
+    pub lang: Lang,
+    pub link: &'a Link,
+}
+
+/// The screen. `stage` is the scene with its playback controls, for a lesson's question or a story.
+pub fn view(screens: &Screens, stage: Html, model: &Model, link: &Link) -> Html {
+    let Some(sitting) = &screens.drill.sitting else { return Html::default() };
+    let view = RoundView { screens, sitting, model, lang: model.lang, link };
+    let (state, body) = match &sitting.content {
+        Content::Figure(question) => ("figure", view.figure(question)),
+        Content::Card(card) => ("lesson", view.card(card, stage)),
+        Content::Playback => ("playback", view.playback(stage)),
+        Content::Listed(question) => ("listed", view.listed(question, stage)),
+        Content::Summary => ("summary", view.summary()),
+        Content::Pending => ("loading", view.loading()),
+        Content::Failed(why) => {
+            ("failed", widgets::failure(model.lang, "drill-failed", why, view.ways_out()))
+        }
+    };
+    let position = sitting.round.position;
+    html! {
+        <div key={position} class="round" data-testid="drill" data-state={state} data-position={position.to_string()}>{ body }</div>
+    }
+}
+
+impl RoundView<'_> {
+    fn figure(&self, question: &Rc<Question>) -> Html {
+        let chosen = match self.sitting.round.answer().map(|answer| answer.reply) {
+            Some(Reply::Choice(choice)) => Some(choice),
+            Some(Reply::Option(_)) | None => None,
+        };
+        let on_choose = self.link.0.reform(|choice| DrillMsg::Answer(Reply::Choice(choice)).into());
+        html! {
+            <Exercise lang={self.lang} question={Rc::clone(question)} {chosen} {on_choose}
+                progress={self.pills()} actions={self.actions()} aside={self.aside()} />
+        }
+    }
+
+    /// One mark per question.
+    pub(super) fn pills(&self) -> Html {
+        let round = &self.sitting.round;
+        let pill = |position: usize| {
+            let state = match round.answers.get(position) {
+                Some(answer) => result_name(answer.is_right),
+                None if position == round.position => "open",
+                None => "later",
+            };
+            html! { <i data-state={state} /> }
+        };
+        let numbers = [("n", round.answers.len()), ("of", round.sources.len()), ("right", round.score())];
+        let label = t(self.lang, "round.progress", &numbers.map(|(name, number)| (name, number.to_string())));
+        html! { <div class="round-pills" role="img" aria-label={label} data-testid="drill-pills">{ for (0..round.sources.len()).map(pill) }</div> }
+    }
+
+    /// The buttons after an answer.
+    pub(super) fn actions(&self) -> Html {
+        let label = match &self.sitting.round {
+            round if round.answer().is_none() => return Html::default(),
+            _ if self.sitting.story.is_some() => "lesson.continue",
+            round if round.is_complete() => "round.finish",
+            _ => "round.next",
+        };
+        self.main_button("drill-next", label, DrillMsg::Next.into())
+    }
+
+    pub(super) fn main_button(&self, id: &'static str, label: &str, msg: AppMsg) -> Html {
+        html! { <button class="button primary" id={MAIN_BUTTON} data-testid={id} onclick={self.link.on(msg)}>{ tr(self.lang, label) }</button> }
+    }
+
+    /// The student's rules, which a story does not affect.
+    fn aside(&self) -> Html {
+        let drills = &self.screens.drill;
+        let mut parts = vec![storage_warning(drills, self.lang, self.link)];
+        if self.sitting.story.is_none() {
+            parts.push(rules(&drills.store.progress, self.lang));
+        }
+        parts.into_iter().collect()
+    }
+
+    fn loading(&self) -> Html {
+        let Some(Source::Card(id)) = self.sitting.round.source() else { return Html::default() };
+        let file = id.chapter.file(self.lang);
+        let mut parts = vec![practice::waiting_for(&file, self.model, self.link)];
+        if self.model.assets.is_lost(&file) {
+            parts.push(row(self.ways_out()));
+        }
+        parent("div", "oc-message", parts)
+    }
+
+    fn ways_out(&self) -> Vec<Html> {
+        let mut buttons = vec![self.leave()];
+        if self.sitting.may_skip() {
+            buttons.push(button(
+                "drill-skip",
+                "",
+                tr(self.lang, "round.skip"),
+                self.link.on_click(DrillMsg::Skip),
+            ));
+        }
+        buttons
+    }
+
+    fn leave(&self) -> Html {
+        if self.sitting.is_homework {
+            return self.main_button("drill-homework", "homework.back", TaskMsg::List.into());
+        }
+        self.open("drill-all", "", tr(self.lang, "round.all"), Place::Page(Page::Drills))
+    }
+
+    fn open(&self, id: &str, look: &'static str, label: String, place: Place) -> Html {
+        button(id, look, label, self.link.on_click(place.open()))
+    }
+
+    fn summary(&self) -> Html {
+        let round = &self.sitting.round;
+        let title = match round.sources.len() {
+            0 => tr(self.lang, "round.nothing-missed"),
+            of => share(self.lang, "round.score", round.score(), of),
+        };
+        let mut parts = vec![text("p", "lead", round.kind.title(self.lang)), heading(title), self.pills()];
+        if let RoundKind::Story(role) = round.kind {
+            parts.push(text("p", "", tr(self.lang, &format!("story.{}.end", role.name()))));
+        } else if round.score() < round.sources.len() {
+            parts.push(text("p", "", tr(self.lang, "round.comes-back")));
+        }
+        let mut buttons = if self.sitting.is_homework { Vec::new() } else { self.suggestions(round) };
+        buttons.push(self.leave());
+        parts.extend([row(buttons), self.aside()]);
+        tagged("div", "page round-summary", "drill-summary", parts.into_iter().collect())
+    }
+
+    /// What to do after a round, the best first.
+    fn suggestions(&self, round: &Round) -> Vec<Html> {
+        let lang = self.lang;
+        let mut offers = vec![("drill-again", tr(lang, "round.again"), round.kind.place())];
+        match round.kind {
+            RoundKind::Drill(Drill { rule, level }) => {
+                if level < LEVELS && 100 * round.score() >= PASS_PERCENT * round.sources.len() {
+                    let harder = RoundKind::Drill(Drill { rule, level: level + 1 });
+                    offers.insert(0, ("drill-harder", tr(lang, "round.harder"), harder.place()));
+                }
+            }
+            RoundKind::Missed(chapter) => {
+                if round.score() == round.sources.len() {
+                    offers.clear();
+                }
+                if let Some(drill) = RoundKind::drill_of(chapter) {
+                    offers.push((
+                        "lesson-drill",
+                        t(lang, "palette.drill", &[("title", drill.title(lang))]),
+                        drill.place(),
+                    ));
+                }
+                if let Some(next) = chapter.next() {
+                    offers.push((
+                        "lesson-after",
+                        tr(lang, "lesson.after"),
+                        Place::Lesson(next.name.to_owned(), None),
+                    ));
+                }
+            }
+            RoundKind::Revision | RoundKind::Story(_) => {}
+        }
+        let looks = std::iter::once("primary").chain(std::iter::repeat(""));
+        offers
+            .into_iter()
+            .zip(looks)
+            .map(|((id, label, place), look)| self.open(id, look, label, place))
+            .collect()
+    }
+}
