@@ -4,8 +4,9 @@
 
 use super::compare::Beside;
 use super::{Model, Msg, PageMsg, StepSize, TimeMsg};
+use crate::i18n::caption::Caption;
 use crate::session::Session;
-use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
@@ -57,6 +58,27 @@ impl Model {
     pub fn continue_excerpt(&mut self, script: &[String]) {
         self.watch(script);
         self.extend_excerpt(self.session.end());
+    }
+
+    /// Whether a story leaves this beat out: other nodes' traffic, and their votes, whose caption has the final count.
+    pub(super) fn story_omits(&self, beat: &Beat) -> bool {
+        let Some(node) = self.excerpt().and_then(|excerpt| excerpt.viewpoint) else { return false };
+        // A partition's leader takes part in all of its traffic.
+        let leads = || self.subject().partitions(&self.session.view()).any(|row| row.leader == Some(node));
+        ((beat.kind.is_traffic() && !leads()) || beat.kind == Kind::Ballot)
+            && beat.main().all(|part| part.node != Some(node))
+    }
+
+    /// Adapts a caption to a story. Its second line would state the rule that the student is about to apply.
+    pub(super) fn story_caption(&self, beat: &Beat, mut caption: Caption) -> Caption {
+        if self.excerpt().is_some_and(|excerpt| excerpt.viewpoint.is_some()) {
+            caption.why.clear();
+        }
+        // Stepping back can reach such a beat.
+        if self.story_omits(beat) {
+            caption.phrases.clear();
+        }
+        caption
     }
 
     /// Hides the stage, for a question that has its own figure.

@@ -110,21 +110,21 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
             offers.push(send.to(
                 RoundKind::Missed(lesson_state.chapter).place(),
                 "lesson-missed",
-                "finish-offer",
+                "",
                 false,
                 label.into(),
             ));
         }
         if let Some(drill) = RoundKind::drill_of(lesson_state.chapter) {
-            let label = t(*lang, "palette.drill", &[("title", drill.title(*lang))]);
-            offers.push(send.to(drill.place(), "lesson-drill", "finish-offer", false, label.into()));
+            let label = tr(*lang, "lesson.drill");
+            offers.push(send.to(drill.place(), "lesson-drill", "", false, label.into()));
         }
     }
     html! {
         <p class="finish" data-testid="lesson-finished" data-passed={is_passed.to_string()}>
             <b>{ title }</b>
             if !options.is_empty() { <span>{ crate::widgets::share(*lang, "lesson.predicted", right, options.len()) }</span> }
-            { for offers }
+            if !offers.is_empty() { <span class="finish-offers">{ for offers }</span> }
             { for lesson_state.chapter.reproduction().map(|it| crate::widgets::reproduction(*lang, it)) }
             if let Some(next) = next { <span class="finish-next">{ t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]) }</span> }
         </p>

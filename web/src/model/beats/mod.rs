@@ -40,6 +40,7 @@ impl Model {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
         let caption = self.lesson_caption(beat, caption);
+        let caption = self.story_caption(beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         let viewer = Viewer { applications: self.applications(), ..Viewer::default() };
         for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
@@ -186,13 +187,21 @@ impl Model {
         changed || was_playing != self.player.playing
     }
 
-    fn start_beat(&mut self, go_on: impl FnMut() -> bool) -> Next {
+    fn start_beat(&mut self, mut go_on: impl FnMut() -> bool) -> Next {
         if self.activity.comparison().is_some() {
             return self.start_shared_beat();
         }
         let (time, stretch) = (self.position().time, self.stretch());
         let previous = self.reel.shot().cloned();
-        let next = self.reel.next(&self.session, time, stretch, go_on);
+        let mut next = self.reel.next(&self.session, time, stretch, &mut go_on);
+        while next == Next::Started && self.reel.shot().is_some_and(|shot| self.story_omits(&shot.beat)) {
+            let is_stepping = self.reel.stepping;
+            self.finish_beat();
+            self.reel.clear();
+            self.reel.stepping = is_stepping;
+            let time = self.position().time;
+            next = self.reel.next(&self.session, time, stretch, &mut go_on);
+        }
         if next == Next::Started {
             self.admit_beat(previous);
         } else if next == Next::End {

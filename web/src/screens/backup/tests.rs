@@ -48,10 +48,11 @@ fn a_students_work_moves_to_another_browser() {
     page.go("lab=high-watermark");
     page.send(LabMsg::Edit("1 +\n2".into(), None));
     storage::update_entry("oncall.09-flapping", 1, Vec::new());
+    storage::save(crate::screens::drill::STORAGE_KEY, "drills 1\nrule vote 4 0\n");
     page.send(Place::Task(HOMEWORK.into()).open());
     page.send(HomeworkMsg::Form(FormMsg::Name("张伟".into())));
     let work = work_of(&page);
-    assert_eq!(kinds(&work), "homework lab oncall open-homework progress run");
+    assert_eq!(kinds(&work), "drills homework lab oncall open-homework progress run");
     let text = saved(&mut page);
     let mut other = other_browser("learn");
     drop_file(&mut other, &format!("\u{feff}{}", text.replace('\n', "\r\n")));

@@ -219,6 +219,11 @@ fn play(role: Role) -> Vec<Conclusion> {
     let watch = |page: &mut TestPage| {
         while page.model.player.playing {
             page.model.pass(100.0, || true);
+            if let Some(caption) = page.model.caption() {
+                let sentence = caption.sentence();
+                assert!(!sentence.is_empty() && caption.why.is_empty(), "{caption:?}");
+                assert!(!sentence.starts_with("Controller 3 gets"), "the count is the student's: {sentence}");
+            }
         }
         page.feed(crate::screens::Input::Frame(0.0));
     };
@@ -273,6 +278,22 @@ fn a_leader_plays_while_a_follower_falls_behind_and_returns() {
 fn a_follower_plays_through_a_failover() {
     use Conclusion::*;
     assert_eq!(play(Role::Follower), [WatermarkAdopted, Truncated, WatermarkAdopted, WatermarkAdopted]);
+}
+
+#[test]
+fn a_story_shows_the_fetches_that_its_node_takes_part_in() {
+    for (role, stop, sees_broker_2) in [(Role::Leader, 2, true), (Role::Follower, 0, false)] {
+        let mut page = TestPage::open(&RoundKind::Story(role).place().to_string());
+        story::Story::run(role).expect("a story").stage(stop, &mut page.model);
+        let mut captions = String::new();
+        while !page.model.is_recording_over() {
+            page.send(TimeMsg::Forward);
+            page.model.complete_step();
+            captions.extend(page.model.caption().map(|caption| caption.sentence()));
+        }
+        assert!(captions.contains("fetches"), "{captions}");
+        assert_eq!(captions.contains("Broker 2 fetches"), sees_broker_2, "{captions}");
+    }
 }
 
 #[test]
