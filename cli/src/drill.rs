@@ -79,7 +79,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 
 fn lines(words: &Words<'_>, question: &Question) -> Vec<String> {
     let Question { situation, level, .. } = question;
-    let prompt = prompt(words, situation, *level);
+    let prompt = prompt(words, situation);
     let figure = figure(words, situation, *level);
     let mut lines = vec![format!("{}. {}", prompt.title, prompt.context)];
     lines.extend(figure.others.iter().chain([&figure.own]).flat_map(lane));

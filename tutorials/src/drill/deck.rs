@@ -95,7 +95,11 @@ const ISR: &[Share] = &[
 
 const ACKNOWLEDGEMENT: &[Share] = &[
     share([3, 3, 3], partition_runs::uneven_progress, |it| refutes(it, "all-means-every-replica")),
-    share([2, 2, 1], partition_runs::uneven_progress, is_yes),
+    share(
+        [2, 2, 1],
+        partition_runs::uneven_progress,
+        |it| matches!(it, Acknowledgement(last) if is_yes(it) && last.batch.end == last.partition.me.log_end),
+    ),
     share([4, 4, 3], partition_runs::uneven_progress, |it| refutes(it, "min-isr-copies")),
     share(
         [1, 1, 0],
@@ -108,7 +112,9 @@ const ACKNOWLEDGEMENT: &[Share] = &[
 const TRUNCATION: &[Share] = &[
     share([7, 4, 3], partition_runs::ahead_of_new_leader, |it| refutes(it, "cuts-at-watermark")),
     share([3, 1, 0], partition_runs::ahead_of_new_leader, |it| refutes(it, "keeps-whole-epoch")),
-    share([0, 5, 3], partition_runs::alternating_leaders::<2>, |it| refutes(it, "trusts-leader-end")),
+    share([0, 5, 3], partition_runs::alternating_leaders::<2>, |it| {
+        refutes(it, "trusts-leader-end") && matches!(it, Truncation(log) if log.reply.end <= log.log_end())
+    }),
     share([0, 0, 2], partition_runs::alternating_leaders::<3>, |it| matches!(it, Truncation(_))),
     share(
         [0, 0, 2],

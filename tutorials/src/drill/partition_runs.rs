@@ -163,7 +163,7 @@ pub(super) fn uneven_progress(mut rng: Rng, drill: Drill) -> Option<Run> {
     for batch in 0..PRODUCERS as usize {
         if batch == 0 {
             partition.run.act(&format!("cut {} -> {leader}", followers[0]))?;
-        } else if batch == 2 && partition.run.pick(0..=3) > 0 {
+        } else if batch == 2 && partition.run.pick(0..=2) > 0 {
             partition.cut(followers[1])?;
         }
         if batch == 1 {

@@ -4,8 +4,7 @@ use crate::capital;
 use crate::words::Words;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_tutorials::drill::{
-    Acknowledgement, Choice, Election, LEVELS, Membership, Replica, Replication, Situation, Truncation, Vote,
-    Voter,
+    Acknowledgement, Choice, Election, Membership, Replica, Replication, Situation, Truncation, Vote, Voter,
 };
 use std::ops::Range;
 
@@ -109,11 +108,6 @@ pub fn figure(words: &Words<'_>, situation: &Situation, level: u8) -> Figure {
     figure
 }
 
-/// After the first level, the student works out the high watermark from the logs.
-pub(super) fn shows_watermark(waiting: &Acknowledgement, level: u8) -> bool {
-    level == 1 || waiting.partition.hw != waiting.partition.isr_end()
-}
-
 struct Builder<'a> {
     words: &'a Words<'a>,
     level: u8,
@@ -166,9 +160,7 @@ impl Builder<'_> {
         }
         let order: Vec<String> = election.replicas.iter().map(|it| it.id.number().to_string()).collect();
         figure.own.facts.push(self.text("replica-list", &[("list", order.join(", "))]));
-        if self.level > 1 {
-            figure.own.facts.push("unclean.leader.election.enable = false".to_owned());
-        }
+        figure.own.facts.push(self.text(if self.level > 1 { "unclean-off" } else { "no-fallback" }, &[]));
         figure
     }
 
@@ -187,17 +179,17 @@ impl Builder<'_> {
             0 => self.text("fetched-now", &[]),
             since => seconds("fetched", since),
         });
-        follower.facts.extend(it.since_caught_up.map(|since| seconds("caught-up", since)));
         let mut own = self.lane(it.me.id, &["leader"], Some(it.me.log_end));
-        own.facts.push(seconds("max-lag", it.max_lag));
+        if it.follower.in_isr {
+            follower.facts.extend(it.since_caught_up.map(|since| seconds("caught-up", since)));
+            own.facts.push(seconds("max-lag", it.max_lag));
+        }
         let mut marks = vec![Mark::new(self.words, "hw", it.hw)];
         let epoch_start = Mark::new(self.words, "epoch-start", it.epoch_start);
         if it.epoch_start > self.window.start {
             marks.push(epoch_start);
-        } else if self.level == LEVELS || it.epoch_start > 0 {
-            own.facts.push(epoch_start.text);
         } else {
-            own.facts.push(self.text("first-leader", &[]));
+            own.facts.push(epoch_start.text);
         }
         Figure { others: vec![follower], messages: Vec::new(), own, marks }
     }
@@ -217,7 +209,8 @@ impl Builder<'_> {
         if !waiting.is_strict {
             figure.own.facts.push(self.text("not-strict", &[]));
         }
-        if shows_watermark(waiting, self.level) {
+        // After the first level, the student works from the logs alone.
+        if self.level == 1 || waiting.partition.hw != waiting.partition.isr_end() {
             figure.marks.push(Mark::new(self.words, "hw", waiting.partition.hw));
         }
         figure

@@ -33,7 +33,7 @@ pub struct Feedback {
 }
 
 /// Asks the question.
-pub fn prompt(words: &Words<'_>, situation: &Situation, level: u8) -> Prompt {
+pub fn prompt(words: &Words<'_>, situation: &Situation) -> Prompt {
     let rule = situation.rule().name();
     let subject = match situation {
         Situation::Vote(it) => it.candidate.id,
@@ -43,15 +43,11 @@ pub fn prompt(words: &Words<'_>, situation: &Situation, level: u8) -> Prompt {
         Situation::HighWatermark(_) | Situation::Acknowledgement(_) => situation.node(),
     };
     let text = |key: &str| capital(&words.tell(key, &[("node", words.node(subject))]));
-    let hint = match situation {
-        Situation::Acknowledgement(it) if !figure::shows_watermark(it, level) => "no-watermark",
-        _ => rule,
-    };
     Prompt {
         title: words.tell("drill.you-are", &[("node", words.node(situation.node()))]),
         context: text(&format!("drill.context.{}", variant(situation))),
         question: text(&format!("drill.ask.{}", variant(situation))),
-        hint: text(&format!("drill.hint.{hint}")),
+        hint: text(&format!("drill.hint.{rule}")),
     }
 }
 
@@ -104,17 +100,17 @@ mod tests {
         let answers = situation.choices().into_iter();
         let answers: Vec<_> =
             answers.map(|it| (choice(&words, situation, it), feedback(&words, situation, it))).collect();
-        format!("{:?} {:?} {answers:?}", prompt(&words, situation, *level), figure(&words, situation, *level))
+        format!("{:?} {:?} {answers:?}", prompt(&words, situation), figure(&words, situation, *level))
     }
 
     #[test]
-    fn every_question_and_answer_has_its_text_and_the_first_level_does_not_mention_the_elr() {
+    fn every_question_and_answer_has_its_text_and_the_first_level_shows_no_elr_members() {
         for drill in Rule::ALL.into_iter().flat_map(|rule| [1, LEVELS].map(|level| Drill { rule, level })) {
             for index in 0..20 {
                 let question = Question::generate(drill, 1, index).expect("a question");
                 for text in Lang::ALL.map(|lang| all_text(lang, &question)) {
                     assert!(!text.contains("rill."), "{text}");
-                    assert!(drill.level > 1 || !text.contains("ELR"), "{text}");
+                    assert!(drill.level > 1 || !text.contains("in-elr"), "{text}");
                 }
             }
         }

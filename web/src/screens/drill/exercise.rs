@@ -40,7 +40,7 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
         }
     });
     let words = Words { lang: *lang, mode: Mode::KRaft, topics: &question.topics };
-    let prompt = drill::prompt(&words, &question.situation, question.level);
+    let prompt = drill::prompt(&words, &question.situation);
     let head = vec![heading(prompt.title), props.progress.clone(), text("p", "lead", prompt.context)];
     html! {
         <div class="drill-exercise" data-testid="drill-exercise">

@@ -144,7 +144,7 @@ impl FigureView<'_> {
 }
 
 fn tag(tag: &Tag) -> Html {
-    let crown = matches!(tag.kind, "leader" | "active").then(|| icon("crown"));
+    let crown = (tag.kind == "leader").then(|| icon("crown"));
     html! { <span class="drill-tag" data-kind={tag.kind}>{ for crown }{ &tag.text }</span> }
 }
 
