@@ -7,11 +7,15 @@
 //! step failover 15
 //! skip isr 10
 //! ```
+//!
+//! Format 2 can also add drills, as in `step drill-vote-2 6`. Edits without a drill are written in format 1.
 
-use super::{Plan, PlanStep, StepKind};
+use super::{Plan, PlanStep, StepKind, drill_named};
 use crate::LessonError;
 
-const FORMAT_VERSION: &str = "1";
+const FIRST_FORMAT: &str = "1";
+/// The format of edits with a drill, and the latest one.
+const DRILL_FORMAT: &str = "2";
 /// The longest duration of one step.
 pub const MAX_STEP_MINUTES: u32 = 240;
 /// The longest topic name that fits the scenes.
@@ -31,7 +35,7 @@ pub struct Edits {
 /// The changes to one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepEdit {
-    /// The step's name in the built-in plan.
+    /// The step's name in the built-in plan, or the name of a [drill's step](PlanStep::drill).
     pub name: String,
     /// Its new duration.
     pub minutes: u32,
@@ -73,7 +77,9 @@ impl Edits {
 
     /// The text that [`Edits::read`] parses.
     pub fn text(&self) -> String {
-        let mut text = format!("plan {FORMAT_VERSION}\nfrom {}\n", self.plan);
+        let has_drill = self.steps.iter().any(|step| drill_named(&step.name).is_some());
+        let format = if has_drill { DRILL_FORMAT } else { FIRST_FORMAT };
+        let mut text = format!("plan {format}\nfrom {}\n", self.plan);
         text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
         for StepEdit { name, minutes, skipped } in &self.steps {
             text += &format!("{} {name} {minutes}\n", if *skipped { "skip" } else { "step" });
@@ -83,10 +89,10 @@ impl Edits {
 
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
-            [] | ["plan", FORMAT_VERSION] => {}
+            [] | ["plan", FIRST_FORMAT | DRILL_FORMAT] => {}
             ["plan", version] => {
                 return Err(format!(
-                    "plan format '{version}' needs a newer kraftscope: this version supports format {FORMAT_VERSION}"
+                    "plan format '{version}' needs a newer kraftscope: this version supports format {DRILL_FORMAT}"
                 ));
             }
             ["from", plan] => plan.clone_into(&mut self.plan),
@@ -120,6 +126,9 @@ impl Edits {
     pub fn apply(&self, mut plan: Plan) -> Result<Plan, String> {
         let mut rest = std::mem::take(&mut plan.steps);
         for StepEdit { name, minutes, skipped } in &self.steps {
+            if plan.steps.iter().chain(&rest).all(|step| step.name != *name) {
+                rest.extend(drill_named(name).map(|drill| PlanStep::of_drill(drill, *minutes)));
+            }
             let place = rest.iter().position(|step| step.name == *name).ok_or_else(|| {
                 format!("the step '{name}' is listed twice, or is not part of the plan '{}'", plan.name)
             })?;

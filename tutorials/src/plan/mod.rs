@@ -10,6 +10,7 @@ mod tests;
 
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
+use crate::drill::Drill;
 use crate::{Block, Language, Run};
 use std::ops::RangeInclusive;
 
@@ -30,6 +31,8 @@ plans!["replication", "elections", "operations"];
 
 /// The topic in the lessons and challenges of every plan.
 pub const TOPIC: &str = "orders";
+/// The start of the name of a step that is a drill.
+const DRILL_PREFIX: &str = "drill-";
 
 /// The lines of a built-in plan's closing summary, each with the name of the step that teaches it.
 pub fn takeaways(name: &str, language: Language) -> Vec<(String, Vec<Run>)> {
@@ -84,13 +87,29 @@ pub enum StepKind {
     Challenge(String),
     /// The named incident.
     Incident(String),
-    /// Only the step's questions.
+    /// Only questions for the room: the step's own, and those of its [drill](PlanStep::drill).
     #[default]
     Discussion,
     /// A break.
     Break,
     /// The link to the plan's homework.
     Homework,
+}
+
+impl PlanStep {
+    /// A step that asks the room this drill's questions. It has no title or notes, which depend on the language.
+    pub fn of_drill(drill: Drill, minutes: u32) -> PlanStep {
+        PlanStep { name: format!("{DRILL_PREFIX}{drill}"), minutes, ..PlanStep::default() }
+    }
+
+    /// The drill that the step is named after, as in `drill-vote-2`. [`Edits`] can add such a step to any plan.
+    pub fn drill(&self) -> Option<Drill> {
+        drill_named(&self.name)
+    }
+}
+
+fn drill_named(step: &str) -> Option<Drill> {
+    step.strip_prefix(DRILL_PREFIX)?.parse().ok()
 }
 
 impl Plan {

@@ -113,7 +113,9 @@ fn edits_reorder_drop_and_retime_steps_and_keep_the_homework_last() {
 #[test]
 fn invalid_edits_are_rejected_with_the_reason() {
     for (lines, reason) in [
-        ("plan 2\n", "line 3: plan format '2' needs a newer kraftscope"),
+        ("plan 3\n", "line 3: plan format '3' needs a newer kraftscope"),
+        ("step drill-vote-4 5\n", "the step 'drill-vote-4'"),
+        ("step drill-vote-1 5\nstep drill-vote-1 5\n", "listed twice"),
         ("from nothing\n", "there is no plan 'nothing'"),
         ("step nothing 5\n", "the step 'nothing'"),
         ("step isr 5\nskip isr 5\n", "listed twice"),
@@ -134,4 +136,13 @@ fn a_bom_crlf_and_trailing_spaces_in_a_plan_are_ignored() {
     for [clean, ..] in super::FILES {
         assert_eq!(read(&format!("\u{feff}{}", clean.replace('\n', " \r\n"))), read(clean));
     }
+}
+
+#[test]
+fn only_edits_that_add_a_drill_have_format_2() {
+    let text = "plan 2\nfrom replication\nstep isr 10\nstep drill-isr-2 6\n";
+    let mut plan = Plan::open(text, Language::English).unwrap();
+    assert!(Edits::of(&plan).text().starts_with(text));
+    assert_eq!(plan.steps.remove(1).drill(), Some("isr-2".parse().unwrap()));
+    assert!(Edits::of(&plan).text().starts_with("plan 1\n"));
 }

@@ -17,12 +17,10 @@
 //! An answer to an incident is in format 2. Instead of a run, it has a line such as `seed 7`, and `$ ` before each
 //! command. The further lines of a command start with `> `.
 //!
-//! An answer to homework is in format 3. Instead of a run, it has the [`Work`] on each item.
+//! An answer to homework is in format 3, or 4 with a drill. Instead of a run, it has the [`Work`] on each item.
 
 use super::item::{read_shift, shift_lines};
-use super::{
-    FORMATS, HOMEWORK_FORMAT, Item, Task, Work, abridge, format_version, one_line, starts_with_word,
-};
+use super::{DRILL_FORMAT, FORMATS, Item, Task, Work, abridge, format_version, one_line, starts_with_word};
 use crate::beginning::Beginning;
 use crate::parse::LessonError;
 use kraftscope_core::history::{History, seal};
@@ -118,7 +116,7 @@ impl Answer {
             "answer" if FORMATS.contains(&value) => {}
             "answer" => {
                 return Err(format!(
-                    "answer format '{value}' needs a newer kraftscope: this version supports format {HOMEWORK_FORMAT}"
+                    "answer format '{value}' needs a newer kraftscope: this version supports format {DRILL_FORMAT}"
                 ));
             }
             "task" => {
@@ -152,7 +150,7 @@ impl Answer {
     /// Serializes the answer in the format that [`Answer::read`] parses. The last line is a checksum that detects
     /// truncation.
     pub fn text(&self) -> String {
-        let format = format_version(!self.work.is_empty(), self.shift().is_some());
+        let format = format_version(self.work.iter().map(|work| &work.item), self.shift().is_some());
         // Lines are trimmed in transit, so a space before an empty title would break the checksum.
         let mut text =
             format!("answer {format}\ntask {} {}", self.task, self.title).trim_end().to_owned() + "\n";
@@ -206,7 +204,7 @@ mod tests {
     #[test]
     fn errors_name_the_line() {
         for (text, line) in [
-            ("answer 4\n", 1),
+            ("answer 5\n", 1),
             ("answer 1\ntask 5f2c91ab\nchose 0 1\n", 3),
             ("answer 1\nchose 1 99999999999999999999\n", 2),
             ("answer 1\n\nsolved yes\n", 3),

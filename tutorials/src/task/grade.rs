@@ -105,9 +105,9 @@ pub struct ItemMark {
     pub points: u32,
     /// The points available.
     pub max: u32,
-    /// Whether each question of a lesson was answered correctly; `None` if it was not answered.
+    /// Whether each question of a lesson or drill was answered correctly; `None` if it was not answered.
     pub choices: Vec<Option<bool>>,
-    /// Whether each goal is reached.
+    /// Whether each goal is reached. For a drill, whether the replay confirmed each answered question.
     pub reached: Vec<bool>,
     /// The rule written in a lab.
     pub rule: String,
@@ -115,7 +115,7 @@ pub struct ItemMark {
     pub actions: u32,
     /// The run, for viewing; empty if there is none.
     pub run: String,
-    /// The actions with their timestamps.
+    /// The actions with their timestamps. For a drill, its seed and the answers that count.
     pub deeds: Vec<String>,
     /// See [`Mark::moments`].
     pub moments: u32,

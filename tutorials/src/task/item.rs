@@ -21,6 +21,7 @@
 //! `chose 2 1` selects the first option on the second card, and the lines after `goal 6` are the run on the sixth card.
 //! The further lines of a rule or a command start with `> `.
 
+use crate::drill::Drill;
 use std::fmt;
 
 /// A kind of built-in material.
@@ -30,7 +31,8 @@ pub enum ItemKind {
     Lesson,
     /// A challenge.
     Challenge,
-    /// A lab, in which the student writes one rule of Kafka.
+    /// Work on one rule of Kafka: a lab, in which the student writes it, or a [drill](Item::drill), in which the student
+    /// applies it. [`Item::category`] tells them apart.
     Lab,
     /// An incident.
     Incident,
@@ -51,6 +53,39 @@ impl ItemKind {
     }
 }
 
+/// What an item is called in tasks and in the page. It is finer than [`ItemKind`], and later releases may extend it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Category {
+    /// A lesson's questions and goals.
+    Lesson,
+    /// A round of generated questions on one rule.
+    Drill,
+    /// A challenge.
+    Challenge,
+    /// A lab.
+    Lab,
+    /// An incident.
+    Incident,
+}
+
+impl Category {
+    /// All categories.
+    pub const ALL: &[Category] =
+        &[Category::Lesson, Category::Drill, Category::Challenge, Category::Lab, Category::Incident];
+
+    /// The keyword in tasks, answers and links.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Category::Lesson => ItemKind::Lesson.name(),
+            Category::Drill => "drill",
+            Category::Challenge => ItemKind::Challenge.name(),
+            Category::Lab => ItemKind::Lab.name(),
+            Category::Incident => ItemKind::Incident.name(),
+        }
+    }
+}
+
 /// One entry in the list of a homework. It is displayed as `lesson 04-isr`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub struct Item {
@@ -65,17 +100,44 @@ impl Item {
     pub fn read(text: &str) -> Result<Item, String> {
         let (kind, name) = text.trim().split_once(' ').unwrap_or_default();
         let name = name.trim();
+        match (kind, name.parse::<Drill>()) {
+            ("drill", drill) => return drill.map(Item::from),
+            ("lab", Ok(drill)) => return Err(format!("a lab has no level: write 'drill {drill}'")),
+            _ => {}
+        }
         let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         let kind = ItemKind::ALL.into_iter().find(|known| known.name() == kind).filter(|_| is_name);
         kind.map(|kind| Item { kind, name: name.to_owned() }).ok_or_else(|| {
-            format!("'{text}' is not an item: expected lesson, challenge, lab or incident, and then its name")
+            format!("'{text}' is not an item: expected lesson, drill, challenge, lab or incident, and then its name")
         })
+    }
+
+    /// The drill, if the item is one. A drill is named after a rule and a level, and a lab after the rule alone.
+    pub fn drill(&self) -> Option<Drill> {
+        if self.kind == ItemKind::Lab { self.name.parse().ok() } else { None }
+    }
+
+    /// The item's category.
+    pub fn category(&self) -> Category {
+        match self.kind {
+            ItemKind::Lesson => Category::Lesson,
+            ItemKind::Challenge => Category::Challenge,
+            ItemKind::Lab if self.drill().is_some() => Category::Drill,
+            ItemKind::Lab => Category::Lab,
+            ItemKind::Incident => Category::Incident,
+        }
+    }
+}
+
+impl From<Drill> for Item {
+    fn from(drill: Drill) -> Item {
+        Item { kind: ItemKind::Lab, name: drill.to_string() }
     }
 }
 
 impl fmt::Display for Item {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.kind.name(), self.name)
+        write!(f, "{} {}", self.category().name(), self.name)
     }
 }
 

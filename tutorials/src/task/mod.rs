@@ -21,11 +21,14 @@
 //! shows in the student's language. The rest is parsed by [`Level`].
 //!
 //! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Format 3 is *homework*: in place
-//! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. A task is written in the oldest
-//! format that can hold it, so that earlier versions open as many tasks as possible.
+//! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. Format 4 adds drills, as in
+//! `item drill vote-2`. A task is written in the oldest format that can hold it, so that earlier versions open as many
+//! tasks as possible.
 
 mod answer;
 mod archive;
+#[cfg(test)]
+mod drill_tests;
 mod gather;
 mod grade;
 mod gradebook;
@@ -34,9 +37,11 @@ mod homework_tests;
 #[cfg(test)]
 mod incident_tests;
 mod item;
+mod missed;
 mod moodle;
 mod name;
 mod replay;
+mod round;
 mod rubric;
 mod sheet;
 mod similarity;
@@ -51,7 +56,9 @@ pub use gradebook::{
     Column, Filled, Gradebook, GradebookError, Note, Recipients, Remark, Target, UnknownColumn,
     UnknownMaximum,
 };
-pub use item::{Item, ItemKind, Work};
+pub use item::{Category, Item, ItemKind, Work};
+pub use missed::missed;
+pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
 pub use sheet::{Say, cell, csv, max_points, table};
 pub use similarity::{Sign, resembles};
@@ -69,10 +76,12 @@ pub use crate::deprecated::task::{Handed, Replied};
 const CHALLENGE_FORMAT: &str = "1";
 /// The version of both formats for an incident.
 const INCIDENT_FORMAT: &str = "2";
-/// The version of both formats for homework, and the latest one.
+/// The version of both formats for homework.
 const HOMEWORK_FORMAT: &str = "3";
+/// The version of both formats for homework with a drill, and the latest one.
+const DRILL_FORMAT: &str = "4";
 /// The versions that are read.
-const FORMATS: [&str; 3] = [CHALLENGE_FORMAT, INCIDENT_FORMAT, HOMEWORK_FORMAT];
+const FORMATS: [&str; 4] = [CHALLENGE_FORMAT, INCIDENT_FORMAT, HOMEWORK_FORMAT, DRILL_FORMAT];
 
 /// A task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -235,7 +244,7 @@ impl Task {
             "task" if FORMATS.contains(&value) => {}
             "task" => {
                 return Err(format!(
-                    "task format '{value}' needs a newer kraftscope: this version supports format {HOMEWORK_FORMAT}"
+                    "task format '{value}' needs a newer kraftscope: this version supports format {DRILL_FORMAT}"
                 ));
             }
             "title" => self.title = value.to_owned(),
@@ -273,7 +282,7 @@ impl Task {
     /// Serializes the task in the format that [`Task::read`] parses. The last line is a checksum that detects a
     /// truncated link.
     pub fn text(&self) -> String {
-        let format = format_version(!self.items.is_empty(), self.incident().is_some());
+        let format = format_version(self.items.iter(), self.incident().is_some());
         let mut text = format!("task {format}\n");
         let mut line = |key: &str, value: &str| {
             if !value.trim().is_empty() {
@@ -325,12 +334,9 @@ impl Task {
 }
 
 /// The oldest format that can hold a task or its answer.
-const fn format_version(has_items: bool, is_incident: bool) -> &'static str {
-    match (has_items, is_incident) {
-        (true, _) => HOMEWORK_FORMAT,
-        (false, true) => INCIDENT_FORMAT,
-        (false, false) => CHALLENGE_FORMAT,
-    }
+fn format_version<'a>(items: impl Iterator<Item = &'a Item>, is_incident: bool) -> &'static str {
+    let formats = items.map(|item| if item.drill().is_some() { DRILL_FORMAT } else { HOMEWORK_FORMAT });
+    formats.max().unwrap_or(if is_incident { INCIDENT_FORMAT } else { CHALLENGE_FORMAT })
 }
 
 /// Whether the text starts with this word and a space of any kind.
@@ -420,7 +426,7 @@ mod text_tests {
     #[test]
     fn errors_name_the_line_and_the_remedy() {
         for (from, to, line, said) in [
-            ("task 1", "task 4", 1, "needs a newer kraftscope"),
+            ("task 1", "task 5", 1, "needs a newer kraftscope"),
             ("enter name", "enter shoe size", 5, "expected name, number or nothing"),
             ("say Make", "tell Make", 3, "'tell Make another broker lead.' is not a valid line"),
             ("? Who chooses", "say Who chooses", 7, "must follow its '? question'"),

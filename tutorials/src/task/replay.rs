@@ -1,11 +1,12 @@
-//! Replays the work on one challenge, lesson, incident or lab.
+//! Replays the work on one challenge, lesson, drill, incident or lab.
 //!
 //! An answer may come from anyone, so every replay is bounded and terminates.
 
 use super::item::read_shift;
 use super::rubric::{Rubric, Score};
-use super::{Item, ItemKind, ItemMark, JudgeRule, Replay, Verdict, Work};
+use super::{Item, ItemKind, ItemMark, JudgeRule, Replay, Verdict, Work, round};
 use crate::beginning::Beginning;
+use crate::drill::Drill;
 use crate::level::Level;
 use crate::{Chapter, Lesson, files};
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner};
@@ -27,6 +28,7 @@ pub(super) enum Exercise {
     Lesson(Quiz),
     Incident(String, Replay),
     Lab(String),
+    Drill(Drill),
 }
 
 /// A challenge or the goal of a lesson, played up to its starting point.
@@ -74,7 +76,7 @@ impl Exercise {
                 Exercise::challenge(level.map_err(|error| error.to_string())?)
             }
             ItemKind::Lab if Point::parse(&name).is_some() => Ok(Exercise::Lab(name)),
-            ItemKind::Lab => Err(unknown()),
+            ItemKind::Lab => item.drill().map(Exercise::Drill).ok_or_else(unknown),
             ItemKind::Incident => {
                 let replay = incidents.ok_or_else(|| {
                     format!("the task sets the incident '{name}', which needs Grader::with_incidents")
@@ -96,10 +98,12 @@ impl Exercise {
             Exercise::Lesson(quiz) => quiz.grade(work),
             _ if work.lines.is_empty() => ItemMark::of(Verdict::Missing, ""),
             Exercise::Lab(name) => labs.grade(name, work),
+            Exercise::Drill(drill) => round::grade(*drill, work),
             _ => self.replay(&work.lines),
         };
         let Score { points, max, .. } = match self {
             Exercise::Lesson(quiz) => quiz.score(work, &mark.reached),
+            Exercise::Drill(_) => Score::of_drill(mark.choices.iter().flatten().copied()),
             _ => Rubric::Whole.score(|_| None, |_| false, mark.verdict == Verdict::Solved),
         };
         ItemMark { item: work.item.to_string(), points, max, ..mark }
@@ -110,7 +114,7 @@ impl Exercise {
         match self {
             Exercise::Challenge(challenge) => challenge.grade(lines),
             Exercise::Incident(name, replay) => grade_shift(*replay, name, lines),
-            Exercise::Lesson(_) | Exercise::Lab(_) => ItemMark::of(Verdict::Missing, ""),
+            Exercise::Lesson(_) | Exercise::Lab(_) | Exercise::Drill(_) => ItemMark::of(Verdict::Missing, ""),
         }
     }
 }

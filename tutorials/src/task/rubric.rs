@@ -1,5 +1,6 @@
 //! The points for an item of homework. The student's list, a course system and the grader all get them from here.
 
+use super::DRILL_QUESTIONS;
 use crate::Lesson;
 use serde::{Deserialize, Serialize};
 
@@ -30,6 +31,18 @@ pub struct Score {
     pub max: u32,
     /// Whether nothing is left to do. A question that was answered wrongly is done.
     pub is_done: bool,
+}
+
+impl Score {
+    /// Scores a drill, given whether each answer so far is right.
+    pub fn of_drill(results: impl Iterator<Item = bool>) -> Score {
+        let mut score = Score { max: DRILL_QUESTIONS, ..Score::default() };
+        for (number, is_right) in (1..=DRILL_QUESTIONS).zip(results) {
+            score.points += u32::from(is_right);
+            score.is_done = number == DRILL_QUESTIONS;
+        }
+        score
+    }
 }
 
 impl Rubric {

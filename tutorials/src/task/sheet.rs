@@ -51,7 +51,7 @@ pub fn table(task: &Task, marks: &[Mark], say: &Say<'_>) -> Vec<Vec<String>> {
     [head].into_iter().chain(marks.iter().zip(&like).map(row)).collect()
 }
 
-/// Reports a name that differs from the roster, why the answer failed, and which other answer it resembles.
+/// Reports a name that differs from the roster, a similar answer, unconfirmed drills, and why the answer failed.
 fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, say: &Say<'_>) -> String {
     let verdict = match mark.verdict {
         Verdict::Solved => String::new(),
@@ -65,6 +65,7 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, say: &Say<'_>) -> String {
         let who = ("who", who.clone());
         match sign {
             Sign::Twice => say("grade.twice", &[]),
+            Sign::Deeds if share_a_drill(mark, other) => say("grade.same-drill", &[who]),
             Sign::Deeds => say("grade.same", &[who]),
             Sign::Perhaps => say("grade.perhaps", &[who]),
             Sign::Words(n) => say("grade.words", &[who, ("n", n.to_string())]),
@@ -75,12 +76,21 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, say: &Say<'_>) -> String {
     let agrees =
         mark.typed.is_empty() || [&mark.who, unnumbered].iter().any(|who| is_same_name(who, &mark.typed));
     let typed = (!agrees).then(|| say("grade.typed", &[("typed", mark.typed.clone())]));
+    let unconfirmed = mark.items.iter().filter(|item| item.unconfirmed() > 0).map(|item| {
+        say("grade.unconfirmed", &[("item", item.item.clone()), ("n", item.unconfirmed().to_string())])
+    });
     typed
         .into_iter()
         .chain(like)
+        .chain(unconfirmed)
         .chain(Some(verdict).filter(|text| !text.is_empty()))
         .collect::<Vec<_>>()
         .join("; ")
+}
+
+fn share_a_drill(one: &Mark, other: &Mark) -> bool {
+    let mut pairs = one.items.iter().zip(&other.items);
+    pairs.any(|(one, other)| one.drill_seed().is_some() && one.drill_seed() == other.drill_seed())
 }
 
 /// The characters that start a formula in a spreadsheet.

@@ -15,6 +15,7 @@
 //! reported among many.
 //!
 //! Identical free-text replies are also flagged, if they are too long for two students to have written independently.
+//! So are drills with the same seed, whatever the choices.
 
 use super::Mark;
 use std::collections::HashMap;
@@ -37,7 +38,7 @@ const MIN_REPLY_BYTES: usize = 40;
 pub enum Sign {
     /// The same student submitted the same run again.
     Twice,
-    /// The same actions at the same times.
+    /// The same actions at the same times, or the same seed in a drill.
     Deeds,
     /// The same free-text reply to this question, numbered from 1.
     Words(usize),
@@ -63,7 +64,10 @@ pub fn resembles(marks: &[Mark]) -> Vec<Option<(usize, Sign)>> {
         one != other && (marks[one].who.is_empty() || marks[one].who != marks[other].who)
     };
     for item in 0..marks.iter().map(|mark| mark.items.len()).max().unwrap_or_default() {
-        let deeds = marks.iter().map(|mark| Some(&mark.items.get(item)?.deeds));
+        let deeds = marks.iter().map(|mark| {
+            let mark = mark.items.get(item)?;
+            Some(mark.drill_seed().map_or(&mark.deeds[..], std::slice::from_ref))
+        });
         let sign = |mark: &Mark| rate(mark.items[item].moments, marks.len()).filter(|it| *it == Sign::Deeds);
         flag(partners(deeds, is_other_student), &sign);
     }

@@ -1,0 +1,117 @@
+//! What a class got wrong: the instructor's questions, the questions of lessons, and the rules of drills and labs.
+
+use super::round::Round;
+use super::{Category, Item, ItemMark, Mark, Say, Task, Verdict};
+use crate::drill::Drill;
+use crate::{Chapter, Language, Run};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The class's answers to one question, or on one rule.
+struct Topic {
+    source: String,
+    title: String,
+    /// Whether each answer was right. Unanswered questions are left out.
+    results: Vec<bool>,
+    /// The wrong option or the misconception of each wrong answer, where it is known.
+    mistakes: Vec<String>,
+}
+
+/// Builds a header row, then a row for each question or rule with a wrong answer, the highest share first. A student who
+/// submitted several answers counts once, with the best one.
+pub fn missed(task: &Task, marks: &[Mark], language: Language, say: &Say<'_>) -> Vec<Vec<String>> {
+    let marks = best_marks(marks);
+    let mut topics: Vec<Topic> =
+        (0..task.questions.len()).map(|index| own_question(task, index, &marks, say)).collect();
+    for (index, item) in task.items.iter().enumerate() {
+        let marks: Vec<&ItemMark> = marks.iter().filter_map(|mark| mark.items.get(index)).collect();
+        match item.category() {
+            Category::Lesson => topics.extend(lesson_questions(item, &marks, language, say)),
+            Category::Drill => topics.extend(item.drill().map(|drill| drill_rule(drill, &marks, say))),
+            Category::Lab => topics.push(lab_rule(item, &marks, say)),
+            Category::Challenge | Category::Incident => {}
+        }
+    }
+    topics.retain(|topic| topic.wrong() > 0);
+    topics.sort_by_cached_key(|topic| Reverse(topic.percent_wrong()));
+    let head = ["wrong", "source", "topic", "mistakes"].map(|key| say(&format!("missed.{key}"), &[]));
+    [head.into()].into_iter().chain(topics.into_iter().map(|topic| topic.row(say))).collect()
+}
+
+fn best_marks(marks: &[Mark]) -> Vec<&Mark> {
+    let mut best: Vec<&Mark> = marks.iter().filter(|mark| mark.is_graded()).collect();
+    best.sort_by(|one, other| other.points().total_cmp(&one.points()));
+    let mut students = BTreeSet::new();
+    best.retain(|mark| mark.who.is_empty() || students.insert(&mark.who));
+    best
+}
+
+/// A free-text reply counts once it is scored, and is wrong unless it has the full point.
+fn own_question(task: &Task, index: usize, marks: &[&Mark], say: &Say<'_>) -> Topic {
+    let replies = marks.iter().filter_map(|mark| mark.replies.get(index)).filter(|it| !it.text.is_empty());
+    Topic {
+        source: say("grade.question", &[("n", (index + 1).to_string())]),
+        title: task.questions[index].text.clone(),
+        results: replies.clone().filter_map(|it| it.right.or(it.percent.map(|score| score == 100))).collect(),
+        mistakes: replies.filter(|it| it.right == Some(false)).map(|it| it.text.clone()).collect(),
+    }
+}
+
+fn lesson_questions(item: &Item, marks: &[&ItemMark], language: Language, say: &Say<'_>) -> Vec<Topic> {
+    let Some(Ok(lesson)) = Chapter::named(&item.name).map(|chapter| chapter.lesson(language)) else {
+        return Vec::new();
+    };
+    let topic = |(index, (card, _)): (usize, (usize, usize))| Topic {
+        source: say("missed.card", &[("title", lesson.title.clone()), ("n", (card + 1).to_string())]),
+        title: lesson.steps[card].predict.iter().flat_map(|it| &it.question).map(Run::text).collect(),
+        results: marks.iter().filter_map(|mark| *mark.choices.get(index)?).collect(),
+        mistakes: Vec::new(),
+    };
+    lesson.correct_options().into_iter().enumerate().map(topic).collect()
+}
+
+fn drill_rule(drill: Drill, marks: &[&ItemMark], say: &Say<'_>) -> Topic {
+    let answers = marks.iter().filter_map(|mark| Round::read(&mark.deeds).ok()).flat_map(|it| it.answers);
+    let misconceptions = answers.filter_map(|(choice, situation)| situation?.misconception(choice));
+    let rule = say(&format!("drill.rule.{}", drill.rule.name()), &[]);
+    let level = say(&format!("drill.level.{}", drill.level), &[]);
+    Topic {
+        source: say("homework.kind.drill", &[]),
+        title: say("round.drill", &[("rule", rule), ("level", level)]),
+        results: marks.iter().flat_map(|mark| &mark.choices).flatten().copied().collect(),
+        mistakes: misconceptions.map(|it| say(&format!("drill.misconception.{}", it.name()), &[])).collect(),
+    }
+}
+
+fn lab_rule(item: &Item, marks: &[&ItemMark], say: &Say<'_>) -> Topic {
+    let judged = marks.iter().filter(|mark| matches!(mark.verdict, Verdict::Solved | Verdict::Open));
+    Topic {
+        source: say("homework.kind.lab", &[]),
+        title: say(&format!("lab.title.{}", item.name), &[]),
+        results: judged.map(|mark| mark.verdict == Verdict::Solved).collect(),
+        mistakes: Vec::new(),
+    }
+}
+
+impl Topic {
+    fn wrong(&self) -> usize {
+        self.results.iter().filter(|is_right| !**is_right).count()
+    }
+
+    fn percent_wrong(&self) -> usize {
+        (self.wrong() * 100 + self.results.len() / 2) / self.results.len()
+    }
+
+    fn row(self, say: &Say<'_>) -> Vec<String> {
+        let mut counts = BTreeMap::<&str, usize>::new();
+        for mistake in &self.mistakes {
+            *counts.entry(mistake).or_default() += 1;
+        }
+        let mut counts = Vec::from_iter(counts);
+        counts.sort_by_key(|(_, count)| Reverse(*count));
+        let mistakes: Vec<_> = counts.iter().map(|(mistake, count)| format!("{count} × {mistake}")).collect();
+        let share = [("percent", self.percent_wrong()), ("n", self.wrong()), ("of", self.results.len())];
+        let share = say("missed.share", &share.map(|(name, number)| (name, number.to_string())));
+        vec![share, self.source, self.title, mistakes.join("; ")]
+    }
+}
