@@ -8,6 +8,7 @@ use crate::i18n::Lang;
 use kraftscope_core::history::{is_whole, seal};
 use kraftscope_core::scenario::moment::Moment;
 use kraftscope_core::time::Time;
+use kraftscope_tutorials::drill::Drill;
 use kraftscope_tutorials::task::{Item, ItemKind};
 use kraftscope_tutorials::{Broken, pack, unpack};
 use percent_encoding::percent_decode_str;
@@ -95,6 +96,8 @@ pub enum Page {
     Assign,
     /// Grading.
     Grading,
+    /// The form that prints an exam.
+    Exam,
 }
 
 impl Page {
@@ -126,7 +129,11 @@ impl std::error::Error for AddressError {}
 const MAX_QUOTED_CHARS: usize = 40;
 
 impl From<Item> for Place {
-    fn from(Item { kind, name }: Item) -> Place {
+    fn from(item: Item) -> Place {
+        if item.drill().is_some() {
+            return Place::Drill(item.name, None);
+        }
+        let Item { kind, name } = item;
         match kind {
             ItemKind::Lesson => Place::Lesson(name, None),
             ItemKind::Challenge => Place::Challenge(name),
@@ -144,6 +151,8 @@ impl Place {
             Place::Challenge(name) => (ItemKind::Challenge, name),
             Place::Lab(name, _) => (ItemKind::Lab, name),
             Place::Incident(name, _) => (ItemKind::Incident, name),
+            // A link with a seed names other questions than the student's own.
+            Place::Drill(name, None) => return name.parse::<Drill>().ok().map(Item::from),
             _ => return None,
         };
         Some(Item { kind, name })
@@ -174,6 +183,7 @@ impl Place {
             "teach" | "plans" => Ok(Place::Page(Page::Teach)),
             "assign" => Ok(Place::Page(Page::Assign)),
             "grade" => Ok(Place::Page(Page::Grading)),
+            "exam" => Ok(Place::Page(Page::Exam)),
             "incident" => Ok(Place::Incident(what.to_owned(), seed)),
             "lab" => Ok(Place::Lab(what.to_owned(), None)),
             "plan" if what.is_empty() => Ok(Place::Page(Page::Teach)),
@@ -226,6 +236,7 @@ impl fmt::Display for Page {
             Page::Plan(name) => return write!(f, "plan={name}"),
             Page::Assign => "assign",
             Page::Grading => "grade",
+            Page::Exam => "exam",
         })
     }
 }

@@ -3,12 +3,12 @@
 use kraftscope_tutorials::task::{Item, Rubric};
 use serde::{Deserialize, Serialize};
 
-/// A lesson, a challenge, a lab or an incident.
+/// A lesson, a drill, a challenge, a lab or an incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     pub item: Item,
     pub title: String,
-    /// A lesson's track, the title of a challenge's group, or an incident's level.
+    /// A lesson's track, the title of a challenge's group, or the level of a drill or an incident.
     pub group: String,
     /// A lesson's estimated duration, or an incident's time limit.
     pub minutes: u32,

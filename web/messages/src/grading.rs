@@ -56,6 +56,8 @@ pub struct Report {
     /// A header row, then one row per answer.
     pub table: Vec<Vec<String>>,
     pub csv: String,
+    /// A header row, then one row per question or rule that the class got wrong.
+    pub missed: Vec<Vec<String>>,
     /// The points available.
     pub max: u32,
     /// The gradebook, or why it cannot be read.

@@ -48,6 +48,7 @@ fn every_place_round_trips_through_a_link() {
         Page::Incidents,
         Page::Teach,
         Page::Assign,
+        Page::Exam,
         Page::Grading,
     ];
     let plans =

@@ -1,5 +1,6 @@
-//! The list of all lessons, challenges, labs and incidents, which the worker builds.
+//! The list of all lessons, drills, challenges, labs and incidents, which the worker builds.
 
+use super::round::RoundKind;
 use crate::i18n::{Lang, tr};
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::{Reply, Response};
@@ -21,8 +22,11 @@ impl Catalog {
     pub fn receive(&mut self, response: Response) {
         match (response, self.lang) {
             (Ok(Reply::Catalog(mut entries)), Some(lang)) => {
-                for lab in entries.iter_mut().filter(|entry| entry.item.kind == ItemKind::Lab) {
-                    lab.title = tr(lang, &format!("lab.title.{}", lab.item.name));
+                for entry in entries.iter_mut().filter(|entry| entry.item.kind == ItemKind::Lab) {
+                    entry.title = match entry.item.drill() {
+                        Some(drill) => RoundKind::Drill(drill).title(lang),
+                        None => tr(lang, &format!("lab.title.{}", entry.item.name)),
+                    };
                 }
                 self.entries = entries;
             }
@@ -39,4 +43,9 @@ impl Catalog {
     pub fn title(&self, item: &Item) -> String {
         self.entry(item).map_or(&item.name, |entry| &entry.title).clone()
     }
+}
+
+/// The number and name of a level of the drills.
+pub fn level_title(lang: Lang, level: impl std::fmt::Display) -> String {
+    format!("{level} · {}", tr(lang, &format!("drill.level.{level}")))
 }

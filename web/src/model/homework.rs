@@ -1,4 +1,4 @@
-//! Homework: a task that lists lessons, challenges, labs and incidents.
+//! Homework: a task that lists lessons, drills, challenges, labs and incidents.
 //!
 //! Each item opens as its ordinary activity. The homework screen stores the student's work and shows the list, so the
 //! model only knows which items are listed, and collects the work on them.
@@ -6,7 +6,8 @@
 use super::{Effect, Model, lesson};
 use crate::address::Place;
 use kraftscope_tutorials::Beginning;
-use kraftscope_tutorials::task::{Answer, Item, ItemKind, Task};
+use kraftscope_tutorials::drill::Choice;
+use kraftscope_tutorials::task::{Answer, Item, Task};
 use std::rc::Rc;
 
 /// The homework that the student is working on.
@@ -43,6 +44,21 @@ pub struct Work {
     pub shift: Option<(u64, Vec<String>)>,
     /// Whether the challenge, lab or incident is solved.
     pub solved: Option<bool>,
+    /// The seed of a drill's questions.
+    pub seed: Option<u64>,
+    /// The first answer to each of a drill's questions so far.
+    pub decided: Vec<DrillAnswer>,
+}
+
+/// The answer to a question of a drill.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DrillAnswer {
+    /// What the student chose.
+    pub choice: Choice,
+    /// Whether Kafka decided the same in the question's run.
+    pub is_right: bool,
+    /// The text of the question's situation; empty if a course system had no room for it.
+    pub situation: String,
 }
 
 impl Work {
@@ -78,9 +94,9 @@ impl Model {
         let (kind, name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
         let record = words.next().map(|progress| lesson::record_of(name, progress));
         record.iter().for_each(|record| drop(self.add_record(record.clone())));
-        let opened = match ItemKind::ALL.into_iter().find(|known| known.name() == kind) {
-            Some(kind) => self.update(Place::from(Item { kind, name: name.to_owned() }).open()),
-            None => self.report_unknown(item),
+        let opened = match Item::read(&format!("{kind} {name}")) {
+            Ok(item) => self.update(Place::from(item).open()),
+            Err(_) => self.report_unknown(item),
         };
         record.map(Effect::Progress).into_iter().chain(opened).collect()
     }

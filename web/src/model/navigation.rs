@@ -87,7 +87,9 @@ impl Model {
         Some(match (&self.page, &self.activity) {
             (Some(Page::Learn(_) | Page::Claims), _) => Section::Learn,
             (Some(Page::Drills | Page::Challenges | Page::Labs | Page::Incidents), _) => Section::Practice,
-            (Some(Page::Teach | Page::Plan(_) | Page::Assign | Page::Grading), _) => Section::Teach,
+            (Some(Page::Teach | Page::Plan(_) | Page::Assign | Page::Grading | Page::Exam), _) => {
+                Section::Teach
+            }
             _ if self.welcome || self.shows_checklist() => return None,
             (_, Activity::Lesson(_) | Activity::Claim(_)) => Section::Learn,
             (_, Activity::Challenge(_) | Activity::Exercise(_)) => Section::Practice,

@@ -213,6 +213,7 @@ impl Model {
             (Some(attempt), _) if attempt.words.name.is_empty() => {
                 Some(Start::Own(hidden(&attempt.level).text()))
             }
+            (_, Some(Place::Drill(name, _))) => Place::Drill(name, None).item().map(Start::Item),
             (_, place) => place.and_then(Place::item).map(Start::Item),
         };
         self.assign(start)

@@ -88,6 +88,13 @@ pub fn scroll(id: &str, to_end: bool) {
     element(id).inspect(|element| element.set_scroll_top(if to_end { element.scroll_height() } else { 0 }));
 }
 
+/// Opens the browser's print dialog.
+pub fn print() {
+    if let Some(window) = window() {
+        let _ = window.print();
+    }
+}
+
 /// Whether the user has selected any text.
 pub fn has_selection() -> bool {
     window()

@@ -81,6 +81,8 @@ pub enum Command {
     Announce(&'static str, String),
     /// Run an export that draws pictures, such as `picture.png`. A handout comes with its HTML.
     Draw(&'static str, String),
+    /// Open the browser's print dialog.
+    Print,
     /// Fetch the single-file build.
     FetchPage,
     /// Report the student's work to the course system.

@@ -11,6 +11,7 @@ pub mod clients;
 mod context;
 pub mod drill;
 pub mod editor;
+pub mod exam;
 pub mod export;
 pub mod files;
 pub mod grading;
@@ -61,6 +62,7 @@ messages! {
     Clients(crate::platform::live::Signal),
     Drill(drill::DrillMsg),
     Editor(editor::EditorMsg),
+    Exam(exam::ExamMsg),
     Export(export::ExportMsg),
     Files(files::FilesMsg),
     Grading(grading::GradingMsg),
@@ -90,6 +92,7 @@ pub struct Screens {
     pub clients: clients::Clients,
     pub drill: drill::Drills,
     pub editor: editor::Editor,
+    pub exam: exam::Exam,
     pub export: export::Export,
     pub files: files::Files,
     pub grading: grading::Grading,
@@ -145,8 +148,13 @@ impl Screens {
             AppMsg::Assign(msg) => self.assign.update(msg, cx),
             AppMsg::Backup(msg) => backup::update(self, msg, cx),
             AppMsg::Clients(signal) => self.clients.update(signal, cx),
-            AppMsg::Drill(msg) => drop(self.drill.update(msg, cx)),
+            AppMsg::Drill(msg) => {
+                if let Some(answer) = self.drill.update(msg, cx) {
+                    self.homework.record_answer(&answer, cx);
+                }
+            }
             AppMsg::Editor(msg) => self.editor.update(msg, cx),
+            AppMsg::Exam(msg) => self.exam.update(msg, cx),
             AppMsg::Export(msg) => self.export.update(msg, cx),
             AppMsg::Files(msg) => self.files.update(msg, cx),
             AppMsg::Grading(msg) => self.grading.update(msg, cx),
@@ -195,12 +203,13 @@ impl Screens {
         lab::sync(&mut self.lab, cx);
         incident::sync(&mut self.incident, cx);
         self.homework.sync(cx);
-        self.drill.sync(|_| None, cx);
+        self.drill.sync(|model| self.homework.assignment(model), cx);
         self.assign.sync(cx);
         self.grading.sync(cx);
         self.plan.sync(cx);
         self.learn.sync(cx);
         self.editor.sync(cx);
+        self.exam.sync(cx);
         self.export.sync(cx);
         self.import.sync(cx);
         self.search.sync(cx);

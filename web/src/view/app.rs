@@ -178,6 +178,7 @@ impl App {
             Page::Teach => screens::teach::view(all, model, send),
             Page::Plan(_) => screens::plan::view(all, model.lang, send),
             Page::Assign => screens::assign::view(all, model, send),
+            Page::Exam => screens::exam::view(&all.exam, model.lang, send),
             Page::Grading => screens::grading::view(&all.grading, model, send),
         }
     }

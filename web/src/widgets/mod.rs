@@ -94,6 +94,11 @@ pub fn sign_button(
     }
 }
 
+/// A checkbox with its label.
+pub fn checkbox(id: String, label: String, checked: bool, onchange: Callback<Event>) -> Html {
+    html! { <label><input type="checkbox" data-testid={id} {checked} {onchange} />{ label }</label> }
+}
+
 /// A list to choose from. Each option has a value and a label.
 pub fn select(
     id: &str,

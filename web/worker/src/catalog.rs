@@ -2,6 +2,7 @@
 
 use kraftscope_messages::catalog::Entry;
 use kraftscope_oncall::INCIDENTS;
+use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::task::{Item, ItemKind, Rubric};
 use kraftscope_tutorials::{Block, Chapter, Lesson, Run, Step, TRACKS, challenges};
 use kraftscope_words::Lang;
@@ -23,7 +24,7 @@ fn lesson(name: &str, lang: Lang) -> Result<Lesson, String> {
     chapter.lesson(lang).map_err(|error| error.to_string())
 }
 
-/// Everything, in the recommended order. The page has the titles of the labs.
+/// Everything, in the recommended order. The page has the titles of the drills and labs.
 pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
     let mut all = Vec::new();
     for (track, chapter) in
@@ -36,6 +37,10 @@ pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
             rubric: Rubric::of_lesson(&lesson),
             ..entry(ItemKind::Lesson, chapter.name, &lesson.title, track.name)
         });
+    }
+    for level in 1..=LEVELS {
+        let drills = Rule::ALL.map(|rule| Item::from(Drill { rule, level }));
+        all.extend(drills.map(|item| entry(item.kind, &item.name, "", &level.to_string())));
     }
     for group in challenges(lang).map_err(|error| error.to_string())? {
         all.extend(

@@ -2,7 +2,7 @@
 //! whenever the instructor scores a reply or chooses a column.
 
 use kraftscope_messages::grading::{Report, ReportQuery, Sheet, SheetQuery};
-use kraftscope_tutorials::task::{Gradebook, Mark, Say, Target, Task, csv, max_points, table};
+use kraftscope_tutorials::task::{Gradebook, Mark, Say, Target, Task, csv, max_points, missed, table};
 use std::collections::{HashMap, HashSet};
 
 pub(crate) fn report(ReportQuery { task, mut marks, sheet, texts }: ReportQuery) -> Result<Report, String> {
@@ -11,7 +11,7 @@ pub(crate) fn report(ReportQuery { task, mut marks, sheet, texts }: ReportQuery)
     let max = max_points(task, &marks);
     let sheet = sheet.map(|sheet| fill(task, &mut marks, sheet, &say));
     let table = table(task, &marks, &say);
-    Ok(Report { csv: csv(&table), table, max, sheet })
+    Ok(Report { csv: csv(&table), table, missed: missed(task, &marks, lang, &say), max, sheet })
 }
 
 fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, say: &Say<'_>) -> Result<Sheet, String> {

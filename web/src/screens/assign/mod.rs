@@ -17,7 +17,7 @@ use crate::platform::{files, storage};
 use draft::{Draft, DraftQuestion};
 use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
+use kraftscope_tutorials::task::{Category, Enter, Item, Task};
 use serde_json::Value;
 
 /// The storage key of the tasks that were set in this browser.
@@ -28,7 +28,7 @@ const MAX_REMEMBERED_TASKS: usize = 40;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AssignMsg {
     /// List the items of this kind.
-    Kind(ItemKind),
+    Kind(Category),
     /// Add or remove an item.
     Toggle(Item),
     /// Move the item at the first index to the second, or remove it.
@@ -68,7 +68,7 @@ pub enum AssignMsg {
 pub struct Assign {
     draft: Draft,
     is_loaded: bool,
-    kind: Option<ItemKind>,
+    kind: Option<Category>,
     /// The lesson whose questions are offered, and those questions with their answers.
     offers: (String, Vec<(String, Vec<String>)>),
     error: String,
@@ -125,7 +125,7 @@ impl Assign {
             }
             Start::Item(item) => (draft.own, draft.items, draft.title) = (String::new(), vec![item], None),
         }
-        (draft.from, self.kind) = (from, draft.items.first().map(|item| item.kind));
+        (draft.from, self.kind) = (from, draft.items.first().map(Item::category));
         draft.save();
     }
 

@@ -43,6 +43,7 @@ fn an_open_task_is_published_unchanged_in_its_own_format() {
         format!("task 1\n{question}{level}"),
         format!("task 2\n{question}incident 09-flapping\n"),
         format!("task 3\n{question}item lab vote\n"),
+        format!("task 4\n{question}item drill vote-2\n"),
     ] {
         let task = Task::read(&text).expect("a task");
         let mut page = TestPage::open(&crate::address::Place::Task(task.text()).to_string());

@@ -4,6 +4,7 @@ use super::draft::DraftQuestion;
 use super::{Assign, AssignMsg, enter_named};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
+use crate::model::catalog::level_title;
 use crate::platform::files::is_local;
 use crate::screens::export::ExportMsg;
 use crate::screens::{Link, Screens, practice, teach};
@@ -12,7 +13,7 @@ use crate::widgets::{
 };
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::grading::Published;
-use kraftscope_tutorials::task::{Enter, ItemKind};
+use kraftscope_tutorials::task::{Category, Enter};
 use yew::prelude::*;
 
 /// The page.
@@ -72,8 +73,8 @@ fn form(assign: &Assign, model: &Model, link: &Link) -> Html {
 
 /// A checkbox for every built-in item of one kind.
 fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
-    let (lang, shown) = (model.lang, assign.kind.unwrap_or(ItemKind::Lesson));
-    let tab = |kind: ItemKind| {
+    let (lang, shown) = (model.lang, assign.kind.unwrap_or(Category::Lesson));
+    let tab = |kind: Category| {
         toggle(
             &format!("set-kind-{}", kind.name()),
             "",
@@ -83,27 +84,29 @@ fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
         )
     };
     let entries: Vec<&Entry> =
-        model.catalog.entries.iter().filter(|entry| entry.item.kind == shown).collect();
+        model.catalog.entries.iter().filter(|entry| entry.item.category() == shown).collect();
     let option = |Entry { item, title, .. }: &Entry| {
-        html! {
-            <label>
-                <input type="checkbox" data-testid={format!("set-{}-{}", shown.name(), item.name)} checked={assign.draft.items.contains(item)} onchange={link.on(AssignMsg::Toggle(item.clone()).into())} />
-                { title }
-            </label>
-        }
+        let id = format!("set-{}-{}", shown.name(), item.name);
+        widgets::checkbox(
+            id,
+            title.clone(),
+            assign.draft.items.contains(item),
+            link.on(AssignMsg::Toggle(item.clone()).into()),
+        )
     };
     let group = |entries: &[&Entry]| -> Html {
         let name = &entries[0].group;
         let title = match shown {
-            ItemKind::Lesson => tr(lang, &format!("course.track.{name}")),
-            ItemKind::Incident => tr(lang, &format!("oncall.level.{name}")),
-            ItemKind::Challenge | ItemKind::Lab => name.clone(),
+            Category::Lesson => tr(lang, &format!("course.track.{name}")),
+            Category::Incident => tr(lang, &format!("oncall.level.{name}")),
+            Category::Drill => level_title(lang, name),
+            _ => name.clone(),
         };
         [text("p", "caps", title)].into_iter().chain(entries.iter().map(|entry| option(entry))).collect()
     };
     html! {
         <div class="stack">
-            { parent("div", "segments", ItemKind::ALL.map(tab).into()) }
+            { parent("div", "segments", Category::ALL.iter().copied().map(tab).collect()) }
             <div class="hw-options" role="group" aria-label={tr(lang, "task.set.items")}>{ for entries.chunk_by(|a, b| a.group == b.group).map(group) }</div>
         </div>
     }
@@ -114,9 +117,9 @@ fn chosen(assign: &Assign, model: &Model, link: &Link) -> Html {
     let (draft, lang) = (&assign.draft, model.lang);
     let own_title =
         || Some(draft.own_title()).filter(|it| !it.is_empty()).unwrap_or_else(|| tr(lang, "task.set.own"));
-    let own = (!draft.own.is_empty()).then(|| (ItemKind::Challenge, own_title()));
-    let all = draft.items.iter().map(|item| (item.kind, model.catalog.title(item))).chain(own);
-    let line = |(index, (kind, title)): (usize, (ItemKind, String))| {
+    let own = (!draft.own.is_empty()).then(|| (Category::Challenge, own_title()));
+    let all = draft.items.iter().map(|item| (item.category(), model.catalog.title(item))).chain(own);
+    let line = |(index, (kind, title)): (usize, (Category, String))| {
         let action = |name: &str, sign, to: Option<usize>| {
             let onclick =
                 to.is_none_or(|to| to < draft.items.len()).then(|| link.on_click(AssignMsg::Move(index, to)));
@@ -174,7 +177,7 @@ fn question(question: &DraftQuestion, index: usize, of: usize, lang: Lang, link:
 /// The button that adds a question, and a lesson's questions as starting points.
 fn offers(assign: &Assign, model: &Model, link: &Link) -> Html {
     let ((lesson, questions), lang) = (&assign.offers, model.lang);
-    let lessons = model.catalog.entries.iter().filter(|entry| entry.item.kind == ItemKind::Lesson);
+    let lessons = model.catalog.entries.iter().filter(|entry| entry.item.category() == Category::Lesson);
     let options = [(String::new(), tr(lang, "task.set.from"))]
         .into_iter()
         .chain(lessons.map(|it| (it.item.name.clone(), it.title.clone())));

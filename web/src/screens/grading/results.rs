@@ -1,4 +1,4 @@
-//! The table of answers, and the free-text replies to score.
+//! The table of answers, what the class missed, and the free-text replies to score.
 
 use super::{Grading, GradingMsg, Marks};
 use crate::i18n::{Lang, t, tr};
@@ -6,7 +6,7 @@ use crate::model::Model;
 use crate::screens::Link;
 use crate::widgets::{self, button, count, parent, share, tagged, text};
 use kraftscope_messages::grading::Report;
-use kraftscope_tutorials::task::{Item, ItemKind, ItemMark, Mark, Question, Verdict};
+use kraftscope_tutorials::task::{Category, Item, ItemMark, Mark, Question, Verdict};
 use yew::prelude::*;
 
 /// The columns are the name, solved, points and actions; the questions; the items; the remark and the origin.
@@ -60,7 +60,7 @@ fn item_details(item: &Item, mark: &ItemMark, lang: Lang, link: &Link) -> Html {
     let key = match mark.verdict {
         Verdict::Solved => "course.done".to_owned(),
         Verdict::Missing => "answers.not-started".to_owned(),
-        Verdict::Open if item.kind == ItemKind::Lab => "answers.refuted".to_owned(),
+        Verdict::Open if item.category() == Category::Lab => "answers.refuted".to_owned(),
         Verdict::Open if mark.detail.is_empty() => "answers.unfinished".to_owned(),
         other => format!("grade.{other:?}").to_ascii_lowercase(),
     };
@@ -129,6 +129,16 @@ pub(super) fn table(grading: &Grading, marks: &Marks, report: &Report, model: &M
         headings.collect(),
         rows.iter().zip(&marks.all).enumerate().map(line).collect(),
     )
+}
+
+/// The questions and rules that the class got wrong. It is empty if there are none.
+pub(super) fn missed(report: &Report, lang: Lang) -> Html {
+    let Some((head, rows @ [_, ..])) = report.missed.split_first() else { return Html::default() };
+    let cells = |tag, row: &[String]| row.iter().map(|cell| text(tag, "", cell)).collect();
+    let rows = rows.iter().map(|row| parent("tr", "", cells("td", row))).collect();
+    let table = widgets::table("answers-missed", cells("th", head), rows);
+    let table = html! { <div class="scroll" tabindex="0">{ table }</div> };
+    widgets::section("stack plain hw-missed", tr(lang, "missed"), vec![table])
 }
 
 /// A section for each question that has free-text replies.

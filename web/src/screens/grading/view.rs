@@ -82,6 +82,7 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
             { row(vec![if replies.is_empty() { Html::default() } else { tabs }, unsolved, save]) }
             <div class="scroll" tabindex="0" hidden={grading.shows_replies}>{ results::table(grading, marks, report, model, link) }</div>
             <div class="scroll hw-replies" data-testid="answers-replies" hidden={!grading.shows_replies}>{ for replies }</div>
+            { results::missed(report, lang) }
         </>
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! The points shown here and reported to a course system trust the student's browser. Grading replays the work instead.
 
+#[cfg(test)]
+mod drill_tests;
+mod drills;
 mod form;
 mod state;
 #[cfg(test)]
@@ -20,7 +23,7 @@ use crate::address::Place;
 use crate::model::{Model, TaskMsg};
 use crate::platform::files;
 use crate::widgets::HEADING;
-use kraftscope_tutorials::task::{Enter, Item, ItemKind, Rubric, Task};
+use kraftscope_tutorials::task::{Category, Enter, Item, ItemKind, Rubric, Task};
 use state::State;
 use std::rc::Rc;
 
@@ -111,7 +114,7 @@ fn link_to_answer(task: &Task) -> String {
 }
 
 fn item_id(item: &Item) -> String {
-    format!("item-{}-{}", item.kind.name(), item.name)
+    format!("item-{}-{}", item.category().name(), item.name)
 }
 
 impl Homework {
@@ -122,6 +125,7 @@ impl Homework {
             (self.state, self.answer_link, self.task) = (State::load(&task), None, Some(Rc::clone(&task)));
         }
         cx.load_catalog();
+        self.draw_seed(cx);
         if cx.model.catalog.entries.is_empty() {
             return self.record(reports, cx);
         }
@@ -227,11 +231,11 @@ impl Homework {
                 cx.commands.extend(self.answer_link.iter().map(|link| self.state.form.file(link)))
             }
             FormMsg::Erase => {
-                for Item { kind, name } in &task.items {
-                    match kind {
-                        ItemKind::Incident => Logbook::default().save(&attempt_key(&task, name)),
-                        ItemKind::Lab => Notebook::default().save(name),
-                        ItemKind::Lesson | ItemKind::Challenge => {}
+                for item in &task.items {
+                    match item.category() {
+                        Category::Incident => Logbook::default().save(&attempt_key(&task, &item.name)),
+                        Category::Lab => Notebook::default().save(&item.name),
+                        _ => {}
                     }
                 }
                 self.change(cx, |state| *state = State::default());

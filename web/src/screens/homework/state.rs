@@ -1,7 +1,7 @@
 //! A student's work on homework, as it is stored in the browser and in a course system.
 
 use super::form::{Form, read_form, to_replies, write_form};
-use crate::model::homework::Work;
+use crate::model::homework::{DrillAnswer, Work};
 use crate::platform::storage;
 use crate::screens::json::{self, object};
 use base64::Engine;
@@ -10,8 +10,6 @@ use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::task::{self, Answer, Item, Rubric, Score, Task};
 use serde_json::Value;
 
-/// The format of the state, in both places.
-const FORMAT: u64 = 1;
 /// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
 /// The most that suspend data may expand to.
@@ -39,6 +37,11 @@ pub(super) fn key(task: &Task) -> String {
     format!("homework.{}", task.id())
 }
 
+/// The format of the state, in both places. Format 2 adds drills.
+fn format(task: &Task) -> u64 {
+    if task.items.iter().any(|item| item.drill().is_some()) { 2 } else { 1 }
+}
+
 fn by_card<T>(value: &Value, read: fn(&Value) -> Option<T>) -> Vec<(usize, T)> {
     value
         .as_object()
@@ -57,7 +60,25 @@ fn read_work(value: &Value) -> Work {
         rule: text(&value["rule"]),
         shift: value["shift"][0].as_u64().zip(json::texts(&value["shift"][1])),
         solved: value["solved"].as_bool(),
+        seed: value["seed"].as_u64(),
+        decided: json::items(&value["decided"]).iter().map_while(read_drill_answer).collect(),
     }
+}
+
+fn read_drill_answer(value: &Value) -> Option<DrillAnswer> {
+    Some(DrillAnswer {
+        choice: value[0].as_str()?.parse().ok()?,
+        is_right: value[1].as_bool()?,
+        situation: json::text(&value[2]),
+    })
+}
+
+fn write_drill_answer(answer: &DrillAnswer) -> Value {
+    Value::Array(vec![
+        answer.choice.to_string().into(),
+        answer.is_right.into(),
+        answer.situation.clone().into(),
+    ])
 }
 
 fn write_work(work: &Work) -> Value {
@@ -79,6 +100,8 @@ fn write_work(work: &Work) -> Value {
                 .into(),
         ),
         ("solved", work.solved.into()),
+        ("seed", work.seed.into()),
+        ("decided", work.seed.map_or(Value::Null, |_| work.decided.iter().map(write_drill_answer).collect())),
     ])
 }
 
@@ -100,11 +123,11 @@ impl State {
 
     /// The stored state, which another tab may have changed. A damaged one reads as empty.
     pub(super) fn load(task: &Task) -> State {
-        State::read(&storage::load_entry(&key(task), FORMAT)["state"]).unwrap_or_default()
+        State::read(&storage::load_entry(&key(task), format(task))["state"]).unwrap_or_default()
     }
 
     pub(super) fn save(&self, task: &Task) {
-        storage::update_entry(&key(task), FORMAT, vec![("state", self.write())]);
+        storage::update_entry(&key(task), format(task), vec![("state", self.write())]);
     }
 
     pub(super) fn work_on(&self, item: &Item) -> Option<&Work> {
@@ -122,6 +145,7 @@ impl State {
             let choices: Vec<_> =
                 work.chose.into_iter().filter(|(card, _)| old.choice(*card).is_none()).collect();
             old.chose.extend(choices);
+            old.seed = old.seed.or(work.seed);
             old.goals.retain(|(card, _)| work.goals.iter().all(|(other, _)| other != card));
             old.goals.extend(work.goals);
         } else if work.solved == Some(true) || old.solved != Some(true) {
@@ -129,9 +153,23 @@ impl State {
         }
     }
 
+    /// Adds the answer to the question with this seed and index, unless another tab has answered it or started over.
+    pub(super) fn decide(&mut self, item: &Item, seed: u64, index: u32, answer: DrillAnswer) {
+        let name = item.to_string();
+        if let Some((_, work)) = self.work.iter_mut().find(|(known, _)| *known == name)
+            && work.seed == Some(seed)
+            && work.decided.len() == index as usize
+        {
+            work.decided.push(answer);
+        }
+    }
+
     pub(super) fn score(&self, item: &Item, entry: Option<&Entry>) -> Score {
         let nothing = Work::default();
         let work = self.work_on(item).unwrap_or(&nothing);
+        if item.drill().is_some() {
+            return Score::of_drill(work.decided.iter().map(|answer| answer.is_right));
+        }
         let rubric = entry.map_or(&Rubric::Whole, |entry| &entry.rubric);
         rubric.score(|card| work.choice(card), |card| work.has_reached(card), work.solved == Some(true))
     }
@@ -165,6 +203,8 @@ impl State {
             work.play(&stored.script.unwrap_or_default());
             work.write_rule(&stored.rule.unwrap_or_default());
             stored.shift.iter().for_each(|(seed, commands)| work.run_shift(*seed, commands));
+            stored.seed.iter().for_each(|seed| work.begin_drill(*seed));
+            stored.decided.iter().for_each(|answer| work.decide(answer.choice, &answer.situation));
             work
         };
         Answer::of_work(
@@ -176,11 +216,11 @@ impl State {
     }
 
     /// The state as a course system's suspend data, and whether all of it fits. Otherwise failed attempts and then the
-    /// longest runs, rules and texts are left out, which never changes the score.
+    /// longest runs, rules, texts and situations are left out, which never changes the score.
     pub(super) fn suspend(&self, task: &Task) -> (String, bool) {
         let (mut state, mut is_whole) = (self.clone(), true);
         loop {
-            let json = Value::Array(vec![FORMAT.into(), task.id().into(), state.write()]).to_string();
+            let json = Value::Array(vec![format(task).into(), task.id().into(), state.write()]).to_string();
             let data = STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9));
             if data.len() <= MAX_SUSPEND_CHARS {
                 return (data, is_whole);
@@ -200,7 +240,8 @@ impl State {
     fn drop_longest(&mut self) -> bool {
         let mut texts: Vec<&mut String> = self.form.replies.iter_mut().map(|(_, written)| written).collect();
         let mut shifts = Vec::new();
-        for (_, Work { goals, script, rule, shift, .. }) in &mut self.work {
+        for (_, Work { goals, script, rule, shift, decided, .. }) in &mut self.work {
+            texts.extend(decided.iter_mut().map(|answer| &mut answer.situation));
             texts.extend(goals.iter_mut().map(|(_, run)| run).chain(script).chain(rule));
             shifts.push((shift.as_ref().map_or(0, |(_, commands)| commands.concat().len()), shift));
         }
@@ -219,6 +260,6 @@ impl State {
             MAX_STATE_BYTES,
         );
         let saved = json::parse(String::from_utf8(bytes.ok()?).ok());
-        State::read(&saved[2]).filter(|_| saved[0] == FORMAT && saved[1] == task.id())
+        State::read(&saved[2]).filter(|_| saved[0] == format(task) && saved[1] == task.id())
     }
 }

@@ -8,7 +8,7 @@ use crate::screens::{AppMsg, Link, backup, practice};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{self, button, count, note, parent, row, share, tagged, text};
 use kraftscope_tutorials::read_prose;
-use kraftscope_tutorials::task::{Item, ItemKind, Question, Rubric, Task, line};
+use kraftscope_tutorials::task::{DRILL_QUESTIONS, Item, ItemKind, Question, Rubric, Task, line};
 use yew::prelude::*;
 
 fn wrap(msg: FormMsg) -> AppMsg {
@@ -88,6 +88,10 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
     let detail = match (state, entry.map(|entry| (&entry.rubric, entry.minutes))) {
         (_, None) => tr(lang, "homework.unknown"),
         ("done", _) => tr(lang, "course.done"),
+        _ if item.drill().is_some() => {
+            let answered = homework.state.work_on(item).map_or(0, |work| work.decided.len());
+            share(lang, "homework.answered", answered, DRILL_QUESTIONS as usize)
+        }
         ("begun", Some((Rubric::Whole, _))) => tr(lang, "homework.unsolved"),
         ("begun", Some((Rubric::Cards { goals, .. }, _))) if open.iter().all(|card| goals.contains(card)) => {
             count(lang, "homework.goal-left", next)
@@ -96,7 +100,7 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
         (_, Some((_, minutes))) if item.kind == ItemKind::Lesson => count(lang, "course.minutes", minutes),
         _ => String::new(),
     };
-    let kind = tr(lang, &format!("homework.kind.{}", item.kind.name()));
+    let kind = tr(lang, &format!("homework.kind.{}", item.category().name()));
     let points = share(
         lang,
         if state == "new" { "homework.worth" } else { "homework.points" },

@@ -1,5 +1,6 @@
 //! One run through a plan: what the audience sees in order, and the clock.
 
+use super::poll::{Poll, question_count};
 use super::{homework, link_to, minutes_before};
 use crate::address::Place;
 use crate::model::plan::Cue;
@@ -7,7 +8,9 @@ use crate::platform::{self, date, storage};
 use crate::screens::json::{self, object};
 use kraftscope_messages::QrCode;
 use kraftscope_messages::plan::{Material, OpenPlan};
+use kraftscope_tutorials::drill::Question;
 use kraftscope_tutorials::plan::{Plan, PlanStep, StepKind};
+use std::rc::Rc;
 
 pub(super) const MINUTE_MS: f64 = 60_000.0;
 /// A class that began longer ago than this cannot be continued.
@@ -23,6 +26,11 @@ pub(super) enum Part {
     /// A break, or a link to open.
     Sign,
     Question(usize),
+    /// A question of a drill, with or without its answer.
+    Drill {
+        number: u32,
+        is_revealed: bool,
+    },
     /// What the class has learned. It belongs to the homework's step.
     Summary,
 }
@@ -35,7 +43,7 @@ pub(super) struct Bookmark {
     offset: usize,
     /// When the clock started.
     began: f64,
-    /// The seed of the incidents.
+    /// The seed of the incidents and drills.
     pub(super) seed: u32,
 }
 
@@ -76,6 +84,8 @@ pub(super) struct Class {
     pub(super) pause: (usize, f64),
     /// The code of each of [`Class::links`].
     pub(super) codes: Vec<Option<QrCode>>,
+    /// The latest question of a drill.
+    pub(super) poll: Option<Poll>,
 }
 
 pub(super) fn material<'a>(open: &'a OpenPlan, step: &PlanStep) -> Option<&'a Material> {
@@ -95,9 +105,12 @@ impl Class {
                 StepKind::Homework => &[Part::Summary, Part::Sign],
             };
             let title = parts.is_empty().then_some(Part::Title);
+            let drill = (0..question_count(step))
+                .flat_map(|number| [false, true].map(|is_revealed| Part::Drill { number, is_revealed }));
             let all = title
                 .into_iter()
                 .chain(shown.iter().copied())
+                .chain(drill)
                 .chain((0..step.questions.len()).map(Part::Question));
             parts.extend(all.map(|part| (index, part)));
         }
@@ -110,6 +123,7 @@ impl Class {
             cue: None,
             pause: (usize::MAX, 0.0),
             codes: Vec::new(),
+            poll: None,
         };
         let first =
             start.map_or(0, |start| (class.first_cue(start.step) + start.offset).min(class.parts.len() - 1));
@@ -149,13 +163,22 @@ impl Class {
 
     /// Records that the class is at this cue.
     pub(super) fn reach(&mut self, cue: usize) {
-        let Some(&(index, _)) = self.parts.get(cue).filter(|_| self.cue.replace(cue) != Some(cue) && cue > 0)
+        let Some(&(index, part)) =
+            self.parts.get(cue).filter(|_| self.cue.replace(cue) != Some(cue) && cue > 0)
         else {
             return;
         };
         let (step, began) = (&self.open.plan.steps[index], *self.began.get_or_insert_with(date));
         if step.kind == StepKind::Break && (self.pause.0 != index || self.pause.1 < date()) {
             self.pause = (index, date() + f64::from(step.minutes) * MINUTE_MS);
+        }
+        if let (Some(drill), Part::Drill { number, is_revealed }) = (step.drill(), part) {
+            let position = (index, number);
+            // Going back to a question clears the room's answer.
+            if !is_revealed || self.poll.as_ref().is_none_or(|poll| poll.position != position) {
+                let question = Question::generate(drill, self.seed.into(), number).map(Rc::new);
+                self.poll = Some(Poll { position, question, chosen: None });
+            }
         }
         let fields = vec![
             ("plan", self.open.plan.name.clone().into()),

@@ -1,15 +1,17 @@
 //! The list of plans, and the page on which a lecturer adapts one and starts the class.
 
 use super::class::Bookmark;
-use super::{Entry, PlanEditorMsg, Plans, homework, link_to, minutes_before, slides};
+use super::{Entry, PlanEditorMsg, Plans, homework, link_to, minutes_before, poll, slides};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
+use crate::model::round::RoundKind;
 use crate::platform::files;
 use crate::screens::export::ExportMsg;
 use crate::screens::{Link, Screens, teach};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{self, button, count, message, note, parent, row, sign_button, tagged, text};
 use kraftscope_messages::plan::OpenPlan;
+use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::plan::{MAX_STEP_MINUTES, Plan, StepKind};
 use yew::prelude::*;
 
@@ -81,6 +83,7 @@ fn editor(screens: &Screens, open: &OpenPlan, lang: Lang, link: &Link) -> Html {
             "plan-steps",
             (0..plan.steps.len()).map(|index| step(open, index, lang, link)).collect(),
         ),
+        drill_picker(plans, lang, link),
         row(sharing),
         if files::is_local(&link_to(&Place::Home)) {
             text("p", "warning", tr(lang, "plan.nowhere"))
@@ -90,6 +93,28 @@ fn editor(screens: &Screens, open: &OpenPlan, lang: Lang, link: &Link) -> Html {
         actions(plans, plan, lang, link),
     ];
     parent("div", "stack", parts)
+}
+
+fn drill_picker(plans: &Plans, lang: Lang, link: &Link) -> Html {
+    let selected = plans.drill.unwrap_or(Drill { rule: Rule::HighWatermark, level: 1 });
+    let drills = Rule::ALL.into_iter().flat_map(|rule| (1..=LEVELS).map(move |level| Drill { rule, level }));
+    let options = drills.map(|drill| (drill.to_string(), RoundKind::Drill(drill).title(lang))).collect();
+    let onchange = link.on_change(PlanEditorMsg::SelectDrill);
+    row(vec![
+        widgets::select(
+            "plan-drill",
+            tr(lang, "homework.kind.drill"),
+            options,
+            &selected.to_string(),
+            onchange,
+        ),
+        button(
+            "plan-add-drill",
+            "",
+            tr(lang, "plan.drill.add"),
+            link.on_click(PlanEditorMsg::AddDrill(selected)),
+        ),
+    ])
 }
 
 fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
@@ -141,6 +166,9 @@ fn step(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
         ),
         StepKind::Challenge(_) => tr(lang, "plan.kind.challenge"),
         StepKind::Incident(_) => tr(lang, "plan.kind.incident"),
+        StepKind::Discussion if step.drill().is_some() => {
+            count(lang, "plan.kind.drill", poll::question_count(step))
+        }
         StepKind::Discussion => tr(lang, "plan.kind.discussion"),
         StepKind::Break | StepKind::Homework => String::new(),
     };

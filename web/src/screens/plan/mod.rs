@@ -4,6 +4,7 @@
 
 mod class;
 mod editor;
+mod poll;
 mod slides;
 #[cfg(test)]
 mod tests;
@@ -14,11 +15,12 @@ pub use slides::{notes, slide, takeaway};
 use super::{Client, Command, Context, assign};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
-use crate::model::{PageMsg, PlanMsg, PresentMsg};
+use crate::model::{PageMsg, PlanMsg, PresentMsg, TimeMsg};
 use crate::platform::{self, files};
-use class::{Bookmark, Class};
+use class::{Bookmark, Class, Part};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::drill::{Choice, Drill};
 use kraftscope_tutorials::plan::{Edits, MAX_STEP_MINUTES, Plan, PlanStep, TOPIC, is_topic};
 use kraftscope_tutorials::task::Task;
 
@@ -31,6 +33,12 @@ pub enum PlanEditorMsg {
     Minutes(usize, String),
     /// Swap two neighbouring steps.
     Swap(usize, usize),
+    /// Select the drill to add, by its name.
+    SelectDrill(String),
+    /// Add this drill before the homework.
+    AddDrill(Drill),
+    /// Enter the room's answer to a drill's question, and show Kafka's.
+    Choose(Choice),
     /// The topic's name so far.
     TypeTopic(String),
     /// Check that name, and use it.
@@ -62,6 +70,8 @@ pub struct Plans {
     key: Option<(String, Lang)>,
     open: Option<Result<Box<OpenPlan>, String>>,
     topic: String,
+    /// The drill that is selected to be added.
+    drill: Option<Drill>,
     /// The address with a new topic, while the worker checks it.
     checking: Option<String>,
     /// The key of what is wrong with the topic's name.
@@ -148,6 +158,15 @@ impl Plans {
                 steps.swap(from, to);
             }
             PlanEditorMsg::Swap(..) => return,
+            PlanEditorMsg::SelectDrill(name) => return self.drill = name.parse().ok(),
+            PlanEditorMsg::AddDrill(drill) => {
+                match steps.iter_mut().find(|step| step.drill() == Some(drill)) {
+                    Some(step) => step.skipped = false,
+                    None => steps.insert(steps.len() - 1, PlanStep::of_drill(drill, poll::DEFAULT_MINUTES)),
+                }
+                poll::describe_drills(&mut open.plan, cx.model.lang);
+            }
+            PlanEditorMsg::Choose(choice) => return self.choose(choice, cx),
             PlanEditorMsg::TypeTopic(name) => return self.topic = name,
             PlanEditorMsg::RenameTopic => return self.check_topic(cx),
             PlanEditorMsg::Copy(is_homework) => {
@@ -163,6 +182,16 @@ impl Plans {
         // The check was for the steps as they were.
         if self.checking.is_some() {
             self.check_topic(cx);
+        }
+    }
+
+    fn choose(&mut self, choice: Choice, cx: &mut Context<'_>) {
+        let Some((class, cue)) = self.class.as_mut().zip(cx.model.cue_index()) else { return };
+        if let (Some(poll), Some((_, Part::Drill { is_revealed: false, .. }))) =
+            (&mut class.poll, class.parts.get(cue))
+        {
+            poll.chosen = Some(choice);
+            cx.send(PresentMsg::Advance(TimeMsg::Forward));
         }
     }
 
@@ -213,7 +242,8 @@ impl Plans {
             (_, Ok(Reply::Codes(codes))) => {
                 self.class.iter_mut().zip([codes]).for_each(|(class, codes)| class.codes = codes)
             }
-            (_, Ok(Reply::Plan(open))) => {
+            (_, Ok(Reply::Plan(mut open))) => {
+                poll::describe_drills(&mut open.plan, cx.model.lang);
                 assign::remember(&homework(&open.plan));
                 (self.topic, self.topic_error) =
                     (open.plan.topic.clone().unwrap_or_else(|| TOPIC.to_owned()), None);

@@ -5,6 +5,7 @@ use super::{Plans, minutes_before};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::platform::{files, time_of_day};
+use crate::screens::Link;
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{count, parent, qr_code, tagged, text};
 use kraftscope_messages::plan::OpenPlan;
@@ -27,7 +28,7 @@ fn line(tag: &'static str, line: &[Run]) -> Html {
 }
 
 /// What the audience sees instead of the stage.
-pub fn slide(plans: &Plans, model: &Model) -> Html {
+pub fn slide(plans: &Plans, model: &Model, link: &Link) -> Html {
     let (Some((class, index, part)), lang) = (current(plans, model), model.lang) else {
         return Html::default();
     };
@@ -57,6 +58,9 @@ pub fn slide(plans: &Plans, model: &Model) -> Html {
         }
         (Part::Question(number), _) => {
             ("question", vec![text("p", "plan-above", &step.title), line("h1", &step.questions[number].0)])
+        }
+        (Part::Drill { is_revealed, .. }, _) => {
+            ("drill", class.poll.iter().map(|poll| poll.slide(step, is_revealed, lang, link)).collect())
         }
         (_, StepKind::Break) => (
             "break",
@@ -179,6 +183,10 @@ pub fn notes(plans: &Plans, model: &Model) -> Html {
     let next = next.map(|next| {
         tagged("p", "note", "plan-next", format!("{} · {}", tr(lang, "notes.next"), next.title).into())
     });
+    let asked = match (&class.poll, part) {
+        (Some(poll), Part::Drill { .. }) => poll.notes(lang),
+        _ => questions(step, question, lang),
+    };
     let parts = vec![
         clock(class, index, lang),
         tagged(
@@ -187,11 +195,7 @@ pub fn notes(plans: &Plans, model: &Model) -> Html {
             "plan-notes",
             own.into_iter().chain(card_notes.map(|(_, note)| line("p", note))).collect(),
         ),
-        parent(
-            "section",
-            "plan-notes plan-later",
-            vec![questions(step, question, lang), next.unwrap_or_default()],
-        ),
+        parent("section", "plan-notes plan-later", vec![asked, next.unwrap_or_default()]),
     ];
     parent("div", "plan-speaker", parts)
 }

@@ -1,6 +1,4 @@
-use super::class::Part;
 use super::*;
-use crate::model::TimeMsg;
 use crate::screens::test_page::TestPage;
 use kraftscope_tutorials::plan::PLANS;
 
@@ -63,4 +61,24 @@ fn a_class_continues_where_it_stopped_with_its_speaker_window() {
     page.send(PresentMsg::Toggle);
     page.send(PlanEditorMsg::Present(Entry::Step(2)));
     assert!(page.model.lecture.notes);
+}
+
+#[test]
+fn an_added_drill_is_in_the_address_and_the_remote_steps_through_its_questions() {
+    let mut editor = TestPage::open("plan=replication");
+    (0..2).for_each(|_| editor.send(PlanEditorMsg::AddDrill("vote-2".parse().expect("a drill"))));
+    let mut page = TestPage::open(&editor.model.place().expect("an address").to_string());
+    assert_eq!((plan(&page), plan(&page).minutes()), (plan(&editor), 51));
+    let shown = |page: &TestPage| {
+        let class = page.screens.plan.class.as_ref().expect("a class");
+        (class.parts[page.model.cue_index().expect("a cue")].1, class.poll.as_ref().expect("a poll").chosen)
+    };
+    page.send(PlanEditorMsg::Present(Entry::Step(6)));
+    page.send(PlanEditorMsg::Choose(Choice::No));
+    page.send(PlanEditorMsg::Choose(Choice::Yes));
+    assert_eq!(shown(&page), (Part::Drill { number: 0, is_revealed: true }, Some(Choice::No)));
+    (0..4).for_each(|_| page.send(PresentMsg::Advance(TimeMsg::Forward)));
+    assert_eq!(shown(&page), (Part::Drill { number: 2, is_revealed: true }, None));
+    page.send(PresentMsg::Advance(TimeMsg::Forward));
+    assert_eq!(shown(&page).0, Part::Summary);
 }

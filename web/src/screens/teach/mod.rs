@@ -1,4 +1,4 @@
-//! The page for teachers: homework, grading, Present and the teaching plans.
+//! The page for teachers: homework, grading, exams, Present and the teaching plans.
 
 use super::{Link, Screens, backup, plan};
 use crate::address::{Page, Place};
@@ -20,6 +20,7 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
     let homework = vec![
         to(Page::Assign, "course-task", "task.set", "teach.assign.what"),
         to(Page::Grading, "course-answers", "answers", "teach.grade.what"),
+        to(Page::Exam, "teach-exam", "exam", "teach.exam.what"),
     ];
     let own = vec![
         action("teach-present", "header.present", "teach.present.what", PresentMsg::Toggle.into()),
@@ -37,7 +38,7 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
             tr(lang, "plan.list"),
             vec![text("p", "note", tr(lang, "plan.list.what")), plan::list(&screens.plan, lang, link)],
         ),
-        section("stack", tr(lang, "homework"), vec![parent("div", "tiles", homework)]),
+        section("stack", tr(lang, "teach.assess"), vec![parent("div", "tiles", homework)]),
         section("stack", tr(lang, "teach.own"), vec![parent("div", "tiles", own)]),
         backup::reminder(model, link),
     ];

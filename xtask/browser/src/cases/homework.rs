@@ -7,6 +7,10 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "the form adds, reorders and removes items, and edits an existing task", run: sets },
     Case { name: "every kind of item is worked through across reloads and graded", run: goes_round },
+    Case {
+        name: "each student gets other drill questions, and the table shows what was missed",
+        run: drills,
+    },
     Case { name: "the gradebook comes back with the grades, and scores survive a reload", run: fills },
     Case { name: "Moodle's files list each student once, and a missing maximum is asked for", run: asks },
     Case { name: "a doubtful column is asked for, and every member of a group is graded", run: groups },
@@ -93,6 +97,49 @@ fn hand_in(page: &Page, who: &str) -> Result<String> {
     page.click("task-hand-in")?;
     appears(page, "answer-link")?;
     value(page, "answer-link")
+}
+
+/// Opens the drill, and answers yes this many times. Returns the number of right answers.
+fn say_yes(page: &Page, times: usize) -> Result<u64> {
+    appears(page, "item-drill-vote-2")?;
+    page.click("item-drill-vote-2")?;
+    let mut right = 0;
+    for _ in 0..times {
+        page.wait_long_until("!document.querySelector('[data-testid=drill-next]')")?;
+        appears(page, "drill-choice-yes")?;
+        page.click("drill-choice-yes")?;
+        appears(page, "drill-next")?;
+        right += page.count("[data-testid=drill-feedback][data-result=right]")?;
+        page.click("drill-next")?;
+    }
+    page.click("to-homework")?;
+    Ok(right)
+}
+
+fn drills(page: &mut Page) -> Result<()> {
+    page.open("#assign")?;
+    appears(page, "set-kind-drill")?;
+    page.click("set-kind-drill")?;
+    page.click("set-drill-vote-2")?;
+    let link = made(page)?;
+    page.open_url(&link)?;
+    let mut anna = say_yes(page, 2)?;
+    shows(page, "item-drill-vote-2", "2 of 5 answered")?;
+    page.open_url(&link)?;
+    anna += say_yes(page, 3)?;
+    shows(page, "homework-progress", &format!("1 of 1 done{anna} of 5 points"))?;
+    let first = hand_in(page, "Anna")?;
+    page.click("task-erase")?;
+    page.click("homework-erase")?;
+    let ben = say_yes(page, 5)?;
+    page.open_url(&hand_in(page, "Ben")?)?;
+    shows(page, "answers-row", &format!("Benyes{ben}"))?;
+    page.type_into("answers-paste", &first)?;
+    page.click("answers-check")?;
+    shows(page, "answers-missed", &format!("({} of 10)", 10 - anna - ben))?;
+    let table = page.text_of("answers-table")?;
+    ensure!(!table.contains("the same") && !table.contains("confirm"), "{table}");
+    Ok(())
 }
 
 fn goes_round(page: &mut Page) -> Result<()> {

@@ -34,6 +34,7 @@ mod controls;
 mod dock;
 mod embed;
 mod engines;
+mod exam;
 mod export;
 mod groups;
 mod harness;
@@ -145,6 +146,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("export", export::CASES),
     ("present", present::CASES),
     ("plans", plans::CASES),
+    ("exam", exam::CASES),
     ("scorm", scorm::CASES),
     ("accessibility", accessibility::CASES),
     ("import", import::CASES),

@@ -7,6 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a plan is edited, shared as a link and taught with its new topic", run: edits },
     Case { name: "a class continues after Escape and after a reload, and keeps its clock", run: continues },
     Case { name: "the remote and the speaker window keep working in an incident", run: passes_an_incident },
+    Case { name: "an added drill is put to the room, and only the speaker has its answer", run: drills },
     Case { name: "a wrong plan or topic name is reported", run: rejects },
     Case { name: "axe finds nothing in a plan and its slides", run: is_accessible },
 ];
@@ -152,6 +153,25 @@ fn passes_an_incident(page: &mut Page) -> Result<()> {
     shows(page, "question")?;
     page.press(&["PageDown"])?;
     shows(page, "30-racks:1")
+}
+
+fn drills(page: &mut Page) -> Result<()> {
+    open_plan(page, "replication")?;
+    page.select("plan-drill", "vote-2")?;
+    page.click("plan-add-drill")?;
+    present_from(page, "drill-vote-2")?;
+    shows(page, "drill")?;
+    page.press(&["n"])?;
+    page.wait_until(&format!("{NOTES}?.querySelector('[data-testid=plan-drill-key]')"))?;
+    ensure!(page.count("[data-testid=drill-feedback][data-result]")? == 0, "the room sees the answer");
+    page.click("drill-choice-yes")?;
+    page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
+    page.press(&["PageDown"; 4])?;
+    page.wait_until(&format!(
+        "{SLIDE}.innerText.includes('3 of 3') && {SLIDE}.querySelector('[data-result=right]')"
+    ))?;
+    page.press(&["PageDown"])?;
+    shows(page, "summary")
 }
 
 fn rejects(page: &mut Page) -> Result<()> {

@@ -13,6 +13,10 @@ pub(super) const CASES: &[Case] = &[
     },
     Case { name: "work that Moodle only claims to have is not called saved, and is sent again", run: doubts },
     Case { name: "work in doubt arrives whole on exit, or can be handed in as a file", run: exits },
+    Case {
+        name: "a drill resumes at its next question and reports a point for each right answer",
+        run: drills,
+    },
     Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
@@ -58,12 +62,12 @@ fn export(page: &Page, title: &str) -> Result<String> {
     Ok(html)
 }
 
-/// The package's page for [`TASK`] and the runtime's script. `None` if the runtime cannot be installed.
-fn package(page: &mut Page) -> Result<Option<[String; 2]>> {
+/// The package's page for a task, and the runtime's script. `None` if the runtime cannot be installed.
+fn package(page: &mut Page, task: &str) -> Result<Option<[String; 2]>> {
     let Some(runtime) = super::npm_script("scorm", RUNTIME, "scorm-again/dist/scorm12.js")? else {
         return Ok(None);
     };
-    super::tasks::edit(page, TASK)?;
+    super::tasks::edit(page, task)?;
     made(page)?;
     Ok(Some([export(page, "Replication & <ISR>")?, runtime]))
 }
@@ -135,7 +139,7 @@ fn student(id: &str, name: &str) -> Value {
 }
 
 fn reports(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let anna = student("11", "Schmidt, Anna");
     let _first = course(page, &files)?;
     launch(page, &anna, "0 of 3 done")?;
@@ -162,8 +166,28 @@ fn reports(page: &mut Page) -> Result<()> {
     shows(page, "lms-banner", "the course system has your score of 100%")
 }
 
+fn drills(page: &mut Page) -> Result<()> {
+    let task = "task 4\ntitle Replication & <ISR>\nitem drill vote-2\n";
+    let Some(files) = package(page, task)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    let mut right = 0;
+    for questions in [2, 3] {
+        launch(page, &student("11", "Schmidt, Anna"), &format!("0 of 1 done{right} of 5 points"))?;
+        click(page, "item-drill-vote-2")?;
+        for _ in 0..questions {
+            page.wait_long_until("!find('drill-next')")?;
+            click(page, "drill-choice-yes")?;
+            page.wait_long_until("find('drill-next')")?;
+            right += u32::from(page.js_text("find('drill-feedback').dataset.result")? == "right");
+            click(page, "drill-next")?;
+        }
+        leave(page)?;
+    }
+    page.wait_until(&format!("stored[SCORE] === '{}' && stored[STATUS] === 'completed'", right * 20))
+}
+
 fn warns(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let anna = student("11", "Schmidt, Anna");
     let _host = course(page, &files)?;
     launch(page, &anna, "0 of 3 done")?;
@@ -208,7 +232,7 @@ fn begin(page: &Page) -> Result<()> {
 }
 
 fn doubts(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let _host = course(page, &files)?;
     begin(page)?;
     page.run("stopRetryTimer(); accepts = 0", &[])?;
@@ -241,7 +265,7 @@ fn doubts(page: &mut Page) -> Result<()> {
 }
 
 fn exits(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let _host = course(page, &files)?;
     let mut answer = Vec::new();
     for outage in ["accepts = 0", "isCut = true"] {
@@ -274,7 +298,7 @@ fn exits(page: &mut Page) -> Result<()> {
 }
 
 fn fits(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let _host = course(page, &files)?;
     // The second size is what a browser's toolbars leave of the first.
     for (width, height) in [(1366, 768), (1366, 625), (390, 664)] {
@@ -290,7 +314,7 @@ fn fits(page: &mut Page) -> Result<()> {
 }
 
 fn ungraded(page: &mut Page) -> Result<()> {
-    let Some(files) = package(page)? else { return Ok(()) };
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
     let anna = [student("11", "Schmidt, Anna")];
     let _host = course(page, &files)?;
     page.run("launch(arguments[0]); leaveWhileLoading()", &anna)?;

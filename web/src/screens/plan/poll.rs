@@ -1,0 +1,76 @@
+//! A drill in class. Each question has two slides: the room votes on the first, and the second has Kafka's decision.
+
+use super::PlanEditorMsg;
+use crate::i18n::words::Words;
+use crate::i18n::{Lang, decision, drill, t, tr};
+use crate::model::round::RoundKind;
+use crate::screens::Link;
+use crate::screens::drill::exercise::Exercise;
+use crate::widgets::{message, share, tagged, text};
+use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::drill::{Choice, Question};
+use kraftscope_tutorials::plan::{Plan, PlanStep};
+use kraftscope_tutorials::read_prose;
+use std::rc::Rc;
+use yew::prelude::*;
+
+const MINUTES_PER_QUESTION: u32 = 2;
+/// The duration of a drill that the lecturer has just added.
+pub(super) const DEFAULT_MINUTES: u32 = 3 * MINUTES_PER_QUESTION;
+
+/// The question that the room sees.
+#[derive(Debug)]
+pub(super) struct Poll {
+    /// The index of the step, and of the question within it.
+    pub(super) position: (usize, u32),
+    pub(super) question: Result<Rc<Question>, String>,
+    /// The room's answer, if the lecturer has entered it.
+    pub(super) chosen: Option<Choice>,
+}
+
+/// The number of drill questions that a step has time for; 0 unless it is a drill.
+pub(super) fn question_count(step: &PlanStep) -> u32 {
+    step.drill().map_or(0, |_| step.minutes.div_ceil(MINUTES_PER_QUESTION))
+}
+
+/// Gives the drills that the lecturer has added their titles and notes.
+pub(super) fn describe_drills(plan: &mut Plan, lang: Lang) {
+    for step in plan.steps.iter_mut().filter(|step| step.title.is_empty()) {
+        if let Some(drill) = step.drill() {
+            step.title = RoundKind::Drill(drill).title(lang);
+            step.notes = read_prose(&tr(lang, "plan.drill.notes"));
+        }
+    }
+}
+
+impl Poll {
+    pub(super) fn slide(&self, step: &PlanStep, is_revealed: bool, lang: Lang, link: &Link) -> Html {
+        let question = match &self.question {
+            Ok(question) => Rc::clone(question),
+            Err(why) => {
+                return message(
+                    "alert",
+                    "error",
+                    "plan-wrong",
+                    t(lang, "plan.drill.failed", &[("why", why.clone())]),
+                );
+            }
+        };
+        let chosen = is_revealed.then(|| self.chosen.unwrap_or(question.key));
+        let on_choose = link.0.reform(|choice| PlanEditorMsg::Choose(choice).into());
+        let number = self.position.1 as usize + 1;
+        let progress = text("p", "note", share(lang, "task.question", number, question_count(step) as usize));
+        html! { <Exercise {lang} {question} {chosen} {on_choose} {progress} /> }
+    }
+
+    /// The answer, for the speaker.
+    pub(super) fn notes(&self, lang: Lang) -> Html {
+        let Ok(question) = &self.question else { return Html::default() };
+        let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
+        let parts = [
+            text("b", "", drill::choice(&words, &question.situation, question.key)),
+            text("p", "", decision::card(&words, &question.decision).conclusion),
+        ];
+        tagged("div", "", "plan-drill-key", parts.into_iter().collect())
+    }
+}
