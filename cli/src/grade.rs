@@ -4,7 +4,7 @@ use crate::arguments::write;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
-    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, max_points, table,
+    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, max_points, missed, table,
 };
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -29,6 +29,9 @@ pub(crate) struct Options {
     /// Prints JSON
     #[arg(long)]
     json: bool,
+    /// Also prints the questions and rules that the class got wrong, with its most common mistakes
+    #[arg(long, conflicts_with = "json")]
+    missed: bool,
     #[command(flatten)]
     sheet: SheetOptions,
 }
@@ -109,6 +112,13 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         print(&table);
         let solved = marks.iter().filter(|mark| mark.verdict == Verdict::Solved).count();
         say!("{solved} of {} solved", marks.len());
+    }
+    if options.missed {
+        say!("");
+        match &missed(grader.task(), &marks, kraftscope_words::Lang::English, &english)[..] {
+            [_header] => say!("{}", english("missed.none", &[])),
+            rows => print(rows),
+        }
     }
     Ok(())
 }

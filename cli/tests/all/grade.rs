@@ -2,7 +2,7 @@
 //!
 //! The files in `tests/tasks` were saved from the page when their format was the latest. Never regenerate them.
 
-use kraftscope_tutorials::task::{Answer, Found, Task, Work};
+use kraftscope_tutorials::task::{Answer, Found, Mark, Task, Work};
 use std::process::Command;
 
 /// Grades the stored answer in this format. Returns whether that succeeded, the output, and the standard error.
@@ -16,10 +16,27 @@ fn grade(format: u8, options: &[&str]) -> (bool, String, String) {
 
 #[test]
 fn stored_answers_of_every_format_are_still_solved() {
-    for format in 1..=3 {
+    for format in 1..=4 {
         let (_, table, error) = grade(format, &[]);
         assert!(table.contains("Anna") && table.ends_with("1 of 1 solved\n"), "{format}: {table}{error}");
     }
+}
+
+/// The seed of the last drill was changed afterwards, which has the same effect as a release that simulates differently.
+#[test]
+fn stored_drills_keep_their_points_and_the_missed_rules_follow_the_usual_output() {
+    let marks: Vec<Mark> = serde_json::from_str(&grade(4, &["--json"]).1).expect("JSON");
+    let points: Vec<u32> = marks[0].items.iter().map(|item| item.points).collect();
+    assert_eq!(points, [5, 4, 3, 2, 1, 4]);
+    let (_, table, _) = grade(4, &[]);
+    assert!(table.contains("not confirmed by replay in drill truncation-3"), "{table}");
+    let (_, longer, _) = grade(4, &["--missed"]);
+    let missed: Vec<&str> = longer.strip_prefix(&table).expect("the same start").trim().lines().collect();
+    assert_eq!(missed.len(), 6, "{longer}");
+    assert!(
+        missed[1].starts_with("80% (4 of 5)") && missed[1].contains("Acknowledging (Advanced)"),
+        "{longer}"
+    );
 }
 
 #[test]
