@@ -46,6 +46,7 @@ mod question;
 mod reporter;
 mod rules;
 mod shared;
+mod what_if;
 
 pub use collector::collect;
 pub(crate) use collector::is_reporting;
@@ -55,6 +56,7 @@ pub use question::Question;
 pub(crate) use reporter::{Reporter, check, report};
 pub use rules::{Procedure, RuleKind};
 pub(crate) use shared::{LogPosition, capped_epoch_end, is_up_to_date, meets_min_isr, shared_end};
+pub(crate) use what_if::imposed;
 
 use crate::id::{NodeId, Offset, StepId, TopicPartition};
 use crate::rule::{self, Field, Point};
@@ -99,6 +101,8 @@ pub struct Decision {
     pub changed: bool,
     /// Whether a student's rule replaced Kafka's.
     pub by_student: bool,
+    /// The what-if whose answer replaced the one that the checks lead to.
+    pub what_if: Option<rule::WhatIf>,
     /// Whether this is only what the node would decide if it applied the rule now.
     pub is_review: bool,
 }

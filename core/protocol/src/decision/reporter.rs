@@ -164,6 +164,11 @@ impl Reporter {
     }
 
     #[cold]
+    pub(crate) fn what_if(self, what_if: rule::WhatIf) -> Reporter {
+        self.edit(&|decision| decision.what_if = Some(what_if))
+    }
+
+    #[cold]
     pub(crate) fn finish(self, conclusion: Conclusion) {
         with_collector(&mut |collector| {
             if let Some(mut decision) = collector.open.pop() {
@@ -178,7 +183,9 @@ impl Reporter {
     pub(crate) fn refuse(self, conclusion: Conclusion, error: ErrorCode) {
         self.edit(&|decision| {
             decision.error = Some(error);
-            if decision.checks.iter().all(|check| check.status != Status::Failed) {
+            if decision.what_if.is_none()
+                && decision.checks.iter().all(|check| check.status != Status::Failed)
+            {
                 decision.checks.push(Check::bare(Question::ValidRequest, Status::Failed));
             }
         });
@@ -228,6 +235,7 @@ impl Decision {
             error: None,
             changed: false,
             by_student: false,
+            what_if: None,
             is_review: false,
         }
     }

@@ -108,7 +108,7 @@ pub struct Quorum {
     votes: bool,
     /// The nodes to ask when looking for the leader.
     bootstrap: NodeList,
-    settings: Arc<Settings>,
+    pub(crate) settings: Arc<Settings>,
     role: Role,
     /// The high watermark of the current role. A new leader starts without one.
     hw: Option<Offset>,

@@ -9,12 +9,12 @@
 use super::Quorum;
 use super::role::Role;
 use super::transition::ElectionTimer;
-use crate::decision::{LogPosition, check, inputs, is_up_to_date, report};
+use crate::decision::{LogPosition, check, imposed, inputs, is_up_to_date, report};
 use crate::id::{Correlation, LeaderEpoch, NodeId, ReplicaKey};
 use crate::node::{Out, Timer};
 use crate::note::{Note, VoteRefusal};
 use crate::quorum::Tally;
-use crate::rule::{Point, Value};
+use crate::rule::{Answer, Case, Point, Value};
 use crate::switches::CandidateBackoff;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, Message, VoteRequest, VoteResponse};
@@ -33,23 +33,38 @@ impl Quorum {
                 .subject(Some(request.replica.id))
                 .inputs(self.vote_inputs(request, self.voted()))
         );
-        let (error, refusal) = match self.decide_vote(request, out) {
-            Ok(()) => (ErrorCode::None, None),
-            Err((error, refusal)) => (error, Some(refusal)),
+        let candidate = request.replica.id;
+        let pre_vote = request.pre_vote;
+        let verdict = self.decide_vote(request, out);
+        let case = if pre_vote { Case::PreVote(candidate) } else { Case::Vote(candidate) };
+        let answer = imposed(self.settings.what_if(), case, &mut out.rule_calls);
+        let (error, refusal) = match (answer, verdict) {
+            (Some(Answer::Yes), _) | (None, Ok(())) => (ErrorCode::None, None),
+            (Some(_), Ok(())) => (ErrorCode::None, Some(VoteRefusal::ByRule)),
+            (_, Err((error, refusal))) => (error, Some(refusal)),
         };
+        // A what-if can also grant a vote in an epoch or a role that has no place to store it.
+        let is_storable = matches!(verdict, Ok(()) | Err((_, VoteRefusal::LogBehind | VoteRefusal::ByRule)));
+        if refusal.is_none() && is_storable && !pre_vote && self.voted().is_none() {
+            self.vote_for(request.replica, out);
+        }
         report!(finish_vote(refusal.is_none()));
-        let (candidate, pre_vote) = (request.replica.id, request.pre_vote);
         let epoch = request.replica_epoch;
         out.note(match refusal {
             None => Note::VoteGranted { candidate, epoch, pre_vote },
             Some(reason) => Note::VoteRefused { candidate, epoch, pre_vote, reason },
         });
-        let response = VoteResponse {
+        let mut response = VoteResponse {
             error,
             leader: self.leader(),
             epoch: self.epoch(),
             vote_granted: refusal.is_none(),
         };
+        if answer == Some(Answer::Yes) && verdict.is_err() {
+            // A candidate that hears of a leader or a later epoch gives up without counting the vote.
+            response.leader = None;
+            response.epoch = epoch;
+        }
         out.respond(from, correlation, Message::VoteResponse(response));
     }
 
@@ -84,11 +99,7 @@ impl Quorum {
         if !check!(RightVoter, request.voter == self.me) {
             return Err((ErrorCode::InvalidVoterKey, VoteRefusal::Invalid));
         }
-        self.can_grant(request, out).map_err(|refusal| (ErrorCode::None, refusal))?;
-        if !request.pre_vote && self.voted().is_none() {
-            self.vote_for(request.replica, out);
-        }
-        Ok(())
+        self.can_grant(request, out).map_err(|refusal| (ErrorCode::None, refusal))
     }
 
     /// Whether this role grants that vote (`canGrantVote` of each state).

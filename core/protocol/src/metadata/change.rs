@@ -11,13 +11,13 @@
 //! differs only if an ISR outlives its leader; the last known leader -1 (none), which Kafka writes when it bumps the
 //! leader epoch of a partition that has had no leader since its ELR was cleared.
 
-use crate::decision::{check, inputs, meets_min_isr, report};
+use crate::decision::{check, imposed, inputs, meets_min_isr, report};
 use crate::directories::{Directories, DiskNumber};
 use crate::id::{NodeId, NodeList, TopicPartition};
 use crate::metadata::reassignment::{Completed, Reassignment};
 use crate::note::LeaderChoice;
 use crate::record::{LeaderRecoveryState, PartitionChange, PartitionRegistration};
-use crate::rule::{Rule, RuleCall, Value};
+use crate::rule::{Case, Rule, RuleCall, Value, WhatIf};
 use crate::switches::Features;
 use alloc::vec::Vec;
 
@@ -62,6 +62,8 @@ pub struct PartitionChangeBuilder<'a> {
     pub use_last_known_leader: bool,
     /// A student's rule that decides which replicas may replace the leader.
     pub(super) rule: Option<Rule>,
+    /// An answer that may replace the result of the election.
+    pub(super) what_if: Option<WhatIf>,
     /// The partition that reported decisions name.
     pub(super) partition: Option<TopicPartition>,
     /// Replicas whose log directory is set by this change, and their directories.
@@ -109,6 +111,7 @@ impl<'a> PartitionChangeBuilder<'a> {
             unclean_shutdown: NodeList::EMPTY,
             use_last_known_leader: true,
             rule: None,
+            what_if: None,
             partition: None,
             moved: (NodeList::EMPTY, Directories::default()),
             target_elr: registration.elr,
@@ -123,10 +126,10 @@ impl<'a> PartitionChangeBuilder<'a> {
 
     /// The record to write; `None` when nothing would change.
     pub fn build(self) -> Option<PartitionChangeResult> {
-        self.build_recording(&mut Vec::new())
+        PartitionChangeBuilder { what_if: None, ..self }.build_recording(&mut Vec::new())
     }
 
-    /// Like [`Self::build`], and appends the evaluations of a student's rule to `calls`.
+    /// Like [`Self::build`], and appends the evaluations of a student's rule to `calls`. It also obeys a what-if.
     pub(super) fn build_recording(mut self, calls: &mut Vec<RuleCall>) -> Option<PartitionChangeResult> {
         self.maybe_complete_reassignment();
         self.populate_elr();
@@ -199,7 +202,9 @@ impl<'a> PartitionChangeBuilder<'a> {
         change: &mut PartitionChange,
         calls: &mut Vec<RuleCall>,
     ) -> Option<LeaderChoice> {
-        let Elected { leader, choice } = self.elect(calls);
+        let by_rule = self.elect(calls);
+        let by_what_if = self.elect_by_what_if(calls).filter(|other| other.leader != by_rule.leader);
+        let Elected { leader, choice } = by_what_if.unwrap_or(by_rule);
         if let Some(leader) = leader {
             report!(subject(Some(leader)).inputs(self.rule_inputs(leader)));
         }
@@ -235,9 +240,7 @@ impl<'a> PartitionChangeBuilder<'a> {
         let current = self.registration.leader.filter(|&id| self.is_valid(id));
         let first_valid = || self.target_replicas.iter().find(|&id| self.may_lead(id, calls));
         if let Some(valid) = current.or_else(first_valid) {
-            // Only a student's rule can choose a replica outside both sets.
-            let is_clean = self.target_isr.contains(valid) || self.target_elr.contains(valid);
-            return elected(valid, if is_clean { LeaderChoice::InSync } else { LeaderChoice::Unclean });
+            return elected(valid, self.choice_of(valid));
         }
         if let Some(last_known) = self.last_known_leader() {
             return elected(last_known, LeaderChoice::LastKnown);
@@ -256,6 +259,21 @@ impl<'a> PartitionChangeBuilder<'a> {
             return elected(anybody, LeaderChoice::Unclean);
         }
         Elected { leader: None, choice: LeaderChoice::InSync }
+    }
+
+    fn elect_by_what_if(&self, calls: &mut Vec<RuleCall>) -> Option<Elected> {
+        let leader = self.what_if?.answer.broker();
+        if leader.is_some_and(|leader| !self.target_replicas.contains(leader)) {
+            return None;
+        }
+        imposed(self.what_if, Case::Leader(self.partition?), calls)?;
+        Some(Elected { leader, choice: leader.map_or(LeaderChoice::InSync, |leader| self.choice_of(leader)) })
+    }
+
+    /// Only a student's rule or a what-if can choose a replica outside both sets.
+    fn choice_of(&self, leader: NodeId) -> LeaderChoice {
+        let is_clean = self.target_isr.contains(leader) || self.target_elr.contains(leader);
+        if is_clean { LeaderChoice::InSync } else { LeaderChoice::Unclean }
     }
 
     /// Whether the replica may replace the leader, by Kafka's rule or a student's.

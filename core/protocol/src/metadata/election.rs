@@ -44,7 +44,8 @@ pub fn elect_leader(
     };
     let mut builder = builder(image, settings, partition, registration, BrokerTransition::Nobody);
     builder.election = election;
-    decision.change(partition, registration, builder.build().ok_or(error)?, reason);
+    let built = builder.build_recording(&mut decision.rule_calls).ok_or(error)?;
+    decision.change(partition, registration, built, reason);
     Ok(())
 }
 
@@ -59,7 +60,7 @@ pub fn balance_leaders(image: &Image, settings: &Settings, decision: &mut Decisi
         }
         let mut builder = builder(image, settings, partition, registration, BrokerTransition::Nobody);
         builder.election = Election::Preferred;
-        if let Some(built) = builder.build() {
+        if let Some(built) = builder.build_recording(&mut decision.rule_calls) {
             decision.change(partition, registration, built, ChangeReason::PreferredElection);
         }
     }
@@ -71,7 +72,7 @@ pub fn elect_unclean_leaders(image: &Image, settings: &Settings, decision: &mut 
     for (&partition, registration) in image.partitions.iter().filter(|(_, p)| p.leader.is_none()) {
         let builder = builder(image, settings, partition, registration, BrokerTransition::Nobody);
         if builder.election == Election::Unclean
-            && let Some(built) = builder.build()
+            && let Some(built) = builder.build_recording(&mut decision.rule_calls)
         {
             decision.change(partition, registration, built, ChangeReason::UncleanElection);
         }

@@ -186,6 +186,7 @@ pub fn builder<'a>(
     let min_isr = image.topic_min_isr(partition.topic, settings);
     let mut builder = PartitionChangeBuilder::new(*registration, acceptable, min_isr, &settings.features);
     builder.rule = settings.rule_for(Point::Leader);
+    builder.what_if = settings.what_if();
     builder.partition = Some(partition);
     let by_config = settings.features.unclean_election_by_config;
     if by_config && image.unclean_election_enabled(partition.topic, settings.unclean_leader_election_enable) {

@@ -6,6 +6,7 @@
 mod broker;
 mod kraft;
 mod thread;
+mod what_if;
 mod zookeeper;
 
 pub use broker::{Broker, Plane};

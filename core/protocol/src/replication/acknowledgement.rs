@@ -6,11 +6,11 @@ use super::fetch::not_hosted;
 use super::manager::ReplicaManager;
 use super::read::refuse;
 use super::rule_hooks;
-use crate::decision::{Question, check, is_reporting, meets_min_isr, report};
+use crate::decision::{Question, check, imposed, is_reporting, meets_min_isr, report};
 use crate::id::{NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
-use crate::rule::Point;
+use crate::rule::{Answer, Case, Point};
 use crate::wire::{ErrorCode, ProduceResult};
 
 impl ReplicaManager {
@@ -36,7 +36,7 @@ impl ReplicaManager {
         Some(if enough { ErrorCode::None } else { ErrorCode::NotEnoughReplicasAfterAppend })
     }
 
-    /// Like [`Self::verdict`], for a producer's batch, which a student's rule may acknowledge instead.
+    /// Like [`Self::verdict`], for a producer's batch, which a student's rule or a what-if may decide instead.
     #[inline]
     pub(super) fn batch_verdict(
         &self,
@@ -63,6 +63,13 @@ impl ReplicaManager {
                 verdict.filter(|error| !error.is_none())
             };
         }
+        let case = Case::Acknowledgement(id, batch.base_offset.unwrap_or_default());
+        let verdict = match imposed(self.settings.what_if(), case, &mut out.rule_calls) {
+            Some(Answer::Yes) => Some(ErrorCode::None),
+            Some(Answer::Fail) => Some(ErrorCode::NotEnoughReplicasAfterAppend),
+            Some(_) => None,
+            None => verdict,
+        };
         match verdict {
             None => report!(finish(Conclusion::AcknowledgementWaits)),
             Some(ErrorCode::None) => report!(finish(Conclusion::Acknowledged)),

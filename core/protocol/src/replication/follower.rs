@@ -155,6 +155,7 @@ impl ReplicaManager {
                 partition.begin_truncation(Procedure::Truncation, id, replica, Some(end));
                 let by_rule = rule_hooks::truncation(&self.settings, (replica, partition.hw), end, out);
                 let to = by_rule.unwrap_or_else(|| truncation::target(replica, end));
+                let to = rule_hooks::imposed_truncation(&self.settings, id, replica, out).unwrap_or(to);
                 partition.cut(id, replica, to, features, out);
                 *committed_more = partition.hw > hw;
             }

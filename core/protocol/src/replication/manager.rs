@@ -48,7 +48,7 @@ pub struct Ctx {
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaManager {
     pub(super) me: NodeId,
-    pub(super) settings: Arc<Settings>,
+    pub(crate) settings: Arc<Settings>,
     /// Where the cluster metadata is stored.
     pub(super) plane: MetadataPlane,
     /// The state that survives a crash.

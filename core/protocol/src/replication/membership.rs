@@ -8,9 +8,10 @@ use super::isr::IsrEligibility;
 use super::leader::{FollowerState, LeaderState};
 use super::manager::ReplicaManager;
 use super::rule_hooks;
-use crate::decision::{Conclusion, check, report};
+use crate::decision::{Conclusion, check, imposed, report};
 use crate::id::{NodeId, NodeList, TopicPartition};
 use crate::node::Out;
+use crate::rule::{Answer, Case};
 use crate::time::{Span, Time};
 
 impl ReplicaManager {
@@ -49,6 +50,11 @@ impl ReplicaManager {
             self.unless_unanswered(id, Conclusion::Joins)
         } else {
             Conclusion::StaysOut
+        };
+        let conclusion = match self.imposed_membership(id, joining, conclusion, out) {
+            Some(Answer::Yes) => Conclusion::Joins,
+            Some(_) => Conclusion::StaysOut,
+            None => conclusion,
         };
         report!(finish(conclusion));
         conclusion == Conclusion::Joins
@@ -90,6 +96,11 @@ impl ReplicaManager {
             } else {
                 self.unless_unanswered(id, Conclusion::Leaves)
             };
+            let conclusion = match self.imposed_membership(id, member, conclusion, out) {
+                Some(Answer::Yes) => Conclusion::StaysIn,
+                Some(_) => Conclusion::Leaves,
+                None => conclusion,
+            };
             report!(result((conclusion != Conclusion::Leaves).into()).finish(conclusion));
             if conclusion == Conclusion::Leaves {
                 lagging.push(member);
@@ -97,6 +108,22 @@ impl ReplicaManager {
             }
         }
         (!lagging.is_empty()).then_some((lagging, longest_lag))
+    }
+
+    /// A what-if's answer for this follower. It waits while another change is under way.
+    #[inline]
+    fn imposed_membership(
+        &self,
+        id: TopicPartition,
+        follower: NodeId,
+        by_rule: Conclusion,
+        out: &mut Out,
+    ) -> Option<Answer> {
+        let what_if = self.settings.what_if()?;
+        if by_rule == Conclusion::IsrChangePending || self.alter.items.contains_key(&id) {
+            return None;
+        }
+        imposed(Some(what_if), Case::Isr(id, follower), &mut out.rule_calls)
     }
 
     /// New metadata ends a pending change, but its request may still be unanswered.

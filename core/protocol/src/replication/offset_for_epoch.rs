@@ -122,6 +122,7 @@ impl ReplicaManager {
         let by_rule =
             reply.and_then(|it| rule_hooks::truncation(&self.settings, (replica, partition.hw), it, out));
         let to = by_rule.unwrap_or(to);
+        let to = rule_hooks::imposed_truncation(&self.settings, id, replica, out).unwrap_or(to);
         if done {
             partition.begin_to_fetch();
         }

@@ -5,11 +5,11 @@ use super::leader::{FollowerState, LeaderState};
 use super::partition::Partition;
 use super::producer_state::BatchMetadata;
 use crate::config::Settings;
-use crate::decision::{inputs, report};
+use crate::decision::{imposed, inputs, report};
 use crate::epochs::EpochEnd;
-use crate::id::{NodeId, Offset};
+use crate::id::{NodeId, Offset, TopicPartition};
 use crate::node::Out;
-use crate::rule::{Point, Rule, Value};
+use crate::rule::{Case, Point, Rule, Value};
 use crate::sequence::{BatchHeader, ProducerEpoch, ProducerId, Sequence};
 use crate::time::Time;
 use alloc::vec;
@@ -98,6 +98,17 @@ pub(super) fn truncation(
     let inputs = inputs::truncation(Some(reply), own.epochs.entries(), leo, hw);
     report!(by_student(true));
     Some(rule.offset(inputs, (own.log.start(), leo), &mut out.rule_calls).unwrap_or(leo))
+}
+
+/// Where a what-if makes a follower truncate, within its log.
+pub(super) fn imposed_truncation(
+    settings: &Settings,
+    id: TopicPartition,
+    own: &ReplicaLog,
+    out: &mut Out,
+) -> Option<Offset> {
+    let answer = imposed(settings.what_if(), Case::Truncation(id), &mut out.rule_calls)?;
+    Some(answer.offset()?.clamp(own.log.start(), own.leo()))
 }
 
 /// Whether a leader acknowledges the batch from `first` up to, but not including, `end`.

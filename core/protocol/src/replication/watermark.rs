@@ -11,12 +11,12 @@ use super::leader::{FollowerState, LeaderState};
 use super::partition::{Partition, Role};
 use super::rule_hooks;
 use crate::config::Settings;
-use crate::decision::{is_reporting, meets_min_isr, report};
+use crate::decision::{imposed, is_reporting, meets_min_isr, report};
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
 use crate::note::Note;
-use crate::rule::Point;
+use crate::rule::{Answer, Case, Point};
 use crate::time::Time;
 use alloc::vec::Vec;
 
@@ -110,6 +110,10 @@ impl Partition {
         if is_reporting() {
             view.begin_report(partition, self, found);
         }
+        let answer = imposed(settings.what_if(), Case::HighWatermark(partition), &mut out.rule_calls);
+        if let Some(Answer::Offset(hw)) = answer {
+            return self.impose_hw(partition, hw.min(leo), out);
+        }
         let hw = found.unwrap_or(self.hw);
         if hw <= self.hw {
             if hw < self.hw {
@@ -133,6 +137,19 @@ impl Partition {
         leader.frozen = false;
         out.note(Note::HighWatermarkAdvanced { partition, from: self.hw, to: hw, isr });
         self.hw = hw;
+        true
+    }
+
+    /// Puts the high watermark where a what-if wants it, even if that is backwards. Returns whether it advanced.
+    #[cold]
+    fn impose_hw(&mut self, partition: TopicPartition, to: Offset, out: &mut Out) -> bool {
+        let from = core::mem::replace(&mut self.hw, to);
+        if to <= from {
+            report!(result(to.into()).finish(Conclusion::WatermarkHeld));
+            return false;
+        }
+        report!(result(to.into()).offsets(from..to).finish(Conclusion::WatermarkAdvanced));
+        out.note(Note::HighWatermarkAdvanced { partition, from, to, isr: self.isr() });
         true
     }
 }

@@ -1,7 +1,8 @@
 //! A rule that a student wrote, which replaces Kafka's at one [`Point`] of the protocol.
 //!
 //! The language is a subset of JavaScript expressions without loops, strings or side effects; `docs/labs.md` describes
-//! it. [`Program`] parses, type-checks and evaluates an expression. [`Rule`] is the `Copy` handle that settings hold.
+//! it. [`Program`] parses, type-checks and evaluates an expression. [`Rule`] is the `Copy` handle that settings hold. A
+//! [`WhatIf`] replaces a single answer instead of the whole rule.
 //!
 //! Invariants: evaluation ends within [`MAX_STEPS`] steps and never panics. It uses only exactly rounded floating-point
 //! operations, so every platform computes the same answer.
@@ -13,12 +14,14 @@ mod members;
 mod parser;
 mod point;
 mod value;
+mod what_if;
 
 pub use error::{ErrorKind, RuleError};
 pub use eval::MAX_STEPS;
 pub use parser::{MAX_CHARS, MAX_DEPTH, Program};
 pub use point::{Field, Point, Scalar, Type};
 pub use value::Value;
+pub use what_if::{Answer, Case, WhatIf};
 
 use crate::id::Offset;
 use alloc::boxed::Box;
@@ -34,7 +37,12 @@ use std::sync::{Mutex, PoisonError};
 /// A parsed rule. Rules are interned in a global table and never freed; equality depends only on the text.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-pub struct Rule(&'static Program);
+pub struct Rule {
+    /// `None` only beside a what-if.
+    program: Option<&'static Program>,
+    /// Set only during `Process::on_what_if`, so no code outside this crate sees it.
+    pub(crate) what_if: Option<WhatIf>,
+}
 
 static RULES: Mutex<Vec<&'static Program>> = Mutex::new(Vec::new());
 
@@ -69,16 +77,31 @@ impl Rule {
         let line = source.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut rules = RULES.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = rules.iter().find(|known| known.point() == point && known.source() == line) {
-            return Ok(Rule(known));
+            return Ok(Rule { program: Some(known), what_if: None });
         }
         let program = Box::leak(Box::new(Program::parse(point, &line)?));
         rules.push(program);
-        Ok(Rule(program))
+        Ok(Rule { program: Some(program), what_if: None })
     }
 
     /// The expression.
     pub const fn program(self) -> &'static Program {
-        self.0
+        self.program.expect("a parsed rule has an expression")
+    }
+
+    /// The run's rule, if it has one, together with a what-if.
+    pub(crate) fn with_what_if(rule: Option<Rule>, what_if: WhatIf) -> Rule {
+        Rule { program: rule.and_then(|rule| rule.program), what_if: Some(what_if) }
+    }
+
+    /// Whether its expression replaces Kafka's rule at this point.
+    pub(crate) fn replaces(&self, point: Point) -> bool {
+        self.program.is_some_and(|program| program.point() == point)
+    }
+
+    /// The point's name and the expression.
+    fn text(&self) -> (&'static str, &'static str) {
+        self.program.map(|program| (program.point().name(), program.source())).unwrap_or_default()
     }
 
     /// Asks a yes-or-no question and records the call. A rule that fails answers no.
@@ -97,7 +120,7 @@ impl Rule {
     }
 
     fn call(self, inputs: Vec<Value>, range: RangeInclusive<u64>, calls: &mut Vec<RuleCall>) -> Option<u64> {
-        let call = RuleCall { answer: self.0.evaluate(&inputs), inputs, range };
+        let call = RuleCall { answer: self.program().evaluate(&inputs), inputs, range };
         let effect = call.answer.as_ref().ok().map(|answer| call.effect(answer));
         calls.push(call);
         effect
@@ -107,7 +130,8 @@ impl Rule {
 /// The point's name and the expression, as in a scenario's `rule` line.
 impl fmt::Display for Rule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.0.point().name(), self.0.source())
+        let (point, source) = self.text();
+        write!(f, "{point} {source}")
     }
 }
 
@@ -119,7 +143,7 @@ impl fmt::Debug for Rule {
 
 impl PartialEq for Rule {
     fn eq(&self, other: &Rule) -> bool {
-        core::ptr::eq(self.0, other.0)
+        self.text() == other.text()
     }
 }
 
@@ -127,7 +151,7 @@ impl Eq for Rule {}
 
 impl Hash for Rule {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (self.0.point().name(), self.0.source()).hash(state);
+        self.text().hash(state);
     }
 }
 

@@ -189,7 +189,7 @@ impl Checker {
     }
 
     /// The records of a partition that any of its leaders has committed.
-    pub(crate) fn committed(&self, partition: TopicPartition) -> Option<&Log<Record>> {
+    pub fn committed(&self, partition: TopicPartition) -> Option<&Log<Record>> {
         self.partitions.ghosts.iter().find(|ghost| ghost.id == partition).map(|ghost| &ghost.committed)
     }
 

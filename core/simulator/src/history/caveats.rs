@@ -9,10 +9,12 @@ use crate::world::limits::Limit;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
+use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
 use kraftscope_protocol::release::Release;
+use kraftscope_protocol::rule::WhatIf;
 
 /// The settings that some releases lack, by the first release that has them. Topic configs are under their broker key.
 const ADDED: [(Release, &str); 14] = [
@@ -53,7 +55,7 @@ const ADDED: [(Release, &str); 14] = [
     (Release::V4_4, "partitioner.rack.aware"),
 ];
 
-/// A setting or a limit that a run's release lacks, or that its mode does not simulate.
+/// A setting or a limit that a run's release lacks, or that its mode does not simulate; or a what-if.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Gap {
@@ -63,6 +65,8 @@ pub enum Gap {
     Throttle(String),
     /// Several log directories, where a broker cannot survive the failure of one.
     LogDirs,
+    /// An answer that replaces Kafka's.
+    WhatIf(WhatIf),
 }
 
 /// A sentence with a remedy.
@@ -75,6 +79,12 @@ impl fmt::Display for Gap {
                  release {first} or later"
             ),
             Gap::Throttle(key) => write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft"),
+            Gap::WhatIf(WhatIf { node, case, answer, .. }) => write!(
+                f,
+                "this run is not Kafka's behaviour: {node} is made to answer '{answer}' at one {} decision; remove the \
+                 what-if line to see what Kafka does",
+                case.name()
+            ),
             Gap::LogDirs => f.write_str(
                 "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
                  has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
@@ -89,12 +99,18 @@ impl History {
         self.gaps().iter().map(Gap::to_string).collect()
     }
 
+    /// The first what-if of this branch, with the event that sets it up.
+    pub fn what_if(&self) -> Option<(StepId, WhatIf)> {
+        self.interventions().iter().find_map(|done| Some((done.event, done.action.what_if()?)))
+    }
+
     /// The gaps that this run depends on, each once.
     pub fn gaps(&self) -> Vec<Gap> {
         let genesis = self.genesis();
         let mut found = genesis.gaps();
         for done in self.interventions() {
             let caveat = match done.action {
+                _ if let Some(what_if) = done.action.what_if() => Some(Gap::WhatIf(what_if)),
                 Action::Configure(Change::Setting(_, key, _)) => of_setting(genesis, key.as_str()),
                 Action::Configure(Change::Limit(_, limit, value)) => of_limit(genesis, limit, value),
                 Action::Call(_, Command::ConfigureTopic { key, .. })

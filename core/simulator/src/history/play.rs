@@ -370,6 +370,9 @@ pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
     if !text.starts_with("call ") {
         effective::check(&actions, &world.genesis).map_err(|why| format!("'{text}': {why}"))?;
     }
+    for what_if in actions.iter().filter_map(Action::what_if) {
+        world.check_what_if(what_if).map_err(|why| format!("'{text}': {why}"))?;
+    }
     Ok(together(actions, world))
 }
 

@@ -1,10 +1,11 @@
-//! Runs single events with reporting on, and asks nodes what they would decide now.
+//! Runs single events with reporting on, asks nodes what they would decide now, and sets up what-ifs.
 
 use super::{NotEnabled, Sim, Step};
 use crate::world::action::Action;
 use alloc::vec::Vec;
 use kraftscope_protocol::decision::{Decision, collect};
 use kraftscope_protocol::id::{NodeId, TopicPartition};
+use kraftscope_protocol::rule::WhatIf;
 
 impl Sim {
     /// Like [`Sim::apply`], and also returns the decisions of the event. Reporting does not affect the run.
@@ -31,6 +32,20 @@ impl Sim {
     pub fn review(&self, node: NodeId, partition: Option<TopicPartition>) -> Vec<Decision> {
         let Some(process) = self.world.process(node) else { return Vec::new() };
         self.attribute(process.review(self.world.time_at(node), partition), Some(node))
+    }
+
+    /// The what-ifs whose cases have not come up yet.
+    pub fn pending_what_ifs(&self) -> &[WhatIf] {
+        &self.what_ifs
+    }
+
+    /// Replaces the node's pending what-if.
+    pub(super) fn impose(&mut self, what_if: WhatIf, step: &mut Step) -> Result<(), NotEnabled> {
+        self.must_exist(what_if.node)?;
+        self.what_ifs.retain(|other| other.node != what_if.node);
+        self.what_ifs.push(what_if);
+        step.node = Some(what_if.node);
+        Ok(())
     }
 
     /// Attributes decisions to the last event, in which only `node` ran.

@@ -125,7 +125,14 @@ impl Sim {
         let place = self.world.place(node);
         if let Some(process) = self.world.slots.get_mut(place).and_then(|slot| slot.process.as_mut()) {
             swap_remote_tier(process, &mut self.world.remote);
-            process.on(now, input, &mut self.out);
+            match self.what_ifs.iter().position(|what_if| what_if.node == node) {
+                None => process.on(now, input, &mut self.out),
+                Some(index) => {
+                    if process.on_what_if(self.what_ifs[index], now, input, &mut self.out) {
+                        self.what_ifs.remove(index);
+                    }
+                }
+            }
             swap_remote_tier(process, &mut self.world.remote);
             self.handled += 1;
         }

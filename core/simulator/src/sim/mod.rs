@@ -35,6 +35,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{CallId, NodeId, PacketId, StepId};
 use kraftscope_protocol::node::Out;
 use kraftscope_protocol::rng::Rng;
+use kraftscope_protocol::rule::WhatIf;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 
@@ -83,6 +84,8 @@ pub struct Sim {
     last_arrival: Vec<Vec<Time>>,
     /// Messages held at a cut link until it heals.
     held: Vec<Held>,
+    /// The what-ifs whose cases have not come up yet, at most one per node.
+    what_ifs: Vec<WhatIf>,
     next_call: CallId,
     event: StepId,
     handled: u64,
@@ -123,6 +126,7 @@ impl Sim {
             admin_requests: Vec::new(),
             last_arrival: Vec::new(),
             held: Vec::new(),
+            what_ifs: Vec::new(),
             next_call: CallId(1),
             event: StepId(0),
             handled: 0,
@@ -426,6 +430,7 @@ impl Sim {
             Action::Isolate(node) => self.isolate(node, true, step),
             Action::Rejoin(node) => self.isolate(node, false, step),
             Action::HealAll => self.heal_all(step),
+            Action::Configure(_) if let Some(what_if) = action.what_if() => self.impose(what_if, step),
             Action::Configure(change) => self.configure(change, step),
             Action::Roll => self.roll(step),
             Action::Baseline => Ok(()),
@@ -451,6 +456,9 @@ impl Sim {
         }
         if !self.starts.is_empty() || !self.admin_requests.is_empty() {
             (&self.starts, &self.admin_requests).hash(&mut hasher);
+        }
+        if !self.what_ifs.is_empty() {
+            self.what_ifs.hash(&mut hasher);
         }
         (self.event, self.handled, self.messages).hash(&mut hasher);
         hasher.finish()

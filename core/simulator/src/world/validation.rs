@@ -42,14 +42,18 @@ impl Genesis {
         Ok(())
     }
 
+    /// Whether this mode takes the decision at `point` in code that a rule or a what-if can take over.
+    pub(crate) fn has_point(&self, point: Point) -> bool {
+        let needs_kraft = matches!(point, Point::Leader | Point::Vote);
+        let needs_isr = !matches!(point, Point::Vote | Point::Duplicate);
+        (!needs_kraft || self.mode.metadata() == MetadataPlane::KRaft)
+            && (!needs_isr || self.mode.replication() != ReplicationPlane::Raft)
+    }
+
     /// Rejects a student's rule for a decision that this mode never takes.
     fn validate_rule(&self) -> Result<(), GenesisError> {
         let Some(point) = self.settings.rule.map(|rule| rule.program().point()) else { return Ok(()) };
-        let needs_kraft = matches!(point, Point::Leader | Point::Vote);
-        let needs_isr = !matches!(point, Point::Vote | Point::Duplicate);
-        if (needs_kraft && self.mode.metadata() != MetadataPlane::KRaft)
-            || (needs_isr && self.mode.replication() == ReplicationPlane::Raft)
-        {
+        if !self.has_point(point) {
             let (name, mode) = (point.name(), self.mode);
             return Err(GenesisError(format!(
                 "rule {name} has no effect in mode {mode}; use mode kraft, or remove the rule"

@@ -12,3 +12,4 @@ mod sites;
 mod snapshots;
 mod timing;
 mod voters;
+mod what_if;

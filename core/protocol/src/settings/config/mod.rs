@@ -54,7 +54,13 @@ const MIN_WORK_DURATION: Span = Span::millis(1);
 impl Settings {
     /// The student's rule, if it replaces Kafka's at this point.
     pub fn rule_for(&self, point: Point) -> Option<rule::Rule> {
-        self.rule.filter(|rule| rule.program().point() == point)
+        self.rule.as_ref().filter(|rule| rule.replaces(point)).copied()
+    }
+
+    /// The what-if that applies to the input being handled.
+    #[inline]
+    pub(crate) fn what_if(&self) -> Option<rule::WhatIf> {
+        self.rule.as_ref()?.what_if
     }
 
     /// Whether the brokers have a remote tier. Raft groups never use one.

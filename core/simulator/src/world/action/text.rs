@@ -5,7 +5,7 @@
 pub use super::command::{parse_acks, show_acks};
 
 use super::command::{client_command, command, show_command, snapshot};
-use super::{Action, Change, Rate, request};
+use super::{Action, Change, Rate, request, what_if};
 use crate::deprecated::fragments;
 use crate::world::clock::MAX_CLOCK_PERCENT;
 use crate::world::limits::{Limit, parse_setting};
@@ -97,6 +97,9 @@ pub fn parse(line: &str, names: &Names, controller: NodeId) -> Result<Vec<Action
         _ if CONTROLLER_VERBS.contains(&verb) => Action::Call(controller, command(line, names)?),
         ("delete-group" | "reset-offsets" | "list-offsets" | "abort-transaction", _) => {
             Action::Ask(command(line, names)?)
+        }
+        ("what-if", [id, rest @ ..]) => {
+            what_if::parse(node(id)?, rest, &|name| names.partition(name))?.into()
         }
         ("roll", []) => Action::Roll,
         ("baseline", []) => Action::Baseline,
@@ -225,6 +228,9 @@ pub fn rate(name: &str) -> Result<Rate, String> {
 
 /// Formats an action for [`parse`].
 pub fn show(action: &Action, names: &Names) -> String {
+    if let Some(what_if) = action.what_if() {
+        return format!("what-if {} {}", what_if.node, what_if::show(what_if, names));
+    }
     match *action {
         Action::Deliver(id) => format!("deliver {id}"),
         Action::Drop(id) => format!("drop {id}"),
@@ -318,6 +324,14 @@ mod tests {
             "slow broker-3 200ms",
             "rate lossy-crash 20000",
             "reorder on",
+            "what-if controller-1 vote controller-2 yes",
+            "what-if controller-1 pre-vote controller-2 no",
+            "what-if controller-1 leader payments-1 broker-2",
+            "what-if controller-1 leader orders-0 nobody",
+            "what-if broker-1 high-watermark orders-0 4",
+            "what-if broker-1 isr orders-0 broker-2 yes",
+            "what-if broker-1 acknowledgement orders-0 5 fail",
+            "what-if broker-2 truncation orders-0 3",
             "object-store slow 2s",
             "object-store hang",
             "link-delay broker-1 -> controller-1 5ms",
