@@ -163,7 +163,8 @@ fn print_beats(history: &History, scene: &str) -> Result<(), String> {
     let end = Position::of(history);
     for beat in beats::between(history, subject, (Position::default(), end), false) {
         let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
-        let sentence = caption.unwrap_or_else(|| caption::of(&words, &beat)).sentence();
+        let caption = caption.unwrap_or_else(|| caption::of(&words, &beat));
+        let sentence = kraftscope_words::what_if::caption(&words, history, &beat, caption).sentence();
         let time = beat.to.time.to_string();
         say!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());
     }

@@ -28,6 +28,7 @@ mod beginning;
 mod cards;
 mod challenges;
 mod claims;
+pub mod consequence;
 pub mod drill;
 mod files;
 mod focus;

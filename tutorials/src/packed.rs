@@ -78,7 +78,8 @@ pub fn unpack(letters: &str) -> Result<String, Broken> {
         .map_err(|error| if error.output.len() >= MAX_TEXT_BYTES { Broken::Bomb } else { Broken::Cut })?;
     let text = String::from_utf8(bytes).map_err(|_| Broken::NoText)?;
     // Format 1 texts have neither a checksum nor a `format` line.
-    let is_whole = is_whole(&text).unwrap_or(!text.starts_with("format "));
+    let is_whole = is_whole(&text)
+        .unwrap_or(!text.starts_with("format ") && !text.starts_with(crate::consequence::HEADER));
     if is_whole { Ok(text) } else { Err(Broken::Cut) }
 }
 

@@ -46,13 +46,17 @@ pub(crate) fn at_cursor(history: &History, point: Point) -> Option<Harm> {
         if checker.broken_count() == 0 {
             return None;
         }
-        history.notes_of(history.event()).find_map(|note| match *note {
-            Note::InvariantBroken { invariant, node, offset, .. }
-                if INVARIANTS[usize::from(invariant)].id == code[0] =>
-            {
-                Some(Harm { code, node, offset })
-            }
-            _ => None,
+        let mut violations = history.notes_of(history.event()).filter_map(violation);
+        violations.find(|(broken, ..)| *broken == code[0]).map(|(_, node, offset)| Harm {
+            code,
+            node,
+            offset,
         })
     })
+}
+
+/// The code, node and offset of the invariant that this note reports as broken.
+pub(crate) fn violation(note: &Note) -> Option<(&'static str, Option<NodeId>, Option<Offset>)> {
+    let Note::InvariantBroken { invariant, node, offset, .. } = *note else { return None };
+    Some((INVARIANTS[usize::from(invariant)].id, node, offset))
 }

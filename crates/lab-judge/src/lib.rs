@@ -10,6 +10,8 @@
 //!
 //! A verdict depends only on the lab and the rule: every budget counts events, never time. A rule is judged by what
 //! happens to the cluster, not by comparing it with Kafka's. Kafka's rule is used only to explain a failure.
+//!
+//! [`consequence`] does the same for a single wrong answer in a given run.
 
 mod attack;
 mod blame;
@@ -19,8 +21,10 @@ mod editor;
 mod harm;
 mod lab;
 mod verdict;
+mod what_if;
 
 pub use brief::{Brief, Input, brief};
 pub use catalog::NAMES;
 pub use editor::{Problem, complete, preview};
 pub use verdict::{Call, Counterexample, Verdict, judge, passes};
+pub use what_if::consequence;

@@ -51,6 +51,11 @@ pub fn card(words: &Words<'_>, decision: &Decision) -> Card {
         formula: formula.map(|formula| writer.formula(formula)),
         conclusion: writer.conclusion(),
     };
+    if let Some(what_if) = decision.what_if {
+        card.title = tr(words.lang, "what-if.card.title");
+        card.conclusion =
+            words.tell("what-if.card.conclusion", &[("deed", crate::what_if::deed(words, what_if))]);
+    }
     if decision.is_review && decision.conclusion.is_change() {
         card.title = capital(&writer.text("decision.due.title", &[]));
         card.conclusion = t(words.lang, "decision.due.conclusion", &[("conclusion", card.conclusion)]);

@@ -24,6 +24,7 @@ pub mod goal;
 pub mod keys;
 pub mod message;
 pub mod sentence;
+pub mod what_if;
 pub mod words;
 
 mod deprecated;
