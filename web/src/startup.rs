@@ -6,6 +6,7 @@ use crate::model::{CompareMsg, LessonMsg, LiveMsg, Model, Msg, RunMsg, Theme, Wh
 use crate::platform::{dom, files, storage};
 use crate::router;
 use kraftscope_core::compare::Dimension;
+use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::{Lesson, Level};
 
 /// The storage key of the displayed run.
@@ -74,7 +75,9 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
     };
     match link.filter(|_| !is_known) {
         Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain, explanation }))
-            if !(Level::is_level(&text) || Lesson::is_lesson(&text)) =>
+            if !(Level::is_level(&text)
+                || Lesson::is_lesson(&text)
+                || Consequence::read(&text).is_some()) =>
         {
             if is_fresh() {
                 return restore(lang, theme);

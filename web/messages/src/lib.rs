@@ -52,6 +52,8 @@ pub enum Request {
     CompleteRule(lab::Rule),
     /// Search for a counterexample to a rule.
     Judge(lab::Rule),
+    /// Search for the harm that another answer at this event of a run can do.
+    WhatIf { run: String, event: u64, what_if: kraftscope_core::rule::WhatIf },
     /// Play an attempt at an incident.
     Play(incident::Attempt),
     /// Complete the last word of this command line.
@@ -98,6 +100,8 @@ pub enum Reply {
     /// The rule's value, or its error.
     Preview(Result<String, lab::Problem>),
     Verdict(Result<Box<lab::Verdict>, lab::Problem>),
+    /// The text of the harmful run, if one was found.
+    Consequence(Option<String>),
     /// The words that could replace the last one.
     Completions(Vec<String>),
     /// The screen, and the debrief if the incident is over.

@@ -64,7 +64,7 @@ pub fn of(target: Selection, model: &Model) -> Menu {
         all.append(&mut more);
     }
     // A recording cannot be changed.
-    all.retain(|_| model.activity().exercise().is_none());
+    all.retain(|_| !model.activity().is_recording());
     // Only the cluster and the quorum scenes show an election.
     if let Selection::Node(node) = target
         && !matches!(model.subject(), Subject::Cluster | Subject::Quorum)

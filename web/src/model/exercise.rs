@@ -11,7 +11,7 @@ use crate::address::{Address, Page, Place};
 use crate::i18n::actions;
 use crate::i18n::caption::{Caption, Phrase};
 use crate::session::Session;
-use kraftscope_core::beats::{Beat, Fact, Subject};
+use kraftscope_core::beats::{Beat, Fact, Position, Subject};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_tutorials::{incidents, labs};
@@ -238,10 +238,10 @@ impl Model {
     }
 
     /// Seeks to the end of the cluster's startup. Seeks to the first event instead if the cluster is not ready by `end`,
-    /// or if the scene is the quorum, whose first election is part of the story. An excerpt has its own start.
+    /// or if the scene is the quorum, whose first election is part of the story. Some recordings have their own start.
     fn rewind(&mut self, end: StepId) {
-        if let Some(start) = self.excerpt().map(|excerpt| excerpt.start.event) {
-            return self.session.seek(start);
+        if let Some(start) = self.recording_start() {
+            return self.session.seek(start.event);
         }
         self.session.seek(StepId(0));
         let limit = end.min(self.session.end()).0;
@@ -258,10 +258,25 @@ impl Model {
             .then(|| plain(text.to_owned(), why.to_owned()))
     }
 
-    /// Whether a lab's playback has reached its end.
+    /// The position at which an excerpt or a what-if starts.
+    pub fn recording_start(&self) -> Option<Position> {
+        match self.activity.what_if() {
+            Some(state) => state.bounds.map(|(start, _)| start),
+            None => self.excerpt().map(|excerpt| excerpt.start),
+        }
+    }
+
+    /// The event at which the playback of a lab or a what-if ends.
+    pub(super) fn recording_end(&self) -> Option<StepId> {
+        match self.activity.what_if() {
+            Some(state) => state.bounds.map(|(_, end)| end),
+            None => self.activity.exercise()?.end,
+        }
+    }
+
+    /// Whether that playback has reached its end.
     pub fn is_recording_over(&self) -> bool {
-        let end = self.activity.exercise().and_then(|exercise| exercise.end);
-        end.is_some_and(|end| self.session.event() >= end) && !self.reel.is_moving()
+        self.recording_end().is_some_and(|end| self.session.event() >= end) && !self.reel.is_moving()
     }
 
     /// Applies the rules of an open exercise to a message. Returns whether the message must be dropped.
@@ -287,7 +302,7 @@ impl Model {
     }
 
     /// Keeps playback within a recording that ends at `end`. Returns whether the message needs no further handling.
-    fn play_until(&mut self, end: StepId, msg: &TimeMsg) -> bool {
+    pub(super) fn play_until(&mut self, end: StepId, msg: &TimeMsg) -> bool {
         self.player.stop_at = Some(end);
         let is_over = self.is_recording_over();
         let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.player.playing;
@@ -304,7 +319,9 @@ impl Model {
 
     /// Rewords "You broke the disk" in a recording, where most actions are not the user's.
     pub(super) fn recording_caption(&self, beat: &Beat, usual: &Caption) -> Option<Caption> {
-        self.activity.exercise()?;
+        if !self.activity.is_recording() {
+            return None;
+        }
         let Fact::Action(action) = beat.main().next()?.fact else { return None };
         let text = self.words(|words| {
             actions::happened(words, &action).filter(|_| usual.sentence() == actions::did(words, &action))
@@ -319,7 +336,7 @@ impl Model {
 }
 
 /// A caption without highlighted names.
-fn plain(text: String, why: String) -> Caption {
+pub(super) fn plain(text: String, why: String) -> Caption {
     Caption { phrases: vec![Phrase { text, strong: false, node: None }], why }
 }
 

@@ -146,6 +146,7 @@ impl Model {
                 match self.session.continue_reading(&mut reading, slice_events) {
                     Ok(false) => self.job = Some(Job::Read(reading, text)),
                     Ok(true) if self.activity.exercise().is_some() => self.show_moment(),
+                    Ok(true) if self.activity.what_if().is_some() => self.start_what_if(),
                     Ok(true) => {
                         self.session.adopt();
                         self.follow();
@@ -158,6 +159,8 @@ impl Model {
                     Err(what) => {
                         if self.activity.exercise().is_some() {
                             self.show_moment();
+                        } else if self.activity.what_if().is_some() {
+                            self.leave_what_if();
                         } else {
                             self.show_previous();
                         }

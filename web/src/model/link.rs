@@ -49,6 +49,9 @@ impl Model {
         if let Activity::Home = self.activity {
             return Some(Place::Home);
         }
+        if let Some(state) = self.activity.what_if() {
+            return Some(Place::Run(state.consequence.run.clone()));
+        }
         if let Some(exercise) = self.activity.exercise() {
             return Some(exercise.address());
         }

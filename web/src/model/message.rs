@@ -111,7 +111,7 @@ impl Model {
             (None, _) => flight.cause.max(history.event()),
         };
         let can_rewind = !self.session.is_fed() && self.activity.comparison().is_none();
-        let is_allowed = self.activity.exercise().is_none()
+        let is_allowed = !self.activity.is_recording()
             && (can_rewind || event == history.event())
             && self.activity.lesson().is_none_or(|lesson| event >= lesson.start.event);
         is_allowed.then_some(event)

@@ -40,6 +40,7 @@ mod split_vote;
 pub mod task;
 pub mod time;
 pub mod viewpoint;
+pub mod what_if;
 pub mod why;
 
 pub use act::ActMsg;
@@ -279,6 +280,9 @@ impl Model {
         self.catch_up();
         if self.intercept_in_exercise(&msg) {
             return Vec::new();
+        }
+        if let Some(effects) = self.intercept_in_what_if(&msg) {
+            return effects;
         }
         if self.is_blocked_by_job(&msg) {
             self.tell(Notice { bad: true, ..Notice::good("notice.busy", Vec::new()) });

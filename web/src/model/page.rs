@@ -294,7 +294,7 @@ impl Model {
     }
 
     fn has_dock(&self) -> bool {
-        !self.present && self.activity.comparison().is_none() && self.activity.exercise().is_none()
+        !self.present && self.activity.comparison().is_none() && !self.activity.is_recording()
     }
 
     fn toggle_inspect(&mut self) {

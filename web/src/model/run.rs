@@ -17,6 +17,7 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::plan::Edits;
 use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{Lesson, Level};
@@ -71,6 +72,9 @@ fn is_comparison(text: &str) -> bool {
 impl Model {
     pub(super) fn update_run(&mut self, msg: RunMsg) -> Vec<Effect> {
         match msg {
+            RunMsg::Load(text) if let Some(found) = Consequence::read(&text) => {
+                return self.open_what_if(found);
+            }
             RunMsg::Load(text) if is_comparison(&text) => return self.update_compare(CompareMsg::Load(text)),
             RunMsg::Load(text) if Level::is_level(&text) => {
                 return self.update_challenge(ChallengeMsg::Play(text));

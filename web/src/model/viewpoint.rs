@@ -150,8 +150,8 @@ impl Model {
 
     /// The last event that the cursor may move to, unless the run is free.
     fn search_limit(&self) -> Option<StepId> {
-        if let Some(exercise) = self.activity.exercise() {
-            return exercise.end;
+        if self.activity.is_recording() {
+            return self.recording_end();
         }
         if self.is_card_concluded() && !self.tools {
             return Some(self.session.event());

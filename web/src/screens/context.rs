@@ -16,6 +16,7 @@ pub enum Client {
     Preview,
     RuleWords,
     Judge,
+    WhatIf,
     Shift,
     CommandWords,
     Publish,
@@ -39,6 +40,7 @@ impl Client {
         match self {
             Client::Shift | Client::CommandWords => Client::Shift,
             Client::Judge
+            | Client::WhatIf
             | Client::Grade
             | Client::Import
             | Client::Tools

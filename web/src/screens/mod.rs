@@ -30,6 +30,7 @@ pub mod teach;
 #[cfg(test)]
 mod test_page;
 pub mod tools;
+pub mod what_if;
 
 pub use context::{Client, Command, Context, Requests};
 pub use link::Link;
@@ -74,6 +75,7 @@ messages! {
     Search(search::SearchMsg),
     Setup(setup::SetupMsg),
     Tools(kraftscope_messages::files::Tool),
+    WhatIf(what_if::Attempt),
 }
 
 impl<M: Into<Msg>> From<M> for AppMsg {
@@ -105,6 +107,7 @@ pub struct Screens {
     pub search: search::Search,
     pub setup: setup::Setup,
     pub tools: tools::Tools,
+    pub what_if: what_if::WhatIf,
     requests: Requests,
 }
 
@@ -166,6 +169,7 @@ impl Screens {
             AppMsg::Search(msg) => self.search.update(msg, cx),
             AppMsg::Setup(msg) => self.setup.update(msg, cx),
             AppMsg::Tools(tool) => self.tools.choose(tool),
+            AppMsg::WhatIf(attempt) => self.what_if.update(attempt, cx),
         }
     }
 
@@ -183,6 +187,7 @@ impl Screens {
             (Import, ..) => self.import.receive(response, cx),
             (Tools, ..) => self.tools.receive(response),
             (Export, ..) => self.export.receive(response, cx),
+            (WhatIf, ..) => self.what_if.receive(response, cx),
             (Search, ..) => self.search.receive(response, cx),
         }
     }
@@ -214,6 +219,7 @@ impl Screens {
         self.import.sync(cx);
         self.search.sync(cx);
         self.setup.sync(cx);
+        self.what_if.sync(cx);
         practice::sync(cx);
     }
 }

@@ -15,7 +15,7 @@ use super::props::Dispatcher;
 use super::right::{RightProps, right};
 use super::toolbar::toolbar;
 use super::transport::transport;
-use super::{cards, staging, viewpoint, welcome};
+use super::{cards, staging, viewpoint, welcome, what_if};
 use crate::address::Page;
 use crate::i18n::{Lang, actions, sentence, tr};
 use crate::model::compare::MAX_PANES;
@@ -145,6 +145,12 @@ impl App {
         let plain = |look, main| Body { look, toolbar: Html::default(), main, footer: self.messages(model) };
         let Body { look, toolbar, main, footer } = match (&model.page, exercise) {
             (Some(page), _) => plain("is-page", self.page(page, model, screens)),
+            _ if let Some(state) = model.activity().what_if() => Body {
+                look: "is-quiet",
+                toolbar: Html::default(),
+                main: self.stage(model),
+                footer: html! { <>{ what_if::strip(model, state, send) }{ self.messages(model) }</> },
+            },
             (_, Some(_)) if model.shows_checklist() => {
                 plain("", screens::homework::view(&screens.homework, model, send))
             }
@@ -306,7 +312,8 @@ impl App {
     fn stage(&self, model: &Model) -> Html {
         let store = self.send.store();
         let stage = staging::stage(model, [&store.frames, &store.panes[0]], &self.ask);
-        cards::beside(viewpoint::framed(stage, model, &self.send), model, &self.send)
+        let stage = what_if::marked(viewpoint::framed(stage, model, &self.send), model);
+        cards::beside(stage, model, &self.send)
     }
 
     fn lesson(&self, model: &Model) -> Html {
@@ -357,7 +364,7 @@ impl App {
         };
         let panes =
             memo(comparison, ComparisonProps { lang: model.lang, state: look, send: self.send.clone() });
-        cards::beside(panes, model, &self.send)
+        cards::beside(what_if::marked(panes, model), model, &self.send)
     }
 
     /// The panes' statistics. During playback they are updated a few times a second. Counting lost records scans every

@@ -38,7 +38,7 @@ pub fn header(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
         lang: model.lang,
         section: model.section(),
         title: lesson.map(|lesson_state| lesson_state.lesson.title.clone()).unwrap_or_default(),
-        has_clock: is_staged && (model.is_quiet() || is_lab),
+        has_clock: is_staged && (model.is_quiet() || is_lab || model.activity().what_if().is_some()),
         way_back: way_back.into_iter().collect(),
         send: send.clone(),
     };

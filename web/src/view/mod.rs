@@ -27,3 +27,4 @@ mod toolbar;
 pub mod transport;
 mod viewpoint;
 mod welcome;
+mod what_if;

@@ -61,7 +61,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         note: (model.reel.shot().is_none()
             && model.shown_viewpoint().is_none()
             && model.activity().lesson().is_none()
-            && model.activity().exercise().is_none())
+            && !model.activity().is_recording())
         .then(|| model.session.latest_notable(model.subject()))
         .flatten()
         .map(|(_, _, note)| note),
@@ -73,7 +73,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         },
         is_pane: false,
         opens_messages: model.may_explain(),
-        opens_timers: (model.present || !model.is_quiet()) && model.activity().exercise().is_none(),
+        opens_timers: (model.present || !model.is_quiet()) && !model.activity().is_recording(),
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         explains: model.explains_clicks(),
         on,

@@ -5,8 +5,8 @@
 //! entered from.
 //! `Model::enter`, `Model::leave` and `Model::adopt_run` are the only ways to change the activity.
 //!
-//! Invariant: the stack holds at most one guided activity, and never two comparisons in a row, so its depth is at most
-//! four.
+//! Invariant: the stack holds at most one guided activity, apart from a what-if at its top, and never two comparisons in a
+//! row, so its depth is at most five.
 
 #[cfg(test)]
 mod tests;
@@ -18,6 +18,7 @@ use super::compare::Compare;
 use super::exercise::ExerciseState;
 use super::lesson::LessonState;
 use super::live::Live;
+use super::what_if::WhatIfState;
 use crate::session::Session;
 use kraftscope_core::beats::Subject;
 use std::mem;
@@ -42,6 +43,8 @@ pub enum Activity {
     Claim(ClaimState),
     /// Comparing variants of a run. The pane in focus is the model's session.
     Compare(Box<Compare>),
+    /// Watching the harm that another answer than Kafka's does.
+    WhatIf(Box<WhatIfState>),
 }
 
 macro_rules! accessors {
@@ -68,10 +71,11 @@ accessors! {
     Exercise: ExerciseState, exercise, exercise_mut;
     Claim: ClaimState, claim, claim_mut;
     Compare: Compare, comparison, comparison_mut;
+    WhatIf: WhatIfState, what_if, what_if_mut;
 }
 
 impl Activity {
-    /// Whether this is the first screen, a lesson, a challenge, an exercise or a claim.
+    /// Whether this is the first screen, a lesson, a challenge, an exercise, a claim or a what-if.
     pub const fn is_guided(&self) -> bool {
         matches!(
             self,
@@ -80,7 +84,13 @@ impl Activity {
                 | Activity::Challenge(_)
                 | Activity::Exercise(_)
                 | Activity::Claim(_)
+                | Activity::WhatIf(_)
         )
+    }
+
+    /// Whether the run can only be watched.
+    pub const fn is_recording(&self) -> bool {
+        matches!(self, Activity::Exercise(_) | Activity::WhatIf(_))
     }
 
     /// Whether the left panel describes this activity.
@@ -126,7 +136,7 @@ impl Model {
     }
 
     /// Starts an activity on this run. A guided activity replaces the guided one in the stack, with everything above it,
-    /// and a comparison replaces the current comparison. Anything else is suspended.
+    /// and a comparison replaces the current comparison. Anything else is suspended, and a what-if replaces nothing.
     pub(super) fn enter(&mut self, activity: Activity, session: Session) {
         // Interrupting a script would leave its card in an intermediate state.
         self.skip();
@@ -189,7 +199,11 @@ impl Model {
     }
 
     fn is_replaced_by(&self, next: &Activity) -> bool {
-        if next.is_guided() { self.has_guided() } else { self.activity.comparison().is_some() }
+        match next {
+            Activity::WhatIf(_) => false,
+            _ if next.is_guided() => self.has_guided(),
+            _ => matches!(self.activity, Activity::Compare(_) | Activity::WhatIf(_)),
+        }
     }
 
     fn has_guided(&self) -> bool {

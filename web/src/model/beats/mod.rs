@@ -6,7 +6,7 @@ mod tests;
 
 use super::Model;
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::t;
+use crate::i18n::{t, what_if};
 use crate::player::Pace;
 use crate::reel::{self, Next, Reel};
 use crate::select::Selection;
@@ -39,6 +39,7 @@ impl Model {
     pub fn caption_of(&self, beat: &Beat) -> Caption {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
+        let caption = self.words(|words| what_if::caption(words, self.session.history(), beat, caption));
         let caption = self.lesson_caption(beat, caption);
         let caption = self.story_caption(beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
@@ -282,8 +283,7 @@ impl Model {
 
     pub(super) fn show_beat_before(&mut self, until: Position) {
         let card_start = self.activity.lesson().map(|lesson_state| lesson_state.start);
-        let floor =
-            card_start.or(self.excerpt().map(|excerpt| excerpt.start)).filter(|start| *start <= until);
+        let floor = card_start.or(self.recording_start()).filter(|start| *start <= until);
         let workload = self.stretch().workload;
         let time = self.reel.show_before(&mut self.session, until, floor, workload);
         self.player.jump(time);

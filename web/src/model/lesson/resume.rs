@@ -4,7 +4,7 @@ use super::goal::parts;
 use super::{LessonMsg, LessonState};
 use crate::model::claims::ClaimState;
 use crate::model::navigation::HOME;
-use crate::model::{Activity, Effect, Model};
+use crate::model::{Activity, Effect, Model, what_if};
 use kraftscope_core::beats::Position;
 use kraftscope_tutorials::Chapter;
 
@@ -24,6 +24,9 @@ impl Model {
     pub fn bookmark(&self) -> Option<String> {
         if let Activity::Home = self.activity {
             return Some(HOME.to_owned());
+        }
+        if let Some(state) = self.activity.what_if() {
+            return Some(state.bookmark());
         }
         if let Some(exercise) = self.activity.exercise() {
             return Some(format!("{EXERCISE} {}", exercise.address()));
@@ -61,6 +64,10 @@ impl Model {
         }
         if name == EXERCISE {
             self.resume_exercise(state);
+            return Ok(());
+        }
+        if name == what_if::BOOKMARK {
+            self.resume_what_if(state);
             return Ok(());
         }
         if name == TASK {

@@ -31,6 +31,8 @@ pub enum WhyMsg {
     Ask(Query),
     /// Show the decision with this index in the answer.
     Choose(usize),
+    /// Pause, and keep showing the same decision.
+    Hold,
     /// Visit the moment at which the deciding node learned this input.
     Trace(Operand),
     /// Visit the moment of the decision.
@@ -118,6 +120,10 @@ impl Model {
             WhyMsg::Toggle => return self.ask_why(Query::STEP),
             WhyMsg::Ask(query) => return self.ask_why(query),
             WhyMsg::Choose(index) => self.change_why(|_, contents| contents.chosen = Some(index)),
+            WhyMsg::Hold => {
+                self.change_why(|_, _| {});
+                return Vec::new();
+            }
             WhyMsg::Trace(input) => self.change_why(|model, contents| model.visit(contents, Some(input))),
             WhyMsg::Visit => self.change_why(|model, contents| model.visit(contents, None)),
             WhyMsg::Return => self.change_why(Model::end_visit),

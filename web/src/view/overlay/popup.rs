@@ -167,7 +167,7 @@ impl List<'_> {
     fn more(&mut self, model: &Model, at: WindowPoint) -> &'static str {
         let (activity, is_narrow) = (model.activity(), model.room == WidthClass::Narrow);
         let has_stage = model.page.is_none() && activity.exercise().is_none_or(|exercise| !exercise.covered);
-        let has_tools = has_stage && activity.exercise().is_none();
+        let has_tools = has_stage && !activity.is_recording();
         if activity.lesson().is_some() && has_stage {
             self.action("lesson-again", "lesson.again.title", LessonMsg::Again);
             if model.is_quiet() {

@@ -1,0 +1,97 @@
+use super::{Attempt, Status, alternatives};
+use crate::i18n::{Lang, decision};
+use crate::model::{ActMsg, LessonMsg, Model, RunMsg, Theme, TimeMsg, WhyMsg};
+use crate::screens::test_page::TestPage;
+use crate::screens::{Client, Command, Input};
+use kraftscope_tutorials::Query;
+
+/// Broker 3 has left the ISR and lacks an acknowledged record when the leader fails.
+const FAILOVER: &str = "controllers 1\nbrokers 4\ntopic orders partitions 1 replicas 4 first-broker 1\nproducer topics orders\n\
+    set replica.lag.time.max.ms 2000\n----\nuntil ready\nrun 1s\ncut broker-1 broker-3\nsend producer-1 orders\n\
+    until acked >= 1\ncrash broker-1\nuntil note LeaderElected\n";
+
+fn at_election() -> TestPage {
+    let mut page = TestPage::open("sandbox");
+    page.send(RunMsg::Load(FAILOVER.into()));
+    page.send(WhyMsg::Ask(Query::parse("leader orders-0", &page.model.session.names()).unwrap()));
+    page
+}
+
+fn attempt(page: &TestPage, answer: &str) -> Attempt {
+    let offered = alternatives::of(&page.model, page.model.why_contents().unwrap().decision().unwrap());
+    offered.into_iter().find(|attempt| attempt.what_if.answer.to_string() == answer).expect("it is offered")
+}
+
+/// Steps to the end, and returns every sentence.
+fn watch(model: &mut Model) -> Vec<String> {
+    let mut sentences = Vec::new();
+    while !model.shows_harm() && sentences.len() < 50 {
+        model.update(TimeMsg::Forward.into());
+        model.complete_step();
+        sentences.push(model.what_if_caption().unwrap().sentence());
+    }
+    sentences
+}
+
+#[test]
+fn another_answer_plays_to_its_harm_and_returns_to_the_same_card() {
+    let mut page = at_election();
+    let own = page.model.text();
+    let tried = attempt(&page, "broker-3");
+    page.send(tried.clone());
+    let sentences = watch(&mut page.model);
+    assert_eq!(sentences[0], "Suppose that controller 1 elects broker 3.");
+    assert!(sentences.last().unwrap().starts_with("An acknowledged record is lost"), "{sentences:?}");
+    page.send(ActMsg::Line("crash broker-2".into()));
+    assert!(!page.model.text().contains("crash broker-2"));
+    page.send(RunMsg::Swap);
+    assert_eq!(page.model.text(), own);
+    assert_eq!(page.model.why_contents().unwrap().decision(), Some(&*tried.decision));
+}
+
+#[test]
+fn the_card_of_the_replaced_decision_says_so_and_offers_nothing() {
+    let mut page = at_election();
+    page.send(attempt(&page, "broker-3"));
+    watch(&mut page.model);
+    page.send(WhyMsg::Ask(Query::parse("leader orders-0", &page.model.session.names()).unwrap()));
+    let contents = page.model.why_contents().unwrap();
+    let shown = contents.decision().unwrap();
+    assert_eq!(page.model.words(|words| decision::card(words, shown)).title, "This decision was not Kafka’s");
+    assert_eq!(alternatives::of(&page.model, shown), []);
+}
+
+#[test]
+fn a_link_and_a_reload_replay_the_consequence_above_the_users_run() {
+    let mut page = at_election();
+    let own = page.model.text();
+    page.send(attempt(&page, "nobody"));
+    let sentences = watch(&mut page.model);
+    assert_eq!(watch(&mut TestPage::open(&page.model.place().unwrap().to_string()).model), sentences);
+
+    let mut later = Model::reading(page.model.stored_text(), Lang::English, Theme::Auto).unwrap();
+    later.work(|| true);
+    later.restore_own_run(page.model.own_text().unwrap().to_string());
+    later.update(LessonMsg::Resume(page.model.bookmark().unwrap()).into());
+    assert_eq!(watch(&mut later), sentences);
+    later.update(RunMsg::Swap.into());
+    assert_eq!(later.text(), own);
+}
+
+#[test]
+fn a_harmless_answer_leaves_the_card_open() {
+    let mut page = at_election();
+    let tried = attempt(&page, "broker-4");
+    page.send(tried.clone());
+    assert_eq!(page.screens.what_if.latest, Some((tried, Status::Harmless)));
+    assert!(page.model.why_contents().is_some());
+}
+
+#[test]
+fn closing_the_card_ends_its_search() {
+    let mut page = at_election();
+    let tried = attempt(&page, "broker-3");
+    page.screens.update(&mut page.model, Input::Message(tried.into()));
+    page.send(WhyMsg::Toggle);
+    assert!(page.commands.contains(&Command::Stop(Client::WhatIf)));
+}

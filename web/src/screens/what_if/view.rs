@@ -1,0 +1,53 @@
+//! The buttons that try an answer, and the result of a search that has nothing to play.
+
+use super::{Attempt, Status, WhatIf, alternatives};
+use crate::i18n::{Lang, t, tr, what_if};
+use crate::model::Model;
+use crate::screens::Link;
+use crate::widgets::button;
+use kraftscope_core::decision::Decision;
+use yew::prelude::*;
+
+impl WhatIf {
+    /// A Why card's buttons, such as "What if it said yes?"
+    pub fn on_card(&self, model: &Model, decision: &Decision, send: &Link) -> Html {
+        let attempts = alternatives::of(model, decision);
+        let offer = |attempt: &Attempt| {
+            let label = model.words(|words| what_if::question(words, attempt.what_if));
+            button(
+                &format!("what-if-{}", attempt.what_if.answer),
+                "is-harm",
+                label,
+                send.on_click(attempt.clone()),
+            )
+        };
+        html! {
+            if !attempts.is_empty() {
+                <div class="what-if-offer">
+                    <div class="explainer-actions">{ for attempts.iter().map(offer) }</div>
+                    { self.result(model.lang, &attempts) }
+                </div>
+            }
+        }
+    }
+
+    /// The element is always there, so that screen readers announce its changes.
+    fn result(&self, lang: Lang, offered: &[Attempt]) -> Html {
+        let (status, text) = match self.latest.as_ref().filter(|(attempt, _)| offered.contains(attempt)) {
+            None => ("none", Html::default()),
+            Some((_, Status::Searching)) => ("searching", tr(lang, "what-if.searching").into()),
+            Some((_, Status::Failed(why))) => {
+                ("failed", t(lang, "what-if.failed", &[("what", why.clone())]).into())
+            }
+            Some((attempt, Status::Harmless)) => {
+                let reason =
+                    attempt.decision.case().map(|(_, kafkas)| what_if::reason(lang, attempt.what_if, kafkas));
+                (
+                    "harmless",
+                    html! { <><b>{ tr(lang, "what-if.harmless") }</b>{ " " }{ reason.unwrap_or_default() }</> },
+                )
+            }
+        };
+        html! { <p class="what-if-result" id={super::RESULT} tabindex="-1" role="status" data-testid={super::RESULT} data-status={status}>{ text }</p> }
+    }
+}
