@@ -1,6 +1,6 @@
 //! Texts about an answer that replaces Kafka's: the question, the harm that it does, or why it does none.
 
-use crate::caption::{Caption, Phrase};
+use crate::caption::{Caption, Phrase, link};
 use crate::words::Words;
 use crate::{Lang, capital, tr};
 use kraftscope_core::beats::{Beat, Kind};
@@ -38,13 +38,17 @@ pub fn caption(words: &Words<'_>, history: &History, beat: &Beat, mut usual: Cap
         |event: StepId| history.decisions(event..event.next()).any(|it| it.what_if == Some(what_if));
     if own.any(|part| is_imposed(part.at.event)) {
         let text = words.tell("what-if.decides", &[("deed", deed(words, what_if))]);
-        usual.phrases = vec![Phrase { text, strong: false, node: None }];
+        let named: Vec<_> = [Some(what_if.node), what_if.case.peer(), what_if.answer.broker()]
+            .into_iter()
+            .flatten()
+            .collect();
+        usual.phrases = link(words, vec![Phrase { text, strong: false, node: None }], &named);
     }
     usual
 }
 
 /// A sentence that states the harm, and one that says what happens with Kafka's answer.
-pub fn harm(words: &Words<'_>, harm: Harm) -> (String, String) {
+pub fn harm(words: &Words<'_>, harm: Harm) -> Caption {
     let args = [
         ("node", words.node(harm.node)),
         ("offset", harm.offset.to_string()),
@@ -53,7 +57,8 @@ pub fn harm(words: &Words<'_>, harm: Harm) -> (String, String) {
     let key = format!("what-if.harm.{}", harm.kind.name());
     let contrast =
         if harm.kind.is_stall() { format!("{key}.kafka") } else { "what-if.harm.kafka".to_owned() };
-    (capital(&words.tell(&key, &args)), words.tell(&contrast, &args))
+    let phrase = Phrase { text: capital(&words.tell(&key, &args)), strong: false, node: None };
+    Caption { phrases: link(words, vec![phrase], &[harm.node]), why: words.tell(&contrast, &args) }
 }
 
 /// Why Kafka answers `kafkas`, although the what-if's answer has done no harm.

@@ -6,7 +6,9 @@ use super::situation::WINDOW;
 use super::{Choice, Drill, LEVELS, Situation, observe};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::history::{self, History};
+use kraftscope_core::id::Offset;
 use kraftscope_core::rng::Rng;
+use kraftscope_core::rule::{Answer, WhatIf};
 use kraftscope_core::scenario::words::Names;
 
 /// How many runs are tried for one question. Most questions come from the first.
@@ -62,6 +64,19 @@ impl Question {
             run: history.to_text(),
             topics: history.names(),
         })
+    }
+
+    /// The what-if that makes the node give this answer. `None` if the simulator cannot impose it.
+    pub fn what_if(&self, choice: Choice) -> Option<WhatIf> {
+        let answer = match choice {
+            Choice::Yes => Answer::Yes,
+            Choice::No => Answer::No,
+            Choice::Fail => Answer::Fail,
+            Choice::Offset(offset) => Answer::Offset(Offset(offset)),
+            Choice::Broker(broker) => Answer::Broker(broker),
+            Choice::Nobody => Answer::Nobody,
+        };
+        WhatIf::new(self.decision.node, self.decision.case()?.0, answer).ok()
     }
 
     /// Chooses one of the run's decisions that fit the case, and ends the run there.

@@ -204,8 +204,7 @@ impl Model {
     pub fn what_if_caption(&self) -> Option<Caption> {
         let state = self.activity.what_if()?;
         if self.shows_harm() {
-            let (harm, contrast) = self.words(|words| what_if::harm(words, state.consequence.harm));
-            return Some(plain(harm, contrast));
+            return Some(self.words(|words| what_if::harm(words, state.consequence.harm)));
         }
         let (event, what_if) = self.session.history().what_if()?;
         let before = self.words(|words| words.tell("what-if.before", &[("node", words.node(what_if.node))]));

@@ -145,6 +145,9 @@ impl Screens {
     }
 
     fn handle(&mut self, msg: AppMsg, cx: &mut Context<'_>) {
+        if matches!(msg, AppMsg::Drill(_)) {
+            self.what_if.dismiss(cx);
+        }
         match msg {
             AppMsg::Model(msg) => cx.send(msg),
             AppMsg::Alert(alert) => self.alerts.update(alert),

@@ -64,6 +64,11 @@ impl Situation<'_> {
             Some(offset) if query.rule.is_none() => self.of_record(&mut search, &reviews, query, offset),
             _ => of_query(&mut search, &reviews, self.completed(query)),
         };
+        if query == Query::STEP
+            && let Some(imposed) = self.imposed()
+        {
+            found.insert(0, imposed);
+        }
         let is_direct = !found.is_empty();
         let causes = causes::chain(self, query, found.first(), words);
         found.extend(self.open_decisions(&reviews, partition));
@@ -98,6 +103,16 @@ impl Situation<'_> {
         let cursor = self.session.event();
         let first = self.beat.map_or(cursor, |beat| beat.from.event.min(cursor));
         (first..=cursor).contains(&decision.event)
+    }
+
+    /// The decision that a what-if replaces, if the screen shows it or its announcement. It may have no note.
+    fn imposed(&self) -> Option<Decision> {
+        let history = self.session.history();
+        let (set_up, _) = history.what_if()?;
+        let event = set_up.next();
+        let decision = history.decisions(event..event.next()).find(|it| it.what_if.is_some())?;
+        let is_in_beat = self.beat.is_some_and(|beat| beat.from.event < event && event <= beat.to.event);
+        (self.session.event() == set_up || is_in_beat).then_some(decision)
     }
 
     /// The partition of the scene, or else of the beat, or else the first one shown.

@@ -2,7 +2,7 @@
 //!
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
-//! only the verdicts, `--why` only the Why card, `--drills` only the next question,
+//! only the verdicts, `--why` only the Why card, `--drills` only the next question and a consequence,
 //! `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
 use crate::cases;
 use crate::page::Page;
@@ -186,8 +186,39 @@ fn drills(page: &mut Page) -> Result<Value> {
             let times = page.run(body, &[json!(name)])?;
             report.insert(name, times);
         }
+        report.insert(format!("{rule}-consequence"), consequences(page, rule)?);
     }
     Ok(report.into())
+}
+
+/// Milliseconds from a click to the painted consequence, or to the news that there is none, for the wrong answers of one
+/// round. The first includes the start of the worker.
+fn consequences(page: &Page, rule: &str) -> Result<Value> {
+    let body = "const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+        const shown = async (css) => { do await painted(); while (!document.querySelector(css)); };
+        const button = (id) => document.querySelector(`[data-testid=${id}]`);
+        return (async () => {
+            const times = [];
+            location.hash = `drill=${arguments[0]}-3&seed=3`;
+            for (let position = 0; position < 10; position++) {
+                await shown(`.round[data-position='${position}'][data-state=figure]`);
+                const choices = document.querySelectorAll('[data-testid^=drill-choice-]');
+                choices[position % choices.length].click();
+                await shown('[data-testid=drill-next]');
+                if (button('what-if-show')) {
+                    const began = performance.now();
+                    button('what-if-show').click();
+                    await shown('.what-if-strip [data-playing=true], [data-status=harmless]');
+                    times.push(Math.round(performance.now() - began));
+                    button('what-if-back')?.click();
+                    await shown('[data-testid=drill-next]');
+                }
+                button('drill-next').click();
+            }
+            times.sort((a, b) => a - b);
+            return { answers: times.length, median: times[times.length >> 1], max: times.at(-1) };
+        })();";
+    page.run(body, &[json!(rule)])
 }
 
 /// Milliseconds to the verdict on each lab's starting rule and solution, including the start of the worker.

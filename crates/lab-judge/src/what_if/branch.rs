@@ -27,8 +27,8 @@ pub(super) struct Branch {
     pub(super) damage: Option<Harm>,
     /// Whether Kafka's own rule has held an unclean election since the decision, which may lose records anyway.
     pub(super) is_excused: bool,
-    /// The number of the partition's records that were acknowledged since the fork.
-    pub(super) acknowledged: u64,
+    /// Whether the batch that the case is about has been acknowledged to its producer.
+    pub(super) is_acknowledged: bool,
     /// A log and the offset up to which it is committed. The checker stops comparing these after an unclean election.
     committed: Option<(Log<Record>, Offset)>,
     /// The number of acknowledged records that were lost before the fork.
@@ -44,7 +44,7 @@ impl Branch {
             applied: Vec::new(),
             damage: None,
             is_excused: false,
-            acknowledged: 0,
+            is_acknowledged: false,
             committed: case.partition().and_then(|partition| committed(sim, partition)),
             earlier_losses: losses(sim, case).count(),
         }
@@ -104,8 +104,8 @@ impl Branch {
                 Note::BecameLeader { partition, .. } if own == Some(partition) => {
                     self.damage = self.damage.or_else(|| self.loss(partition));
                 }
-                Note::ProduceAcknowledged { partition, count, .. } if own == Some(partition) => {
-                    self.acknowledged += u64::from(count);
+                Note::ProduceAcknowledged { partition, base, .. } if own == Some(partition) => {
+                    self.is_acknowledged |= self.case == Case::Acknowledgement(partition, base);
                     self.damage = self.damage.or_else(|| self.loss(partition));
                 }
                 Note::InvariantBroken { partition, .. } if own == partition => {

@@ -119,7 +119,7 @@ impl Search {
         findings.into_iter().min_by_key(|finding| (finding.plan.len(), finding.harm.kind, finding.end))
     }
 
-    /// Removes faults until each one is needed for this kind of harm.
+    /// Removes each fault in turn, unless the harm then disappears or becomes less tangible.
     fn shrink(&mut self, mut best: Finding, test: Test) -> Finding {
         let mut kept = 0;
         while kept < best.plan.len() {

@@ -81,7 +81,7 @@ impl Planner<'_> {
     fn of_election(&self, candidate: NodeId) -> Vec<Plan> {
         let is_other = |id: &NodeId| ![candidate, self.what_if.node].contains(id);
         let others: Vec<NodeId> = self.nodes(NodeKind::Controller).filter(is_other).collect();
-        let mut plans = Vec::new();
+        let mut plans = vec![self.after(Span::ZERO, others.iter().copied().map(Action::Isolate))];
         for mask in 0..1_usize << others.len().min(MAX_SPLIT_VOTERS) {
             let chosen =
                 others.iter().take(MAX_SPLIT_VOTERS).enumerate().filter(|(bit, _)| mask >> bit & 1 == 1);

@@ -10,7 +10,7 @@ use kraftscope_tutorials::consequence::{Harm, HarmKind};
 
 /// The shortest delay that counts. The branches draw different latencies, which can shift progress by one Fetch wait.
 const MIN_STALL: Span = Span::secs(1);
-/// A stall is followed for at most this long.
+/// A stall is followed for about this long.
 pub(super) const MAX_STALL: Span = Span::secs(5);
 /// The interval at which the branches are compared.
 const TICK: Span = Span::millis(100);
@@ -23,6 +23,11 @@ impl Search {
             Case::Leader(_) => plan.is_empty(),
             Case::Isr(..) | Case::HighWatermark(_) => true,
             Case::Truncation(_) => false,
+            // After an error, the producer would wait for the fault to end, not for the answer.
+            _ if self.what_if.answer == Answer::Fail => plan.is_empty(),
+            Case::Acknowledgement(..) if plan.iter().any(|(_, fault)| matches!(fault, Action::Crash(..))) => {
+                false
+            }
             _ => self.what_if.answer != Answer::Yes,
         };
         if !can_stall {
@@ -33,7 +38,7 @@ impl Search {
         let mut now = trial.sim.now();
         let mut since = now;
         let mut current = None;
-        let mut finding = None;
+        let mut finding: Option<Finding> = None;
         while now < self.deadline(plan) {
             now = now + TICK;
             trial.advance(now, &mut self.events_left)?;
@@ -42,7 +47,7 @@ impl Search {
                 return None;
             }
             let lag = self.lag(&trial, &control);
-            if finding.is_some() && (lag != current || now.since(since) > MAX_STALL) {
+            if finding.as_ref().is_some_and(|found| lag != current || found.harm.span >= MAX_STALL) {
                 break;
             }
             if lag != current {
@@ -67,12 +72,12 @@ impl Search {
             Case::Vote(candidate) | Case::PreVote(candidate) => self.no_controller(trial, control, candidate),
             Case::Leader(partition) => no_leader(trial, control, partition),
             Case::Isr(partition, _) if self.what_if.answer == Answer::No => {
-                no_leader(trial, control, partition).or_else(|| self.no_commit(trial, control, partition))
+                no_leader(trial, control, partition)
             }
             Case::Isr(partition, _) | Case::HighWatermark(partition) => {
                 self.no_commit(trial, control, partition)
             }
-            Case::Acknowledgement(_, offset) => (trial.acknowledged == 0 && control.acknowledged > 0)
+            Case::Acknowledgement(_, offset) => (control.is_acknowledged && !trial.is_acknowledged)
                 .then_some(Harm::new(HarmKind::NoAcknowledgement, self.what_if.node, offset)),
             _ => None,
         }

@@ -4,3 +4,4 @@
 
 mod labs;
 mod language;
+mod what_if;

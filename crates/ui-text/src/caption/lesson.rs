@@ -35,7 +35,8 @@ pub fn in_lesson(
         && (is_scripted || syllabus.untaught(&caption.sentence()).is_some())
         && let Some(text) = actions::happened(words, action)
     {
-        caption.phrases = draft().link(vec![Phrase { text, strong: false, node: None }], node.as_slice());
+        caption.phrases =
+            super::link(words, vec![Phrase { text, strong: false, node: None }], node.as_slice());
     }
     if syllabus.untaught(&caption.sentence()).is_some() {
         let mut draft = draft();

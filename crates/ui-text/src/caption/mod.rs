@@ -224,7 +224,7 @@ impl Draft<'_> {
         if let Fact::Action(_) = part.fact {
             named.extend(part.via.map(|via| via.from));
         }
-        Caption { phrases: self.link(vec![phrase], &named), why }
+        Caption { phrases: link(self.words, vec![phrase], &named), why }
     }
 
     /// The text under `beat.KEY` for this mode.
@@ -256,35 +256,30 @@ impl Draft<'_> {
             first.text = capital(&first.text);
         }
         let why = self.template(&format!("{key}.why")).map(|why| fill(why, &self.args)).unwrap_or_default();
-        Caption { phrases: self.link(phrases, &self.named), why }
+        Caption { phrases: link(self.words, phrases, &self.named), why }
     }
+}
 
-    /// Splits each process's name into its own phrase.
-    fn link(&self, mut phrases: Vec<Phrase>, nodes: &[NodeId]) -> Vec<Phrase> {
-        for &node in nodes {
-            let name = self.words.node(node);
-            let found = phrases.iter().enumerate().filter(|(_, phrase)| phrase.node.is_none()).find_map(
-                |(place, phrase)| {
-                    let at = phrase.text.find(&name).or_else(|| phrase.text.find(&capital(&name)))?;
-                    let is_whole = !phrase.text[at + name.len()..].starts_with(|c: char| c.is_ascii_digit());
-                    is_whole.then_some((place, at))
-                },
-            );
-            let Some((place, at)) = found else { continue };
-            let Phrase { text, strong, .. } = phrases[place].clone();
-            let pieces = [
-                (&text[..at], None),
-                (&text[at..at + name.len()], Some(node)),
-                (&text[at + name.len()..], None),
-            ];
-            let pieces = pieces.into_iter().filter(|(text, _)| !text.is_empty());
-            phrases.splice(
-                place..=place,
-                pieces.map(|(text, node)| Phrase { text: text.to_owned(), strong, node }),
-            );
-        }
+/// Splits each process's name into its own phrase.
+pub(crate) fn link(words: &Words<'_>, mut phrases: Vec<Phrase>, nodes: &[NodeId]) -> Vec<Phrase> {
+    for &node in nodes {
+        let name = words.node(node);
+        let found = phrases.iter().enumerate().filter(|(_, phrase)| phrase.node.is_none()).find_map(
+            |(place, phrase)| {
+                let at = phrase.text.find(&name).or_else(|| phrase.text.find(&capital(&name)))?;
+                let is_whole = !phrase.text[at + name.len()..].starts_with(|c: char| c.is_ascii_digit());
+                is_whole.then_some((place, at))
+            },
+        );
+        let Some((place, at)) = found else { continue };
+        let Phrase { text, strong, .. } = phrases[place].clone();
+        let pieces =
+            [(&text[..at], None), (&text[at..at + name.len()], Some(node)), (&text[at + name.len()..], None)];
+        let pieces = pieces.into_iter().filter(|(text, _)| !text.is_empty());
         phrases
+            .splice(place..=place, pieces.map(|(text, node)| Phrase { text: text.to_owned(), strong, node }));
     }
+    phrases
 }
 
 /// The items, sorted and deduplicated.

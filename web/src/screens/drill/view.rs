@@ -54,9 +54,12 @@ impl RoundView<'_> {
             Some(Reply::Option(_)) | None => None,
         };
         let on_choose = self.link.0.reform(|choice| DrillMsg::Answer(Reply::Choice(choice)).into());
+        let offer =
+            chosen.and_then(|choice| self.screens.what_if.offer(self.lang, question, choice, self.link));
+        let actions: Html = offer.into_iter().chain([self.actions()]).collect();
         html! {
             <Exercise lang={self.lang} question={Rc::clone(question)} {chosen} {on_choose}
-                progress={self.pills()} actions={self.actions()} aside={self.aside()} />
+                progress={self.pills()} {actions} aside={self.aside()} />
         }
     }
 

@@ -1,30 +1,31 @@
 //! The other answers that a Why card offers.
 
 use super::Attempt;
-use crate::model::Model;
-use kraftscope_core::decision::{Decision, Value};
-use kraftscope_core::id::Offset;
+use crate::session::Session;
+use kraftscope_core::decision::{Conclusion, Decision, Value};
+use kraftscope_core::id::{Offset, StepId};
 use kraftscope_core::rule::{Answer, Case, WhatIf};
 use std::rc::Rc;
 
-/// The attempts for a decision of the run on the stage.
-pub(super) fn of(model: &Model, decision: &Decision) -> Vec<Attempt> {
+/// How far back the decision behind a review is sought.
+const MAX_EARLIER_EVENTS: u64 = 3000;
+
+/// The attempts for a decision of this run.
+pub(super) fn of(session: &Session, shown: &Decision) -> Vec<Attempt> {
+    let taken = if shown.is_review { last_taken(session, shown) } else { Some(shown.clone()) };
+    let Some(decision) = taken.map(Rc::new) else { return Vec::new() };
     let Some((case, given)) = decision.case() else { return Vec::new() };
-    if !model.may_ask_what_if() {
-        return Vec::new();
-    }
-    let world = model.session.history().sim().world();
+    let world = session.history().sim().world();
     let answers = match (case, given) {
         (Case::Leader(partition), _) => {
             let replicas = world.registration(partition).map(|it| it.replicas).unwrap_or_default();
             replicas.iter().map(Answer::Broker).chain([Answer::Nobody]).collect()
         }
         (_, Answer::Offset(given)) => {
-            offsets(decision, case, given).into_iter().map(Answer::Offset).collect()
+            offsets(&decision, case, given).into_iter().map(Answer::Offset).collect()
         }
         _ => vec![Answer::Yes, Answer::No, Answer::Fail],
     };
-    let decision = Rc::new(decision.clone());
     answers
         .into_iter()
         .filter(|answer| *answer != given)
@@ -32,6 +33,18 @@ pub(super) fn of(model: &Model, decision: &Decision) -> Vec<Attempt> {
         .filter(|what_if| world.check_what_if(*what_if).is_ok())
         .map(|what_if| Attempt { run: None, decision: Rc::clone(&decision), what_if })
         .collect()
+}
+
+/// A review is no event, so a what-if replaces the last decision that came to the same conclusion.
+fn last_taken(session: &Session, review: &Decision) -> Option<Decision> {
+    let is_idle = matches!(review.conclusion, Conclusion::LeaderKept | Conclusion::AllCommitted);
+    if is_idle || review.rule.point().is_none() || session.is_large() {
+        return None;
+    }
+    let gist =
+        |it: &Decision| (it.node, it.procedure, it.partition, it.subject, it.offsets.clone(), it.conclusion);
+    let first = StepId(review.event.0.saturating_sub(MAX_EARLIER_EVENTS)).next();
+    session.history().decisions(first..review.event.next()).filter(|it| gist(it) == gist(review)).last()
 }
 
 /// One offset below Kafka's, and the end of the log.

@@ -9,10 +9,11 @@ mod view;
 
 use super::{Client, Context};
 use crate::address::Place;
-use crate::model::{RunMsg, WhyMsg};
+use crate::model::{Model, RunMsg, WhyMsg};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::rule;
 use kraftscope_messages::{Reply, Request, Response};
+use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The element id of the text below the buttons.
@@ -23,6 +24,7 @@ const RESULT: &str = "what-if-result";
 pub struct Attempt {
     /// A drill's run; `None` for the run on the stage.
     run: Option<Rc<str>>,
+    /// The decision to replace.
     decision: Rc<Decision>,
     what_if: rule::WhatIf,
 }
@@ -40,6 +42,8 @@ pub struct WhatIf {
     latest: Option<(Attempt, Status)>,
     /// Where it was made.
     place: Option<Place>,
+    /// The decision that the Why card showed last, and its attempts.
+    offered: RefCell<Option<(Decision, Vec<Attempt>)>>,
 }
 
 impl WhatIf {
@@ -73,11 +77,23 @@ impl WhatIf {
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let Some((attempt, _)) = &self.latest else { return };
-        let is_on_card =
-            || cx.model.why_contents().is_some_and(|card| card.decision() == Some(&*attempt.decision));
-        if self.place != cx.model.place() || (attempt.run.is_none() && !is_on_card()) {
+        if self.place != cx.model.place()
+            || (attempt.run.is_none() && !self.on_offer(cx.model).contains(attempt))
+        {
             self.dismiss(cx);
         }
+    }
+
+    /// The attempts that the Why card offers.
+    fn on_offer(&self, model: &Model) -> Vec<Attempt> {
+        let card = model.why_contents();
+        let Some(shown) = card.as_ref().and_then(|card| card.decision()) else { return Vec::new() };
+        if !model.may_ask_what_if() {
+            return Vec::new();
+        }
+        let mut offered = self.offered.borrow_mut();
+        offered.take_if(|(known, _)| known != shown);
+        offered.get_or_insert_with(|| (shown.clone(), alternatives::of(&model.session, shown))).1.clone()
     }
 
     /// Forgets the attempt, so that its result cannot interrupt what the user does next.

@@ -1,4 +1,4 @@
-use super::{Attempt, Status, alternatives};
+use super::{Attempt, Status};
 use crate::i18n::{Lang, decision};
 use crate::model::{ActMsg, LessonMsg, Model, RunMsg, Theme, TimeMsg, WhyMsg};
 use crate::screens::test_page::TestPage;
@@ -18,7 +18,7 @@ fn at_election() -> TestPage {
 }
 
 fn attempt(page: &TestPage, answer: &str) -> Attempt {
-    let offered = alternatives::of(&page.model, page.model.why_contents().unwrap().decision().unwrap());
+    let offered = page.screens.what_if.on_offer(&page.model);
     offered.into_iter().find(|attempt| attempt.what_if.answer.to_string() == answer).expect("it is offered")
 }
 
@@ -58,7 +58,7 @@ fn the_card_of_the_replaced_decision_says_so_and_offers_nothing() {
     let contents = page.model.why_contents().unwrap();
     let shown = contents.decision().unwrap();
     assert_eq!(page.model.words(|words| decision::card(words, shown)).title, "This decision was not Kafka’s");
-    assert_eq!(alternatives::of(&page.model, shown), []);
+    assert_eq!(page.screens.what_if.on_offer(&page.model), []);
 }
 
 #[test]

@@ -1,17 +1,18 @@
 //! The buttons that try an answer, and the result of a search that has nothing to play.
 
-use super::{Attempt, Status, WhatIf, alternatives};
+use super::{Attempt, Status, WhatIf};
 use crate::i18n::{Lang, t, tr, what_if};
 use crate::model::Model;
 use crate::screens::Link;
 use crate::widgets::button;
-use kraftscope_core::decision::Decision;
+use kraftscope_tutorials::drill::{Choice, Question};
+use std::rc::Rc;
 use yew::prelude::*;
 
 impl WhatIf {
     /// A Why card's buttons, such as "What if it said yes?"
-    pub fn on_card(&self, model: &Model, decision: &Decision, send: &Link) -> Html {
-        let attempts = alternatives::of(model, decision);
+    pub fn on_card(&self, model: &Model, send: &Link) -> Html {
+        let attempts = self.on_offer(model);
         let offer = |attempt: &Attempt| {
             let label = model.words(|words| what_if::question(words, attempt.what_if));
             button(
@@ -29,6 +30,24 @@ impl WhatIf {
                 </div>
             }
         }
+    }
+
+    /// A drill's button, if the choice is wrong.
+    pub fn offer(&self, lang: Lang, question: &Question, choice: Choice, send: &Link) -> Option<Html> {
+        if choice == question.key {
+            return None;
+        }
+        let attempt = Attempt {
+            run: Some(question.run.as_str().into()),
+            decision: Rc::new(question.decision.clone()),
+            what_if: question.what_if(choice)?,
+        };
+        Some(html! {
+            <div class="what-if-offer">
+                { button("what-if-show", "is-harm", tr(lang, "what-if.show"), send.on_click(attempt.clone())) }
+                { self.result(lang, &[attempt]) }
+            </div>
+        })
     }
 
     /// The element is always there, so that screen readers announce its changes.

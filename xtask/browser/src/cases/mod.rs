@@ -72,6 +72,7 @@ mod tasks;
 mod texts;
 mod verdict;
 mod viewpoint;
+mod what_if;
 mod why;
 
 pub(crate) use runner::run;
@@ -126,6 +127,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("journey", journey::CASES),
     ("size", size::CASES),
     ("why", why::CASES),
+    ("what-if", what_if::CASES),
     ("modes", modes::CASES),
     ("compare", compare::CASES),
     ("scenes", scenes::CASES),
