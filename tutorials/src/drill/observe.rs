@@ -83,7 +83,7 @@ fn vote(decision: &Decision) -> Option<Vote> {
     Some(Vote {
         me: voter(me)?,
         candidate: voter(candidate)?,
-        epoch: epoch.0.try_into().ok()?,
+        epoch: epoch.0.into(),
         voted_for: number(voted_for).and_then(controller),
     })
 }

@@ -42,7 +42,7 @@ impl Run {
     }
 
     pub(super) fn advance(&mut self, milliseconds: u32) {
-        self.now = self.now + Span::millis(milliseconds.into());
+        self.now += Span::millis(milliseconds.into());
         while self.history.next_due().is_some_and(|due| due <= self.now) && self.history.step().is_some() {}
     }
 

@@ -57,7 +57,7 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
 
 fn question(label: &str, question: &Question, lang: Lang) -> Html {
     let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
-    let prompt = drill::prompt(&words, &question.situation, question.level);
+    let prompt = drill::prompt(&words, &question.situation);
     let parts = vec![
         text("h4", "", format!("{label}. {}", prompt.title)),
         text("p", "", prompt.context),
