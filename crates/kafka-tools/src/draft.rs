@@ -24,6 +24,8 @@ const OFFSETS_TOPIC: &str = "__consumer_offsets";
 pub(crate) struct Draft {
     pub(crate) release: Release,
     pub(crate) brokers: Vec<u16>,
+    /// The rack of each broker that has one, as the scenario names it.
+    pub(crate) racks: BTreeMap<u16, String>,
     /// Node ids of the voters: the first is controller 1.
     pub(crate) voters: Vec<u16>,
     pub(crate) zookeepers: usize,
@@ -41,51 +43,48 @@ pub(crate) struct Draft {
     pub(crate) lag: Lag,
     /// Whether a topic may reject every write, in which case the scenario cannot wait for the first acknowledgment.
     pub(crate) rejects_writes: bool,
+    /// Whether the cluster exceeds one of the simulator's limits, so that only part of it is simulated.
+    pub(crate) is_cut: bool,
     pub(crate) remarks: Vec<Remark>,
 }
 
 impl Draft {
-    pub(crate) fn of(mut known: ClusterDescription) -> Draft {
+    /// Moves the topics, settings and remarks out of the description.
+    pub(crate) fn of(known: &mut ClusterDescription) -> Draft {
         let mut draft = Draft {
             remarks: std::mem::take(&mut known.remarks),
             settings: std::mem::take(&mut known.settings),
             topics: std::mem::take(&mut known.topics),
             ..Draft::default()
         };
-        let is_too_old = known.release.as_deref().or(known.layout).is_some_and(|said| version(said) < (2, 8));
-        let has_quorum = !known.quorum.voters.is_empty() || known.quorum.at_least > 0;
-        let uses_zookeeper = !has_quorum && (known.zookeepers > 0 || known.uses_zookeeper || is_too_old);
-        draft.choose_release(&known, uses_zookeeper);
-        draft.add_brokers(&known);
-        if uses_zookeeper {
+        draft.choose_release(known);
+        draft.add_brokers(known);
+        if known.is_zookeeper_mode() {
             draft.add_zookeepers(known.zookeepers);
         } else {
-            draft.add_controllers(&known);
+            draft.add_controllers(known);
         }
         draft.add_racks(&known.racks);
-        draft.complete_topics(&known);
+        draft.complete_topics(known);
         draft.limit_partitions();
-        draft.add_moves(&known);
-        draft.dead = draft.brokers.iter().copied().filter(|broker| draft.is_dead(*broker, &known)).collect();
-        draft.add_survivor(&known);
-        draft.add_clients(&known);
+        draft.add_moves(known);
+        draft.dead = draft.brokers.iter().copied().filter(|broker| draft.is_dead(*broker, known)).collect();
+        draft.add_survivor(known);
+        draft.add_clients(known);
         draft.complete_settings();
         draft.complete_tiering();
         draft.check_min_isr();
-        draft.report(&known);
+        draft.report(known);
         draft
     }
 
-    fn choose_release(&mut self, known: &ClusterDescription, uses_zookeeper: bool) {
-        // An old tool can describe a KRaft cluster.
-        let layout = known
-            .layout
-            .map(|layout| if uses_zookeeper || version(layout) >= (3, 0) { layout } else { "3.7" });
-        let wanted = known.release.as_deref().or(layout).map_or(Release::default(), nearest_release);
-        self.release = if uses_zookeeper { wanted.min(Release::V3_9) } else { wanted };
+    fn choose_release(&mut self, known: &ClusterDescription) {
+        self.release = known.simulated_release();
         match &known.release {
             None => self.remarks.push(remark::release(self.release)),
-            Some(said) if self.release != wanted => self.remarks.push(remark::no_zookeeper_mode(said)),
+            Some(said) if self.release != nearest_release(said) => {
+                self.remarks.push(remark::no_zookeeper_mode(said))
+            }
             Some(said) if version(said) != version(self.release.name()) => {
                 self.remarks.push(remark::near_release(said, self.release));
             }
@@ -97,6 +96,7 @@ impl Draft {
     fn at_most(&mut self, what: &str, count: usize, limit: impl Into<usize>) -> usize {
         let limit = limit.into();
         if count > limit {
+            self.is_cut = true;
             self.remarks.push(remark::too_many(what, count, limit));
         }
         count.min(limit)
@@ -186,7 +186,7 @@ impl Draft {
     }
 
     /// Keeps the racks' names, or replaces them by letters if the simulator cannot hold them.
-    fn add_racks(&mut self, racks: &BTreeMap<u16, String>) {
+    pub(crate) fn add_racks(&mut self, racks: &BTreeMap<u16, String>) {
         let names: BTreeSet<&str> =
             self.brokers.iter().filter_map(|broker| racks.get(broker)).map(String::as_str).collect();
         let all = names.iter().copied().collect::<Vec<_>>().join(",");
@@ -201,8 +201,10 @@ impl Draft {
             self.remarks
                 .extend(short.iter().map(|(name, letter)| remark::rack_names(format!("{name}={letter}"))));
         }
+        let rack = |broker: &u16| Some((*broker, short[racks.get(broker)?.as_str()].clone()));
+        self.racks = self.brokers.iter().filter_map(rack).collect();
         if !names.is_empty() {
-            let of = |broker| racks.get(broker).map_or("-", |name| &short[name.as_str()]);
+            let of = |broker| self.racks.get(broker).map_or("-", String::as_str);
             self.settings
                 .insert("broker.rack".into(), self.brokers.iter().map(of).collect::<Vec<_>>().join(","));
         }
@@ -223,9 +225,6 @@ impl Draft {
             self.remarks.push(remark::topic_defaults());
         }
         for (name, topic) in &mut self.topics {
-            topic.partitions.retain(|_, partition| {
-                partition.replicas.iter().all(|replica| self.brokers.contains(replica))
-            });
             let shown = topic.partitions.len() as u32;
             let highest = topic.partitions.last_key_value().map_or(0, |(last, _)| last.saturating_add(1));
             let count = topic
@@ -242,6 +241,12 @@ impl Draft {
             if widest.is_none() && (topic.factor.is_none() || topic.count.is_none()) {
                 self.remarks
                     .push(remark::assumed_layout(format!("{name} ({count} × {})", factor.min(brokers))));
+            }
+            topic.partitions.retain(|_, partition| {
+                partition.replicas.iter().all(|replica| self.brokers.contains(replica))
+            });
+            if topic.partitions.len() < shown as usize {
+                self.remarks.push(remark::cut_replicas(name));
             }
             if factor > brokers {
                 self.remarks.push(remark::too_few_brokers(name, factor, brokers));
@@ -335,13 +340,16 @@ impl Draft {
         let acks = if self.settings.contains_key("acks") { "" } else { " acks all" };
         self.clients.push(format!("producer topics {sample} interval 500ms keys 12{acks}"));
         let mut members = Vec::new();
+        let mut total = 0;
         for (group, listed) in &known.groups {
             let lagging =
                 self.lag.of.iter().filter(|(_, lags)| lags.contains_key(group)).map(|((topic, _), _)| topic);
             let all: BTreeSet<&String> = listed.values().flatten().chain(lagging).collect();
             let unlisted = known.group_sizes.get(group).map_or(0, |size| size.saturating_sub(listed.len()));
             let none = BTreeSet::new();
-            for own in listed.values().chain(std::iter::repeat_n(&none, unlisted)) {
+            total += listed.len() + unlisted;
+            let room = usize::from(MAX_CLIENTS) - members.len();
+            for own in listed.values().chain(std::iter::repeat_n(&none, unlisted)).take(room) {
                 let topics = all.iter().filter(|topic| {
                     (own.is_empty() || own.contains(**topic)) && self.topics.contains_key(**topic)
                 });
@@ -358,8 +366,8 @@ impl Draft {
         if !self.lag.of.is_empty() {
             self.remarks.push(remark::offsets(MAX_LAG_RECORDS));
         }
-        let count = self.at_most("consumers", members.len(), MAX_CLIENTS);
-        for (group, topics) in members.into_iter().take(count) {
+        let count = self.at_most("consumers", total, MAX_CLIENTS);
+        for (group, topics) in members {
             self.clients.push(format!("consumer topics {topics} group {group}"));
             self.lag.readers.push(group.clone());
         }

@@ -132,11 +132,40 @@ pub struct SkippedSettings {
     pub lines: (usize, String),
 }
 
+/// What the input says about the servers that helps to place them in sites.
+#[derive(Debug, Default)]
+pub(crate) struct Origins {
+    /// The service or file of each server that has its own, by node id.
+    pub(crate) servers: BTreeMap<u16, String>,
+    /// The services of the ZooKeeper servers, if each has its own.
+    pub(crate) zookeepers: Vec<String>,
+    /// Whether a broker gets its rack only when it is deployed, for example from a Kubernetes zone.
+    pub(crate) has_unresolved_racks: bool,
+}
+
 impl ClusterDescription {
     /// Whether there is anything to simulate.
     pub fn has_cluster(&self) -> bool {
         let has_nodes = !self.brokers.is_empty() || !self.quorum.voters.is_empty();
         has_nodes || self.has_broker_settings || !self.topics.is_empty() || !self.groups.is_empty()
+    }
+
+    /// Whether the scenario uses ZooKeeper. Without any sign of it, KRaft is assumed.
+    pub(crate) fn is_zookeeper_mode(&self) -> bool {
+        let is_too_old = self.release.as_deref().or(self.layout).is_some_and(|said| version(said) < (2, 8));
+        let has_quorum = !self.quorum.voters.is_empty() || self.quorum.at_least > 0;
+        !has_quorum && (self.zookeepers > 0 || self.uses_zookeeper || is_too_old)
+    }
+
+    /// The release that the scenario runs.
+    pub(crate) fn simulated_release(&self) -> Release {
+        let uses_zookeeper = self.is_zookeeper_mode();
+        // An old tool can describe a KRaft cluster.
+        let layout = self
+            .layout
+            .map(|layout| if uses_zookeeper || version(layout) >= (3, 0) { layout } else { "3.7" });
+        let wanted = self.release.as_deref().or(layout).map_or(Release::default(), nearest_release);
+        if uses_zookeeper { wanted.min(Release::V3_9) } else { wanted }
     }
 
     /// Records a partition. A later description replaces an earlier one.

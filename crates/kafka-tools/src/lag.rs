@@ -10,6 +10,8 @@ use std::collections::BTreeMap;
 pub(crate) const MAX_LAG_RECORDS: u64 = 500;
 /// The maximum number of partitions in which lag is reproduced.
 const MAX_LAGGING: usize = 64;
+/// The maximum number of lags that are reproduced, over all groups and partitions. Each can add a second to the run.
+const MAX_LAGS: usize = 200;
 /// Enough time to join a group, read, and make the first commit.
 const WAIT_FOR_FIRST_COMMIT: &str = "run 12s";
 /// Must be less than `max.poll.interval.ms`, or the member would leave the group.
@@ -25,8 +27,8 @@ pub(crate) struct Lag {
 }
 
 impl Lag {
-    /// Keeps the partitions in which lag can be built up, largest lag first. Returns the lagging partitions that were
-    /// dropped.
+    /// Keeps the partitions in which lag can be built up, largest lag first. Returns the partitions in which some lag
+    /// was dropped.
     pub(crate) fn limit(&mut self, topics: &BTreeMap<String, Topic>) -> Vec<String> {
         let is_led = |(name, number): &(String, u32)| {
             let topic = topics.get(name).filter(|topic| topic.count > Some(*number));
@@ -34,13 +36,20 @@ impl Lag {
         };
         let largest = |lags: &BTreeMap<String, u64>| lags.values().copied().max().unwrap_or(0);
         let mut all: Vec<_> = std::mem::take(&mut self.of).into_iter().collect();
-        all.sort_by_key(|(_, lags)| core::cmp::Reverse(largest(lags)));
+        all.sort_by_cached_key(|(_, lags)| core::cmp::Reverse(largest(lags)));
         let mut dropped = Vec::new();
+        let mut room = MAX_LAGS;
         for (partition, lags) in all {
-            if is_led(&partition) && self.of.len() < MAX_LAGGING {
-                self.of.insert(partition, lags);
-            } else if largest(&lags) > 0 {
+            let mut lags = Vec::from_iter(lags);
+            lags.sort_by_key(|(_, lag)| core::cmp::Reverse(*lag));
+            let fits = is_led(&partition) && self.of.len() < MAX_LAGGING;
+            let rest = lags.split_off(if fits { room.min(lags.len()) } else { 0 });
+            room -= lags.len();
+            if rest.iter().any(|(_, lag)| *lag > 0) {
                 dropped.push(format!("{}-{}", partition.0, partition.1));
+            }
+            if !lags.is_empty() {
+                self.of.insert(partition, lags.into_iter().collect());
             }
         }
         dropped

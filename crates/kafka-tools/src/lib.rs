@@ -29,6 +29,7 @@ pub mod commands;
 mod draft;
 pub mod known;
 mod lag;
+mod placement;
 pub mod print;
 pub mod read;
 pub mod remark;
@@ -55,8 +56,8 @@ pub struct Imported {
 /// Builds a scenario from files, each given as a name and its contents.
 ///
 /// # Errors
-/// If the files do not describe a cluster, or describe one that cannot start. The remark explains what to provide
-/// instead.
+/// If the files are too large, do not describe a cluster, or describe one that cannot start. The remark explains what
+/// to provide instead.
 pub fn import<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>) -> Result<Imported, Remark> {
     import_with_sites(files, None)
 }
@@ -70,9 +71,9 @@ pub fn import_with_sites<'a>(
     sites: Option<&SitePlan>,
 ) -> Result<Imported, Remark> {
     let mut known = ClusterDescription::default();
-    read::read_all(files, &mut known);
+    let origins = read::read_within_limits(files, &mut known)?;
     if known.has_cluster() {
-        return state::best_match(known, sites);
+        return state::best_match(known, &origins, sites);
     }
     // Identifying the kind of file is more helpful than complaining about one of its lines.
     let rank = |remark: &Remark| (remark.key == "bad_setting", remark.key == "tool_failed", remark.clone());

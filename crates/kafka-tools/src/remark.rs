@@ -84,6 +84,16 @@ remarks! {
     Wrong no_site(brokers);
     Wrong min_isr_above(names);
     Wrong internal_factor(key, factor, brokers);
+    Wrong too_large(megabytes, lines, files);
+    Wrong too_complex(servers);
+    Wrong long_line(line, most);
+    Wrong set_on_brokers(keys);
+    Wrong set_on_controllers(keys);
+    Wrong set_on_one_kind(keys);
+    Wrong min_isr_on_brokers(keys);
+    Wrong split_topic_default(key, brokers, controllers);
+    Wrong unknown_server(name, servers);
+    Wrong server_twice(server);
 
     Differs other_leader(partition, wanted, got);
     Differs other_isr(partition, wanted, got);
@@ -103,6 +113,8 @@ remarks! {
     Differs untiered(names);
     Differs rebalancing(names);
     Differs too_many(what, n, most);
+    Differs cut_replicas(names);
+    Differs zookeeper_quorum(keys);
 
     Assumed taken_for_dead(brokers);
     Assumed missing_partitions(names);
@@ -140,6 +152,13 @@ remarks! {
     Assumed assumed_subscriptions(names);
     Assumed unnamed_group();
     Assumed client_config(file);
+    Assumed assumed_readers(keys);
+    Assumed described_twice(names);
+    Assumed placed_by_rack(names);
+    Assumed placed_without_racks(names);
+    Assumed rackless(brokers);
+    Assumed unresolved_racks();
+    Assumed stated_sites(names);
 
     Left zookeeper_config(file);
     Left secrets(keys);
@@ -170,6 +189,11 @@ remarks! {
     Left command_lines(n, file);
     Left log_lines(n, file);
     Left lines(n, first);
+    Left other_kind(keys);
+    Left ownerless(keys);
+    Left unused_settings(keys);
+    Left zookeeper_settings(keys);
+    Left skipped_yaml(file);
     Left more(n);
 }
 

@@ -10,7 +10,6 @@
 //! 6. `baseline` keeps these steps out of the commands for the real cluster.
 
 use crate::draft::Draft;
-use crate::known::Topic;
 use crate::read::list;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -142,7 +141,10 @@ impl Draft {
             for (key, value) in &topic.logs {
                 let _ = write!(text, " {key} {value}");
             }
-            let _ = writeln!(text, " first-broker {}", self.first(topic));
+            if let Some(first) = self.first_broker(topic) {
+                let _ = write!(text, " first-broker {first}");
+            }
+            text.push('\n');
         }
         for client in &self.clients {
             let _ = writeln!(text, "{client}");
@@ -156,24 +158,13 @@ impl Draft {
         text
     }
 
-    /// The first replica of the first partition when the topic is created.
-    fn first(&self, topic: &Topic) -> u16 {
-        let first = topic.partitions.get(&0).and_then(|partition| partition.replicas.first());
-        first.or(self.brokers.first()).copied().unwrap_or(1)
-    }
-
-    /// The round-robin replicas that a partition gets when the topic is created.
-    fn ring(&self, topic: &Topic, number: u32) -> Vec<u16> {
-        let first = self.brokers.iter().position(|broker| *broker == self.first(topic)).unwrap_or(0);
-        let from = first + number as usize;
-        let factor = usize::from(topic.factor.unwrap_or(1));
-        (from..from + factor).map(|at| self.brokers[at % self.brokers.len()]).collect()
-    }
-
     /// The lines that give partitions their replicas and their current leaders.
     fn placement_lines(&self, leads_early: bool) -> Vec<String> {
         let (mut place, mut elect, mut order) = (Vec::new(), Vec::new(), Vec::new());
         for (name, topic) in &self.topics {
+            for (number, replicas) in self.rack_moves(topic) {
+                place.push(format!("reassign {name}-{number} {}", list(&replicas)));
+            }
             for (number, partition) in &topic.partitions {
                 let ring = self.ring(topic, *number);
                 let mut leading = partition.replicas.clone();
@@ -206,9 +197,9 @@ impl Draft {
     /// last in-sync replica has crashed, and the followers were already lagging.
     fn lags(&self) -> BTreeSet<(u16, u16)> {
         let partitions = || self.topics.values().flat_map(|topic| topic.partitions.values());
-        let follows = |broker: u16, leader: u16| {
-            partitions().any(|partition| partition.leader == Some(leader) && partition.isr.contains(&broker))
-        };
+        let in_sync: BTreeSet<(u16, Option<u16>)> =
+            partitions().flat_map(|it| it.isr.iter().map(|broker| (*broker, it.leader))).collect();
+        let follows = |broker: u16, leader: u16| in_sync.contains(&(broker, Some(leader)));
         let mut cuts = BTreeSet::new();
         for partition in partitions() {
             let last = || partition.isr.first().or(partition.elr.iter().flatten().next()).copied();

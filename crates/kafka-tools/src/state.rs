@@ -2,7 +2,7 @@
 //! first, so the simplest sequence of events that explains the state is chosen.
 
 use crate::draft::Draft;
-use crate::known::{ClusterDescription, Quorum};
+use crate::known::{ClusterDescription, Origins, Quorum};
 use crate::read::show;
 use crate::remark::{self, Kind, Remark};
 use crate::replay::{Elections, Timeline};
@@ -18,23 +18,23 @@ const MAX_ELECTIONS: u32 = 12;
 const MAX_SEEDS: u64 = 12;
 
 /// Finds the run that best matches the cluster description.
-pub(crate) fn best_match(known: ClusterDescription, sites: Option<&SitePlan>) -> Result<Imported, Remark> {
-    let (quorum, racks) = (known.quorum.clone(), known.racks.clone());
-    let mut draft = Draft::of(known);
-    if let Some(plan) = sites {
-        draft.add_sites(plan, &racks)?;
+pub(crate) fn best_match(
+    mut known: ClusterDescription,
+    origins: &Origins,
+    sites: Option<&SitePlan>,
+) -> Result<Imported, Remark> {
+    let mut draft = Draft::of(&mut known);
+    match sites {
+        Some(plan) => draft.add_sites(plan, &known, origins)?,
+        None => draft.report_unused_racks(&known, origins),
     }
+    draft.report_placement();
+    let quorum = known.quorum;
     if !draft.dead.is_empty() {
         draft.remarks.push(remark::taken_for_dead(show(&draft.dead)));
     }
-    let beginning = beginning(&draft, &quorum);
     let mut best: Option<(Vec<Remark>, String)> = None;
-    // Try the simplest explanation first: the current leaders took over because other brokers crashed.
-    let timelines = [false, true].into_iter().flat_map(|leads_early| {
-        let timeline = move |deaths| Timeline { beginning, leads_early, deaths };
-        orders(&draft.dead).into_iter().map(timeline)
-    });
-    for timeline in timelines {
+    for timeline in timelines(&draft, &quorum) {
         let text = draft.write(&timeline);
         let differs = match play(&text) {
             Ok(view) => [compare(&draft, &view), compare_quorum(&draft, &quorum, &view)].concat(),
@@ -55,6 +55,19 @@ pub(crate) fn best_match(known: ClusterDescription, sites: Option<&SitePlan>) ->
     }
     remarks.append(&mut draft.remarks);
     Ok(Imported { text, remarks: remark::grouped(remarks) })
+}
+
+/// The sequences of events to try. The simplest come first: the current leaders took over because other brokers crashed.
+fn timelines(draft: &Draft, quorum: &Quorum) -> Vec<Timeline> {
+    // Runs at the simulator's limits are slow, so a cluster that was cut gets only the most general explanation.
+    if draft.is_cut {
+        return vec![Timeline { leads_early: true, deaths: draft.dead.clone(), ..Timeline::default() }];
+    }
+    let beginning = beginning(draft, quorum);
+    let with = |leads_early| {
+        orders(&draft.dead).into_iter().map(move |deaths| Timeline { beginning, leads_early, deaths })
+    };
+    with(false).chain(with(true)).collect()
 }
 
 fn weight(remarks: &[Remark]) -> (bool, usize) {

@@ -6,7 +6,7 @@ use crate::remark;
 use kraftscope_core::release::Release;
 use kraftscope_core::scenario::Scenario;
 
-const SYSTEM_ENABLE: &str = "remote.log.storage.system.enable";
+pub(crate) const SYSTEM_ENABLE: &str = "remote.log.storage.system.enable";
 const TOPIC_ENABLE: &str = "remote.storage.enable";
 
 impl Draft {

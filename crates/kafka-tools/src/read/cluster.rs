@@ -1,45 +1,86 @@
-//! Combines the servers from all files into one cluster: decides which belong together, their ids and roles, the mode,
-//! and a single value for each setting.
+//! Combines the servers from all files into one cluster: decides which belong together, their ids and roles, the mode
+//! and the release.
 
-use super::Input;
-use super::server::{Config, SHAPE, Server, ZooKeeper, host};
+use super::server::{Config, SHAPE, Server, ZooKeeper, host, overlay};
 use super::settings::{self, is_placeholder};
-use crate::known::ClusterDescription;
+use super::{Input, merge};
+use crate::known::{ClusterDescription, Origins};
 use crate::remark;
-use kraftscope_core::config::{self, Group, Settings};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The first id that a broker generates in ZooKeeper mode (`reserved.broker.max.id` + 1).
 const FIRST_GENERATED_ID: u16 = 1001;
 
-pub(super) fn assemble(input: Input) -> ClusterDescription {
-    let Input { mut known, mut servers, zookeepers, shared, dynamic, declared, targets, .. } = input;
+pub(super) fn assemble(input: Input) -> (ClusterDescription, Origins) {
+    let Input { mut known, mut servers, zookeepers, mut shared, dynamic, declared, targets, .. } = input;
     if let [only] = zookeepers.as_slice() {
         servers.iter_mut().for_each(|server| through_the_host(server, only));
     }
     let mut servers = largest_cluster(servers, &targets, &mut known);
-    servers.iter_mut().for_each(|server| server.config.extend(shared.clone()));
-    for (id, config) in dynamic {
-        match servers.iter_mut().find(|server| server.id().and_then(|own| known.node(own)) == Some(id)) {
-            Some(server) => server.config.extend(config),
-            None => {
-                let own = [("broker.id".to_owned(), known.original_id(id).to_string())];
-                let config = shared.clone().into_iter().chain(own).chain(config).collect();
-                servers.push(Server { name: id.to_string(), config, ..Server::default() });
-            }
-        }
-    }
-    mode(&mut servers, &zookeepers, &mut known);
+    remove_ownerless(&mut shared, !servers.is_empty(), &mut known);
+    add_dynamic(&mut servers, &shared, dynamic, &mut known);
+    let zookeepers = mode(&mut servers, &zookeepers, &mut known);
     let nodes = number(servers, &mut known);
     roles(&nodes, &mut known);
     release(&nodes, &mut known);
+    let is_unresolved = |(id, server): &(u16, Server)| {
+        server.is_broker() && server.has_unresolved_rack() && !known.racks.contains_key(id)
+    };
+    let origins = Origins {
+        servers: unique_names(&nodes),
+        zookeepers,
+        has_unresolved_racks: nodes.iter().any(is_unresolved),
+    };
     let mut servers: Vec<Server> = nodes.into_iter().map(|(_, server)| server).collect();
     if servers.is_empty() {
-        servers.push(Server { config: shared, ..Server::default() });
+        servers.push(Server { config: shared.clone(), ..Server::default() });
     }
-    topic_defaults(&servers, &declared, &mut known);
-    merge_settings(&servers, &mut known);
-    known
+    merge::topic_defaults(&servers, &declared, &mut known);
+    merge::server_settings(&servers, &shared, &mut known);
+    (known, origins)
+}
+
+/// Reports shared settings that mean nothing without their server, such as a rack that was extracted with `grep`.
+fn remove_ownerless(shared: &mut Config, has_servers: bool, known: &mut ClusterDescription) {
+    for key in SHAPE {
+        let can_be_shared = match key {
+            "num.partitions" | "default.replication.factor" => true,
+            "node.id" | "broker.id" | "process.roles" | "broker.rack" => false,
+            _ => has_servers,
+        };
+        if !can_be_shared && shared.remove(key).is_some() {
+            known.remarks.push(remark::ownerless(key));
+        }
+    }
+}
+
+/// Applies the settings of the whole cluster, and then those of single brokers, which may have no file.
+fn add_dynamic(
+    servers: &mut Vec<Server>,
+    shared: &Config,
+    mut dynamic: BTreeMap<u16, Config>,
+    known: &mut ClusterDescription,
+) {
+    for server in servers.iter_mut() {
+        let own = server.id().and_then(|id| known.node(id)).and_then(|id| dynamic.remove(&id));
+        let entries = shared.clone().into_iter().chain(own.unwrap_or_default());
+        overlay(&mut server.config, entries, &mut known.remarks);
+    }
+    for (id, own) in dynamic {
+        let mut config = shared.clone();
+        overlay(&mut config, own, &mut known.remarks);
+        config.entry("broker.id".into()).or_insert(known.original_id(id).to_string());
+        servers.push(Server { name: id.to_string(), config, ..Server::default() });
+    }
+}
+
+/// The names that identify one server each.
+fn unique_names(nodes: &[(u16, Server)]) -> BTreeMap<u16, String> {
+    let mut ids: BTreeMap<&str, Vec<u16>> = BTreeMap::new();
+    for (id, server) in nodes.iter().filter(|(_, server)| server.name.contains(char::is_alphabetic)) {
+        ids.entry(&server.name).or_default().push(*id);
+    }
+    ids.into_iter().filter(|(_, ids)| ids.len() == 1).map(|(name, ids)| (ids[0], name.to_owned())).collect()
 }
 
 /// A container may reach the only ZooKeeper of its file through the address of the Docker host.
@@ -60,53 +101,67 @@ fn largest_cluster(
 ) -> Vec<Server> {
     let (loose, servers): (Vec<_>, Vec<_>) =
         servers.into_iter().partition(|server| server.endpoints().is_empty());
-    let mut clusters: Vec<(BTreeSet<String>, Vec<Server>)> = Vec::new();
-    for server in servers {
-        let (mut endpoints, mut members) = (server.endpoints(), Vec::new());
-        let at =
-            clusters.iter().position(|(other, _)| !other.is_disjoint(&endpoints)).unwrap_or(clusters.len());
-        let own = endpoints.clone();
-        for (other, servers) in clusters.extract_if(.., |(other, _)| !other.is_disjoint(&own)) {
-            endpoints.extend(other);
-            members.extend(servers);
-        }
-        members.push(server);
-        clusters.insert(at, (endpoints, members));
-    }
+    let mut clusters = clusters(servers);
     clusters
-        .sort_by_key(|(_, servers)| std::cmp::Reverse(servers.iter().filter(|it| it.is_broker()).count()));
-    let mut clusters = clusters.into_iter().map(|(_, servers)| servers);
-    let mut chosen = clusters.next().unwrap_or_default();
-    for other in clusters {
-        known.remarks.push(remark::other_cluster(names(&other), names(&chosen)));
-        for (topic, _) in targets.iter().filter(|(_, target)| serves(&other, target)) {
-            let is_ours = targets.iter().any(|(own, target)| own == topic && serves(&chosen, target));
-            if !is_ours && known.topics.remove(topic).is_some() {
-                known.remarks.push(remark::other_cluster(topic, names(&chosen)));
-            }
+        .sort_by_cached_key(|servers| std::cmp::Reverse(servers.iter().filter(|it| it.is_broker()).count()));
+    let mut chosen = if clusters.is_empty() { Vec::new() } else { clusters.remove(0) };
+    let chosen_names = names(&chosen);
+    known.remarks.extend(clusters.iter().map(|other| remark::other_cluster(names(other), &chosen_names)));
+    let own_topics = topics_of(chosen.iter(), targets);
+    for topic in topics_of(clusters.iter().flatten(), targets).difference(&own_topics) {
+        if known.topics.remove(*topic).is_some() {
+            known.remarks.push(remark::other_cluster(topic, &chosen_names));
         }
     }
     chosen.extend(loose);
     chosen
 }
 
-/// Whether the host is one of these servers or one of their ZooKeeper nodes.
-fn serves(servers: &[Server], target: &str) -> bool {
-    servers.iter().any(|server| {
-        server.name == target
-            || server.hosts.iter().any(|own| own == target)
-            || server.zookeepers().0.into_iter().any(|address| host(address) == target)
-    })
+/// Groups the servers that share a metadata endpoint, directly or through others, in the order of the input.
+fn clusters(servers: Vec<Server>) -> Vec<Vec<Server>> {
+    let endpoints: Vec<BTreeSet<String>> = servers.iter().map(Server::endpoints).collect();
+    let mut users: BTreeMap<&String, Vec<usize>> = BTreeMap::new();
+    for (at, own) in endpoints.iter().enumerate() {
+        own.iter().for_each(|endpoint| users.entry(endpoint).or_default().push(at));
+    }
+    let mut unassigned: BTreeMap<usize, Server> = servers.into_iter().enumerate().collect();
+    let mut clusters = Vec::new();
+    while let Some(&first) = unassigned.keys().next() {
+        let mut members = BTreeMap::new();
+        let mut pending = vec![first];
+        while let Some(at) = pending.pop() {
+            let Some(server) = unassigned.remove(&at) else { continue };
+            members.insert(at, server);
+            pending.extend(endpoints[at].iter().filter_map(|endpoint| users.remove(endpoint)).flatten());
+        }
+        clusters.push(members.into_values().collect());
+    }
+    clusters
+}
+
+/// The topics that are created through one of these servers or their ZooKeeper nodes.
+fn topics_of<'s, 't>(
+    servers: impl Iterator<Item = &'s Server>,
+    targets: &'t [(String, String)],
+) -> BTreeSet<&'t String> {
+    let mut hosts = BTreeSet::new();
+    for server in servers {
+        hosts.insert(server.name.as_str());
+        hosts.extend(server.hosts.iter().map(String::as_str));
+        hosts.extend(server.zookeepers().0.into_iter().map(host));
+    }
+    targets.iter().filter(|(_, target)| hosts.contains(target.as_str())).map(|(topic, _)| topic).collect()
 }
 
 fn names(servers: &[Server]) -> String {
     let mut names: Vec<&str> = servers.iter().map(|server| server.name.as_str()).collect();
     names.dedup();
-    names.join(", ")
+    remark::shorten(&names)
 }
 
-/// The brokers' own configuration decides the mode. ZooKeeper services that they do not use are reported.
-fn mode(servers: &mut Vec<Server>, zookeepers: &[ZooKeeper], known: &mut ClusterDescription) {
+/// The brokers' own configuration decides the mode. ZooKeeper services that they do not use are reported. Returns the
+/// names of the others, if there is one for each member of the ensemble.
+fn mode(servers: &mut Vec<Server>, zookeepers: &[ZooKeeper], known: &mut ClusterDescription) -> Vec<String> {
     let is_kraft = |server: &Server| {
         !server.is_zookeeper_mode() && (!server.roles().is_empty() || !server.voters().is_empty())
     };
@@ -139,29 +194,38 @@ fn mode(servers: &mut Vec<Server>, zookeepers: &[ZooKeeper], known: &mut Cluster
     } else if servers.iter().any(is_kraft) {
         (known.zookeepers, known.uses_zookeeper) = (0, false);
     }
-    for unused in zookeepers.iter().filter(|it| !used.iter().any(|other| other.name == it.name)) {
+    used.sort_by_key(|it| it.id);
+    let names: BTreeSet<&String> = used.iter().map(|it| &it.name).collect();
+    for unused in zookeepers.iter().filter(|it| !names.contains(&it.name)) {
         known.remarks.push(remark::unused_zookeepers(&unused.name));
     }
+    if used.len() == known.zookeepers { used.iter().map(|it| it.name.clone()).collect() } else { Vec::new() }
 }
 
 /// Assigns each server its id. A server without one takes an unused voter id, or the next free number.
 fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Server)> {
-    let (mut nodes, mut unnumbered) = (Vec::<(u16, Server)>::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut unnumbered = Vec::new();
+    let mut owners: BTreeMap<u16, String> = BTreeMap::new();
     for server in servers {
         let Some(id) = server.id().and_then(|id| known.node(id)) else {
             unnumbered.push(server);
             continue;
         };
-        match nodes.iter().find(|(other, _)| *other == id) {
-            Some((_, first)) => {
-                known.remarks.push(remark::same_id(known.original_id(id), &first.name, &server.name));
-            }
-            None => nodes.push((id, server)),
+        if let Some(first) = owners.get(&id) {
+            known.remarks.push(remark::same_id(known.original_id(id), first, &server.name));
+        } else {
+            owners.insert(id, server.name.clone());
+            nodes.push((id, server));
         }
     }
     unnumbered.sort_by_key(|server| !server.is_controller());
+    // Tool output may already have named the brokers.
+    let mut described = known.brokers.clone().into_iter();
+    let first = if unnumbered.iter().any(Server::is_zookeeper_mode) { FIRST_GENERATED_ID } else { 1 };
+    let mut fresh = first..u16::MAX;
     for mut server in unnumbered {
-        let is_free = |id: &u16| nodes.iter().all(|(other, _)| other != id);
+        let is_free = |id: &u16| !owners.contains_key(id);
         if let Some(id) = server.own_voter().filter(|id| known.node(id).is_some_and(|id| is_free(&id))) {
             server.config.insert("node.id".into(), id.to_owned());
         }
@@ -171,11 +235,11 @@ fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Ser
         });
         let voters: Vec<u16> = voters.iter().filter_map(|(id, _)| known.node(id)).collect();
         let as_voter = voters.iter().copied().find(is_free).filter(|_| server.is_controller());
-        // Tool output may already have named the brokers.
-        let described = known.brokers.iter().copied().find(is_free).filter(|_| server.is_broker());
-        let first = if server.is_zookeeper_mode() { FIRST_GENERATED_ID } else { 1 };
-        let next = (first..u16::MAX).find(|id| is_free(id) && !voters.contains(id));
-        let Some(id) = as_voter.or(described).or(next) else { continue };
+        let id = as_voter
+            .or_else(|| if server.is_broker() { described.find(is_free) } else { None })
+            .or_else(|| fresh.find(|id| is_free(id) && !voters.contains(id)));
+        let Some(id) = id else { continue };
+        owners.insert(id, server.name.clone());
         let name = if server.name.is_empty() { id.to_string() } else { format!("{}={id}", server.name) };
         known.remarks.push(remark::assumed_ids(name));
         nodes.push((id, server));
@@ -197,7 +261,12 @@ fn roles(nodes: &[(u16, Server)], known: &mut ClusterDescription) {
         if server.is_broker() {
             known.brokers.insert(*id);
         }
-        known.racks.extend(server.get("broker.rack").map(|rack| (*id, rack.to_owned())));
+        // The rack that a running broker reports outranks its file.
+        if let Some(rack) = server.get("broker.rack")
+            && known.racks.entry(*id).or_insert(rack.to_owned()) != rack
+        {
+            known.remarks.push(remark::overridden("broker.rack"));
+        }
         if server.is_zookeeper_mode() {
             continue;
         }
@@ -248,75 +317,5 @@ fn release(nodes: &[(u16, Server)], known: &mut ClusterDescription) {
     }
     if let Some(oldest) = releases.first() {
         known.release = Some((*oldest).to_owned());
-    }
-}
-
-/// Reads `num.partitions` and `default.replication.factor`, and applies them to declared topics that do not set their
-/// own.
-fn topic_defaults(servers: &[Server], declared: &[String], known: &mut ClusterDescription) {
-    let mut default = |key: &str| {
-        let brokers = servers.iter().filter(|server| server.is_broker()).chain(servers);
-        let values: Vec<&str> = brokers.filter_map(|server| server.get(key)).collect();
-        let value = *values.first()?;
-        if values.iter().any(|other| *other != value) {
-            known.remarks.push(remark::conflict(format!("{key}={value}")));
-        }
-        let number = value.parse::<u16>().ok().filter(|number| *number > 0);
-        if number.is_none() {
-            let why = format!("Invalid value {value} for configuration {key}: Expected a positive number");
-            known.remarks.push(remark::bad_setting(settings::excerpt(&why, 200)));
-        }
-        number
-    };
-    let (partitions, factor) = (default("num.partitions"), default("default.replication.factor"));
-    known.default_partitions = partitions.map(u32::from).or(known.default_partitions);
-    known.default_factor = factor.or(known.default_factor);
-    // Without the brokers' configuration their defaults are not known.
-    let is_configured = servers.iter().any(|server| !server.config.is_empty());
-    for (_, topic) in known.topics.iter_mut().filter(|(name, _)| is_configured && declared.contains(name)) {
-        topic.count = topic.count.or(known.default_partitions).or(Some(1));
-        topic.factor = topic.factor.or(known.default_factor).or(Some(1));
-    }
-}
-
-/// The simulator uses one value per setting for all servers: the most common value among the servers that read it.
-fn merge_settings(servers: &[Server], known: &mut ClusterDescription) {
-    let mut simulated = |server: &Server| {
-        let (shape, rest): (Config, Config) =
-            server.config.clone().into_iter().partition(|(key, _)| SHAPE.contains(&key.as_str()));
-        for (key, value) in shape.into_iter().filter(|(_, value)| !value.is_empty()) {
-            let is_for_other_mode = match server.is_zookeeper_mode() {
-                true => key.starts_with("controller.quorum."),
-                false => key == "zookeeper.connect",
-            };
-            if is_for_other_mode {
-                known.remarks.push(remark::other_mode(key));
-            } else if is_placeholder(&value) {
-                known.left.unfilled.insert(key);
-            } else if key == "broker.id" && value != "-1" && server.id().is_some_and(|id| id != value) {
-                known.remarks.push(remark::overridden(key));
-            }
-        }
-        settings::of_broker(rest, known)
-    };
-    let all: Vec<(&Server, Config)> = servers.iter().map(|server| (server, simulated(server))).collect();
-    let keys: BTreeSet<&String> = all.iter().flat_map(|(_, config)| config.keys()).collect();
-    for key in keys {
-        let is_controllers = config::find(key)
-            .is_some_and(|it| matches!(it.group, Group::Quorum | Group::Controller))
-            && servers.iter().any(Server::is_controller);
-        let reads =
-            |server: &Server| if is_controllers { server.is_controller() } else { server.is_broker() };
-        let read: Vec<Option<&String>> =
-            all.iter().filter(|(it, _)| reads(it)).map(|(_, config)| config.get(key)).collect();
-        let votes = |value: &&String| read.iter().filter(|other| **other == Some(*value)).count();
-        let Some(value) = all.iter().rev().filter_map(|(_, config)| config.get(key)).max_by_key(votes) else {
-            continue;
-        };
-        let is_default = Settings::default().get(key).is_some_and(|default| default.to_string() == *value);
-        if read.iter().any(|other| other.map_or(!is_default, |other| other != value)) {
-            known.remarks.push(remark::conflict(format!("{key}={value}")));
-        }
-        known.settings.insert(key.clone(), value.clone());
     }
 }

@@ -7,6 +7,11 @@ use super::yaml::{self, items, plain, take, take_text};
 use super::{Input, properties, variables};
 use crate::remark;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// The services of the files that `extends` refers to, by path; `None` if a file is missing or has none.
+type BaseFiles = BTreeMap<String, Option<Rc<Map<String, Value>>>>;
 
 /// The maximum length of an `extends` chain, which also stops cycles.
 const MAX_EXTENDS: usize = 8;
@@ -42,7 +47,10 @@ pub(super) fn add(document: &Value, services: Map<String, Value>, input: &mut In
         }
     }
     for (name, service) in services {
-        merge(input.services.entry(name).or_insert(Value::Null), service);
+        let base = input.services.entry(name).or_insert(Value::Null);
+        if input.budget.spend_on_yaml(base) {
+            merge(base, service);
+        }
     }
 }
 
@@ -80,8 +88,19 @@ pub(super) fn finish(input: &mut Input) {
     if services.is_empty() {
         return;
     }
-    let variables = input.files.attachment(".env").map(|text| variables::parse(&text)).unwrap_or_default();
-    let containers = services.keys().map(|name| container(name, &services, &variables, input)).collect();
+    let variables =
+        input.attachment(".env").map(|text| variables::parse(&text, &input.budget)).unwrap_or_default();
+    let mut base_files = BaseFiles::new();
+    let mut containers = Vec::new();
+    for name in services.keys() {
+        let mut missing = Vec::new();
+        let service = extended(name, &services, &mut base_files, &mut missing, input);
+        let container = container(name, service, missing, &variables, input);
+        if !container.is_within(&input.budget) {
+            return;
+        }
+        containers.push(container);
+    }
     let servers = input.servers.len();
     container::read_all(containers, input);
     if input.servers.len() == servers {
@@ -94,44 +113,55 @@ pub(super) fn finish(input: &mut Input) {
 fn extended(
     name: &str,
     services: &Map<String, Value>,
+    base_files: &mut BaseFiles,
     missing: &mut Vec<String>,
     input: &mut Input,
 ) -> Value {
-    let (mut service, mut services) = (services[name].clone(), services.clone());
+    let mut service = services[name].clone();
+    let mut base_file = None;
     for _ in 0..MAX_EXTENDS {
         let Some(extends) = take(&mut service, "extends") else { break };
         if let Some(file) = extends.get("file").map(plain) {
-            let documents = input.files.attachment(&file).and_then(|text| yaml::parse(&text).ok());
-            let Some(others) = documents.iter().flatten().find_map(self::services) else {
+            let parse = || {
+                let documents = yaml::parse(&input.attachment(&file)?, &input.budget).ok()?;
+                documents.iter().find_map(self::services).map(Rc::new)
+            };
+            let Some(others) = base_files.entry(file.clone()).or_insert_with(parse) else {
                 input.known.remarks.push(remark::missing_files(&file));
                 missing.push(file);
                 break;
             };
-            services = others;
+            base_file = Some(Rc::clone(others));
         }
+        let services = base_file.as_deref().unwrap_or(services);
         let mut base =
             services.get(&plain(extends.get("service").unwrap_or(&extends))).cloned().unwrap_or_default();
+        input.budget.spend_on_yaml(&base);
         merge(&mut base, service);
         service = base;
     }
     service
 }
 
-fn container(name: &str, services: &Map<String, Value>, variables: &Config, input: &mut Input) -> Container {
-    let mut missing = Vec::new();
-    let mut service = extended(name, services, &mut missing, input);
+fn container(
+    name: &str,
+    mut service: Value,
+    mut missing: Vec<String>,
+    variables: &Config,
+    input: &mut Input,
+) -> Container {
     let fill = |text: &str| variables::fill(text, variables);
     let mut environment = Config::new();
     for file in items(take(&mut service, "env_file")) {
         let path = fill(&plain(file.get("path").unwrap_or(&file)));
-        match input.files.attachment(&path) {
-            Some(text) => environment.extend(variables::parse(&text)),
+        match input.attachment(&path) {
+            Some(text) => environment.extend(variables::parse(&text, &input.budget)),
             None => missing.push(path),
         }
     }
-    environment.extend(
-        entries(take(&mut service, "environment")).into_iter().map(|(name, value)| (name, fill(&value))),
-    );
+    let filled =
+        entries(take(&mut service, "environment")).into_iter().map(|(name, value)| (name, fill(&value)));
+    environment.extend(filled.take_while(|(_, value)| input.budget.spend(value.len())));
     let mut hosts = vec![name.to_owned()];
     hosts.extend(
         ["hostname", "container_name"]
@@ -151,7 +181,7 @@ fn container(name: &str, services: &Map<String, Value>, variables: &Config, inpu
         .filter_map(|it| server_properties(it, &command))
         .collect();
     for source in &sources {
-        match input.files.attachment(source) {
+        match input.attachment(source) {
             Some(text) => mounted.extend(properties::parse(&text)),
             None => missing.push(source.clone()),
         }

@@ -2,12 +2,12 @@
 //! configuration that a broker or client logs at startup.
 
 use super::files::FENCE;
-use super::server::{Config, Server};
-use super::settings::{self, is_broker_only};
-use super::{Input, container, properties};
+use super::server::{Config, Server, overlay, zookeeper_remark};
+use super::settings::{self, is_broker_only, key_use};
+use super::{Input, container, properties, shell};
 use crate::known::is_name_char;
 use crate::remark;
-use kraftscope_core::config::key_use;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The entity that the settings belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,11 +31,37 @@ pub(super) struct Sections<'a> {
     all: Vec<(Owner, Entries)>,
     /// Unsimulated settings that `kafka-configs --all` lists with Kafka's default.
     defaults: usize,
+    /// A broker's entries that come from the cluster default, which the controllers read too.
+    cluster_wide: Config,
+    /// The entity in the last `kafka-configs` command, until its output starts.
+    named: Option<Owner>,
 }
 
 impl<'a> Sections<'a> {
     pub(super) fn new(name: &'a str, place: &'a str) -> Sections<'a> {
-        Sections { name, place, all: vec![(Owner::File, Vec::new())], defaults: 0 }
+        Sections {
+            name,
+            place,
+            all: vec![(Owner::File, Vec::new())],
+            defaults: 0,
+            cluster_wide: Config::new(),
+            named: None,
+        }
+    }
+
+    /// A command identifies its output even if `grep` has removed the heading.
+    pub(super) fn command(&mut self, words: &[String]) {
+        let option = |name| shell::options(words, name).next();
+        let entity = |kind, short| match option("--entity-type") == Some(kind) {
+            true => option("--entity-name"),
+            false => option(short),
+        };
+        let owner = match (entity("brokers", "--broker"), entity("topics", "--topic")) {
+            (Some(id), _) if id.parse::<u32>().is_ok() => Owner::Broker(id.to_owned()),
+            (_, Some(name)) if name.chars().all(is_name_char) => Owner::Topic(name.to_owned()),
+            _ => Owner::File,
+        };
+        self.named = words.iter().any(|word| word.contains("kafka-configs")).then_some(owner);
     }
 
     /// `Dynamic configs for topic orders are:`, `Configs for topic 'orders' are a=1,b=2`, `KafkaConfig values:`.
@@ -58,6 +84,7 @@ impl<'a> Sections<'a> {
             ["broker" | "brokers", ..] | ["default", "broker" | "brokers", ..] => Owner::AllBrokers,
             _ => Owner::Other,
         };
+        self.named = None;
         self.all.push((owner, settings::pairs(inline.trim_start_matches(':'))));
         true
     }
@@ -68,21 +95,33 @@ impl<'a> Sections<'a> {
         let line = line.trim_start();
         let (key, value, has_equals) = properties::entry(line.strip_prefix("export ").unwrap_or(line));
         let is_name = key.chars().all(is_name_char);
-        let is_key = (key.contains('.') && key_use(&key).is_some())
-            || (key.starts_with("KAFKA_") || key == "listeners") && !value.is_empty();
-        if key.is_empty() || !is_name || !(has_equals || is_key) {
+        let is_key = || {
+            (key.contains('.') && key_use(&key).is_some())
+                || (key.starts_with("KAFKA_") || key == "listeners") && !value.is_empty()
+        };
+        if key.is_empty() || !is_name || !(has_equals || is_key()) {
             return false;
         }
         let (value, source) =
             format!(" {value}").split_once(" sensitive=").map_or((value.clone(), None), |(value, source)| {
                 (value.trim().to_owned(), Some(source.to_owned()))
             });
+        if source.is_some()
+            && let Some(owner) = self.named.take()
+        {
+            self.all.push((owner, Vec::new()));
+        }
         let is_default = source.as_deref().is_some_and(|source| source.contains("synonyms={DEFAULT_CONFIG"));
         if value == "null" && !source.as_deref().is_some_and(|source| source.starts_with("true"))
             || is_default && !settings::matters(&key)
         {
             self.defaults += 1;
         } else if let Some((owner, entries)) = self.all.last_mut() {
+            let is_cluster_wide =
+                source.as_deref().is_some_and(|it| it.contains("synonyms={DYNAMIC_DEFAULT_BROKER_CONFIG"));
+            if is_cluster_wide && matches!(owner, Owner::Broker(_)) {
+                self.cluster_wide.insert(key.clone(), value.clone());
+            }
             // Properties that follow the tool's output are not part of it.
             if *owner != Owner::File && source.is_none() && is_id(&key) {
                 self.all.push((Owner::File, vec![(key, value)]));
@@ -97,7 +136,11 @@ impl<'a> Sections<'a> {
         if self.defaults > 0 {
             input.known.remarks.push(remark::defaults(self.defaults));
         }
+        overlay(&mut input.shared, self.cluster_wide, &mut input.known.remarks);
         for (owner, entries) in self.all {
+            if !input.budget.spend_on_settings(entries.len()) {
+                return;
+            }
             match owner {
                 Owner::File => {
                     let files = split(entries);
@@ -108,11 +151,11 @@ impl<'a> Sections<'a> {
                 }
                 Owner::Broker(id) => {
                     let id = input.known.node(&id).unwrap_or_default();
-                    input.dynamic.entry(id).or_default().extend(entries);
+                    overlay(input.dynamic.entry(id).or_default(), entries, &mut input.known.remarks);
                 }
                 Owner::AllBrokers => {
                     input.known.has_broker_settings = true;
-                    input.shared.extend(entries);
+                    overlay(&mut input.shared, entries, &mut input.known.remarks);
                 }
                 Owner::Topic(topic) => {
                     let topic = input.known.legal_name(&topic);
@@ -130,15 +173,20 @@ fn is_id(key: &str) -> bool {
 
 /// Splits a text that sets several node ids into several files. A new file starts where a key repeats.
 fn split(entries: Entries) -> Vec<Entries> {
-    let ids: Vec<_> = entries.iter().filter(|(key, _)| is_id(key)).collect();
-    if !ids.iter().any(|(key, id)| ids.iter().any(|(other, next)| key == other && id != next)) {
+    let mut last_ids = BTreeMap::new();
+    let mut ids = entries.iter().filter(|(key, _)| is_id(key));
+    if !ids.any(|(key, id)| last_ids.insert(key, id).is_some_and(|last| last != id)) {
         return vec![entries];
     }
     let mut files: Vec<Entries> = Vec::new();
+    let mut keys = BTreeSet::new();
     for entry in entries {
-        match files.last_mut().filter(|file| file.iter().all(|(key, _)| *key != entry.0)) {
-            Some(file) => file.push(entry),
-            None => files.push(vec![entry]),
+        match files.last_mut() {
+            Some(file) if keys.insert(entry.0.clone()) => file.push(entry),
+            _ => {
+                keys = BTreeSet::from([entry.0.clone()]);
+                files.push(vec![entry]);
+            }
         }
     }
     files
@@ -152,9 +200,7 @@ fn file(name: &str, place: &str, entries: Entries, input: &mut Input) {
         // A logged configuration prints lists in brackets.
         let value =
             value.strip_prefix('[').and_then(|list| list.strip_suffix(']')).unwrap_or(&value).to_owned();
-        if all.insert(key.clone(), value.clone()).is_some_and(|before| before != value) {
-            known.remarks.push(remark::overridden(key));
-        }
+        overlay(&mut all, [(key, value)], &mut known.remarks);
     }
     let (variables, mut config): (Config, Config) =
         all.into_iter().partition(|(key, _)| key.starts_with("KAFKA_"));
@@ -162,7 +208,7 @@ fn file(name: &str, place: &str, entries: Entries, input: &mut Input) {
         variables.into_iter().map(|(key, value)| (key, value.trim_matches(['"', '\'']).to_owned()));
     let (from_variables, others) = container::settings("", unquoted.collect());
     others.iter().for_each(|name| known.remarks.push(remark::variables(name)));
-    config.extend(from_variables);
+    overlay(&mut config, from_variables, &mut known.remarks);
     let has = |keys: &[&str]| keys.iter().any(|key| config.contains_key(*key));
     let is_server = has(&["process.roles", "broker.id", "node.id", "controller.quorum.voters"]);
     let is_client =
@@ -171,13 +217,14 @@ fn file(name: &str, place: &str, entries: Entries, input: &mut Input) {
     if is_server && !config.contains_key("cluster.id")
         || !is_client && has_broker_keys && has(&["zookeeper.connect", "listeners", "log.dirs"])
     {
-        input.servers.push(Server { name: name.to_owned(), config, ..Server::default() });
+        input.add_server(Server { name: name.to_owned(), config, ..Server::default() });
     } else if !is_client && has_broker_keys {
         known.has_broker_settings = true;
-        input.shared.extend(config);
+        overlay(&mut input.shared, config, &mut known.remarks);
     } else if has(&["clientPort", "tickTime"]) {
         let members = config.keys().filter(|key| key.starts_with("server.")).count();
         known.zookeepers = known.zookeepers.max(members).max(1);
+        known.remarks.extend(config.iter().filter_map(|(key, value)| zookeeper_remark(key, value)));
         known.remarks.push(remark::zookeeper_config(place));
     } else if is_client || config.keys().any(|key| key_use(key).is_some_and(|uses| uses.client)) {
         settings::of_clients(config, known);

@@ -2,14 +2,12 @@
 //!
 //! A server is recognized by its configuration and its command. The image is used only if those are inconclusive.
 
-use super::server::{Config, Server, ZooKeeper};
-use super::settings::{is_broker_only, is_secret};
+use super::limits::Budget;
+use super::server::{Config, Server, UNRESOLVED_RACK, ZooKeeper, zookeeper_remark};
+use super::settings::{is_broker_only, is_secret, key_use};
 use super::{Input, image, properties, shell, variables};
 use crate::remark::{self, Remark};
-use kraftscope_core::config::{is_vendor_key, key_use};
-
-/// Larger than any simulated cluster, so that exceeding the simulator's limit is still reported.
-pub(super) const MAX_REPLICAS: usize = 1000;
+use kraftscope_core::config::is_vendor_key;
 
 /// Only a server sets these.
 const SERVER_KEYS: [&str; 8] = [
@@ -120,8 +118,15 @@ enum Role {
     Other,
 }
 
+/// The key for a variable's name without its prefix. `_` is a dot, `__` an underscore and `___` a dash
+/// (`KafkaDockerWrapper`).
+pub(super) fn variable_key(name: &str) -> String {
+    let pieces: Vec<String> =
+        name.replace("___", "-").split("__").map(|piece| piece.replace('_', ".")).collect();
+    pieces.join("_").to_ascii_lowercase()
+}
+
 /// Splits an environment into Kafka settings and the names of all other variables.
-/// `_` is a dot, `__` an underscore and `___` a dash (`KafkaDockerWrapper`).
 pub(super) fn settings(image: &str, environment: Config) -> (Config, Vec<String>) {
     let (mut config, mut others) = (Config::new(), Vec::new());
     let mut variables: Vec<_> = environment.into_iter().collect();
@@ -132,9 +137,7 @@ pub(super) fn settings(image: &str, environment: Config) -> (Config, Vec<String>
         let is_bare = ["BROKER_ID", "NODE_ID", "ZOOKEEPER_CONNECT"].contains(&name.as_str())
             && image.contains("debezium/");
         let rest = prefixed.or(name.strip_prefix("KAFKA_")).or(is_bare.then_some(&name)).unwrap_or_default();
-        let pieces: Vec<String> =
-            rest.replace("___", "-").split("__").map(|piece| piece.replace('_', ".")).collect();
-        let key = pieces.join("_").to_ascii_lowercase();
+        let key = variable_key(rest);
         let is_known = key_use(&key).is_some() || is_vendor_key(&key);
         let is_of_image = !is_known
             && (IMAGE_VARIABLES.iter().any(|start| rest.starts_with(start)) || rest == "CREATE_TOPICS");
@@ -157,14 +160,20 @@ pub(super) fn settings(image: &str, environment: Config) -> (Config, Vec<String>
 
 /// Classifies the containers of one deployment.
 pub(super) fn read_all(containers: Vec<Container>, input: &mut Input) {
+    if input.budget.is_exhausted() {
+        return;
+    }
     let roles: Vec<Role> = containers.iter().map(Container::role).collect();
     let has_server = roles.contains(&Role::Server);
     for (container, role) in containers.into_iter().zip(roles) {
+        if input.budget.is_exhausted() {
+            return;
+        }
         match role {
             _ if container.replicas == 0 => input.known.remarks.push(remark::no_replicas(&container.name)),
             Role::Server => container.add_server(input),
             Role::PossibleServer if !has_server => container.add_server(input),
-            Role::ZooKeeper => input.zookeepers.push(container.zookeeper()),
+            Role::ZooKeeper => container.add_zookeeper(input),
             Role::PossibleServer | Role::Other => {
                 if !shell::create_topics(&container.name, &container.script(), input) {
                     input.known.remarks.push(remark::services(&container.name));
@@ -175,15 +184,25 @@ pub(super) fn read_all(containers: Vec<Container>, input: &mut Input) {
 }
 
 impl Container {
+    /// Charges the container's configuration to the budget; returns whether it fits.
+    pub(super) fn is_within(&self, budget: &Budget) -> bool {
+        budget.spend_on_config(&self.environment)
+            && budget.spend_on_config(&self.mounted)
+            && budget.spend(self.script().len())
+    }
+
     /// The command with the container's own variables expanded, as its shell or Kubernetes would expand them.
     fn script(&self) -> String {
-        let mut script = self.command.clone();
-        for (name, value) in &self.environment {
-            script = script
-                .replace(&format!("$({name})"), &format!("${{{name}}}"))
-                .replace(&format!("${{{name}}}"), value.lines().next().unwrap_or_default());
-            script.truncate(script.floor_char_boundary(100_000));
+        let mut pieces = self.command.split("$(");
+        let mut script = pieces.next().unwrap_or_default().to_owned();
+        for piece in pieces {
+            match piece.split_once(')').filter(|(name, _)| self.environment.contains_key(*name)) {
+                Some((name, rest)) => script.extend(["${", name, "}", rest]),
+                None => script.extend(["$(", piece]),
+            }
         }
+        // A value may refer to another variable.
+        let script = variables::fill(&script, &self.environment);
         variables::fill(&script, &self.environment)
     }
 
@@ -230,13 +249,26 @@ impl Container {
         }
     }
 
-    fn zookeeper(self) -> ZooKeeper {
+    fn add_zookeeper(self, input: &mut Input) {
+        input
+            .known
+            .remarks
+            .extend(self.environment.iter().filter_map(|(name, value)| zookeeper_remark(name, value)));
         let list = ["ZOO_SERVERS", "ZOOKEEPER_SERVERS"].iter().find_map(|name| self.environment.get(*name));
         // `server.1=a:2888:3888;2181 server.2=…`, `a:2888:3888;b:2888:3888` or `a:2888:3888,b:2888:3888`.
         let entries = list.map_or("", String::as_str).split([' ', '\n', ';', ',']);
         let members = entries.filter(|entry| entry.matches(':').count() >= 2);
         let members = members.map(|entry| entry.rsplit('=').next().unwrap_or(entry).to_owned()).collect();
-        ZooKeeper { name: self.name, hosts: self.hosts, members, replicas: self.replicas }
+        let id = ["ZOO_MY_ID", "ZOO_SERVER_ID", "ZOOKEEPER_SERVER_ID"]
+            .iter()
+            .find_map(|name| self.environment.get(*name)?.parse().ok());
+        input.zookeepers.push(ZooKeeper {
+            name: self.name,
+            id,
+            hosts: self.hosts,
+            members,
+            replicas: self.replicas,
+        });
     }
 
     /// wurstmeister's `orders:3:1,audit:1:1:compact`: name, partitions, replicas, cleanup policy.
@@ -278,6 +310,9 @@ impl Container {
         let (from_environment, others) = settings(&self.image, self.environment.clone());
         let mut config = self.mounted.clone();
         config.extend(from_environment.into_iter().chain(self.overrides()));
+        if ["RACK_COMMAND", "BROKER_RACK_COMMAND"].iter().any(|name| self.environment.contains_key(*name)) {
+            config.entry("broker.rack".into()).or_insert(UNRESOLVED_RACK.into());
+        }
         let known = &mut input.known;
         for name in others {
             match is_secret(&name) {
@@ -311,9 +346,9 @@ impl Container {
             // Replicas cannot share an id.
             config.retain(|key, _| key != "node.id" && key != "broker.id");
         }
-        for replica in 0..self.replicas.min(MAX_REPLICAS) {
+        for replica in 0..self.replicas {
             let name = if self.replicas > 1 { format!("{}-{replica}", self.name) } else { self.name.clone() };
-            input.servers.push(Server {
+            let has_room = input.add_server(Server {
                 hosts: self.hosts.iter().cloned().chain([format!("{}-{replica}", self.name)]).collect(),
                 cluster: is_standalone.then(|| name.clone()),
                 name,
@@ -322,7 +357,11 @@ impl Container {
                 is_deployed: true,
                 is_isolated: self.is_isolated,
                 uses_zookeeper,
+                is_incomplete: !self.missing.is_empty(),
             });
+            if !has_room {
+                break;
+            }
         }
     }
 }

@@ -20,12 +20,12 @@ pub(super) fn base_name(path: &str) -> &str {
 
 impl Files {
     pub(super) fn new(texts: Vec<(String, String)>) -> Files {
+        let has_volumes = texts.iter().any(|(_, text)| text.contains("volumes:"));
         let file = |(name, text): &(String, String)| {
             let base = base_name(name);
             let names_it = |(other, text): &(String, String)| other != name && text.contains(base);
             // A compose file can mount the directory of a properties file without naming it.
-            let is_mountable =
-                base.ends_with(".properties") && texts.iter().any(|(_, text)| text.contains("volumes:"));
+            let is_mountable = base.ends_with(".properties") && has_volumes;
             let is_attachment =
                 base == ".env" || is_mountable || (base.contains('.') && texts.iter().any(names_it));
             File { name: name.clone(), text: text.clone(), is_attachment, is_read: false }
@@ -65,9 +65,9 @@ impl Files {
 /// What a Markdown fence becomes in the text that [`without_blocks`] returns.
 pub(super) const FENCE: &str = "```";
 
-/// Passes each fenced block to `take`, and returns the text without the blocks that it consumed. The others stay in
-/// place, since a preceding heading or command may identify them. Blank lines preserve the line numbers.
-pub(super) fn without_blocks(text: &str, mut take: impl FnMut(&str) -> bool) -> String {
+/// Passes each fenced block to `take`, with the number of lines before it, and returns the text with the consumed blocks
+/// blanked. The others stay in place, since a preceding heading or command may identify them.
+pub(super) fn without_blocks(text: &str, mut take: impl FnMut(usize, &str) -> bool) -> String {
     /// Later blocks stay in place, which bounds the padding.
     const MAX_BLOCKS: usize = 200;
     let mut lines: Vec<&str> = text.lines().collect();
@@ -84,9 +84,10 @@ pub(super) fn without_blocks(text: &str, mut take: impl FnMut(&str) -> bool) -> 
             if content.contains([':', '=']) && !content.contains("title=") { content } else { FENCE };
     }
     for pair in fences.chunks(2).take(MAX_BLOCKS) {
-        let block = &mut lines[pair[0]..pair.get(1).map_or(text.lines().count(), |last| last + 1)];
+        let end = pair.get(1).map_or(lines.len(), |last| last + 1);
+        let block = &mut lines[pair[0]..end];
         let content: Vec<&str> = block.iter().map(|line| if *line == FENCE { "" } else { line }).collect();
-        if take(&("\n".repeat(pair[0]) + &content.join("\n"))) {
+        if take(pair[0], &content.join("\n")) {
             block.fill("");
         }
     }

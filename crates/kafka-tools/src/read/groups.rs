@@ -60,6 +60,9 @@ impl Groups {
 
     /// Whether the line is the header of the offsets table or looks like one of its rows.
     pub(super) fn owns(&self, line: &str) -> bool {
+        if self.columns.is_empty() && !line.contains("CURRENT-OFFSET") {
+            return false;
+        }
         let words: Vec<&str> = line.split_whitespace().collect();
         ["TOPIC", "PARTITION", "CURRENT-OFFSET", "LAG"].iter().all(|name| words.contains(name))
             || (words.len() == self.columns.len()
@@ -68,6 +71,9 @@ impl Groups {
 
     /// Whether `next` is the rest of a header or a row that was wrapped.
     pub(super) fn continues(&self, line: &str, next: &str) -> bool {
+        if self.columns.is_empty() && !line.contains("CURRENT-OFFSET") {
+            return false;
+        }
         let (words, rest) = (line.split_whitespace().count(), next.split_whitespace().count());
         if line.contains("CURRENT-OFFSET") {
             let names = ["LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID"];

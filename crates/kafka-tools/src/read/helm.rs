@@ -3,8 +3,8 @@
 //! Values do not name their chart, so it is inferred from the fields and reported. Node counts that are not set take the
 //! chart's defaults.
 
-use super::container::{self, MAX_REPLICAS};
-use super::server::{Config, Server};
+use super::container;
+use super::server::{Config, Server, UNRESOLVED_RACK};
 use super::settings::is_broker_only;
 use super::yaml::{self, items, plain, take, take_pairs, take_text};
 use super::{Input, image, kubernetes, properties, shell};
@@ -197,6 +197,7 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
     };
     let mut chart = Chart { values, base, input };
     chart.base.config = chart.settings("");
+    chart.racks();
     if has(&chart.values, "/brokers") || has(&chart.values, "/replicas") || field == "cp-kafka" {
         let zookeepers = take_text(&mut document, "cp-zookeeper/servers");
         chart.confluent(zookeepers);
@@ -248,9 +249,15 @@ impl Chart<'_> {
         }
         if let Some(map) = take_text(&mut self.values, &format!("{prefix}existingConfigmap")) {
             self.input.known.remarks.push(remark::missing_files(format!("ConfigMap {map}")));
+            self.base.is_incomplete = true;
         }
         let mut spec = json!({ "env": take(&mut self.values, &format!("{prefix}extraEnvVars")) });
-        let mut environment = kubernetes::environment(&mut spec, &[], &mut Vec::new());
+        let mut environment = kubernetes::environment(
+            &mut spec,
+            &kubernetes::ConfigMaps::new(),
+            &self.input.budget,
+            &mut Vec::new(),
+        );
         environment.extend(
             ["customEnv", "envOverrides"].iter().flat_map(|field| take_pairs(&mut self.values, field)),
         );
@@ -260,9 +267,17 @@ impl Chart<'_> {
         config
     }
 
+    /// Bitnami's chart can look up each broker's zone when it starts.
+    fn racks(&mut self) {
+        let is_assigned = take_text(&mut self.values, "brokerRackAssignment").is_some();
+        if is_assigned || self.flag("brokerRackAwareness/enabled") == Some(true) {
+            self.base.config.entry("broker.rack".into()).or_insert(UNRESOLVED_RACK.into());
+        }
+    }
+
     /// Adds nodes with consecutive ids. Without roles they are brokers in ZooKeeper mode.
     fn add(&mut self, (first, count): (usize, usize), roles: &str, own: &Config) {
-        for id in (first..first.saturating_add(count)).take(MAX_REPLICAS) {
+        for id in first..first.saturating_add(count) {
             let mut server =
                 Server { name: format!("kafka-{id}"), uses_zookeeper: roles.is_empty(), ..self.base.clone() };
             server.config.extend(own.clone());
@@ -270,7 +285,9 @@ impl Chart<'_> {
             server
                 .config
                 .extend([("node.id".into(), id.to_string()), ("process.roles".into(), roles.into())]);
-            self.input.servers.push(server);
+            if !self.input.add_server(server) {
+                break;
+            }
         }
     }
 

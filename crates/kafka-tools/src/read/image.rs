@@ -14,8 +14,10 @@ fn name(image: &str) -> &str {
     super::files::base_name(parts(image).0)
 }
 
+const CONFLUENT: [&str; 4] = ["cp-kafka", "cp-server", "cp-enterprise-kafka", "confluent-local"];
+
 fn is_confluent(image: &str) -> bool {
-    ["cp-kafka", "cp-server", "cp-enterprise-kafka", "confluent-local"].contains(&name(image))
+    CONFLUENT.contains(&name(image))
 }
 
 /// Bitnami's images read `KAFKA_CFG_*`.
@@ -71,19 +73,23 @@ pub(super) fn release(image: &str) -> Option<String> {
     if is_confluent(image) { of_confluent(version) } else { Some(version.to_owned()) }
 }
 
-/// The tag of any other image named `kafka`, if Kafka has such a version in this mode. Debezium has its own versions.
+/// The version in the tag of any other image that is named after Kafka or one of Confluent's images, if Kafka has that
+/// version in this mode. Debezium has its own versions.
 pub(super) fn tagged_release(image: &str, is_kraft: bool) -> Option<String> {
     let (repository, tag) = parts(image);
     // Scala's version may come first, as in `2.13-2.8.1`.
     let mut pieces = tag.trim_start_matches('v').split(['-', '_']).take(2);
     let tagged = pieces.find(|piece| piece.split('.').count() >= 3)?;
-    let exists = match crate::known::version(tagged) {
+    let is_derived = CONFLUENT.iter().any(|base| name(image).contains(base));
+    let tagged = if is_derived { of_confluent(tagged)? } else { tagged.to_owned() };
+    let exists = match crate::known::version(&tagged) {
         (0, 10 | 11) | (1, 1) | (2, 0..=8) => !is_kraft,
         (3, 0..=9) => true,
         (4, 0..=9) => is_kraft,
         _ => false,
     };
-    (exists && name(image) == "kafka" && !repository.contains("debezium")).then(|| tagged.to_owned())
+    let is_kafka = is_derived || name(image).split(['-', '_']).any(|word| word == "kafka");
+    (exists && is_kafka && !repository.contains("debezium")).then_some(tagged)
 }
 
 /// Source: "Supported Versions and Interoperability" in Confluent's documentation.

@@ -1,11 +1,16 @@
 //! Kubernetes resources: workloads become containers, and Strimzi resources are passed to their own reader.
 
 use super::container::{self, Container};
+use super::limits::Budget;
 use super::server::Config;
 use super::yaml::{self, items, plain, take, take_text};
 use super::{Input, properties, strimzi};
 use crate::remark;
 use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The data of each ConfigMap, by name.
+pub(super) type ConfigMaps = BTreeMap<String, Config>;
 
 /// The text at a JSON pointer; empty if there is none.
 pub(super) fn text(resource: &Value, pointer: &str) -> String {
@@ -14,17 +19,18 @@ pub(super) fn text(resource: &Value, pointer: &str) -> String {
 
 /// Reads the resources that were collected.
 pub(super) fn finish(input: &mut Input) {
-    let resources = std::mem::take(&mut input.resources);
-    if resources.is_empty() {
+    let resources = distinct(std::mem::take(&mut input.resources), input);
+    if resources.is_empty() || input.budget.is_exhausted() {
         return;
     }
     let before = (input.servers.len(), input.declared.len());
     let (own, resources): (Vec<Value>, Vec<Value>) = resources.into_iter().partition(strimzi::is_resource);
     let (mut containers, mut others) = (Vec::new(), Vec::new());
+    let maps = config_maps(&resources);
     for resource in &resources {
         let kind = text(resource, "/kind");
         if ["StatefulSet", "Deployment", "ReplicationController", "Pod", "Job"].contains(&kind.as_str()) {
-            containers.extend(workload(resource.clone(), &resources));
+            containers.extend(workload(resource.clone(), &maps, &input.budget));
         } else {
             // Other operators also define a `Kafka` kind.
             let version = text(resource, "/apiVersion");
@@ -42,14 +48,51 @@ pub(super) fn finish(input: &mut Input) {
     }
 }
 
-/// The data of the ConfigMap with this name.
-fn config_map(name: &str, resources: &[Value]) -> Option<Config> {
-    let is_meant = |it: &&Value| text(it, "/kind") == "ConfigMap" && text(it, "/metadata/name") == name;
-    let mut found = resources.iter().find(is_meant)?.clone();
-    Some(yaml::take_pairs(&mut found, "data").into_iter().collect())
+/// Merges the descriptions of each resource. A later one is often an excerpt or a patch.
+fn distinct(resources: Vec<Value>, input: &mut Input) -> Vec<Value> {
+    let mut distinct: Vec<Value> = Vec::new();
+    let mut positions = BTreeMap::new();
+    for resource in resources {
+        let identity =
+            ["/kind", "/metadata/name", "/metadata/namespace", "/metadata/labels/strimzi.io~1cluster"]
+                .map(|pointer| text(&resource, pointer));
+        let [kind, name, ..] = &identity;
+        let at = *positions.entry(identity.clone()).or_insert(distinct.len());
+        if at == distinct.len() || name.is_empty() {
+            distinct.push(resource);
+        } else if distinct[at] != resource {
+            input.known.remarks.push(remark::described_twice(format!("{kind} {name}")));
+            patch(&mut distinct[at], resource);
+        }
+    }
+    distinct
 }
 
-fn workload(mut resource: Value, resources: &[Value]) -> Vec<Container> {
+/// Mappings are merged, and other values are replaced. A field that has only a comment changes nothing.
+fn patch(base: &mut Value, later: Value) {
+    match (base, later) {
+        (Value::Object(base), Value::Object(later)) => {
+            for (key, value) in later {
+                patch(base.entry(key).or_insert(Value::Null), value);
+            }
+        }
+        (_, Value::Null) => {}
+        (base, later) => *base = later,
+    }
+}
+
+fn config_maps(resources: &[Value]) -> ConfigMaps {
+    let data = |map: &Value| Config::from_iter(yaml::take_pairs(&mut map.clone(), "data"));
+    let maps = resources.iter().rev().filter(|resource| text(resource, "/kind") == "ConfigMap");
+    maps.map(|map| (text(map, "/metadata/name"), data(map))).collect()
+}
+
+/// A copy of the data of the ConfigMap with this name.
+fn config_map(name: &str, maps: &ConfigMaps, budget: &Budget) -> Option<Config> {
+    maps.get(name).filter(|data| !budget.is_exhausted() && budget.spend_on_config(data)).cloned()
+}
+
+fn workload(mut resource: Value, maps: &ConfigMaps, budget: &Budget) -> Vec<Container> {
     let name = text(&resource, "/metadata/name");
     let replicas =
         take_text(&mut resource, "spec/replicas").and_then(|count| count.parse().ok()).unwrap_or(1);
@@ -60,7 +103,7 @@ fn workload(mut resource: Value, resources: &[Value]) -> Vec<Container> {
     let (mut mounted, mut scripts, mut missing) = (Config::new(), Config::new(), Vec::new());
     for volume in items(pod.get("volumes").cloned()) {
         let map = text(&volume, "/configMap/name");
-        match config_map(&map, resources) {
+        match config_map(&map, maps, budget) {
             Some(files) => {
                 let of_server = files
                     .iter()
@@ -77,7 +120,7 @@ fn workload(mut resource: Value, resources: &[Value]) -> Vec<Container> {
     let container = |(at, mut spec): (usize, Value)| {
         let own = take_text(&mut spec, "name").unwrap_or_default();
         let mut missing = missing.clone();
-        let environment = environment(&mut spec, resources, &mut missing);
+        let environment = environment(&mut spec, maps, budget, &mut missing);
         let command = ["command", "args"].iter().flat_map(|key| items(take(&mut spec, key)));
         let command = command.map(|word| plain(&word)).collect::<Vec<_>>().join(" ");
         let called = scripts.iter().filter(|(file, _)| command.contains(*file));
@@ -104,15 +147,20 @@ fn workload(mut resource: Value, resources: &[Value]) -> Vec<Container> {
             .concat(),
         }
     };
-    specs.into_iter().enumerate().map(container).collect()
+    specs.into_iter().enumerate().map(container).take_while(|it| it.is_within(budget)).collect()
 }
 
 /// `envFrom`, then `env`. A value that Kubernetes fills in at run time becomes a placeholder.
-pub(super) fn environment(spec: &mut Value, resources: &[Value], missing: &mut Vec<String>) -> Config {
+pub(super) fn environment(
+    spec: &mut Value,
+    maps: &ConfigMaps,
+    budget: &Budget,
+    missing: &mut Vec<String>,
+) -> Config {
     let mut environment = Config::new();
     for source in items(take(spec, "envFrom")) {
         let (map, secret) = (text(&source, "/configMapRef/name"), text(&source, "/secretRef/name"));
-        match config_map(&map, resources) {
+        match config_map(&map, maps, budget) {
             Some(data) => environment.extend(data),
             None => missing.push(if map.is_empty() {
                 format!("Secret {secret}")
@@ -123,8 +171,11 @@ pub(super) fn environment(spec: &mut Value, resources: &[Value], missing: &mut V
     }
     for variable in items(take(spec, "env")) {
         let name = text(&variable, "/name");
-        let referenced = config_map(&text(&variable, "/valueFrom/configMapKeyRef/name"), resources)
-            .and_then(|mut data| data.remove(&text(&variable, "/valueFrom/configMapKeyRef/key")));
+        let referenced = maps
+            .get(&text(&variable, "/valueFrom/configMapKeyRef/name"))
+            .and_then(|data| data.get(&text(&variable, "/valueFrom/configMapKeyRef/key")))
+            .filter(|value| budget.spend(value.len()))
+            .cloned();
         let value = variable.get("value").map(plain).or(referenced).unwrap_or_else(|| format!("${{{name}}}"));
         environment.insert(name, value);
     }

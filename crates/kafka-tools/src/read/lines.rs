@@ -3,13 +3,17 @@
 use super::configs::Sections;
 use super::groups::Groups;
 use super::kcat::Kcat;
+use super::limits::MAX_LINE_BYTES;
 use super::moves::Plans;
 use super::quorum::{self, Replication};
 use super::settings::excerpt;
 use super::topics::{self, Topics};
-use super::{Input, properties, shell};
+use super::{Input, properties, racks, shell};
 use crate::known::{ClusterDescription, is_name_char};
 use crate::remark;
+
+/// The maximum number of pieces that a wrapped line is joined from.
+const MAX_WRAPS: usize = 50;
 
 pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
     let (mut groups, mut replication, mut kcat) =
@@ -26,15 +30,24 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
             continue;
         }
         let mut joined = properties::join(first, || lines.next().map(|(_, line)| line));
-        while let Some((_, rest)) =
-            lines.next_if(|(_, next)| topics::continues(&joined, next) || groups.continues(&joined, next))
-        {
-            joined = format!("{joined} {rest}");
+        if joined.len() > MAX_LINE_BYTES {
+            if !plans.json(number, &joined, &mut input.known) {
+                input.known.remarks.push(remark::long_line(number, MAX_LINE_BYTES));
+            }
+            continue;
+        }
+        for _ in 0..MAX_WRAPS {
+            let continues = |next: &str| {
+                joined.len() + next.len() < MAX_LINE_BYTES
+                    && (topics::continues(&joined, next) || groups.continues(&joined, next))
+            };
+            let Some((_, rest)) = lines.next_if(|(_, next)| continues(next)) else { break };
+            joined.extend([" ", rest]);
         }
         let mut line = joined.trim_end();
         // A web page may have joined a command and its output.
         let (before, output) = line.split_at(topics::start(line).unwrap_or(line.len()));
-        if !plans.is_open() && command(before, &mut groups, input) {
+        if !plans.is_open() && command(before, &mut groups, &mut sections, input) {
             commands += 1;
             line = output;
         } else if !output.is_empty()
@@ -48,6 +61,7 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
             || log.line(number, line, known)
             || topics.line(number, line, known)
             || kcat.line(line, known)
+            || racks::line(line, known)
             || quorum::line(line, known)
             || replication.line(line, known)
             || groups.line(line, known)
@@ -95,12 +109,13 @@ fn is_command(line: &str) -> bool {
     line.contains(" -") && line.split_whitespace().any(is_tool)
 }
 
-/// A command line can supply what its output omits: the group, a new topic, or the use of ZooKeeper.
-fn command(line: &str, groups: &mut Groups, input: &mut Input) -> bool {
+/// A command line can supply what its output omits: the group, the owner of configs, a new topic, or the use of ZooKeeper.
+fn command(line: &str, groups: &mut Groups, sections: &mut Sections<'_>, input: &mut Input) -> bool {
     if !is_command(line) {
         return false;
     }
     let words = shell::words(line);
+    sections.command(&words);
     groups.command(shell::options(&words, "--group").next());
     // A leading `#` is as likely to be a comment as a root prompt.
     if !properties::is_comment(line) {

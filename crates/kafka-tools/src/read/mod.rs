@@ -2,7 +2,8 @@
 //!
 //! Every input item is either used or reported. Each line is consumed by a reader or counted as unread (`lines`), each
 //! key passes through one function (`settings`), each service is classified once (`container`), and the YAML readers
-//! remove the fields that they use and report the rest (`yaml`).
+//! remove the fields that they use and report the rest (`yaml`). Settings in places where no reader looks are found by
+//! searching the text (`ledger`).
 
 mod cluster;
 mod compose;
@@ -14,10 +15,15 @@ mod helm;
 mod image;
 mod kcat;
 mod kubernetes;
+mod ledger;
+mod limits;
 mod lines;
+mod merge;
 mod moves;
 mod properties;
 mod quorum;
+mod racks;
+mod readers;
 mod server;
 mod settings;
 mod shell;
@@ -27,12 +33,15 @@ mod unsupported;
 mod variables;
 mod yaml;
 
-use crate::known::ClusterDescription;
-use crate::remark;
+use crate::known::{ClusterDescription, Origins};
+use crate::remark::{self, Remark};
 use files::Files;
 use kraftscope_core::scenario::decode;
+use ledger::Ledger;
+pub use limits::MAX_INPUT_BYTES;
+use limits::{Budget, MAX_SERVERS};
 use server::{Config, Server, ZooKeeper};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 pub(crate) use topics::{list, show};
 
 /// The input read so far. Servers are kept separate until the end, when it is clear which of them form a cluster.
@@ -51,9 +60,35 @@ struct Input {
     /// Per-broker settings from `kafka-configs`, which override the brokers' files.
     dynamic: BTreeMap<u16, Config>,
     /// Topics that use the brokers' defaults for any value that they omit.
-    declared: Vec<String>,
+    declared: BTreeSet<String>,
     /// Topics that a command creates, each with the host that it is sent to.
     targets: Vec<(String, String)>,
+    ledger: Ledger,
+    budget: Budget,
+}
+
+impl Input {
+    /// Returns whether there is room for more servers.
+    fn add_server(&mut self, server: Server) -> bool {
+        if self.servers.len() == MAX_SERVERS {
+            self.budget.exhaust();
+        }
+        let has_room = self.budget.spend_on_config(&server.config);
+        if has_room {
+            self.servers.push(server);
+        }
+        has_room
+    }
+
+    /// The text of a file that a deployment refers to.
+    fn attachment(&mut self, path: &str) -> Option<String> {
+        if self.budget.is_exhausted() {
+            return None;
+        }
+        let text = self.files.attachment(path)?;
+        self.ledger.scan(&text, &self.budget);
+        self.budget.spend(text.len()).then_some(text)
+    }
 }
 
 /// Reads one file, or pasted text.
@@ -63,6 +98,18 @@ pub fn read(name: &str, bytes: &[u8], known: &mut ClusterDescription) {
 
 /// Reads files that describe one cluster and may refer to each other, such as a compose file and its `.env`.
 pub fn read_all<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>, known: &mut ClusterDescription) {
+    if let Err(refusal) = read_within_limits(files, known) {
+        known.remarks.push(refusal);
+    }
+}
+
+/// Like [`read_all`], but input that is too large is an error.
+pub(crate) fn read_within_limits<'a>(
+    files: impl IntoIterator<Item = (&'a str, &'a [u8])>,
+    known: &mut ClusterDescription,
+) -> Result<Origins, Remark> {
+    let files = Vec::from_iter(files);
+    limits::check_size(&files)?;
     let mut texts = Vec::new();
     for (name, bytes) in files {
         match decode(bytes).ok().or_else(|| latin1(bytes)) {
@@ -71,15 +118,17 @@ pub fn read_all<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>, known:
         }
     }
     let files = Files::new(texts);
-    let first = pass(files.clone(), known.clone());
+    let first = pass(files.clone(), known.clone())?;
     // Large ids can be renumbered only once all ids are known.
-    *known = match first.renumbering() {
-        Some(large_ids) => pass(files, ClusterDescription { large_ids, ..known.clone() }),
+    let (description, origins) = match first.0.renumbering() {
+        Some(large_ids) => pass(files, ClusterDescription { large_ids, ..known.clone() })?,
         None => first,
     };
+    *known = description;
+    Ok(origins)
 }
 
-fn pass(files: Files, known: ClusterDescription) -> ClusterDescription {
+fn pass(files: Files, known: ClusterDescription) -> Result<(ClusterDescription, Origins), Remark> {
     let mut input = Input { known, files, ..Input::default() };
     // A file that another one refers to is read on its own only if nothing has used it.
     for attachments in [false, true] {
@@ -92,21 +141,43 @@ fn pass(files: Files, known: ClusterDescription) -> ClusterDescription {
     if !input.servers.is_empty() {
         input.known.remarks.retain(|remark| !["no_server", "no_resource"].contains(&remark.key));
     }
-    cluster::assemble(input)
+    let servers = input.servers.len().max(input.dynamic.len()).max(input.zookeepers.len());
+    // Every server gets a copy of the shared settings.
+    let can_share = (1..servers).all(|_| input.budget.spend_on_config(&input.shared));
+    if servers > MAX_SERVERS || !can_share || input.budget.is_exhausted() {
+        return Err(remark::too_complex(MAX_SERVERS));
+    }
+    for (key, value) in input.servers.iter().flat_map(|server| &server.config).chain(&input.shared) {
+        input.ledger.mark_used(key, value);
+    }
+    input.ledger.report(&mut input.known);
+    Ok(cluster::assemble(input))
 }
 
 fn file(name: &str, text: &str, input: &mut Input) {
     let place = if name.is_empty() || name == "-" { String::new() } else { format!(" ({name})") };
-    let mut read_whole = |text: &str| match unsupported::recognize(&place, text) {
+    let found = |input: &Input| {
+        input.services.len() + input.resources.len() + input.servers.len() + input.known.topics.len()
+    };
+    let found_before = found(input);
+    let first_remark = input.known.remarks.len();
+    let mut read_whole = |skipped_lines: usize, text: &str| match unsupported::recognize(&place, text) {
         Some(refusal) => {
             input.known.remarks.push(refusal);
             true
         }
-        None => yaml::is_yaml(text) && yaml::read(name, &place, text, input),
+        // Blank lines preserve the line numbers.
+        None => yaml::is_yaml(text) && yaml::read(name, &place, &("\n".repeat(skipped_lines) + text), input),
     };
     let rest = files::without_blocks(text, &mut read_whole);
-    if !read_whole(&rest) {
+    if !read_whole(0, &rest) {
         lines::read(name, &place, &rest, input);
+    }
+    // A fragment next to a usable description is no reason to reject the file.
+    if found(input) > found_before {
+        for rejection in input.known.remarks[first_remark..].iter_mut().filter(|it| it.key == "other_yaml") {
+            *rejection = remark::skipped_yaml(&place);
+        }
     }
 }
 

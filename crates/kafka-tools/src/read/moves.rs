@@ -38,6 +38,13 @@ impl Plans {
     }
 
     pub(super) fn line(&mut self, number: usize, line: &str, known: &mut ClusterDescription) -> bool {
+        self.json(number, line, known)
+            || self.heading(line.trim(), known)
+            || in_progress(line.trim(), known).is_some()
+    }
+
+    /// Reads a line if it starts or continues JSON.
+    pub(super) fn json(&mut self, number: usize, line: &str, known: &mut ClusterDescription) -> bool {
         let start = line.trim_start().strip_prefix('{').map(str::trim_start);
         if line == FENCE && self.is_open() {
             self.end(known);
@@ -49,7 +56,7 @@ impl Plans {
         } else if start.is_some_and(|rest| rest.is_empty() || rest.starts_with('"')) {
             self.open = Some((number, line.to_owned()));
         } else {
-            return self.heading(line.trim(), known) || in_progress(line.trim(), known).is_some();
+            return false;
         }
         self.depth += line.matches(['{', '[']).count() as isize - line.matches(['}', ']']).count() as isize;
         if self.depth <= 0 {

@@ -119,11 +119,9 @@ impl Replication {
             (Fetched::Ago(ago), _) => ago > MAX_FETCH_AGE_MS,
             _ => true,
         };
-        for (node, _) in &self.rows {
-            match self.rows.iter().all(|(other, fetched)| other != node || is_silent(*fetched)) {
-                true => known.quorum.silent.insert(*node),
-                false => known.quorum.silent.remove(node),
-            };
+        known.quorum.silent.extend(self.rows.iter().map(|(node, _)| node));
+        for (node, _) in self.rows.iter().filter(|(_, fetched)| !is_silent(*fetched)) {
+            known.quorum.silent.remove(node);
         }
     }
 }

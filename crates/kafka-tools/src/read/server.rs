@@ -1,10 +1,28 @@
 //! One Kafka process as described by its configuration, regardless of the kind of file.
 
 use super::settings::is_placeholder;
+use crate::remark::{self, Remark};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Settings by Kafka's key.
 pub(super) type Config = BTreeMap<String, String>;
+
+/// Adds entries to a configuration, and reports the values that they replace.
+pub(super) fn overlay(
+    config: &mut Config,
+    entries: impl IntoIterator<Item = (String, String)>,
+    remarks: &mut Vec<Remark>,
+) {
+    for (key, value) in entries {
+        if config.get(&key).is_some_and(|before| *before != value && !is_placeholder(before)) {
+            remarks.push(remark::overridden(&key));
+        }
+        config.insert(key, value);
+    }
+}
+
+/// The `broker.rack` of a broker that gets its rack when it is deployed.
+pub(super) const UNRESOLVED_RACK: &str = "${zone}";
 
 /// Keys that determine the cluster's topology. They are not copied to `set` lines.
 pub(super) const SHAPE: [&str; 9] = [
@@ -37,6 +55,8 @@ pub(super) struct Server {
     pub(super) is_isolated: bool,
     /// Whether the server uses ZooKeeper even though no address is given.
     pub(super) uses_zookeeper: bool,
+    /// Whether some of its configuration is in a file that was not provided.
+    pub(super) is_incomplete: bool,
 }
 
 /// A ZooKeeper service of a deployment.
@@ -44,6 +64,8 @@ pub(super) struct Server {
 pub(super) struct ZooKeeper {
     pub(super) name: String,
     pub(super) hosts: Vec<String>,
+    /// Its `myid`.
+    pub(super) id: Option<u32>,
     /// The hosts of its ensemble, if it lists them.
     pub(super) members: Vec<String>,
     pub(super) replicas: usize,
@@ -67,6 +89,20 @@ impl Server {
     /// A value that is set and known.
     pub(super) fn get(&self, key: &str) -> Option<&str> {
         self.raw(key).filter(|value| !is_placeholder(value))
+    }
+
+    /// Whether the server certainly uses the default of this setting.
+    pub(super) fn is_known_to_lack(&self, key: &str) -> bool {
+        !self.is_incomplete && self.raw(key).is_none()
+    }
+
+    pub(super) fn has_unresolved_rack(&self) -> bool {
+        self.raw("broker.rack").is_some_and(is_placeholder)
+    }
+
+    pub(super) fn has_malformed_voter(&self) -> bool {
+        let has_id = |voter: &str| voter.split_once('@').is_some_and(|(id, _)| id.parse::<u32>().is_ok());
+        !self.list("controller.quorum.voters").into_iter().all(has_id)
     }
 
     /// The entries of a list; they may contain placeholders.
@@ -155,4 +191,16 @@ impl Server {
         };
         all.filter(|(address, _)| !is_placeholder(address)).map(endpoint).collect()
     }
+}
+
+/// The remark for a ZooKeeper setting or variable. Groups, weights and observers change which servers form a quorum.
+pub(super) fn zookeeper_remark(key: &str, value: &str) -> Option<Remark> {
+    let name = key.to_ascii_lowercase();
+    let name = name.trim_start_matches("zookeeper_").trim_start_matches("zoo_");
+    let is_member = name.starts_with("server.") || ["servers", "server_id", "my_id"].contains(&name);
+    let is_observer = value == "observer" || value.contains(":observer");
+    if name.starts_with("group") || name.starts_with("weight") || is_observer {
+        return Some(remark::zookeeper_quorum(key));
+    }
+    (!is_member).then(|| remark::zookeeper_settings(key))
 }

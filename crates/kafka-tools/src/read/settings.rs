@@ -5,9 +5,11 @@ use super::server::Config;
 use crate::known::{ClusterDescription, is_name_char};
 use crate::remark;
 use kraftscope_core::config::{
-    self, Bound, Kind, MAX_LONG, Scope, Setting, Type, UNLIMITED, Value, is_vendor_key, key_use,
+    self, Bound, KeyUse, Kind, MAX_LONG, Scope, Setting, Type, UNLIMITED, Value, is_vendor_key,
 };
 use kraftscope_core::record::TopicConfig;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 /// Words that mark a key, or a line, as sensitive.
 const SECRET: [&str; 12] = [
@@ -60,6 +62,20 @@ pub(super) fn is_placeholder(value: &str) -> bool {
     ["${", "$(", "{{", "<%", "%{"].iter().any(|mark| value.contains(mark)) || value.starts_with(['$', '<'])
 }
 
+/// [`config::key_use`] with a cache: it searches all of Kafka's keys, and every server and topic repeats the same few.
+pub(super) fn key_use(key: &str) -> Option<KeyUse> {
+    const MAX_CACHED_KEYS: usize = 100_000;
+    thread_local! {
+        static CACHE: RefCell<BTreeMap<String, Option<KeyUse>>> = RefCell::default();
+    }
+    CACHE.with_borrow_mut(|cache| {
+        if cache.len() == MAX_CACHED_KEYS {
+            cache.clear();
+        }
+        *cache.entry(key.to_owned()).or_insert_with(|| config::key_use(key))
+    })
+}
+
 /// Whether brokers have this key and clients do not.
 pub(super) fn is_broker_only(key: &str) -> bool {
     key_use(key).is_some_and(|uses| uses.broker && !uses.client)
@@ -79,7 +95,7 @@ pub(super) fn pairs(text: &str) -> Vec<(String, String)> {
         let is_key = |key: &str| key.trim().chars().all(is_name_char);
         match (part.split_once('=').filter(|(key, _)| is_key(key)), pairs.last_mut()) {
             (Some((key, value)), _) => pairs.push((key.trim().to_owned(), value.trim().to_owned())),
-            (None, Some((_, value))) => *value = format!("{value},{}", part.trim()),
+            (None, Some((_, value))) => value.extend([",", part.trim()]),
             (None, None) => pairs.push((part.trim().to_owned(), String::new())),
         }
     }
@@ -125,17 +141,31 @@ pub(super) fn of_topic(
         let remote = TopicConfig::RemoteStorageEnable;
         if key == remote.names().0 {
             match remote.read(&value) {
-                Ok(enabled) => drop(topic.logs.insert(remote.names().0, remote.show(enabled))),
+                Ok(enabled) => {
+                    let value = remote.show(enabled);
+                    if topic
+                        .logs
+                        .insert(remote.names().0, value.clone())
+                        .is_some_and(|before| before != value)
+                    {
+                        known.remarks.push(remark::overridden(key));
+                    }
+                }
                 Err(_) if is_placeholder(&value) => drop(known.left.unfilled.insert(key)),
                 Err(error) => known.remarks.push(remark::bad_setting(excerpt(&error.to_string(), 200))),
             }
             continue;
         }
         let Some((setting, value)) = simulated(Owner::Topic, &key, &value, known) else { continue };
-        match TopicConfig::of_log(&key) {
-            Some(log) => drop(topic.logs.insert(log.names().0, value)),
-            None if setting.kind == Kind::Bool => topic.unclean = value.parse().ok(),
-            None => topic.min_isr = value.parse().ok(),
+        let before = match TopicConfig::of_log(&key) {
+            Some(log) => topic.logs.insert(log.names().0, value.clone()),
+            None if setting.kind == Kind::Bool => {
+                std::mem::replace(&mut topic.unclean, value.parse().ok()).map(|it| it.to_string())
+            }
+            None => std::mem::replace(&mut topic.min_isr, value.parse().ok()).map(|it| it.to_string()),
+        };
+        if before.is_some_and(|before| before != value) {
+            known.remarks.push(remark::overridden(key));
         }
     }
     known.topics.insert(name.to_owned(), topic);
@@ -161,7 +191,10 @@ fn find(owner: Owner, key: &str) -> Option<(&'static Setting, i64)> {
     let fits = |setting: &&Setting| (setting.scope == Scope::Client) == (owner == Owner::Client);
     let is_valid =
         is_valid_for(owner, key) == Some(true) && !["client.rack", "group.instance.id"].contains(&key);
-    config::find(own).filter(fits).filter(|_| is_valid).map(|setting| (setting, factor))
+    if !is_valid {
+        return None;
+    }
+    config::find(own).filter(fits).map(|setting| (setting, factor))
 }
 
 fn simulated(

@@ -7,8 +7,8 @@ use crate::remark;
 
 /// The words of a script, with quotes removed. A `;` marks the end of each command.
 pub(super) fn words(script: &str) -> Vec<String> {
-    let lines =
-        script.lines().filter(|line| !line.trim_start().starts_with('#') || script.lines().count() == 1);
+    let is_one_line = script.lines().count() == 1;
+    let lines = script.lines().filter(|line| !line.trim_start().starts_with('#') || is_one_line);
     let script = lines.collect::<Vec<_>>().join("\n").replace("\\\n", " ");
     let mut words = Vec::new();
     for line in script.lines() {
@@ -78,9 +78,10 @@ pub(super) fn declare(
         number
     };
     let (count, factor) = (number("partitions", partitions), number("replicas", factor));
+    config.iter().for_each(|(key, value)| input.ledger.mark_used(key, value));
     settings::of_topic(&name, config, known);
     let topic = known.topics.entry(name.clone()).or_default();
     topic.count = count.max(topic.count);
     topic.factor = factor.map(|factor| u16::try_from(factor).unwrap_or(u16::MAX)).or(topic.factor);
-    input.declared.push(name);
+    input.declared.insert(name);
 }

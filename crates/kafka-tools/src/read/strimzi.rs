@@ -2,12 +2,13 @@
 //!
 //! Sources: `KafkaClusterSpec`, `KafkaTopicSpec`, and `NodeIdAssignor` for the ids of pools.
 
-use super::container::MAX_REPLICAS;
 use super::kubernetes::text;
-use super::server::{Config, Server};
+use super::limits::MAX_SERVERS;
+use super::server::{Config, Server, UNRESOLVED_RACK};
 use super::yaml::{self, items, plain, take, take_pairs, take_text};
 use super::{Input, shell};
 use crate::remark;
+use crate::tiering::SYSTEM_ENABLE;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -35,13 +36,18 @@ fn cluster_of(resource: &Value) -> String {
 
 /// Reads the first cluster; the resources of other clusters are reported.
 pub(super) fn read(mut resources: Vec<Value>, input: &mut Input) {
-    resources.sort_by_key(|resource| text(resource, "/kind"));
+    resources.sort_by_cached_key(|resource| text(resource, "/kind"));
     let cluster = resources.iter().map(cluster_of).find(|cluster| !cluster.is_empty()).unwrap_or_default();
     let (mut kafka, mut pools) = (Value::Null, Vec::new());
     for mut resource in resources {
         let (kind, own) = (text(&resource, "/kind"), cluster_of(&resource));
         if (!own.is_empty() && own != cluster) || (kind == "Kafka" && !kafka.is_null()) {
-            let other = if kind == "Kafka" { own } else { format!("{own}/{}", name(&resource)) };
+            let namespace = text(&resource, "/metadata/namespace");
+            let other = match kind.as_str() {
+                "Kafka" if own == cluster && !namespace.is_empty() => format!("{namespace}/{own}"),
+                "Kafka" => own,
+                _ => format!("{own}/{}", name(&resource)),
+            };
             input.known.remarks.push(remark::other_cluster(other, &cluster));
         } else if kind == "Kafka" {
             kafka = resource;
@@ -61,11 +67,25 @@ fn replicas(resource: &mut Value, path: &str, input: &mut Input) -> usize {
     if count.parse::<usize>().is_err() {
         input.known.left.unfilled.insert(path.replace('/', "."));
     }
-    count.parse().unwrap_or(0).min(MAX_REPLICAS)
+    count.parse().unwrap_or(0).min(MAX_SERVERS + 1)
+}
+
+/// The settings of every node, with those that the operator derives (`KafkaBrokerConfigurationBuilder`).
+fn settings(kafka: &mut Value, input: &mut Input) -> Config {
+    let mut config = Config::from_iter(take_pairs(kafka, "spec/kafka/config"));
+    if let Some(mut tiering) = take(kafka, "spec/kafka/tieredStorage") {
+        config.insert(SYSTEM_ENABLE.into(), "true".into());
+        take(&mut tiering, "type");
+        report("", &tiering, input);
+    }
+    if take(kafka, "spec/kafka/rack").is_some() {
+        config.insert("broker.rack".into(), UNRESOLVED_RACK.into());
+    }
+    config
 }
 
 fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Input) {
-    let config: Config = take_pairs(&mut kafka, "spec/kafka/config").into_iter().collect();
+    let config = settings(&mut kafka, input);
     let version =
         take_text(&mut kafka, "spec/kafka/version").or_else(|| take_text(&mut kafka, "status/kafkaVersion"));
     input.known.release =
@@ -91,19 +111,7 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
             (0..replicas(&mut kafka, "spec/kafka/replicas", input) as u32).map(|id| (id, "broker".into())),
         );
     }
-    // The operator lists pools by name. Ids that a pool already has are taken first.
-    pools.sort_by_key(|pool| (pool.pointer("/status/nodeIds").is_none(), name(pool)));
-    for pool in &mut pools {
-        let roles = take_text(pool, "spec/roles").unwrap_or_default();
-        let used: BTreeSet<u32> = nodes.iter().map(|(id, _)| *id).collect();
-        let mut wanted: Vec<u32> =
-            items(take(pool, "status/nodeIds")).iter().filter_map(|id| plain(id).parse().ok()).collect();
-        wanted.extend(id_ranges(&annotation(pool, "next-node-ids")));
-        let mut seen = used.clone();
-        let ids = wanted.into_iter().chain(0..).filter(|id| seen.insert(*id));
-        nodes.extend(ids.take(replicas(pool, "spec/replicas", input)).map(|id| (id, roles.clone())));
-        report("KafkaNodePool.", &pool["spec"], input);
-    }
+    nodes.extend(pool_nodes(pools, input));
     if nodes.is_empty() {
         input.known.has_broker_settings = true;
         input.shared.extend(config.clone());
@@ -113,7 +121,7 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
         config.insert("node.id".into(), id.to_string());
         config.extend((!uses_zookeeper).then(|| ("process.roles".into(), roles)));
         let (name, cluster) = (cluster.to_owned(), Some(cluster.to_owned()));
-        input.servers.push(Server {
+        let has_room = input.add_server(Server {
             name,
             config,
             cluster,
@@ -121,6 +129,9 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
             uses_zookeeper,
             ..Server::default()
         });
+        if !has_room {
+            break;
+        }
     }
     for part in ["kafka", "zookeeper"] {
         let rest = take(&mut kafka, &format!("spec/{part}")).unwrap_or_default();
@@ -129,13 +140,35 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
     report("", &kafka["spec"], input);
 }
 
+/// The id and the roles of each node in the pools.
+fn pool_nodes(mut pools: Vec<Value>, input: &mut Input) -> Vec<(u32, String)> {
+    let mut nodes = Vec::new();
+    let mut used = BTreeSet::new();
+    let mut fresh = 0..;
+    // The operator lists pools by name. Ids that a pool already has are taken first.
+    pools.sort_by_cached_key(|pool| (pool.pointer("/status/nodeIds").is_none(), name(pool)));
+    for pool in &mut pools {
+        let roles = take_text(pool, "spec/roles").unwrap_or_default();
+        let mut wanted: Vec<u32> =
+            items(take(pool, "status/nodeIds")).iter().filter_map(|id| plain(id).parse().ok()).collect();
+        wanted.extend(id_ranges(&annotation(pool, "next-node-ids")));
+        let ids = wanted.into_iter().chain(&mut fresh).filter(|id| used.insert(*id));
+        nodes.extend(ids.take(replicas(pool, "spec/replicas", input)).map(|id| (id, roles.clone())));
+        report("KafkaNodePool.", &pool["spec"], input);
+        if nodes.len() > MAX_SERVERS {
+            break;
+        }
+    }
+    nodes
+}
+
 /// `[3, 4, 10-20]`.
 fn id_ranges(text: &str) -> Vec<u32> {
     let range = |part: &str| {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
-        Some((first.trim().parse::<u32>().ok()?..=last.trim().parse().ok()?).take(MAX_REPLICAS))
+        Some(first.trim().parse::<u32>().ok()?..=last.trim().parse().ok()?)
     };
-    text.trim_matches(['[', ']']).split(',').filter_map(range).flatten().collect()
+    text.trim_matches(['[', ']']).split(',').filter_map(range).flatten().take(2 * MAX_SERVERS).collect()
 }
 
 fn topic(resource: &mut Value, input: &mut Input) {

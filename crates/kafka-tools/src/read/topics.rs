@@ -34,7 +34,7 @@ impl Columns {
                 }
                 (None, Some(Columns(columns))) => {
                     if let Some((_, value)) = columns.last_mut() {
-                        *value = format!("{value} {word}").trim().to_owned();
+                        value.extend([if value.is_empty() { "" } else { " " }, word]);
                     }
                 }
                 (_, None) => {}
@@ -60,6 +60,9 @@ pub(super) fn start(line: &str) -> Option<usize> {
 
 /// Whether `next` is the rest of a line that a terminal or a mail program has wrapped.
 pub(super) fn continues(line: &str, next: &str) -> bool {
+    if !line.contains("Topic:") {
+        return false;
+    }
     let labels = [
         "TopicId:",
         "PartitionCount:",
@@ -82,9 +85,7 @@ pub(super) fn continues(line: &str, next: &str) -> bool {
         }
     };
     let is_row = first == "Partition:" && line.contains("PartitionCount:");
-    line.contains("Topic:")
-        && !is_row
-        && (is_value || labels.iter().any(|label| first.starts_with(label) && !line.contains(label)))
+    !is_row && (is_value || labels.iter().any(|label| first.starts_with(label) && !line.contains(label)))
 }
 
 /// Remembers the last topic, for abbreviated output whose rows do not repeat it.

@@ -18,7 +18,7 @@ pub(super) fn recognize(place: &str, text: &str) -> Option<Remark> {
         Some(remark::other_tool(place, "kafka-dump-log"))
     } else if starts(&["Current ACLs for resource"]) {
         Some(remark::other_tool(place, "kafka-acls"))
-    } else if text.contains("Produce(0): ") {
+    } else if text.contains("Produce(0): ") && !text.contains(" rack: ") {
         Some(remark::other_tool(place, "kafka-broker-api-versions"))
     } else if starts(&["apiVersion:"]) && text.contains("{{") && text.contains(".Values") {
         Some(remark::template(place))

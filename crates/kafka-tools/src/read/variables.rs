@@ -1,9 +1,12 @@
 //! Compose's interpolation: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}` and `$$`.
 
+use super::limits::Budget;
 use super::server::Config;
 
 /// The maximum nesting depth of defaults.
 const MAX_DEPTH: usize = 8;
+/// Once a text has grown by this many bytes, its other variables stay unresolved.
+const MAX_GROWTH_BYTES: usize = 100_000;
 
 /// Fills in variables. One that has neither a value nor a default stays as `${NAME}`, to be reported later.
 pub(super) fn fill(text: &str, variables: &Config) -> String {
@@ -13,7 +16,10 @@ pub(super) fn fill(text: &str, variables: &Config) -> String {
 fn fill_nested(text: &str, variables: &Config, depth: usize) -> String {
     let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
     let (mut filled, mut rest) = (String::new(), text);
-    while let Some((before, after)) = rest.split_once('$').filter(|_| depth > 0) {
+    while depth > 0
+        && filled.len() < text.len() + MAX_GROWTH_BYTES
+        && let Some((before, after)) = rest.split_once('$')
+    {
         filled.push_str(before);
         let (expression, next) = match after.strip_prefix('{') {
             Some(inside) => braces(inside),
@@ -50,7 +56,7 @@ fn braces(text: &str) -> (&str, &str) {
 }
 
 /// The variables of a `.env` file or an `env_file`.
-pub(super) fn parse(text: &str) -> Config {
+pub(super) fn parse(text: &str, budget: &Budget) -> Config {
     /// Longer values are truncated, since each line can double an earlier value.
     const MAX_VALUE: usize = 4096;
     let mut variables = Config::new();
@@ -61,8 +67,11 @@ pub(super) fn parse(text: &str) -> Config {
             Some(quote @ ('"' | '\'')) => value[1..].split(quote).next(),
             _ => value.split(" #").next(),
         };
-        let value = fill(value.unwrap_or_default().trim(), &variables).chars().take(MAX_VALUE).collect();
-        variables.insert(name.trim().to_owned(), value);
+        let value = fill(value.unwrap_or_default().trim(), &variables);
+        if !budget.spend(value.len()) || !budget.spend_on_settings(1) {
+            break;
+        }
+        variables.insert(name.trim().to_owned(), value.chars().take(MAX_VALUE).collect());
     }
     variables
 }
@@ -74,7 +83,7 @@ mod tests {
     /// Source: "Interpolation" in the Compose specification.
     #[test]
     fn variables_are_interpolated_as_in_compose() {
-        let variables = parse("A=1 # one\nexport EMPTY=\nB=\"${A}2\"\n");
+        let variables = parse("A=1 # one\nexport EMPTY=\nB=\"${A}2\"\n", &Budget::default());
         let filled =
             fill("$A ${B} ${EMPTY:-x}${EMPTY-y} ${C:-${D:-z}} ${A:+on} $$A $C ${C:?why}", &variables);
         assert_eq!(filled, "1 12 x z on $A ${C} ${C}");

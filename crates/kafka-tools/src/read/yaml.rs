@@ -1,5 +1,6 @@
 //! YAML documents, and access to their fields. A reader removes each field that it uses, so that the rest can be reported.
 
+use super::limits::{Budget, MAX_YAML_NODES};
 use super::{Input, compose, helm, unsupported};
 use crate::known::is_name_char;
 use crate::remark;
@@ -22,17 +23,33 @@ pub(super) fn is_yaml(text: &str) -> bool {
         || lines.iter().any(|line| keys.iter().any(|key| line.trim_start().starts_with(key)))
 }
 
-/// Compose files may reuse one anchor many times. The parser's limits on the expanded size still apply.
-pub(super) fn parse(text: &str) -> Result<Vec<Value>, String> {
+/// Compose files may reuse one anchor many times. A text that expands too far exhausts the budget, and has no documents.
+pub(super) fn parse(text: &str, budget: &Budget) -> Result<Vec<Value>, String> {
+    if !budget.spend(text.len()) {
+        return Ok(Vec::new());
+    }
     let options = serde_saphyr::options! {
-        budget: serde_saphyr::budget! { enforce_alias_anchor_ratio: false },
+        budget: serde_saphyr::budget! {
+            enforce_alias_anchor_ratio: false,
+            max_nodes: MAX_YAML_NODES,
+            max_documents: MAX_YAML_NODES,
+        },
         duplicate_keys: DuplicateKeyPolicy::LastWins,
         strict_booleans: true,
         strict_indentation: false,
         with_snippet: false,
     };
-    serde_saphyr::from_multiple_with_options(text, options)
-        .map_err(|why| why.to_string().lines().next().unwrap_or_default().chars().take(200).collect())
+    match serde_saphyr::from_multiple_with_options::<Value>(text, options).map_err(|why| why.to_string()) {
+        Ok(documents) if documents.iter().all(|document| budget.spend_on_yaml(document)) => Ok(documents),
+        // Inside an alias, the parser reports its limits only as text.
+        Err(why) if !why.contains("budget breached") => {
+            Err(why.lines().next().unwrap_or_default().chars().take(200).collect())
+        }
+        _ => {
+            budget.exhaust();
+            Ok(Vec::new())
+        }
+    }
 }
 
 /// Parses the text without any lines before and after the YAML, such as a prompt or a greeting, and reads those lines
@@ -52,7 +69,9 @@ fn without_strays(place: &str, text: &str, input: &mut Input) -> Option<Vec<Valu
     if lines[end..].iter().any(is_yaml) {
         return None;
     }
-    let documents = parse(&lines[first..end].join("\n")).ok()?;
+    let yaml = lines[first..end].join("\n");
+    let documents = parse(&yaml, &input.budget).ok()?;
+    input.ledger.scan(&yaml, &input.budget);
     let strays =
         lines.iter().enumerate().map(|(at, line)| if (first..end).contains(&at) { "" } else { line });
     super::lines::read("", place, &strays.collect::<Vec<_>>().join("\n"), input);
@@ -61,7 +80,14 @@ fn without_strays(place: &str, text: &str, input: &mut Input) -> Option<Vec<Valu
 
 /// Returns `false` if the text should be read line by line as well.
 pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) -> bool {
-    let documents = match parse(text).or_else(|why| without_strays(place, text, input).ok_or(why)) {
+    let parsed = parse(text, &input.budget);
+    if input.budget.is_exhausted() {
+        return true;
+    }
+    if parsed.is_ok() {
+        input.ledger.scan(text, &input.budget);
+    }
+    let documents = match parsed.or_else(|why| without_strays(place, text, input).ok_or(why)) {
         Ok(documents) => documents,
         Err(_) if text.contains("{{") || text.contains("{%") => {
             input.known.remarks.push(remark::template(place));

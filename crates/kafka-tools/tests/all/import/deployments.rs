@@ -69,7 +69,7 @@ fn the_files_that_a_compose_file_names_are_used_or_asked_for() {
         &imported,
         &["mode zookeeper", "brokers 7,8", "set min.insync.replicas 2", "set broker.rack x,y"],
     );
-    has_lines(&imported, &["topic orders partitions 2 replicas 1 first-broker 7"]);
+    has_lines(&imported, &["topic orders partitions 2 replicas 1"]);
     let alone = read("services:\n  k: {image: bitnami/kafka:3, env_file: kafka.env}\n");
     assert_eq!(
         (remarked(&alone, "missing_files"), remarked(&alone, "near_release")),
@@ -101,7 +101,7 @@ fn a_fenced_file_with_many_aliases_is_read() {
 fn exponential_yaml_aliases_are_rejected() {
     let level = |n: usize| format!("x{n}: &a{n} [{}]\n", vec![format!("*a{}", n - 1); 9].join(","));
     let text = format!("x0: &a0 [k]\n{}services: {{}}\n", (1..12).map(level).collect::<String>());
-    assert_eq!(import([("", text.as_bytes())]).expect_err("too large").key, "no_yaml");
+    assert_eq!(import([("", text.as_bytes())]).expect_err("too large").key, "too_complex");
 }
 
 #[test]
@@ -131,7 +131,8 @@ fn strimzi_pools_topics_and_lists_follow_the_operator() {
         &["topic carts partitions 6 replicas 2 cleanup.policy compact,delete first-broker 100"],
     );
     assert_eq!(remarked(&imported, "other_cluster"), "other/far / shop");
-    assert_eq!(remarked(&imported, "fields"), "kafka.rack");
+    assert_eq!(remarked(&imported, "fields"), "");
+    assert!(imported.remarks.iter().any(|remark| remark.key == "unresolved_racks"));
 }
 
 #[test]
@@ -313,4 +314,31 @@ fn the_tag_of_an_unknown_image_is_its_version_if_kafka_has_it() {
     {
         assert_eq!(remarked(&with(image), "release"), "3.9", "{image}");
     }
+}
+
+#[test]
+fn an_image_that_is_named_after_its_base_has_the_version_of_the_base() {
+    for image in ["local/cp-server-tools:7.6.1", "my-cp-kafka:7.6.0-2", "shop/kafka-jmx:3.6.2"] {
+        let imported = read(&format!("services:\n{}", node("k", image, 1, BOTH, "1@k:9093")));
+        has_lines(&imported, &["release 3.6"]);
+        assert_eq!(remarked(&imported, "tagged_release"), image);
+    }
+}
+
+#[test]
+fn a_resource_that_is_described_twice_is_one_resource() {
+    let block =
+        |kind: &str, spec: &str| format!("```\nkind: {kind}\nmetadata: {{name: a}}\nspec: {spec}\n```\n");
+    let page = [
+        block("Kafka", "{kafka: {version: 4.0.0}}"),
+        block("KafkaNodePool", "{replicas: 1, roles: [broker]}"),
+        block("Kafka", "{kafka: {config: {group.max.size: 3}}}"),
+        block("KafkaNodePool", "{replicas: 2}"),
+        "```\nstatus:\n  ready: true\n```\n".into(),
+    ];
+    let imported = read(&page.concat());
+    has_lines(&imported, &["release 4.0", "brokers 0,1", "set group.max.size 3"]);
+    assert_eq!(super::trouble(&imported), [""; 0]);
+    assert_eq!(remarked(&imported, "described_twice"), "Kafka a, KafkaNodePool a");
+    assert_eq!(remarked(&imported, "skipped_yaml"), " (pasted)");
 }

@@ -1,8 +1,11 @@
 //! Imports cluster descriptions and checks the resulting runs. The inputs use the layouts of the real tools:
 //! `TopicCommand`, `MetadataQuorumCommand`, `ConsumerGroupCommand`, `ReassignPartitionsCommand`, `ConfigCommand`.
 
+mod accounting;
 mod deployments;
+mod limits;
 mod output;
+mod readers;
 mod settings;
 mod sites;
 mod tiering;
