@@ -1,6 +1,7 @@
 //! `kraftscope import`: turns a description of a real cluster into a scenario.
 
 use kraftscope_core::scenario::{Scenario, decode};
+use kraftscope_tools::read::MAX_INPUT_BYTES;
 use kraftscope_tools::remark::{Kind, Remark};
 use kraftscope_tools::{Imported, SitePlan};
 use std::io::Read;
@@ -59,6 +60,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, String> {
     let (sites, files) = (sites.plan()?, files(paths)?);
     if let [(_, bytes)] = files.as_slice()
+        && bytes.len() <= MAX_INPUT_BYTES
         && let Ok(text) = decode(bytes)
         && !kraftscope_core::scenario::is_empty(&text)
         && Scenario::parse(&text).is_ok()
@@ -71,12 +73,20 @@ pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, 
         };
     }
     let imported = import(&files, sites.as_ref())?;
-    // The advice on sites depends on this guess.
-    imported
-        .remarks
-        .iter()
-        .filter(|remark| remark.key == "assumed_sites")
-        .for_each(|remark| tell!("{remark}"));
+    // The advice depends on these guesses and cuts, and on any problem in the input.
+    let caveats = [
+        "assumed_sites",
+        "assumed_readers",
+        "placed_by_rack",
+        "placed_without_racks",
+        "rackless",
+        "unresolved_racks",
+        "zookeeper_quorum",
+        "too_many",
+    ];
+    for remark in imported.remarks.iter().filter(|it| it.kind == Kind::Wrong || caveats.contains(&it.key)) {
+        tell!("{remark}");
+    }
     Ok(imported.text)
 }
 
@@ -85,19 +95,21 @@ fn import(files: &[(String, Vec<u8>)], sites: Option<&SitePlan>) -> Result<Impor
     kraftscope_tools::import_with_sites(given, sites).map_err(|why| why.to_string())
 }
 
+/// Reads at most one byte more than an import accepts, which is enough for it to refuse the input.
 fn files(paths: &[PathBuf]) -> Result<Vec<(String, Vec<u8>)>, String> {
-    paths.iter().map(|path| read(path)).collect()
+    let mut room = MAX_INPUT_BYTES + 1;
+    paths.iter().map(|path| read(path, room as u64).inspect(|(_, bytes)| room -= bytes.len())).collect()
 }
 
-fn read(file: &Path) -> Result<(String, Vec<u8>), String> {
+fn read(file: &Path, max_bytes: u64) -> Result<(String, Vec<u8>), String> {
     let name = file.display().to_string();
     let mut bytes = Vec::new();
     let read = if name == "-" {
-        std::io::stdin().read_to_end(&mut bytes).map(drop)
+        std::io::stdin().take(max_bytes).read_to_end(&mut bytes)
     } else {
-        std::fs::read(file).map(|read| bytes = read)
+        std::fs::File::open(file).and_then(|file| file.take(max_bytes).read_to_end(&mut bytes))
     };
-    read.map(|()| (name.clone(), bytes)).map_err(|error| format!("{name}: {error}"))
+    read.map(|_| (name.clone(), bytes)).map_err(|error| format!("{name}: {error}"))
 }
 
 const fn heading(remark: &Remark) -> &'static str {

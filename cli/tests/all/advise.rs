@@ -54,3 +54,16 @@ the link between east and west fails
 ";
     assert!(advice.ends_with(expected), "{advice}");
 }
+
+#[test]
+fn advice_on_imported_files_reports_a_setting_on_the_wrong_kind_of_node() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("advise-nodes.properties");
+    let nodes =
+        "node.id=1\nprocess.roles=broker\nmin.insync.replicas=2\nnode.id=9\nprocess.roles=controller\n";
+    std::fs::write(&path, nodes).expect("a file");
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_kraftscope")).arg("advise").arg(path).output().expect("it starts");
+    let warnings = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{warnings}");
+    assert!(warnings.starts_with("min.insync.replicas=2 on the brokers has no effect"), "{warnings}");
+}
