@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{BrokerEpoch, Incarnation, NodeId, NodeList, Offset, TopicId, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::metadata::reassignment::{Reassignment, Revert};
-use kraftscope_protocol::record::PartitionRegistration;
+use kraftscope_protocol::record::{LeaderRecoveryState, PartitionRegistration};
 use kraftscope_protocol::short::ShortMap;
 
 /// A partition whose registration changed.
@@ -22,7 +22,16 @@ impl PartitionDelta {
     pub(crate) fn unclean_leader(&self) -> Option<NodeId> {
         let before = self.before?;
         let leader = self.after.leader.filter(|&leader| before.leader != Some(leader))?;
-        (!before.isr.contains(leader) && !before.elr.contains(leader)).then_some(leader)
+        let is_clean = before.isr.contains(leader) || before.elr.contains(leader) || self.hands_over();
+        (!is_clean).then_some(leader)
+    }
+
+    /// Whether a reassignment completes and removes the leader. Its successor comes from the ISR that the old leader
+    /// has just proposed, and may have joined it in this same record (`PartitionChangeBuilder.isValidNewLeader`).
+    fn hands_over(&self) -> bool {
+        let Some(before) = &self.before else { return false };
+        let is_removed = |id| before.removing.contains(id) && !self.after.replicas.contains(id);
+        before.leader.is_some_and(is_removed) && self.after.recovery != LeaderRecoveryState::Recovering
     }
 
     /// The out-of-sync replica that becomes the only ISR member when a reassignment is reverted. This is the first
