@@ -12,6 +12,7 @@
 use super::Requester;
 use super::assign::{Catalogue, GroupAssignment, MemberSubscription, by_coordinator};
 use super::reconcile::{Member, MemberState};
+use super::record::random_part;
 use crate::config::Settings;
 use crate::id::{Text, TopicId, TopicPartition};
 use crate::node::Out;
@@ -265,7 +266,9 @@ impl ConsumerGroup {
                 generation: 1,
             },
         };
-        let claims: Vec<MemberSubscription> = self.members.iter().map(claim).collect();
+        let mut claims: Vec<MemberSubscription> = self.members.iter().map(claim).collect();
+        // The uniform assignor breaks ties by this order. In Kafka it is the hash order of random UUIDs.
+        sort::by_key(&mut claims, |claim| (random_part(claim.member), claim.member));
         by_coordinator(preferred.unwrap_or_default(), &claims, topics)
     }
 

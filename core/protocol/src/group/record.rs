@@ -257,6 +257,11 @@ pub fn member_id(consumer: NodeId, number: u32) -> Text {
     short(&format!("{MEMBER}{}-{}", consumer.number(), number % 100_000))
 }
 
+/// The random number in an id from [`member_id`].
+pub(super) fn random_part(member: Text) -> Option<u32> {
+    member.as_str().strip_prefix(MEMBER)?.split_once('-')?.1.parse().ok()
+}
+
 /// Whether this member id was issued to this consumer.
 pub(super) fn is_member_id_of(member: Text, consumer: NodeId) -> bool {
     member.as_str().starts_with(&format!("{MEMBER}{}-", consumer.number()))
