@@ -13,7 +13,7 @@ pub(crate) const MAX_FRAME_BYTES: u32 = 8 << 20;
 /// The reason a connection was closed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Disconnect {
-    /// The client disconnected or the broker went down.
+    /// The client disconnected, or the broker went down or refused a write with `acks=0`.
     Gone,
     /// The request is malformed or unsupported.
     Broken(String),

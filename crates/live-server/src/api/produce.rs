@@ -13,6 +13,7 @@ use super::{
 use crate::batch::{self, Header};
 use crate::batch_store::BatchKey;
 use crate::cluster::State;
+use crate::frame::Disconnect;
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::produce_response::{
     BatchIndexAndErrorMessage, LeaderIdAndEpoch, NodeEndpoint, PartitionProduceResponse, TopicProduceResponse,
@@ -122,6 +123,10 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     }
     let about = parts.iter().map(show).collect::<Vec<_>>().join(", ");
     if acks == Some(Acks::Zero) {
+        // Closing the connection is the only way to make this producer refresh its metadata.
+        if caller.cluster.look(|state| parts.iter().any(|part| part.is_refused_by(state, caller.broker))) {
+            return Err(Disconnect::Gone);
+        }
         return Ok(Reply { body: None, about });
     }
     write(&build_response(caller, &request, &parts, call.version), call.version, about)
@@ -174,6 +179,12 @@ impl PartitionWrite {
             record_errors: Default::default(),
             leader: None,
         }
+    }
+
+    /// Whether the batch is invalid or was sent to a broker that does not lead its partition.
+    fn is_refused_by(&self, state: &State, broker: NodeId) -> bool {
+        let replica = self.partition.and_then(|at| state.broker(broker)?.replicas.partition(at));
+        self.error != 0 || !replica.is_some_and(|replica| replica.is_leader())
     }
 
     /// Validates the batch before it is stored.

@@ -267,3 +267,16 @@ fn every_write_with_acks_0_is_appended() {
     wait_for(|| (broker.offset_for(-1).0 == 20).then_some(()));
     broker.end();
 }
+
+/// Source: `KafkaApis.handleProduceRequest`.
+#[test]
+fn a_write_with_acks_0_to_a_follower_closes_the_connection() {
+    let (live, addresses) = start("brokers 2\ntopic t replicas 2 first-broker 1\n");
+    topic(&addresses, "t");
+    let mut client = Client::to(addresses[1], "app");
+    let request = Broker::request(0, batch(Compression::None, &[(None, Some(1), now())]));
+    client.send(ApiKey::Produce, 9, &request).expect("an open connection");
+    let next: Option<MetadataResponse> = client.try_ask(ApiKey::Metadata, 9, &MetadataRequest::default());
+    assert_eq!(next, None);
+    Broker(live, client).end();
+}
