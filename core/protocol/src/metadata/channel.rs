@@ -27,6 +27,8 @@ const RECONNECT_BACKOFF: Span = Span::millis(50);
 pub struct ControllerChannel {
     timer: Timer,
     retry_timeout: Span,
+    /// How long one attempt waits for its response.
+    request_timeout: Span,
     /// `activeControllerAddress`: the destination of requests.
     controller: Option<NodeId>,
     request: Option<Request>,
@@ -58,10 +60,17 @@ impl ControllerChannel {
         ControllerChannel {
             timer,
             retry_timeout,
+            request_timeout: retry_timeout,
             controller: None,
             request: None,
             next_correlation: Correlation(0),
         }
+    }
+
+    /// The same channel, except that an attempt always waits for the whole socket timeout.
+    pub(super) const fn with_socket_timeout(mut self) -> ControllerChannel {
+        self.request_timeout = CONTROLLER_SOCKET_TIMEOUT;
+        self
     }
 
     /// Called at process start. Correlation ids count up from the current microsecond, so a response to an earlier
@@ -178,6 +187,6 @@ impl ControllerChannel {
         self.controller = Some(to);
         request.state = RequestState::InFlight { to, correlation };
         out.send(to, correlation, request.message.clone());
-        out.arm(self.timer, self.retry_timeout.min(CONTROLLER_SOCKET_TIMEOUT));
+        out.arm(self.timer, self.request_timeout.min(CONTROLLER_SOCKET_TIMEOUT));
     }
 }

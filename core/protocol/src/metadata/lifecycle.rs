@@ -7,11 +7,11 @@
 //! enqueues an event.
 //!
 //! A request times out after `broker.heartbeat.interval.ms`, and the next follows one interval later (KAFKA-19294,
-//! 4.1). Earlier releases waited up to half a session and backed off exponentially after failures, which could cost a
-//! broker its session.
+//! 4.1). Earlier releases wait for half a session, or for 30 s before 3.3 (KAFKA-14392), and back off exponentially
+//! after failures. Either can cost a broker its session.
 //!
-//! Left out: that older timing. Logs are recovered before the process boots, so a broker is ready as soon as it has
-//! caught up and published an image.
+//! Left out: the 2 % jitter of that backoff. Logs are recovered before the process boots, so a broker is ready as soon
+//! as it has caught up and published an image.
 
 use crate::config::Settings;
 use crate::directories::LogDirSet;
@@ -19,6 +19,7 @@ use crate::id::{BrokerEpoch, DirectoryId, Incarnation, NodeId, Offset};
 use crate::metadata::channel::ControllerChannel;
 use crate::node::{Effect, Out, Timer};
 use crate::note::Note;
+use crate::release::{Fix, Release};
 use crate::time::{Span, Time};
 use crate::wire::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -33,6 +34,9 @@ const CATCH_UP_PACE: Span = Span::millis(10);
 
 /// The heartbeat interval after the first response to a shutdown request, since most shutdowns are approved quickly.
 const SHUTDOWN_PACE: Span = Span::millis(50);
+
+/// The wait after a first failure before 4.1. It doubles up to the session timeout (`resendExponentialBackoff`).
+const INITIAL_BACKOFF: Span = Span::millis(100);
 
 /// How long `BrokerServer.shutdown` waits for the controller before stopping anyway.
 const CONTROLLED_SHUTDOWN_TIMEOUT: Span = Span::secs(300);
@@ -75,6 +79,8 @@ pub struct Lifecycle {
     got_shutdown_response: bool,
     /// Whether the next request became due while one was in flight.
     next_is_immediate: bool,
+    /// The wait after the next failure, before 4.1.
+    backoff: Span,
     channel: ControllerChannel,
 }
 
@@ -87,8 +93,15 @@ impl Lifecycle {
         previous_broker_epoch: Option<BrokerEpoch>,
         settings: Arc<Settings>,
     ) -> Lifecycle {
-        // A hung request must not cost the session: one interval to time out, and one until the next request.
-        let channel = ControllerChannel::new(Timer::HeartbeatRequest, settings.broker_heartbeat_interval);
+        let session = settings.broker_session_timeout;
+        let channel = if retries_every_interval(settings.release) {
+            // A hung request must not cost the session: one interval to time out, and one until the next request.
+            ControllerChannel::new(Timer::HeartbeatRequest, settings.broker_heartbeat_interval)
+        } else if settings.release.has(Fix::HeartbeatTimeoutWithinSession) {
+            ControllerChannel::new(Timer::HeartbeatRequest, session / 2)
+        } else {
+            ControllerChannel::new(Timer::HeartbeatRequest, session).with_socket_timeout()
+        };
         Lifecycle {
             me,
             incarnation,
@@ -102,6 +115,7 @@ impl Lifecycle {
             ready_to_unfence: false,
             got_shutdown_response: false,
             next_is_immediate: false,
+            backoff: INITIAL_BACKOFF,
             channel,
         }
     }
@@ -179,8 +193,11 @@ impl Lifecycle {
         if !self.channel.on_response(now, envelope, error == ErrorCode::NotController, out) {
             return;
         }
+        if !error.is_none() {
+            return self.schedule_after_failure(out);
+        }
+        self.backoff = INITIAL_BACKOFF;
         match &envelope.message {
-            _ if !error.is_none() => self.schedule_after_failure(out),
             Message::BrokerRegistrationResponse(response) => self.on_registered(*response, out),
             Message::BrokerHeartbeatResponse(response) => self.on_heartbeat(*response, out),
             _ => {}
@@ -328,7 +345,11 @@ impl Lifecycle {
     /// it.
     fn schedule_after_failure(&mut self, out: &mut Out) {
         self.next_is_immediate = false;
-        self.schedule(self.settings.broker_heartbeat_interval, out);
+        if retries_every_interval(self.settings.release) {
+            return self.schedule(self.settings.broker_heartbeat_interval, out);
+        }
+        self.schedule(self.backoff, out);
+        self.backoff = (self.backoff * 2).min(self.settings.broker_session_timeout);
     }
 
     fn schedule(&mut self, span: Span, out: &mut Out) {
@@ -336,4 +357,9 @@ impl Lifecycle {
         self.next_is_immediate = false;
         out.arm(Timer::Heartbeat, span);
     }
+}
+
+/// Whether heartbeats have the timing of current Kafka. Releases before 2.8 have no KRaft, and borrow that timing.
+const fn retries_every_interval(release: Release) -> bool {
+    release.has(Fix::FixedHeartbeatRetry) || release.is_before(Release::V2_8)
 }

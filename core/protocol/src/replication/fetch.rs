@@ -21,6 +21,7 @@ use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
 use crate::note::Note;
 use crate::rare::Rare;
+use crate::release::Fix;
 use crate::rule::Point;
 use crate::time::{Span, Time};
 use crate::wire::{
@@ -59,7 +60,7 @@ impl ReplicaManager {
         if let Some(replica) = replica {
             self.note_progress(now, image, ctx, &request, &replica, out);
         }
-        self.respond_or_park(answers, (from, correlation), now, request, out);
+        self.respond_or_park(image, answers, (from, correlation), now, request, out);
     }
 
     /// Responds to a consumer now, or parks its fetch until there is something to return.
@@ -73,11 +74,12 @@ impl ReplicaManager {
     ) {
         let at_once = self.is_satisfied(image, (&request, 0), None);
         let answers = at_once.then(|| self.read(image, &request, None, asker.0, out));
-        self.respond_or_park(answers, asker, asked, request, out);
+        self.respond_or_park(image, answers, asker, asked, request, out);
     }
 
     fn respond_or_park(
         &mut self,
+        image: &Image,
         answers: Option<Vec<FetchedPartition>>,
         (from, correlation): (NodeId, Correlation),
         asked: Time,
@@ -91,7 +93,7 @@ impl ReplicaManager {
                 out.respond(from, correlation, Message::FetchResponse(FetchResponse { partitions }));
             }
             None => {
-                let max_wait = self.remote_wait(&request).unwrap_or(request.max_wait);
+                let max_wait = self.remote_wait(image, &request).unwrap_or(request.max_wait);
                 let key = self.fetches.park(DelayedFetch { from, correlation, request, asked });
                 out.arm(Timer::DelayedFetch(key), max_wait);
             }
@@ -106,7 +108,7 @@ impl ReplicaManager {
         (request, first): (&FetchRequest, usize),
         replica: Option<&FetchingReplica>,
     ) -> bool {
-        if self.remote_wait(request).is_some() {
+        if self.remote_wait(image, request).is_some() {
             return false;
         }
         if request.max_wait == Span::ZERO {
@@ -143,6 +145,14 @@ impl ReplicaManager {
             }
         }
         !known
+    }
+
+    /// How long this fetch waits for the object store. A partition that is refused or redirected is not read.
+    fn remote_wait(&self, image: &Image, request: &FetchRequest) -> Option<Span> {
+        self.store_wait(request, |asked| {
+            let hosted = self.hosted(asked.partition);
+            matches!(self.check(image, request, (asked, hosted), None), Ok(Readable::Remote))
+        })
     }
 
     pub(super) fn hosted(&self, id: TopicPartition) -> Hosted<'_> {
@@ -209,14 +219,16 @@ impl ReplicaManager {
     ) -> Vec<FetchedPartition> {
         let mut answers = Vec::with_capacity(request.partitions.len());
         let mut total = 0;
+        let mut may_read_remote = true;
         for asked in &request.partitions {
             let hosted = self.hosted(asked.partition);
             let left = u64::from(request.max_bytes).saturating_sub(total);
             let limit = left.min(u64::from(asked.max_records));
             let mut checked = self.check(image, request, (asked, hosted), replica);
             let mut remote = Vec::new();
-            if let (Ok(Readable::Remote), Some((_, log))) = (checked, hosted) {
-                match self.read_remote((asked, log), limit.max(1), from, out) {
+            if may_read_remote && let (Ok(Readable::Remote), Some((_, log))) = (checked, hosted) {
+                may_read_remote = self.settings.release.has(Fix::ParallelRemoteReads);
+                match self.read_remote(request, (asked, log), limit.max(1), from, out) {
                     Ok(records) => remote = records,
                     Err(error) => checked = Err(error),
                 }

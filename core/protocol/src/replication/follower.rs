@@ -167,7 +167,12 @@ impl ReplicaManager {
                 }
                 if self.settings.follower_replication_throttled_rate.limit().is_some() {
                     let bytes = records.iter().map(|entry| entry.body.bytes()).sum();
-                    self.throttle.on_fetched(id, bytes, answer.high_watermark <= replica.leo());
+                    self.throttle.on_fetched(
+                        id,
+                        bytes,
+                        answer.high_watermark <= replica.leo(),
+                        self.settings.release,
+                    );
                 }
                 partition.hw = answer.high_watermark.clamp(replica.log.start(), replica.leo());
                 let start_moved = partition.advance_log_start(id, replica, answer.log_start_offset, out);

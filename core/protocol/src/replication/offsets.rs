@@ -11,6 +11,7 @@ use super::follower::Next;
 use super::manager::{Ctx, ReplicaManager};
 use super::partition::{FetchState, Partition, Role};
 use super::read::check_leader;
+use super::tiered::StoreCondition;
 use crate::decision::{Procedure, report};
 use crate::id::{CallId, Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
@@ -141,6 +142,9 @@ impl ReplicaManager {
                             OffsetSpec::At(wanted) => self.first_remote_since((id, replica), wanted),
                             _ => None,
                         };
+                        if remote.is_some() && self.store_condition() == StoreCondition::Down {
+                            return Err(ErrorCode::UnknownServerError);
+                        }
                         remote.map_or_else(|| partition.offset_for(fetcher, which, replica), Ok)
                     })
             }

@@ -12,6 +12,7 @@ use super::throttled::ThrottledPartitions;
 use crate::config::ThrottledRate;
 use crate::id::{NodeId, TopicId, TopicPartition};
 use crate::metadata::image::Image;
+use crate::release::{Fix, Release};
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::{FetchedPartition, Fetcher};
@@ -23,25 +24,41 @@ const WINDOW: Span = Span::secs(1);
 /// `replication.quota.window.num`.
 const WINDOWS: u64 = 11;
 
-/// Recent throughput: the start time and the bytes of each window (`SimpleRate`).
+/// The throughput in one window.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
+struct Sample {
+    start: Time,
+    /// When the sample stops counting (`SampledStat.purgeObsoleteSamples`).
+    expiry: Time,
+    bytes: u64,
+}
+
+/// Recent throughput, oldest first (`SimpleRate`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-struct WindowedRate(Vec<(Time, u64)>);
+struct WindowedRate(Vec<Sample>);
 
 impl WindowedRate {
-    fn record(&mut self, now: Time, bytes: u64) {
-        self.0.retain(|(began, _)| now.since(*began).0 < WINDOWS * WINDOW.0);
+    fn record(&mut self, now: Time, bytes: u64, release: Release) {
+        self.0.retain(|sample| now < sample.expiry);
+        let expiry = now + WINDOW * WINDOWS;
         match self.0.last_mut() {
-            Some((began, sum)) if now.since(*began) < WINDOW => *sum += bytes,
-            _ => self.0.push((now, bytes)),
+            Some(sample) if now.since(sample.start) < WINDOW => {
+                sample.bytes += bytes;
+                if release.has(Fix::SampleAgeFromLastUse) {
+                    sample.expiry = expiry;
+                }
+            }
+            _ => self.0.push(Sample { start: now, expiry, bytes }),
         }
     }
 
     fn exceeds(&self, now: Time, limit: u32) -> bool {
-        let counts = |(began, _): &&(Time, u64)| now.since(*began).0 < WINDOWS * WINDOW.0;
-        let Some((oldest, _)) = self.0.iter().find(counts) else { return false };
-        let bytes: u64 = self.0.iter().filter(counts).map(|&(_, bytes)| bytes).sum();
-        bytes * WINDOW.0 > u64::from(limit) * now.since(*oldest).max(WINDOW).0
+        let counts = |sample: &&Sample| now < sample.expiry;
+        let Some(oldest) = self.0.iter().find(counts) else { return false };
+        let bytes: u64 = self.0.iter().filter(counts).map(|sample| sample.bytes).sum();
+        bytes * WINDOW.0 > u64::from(limit) * now.since(oldest.start).max(WINDOW).0
     }
 }
 
@@ -93,9 +110,15 @@ impl Throttle {
     }
 
     /// Records a fetch response that this follower received.
-    pub(super) fn on_fetched(&mut self, id: TopicPartition, bytes: u64, lacks_nothing: bool) {
+    pub(super) fn on_fetched(
+        &mut self,
+        id: TopicPartition,
+        bytes: u64,
+        lacks_nothing: bool,
+        release: Release,
+    ) {
         if self.follower.contains(id) {
-            self.fetched.record(self.now, bytes);
+            self.fetched.record(self.now, bytes, release);
         }
         if lacks_nothing {
             self.in_sync.insert(id);
@@ -144,7 +167,7 @@ impl ReplicaManager {
         let covered = answers.iter().filter(|answer| self.throttle.leader.contains(answer.partition));
         let sum = covered.map(FetchedPartition::bytes).sum();
         let now = self.throttle.now;
-        self.throttle.sent.record(now, sum);
+        self.throttle.sent.record(now, sum, self.settings.release);
     }
 }
 
@@ -159,11 +182,22 @@ mod tests {
         let at = |millis| Time::ZERO + Span::millis(millis);
         let mut passed = WindowedRate::default();
         assert!(!passed.exceeds(at(0), 100));
-        passed.record(at(0), 1);
-        passed.record(at(0), 300);
+        passed.record(at(0), 1, Release::V4_4);
+        passed.record(at(0), 300, Release::V4_4);
         assert!(passed.exceeds(at(0), 100), "301 in one second exceeds the quota");
         assert!(passed.exceeds(at(3000), 100), "301 in three seconds is within the quota");
         assert!(!passed.exceeds(at(3500), 100));
         assert!(!passed.exceeds(at(11_000), 0), "old samples have expired");
+    }
+
+    /// Source: `SampledStat.purgeObsoleteSamples` in 3.7.2 and 3.9.1.
+    #[test]
+    fn a_sample_ages_from_its_last_use_after_3_7() {
+        for (release, still_counts) in [(Release::V3_7, false), (Release::V3_9, true)] {
+            let mut passed = WindowedRate::default();
+            passed.record(Time::ZERO, 1, release);
+            passed.record(Time::ZERO + Span::millis(800), 5000, release);
+            assert_eq!(passed.exceeds(Time::ZERO + Span::millis(11_500), 100), still_counts, "{release}");
+        }
     }
 }

@@ -1,13 +1,14 @@
 //! The preferred read replica that a leader returns to a consumer in another rack (KIP-392).
 //!
-//! Selection has no side effects. Only ISR members that have the offset are candidates, since any other replica could
-//! fall arbitrarily far behind. The choice is only a hint: a consumer may return to the leader at any time.
+//! Selection has no side effects. Only replicas that have the offset are candidates, and since 3.3 only ISR members,
+//! because any other replica could fall arbitrarily far behind. A consumer may return to the leader at any time.
 //! Source: `ReplicaManager.findPreferredReadReplica`, `RackAwareReplicaSelector`, `ReplicaView.comparator`.
 
 use super::leader::LeaderState;
 use crate::config::{Rack, ReplicaSelector, Settings};
 use crate::id::{NodeId, Offset};
 use crate::metadata::image::Image;
+use crate::release::Fix;
 
 /// The preferred replica for a consumer in this rack; `None` means the leader `me`.
 pub(super) fn preferred(
@@ -26,11 +27,12 @@ pub(super) fn preferred(
         return None;
     }
     let isr = leader.isr.committed();
+    let is_eligible = |id| isr.contains(id) || !settings.release.has(Fix::ReadReplicaInIsr);
     let alive = |id| image.brokers.get(&id).is_some_and(|registration| !registration.fenced);
     leader
         .followers
         .iter()
-        .filter(|follower| stands_there(follower.id) && isr.contains(follower.id) && alive(follower.id))
+        .filter(|follower| stands_there(follower.id) && is_eligible(follower.id) && alive(follower.id))
         .filter(|follower| follower.leo.is_some_and(|leo| leo >= offset))
         .filter(|follower| follower.log_start.is_none_or(|start| start <= offset))
         .max_by_key(|follower| (follower.leo, follower.last_caught_up, follower.id))

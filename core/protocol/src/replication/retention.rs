@@ -168,9 +168,6 @@ impl Partition {
         out: &mut Out,
     ) {
         replica.segments_mut(now);
-        if let Some(local) = config.local {
-            return replica.delete_local_segments((id, self.hw), now, local, out);
-        }
         let (count, retention) =
             (replica.over_size(self.hw, config.retention_records), config.retention_records);
         let told =
@@ -271,7 +268,12 @@ impl ReplicaManager {
                 && (config.needs_segments() || replica.segments.is_some())
                 && !config.policy.compacts()
             {
-                partition.delete_old_segments(id, replica, (now, &config), out);
+                if let Some(local) = config.local {
+                    replica.segments_mut(now);
+                    replica.delete_local_segments((id, partition.hw), now, local, self.settings.release, out);
+                } else {
+                    partition.delete_old_segments(id, replica, (now, &config), out);
+                }
             }
         }
         self.complete_deletes(image, out);

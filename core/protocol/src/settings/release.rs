@@ -82,6 +82,30 @@ releases! {
     V4_4 "4.4" KRaft;
 }
 
+/// A change in Kafka that follows the release alone. Unlike a [switch](crate::switches), a scenario cannot override it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Fix {
+    /// A client waits out a throttle, which does not count towards its request timeout (KIP-219).
+    ClientWaitsOutThrottle,
+    /// A heartbeat times out within the broker's session instead of after 30 s (KAFKA-14392, 3.3.2).
+    HeartbeatTimeoutWithinSession,
+    /// Only a member of the ISR can be a preferred read replica (KAFKA-14372, 3.3.2).
+    ReadReplicaInIsr,
+    /// An active segment that exceeds the local retention is rolled (KAFKA-15047).
+    ExpiredSegmentRolls,
+    /// A remote read is limited by `remote.fetch.max.wait.ms` instead of `fetch.max.wait.ms` (KAFKA-15776, 3.8).
+    RemoteFetchTimeout,
+    /// A broker with tiered storage can have several log directories (`KafkaConfig`, 3.8).
+    TieringWithLogDirs,
+    /// The age of a quota's sample counts from its last use instead of its start (`SampledStat`, 3.8).
+    SampleAgeFromLastUse,
+    /// A heartbeat times out after one interval, and is repeated after another (KAFKA-19294).
+    FixedHeartbeatRetry,
+    /// A fetch reads all its remote partitions instead of the first (`ReplicaManager.processRemoteFetches`).
+    ParallelRemoteReads,
+}
+
 /// The number of releases before the first with KRaft.
 const OLD: usize = {
     let mut old = 0;
@@ -137,6 +161,18 @@ impl Release {
     /// The release with this name.
     pub fn parse(name: &str) -> Option<Release> {
         Release::ALL.into_iter().find(|release| release.name() == name)
+    }
+
+    /// Whether this release includes the fix.
+    pub const fn has(self, fix: Fix) -> bool {
+        !self.is_before(match fix {
+            Fix::ClientWaitsOutThrottle => Release::V2_0,
+            Fix::HeartbeatTimeoutWithinSession | Fix::ReadReplicaInIsr => Release::V3_3,
+            Fix::ExpiredSegmentRolls => Release::V3_7,
+            Fix::RemoteFetchTimeout | Fix::TieringWithLogDirs | Fix::SampleAgeFromLastUse => Release::V3_9,
+            Fix::FixedHeartbeatRetry => Release::V4_1,
+            Fix::ParallelRemoteReads => Release::V4_2,
+        })
     }
 
     /// Whether this release is older than `other`.

@@ -6,6 +6,7 @@
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
+use kraftscope_core::release::Release;
 use kraftscope_core::wire::ErrorCode;
 use kraftscope_search::history::{
     self, BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, judge,
@@ -393,7 +394,10 @@ fn c14_detects_an_acknowledged_record_that_a_consumer_never_read() {
 /// the leader's, so the run can end while a consumer is still reading from it.
 #[test]
 fn c14_does_not_expect_records_that_the_run_did_not_wait_for() {
-    let run = Run::play(draw(9_170_904, Preset::find("3.5-3.7").unwrap())).unwrap();
+    let (mut genesis, plan) = draw(9_170_904, Preset::find("3.5-3.7").unwrap());
+    // The run needs the heartbeat timing of 4.1. It keeps the switches and settings that were drawn.
+    genesis.settings.release = Release::V4_1;
+    let run = Run::play((genesis, plan)).unwrap();
     let sim = run.sim();
     let ends = history::ends(sim, run.ending().core.as_ref());
     let unexcused = judge(run.history(), &ends, &history::readers(sim));

@@ -7,6 +7,8 @@
 //!
 //! The fetcher does nothing else in the meantime. After any failure, the follower backs off and fetches again.
 //! Source: `TierStateMachine.start`, `buildRemoteLogAuxState`.
+//!
+//! Left out: Kafka empties the log before the download, so it stays empty if the download fails.
 
 use super::local::Tiering;
 use super::store::StoreCondition;

@@ -11,6 +11,7 @@ use crate::id::{Offset, TopicPartition};
 use crate::log_config::LocalRetention;
 use crate::node::Out;
 use crate::note::Note;
+use crate::release::{Fix, Release};
 use crate::replication::ReplicaLog;
 use crate::replication::producer_state::ProducerStateManager;
 use crate::switches::Features;
@@ -66,13 +67,14 @@ impl ReplicaLog {
         tiering.uploaded = tiering.uploaded.max(found.unwrap_or_default());
     }
 
-    /// Deletes the uploaded segments that exceed the local retention. An active segment that exceeds it is rolled, so
-    /// that it can be uploaded.
+    /// Deletes the uploaded segments that exceed the local retention. Since 3.7, an active segment that exceeds it is
+    /// rolled, so that it can be uploaded.
     pub(in crate::replication) fn delete_local_segments(
         &mut self,
         (partition, hw): (TopicPartition, Offset),
         now: Time,
         retention: LocalRetention,
+        release: Release,
         out: &mut Out,
     ) {
         let (uploaded, from, end) = (self.tiering_mut().uploaded, self.log.start(), self.leo());
@@ -85,7 +87,7 @@ impl ReplicaLog {
         let end_of_first =
             |count: usize| count.checked_sub(1).map_or(from, |last| segments.end_of(last, end));
         let (to, kept_until) = (end_of_first(count), end_of_first(expired.min(closed)));
-        if expired > closed && count >= closed {
+        if expired > closed && count >= closed && release.has(Fix::ExpiredSegmentRolls) {
             let records = segments.size(closed, end);
             segments.roll(end, now);
             self.log.flush();

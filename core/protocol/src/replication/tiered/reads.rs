@@ -2,31 +2,44 @@
 //!
 //! Invariant: the broker looks up the fetch offset's epoch in its own cache, and reads only a segment that has the
 //! offset in that epoch. A fetch that needs the remote tier waits for the object store, at most
-//! `remote.fetch.max.wait.ms`, and then returns its other partitions too.
+//! `remote.fetch.max.wait.ms` (before 3.8, `fetch.max.wait.ms`), and then returns its other partitions too.
 //! Source: `RemoteLogManager.read`, `findOffsetByTimestamp`, `DelayedRemoteFetch`.
 //!
-//! Left out: before 4.2, Kafka reads only one remote partition per fetch. A lookup by time does not wait for the store.
+//! Left out: a lookup by time does not wait for a slow store.
 
 use super::store::{RemoteSegment, StoreCondition};
 use crate::id::{NodeId, Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
 use crate::record::{Entry, Record};
+use crate::release::Fix;
 use crate::replication::{ReplicaLog, ReplicaManager};
 use crate::time::{Span, Timestamp};
 use crate::wire::{ErrorCode, FetchPartition, FetchRequest, Fetcher};
 use alloc::vec::Vec;
 
 impl ReplicaManager {
-    /// How long this fetch waits for the object store; `None` if it does not need the remote tier.
-    pub(in crate::replication) fn remote_wait(&self, request: &FetchRequest) -> Option<Span> {
+    /// How long this fetch waits for the object store; `None` if none of its partitions `is_remote`.
+    pub(in crate::replication) fn store_wait(
+        &self,
+        request: &FetchRequest,
+        is_remote: impl Fn(&FetchPartition) -> bool,
+    ) -> Option<Span> {
         let tier = self.remote.tier.as_ref().filter(|_| !matches!(request.fetcher, Fetcher::Replica(..)))?;
-        let is_remote = |asked: &FetchPartition| {
-            let replica = self.disk.replicas.get(&asked.partition);
-            replica.is_some_and(|it| (it.log_start()..it.log.start()).contains(&asked.fetch_offset))
-        };
-        let wait = tier.condition.latency().min(self.settings.remote_fetch_max_wait);
+        let wait = tier.condition.latency().min(self.remote_timeout(request));
         request.partitions.iter().any(is_remote).then_some(wait)
+    }
+
+    fn remote_timeout(&self, request: &FetchRequest) -> Span {
+        if self.settings.release.has(Fix::RemoteFetchTimeout) {
+            self.settings.remote_fetch_max_wait
+        } else {
+            request.max_wait
+        }
+    }
+
+    pub(in crate::replication) fn store_condition(&self) -> StoreCondition {
+        self.remote.tier.as_ref().map(|tier| tier.condition).unwrap_or_default()
     }
 
     /// The remote segment that holds this replica's record at `offset`.
@@ -43,15 +56,17 @@ impl ReplicaManager {
     /// can continue into records that this replica lost in an unclean election.
     pub(in crate::replication) fn read_remote(
         &self,
+        request: &FetchRequest,
         (asked, replica): (&FetchPartition, &ReplicaLog),
         most: u64,
         consumer: NodeId,
         out: &mut Out,
     ) -> Result<Vec<Entry<Record>>, ErrorCode> {
-        let (partition, from, wait) =
-            (asked.partition, asked.fetch_offset, self.settings.remote_fetch_max_wait);
+        let partition = asked.partition;
+        let from = asked.fetch_offset;
+        let wait = self.remote_timeout(request);
         let segment = self.remote_segment(partition, replica, from).ok_or(ErrorCode::OffsetOutOfRange)?;
-        let condition = self.remote.tier.as_ref().map(|tier| tier.condition).unwrap_or_default();
+        let condition = self.store_condition();
         if condition.latency() > wait {
             out.note(Note::RemoteReadTimedOut { partition, consumer, offset: from, wait });
             return Ok(Vec::new());
