@@ -168,6 +168,10 @@ impl Model {
             ),
             Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
             Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
+            Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
+            Some(Gap::LocalRetention) => ("gap.local-retention", Vec::new()),
+            Some(Gap::PartialRacks) => ("gap.partial-racks", Vec::new()),
+            Some(Gap::SlowHeartbeat) => ("warning-heartbeat-not-below-session", Vec::new()),
             _ => return,
         };
         let back = self.notice.take().and_then(|notice| notice.back);

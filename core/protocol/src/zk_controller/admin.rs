@@ -320,6 +320,10 @@ impl NewTopic {
                 }
                 Vec::from([replicas])
             }
+            // `AdminOperationException` has no error code of its own.
+            (None, None) if settings.placement_racks().is_partial(brokers.iter().copied()) => {
+                return Err(ErrorCode::UnknownServerError);
+            }
             (None, None) => assign_replicas_by_rack(
                 brokers,
                 settings.placement_racks(),
@@ -354,6 +358,9 @@ fn grown(
     };
     let brokers: Vec<NodeId> =
         children(answers, 0).into_iter().flatten().filter_map(|&path| broker_of(path)).collect();
+    if racks.is_partial(brokers.iter().copied()) {
+        return Err(ErrorCode::UnknownServerError);
+    }
     let (old, first) = (read.partitions.len() as u16, read.partitions.first());
     let first = first.ok_or(ErrorCode::InvalidPartitions)?.replicas;
     if count <= old {

@@ -6,8 +6,8 @@
 //!
 //! Source: `AdminUtils.assignReplicasToBrokers`, `getRackAlternatedBrokerList`.
 //!
-//! Left out: the error for a cluster in which only some brokers have a rack. Racks are ignored then, as in
-//! `RackAwareMode.Safe`.
+//! If only some brokers have a rack, these functions ignore racks, as in `RackAwareMode.Safe`. Admin requests are
+//! refused before they get here.
 
 use crate::config::{Rack, Racks};
 use crate::id::{NodeId, NodeList};

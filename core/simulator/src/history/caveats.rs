@@ -9,11 +9,13 @@ use crate::world::limits::Limit;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
+use kraftscope_protocol::config::{CleanupPolicy, Settings};
 use kraftscope_protocol::id::StepId;
+use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
-use kraftscope_protocol::release::Release;
+use kraftscope_protocol::release::{Fix, Release};
 use kraftscope_protocol::rule::WhatIf;
 
 /// The settings that some releases lack, by the first release that has them. Topic configs are under their broker key.
@@ -45,8 +47,8 @@ const ADDED: [(Release, &str); 14] = [
     (Release::V3_7, "retry.backoff.max.ms"),
     // KIP-848.
     (Release::V3_7, "group.protocol group.consumer.session.timeout.ms group.consumer.heartbeat.interval.ms"),
-    // KAFKA-12670.
-    (Release::V3_9, "unclean.leader.election.interval.ms"),
+    // KAFKA-12670, KAFKA-15776.
+    (Release::V3_9, "unclean.leader.election.interval.ms remote.fetch.max.wait.ms"),
     // KIP-853.
     (Release::V4_2, "controller.quorum.auto.join.enable"),
     // KIP-1263.
@@ -55,7 +57,7 @@ const ADDED: [(Release, &str); 14] = [
     (Release::V4_4, "partitioner.rack.aware"),
 ];
 
-/// A setting or a limit that a run's release lacks, or that its mode does not simulate; or a what-if.
+/// A setting or a limit that a run's release lacks or objects to, or that its mode does not simulate; or a what-if.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Gap {
@@ -67,6 +69,14 @@ pub enum Gap {
     LogDirs,
     /// An answer that replaces Kafka's.
     WhatIf(WhatIf),
+    /// Several log directories together with tiered storage, in a release that refuses to start with both.
+    TieredLogDirs,
+    /// The brokers' local retention exceeds their total retention, with which Kafka refuses to start.
+    LocalRetention,
+    /// Only some brokers have a rack, so Kafka with ZooKeeper could not create the cluster's own topics.
+    PartialRacks,
+    /// A broker's session expires between two of its heartbeats.
+    SlowHeartbeat,
 }
 
 /// A sentence with a remedy.
@@ -88,6 +98,22 @@ impl fmt::Display for Gap {
             Gap::LogDirs => f.write_str(
                 "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
                  has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
+            ),
+            Gap::TieredLogDirs => f.write_str(
+                "log-dirs: before Kafka 3.8, a broker with tiered storage and several log directories does not start; \
+                 use one directory, or release 3.9 or later",
+            ),
+            Gap::LocalRetention => f.write_str(
+                "a real broker does not start if its local retention exceeds its total retention; lower \
+                 log.local.retention.ms or log.local.retention.bytes",
+            ),
+            Gap::PartialRacks => f.write_str(
+                "broker.rack: with ZooKeeper, Kafka refuses to place a topic if only some brokers have a rack, whereas \
+                 this run ignores the racks; give every broker a rack, or none",
+            ),
+            Gap::SlowHeartbeat => f.write_str(
+                "broker.heartbeat.interval.ms is not below broker.session.timeout.ms, so brokers are fenced \
+                 repeatedly; use at most half the session timeout",
             ),
         }
     }
@@ -134,6 +160,12 @@ impl Genesis {
         for (key, _) in self.settings.changed() {
             add(&mut found, of_setting(self, key));
         }
+        add(&mut found, self.ignores_racks().then_some(Gap::PartialRacks));
+        for broker in self.broker_ids() {
+            let settings = self.nodes.applied(broker, self.process_settings());
+            add(&mut found, of_retention(&settings));
+            add(&mut found, of_heartbeat(self, &settings));
+        }
         for topic in &self.topics {
             topic.logs.iter().for_each(|(key, _)| add(&mut found, of_setting(self, key.names().0)));
         }
@@ -162,9 +194,29 @@ fn of_setting(genesis: &Genesis, key: &str) -> Option<Gap> {
     release.is_before(*first).then(|| Gap::Setting(key.into(), release, *first))
 }
 
+/// Source: `LogConfig.validateBrokerLogConfigValues`, which checks the defaults like the configs of a tiered topic.
+fn of_retention(broker: &Settings) -> Option<Gap> {
+    let mut topic = LogOverrides::default();
+    topic.set(TopicConfig::RemoteStorageEnable, Some(1));
+    topic.set(TopicConfig::CleanupPolicy, Some(CleanupPolicy::Delete as u32));
+    (broker.has_tiered_storage() && topic.check_tiering(broker).is_err()).then_some(Gap::LocalRetention)
+}
+
+fn of_heartbeat(genesis: &Genesis, broker: &Settings) -> Option<Gap> {
+    let is_slow = broker.broker_heartbeat_interval >= genesis.settings.broker_session_timeout;
+    (is_slow && genesis.mode != Mode::ZooKeeper).then_some(Gap::SlowHeartbeat)
+}
+
 fn of_limit(genesis: &Genesis, limit: Limit, value: u64) -> Option<Gap> {
-    let has_jbod = genesis.mode == Mode::KRaft && genesis.settings.features.directory_assignment;
-    (limit == Limit::LogDirs && value > 1 && !has_jbod).then_some(Gap::LogDirs)
+    if limit != Limit::LogDirs || value <= 1 {
+        return None;
+    }
+    let settings = &genesis.settings;
+    if settings.has_tiered_storage() && !settings.release.has(Fix::TieringWithLogDirs) {
+        return Some(Gap::TieredLogDirs);
+    }
+    let has_jbod = genesis.mode == Mode::KRaft && settings.features.directory_assignment;
+    (!has_jbod).then_some(Gap::LogDirs)
 }
 
 #[cfg(test)]
@@ -197,6 +249,37 @@ mod tests {
         }
         assert_eq!(caveats(&format!("release 3.5\n{run}")).len(), 1);
         assert_eq!(caveats(&format!("release 3.6\n{run}")), [""; 0]);
+    }
+
+    fn gaps(cluster: &str) -> Vec<Gap> {
+        History::from_text(&format!("{cluster}\n----\n")).expect("a scenario").gaps()
+    }
+
+    /// Source: `LogConfig.validateBrokerLogConfigValues`; `KafkaConfig.validateValues` in 3.7.2.
+    #[test]
+    fn tiering_that_a_real_broker_would_not_start_with_is_reported() {
+        let tiered = "set remote.log.storage.system.enable true";
+        let local = "set log.local.retention.ms 9000";
+        assert_eq!(gaps(&format!("{tiered}\n{local}\nset log.retention.ms 8000")), [Gap::LocalRetention]);
+        assert_eq!(gaps(&format!("{tiered}\n{local}\nset log.retention.ms 9000")), []);
+        assert_eq!(gaps(&format!("{local}\nset log.retention.ms 8000")), []);
+        assert_eq!(gaps(&format!("release 3.7\n{tiered}\nlimit broker-1 log-dirs 2")), [Gap::TieredLogDirs]);
+        assert_eq!(gaps(&format!("release 3.9\n{tiered}\nlimit broker-1 log-dirs 2")), []);
+    }
+
+    /// Source: `AdminUtils.assignReplicasToBrokers`.
+    #[test]
+    fn a_cluster_whose_topics_kafka_could_not_place_starts_with_a_warning() {
+        let run = "set broker.rack a,-,b\ntopic orders replicas 2\n----\nuntil ready\n";
+        assert!(caveats(&format!("mode zookeeper\n{run}"))[0].starts_with("broker.rack:"));
+        assert_eq!(caveats(run), [""; 0]);
+    }
+
+    /// Source: KIP-631, in which only a heartbeat renews a session.
+    #[test]
+    fn a_heartbeat_interval_that_outlasts_the_session_is_reported() {
+        assert_eq!(gaps("set broker.heartbeat.interval.ms 9000"), [Gap::SlowHeartbeat]);
+        assert_eq!(gaps("set broker.heartbeat.interval.ms 4000"), []);
     }
 
     /// Source: `LogManager.handleLogDirFailure` halts only when no directory is left.

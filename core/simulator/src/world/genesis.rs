@@ -286,7 +286,16 @@ impl Genesis {
         if let Some(topic) = defined.copied().or_else(|| self.transactions_topic()) {
             settings.pin_transaction_log_min_isr(topic.replicas.into());
         }
+        settings.features.placement_by_rack &= !self.ignores_racks();
         settings
+    }
+
+    /// Whether the cluster can only be set up by ignoring its racks. With ZooKeeper, Kafka refuses to place a topic while
+    /// only some brokers have a rack.
+    pub(crate) fn ignores_racks(&self) -> bool {
+        self.mode == Mode::ZooKeeper
+            && self.broker_racks().is_partial(self.first_broker_ids())
+            && self.each_topic().chain(self.late_topics()).any(|topic| topic.first_broker.is_none())
     }
 
     /// [`Image::effective_min_isr`] as the processes of this cluster compute it.

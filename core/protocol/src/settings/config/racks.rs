@@ -4,7 +4,7 @@
 //! broker 2 in rack b and broker 3 in rack c, and `-` means no rack. A name consists of letters, digits, `.`, `_` and
 //! `-`, such as `eu-west-1a`. If brokers have custom `node.id`s, the list follows their order.
 
-use crate::id::Text;
+use crate::id::{NodeId, Text};
 use crate::sort;
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -55,6 +55,12 @@ impl From<Racks> for String {
 }
 
 impl Racks {
+    /// Whether some of these nodes have a rack and others have none.
+    pub fn is_partial(&self, nodes: impl IntoIterator<Item = NodeId>) -> bool {
+        let mut has_rack = nodes.into_iter().map(|id| self.get(id.number()).is_some());
+        has_rack.next().is_some_and(|first| has_rack.any(|other| other != first))
+    }
+
     /// No process has a rack.
     pub const NONE: Racks =
         Racks { of: [None; RACK_SLOTS], numbers: [0; RACK_SLOTS], long_names: Text::EMPTY };
