@@ -1,7 +1,7 @@
 //! The time from each produce request to its response, as the producer measures it.
 //!
 //! Every attempt is a request of its own, and an error is a response too. A throttled client waits before it sends
-//! (KIP-219), so that wait is not included. A simulated client sends at once and its request is held back instead, which
+//! (KIP-219), so that wait is not included. A request that was sent before the client knew is held back instead, which
 //! is why the clock of a request starts when the throttle ends.
 //!
 //! Source: `Sender.handleProduceResponse`, `SenderMetrics.recordLatency`.
@@ -46,6 +46,12 @@ impl LatencyTimer {
                 }
                 Note::ProduceRetried { partition, .. } | Note::BatchSplit { partition, .. } => {
                     self.settle((producer, partition), None)
+                }
+                // The next request of the same event waits behind this one.
+                Note::ClientThrottled { broker, time, .. } => {
+                    let until = self.throttled_until.entry((producer, broker)).or_insert(now);
+                    *until = now.max(*until) + time;
+                    None
                 }
                 Note::Started { .. } => {
                     self.in_flight.retain(|(id, _), _| *id != producer);

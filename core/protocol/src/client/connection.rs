@@ -2,8 +2,7 @@
 //!
 //! Sources: `ClusterConnectionStates`, `InFlightRequests`.
 //!
-//! Left out: the TCP handshake and `ApiVersions` (a Metadata request replaces both), closing idle connections,
-//! throttling.
+//! Left out: the TCP handshake and `ApiVersions` (a Metadata request replaces both), closing idle connections.
 
 use super::backoff::backoff;
 use crate::config::Settings;

@@ -293,7 +293,9 @@ impl Consumer {
             });
         }
         for (node, partitions) in by_node {
-            if !self.network.ready(node, settings, now, out) {
+            if !self.network.ready(node, settings, now, out)
+                || self.network.throttled_until(node, now).is_some()
+            {
                 continue;
             }
             let asked = partitions.iter().map(|asked| (asked.partition, asked.fetch_offset)).collect();

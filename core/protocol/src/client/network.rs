@@ -51,6 +51,9 @@ pub struct NetworkClient {
     /// Whether the client has rebootstrapped and knows only the bootstrap servers.
     #[serde(rename = "anew")]
     has_rebootstrapped: bool,
+    /// The end of each broker's latest throttle.
+    #[serde(default)]
+    throttles: ShortMap<NodeId, Time>,
 }
 
 /// `metadata.recovery.rebootstrap.trigger.ms`: how long the client tries the known brokers for metadata before it falls
@@ -87,6 +90,7 @@ impl NetworkClient {
             next_correlation: Correlation(1),
             update_since: None,
             has_rebootstrapped: false,
+            throttles: ShortMap::new(),
         }
     }
 
@@ -111,6 +115,22 @@ impl NetworkClient {
     /// Whether the connection to `node` is in its reconnect backoff.
     pub fn backs_off(&self, node: NodeId, now: Time) -> bool {
         self.connections.get(&node).is_some_and(|connection| connection.backs_off_until(now).is_some())
+    }
+
+    /// Holds back produce and fetch requests to `node` for `time`, and stops the timeouts of the requests in flight
+    /// meanwhile (`maybeThrottle`). Group requests continue, because Kafka sends them on a connection of their own.
+    pub(crate) fn throttle(&mut self, node: NodeId, now: Time, time: Span) {
+        let previous_end = self.throttled_until(node, now).unwrap_or(now);
+        let end = previous_end.max(now + time);
+        self.throttles.insert(node, end);
+        for request in &mut self.connection(node).in_flight {
+            request.deadline = request.deadline + end.since(previous_end);
+        }
+    }
+
+    /// The end of the throttle by `node`, if one is in progress.
+    pub(super) fn throttled_until(&self, node: NodeId, now: Time) -> Option<Time> {
+        self.throttles.get(&node).copied().filter(|&end| end > now)
     }
 
     /// Sends a request. It either gets a response or is returned as failed by [`NetworkClient::disconnect`].
@@ -292,7 +312,9 @@ impl NetworkClient {
         self.update_since.get_or_insert(now);
         let Some(node) = self.least_loaded_node(settings, now, out) else { return };
         if self.can_send(node, settings) {
-            let timeout = settings.request_timeout;
+            // The request may have to wait behind others that the broker is not reading yet.
+            let throttle = self.throttled_until(node, now).map_or(Span::ZERO, |end| end.since(now));
+            let timeout = throttle + settings.request_timeout;
             self.request(node, Message::MetadataRequest, Purpose::Metadata, timeout, now, out);
         } else if self.connection(node).can_connect(now) {
             self.connect(node, true, settings, now, out);
@@ -346,7 +368,7 @@ impl NetworkClient {
         let mut cursor = 0;
         for (&node, connection) in &self.connections {
             self.alarms.set_next(&mut cursor, (Timer::ClientRequest(node), connection.deadline()), now, out);
-            let backoff = connection.backs_off_until(now);
+            let backoff = connection.backs_off_until(now).or_else(|| self.throttled_until(node, now));
             if reconnects || backoff.is_some() {
                 self.alarms.set(Timer::Reconnect(node), backoff, now, out);
             }

@@ -143,7 +143,8 @@ impl Producer {
         now: Time,
         out: &mut Out,
     ) -> bool {
-        if !self.network.ready(node, settings, now, out) {
+        if !self.network.ready(node, settings, now, out) || self.network.throttled_until(node, now).is_some()
+        {
             return false;
         }
         let metadata = &self.network.metadata;

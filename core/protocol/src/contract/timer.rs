@@ -206,7 +206,7 @@ timers! {
     ProducerDelivery Client Clock;
     /// Client: a request to this broker timed out.
     ClientRequest(node: NodeId) Client Clock;
-    /// Client: the reconnect backoff for this broker has ended.
+    /// Client: the reconnect backoff for this broker, or its throttle, has ended.
     Reconnect(node: NodeId) Client Delay;
     /// Client: refresh the metadata.
     MetadataRefresh Client Clock;

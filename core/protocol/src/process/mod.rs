@@ -16,7 +16,7 @@ pub use zookeeper::ZooKeeperPlane;
 use crate::client::{Consumer, ExternalClient, Producer};
 use crate::config::Settings;
 use crate::decision::{Decision, collect};
-use crate::id::{BrokerEpoch, CallId, TopicPartition};
+use crate::id::{BrokerEpoch, CallId, NodeId, TopicPartition};
 use crate::kraft::{Quorum, QuorumDisk};
 use crate::metadata::controller::QuorumController;
 use crate::node::{Command, Effect, Input, Loss, Out, Outcome, Timer};
@@ -289,6 +289,16 @@ impl Process {
         match self {
             Process::Producer(producer) => **producer = producer.restarted_with(settings),
             Process::Consumer(consumer) => **consumer = consumer.restarted_with(settings),
+            Process::Broker(_) | Process::Controller(_) | Process::ZooKeeper(_) | Process::External(_) => {}
+        }
+    }
+
+    /// Tells a simulated client that `broker` throttles it for `time` from `now`. The driver enforces quotas, and calls
+    /// this just before it delivers the response that would carry the throttle time.
+    pub fn throttle(&mut self, broker: NodeId, now: Time, time: Span) {
+        match self {
+            Process::Producer(producer) => producer.network.throttle(broker, now, time),
+            Process::Consumer(consumer) => consumer.network.throttle(broker, now, time),
             Process::Broker(_) | Process::Controller(_) | Process::ZooKeeper(_) | Process::External(_) => {}
         }
     }

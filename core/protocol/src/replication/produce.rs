@@ -8,7 +8,7 @@
 //! `DelayedProduce`, `UnifiedLog.analyzeAndValidateProducerState`, `SocketServer.Processor` (a connection is muted
 //! while one of its requests is being handled).
 //!
-//! Left out: Kafka closes the connection when it rejects an acks=0 produce; here the producer never finds out.
+//! A rejected acks=0 produce gets no response. The driver, which owns the connections, closes the producer's instead.
 
 use super::fetch::not_hosted;
 use super::manager::ReplicaManager;

@@ -1,6 +1,7 @@
 //! Executes a node's effects: sends, timers, notes and replies.
 
 use crate::sim::Sim;
+use crate::sim::connections::head_start;
 use crate::world::action::Rate;
 use crate::world::net::{Link, LinkState};
 use crate::world::queue::{Armed, InFlight, Parcel};
@@ -61,7 +62,8 @@ impl Sim {
         let late =
             if timer == Timer::QuorumFetch { self.streams.timers.waning(TIMEOUT_JITTER) } else { Span::ZERO };
         let clock = self.world.clocks.get(&node);
-        let at = |span| armed_at + clock.map_or(span, |clock| clock.takes(span)) + late;
+        let early = head_start(timer, drawn);
+        let at = |span: Span| armed_at + (clock.map_or(span, |clock| clock.takes(span)) - early) + late;
         let armed = Armed {
             timer,
             due: at(drawn),
@@ -82,15 +84,21 @@ impl Sim {
         message: &mut Message,
         step: &mut Step,
     ) {
+        let settings = &self.world.genesis.settings;
         if self.world.machines.configs.has_limits() {
-            let features = &self.world.genesis.settings.features;
-            self.world.machines.limit_fetch(self.world.now, (from, to), message, features, &mut step.notes);
+            self.world.machines.limit_fetch(self.world.now, (from, to), message, settings, &mut step.notes);
         }
         if let Some(meter) = &mut self.meter {
             meter.sent(from, to, message);
         }
         let waits = match self.world.machines.configs.has_limits() {
-            true => self.world.machines.carry(self.world.now, (from, to), message, &mut step.notes),
+            true => self.world.machines.carry(
+                self.world.now,
+                (from, to),
+                message,
+                settings.release,
+                &mut step.notes,
+            ),
             false => Some(Span::ZERO),
         };
         let link = Link { from, to };

@@ -153,7 +153,7 @@ impl Sim {
         }
     }
 
-    fn disconnect(&mut self, from: NodeId, to: NodeId, cause: StepId) {
+    pub(super) fn disconnect(&mut self, from: NodeId, to: NodeId, cause: StepId) {
         let packet =
             InFlight { from, to, sent_at: self.world.now, cause, lost: false, parcel: Parcel::Disconnect };
         self.dispatch(packet);

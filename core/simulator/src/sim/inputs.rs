@@ -1,5 +1,6 @@
 //! Passes messages, timers and commands to the processes.
 
+use super::connections::is_one_way_write;
 use super::{Held, Sim};
 use crate::world::net::Link;
 use crate::world::queue::{InFlight, Parcel};
@@ -48,10 +49,14 @@ impl Sim {
             self.fail_delivery(id, step);
             return Ok(());
         }
+        let is_one_way = is_one_way_write(&packet.parcel);
         if let Parcel::Message(_, message) = &packet.parcel
             && self.world.machines.configs.has_limits()
         {
             self.world.machines.store(self.world.now, (from, to), message, &mut step.notes);
+            if matches!(message, Message::ProduceResponse(_) | Message::FetchResponse(_)) {
+                self.report_throttle(from, to);
+            }
         }
         let (_, packet) = self.queue.remove(id).ok_or(NotEnabled::NoSuchPacket)?;
         let input = match core::mem::replace(&mut packet.parcel, Parcel::Disconnect) {
@@ -61,6 +66,9 @@ impl Sim {
             Parcel::Disconnect => Input::Disconnected(from),
         };
         self.handle(to, input, step);
+        if is_one_way {
+            self.close_if_refused(to, from, step);
+        }
         Ok(())
     }
 

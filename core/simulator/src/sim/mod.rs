@@ -7,6 +7,7 @@
 pub mod acked_records;
 mod administrator;
 mod clocks;
+mod connections;
 mod decisions;
 mod effects;
 mod faults;

@@ -8,16 +8,18 @@
 //! - The disks write every record that arrives, and read those that have left the page cache. A broker's produce and
 //!   fetch messages wait until the disks are idle.
 //! - The page cache holds the broker's most recent writes. A record's timestamp tells whether it is among them.
-//! - A message that would wait for more than [`MAX_WAIT`] is lost, as its connection would have timed out.
+//! - A message that would wait for more than [`MAX_WAIT`] is lost, as its connection would have timed out. A throttle
+//!   counts towards that only with `acks=0`, where nothing else limits the requests in flight.
 
 use crate::world::limits::{Limit, NodeConfigs};
 use crate::world::quota::Quota;
 use alloc::vec::Vec;
+use kraftscope_protocol::config::{Acks, Settings};
 use kraftscope_protocol::id::{NodeId, NodeKind, Text};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::{Entry, Record, RecordAttributes};
+use kraftscope_protocol::release::Release;
 use kraftscope_protocol::short::ShortMap;
-use kraftscope_protocol::switches::Features;
 use kraftscope_protocol::time::{Span, Time, Timestamp};
 use kraftscope_protocol::wire::{Fetched, Message, PartitionRaftBody, RaftMessage};
 
@@ -177,6 +179,7 @@ impl Machines {
         now: Time,
         (from, to): (NodeId, NodeId),
         message: &Message,
+        release: Release,
         notes: &mut Vec<Note>,
     ) -> Option<Span> {
         let Some(bytes) = record_bytes(message, |_| true) else { return Some(Span::ZERO) };
@@ -197,11 +200,13 @@ impl Machines {
             Some((node, limit, select, work))
         });
         let muted = self.loads.get(&to).filter(|_| is_request).map(|load| load.throttle(from, now));
-        let mut wait = muted.unwrap_or_default();
+        let mut queued = Span::ZERO;
         for &(node, _, select, work) in work.iter().flatten() {
-            wait = wait.max(select(self.loads.entry(node).or_default()).backlog(now) + work);
+            queued = queued.max(select(self.loads.entry(node).or_default()).backlog(now) + work);
         }
-        if wait > MAX_WAIT {
+        let wait = queued.max(muted.unwrap_or_default());
+        let is_one_way = matches!(message, Message::ProduceRequest(request) if request.acks == Acks::Zero);
+        if queued > MAX_WAIT || (is_one_way && wait > MAX_WAIT) {
             return None;
         }
         for &(node, limit, select, work) in work.iter().flatten() {
@@ -218,7 +223,7 @@ impl Machines {
         }
         if bytes > 0 {
             let (client, broker, at) = if is_request { (from, to, now + wait) } else { (to, from, now) };
-            self.charge_quota(at, (client, broker, is_request), bytes, notes);
+            self.charge_quota(at, (client, broker, is_request), bytes, release, notes);
         }
         Some(wait)
     }
@@ -230,19 +235,19 @@ impl Machines {
         now: Time,
         (from, to): (NodeId, NodeId),
         message: &mut Message,
-        features: &Features,
+        settings: &Settings,
         notes: &mut Vec<Note>,
     ) {
         let client = if message.is_request() { from } else { to };
         let Some(rate) = self.configs.limit(client, Limit::ConsumerByteRate) else { return };
         let bytes = record_bytes(message, |_| true).unwrap_or(0);
         match message {
-            Message::FetchRequest(request) if features.fetch_capped_by_quota => {
+            Message::FetchRequest(request) if settings.features.fetch_capped_by_quota => {
                 request.max_bytes = request.max_bytes.min(Quota::max_bytes(rate));
             }
-            Message::FetchResponse(response) if features.throttled_fetch_is_empty && bytes > 0 => {
+            Message::FetchResponse(response) if settings.features.throttled_fetch_is_empty && bytes > 0 => {
                 let quota = self.loads.entry(from).or_default().quotas.entry((client, false)).or_default();
-                let time = quota.probe(now, bytes, rate, MAX_WAIT);
+                let time = quota.probe(now, bytes, rate, settings.release);
                 if time > Span::ZERO {
                     notes.push(Note::ClientThrottled { client, broker: from, time });
                     response.partitions.iter_mut().for_each(|it| it.data = Fetched::Records(Vec::new()));
@@ -296,6 +301,7 @@ impl Machines {
         at: Time,
         (client, broker, produces): (NodeId, NodeId, bool),
         bytes: u64,
+        release: Release,
         notes: &mut Vec<Note>,
     ) {
         let limit = if produces { Limit::ProducerByteRate } else { Limit::ConsumerByteRate };
@@ -308,10 +314,10 @@ impl Machines {
                 .quotas
                 .entry((other, produces))
                 .or_default()
-                .count(at, bytes);
+                .count(at, bytes, release);
         }
         let quota = self.loads.entry(broker).or_default().quotas.entry((client, produces)).or_default();
-        let time = quota.record(at, bytes, rate, MAX_WAIT);
+        let time = quota.record(at, bytes, rate, release);
         if time > Span::ZERO {
             notes.push(Note::ClientThrottled { client, broker, time });
         }

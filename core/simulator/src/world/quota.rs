@@ -8,10 +8,10 @@
 //! A fetch response that would exceed the quota is sent without its records, which then do not count
 //! (`KafkaApis.handleFetchRequest`).
 //!
-//! Left out: request rate quotas. A client does not extend its request timeout by the throttle time. Before 2.0, Kafka
-//! delays the response instead of the next request.
+//! Left out: request rate quotas. Before 2.0, Kafka delays the response instead of the next request.
 
 use alloc::vec::Vec;
+use kraftscope_protocol::release::{Fix, Release};
 use kraftscope_protocol::time::{Span, Time};
 
 /// `quota.window.size.seconds`.
@@ -19,11 +19,19 @@ const WINDOW: Span = Span::secs(1);
 /// `quota.window.num`.
 const WINDOWS: u64 = 11;
 
+/// The usage in one window.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Sample {
+    start: Time,
+    last_use: Time,
+    bytes: u64,
+}
+
 /// A client's recent usage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Quota {
-    /// The start and the bytes of each window, oldest first.
-    samples: Vec<(Time, u64)>,
+    /// Oldest first.
+    samples: Vec<Sample>,
     muted_until: Time,
 }
 
@@ -40,32 +48,38 @@ impl Quota {
 
     /// Throttles the client if `bytes` would exceed the quota, without recording them (`unrecordQuotaSensor`). Returns
     /// the throttle time.
-    pub(super) fn probe(&mut self, now: Time, bytes: u64, rate: u64, most: Span) -> Span {
-        let throttle = self.record(now, bytes, rate, most);
-        if let Some((_, sum)) = self.samples.last_mut() {
-            *sum -= bytes;
+    pub(super) fn probe(&mut self, now: Time, bytes: u64, rate: u64, release: Release) -> Span {
+        let throttle = self.record(now, bytes, rate, release);
+        if let Some(sample) = self.samples.last_mut() {
+            sample.bytes -= bytes;
         }
         throttle
     }
 
     /// Adds `bytes` to the usage without muting the client. Returns the time at which they were counted.
-    pub(super) fn count(&mut self, now: Time, bytes: u64) -> Time {
-        let now = self.samples.last().map_or(now, |last| last.0.max(now));
-        self.samples.retain(|(start, _)| now.since(*start).0 < WINDOWS * WINDOW.0);
+    pub(super) fn count(&mut self, now: Time, bytes: u64, release: Release) -> Time {
+        let now = self.samples.last().map_or(now, |last| last.last_use.max(now));
+        self.samples.retain(|sample| {
+            let since = if release.has(Fix::SampleAgeFromLastUse) { sample.last_use } else { sample.start };
+            now.since(since) < WINDOW * WINDOWS
+        });
         match self.samples.last_mut() {
-            Some((start, sum)) if now.since(*start) < WINDOW => *sum += bytes,
-            _ => self.samples.push((now, bytes)),
+            Some(sample) if now.since(sample.start) < WINDOW => {
+                sample.bytes += bytes;
+                sample.last_use = now;
+            }
+            _ => self.samples.push(Sample { start: now, last_use: now, bytes }),
         }
         now
     }
 
-    /// Records `bytes` against a quota of `rate` bytes per second. Returns the throttle time, which is at most `most`.
-    pub(super) fn record(&mut self, now: Time, bytes: u64, rate: u64, most: Span) -> Span {
-        let now = self.count(now, bytes);
-        let elapsed = now.since(self.samples[0].0).0;
+    /// Records `bytes` against a quota of `rate` bytes per second. Returns the throttle time, which has no upper bound.
+    pub(super) fn record(&mut self, now: Time, bytes: u64, rate: u64, release: Release) -> Span {
+        let now = self.count(now, bytes, release);
+        let elapsed = now.since(self.samples[0].start).0;
         let window = elapsed + (WINDOWS - 1).saturating_sub(elapsed / WINDOW.0) * WINDOW.0;
-        let total: u64 = self.samples.iter().map(|sample| sample.1).sum();
-        let throttle = Span((total.saturating_mul(WINDOW.0) / rate).saturating_sub(window)).min(most);
+        let total: u64 = self.samples.iter().map(|sample| sample.bytes).sum();
+        let throttle = Span((total.saturating_mul(WINDOW.0) / rate).saturating_sub(window));
         self.muted_until = now + throttle;
         throttle
     }

@@ -99,9 +99,9 @@ fn an_isr_shrink_is_traced_to_the_cut_link() {
         "#]]
     .assert_eq(&why(&mut history, "IsrChanged"));
     expect![[r#"
-            IsrChangeAccepted at broker-1 by Deliver
+            IsrChangeAccepted at broker-3 by Deliver
             IsrChanged at controller-3 by Deliver
-            IsrShrinkProposed at broker-1 by Fire
+            IsrShrinkProposed at broker-3 by Fire
             LinkCut at nobody by Cut
         "#]]
     .assert_eq(&why(&mut history, "IsrChangeAccepted"));

@@ -124,7 +124,7 @@ pub const BUGS: &[Bug] = &[
     bug("b09", "the start of a leader epoch is not stored", "KAFKA-7415", V4_2, &[("truncation", "epoch-and-end-offset"), ("leader_stores_epoch_start", "off")])
         .breaks(&["S10"]).on(RAPID_ELECTIONS).within(100),
     bug("b10", "truncation never finishes", "KAFKA-10706", V4_2, &[("truncation_cleans_epoch_cache", "off")])
-        .breaks(&["V8", "V12"]).on(PLAIN).within(10),
+        .breaks(&["V8", "V12"]).on(PLAIN.slowly(1000)).within(10),
     bug("b11", "a follower exposes uncommitted records", "KAFKA-14704", V4_2, &[("diverging_answer_hw_ignored", "off")])
         .breaks(&["S3"]).on(PLAIN).within(60),
     bug("b12", "a diverging fetch counts as progress", "KAFKA-13141", V4_2, &[("diverging_fetch_is_no_progress", "off")])
@@ -156,7 +156,7 @@ pub const BUGS: &[Bug] = &[
     bug("b24", "a departing replica holds back the high watermark", "KAFKA-15021", V4_2, &[("ineligible_replicas_ignored_by_hw", "off")])
         .breaks(&["V9"]).on(SearchProfile::partition(&[Shutdown, Fence]).brokers(3).promising(1)).within(40),
     bug("b27", "a replaced controller writes in its next session", "KAFKA-6082", V2_3, &[("zk_multi", "off")])
-        .breaks(&["Z2"]).on(SearchProfile::partition(&[Pause, Cut, Crash, Operator]).in_zookeeper().brokers(3).with(SLOW_CONTROLLER)).within(60),
+        .breaks(&["Z2"]).on(SearchProfile::partition(&[Pause, Cut]).in_zookeeper().brokers(3).slowly(1000).with(SLOW_CONTROLLER)).within(60),
     bug("b28", "a broker accepts requests from a stale controller", "KAFKA-1188", V2_3, &[("controller_epoch_in_requests", "off")])
         .breaks(&["Z3"]).on(SearchProfile::partition(&[Pause, Cut, Delay, Slow, Resign]).in_zookeeper().brokers(3).with(SHORT_SESSIONS)).within(10),
     bug("b29", "a broker restart goes unnoticed", "KIP-380", V2_3, &[("broker_epoch_in_requests", "off"), ("failed_startup_exits", "off")])

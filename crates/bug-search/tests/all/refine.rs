@@ -84,8 +84,8 @@ fn committing_on_a_fetch_from_another_epoch_is_a_mismatch() {
 /// Source: KIP-320, rule 3: a replica joins the ISR after a fetch in this epoch.
 #[test]
 fn expanding_on_a_fetch_from_another_epoch_is_a_mismatch() {
-    assert_eq!(first_mismatch(&[ANY_EPOCH], 80..90), None);
-    let found = first_mismatch(&[ANY_EPOCH, ("expansion_needs_current_epoch", "off")], 80..90);
+    assert_eq!(first_mismatch(&[ANY_EPOCH], 278..288), None);
+    let found = first_mismatch(&[ANY_EPOCH, ("expansion_needs_current_epoch", "off")], 278..288);
     assert_eq!(found, Some("adds a follower to the ISR that has not caught up in this epoch"));
 }
 
