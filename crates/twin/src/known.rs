@@ -4,7 +4,7 @@
 //! observation that differs in that step.
 //!
 //! Source: `docs/what-is-simulated.md`, "What the twin compares".
-//! Left out: the other differences listed there. Random scripts have no KIP-848 groups, retention or second log
+//! Left out: the other differences listed there. Random scripts have no tiered storage, retention or second log
 //! directory, and wait for many heartbeat intervals after a link heals.
 
 use crate::recording::{Entry, Fact, Mismatch, Stage, partition_of};
