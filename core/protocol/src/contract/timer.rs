@@ -124,8 +124,6 @@ timers! {
     QuorumFetch Quorum Clock;
     /// Quorum leader: a majority must fetch within this time.
     CheckQuorum Quorum Clock;
-    /// Quorum leader: resend BeginQuorumEpoch.
-    BeginQuorumEpoch Quorum Clock;
     /// Quorum leader: append the accumulated records.
     AppendLinger Quorum Delay;
     /// Quorum: a candidate's backoff after a lost election has ended (up to 4.0).
@@ -134,6 +132,10 @@ timers! {
     QuorumRequest(node: NodeId) Quorum Clock;
     /// Quorum: the backoff for this connection has ended.
     QuorumBackoff(node: NodeId) Quorum Delay;
+    /// Quorum leader: resend BeginQuorumEpoch.
+    /// Timers that are due together fire in the order of this table, so a connection that becomes ready at the same
+    /// moment is used.
+    BeginQuorumEpoch Quorum Clock;
     /// Quorum leader: this node's parked metadata fetch has reached its maximum wait.
     ParkedFetch(node: NodeId) Quorum Delay;
     /// Quorum leader: a requested voter change timed out.

@@ -59,6 +59,8 @@ struct Connection {
     state: ConnectionState,
     /// The number of consecutive connection failures.
     failures: u32,
+    /// Whether the current backoff follows a response with no new information, rather than an error.
+    is_paused: bool,
 }
 
 impl Connections {
@@ -87,9 +89,21 @@ impl Connections {
         self.connections.iter().any(|c| matches!(c.state, ConnectionState::AwaitingResponse(_)))
     }
 
-    /// Whether any connection except the one to `leader` is backing off.
+    /// Whether `node` has just responded with no new information. It is reachable, although not ready.
+    pub fn is_paused(&self, node: NodeId) -> bool {
+        self.paused().any(|paused| paused == node)
+    }
+
+    /// Whether any connection except the one to `leader` is paused.
     pub fn has_pause(&self, leader: Option<NodeId>) -> bool {
-        self.connections.iter().any(|c| c.state == ConnectionState::BackingOff && Some(c.node) != leader)
+        self.paused().any(|paused| Some(paused) != leader)
+    }
+
+    fn paused(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.connections
+            .iter()
+            .filter(|c| c.state == ConnectionState::BackingOff && c.is_paused)
+            .map(|c| c.node)
     }
 
     /// Starts a new incarnation. Correlation ids count up from the start time, so a response to an earlier incarnation
@@ -121,11 +135,20 @@ impl Connections {
         }
     }
 
-    /// Records a response from `node` and backs off for `pause`.
+    /// Records a response from `node` with no new information, and waits for `pause`.
     pub(super) fn pause(&mut self, node: NodeId, pause: Span, out: &mut Out) {
-        let connection = self.of(node);
-        (connection.state, connection.failures) = (ConnectionState::BackingOff, 0);
-        out.arm(Timer::QuorumBackoff(node), pause);
+        if pause == Span::ZERO {
+            return self.succeed(node);
+        }
+        self.back_off(node, pause, out);
+        self.of(node).is_paused = true;
+    }
+
+    /// Records an error response from `node`, and waits for `backoff`.
+    pub(super) fn back_off(&mut self, node: NodeId, backoff: Span, out: &mut Out) {
+        *self.of(node) =
+            Connection { node, state: ConnectionState::BackingOff, failures: 0, is_paused: false };
+        out.arm(Timer::QuorumBackoff(node), backoff);
     }
 
     /// Records that the request failed because `node` was unreachable.
@@ -159,7 +182,12 @@ impl Connections {
     fn of(&mut self, node: NodeId) -> &mut Connection {
         let known = self.connections.iter().position(|c| c.node == node);
         let index = known.unwrap_or_else(|| {
-            self.connections.push(Connection { node, state: ConnectionState::Ready, failures: 0 });
+            self.connections.push(Connection {
+                node,
+                state: ConnectionState::Ready,
+                failures: 0,
+                is_paused: false,
+            });
             self.connections.len() - 1
         });
         &mut self.connections[index]

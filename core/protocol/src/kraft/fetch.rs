@@ -172,11 +172,46 @@ impl Quorum {
 
     /// Completes a parked fetch that timed out, with the response it would have received on arrival.
     pub(super) fn on_parked_fetch_timeout(&mut self, node: NodeId, out: &mut Out) {
-        let Role::Leader(leader) = &mut self.role else { return };
-        for parked in leader.unpark(|parked| parked.from == node) {
-            let response = self.fetch_response(parked.high_watermark, Fetched::Records(Vec::new()));
+        for (parked, epoch) in self.unpark_fetches_of(node) {
+            let empty = self.empty_fetch_response(ErrorCode::None, parked.high_watermark);
+            let response = MetadataFetchResponse { leader: Some(self.me.id), epoch, ..empty };
             out.respond(node, parked.correlation, Message::MetadataFetchResponse(response));
         }
+    }
+
+    /// The fetches that wait for a response from this replica, which may have lost its leadership since they arrived.
+    pub fn parked_fetches(&self) -> impl Iterator<Item = &ParkedFetch> {
+        let of_leader = self.role.as_leader().into_iter().flat_map(|leader| leader.parked());
+        of_leader.chain(self.stranded.iter().map(|(parked, _)| parked))
+    }
+
+    /// Removes a node's parked fetches, and returns each with the epoch in which it arrived.
+    pub(super) fn unpark_fetches_of(&mut self, node: NodeId) -> Vec<(ParkedFetch, LeaderEpoch)> {
+        let epoch = self.epoch();
+        let Role::Leader(leader) = &mut self.role else {
+            return self.stranded.extract_if(.., |(parked, _)| parked.from == node).collect();
+        };
+        leader.parked.extract_if(.., |parked| parked.from == node).map(|parked| (parked, epoch)).collect()
+    }
+
+    /// Keeps a leader's parked fetches beyond its leadership. `transitionToUnattached` does not complete them.
+    pub(super) fn strand_parked_fetches(&mut self) {
+        let epoch = self.epoch();
+        if let Role::Leader(leader) = &mut self.role {
+            self.stranded.extend(leader.parked.drain(..).map(|parked| (parked, epoch)));
+        }
+    }
+
+    pub(super) fn fail_stranded_fetches(&mut self, error: ErrorCode, out: &mut Out) {
+        for (parked, _) in core::mem::take(&mut self.stranded) {
+            self.fail_parked_fetch(&parked, error, out);
+        }
+    }
+
+    pub(super) fn fail_parked_fetch(&self, parked: &ParkedFetch, error: ErrorCode, out: &mut Out) {
+        let response = self.empty_fetch_response(error, None);
+        out.disarm(Timer::ParkedFetch(parked.from));
+        out.respond(parked.from, parked.correlation, Message::MetadataFetchResponse(response));
     }
 
     fn respond_with_records(&self, to: NodeId, correlation: Correlation, from: Offset, out: &mut Out) {

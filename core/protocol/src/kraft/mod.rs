@@ -57,10 +57,11 @@ use crate::log::Log;
 use crate::node::{Effect, ElectionState, Loss, Out, Subsystem, Timer};
 use crate::note::{HaltReason, Note};
 use crate::record::MetadataRecord;
-use crate::time::Time;
+use crate::time::{Span, Time};
 use crate::voters::VoterSet;
 use crate::wire::{ApiVersionsResponse, Envelope, ErrorCode, Message};
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 use connection::{Connections, NO_PROGRESS_BACKOFF};
 use serde::Serialize;
 use voters::VoterHistory;
@@ -115,6 +116,12 @@ pub struct Quorum {
     /// See [`Quorum::committed`].
     log_hw: Offset,
     connections: Connections,
+    /// See [`Quorum::with_no_progress_backoff`].
+    no_progress_backoff: Span,
+    /// Whether this voter is unattached and its election timer has already expired.
+    is_election_due: bool,
+    /// The fetches that were parked when this replica was deposed without learning of a new leader, and their epoch.
+    stranded: Vec<(ParkedFetch, LeaderEpoch)>,
     shutting_down: bool,
     halted: Option<HaltReason>,
 }
@@ -140,6 +147,9 @@ impl Quorum {
             role: Role::Unattached {},
             hw: None,
             connections: Connections::default(),
+            no_progress_backoff: NO_PROGRESS_BACKOFF,
+            is_election_due: false,
+            stranded: Vec::new(),
             shutting_down: false,
             halted: None,
         }
@@ -149,6 +159,12 @@ impl Quorum {
     #[must_use]
     pub fn with_bootstrap(self, bootstrap: NodeList) -> Quorum {
         Quorum { bootstrap, ..self }
+    }
+
+    /// Replaces [`NO_PROGRESS_BACKOFF`]. With zero, the replica retries immediately, as Kafka does.
+    #[must_use]
+    pub fn with_no_progress_backoff(self, no_progress_backoff: Span) -> Quorum {
+        Quorum { no_progress_backoff, ..self }
     }
 
     /// Sets the listener address.
@@ -324,8 +340,8 @@ impl Quorum {
                 ErrorCode::FencedLeaderEpoch
                 | ErrorCode::NotLeaderOrFollower
                 | ErrorCode::UnknownLeaderEpoch
-                | ErrorCode::InvalidVoterKey => self.connections.pause(from, NO_PROGRESS_BACKOFF, out),
-                _ => self.connections.pause(from, self.settings.controller_quorum_retry_backoff, out),
+                | ErrorCode::InvalidVoterKey => self.connections.pause(from, self.no_progress_backoff, out),
+                _ => self.connections.back_off(from, self.settings.controller_quorum_retry_backoff, out),
             }
         }
         self.send_due_requests(out);
@@ -337,9 +353,7 @@ impl Quorum {
         if self.halted.is_some() {
             return;
         }
-        if let Role::Leader(leader) = &mut self.role
-            && !leader.unpark(|parked| parked.from == node).is_empty()
-        {
+        if !self.unpark_fetches_of(node).is_empty() {
             out.disarm(Timer::ParkedFetch(node));
         }
         if self.connections.awaits(node) {

@@ -29,6 +29,9 @@ impl Quorum {
         match self.role {
             Role::Leader(_) | Role::Candidate { backing_off: true, .. } => {}
             Role::Follower { .. } | Role::Unattached {} if self.shutting_down => {}
+            // Kafka checks a role's timer before it sends that role's requests.
+            Role::Follower { succeeds_after: Some(Span::ZERO), .. } => {}
+            Role::Unattached {} if self.is_election_due => {}
             Role::Follower { leader, .. } => self.fetch_from(leader, out),
             Role::Unattached {} => self.discover_leader(out),
             Role::Prospective { .. } | Role::Candidate { .. } => self.ask_for_votes(out),
@@ -47,7 +50,7 @@ impl Quorum {
             } else {
                 self.send_fetch(leader, out);
             }
-        } else {
+        } else if !self.connections.is_paused(leader) {
             self.discover_leader(out);
         }
     }

@@ -7,8 +7,7 @@
 //!
 //! Source: `QuorumState`, `KafkaRaftClient.transitionTo*`, `KafkaRaftClient.maybeTransition`.
 //!
-//! Left out: an unattached replica that knows its leader's id but not its address. A leader that becomes unattached
-//! completes parked fetches immediately; Kafka lets them time out after 500 ms unless it becomes a follower first.
+//! Left out: an unattached replica that knows its leader's id but not its address.
 
 use super::Quorum;
 use super::leader::LeaderState;
@@ -19,7 +18,7 @@ use crate::note::{HaltReason, Note, ResignReason};
 use crate::quorum::Tally;
 use crate::record::{Entry, MetadataRecord};
 use crate::time::{Span, Time};
-use crate::wire::{ErrorCode, Message};
+use crate::wire::ErrorCode;
 use core::mem;
 
 /// What happens to the election timer when a voter becomes unattached.
@@ -103,10 +102,13 @@ impl Quorum {
     }
 
     pub(super) fn become_unattached(&mut self, epoch: LeaderEpoch, timer: ElectionTimer, out: &mut Out) {
+        self.strand_parked_fetches();
         let resigned = matches!(self.role, Role::Resigned { .. });
         let voted = self.voted().filter(|_| epoch == self.epoch());
         self.persist(ElectionState { leader_epoch: epoch, leader: None, voted });
+        let was_due = self.is_election_due && timer == ElectionTimer::Keep;
         self.enter(Role::Unattached {}, out);
+        self.is_election_due = was_due || (timer == ElectionTimer::Expired && !self.is_observer());
         out.note(Note::BecameUnattached { epoch });
         if !self.is_observer() {
             match timer {
@@ -128,6 +130,7 @@ impl Quorum {
             Role::Follower { leader, has_fetched_from_leader, succeeds_after, fetching_snapshot, update },
             out,
         );
+        self.fail_stranded_fetches(ErrorCode::NotLeaderOrFollower, out);
         out.note(Note::BecameQuorumFollower { epoch, leader });
         if !self.is_observer() {
             out.arm(Timer::QuorumFetch, self.settings.controller_quorum_fetch_timeout);
@@ -192,6 +195,7 @@ impl Quorum {
         let state = LeaderState::new(self.me, self.voters(), epoch_start, granting, counts_itself, now);
         self.enter(Role::Leader(state), out);
         self.hw = None;
+        self.fail_stranded_fetches(ErrorCode::FencedLeaderEpoch, out);
         out.note(Note::BecameQuorumLeader { epoch, epoch_start, granting });
         self.disk.epochs.assign(epoch, epoch_start);
         if self.shutting_down {
@@ -221,6 +225,7 @@ impl Quorum {
     /// pre-vote round.
     pub(super) fn vote_for(&mut self, candidate: ReplicaKey, out: &mut Out) {
         self.disk.election.voted = Some(candidate);
+        self.is_election_due = false;
         if let Role::Prospective { ballots, .. } = &mut self.role {
             *ballots = Ballots::of(self.me.id);
         }
@@ -262,6 +267,7 @@ impl Quorum {
     /// Enters the new role, drops in-flight requests and stops the old role's timers.
     fn enter(&mut self, role: Role, out: &mut Out) {
         self.connections.reset(out);
+        self.is_election_due = false;
         let stands = |role: &Role| !matches!(role, Role::Leader(_) | Role::Follower { .. });
         // A leader that is no longer a voter still has an election timer after it resigns.
         let timed = !self.is_observer() || matches!(self.role, Role::Resigned { .. });
@@ -293,9 +299,7 @@ impl Quorum {
             out.disarm(Timer::AppendLinger);
         }
         for parked in leader.parked() {
-            let response = self.empty_fetch_response(ErrorCode::NotLeaderOrFollower, None);
-            out.disarm(Timer::ParkedFetch(parked.from));
-            out.respond(parked.from, parked.correlation, Message::MetadataFetchResponse(response));
+            self.fail_parked_fetch(parked, ErrorCode::NotLeaderOrFollower, out);
         }
         if let Some(change) = leader.change {
             out.disarm(Timer::VoterChange);

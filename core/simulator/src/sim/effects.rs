@@ -61,6 +61,8 @@ impl Sim {
         let drawn = self.streams.timers.within(range);
         let late =
             if timer == Timer::QuorumFetch { self.streams.timers.waning(TIMEOUT_JITTER) } else { Span::ZERO };
+        // A thread whose timer has already expired does not sleep, so it cannot wake up late.
+        let late = if drawn == Span::ZERO { Span::ZERO } else { late };
         let clock = self.world.clocks.get(&node);
         let early = head_start(timer, drawn);
         let at = |span: Span| armed_at + (clock.map_or(span, |clock| clock.takes(span)) - early) + late;

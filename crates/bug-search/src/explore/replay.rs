@@ -60,10 +60,9 @@ pub(super) fn controllers(seed: u64, settings: &Settings, controllers: u8) -> Ge
     }
 }
 
-/// The timers of the fetches that the quorum leader has parked.
+/// The timers of the fetches that a quorum replica has parked.
 pub(super) fn parking_timers(quorum: Option<&Quorum>) -> impl Iterator<Item = Timer> {
-    let leader = quorum.and_then(|quorum| quorum.role().as_leader());
-    leader.into_iter().flat_map(|leader| leader.parked()).map(|parked| Timer::ParkedFetch(parked.from))
+    quorum.into_iter().flat_map(Quorum::parked_fetches).map(|parked| Timer::ParkedFetch(parked.from))
 }
 
 /// A replay in progress.

@@ -29,7 +29,9 @@ pub(super) fn rules(of: &'static str, field: &'static str) -> FieldRule {
         // This only affects the length of the backoff.
         ("Prospective" | "Candidate", "retries") => FieldRule::Skip,
         ("Follower", "succeeds_after") => FieldRule::Shape,
-        ("LeaderState", "replicas" | "parked") | ("NodeList", "ids") => FieldRule::Unordered,
+        ("LeaderState", "replicas" | "parked") | ("Quorum", "stranded") | ("NodeList", "ids") => {
+            FieldRule::Unordered
+        }
         _ => FieldRule::Keep,
     }
 }
@@ -50,6 +52,7 @@ pub(in crate::explore) fn connections(quorum: &Quorum, ids: &[NodeId], names: &N
     let state = |id| match quorum.connections().state(id) {
         ConnectionState::Ready => 0,
         ConnectionState::AwaitingResponse(_) => 1,
+        ConnectionState::BackingOff if quorum.connections().is_paused(id) => 4,
         ConnectionState::BackingOff => 2,
         ConnectionState::Disconnected => 3,
     };

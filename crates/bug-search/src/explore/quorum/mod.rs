@@ -124,7 +124,7 @@ pub(super) fn facts_of(ids: &[NodeId], quorum: &Quorum) -> Facts {
     for (place, &id) in ids.iter().enumerate() {
         facts.awaits[0] |= u8::from(quorum.connections().awaits(id)) << place;
     }
-    for parked in quorum.role().as_leader().into_iter().flat_map(|leader| leader.parked()) {
+    for parked in quorum.parked_fetches() {
         if let Some(place) = ids.iter().position(|&id| id == parked.from) {
             facts.parked[0][place] |= 1 << parked.correlation.0;
         }
@@ -132,9 +132,10 @@ pub(super) fn facts_of(ids: &[NodeId], quorum: &Quorum) -> Facts {
     facts
 }
 
-/// A leader answers this node's parked fetch once it has something new to send.
+/// A leader answers this node's parked fetch once it has something new to send. A deposed leader lets it time out.
 pub(super) fn ends_parking(quorum: &Quorum, node: NodeId) -> MayFire {
-    let parked = quorum.role().as_leader().map_or(&[][..], |leader| leader.parked());
+    let Some(leader) = quorum.role().as_leader() else { return MayFire::Always };
+    let parked = leader.parked();
     let known = (quorum.log().end(), quorum.high_watermark());
     let old = parked.iter().find(|parked| parked.from == node);
     let news = old.is_some_and(|old| (old.fetch_offset, old.high_watermark) != known);
