@@ -229,7 +229,6 @@ fn act(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), Strin
             let value = command.read(0, small)?;
             let (topic, key) = (Some(TP.topic), TopicConfig::MinInsyncReplicas);
             hosted.image.apply(&MetadataRecord::Config { topic, key, value });
-            hosted.publish();
         }
         "produce" => produce(hosted, command)?,
         "fetch" => fetch(hosted, command)?,
@@ -275,7 +274,6 @@ fn change_broker(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result
     let change =
         MetadataRecord::BrokerRegistrationChange { broker, broker_epoch, fenced, in_controlled_shutdown };
     hosted.image.apply(&change);
-    hosted.publish();
     Ok(())
 }
 
@@ -399,8 +397,10 @@ fn answer(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), St
 
 fn altered(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Message, String> {
     let partition = hosted.partition().ok_or("the broker does not host the partition")?;
-    let leader = partition.as_leader().ok_or("the broker is not the leader")?;
-    let proposed = leader.isr.proposed();
+    let isr = match command.maybe("isr", brokers)? {
+        Some(isr) => isr,
+        None => partition.as_leader().ok_or("the broker is not the leader: add 'isr='")?.isr.proposed(),
+    };
     let answer = IsrAnswer {
         partition: TP,
         error: command.read(0, error_code)?,
@@ -410,7 +410,7 @@ fn altered(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Message, 
             or_none(broker),
         )?,
         leader_epoch: command.maybe("epoch", small)?.map_or(partition.leader_epoch, LeaderEpoch),
-        isr: command.or("isr", proposed, brokers)?,
+        isr,
         leader_recovery_state: LeaderRecoveryState::Recovered,
         partition_epoch: command
             .maybe("partition-epoch", small)?

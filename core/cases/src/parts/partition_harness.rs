@@ -146,7 +146,7 @@ impl PartitionHarness {
     }
 
     /// Applies the partition's state from the metadata image to the broker.
-    pub(super) fn publish(&mut self) {
+    fn publish(&mut self) {
         self.drive(|manager, now, image, ctx, out| manager.apply(now, image, &[TP], ctx, out));
     }
 

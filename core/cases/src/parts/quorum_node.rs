@@ -6,6 +6,7 @@ use super::raft::{self, Harness, HarnessOptions};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, number, or_none, small, span, truth};
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use kraftscope_protocol::config::Settings;
@@ -14,7 +15,7 @@ use kraftscope_protocol::id::{DirectoryId, LeaderEpoch, NodeId, Offset, ReplicaK
 use kraftscope_protocol::node::ElectionState;
 use kraftscope_protocol::record::MetadataRecord;
 use kraftscope_protocol::time::Span;
-use kraftscope_protocol::voters::Voter;
+use kraftscope_protocol::voters::{Voter, VoterSet};
 use kraftscope_protocol::wire::{
     AddRaftVoterRequest, ApiVersionsResponse, BeginQuorumEpochRequest, EndQuorumEpochRequest, ErrorCode,
     FetchSnapshotRequest, FetchSnapshotResponse, Fetched, Message, MetadataFetchRequest,
@@ -44,6 +45,11 @@ pub(super) const COMPONENT: Component = Component {
         Verb {
             usage: "jitter SPAN",
             about: "From now on, randomized timers expire this long after their earliest possible time.",
+        },
+        Verb {
+            usage: "no-progress-backoff SPAN",
+            about: "From the next start, pauses this long after a response with no new information. Simulated \
+                    clusters use 100ms, the default; Kafka does not pause.",
         },
         Verb {
             usage: "watch API...",
@@ -95,13 +101,14 @@ pub(super) const COMPONENT: Component = Component {
         },
         Verb {
             usage: "answer-fetch FROM [records=RUNS] [diverging=EPOCH@END] [snapshot=EPOCH@END] [hw=N|unknown] \
-                    [error=NAME] [epoch=N] [leader=N|none] [request=NUMBER]",
-            about: "A Fetch response arrives.",
+                    [error=NAME] [epoch=N] [leader=N|none] [request=NUMBER] [voters=INDEX:LIST...]",
+            about: "A Fetch response arrives; `voters` makes its record at INDEX, from 0, a voter set.",
         },
         Verb {
             usage: "answer-fetch-snapshot FROM snapshot=EPOCH@END size=N position=N [records=N] [error=NAME] \
-                    [epoch=N] [leader=N|none] [request=NUMBER]",
-            about: "A FetchSnapshot response arrives with this many records, starting at this position.",
+                    [epoch=N] [leader=N|none] [request=NUMBER] [voters=INDEX:LIST...]",
+            about: "A FetchSnapshot response arrives with this many records, starting at this position; `voters` \
+                    makes the record at INDEX of the whole snapshot a voter set.",
         },
         Verb {
             usage: "answer-begin-quorum-epoch FROM [error=NAME] [epoch=N] [leader=N|none] [request=NUMBER]",
@@ -168,6 +175,7 @@ impl QuorumNode {
     fn configure(&mut self, command: &Command<'_>) -> Result<bool, String> {
         match command.verb {
             "jitter" => self.options.jitter = command.read(0, span)?,
+            "no-progress-backoff" => self.options.no_progress_backoff = Some(command.read(0, span)?),
             "watch" if command.has("all") => self.options.watched = None,
             "watch" => {
                 self.options.watched = Some(command.positional().iter().map(ToString::to_string).collect());
@@ -220,11 +228,9 @@ fn act(harness: &mut Harness, command: &Command<'_>, settings: Settings) -> Resu
     match command.verb {
         "restart" => {
             let disk = harness.quorum.disk.clone();
-            let voters: alloc::vec::Vec<u16> =
-                harness.quorum.voters().keys().map(|voter| voter.id.number()).collect();
             *harness = Harness::boot(
                 harness.quorum.me().id.number(),
-                &voters,
+                &harness.initial_voters,
                 settings,
                 disk,
                 harness.options.clone(),
@@ -381,6 +387,30 @@ pub(super) fn error_code(text: &str) -> Result<ErrorCode, String> {
         .map_err(|_| format!("unknown error code '{text}': expected a name like NONE or FENCED_LEADER_EPOCH"))
 }
 
+/// Replaces the records that `voters=INDEX:LIST` names. The first of `records` has the index `first`.
+fn put_voter_sets<'a>(
+    command: &Command<'_>,
+    first: u64,
+    records: impl Iterator<Item = &'a mut MetadataRecord>,
+) -> Result<(), String> {
+    let mut sets = BTreeMap::new();
+    for text in command.values("voters") {
+        let wrong = || format!("voters={text}: expected INDEX:LIST, like 2:1,2,3");
+        let (index, list) = text.split_once(':').ok_or_else(wrong)?;
+        let voters: VoterSet = raft::replicas(list)?.into_iter().map(raft::key).collect();
+        if voters.is_empty() {
+            return Err(wrong());
+        }
+        sets.insert(number(index)?, voters);
+    }
+    for (index, record) in (first..).zip(records) {
+        if let Some(&voters) = sets.get(&index) {
+            *record = MetadataRecord::Voters { voters };
+        }
+    }
+    Ok(())
+}
+
 fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
     let error = command.or("error", ErrorCode::None, error_code)?;
     let epoch = command.maybe("epoch", small)?.map_or(harness.quorum.epoch(), LeaderEpoch);
@@ -394,14 +424,17 @@ fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
         }
         "answer-fetch-snapshot" => {
             let count = command.or("records", 0, at_most(raft::MAX_APPEND_RECORDS))? as usize;
+            let position: i64 = command.need("position", words::number)?;
+            let mut records = alloc::vec![MetadataRecord::NoOp; count];
+            put_voter_sets(command, position.unsigned_abs(), records.iter_mut())?;
             Message::FetchSnapshotResponse(FetchSnapshotResponse {
                 error,
                 leader: plain.leader,
                 epoch,
                 snapshot: command.need("snapshot", snapshot_id)?,
                 size: command.need("size", small)?,
-                position: command.need("position", words::number)?,
-                records: alloc::vec![MetadataRecord::NoOp; count],
+                position,
+                records,
             })
         }
         "answer-api-versions" => {
@@ -412,7 +445,8 @@ fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
         "answer-end-quorum-epoch" => Message::EndQuorumEpochResponse(plain),
         _ => {
             let diverging = command.maybe("diverging", super::epoch_cache::epoch_at)?;
-            let records = command.maybe("records", raft::runs)?.unwrap_or_default();
+            let mut records = raft::entries(&command.maybe("records", raft::runs)?.unwrap_or_default());
+            put_voter_sets(command, 0, records.iter_mut().map(|entry| &mut entry.body))?;
             Message::MetadataFetchResponse(MetadataFetchResponse {
                 error,
                 leader: plain.leader,
@@ -420,7 +454,7 @@ fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
                 high_watermark: command.or("hw", None, or_unknown)?,
                 data: match diverging {
                     Some((epoch, end)) => Fetched::Diverging(EpochEnd { epoch, end }),
-                    None => Fetched::Records(raft::entries(&records)),
+                    None => Fetched::Records(records),
                 },
                 snapshot: command.maybe("snapshot", snapshot_id)?,
             })

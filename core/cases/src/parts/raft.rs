@@ -15,6 +15,7 @@ use kraftscope_protocol::epochs::LeaderEpochCache;
 use kraftscope_protocol::id::{
     Correlation, DirectoryId, LeaderEpoch, NodeId, NodeList, Offset, ReplicaKey, SnapshotId,
 };
+use kraftscope_protocol::kraft::connection::NO_PROGRESS_BACKOFF;
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::node::{Effect, ElectionState, Out, Timer};
@@ -43,11 +44,15 @@ pub(super) struct HarnessOptions {
     pub(super) jitter: Span,
     /// The APIs whose requests are printed. `None` means all.
     pub(super) watched: Option<Vec<String>>,
+    /// Replaces the simulator's pause after a response with no new information.
+    pub(super) no_progress_backoff: Option<Span>,
 }
 
 #[derive(Debug)]
 pub(super) struct Harness {
     pub(super) quorum: Quorum,
+    /// The voters that the replica was configured with.
+    pub(super) initial_voters: Vec<u16>,
     clock: Clock,
     pub(super) options: HarnessOptions,
     out: Out,
@@ -133,10 +138,12 @@ impl Harness {
         disk: QuorumDisk,
         options: HarnessOptions,
     ) -> Harness {
-        let voters = voters.iter().map(|&n| key(n)).collect();
+        let keys = voters.iter().map(|&n| key(n)).collect();
+        let backoff = options.no_progress_backoff.unwrap_or(NO_PROGRESS_BACKOFF);
         let now = Time(1_000_000);
         let mut harness = Harness {
-            quorum: Quorum::new(key(me), voters, Arc::new(settings), disk),
+            quorum: Quorum::new(key(me), keys, Arc::new(settings), disk).with_no_progress_backoff(backoff),
+            initial_voters: voters.to_vec(),
             clock: Clock::new(now),
             options,
             out: Out::new(1),
