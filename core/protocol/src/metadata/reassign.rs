@@ -25,7 +25,8 @@ use crate::wire::ErrorCode;
 ///
 /// # Errors
 /// `UNKNOWN_TOPIC_OR_PARTITION`; `INVALID_REPLICA_ASSIGNMENT` if the target is empty or has a duplicate or unregistered
-/// broker, or if cancelling would need an unclean election that is not allowed; `NO_REASSIGNMENT_IN_PROGRESS`.
+/// broker, or if cancelling would need an unclean election that is not allowed; `NO_REASSIGNMENT_IN_PROGRESS`;
+/// `UNKNOWN_SERVER_ERROR` if a former replica that is still in the ELR would return as the leader.
 pub fn reassign(
     image: &Image,
     settings: &Settings,
@@ -43,6 +44,11 @@ pub fn reassign(
             return Err(ErrorCode::InvalidReplicaAssignment);
         }
         let to = Reassignment::between(&under_way.replicas, target);
+        // `LeaderAcceptor` throws when it looks up the directory of a broker that is not a replica yet.
+        let would_lead = |id| registration.elr.contains(id) && image.is_active(id);
+        if registration.isr.is_empty() && to.adding.iter().any(would_lead) {
+            return Err(ErrorCode::UnknownServerError);
+        }
         builder.election = Election::Online;
         builder.target_replicas = to.replicas;
         builder.set_directories(to.adding, |id| image.disk_of(id));

@@ -71,12 +71,14 @@ impl Reassignment {
             return None;
         }
         let shrinks = self.adding.len() < self.removing.len();
-        let awaited = if features.reassignment_waits_for_all || (features.reassignment_keeps_isr && shrinks) {
-            &replicas
+        let has_all = replicas.is_subset_of(&isr);
+        let is_complete = if features.reassignment_waits_for_all {
+            has_all
         } else {
-            &self.adding
+            // A second reassignment may remove a replica that the first is still adding. It then never completes.
+            self.adding.is_subset_of(&isr) && (has_all || !shrinks || !features.reassignment_keeps_isr)
         };
-        awaited.is_subset_of(&isr).then_some(Completed { replicas, isr })
+        is_complete.then_some(Completed { replicas, isr })
     }
 
     /// The replicas before the reassignment.
