@@ -96,13 +96,17 @@ impl ReplicaManager {
     pub(super) fn on_isr_check(&mut self, now: Time, image: &Image, ctx: Ctx, out: &mut Out) {
         let limit = self.settings.replica_lag_time_max;
         let ids: Vec<TopicPartition> = self.partitions.keys().copied().collect();
+        let queued = self.alter.items.len();
         for id in ids {
             self.maybe_shrink(now, id, limit, ctx, out);
             if !self.settings.features.shrink_waits_for_answer {
                 self.reconsider_hw(now, image, id, out);
             }
         }
-        self.propagate_isr_changes(ctx, out);
+        // Only a new proposal cuts short the backoff after a controller's error.
+        if self.alter.items.len() > queued || self.alter.controller.is_none() {
+            self.propagate_isr_changes(ctx, out);
+        }
         out.arm(Timer::IsrCheck, limit / 2);
     }
 

@@ -98,6 +98,8 @@ impl ReplicaManager {
             }
             batches.push(self.first_answer(image, batch, appended));
         }
+        let is_refused = |batch: &&DelayedBatch| batch.required.is_none();
+        let refused: Vec<_> = batches.iter().filter(is_refused).map(|batch| batch.result.partition).collect();
         let produce = DelayedProduce { from, correlation, batches };
         match request.acks {
             Acks::Zero => {}
@@ -109,7 +111,7 @@ impl ReplicaManager {
                 }
             }
         }
-        for batch in &request.batches {
+        for batch in request.batches.iter().filter(|batch| !refused.contains(&batch.partition)) {
             self.complete_delayed_requests(image, batch.partition, out);
         }
     }
