@@ -153,11 +153,13 @@ impl Quorum {
         true
     }
 
-    /// Starts a graceful shutdown. A leader resigns, a follower starts no more elections, and an election in progress
-    /// continues. See [`Quorum::is_shut_down`].
+    /// Starts a graceful shutdown. A leader resigns if it must hand over, a follower starts no more elections, and an
+    /// election in progress continues. See [`Quorum::is_shut_down`].
     pub fn shut_down(&mut self, now: Time, out: &mut Out) {
         self.shutting_down = true;
-        self.resign(now, out);
+        if !self.is_shut_down() {
+            self.resign(now, out);
+        }
     }
 
     fn quorum_response(&self, from: NodeId, error: ErrorCode, out: &mut Out) -> QuorumResponse {

@@ -117,9 +117,10 @@ impl Quorum {
     /// Checks that the sender's log is a prefix of the local log. An empty log always gets the latest snapshot, which
     /// is less to read.
     fn validate_fetch(&self, request: &MetadataFetchRequest) -> Validity {
+        let last_epoch = request.last_fetched_epoch.unwrap_or_default();
         match self.disk.snapshots.latest_id() {
             Some(latest) if request.fetch_offset == Offset(0) => Validity::Snapshot(latest),
-            _ => self.disk.validate(request.fetch_offset, request.last_fetched_epoch.unwrap_or_default()),
+            _ => self.disk.validate_after(self.oldest_snapshot_id(), request.fetch_offset, last_epoch),
         }
     }
 
@@ -161,13 +162,28 @@ impl Quorum {
     fn answer_parked(&mut self, now: Time, due: impl Fn(&ParkedFetch) -> bool, out: &mut Out) {
         let Role::Leader(leader) = &mut self.role else { return };
         for parked in leader.unpark(due) {
-            if let Role::Leader(leader) = &mut self.role {
-                leader.touch(parked.position, now);
-            }
-            self.count_towards_quorum(parked.position, now, out);
+            self.count_abandoned_fetches(Some(&parked), now, out);
+            self.count_completed_fetch(parked.position, now, out);
             out.disarm(Timer::ParkedFetch(parked.from));
             self.respond_with_records(parked.from, parked.correlation, parked.fetch_offset, out);
         }
+        self.count_abandoned_fetches(None, now, out);
+    }
+
+    /// Completes the fetches before `next` whose connections have closed. Each still counts as a sign of life.
+    fn count_abandoned_fetches(&mut self, next: Option<&ParkedFetch>, now: Time, out: &mut Out) {
+        while let Role::Leader(leader) = &mut self.role
+            && let Some(position) = leader.take_abandoned(next, now)
+        {
+            self.count_completed_fetch(position, now, out);
+        }
+    }
+
+    fn count_completed_fetch(&mut self, position: u32, now: Time, out: &mut Out) {
+        if let Role::Leader(leader) = &mut self.role {
+            leader.touch(position, now);
+        }
+        self.count_towards_quorum(position, now, out);
     }
 
     /// Completes a parked fetch that timed out, with the response it would have received on arrival.

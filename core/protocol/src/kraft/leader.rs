@@ -10,6 +10,7 @@
 //! replaced and it fetches with the new directory id.
 
 use super::reconfig::VoterChange;
+use super::send::MAX_FETCH_WAIT;
 use crate::decision::{Origin, Procedure, Question, Reporter, is_reporting};
 use crate::id::{Correlation, NodeId, NodeList, Offset, ReplicaKey};
 use crate::quorum::{majority, offset_of_majority};
@@ -42,6 +43,10 @@ pub struct LeaderState {
     pub check_quorum_since: Time,
     /// Fetches that are waiting for records, in arrival order.
     pub(super) parked: Vec<ParkedFetch>,
+    /// The replicas whose connection closed while their fetch was parked, with its arrival time, in arrival order.
+    abandoned: Vec<(Time, ReplicaKey)>,
+    /// When this leader was elected. Its announcements are due at fixed intervals from then.
+    pub(super) elected_at: Time,
     /// Records that are waiting for the append linger to expire.
     pub(super) pending: Vec<MetadataRecord>,
     /// The voter set change in progress.
@@ -125,6 +130,8 @@ impl LeaderState {
             fetched: 0,
             check_quorum_since: now,
             parked: Vec::new(),
+            abandoned: Vec::new(),
+            elected_at: now,
             pending: Vec::new(),
             change: None,
             resign_requested: false,
@@ -230,6 +237,31 @@ impl LeaderState {
         self.parked.extract_if(.., |parked| due(parked)).collect()
     }
 
+    /// Remembers a parked fetch whose connection has closed. Kafka's purgatory does not notice that.
+    pub(super) fn abandon(&mut self, parked: &ParkedFetch, now: Time) {
+        let replica = self.replicas[parked.position as usize];
+        self.abandoned.retain(|&(arrival, _)| now.since(arrival) < MAX_FETCH_WAIT);
+        self.abandoned.push((replica.last_fetch.unwrap_or(now), replica.key));
+        sort::by(&mut self.abandoned, Ord::cmp);
+    }
+
+    /// Removes the oldest abandoned fetch that has not timed out, unless `next` arrived before it. Returns the position
+    /// of its replica.
+    pub(super) fn take_abandoned(&mut self, next: Option<&ParkedFetch>, now: Time) -> Option<u32> {
+        while let Some(&(arrival, key)) = self.abandoned.first() {
+            if next.is_some_and(|next| self.replicas[next.position as usize].last_fetch < Some(arrival)) {
+                break;
+            }
+            self.abandoned.remove(0);
+            if now.since(arrival) < MAX_FETCH_WAIT
+                && let Some(position) = self.replicas.iter().position(|replica| replica.key == key)
+            {
+                return Some(position as u32);
+            }
+        }
+        None
+    }
+
     /// Counts the completion of a parked fetch as a new fetch, because Kafka re-evaluates the request at that point.
     pub(super) fn touch(&mut self, position: u32, now: Time) {
         if let Some(offset) = self.replicas[position as usize].end {
@@ -291,13 +323,16 @@ impl LeaderState {
     }
 
     /// Counts a voter's fetch towards check quorum. Returns true once enough distinct voters have fetched, and restarts
-    /// the window at `now`. If the leader is the only voter, any fetch is enough.
+    /// the window at `now`. An observer's fetch adds nothing, but restarts the window if the leader is the only voter,
+    /// or if a removal has made the earlier fetches enough.
     pub(super) fn count_fetch(&mut self, position: u32, now: Time) -> bool {
         let others = majority(self.voters) - u32::from(self.is_voter());
-        if (position >= self.voters && others > 0) || position == self.me {
+        if position == self.me {
             return false;
         }
-        self.fetched |= bit(position);
+        if position < self.voters {
+            self.fetched |= bit(position);
+        }
         if self.fetched.count_ones() < others {
             return false;
         }

@@ -349,11 +349,14 @@ impl Quorum {
     }
 
     /// Handles a broken connection to `node`: fails the in-flight request and drops the node's parked fetch.
-    pub fn on_disconnected(&mut self, _now: Time, node: NodeId, out: &mut Out) {
+    pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
         if self.halted.is_some() {
             return;
         }
-        if !self.unpark_fetches_of(node).is_empty() {
+        for (parked, _) in self.unpark_fetches_of(node) {
+            if let Role::Leader(leader) = &mut self.role {
+                leader.abandon(&parked, now);
+            }
             out.disarm(Timer::ParkedFetch(node));
         }
         if self.connections.awaits(node) {

@@ -12,7 +12,7 @@
 //!
 //! Left out: the cleaner's once-a-minute run (cleaning happens before each snapshot, so a record is deleted at the
 //! earliest one snapshot after it was covered) and `metadata.max.retention.ms`; segments (the log is trimmed to the
-//! exact record); the bootstrap snapshot.
+//! exact record); the records of the bootstrap snapshot.
 
 use super::{Quorum, QuorumDisk};
 use crate::epochs::EpochEnd;
@@ -114,11 +114,15 @@ impl QuorumDisk {
     /// The largest epoch in this log that is at most `epoch`, and its end offset. For an epoch older than the whole
     /// log, this comes from the oldest snapshot.
     pub fn end_offset_for_epoch(&self, epoch: LeaderEpoch) -> EpochEnd {
+        self.epoch_end_after(self.snapshots.earliest_id(), epoch)
+    }
+
+    fn epoch_end_after(&self, oldest: Option<SnapshotId>, epoch: LeaderEpoch) -> EpochEnd {
         let end = self.log.end();
         let Some(found) = self.epochs.end_offset_for(Some(epoch), end) else {
             return EpochEnd { epoch: self.last_epoch().unwrap_or_default(), end };
         };
-        match self.snapshots.earliest_id() {
+        match oldest {
             Some(oldest) if oldest.end == found.end && found.epoch == epoch => {
                 EpochEnd { epoch: oldest.epoch, end: oldest.end }
             }
@@ -128,17 +132,27 @@ impl QuorumDisk {
 
     /// Compares a remote log that ends at `offset` in `last_epoch` with this log.
     pub fn validate(&self, offset: Offset, last_epoch: LeaderEpoch) -> Validity {
+        self.validate_after(self.snapshots.earliest_id(), offset, last_epoch)
+    }
+
+    /// Like [`Self::validate`], with `oldest` as the oldest snapshot.
+    pub(super) fn validate_after(
+        &self,
+        oldest: Option<SnapshotId>,
+        offset: Offset,
+        last_epoch: LeaderEpoch,
+    ) -> Validity {
         let start = self.log.start();
         if offset == Offset(0) && start == Offset(0) {
             return Validity::Valid;
         }
-        if let Some((oldest, latest)) = self.snapshots.earliest_id().zip(self.snapshots.latest_id()) {
+        if let Some((oldest, latest)) = oldest.zip(self.snapshots.latest_id()) {
             let before_start = offset < start || (offset == start && last_epoch != oldest.epoch);
             if before_start || last_epoch < oldest.epoch {
                 return Validity::Snapshot(latest);
             }
         }
-        let mine = self.end_offset_for_epoch(last_epoch);
+        let mine = self.epoch_end_after(oldest, last_epoch);
         if mine.epoch != last_epoch || mine.end < offset {
             Validity::Diverging(mine)
         } else {
@@ -177,6 +191,14 @@ impl Quorum {
     /// The snapshots of the log.
     pub const fn snapshots(&self) -> &Snapshots {
         &self.disk.snapshots
+    }
+
+    /// With kraft.version 1, a log that was never trimmed still starts from the bootstrap snapshot.
+    pub(super) fn oldest_snapshot_id(&self) -> Option<SnapshotId> {
+        if self.kraft_version() >= 1 && self.disk.log.start() == Offset(0) {
+            return Some(SnapshotId { epoch: LeaderEpoch(0), end: Offset(0) });
+        }
+        self.disk.snapshots.earliest_id()
     }
 
     /// Freezes a snapshot of `state`, the caller's replay of everything below `end`, adding a header, the voters at

@@ -123,7 +123,7 @@ fn a_lone_leader_starts_check_quorum_when_a_second_voter_is_added() {
     lone.advance(ms(100));
     add_voter(&mut lone, 2);
     assert_eq!(lone.remaining(Timer::CheckQuorum), Some(ms(2900)));
-    assert_eq!(lone.remaining(Timer::BeginQuorumEpoch), Some(ms(1000)));
+    assert_eq!(lone.remaining(Timer::BeginQuorumEpoch), Some(ms(900)), "due every second since the election");
     assert_eq!(lone.hw(), Some(3), "both voters count now");
     lone.advance(ms(2900));
     assert_eq!(lone.role(), "Resigned");

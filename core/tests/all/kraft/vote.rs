@@ -1,7 +1,7 @@
 //! The rules for granting votes, and the outcomes of elections.
 use super::driver::*;
 use kraftscope_core::config::Settings;
-use kraftscope_core::id::{LeaderEpoch, ReplicaKey};
+use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, ReplicaKey};
 use kraftscope_core::kraft::QuorumDisk;
 use kraftscope_core::node::{ElectionState, Timer};
 use kraftscope_core::note::{Note, VoteRefusal};
@@ -412,19 +412,22 @@ fn a_leader_steps_down_for_a_higher_epoch_and_discards_its_leader_state() {
     let response = leader.vote(vote_request(3, 6, 5, 2, STANDARD));
     assert!(response.vote_granted);
     assert_eq!(leader.election(), ("Unattached", 6, None, Some(3)));
-    let reign = [Timer::CheckQuorum, Timer::BeginQuorumEpoch, Timer::ParkedFetch(c(2))];
+    let reign = [Timer::CheckQuorum, Timer::BeginQuorumEpoch];
     assert!(!leader.timers.keys().any(|timer| reign.contains(timer)));
+    // `transitionToUnattached` leaves the parked fetch to time out.
+    leader.sent.clear();
+    leader.fire(Timer::ParkedFetch(c(2)));
     let (to, _, answer) = &leader.sent[0];
-    assert_eq!((*to, answer), (c(2), &Message::MetadataFetchResponse(NOT_LEADER_ANY_MORE)));
+    assert_eq!((*to, answer), (c(2), &Message::MetadataFetchResponse(PREPARED_ON_ARRIVAL)));
     assert_eq!(leader.append(1), None);
 }
 
 /// The response to a parked fetch after the leader of epoch 5 has seen epoch 6.
-const NOT_LEADER_ANY_MORE: MetadataFetchResponse = MetadataFetchResponse {
-    error: ErrorCode::NotLeaderOrFollower,
-    leader: None,
-    epoch: LeaderEpoch(6),
-    high_watermark: None,
+const PREPARED_ON_ARRIVAL: MetadataFetchResponse = MetadataFetchResponse {
+    error: ErrorCode::None,
+    leader: Some(NodeId::controller(1)),
+    epoch: LeaderEpoch(5),
+    high_watermark: Some(Offset(2)),
     data: Fetched::Records(Vec::new()),
     snapshot: None,
 };

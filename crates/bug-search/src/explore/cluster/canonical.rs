@@ -35,7 +35,7 @@ pub(super) fn rules(of: &'static str, field: &'static str) -> FieldRule {
         ("ReplicaState", "has_acknowledged" | "last_fetch" | "last_caught_up" | "leader_end") => {
             FieldRule::Skip
         }
-        ("LeaderState", "fetched" | "check_quorum_since") => FieldRule::Skip,
+        ("LeaderState", "fetched" | "abandoned" | "elected_at" | "check_quorum_since") => FieldRule::Skip,
         ("Prospective" | "Candidate", "retries") => FieldRule::Skip,
         ("Follower", "succeeds_after") => FieldRule::Shape,
         // Sessions never expire here; brokers are fenced explicitly.

@@ -19,9 +19,8 @@ pub(super) fn rules(of: &'static str, field: &'static str) -> FieldRule {
         // Indexes into the voter set, which depend on node IDs.
         ("LeaderState", "me") | ("ParkedFetch", "position") => FieldRule::Skip,
         // These track check-quorum resets and silent voters, which no timer depends on here.
-        ("LeaderState", "fetched") | ("ReplicaState", "last_fetch" | "last_caught_up" | "leader_end") => {
-            FieldRule::Skip
-        }
+        ("LeaderState", "fetched" | "abandoned" | "elected_at")
+        | ("ReplicaState", "last_fetch" | "last_caught_up" | "leader_end") => FieldRule::Skip,
         // These are never read again; it does not matter which voters granted the election.
         ("LeaderState" | "LeaderChange", "granting") | ("ReplicaState", "has_acknowledged") => {
             FieldRule::Skip
