@@ -2,8 +2,9 @@
 
 use crate::course::{CONFIRMED, NOT_SEEN};
 use crate::kafka::cluster::{Cluster, POLL, duration};
+use crate::kafka::conditions::is_about_time;
 use crate::kafka::install::Kafka;
-use crate::kafka::state::{State, is_about_time};
+use crate::kafka::state::State;
 use crate::kafka::tiers;
 use crate::operation::{self, Network, Operation};
 use crate::recording::{Detail, Entry, Fact, Recording, Stage, facts};
@@ -13,6 +14,7 @@ use anyhow::{Result, anyhow, bail, ensure};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::replication::tiered::StoreCondition;
+use kraftscope_core::scenario::Condition;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::limits::Limit;
 use std::collections::BTreeSet;
@@ -194,7 +196,7 @@ impl Player<'_> {
                 self.cluster.pause(node, false)?;
             }
             let time = self.clock.0 + Span(self.clock.1.elapsed().as_micros() as u64);
-            self.state = State { time, ..self.cluster.state()? };
+            self.state = State { time, names: self.script.names.clone(), ..self.cluster.state()? };
             let now = facts(&self.state, self.detail(false));
             if now != self.seen || self.state.is_loading_segments() {
                 (self.seen, self.changed) = (now, Instant::now());
@@ -242,7 +244,9 @@ impl Player<'_> {
             let verdict = if has_held { CONFIRMED } else { NOT_SEEN };
             self.stage.entries.push(Entry::Comment(format!("{verdict}{condition}")));
             // The simulator's run has another clock, on which the counts of a steady producer depend too.
-            let clauses: Vec<&str> = condition.split(" and ").filter(|it| !is_about_time(it)).collect();
+            let is_timed =
+                |text: &str| Condition::parse(text, &self.script.names).is_ok_and(|it| is_about_time(&it));
+            let clauses: Vec<&str> = condition.split(" and ").filter(|it| !is_timed(it)).collect();
             if self.has_offsets && !clauses.is_empty() {
                 let condition = clauses.join(" and ");
                 self.stage.facts.push(Fact::Holds(condition.clone(), self.state.holds(&condition)));

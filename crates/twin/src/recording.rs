@@ -124,8 +124,7 @@ pub(crate) fn facts(state: &State, Detail { has_offsets, has_commits, has_tiers 
     let has_sites = has_offsets && !state.sites.is_empty() && !state.stopped.keys().any(is_down);
     numbers.extend(has_sites.then(|| "in-one-site".to_owned()));
     numbers.extend(state.admin.committed.keys().filter(|_| has_commits).map(|group| format!("lag {group}")));
-    let value =
-        |left: &String| Some(format!("{left} = {}", state.number(&left.split(' ').collect::<Vec<_>>())?));
+    let value = |left: &String| Some(format!("{left} = {}", state.number(left)?));
     if has_offsets {
         conditions.extend(numbers.iter().filter_map(value));
         facts.extend(if has_tiers { tiering_facts(state) } else { Vec::new() });

@@ -1,8 +1,9 @@
 //! Prepares a scenario for a real cluster: finds the lines that Kafka cannot play, and how long each wait may take.
 
+use crate::kafka::conditions::{is_about_time, is_observable};
 use crate::kafka::config::obstacles;
 use crate::kafka::install::Kafka;
-use crate::kafka::state::{State, is_about_time, is_observable};
+use crate::kafka::state::State;
 use crate::operation;
 use anyhow::{Result, anyhow, bail};
 use kraftscope_core::digest::Digest;
@@ -113,14 +114,16 @@ impl Script {
                 Step::Act(text, began)
             }
             Line::Until(_, text) if text == "ready" => return Ok(None),
-            Line::Expect(_, text) if !was_set_up || !is_observable(&text) => {
+            Line::Expect(condition, text) if !was_set_up || !is_observable(&condition, &history.names()) => {
                 remark(format!("'{text}' cannot be observed on Kafka, so it is not checked there"));
                 return Ok(None);
             }
             Line::Expect(_, text) => Step::Expect(text),
             Line::Run(span) => Step::Run(span),
             Line::Until(condition, text)
-                if is_observable(&text) && !is_about_time(&text) && lasts(&condition, history) =>
+                if is_observable(&condition, &history.names())
+                    && !is_about_time(&condition)
+                    && lasts(&condition, history) =>
             {
                 Step::Until(text, took)
             }

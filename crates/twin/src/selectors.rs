@@ -30,7 +30,8 @@ pub(crate) fn resolve(line: &str, state: &State, genesis: &Genesis) -> Result<Ve
         words.join(" ")
     };
     if let ["reset-offsets", _, partition, "latest"] = words[..] {
-        let end = state.number(&["hw", partition]).ok_or_else(|| anyhow!("{partition} has no leader"))?;
+        let end =
+            state.number(&format!("hw {partition}")).ok_or_else(|| anyhow!("{partition} has no leader"))?;
         return Ok(vec![with(&[(3, end.to_string())])]);
     }
     let places = (1..words.len()).filter(|_| !WITHOUT_SELECTORS.contains(&words[0]));

@@ -42,22 +42,38 @@ pub enum Compare {
     Below,
 }
 
+/// One part of a [`Condition`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-enum Clause {
+#[non_exhaustive]
+pub enum Clause {
+    /// `leader orders-0 = broker-1`
     Leader(TopicPartition, Compare, Option<NodeId>),
+    /// `isr orders-0 = 1,2`
     IsrIs(TopicPartition, Compare, NodeList),
+    /// `isr orders-0 has broker-1`; false for `lacks`.
     IsrHas(TopicPartition, NodeId, bool),
+    /// `elr orders-0 = 1,2`
     ElrIs(TopicPartition, Compare, NodeList),
+    /// `elr orders-0 has broker-1`; false for `lacks`.
     ElrHas(TopicPartition, NodeId, bool),
+    /// `controller = controller-1`
     Controller(Compare, Option<NodeId>),
+    /// `role controller-1 is leader`, with the role in lower case.
     Role(NodeId, String),
+    /// `leads broker-1 orders-0`
     Leads(NodeId, TopicPartition),
+    /// `fenced broker-1`; false for `unfenced`.
     Fenced(NodeId, bool),
+    /// `running broker-1`; false for `down`.
     Up(NodeId, bool),
+    /// A comparison with a number, such as `hw orders-0 >= 5`.
     Counted(Count, Compare, u64),
+    /// `note LeaderElected`
     Noted(String),
+    /// `ready`
     Ready,
+    /// `transaction payments is Ongoing`
     Transaction(Text, TransactionState),
 }
 
@@ -81,7 +97,8 @@ impl Compare {
         })
     }
 
-    fn holds<T: PartialOrd>(self, left: &T, right: &T) -> bool {
+    /// Applies the operator.
+    pub fn holds<T: PartialOrd>(self, left: &T, right: &T) -> bool {
         match self {
             Compare::Equal => left == right,
             Compare::NotEqual => left != right,
@@ -99,6 +116,11 @@ impl Condition {
         let clauses: Result<Vec<Clause>, String> =
             text.split(" and ").map(|part| clause(part, names)).collect();
         clauses.map(Condition)
+    }
+
+    /// The clauses, for evaluating the condition on something other than a simulated cluster.
+    pub fn clauses(&self) -> &[Clause] {
+        &self.0
     }
 
     /// Whether the condition currently holds. `notes` are the notes of the last event.

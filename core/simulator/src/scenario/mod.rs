@@ -21,7 +21,7 @@ pub mod target;
 
 pub use crate::world::action::text as actions;
 pub use crate::world::words;
-pub use condition::{Compare, Condition, figure, leader_of, truth, value};
+pub use condition::{Clause, Compare, Condition, figure, leader_of, truth, value};
 pub use count::Count;
 pub use file::decode;
 pub use genesis::{print_genesis, setting_line};

@@ -3,7 +3,7 @@
 use super::config::join;
 use super::report::{Acknowledgement, Metadata, Registration, Replica, Report};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
-use kraftscope_core::scenario::words;
+use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::genesis::Genesis;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,26 +24,8 @@ pub(crate) struct State {
     pub(crate) admin: Report,
     /// The script's clock.
     pub(crate) time: Time,
-}
-
-/// Whether [`State::holds`] can evaluate a condition. Notes and events exist only in the simulator, a candidate lasts
-/// too short to be seen, and the quorum's epochs and offsets depend on how long the JVMs took to start.
-pub(crate) fn is_observable(condition: &str) -> bool {
-    condition.split(" and ").all(|clause| match clause.split_whitespace().collect::<Vec<_>>()[..] {
-        ["note" | "event" | "broken" | "removed" | "disk-used" | "offline-dirs", ..] => false,
-        ["epoch" | "hw" | "leo", node, _, _] => NodeId::parse(node).is_err(),
-        ["role", node, _, role] => role != "candidate" && NodeId::parse(node).is_ok_and(is_controller),
-        _ => !clause.contains(" __"),
-    })
-}
-
-/// Whether any clause of a condition compares the time.
-pub(crate) fn is_about_time(condition: &str) -> bool {
-    condition.split(" and ").any(|clause| clause.trim_start().starts_with("time "))
-}
-
-fn is_controller(node: NodeId) -> bool {
-    node.kind() == NodeKind::Controller
+    /// The script's topics.
+    pub(crate) names: Names,
 }
 
 impl State {
@@ -104,7 +86,7 @@ impl State {
     }
 
     /// The replica on a broker's disk, whether or not the broker is running.
-    fn on_disk(&self, partition: &str, broker: NodeId) -> Option<&Replica> {
+    pub(super) fn on_disk(&self, partition: &str, broker: NodeId) -> Option<&Replica> {
         self.replica(partition, broker).or_else(|| self.stopped.get(&broker)?.replicas.get(partition))
     }
 
@@ -113,7 +95,7 @@ impl State {
     }
 
     /// Whether only the disks of one site have a record. One that is uploaded or has expired elsewhere does not count.
-    fn is_in_one_site(&self, record: &Acknowledgement) -> bool {
+    pub(super) fn is_in_one_site(&self, record: &Acknowledgement) -> bool {
         let logs = || {
             self.sites.iter().filter_map(|(node, site)| Some((site, self.on_disk(&record.partition, *node)?)))
         };
@@ -139,84 +121,6 @@ impl State {
     pub(crate) fn duplicates(&self, partition: &str) -> Option<usize> {
         let records = &self.leading(partition)?.records;
         Some(records.len() - records.iter().collect::<BTreeSet<_>>().len())
-    }
-
-    /// The value of the left-hand side of a numeric condition, such as `hw orders-0`.
-    pub(crate) fn number(&self, words: &[&str]) -> Option<u64> {
-        let total = |count: fn(&Report) -> u64| Some(self.running.values().map(count).sum());
-        let registration = |partition: &str| self.metadata.partitions.get(partition);
-        let on_disk = |partition: &str, node: &str| self.on_disk(partition, NodeId::parse(node).ok()?);
-        match *words {
-            ["isr", partition, "size"] => Some(registration(partition)?.isr.len() as u64),
-            ["epoch", partition] => Some(registration(partition)?.leader_epoch.into()),
-            ["hw", partition] => Some(self.leading(partition)?.hw),
-            ["hw", partition, node] => Some(self.replica(partition, NodeId::parse(node).ok()?)?.hw),
-            ["leo", partition, node] => Some(on_disk(partition, node)?.end),
-            ["start", partition] => Some(self.leading(partition)?.start),
-            ["start", partition, node] => Some(on_disk(partition, node)?.start),
-            ["local-start", partition] => Some(self.leading(partition)?.local_start()),
-            ["local-start", partition, node] => Some(on_disk(partition, node)?.local_start()),
-            ["uploaded", partition] => Some(self.leading(partition)?.uploaded()),
-            ["uploaded", partition, node] => Some(on_disk(partition, node)?.uploaded()),
-            ["in-one-site"] => Some(self.acknowledged().filter(|it| self.is_in_one_site(it)).count() as u64),
-            ["stable", partition] => Some(self.leading(partition)?.stable),
-            ["acked"] => total(|it| it.acknowledged.len() as u64),
-            ["failed"] => total(|it| it.failed),
-            ["consumed"] => total(|it| it.consumed),
-            ["lost"] => Some(self.missing().count() as u64),
-            ["lag", group] => {
-                let offsets = self.admin.committed.get(group).filter(|it| !it.is_empty())?.iter();
-                offsets
-                    .map(|(partition, offset)| Some(self.leading(partition)?.hw.saturating_sub(*offset)))
-                    .sum()
-            }
-            _ => None,
-        }
-    }
-
-    /// Whether a condition holds. It must be valid, and pass [`is_observable`].
-    pub(crate) fn holds(&self, condition: &str) -> bool {
-        let holds = |clause: &str| self.clause(&clause.split_whitespace().collect::<Vec<_>>());
-        condition.split(" and ").all(|clause| holds(clause) == Some(true))
-    }
-
-    fn clause(&self, words: &[&str]) -> Option<bool> {
-        let node = |text: &str| NodeId::parse(text).ok();
-        let members = |list: &str, partition: &str| {
-            let it = self.metadata.partitions.get(partition)?;
-            let ids = if list == "isr" { &it.isr } else { &it.elr };
-            Some(ids.iter().map(|id| NodeId::broker(*id)).collect::<BTreeSet<_>>())
-        };
-        Some(match *words {
-            ["ready"] => true,
-            ["time", operator, time] => compare(self.time, operator, words::time(time).ok()?),
-            ["leader", partition, "exists"] => self.leader(partition).is_some(),
-            ["leader", partition, operator, who] => {
-                self.metadata.partitions.contains_key(partition)
-                    && compare(self.leader(partition), operator, node(who))
-            }
-            ["controller", "exists"] => self.controller().is_some(),
-            ["controller", operator, who] => compare(self.controller(), operator, node(who)),
-            [list @ ("isr" | "elr"), partition, test @ ("has" | "lacks"), who] => {
-                members(list, partition)?.contains(&node(who)?) == (test == "has")
-            }
-            [list @ ("isr" | "elr"), partition, operator, ids] => {
-                compare(members(list, partition)?, operator, ids.split(',').filter_map(node).collect())
-            }
-            ["leads", who, partition] => self.replica(partition, node(who)?)?.leads,
-            ["role", who, _, role] => {
-                self.running.get(&node(who)?)?.control.as_ref()?.role.eq_ignore_ascii_case(role)
-            }
-            [test @ ("fenced" | "unfenced"), who] => {
-                self.metadata.unfenced.contains(&node(who)?.number()) == (test == "unfenced")
-            }
-            [test @ ("running" | "down"), who] => {
-                self.running.contains_key(&node(who)?) == (test == "running")
-            }
-            ["transaction", id, "is", state] => self.admin.transactions.get(id)? == state,
-            [ref left @ .., operator, right] => compare(self.number(left)?, operator, right.parse().ok()?),
-            _ => return None,
-        })
     }
 
     /// The nodes that a selector names, or `None` if the word is not one that the twin supports.
@@ -260,17 +164,6 @@ impl State {
     }
 }
 
-fn compare<T: PartialOrd>(left: T, operator: &str, right: T) -> bool {
-    match operator {
-        "!=" => left != right,
-        ">=" => left >= right,
-        "<=" => left <= right,
-        ">" => left > right,
-        "<" => left < right,
-        _ => left == right,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -289,6 +182,7 @@ mod tests {
         };
         let site = |broker, name| (NodeId::broker(broker), Text::new(name).expect("a name"));
         State {
+            names: Names(vec![Text::new("orders").expect("a name")]),
             sites: [site(1, "east"), site(2, "west")].into(),
             running: [(
                 NodeId::broker(1),
