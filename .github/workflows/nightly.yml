@@ -96,6 +96,19 @@ jobs:
           path: |
             target/twin/cases
             target/twin/logs
+  lockstep:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install
+      - name: Compare seeds that no other night gets with Kafka's own classes
+        run: cargo xtask lockstep --steps 1000000 --seed $(( 100000 + GITHUB_RUN_NUMBER * 10000 )) --checks
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: lockstep
+          path: target/lockstep
   fuzz:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

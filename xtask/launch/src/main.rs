@@ -32,6 +32,9 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   twin [SCENARIO...] [--lesson NAME] [--random N]
                                              play scenarios on a real Apache Kafka cluster and print the differences;
                                              `twin --help` lists its options
+  lockstep [--component NAME] [--steps N] [--seed N]
+                                             give Kafka's own classes and the simulator's components the same random
+                                             inputs, and compare every step; `lockstep --help` lists its options
   tidy                                       check the project rules that the compiler cannot
   scripts [--write]                          check the types, lints and format of the JavaScript
   clients                                    install any missing Kafka clients that the tests use

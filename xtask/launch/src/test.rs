@@ -16,14 +16,15 @@ const TOOLS: &str = "build the tools";
 const CLIENTS: &str = "install Kafka clients";
 /// The job that writes `dist/`.
 const DIST: &str = "build dist";
-/// The prefix of the tests that run Kafka or its clients. They are in the test programs `stock` and `twin`.
+/// The prefix of the tests that run Kafka or its clients. They are in the test programs `stock`, `twin` and
+/// `lockstep`.
 const INTEROP: &str = "interop_";
 /// The budget of a default run after `cargo xtask serve`, in seconds on two idle cores.
 const BUDGET_SECONDS: u64 = 20 * 60;
 /// The budget of a full run in a fresh clone.
 const FULL_BUDGET_SECONDS: u64 = 45 * 60;
 /// What a default run leaves out.
-const NOT_FULL: &str = "dist, the twins of real Kafka clusters, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
+const NOT_FULL: &str = "dist, the twins of real Kafka clusters, the lockstep comparison, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 
 /// The parts of the suite that can be run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -205,10 +206,10 @@ impl<'a> Options<'a> {
     }
 }
 
-/// Stock clients against a simulated cluster and, in a full run, the twin.
+/// Stock clients against a simulated cluster and, in a full run, the twin and the lockstep comparison.
 fn kafka_tests() -> Job {
     let mut tests = cargo(&["test", "--workspace", "--no-fail-fast", "--test", "stock", "--test", "twin"]);
-    tests.args(["--", "--nocapture", INTEROP]);
+    tests.args(["--test", "lockstep", "--", "--nocapture", INTEROP]);
     Job::new("Kafka tests", 480, tests).after(CLIENTS)
 }
 

@@ -22,6 +22,7 @@ impl Tool {
             "serve" => ("xtask", Some(if has("--release") { "wasm-release" } else { "wasm-dev" })),
             "page" => ("xtask", Some("wasm-release")),
             "clients" | "scripts" | "tidy" | "mutants" | "speed" => ("xtask", None),
+            "lockstep" => ("kraftscope-lockstep", None),
             "twin" => ("kraftscope-twin", None),
             "dist" | "package" => ("xtask-dist", Some("wasm-release")),
             "shots" | "picture" | "animation" => ("xtask-browser", Some("wasm-dev")),

@@ -57,13 +57,29 @@ impl Kafka {
         let programs = PROGRAMS.into_iter().chain((mode == Mode::ZooKeeper).then_some("ZooKeeperNode"));
         let programs: Vec<PathBuf> = programs.map(|name| sources.join(name).with_extension("java")).collect();
         let kafka = Kafka { version, folder };
-        once(&kafka.folder.join("compiled-for"), &programs, || {
-            let classes = kafka.folder.join("classes");
-            let mut javac = Command::new("javac");
-            javac.args(["-proc:none", "-nowarn", "-cp"]).arg(kafka.class_path());
-            run(javac.arg("-d").arg(&classes).args(&programs))
-        })?;
+        kafka.compile(&programs, &kafka.folder)?;
         Ok(kafka)
+    }
+
+    /// Compiles another tool's Java sources against this release. Returns the class path that runs them.
+    ///
+    /// # Errors
+    /// Fails if there is no JDK, or if the sources do not compile.
+    pub fn install_tool(&self, name: &str, sources: &[PathBuf]) -> Result<OsString> {
+        let folder = self.folder.join(name);
+        fs::create_dir_all(&folder)?;
+        let lock = File::create(folder.join("lock"))?;
+        lock.lock()?;
+        self.compile(sources, &folder)?;
+        Ok(std::env::join_paths([self.folder.join("libs/*"), folder.join("classes")])?)
+    }
+
+    fn compile(&self, sources: &[PathBuf], folder: &Path) -> Result<()> {
+        once(&folder.join("compiled-for"), sources, || {
+            let mut javac = Command::new("javac");
+            javac.args(["-proc:none", "-nowarn", "-cp"]).arg(self.class_path());
+            run(javac.arg("-d").arg(folder.join("classes")).args(sources))
+        })
     }
 
     /// A JVM that starts quickly and stays small. If there is no class archive yet, it lists its classes in `list`.
