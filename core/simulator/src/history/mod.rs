@@ -270,12 +270,18 @@ impl History {
             Action::Call(_, Command::Request(_, handle)) => handle.message().map(|message| (handle, message)),
             _ => None,
         };
-        let mut trial = self.live.clone();
-        let step = trial.apply_at(at, action)?;
+        // A rejected action changes nothing, so only a fork needs a copy of the cluster.
+        let (step, kept) = if self.event() == self.end() {
+            (self.live.apply_at(at, action)?, None)
+        } else {
+            let mut trial = self.live.clone();
+            let step = trial.apply_at(at, action)?;
+            let kept = self.fork();
+            self.live = trial;
+            (step, kept)
+        };
         self.requests.extend(request);
-        let kept = self.fork();
         self.moved = None;
-        self.live = trial;
         self.branch.script.push(Intervention { event: step.event, time: at, nth, action, message });
         self.branch.record(&step);
         let end = self.branch.end();
