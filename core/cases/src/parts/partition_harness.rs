@@ -50,6 +50,8 @@ pub(super) struct PartitionHarness {
     pub(super) clock: Clock,
     asked: Vec<SentRequest>,
     next: u32,
+    /// Whether the last request that was delivered has been answered.
+    is_answered: bool,
     value: u32,
     started_at: Time,
     lines: Vec<String>,
@@ -119,6 +121,7 @@ impl PartitionHarness {
             clock: Clock::new(START),
             asked: Vec::new(),
             next: 1000,
+            is_answered: false,
             value,
             started_at: START,
             lines: Vec::new(),
@@ -222,6 +225,7 @@ impl PartitionHarness {
             let number = self.asked.len();
             self.emit(&format!("-> {to_text} #{number} {text}"));
         } else {
+            self.is_answered |= correlation == Correlation(self.next);
             self.emit(&format!("-> {to_text} {text}"));
         }
     }
@@ -230,11 +234,10 @@ impl PartitionHarness {
     pub(super) fn deliver(&mut self, from: NodeId, message: Message, awaited: bool) {
         self.next += 1;
         let correlation = Correlation(self.next);
-        let before = self.lines.len();
+        self.is_answered = false;
         let envelope = Envelope { from, to: self.me, correlation, message };
         self.drive(|manager, now, image, ctx, out| manager.on_message(now, image, ctx, envelope, out));
-        let to_it = format!("-> {} ", data_messages::show_node(from));
-        if awaited && !self.lines[before..].iter().any(|line| line.starts_with(&to_it)) {
+        if awaited && !self.is_answered {
             self.emit("no answer yet");
         }
     }
