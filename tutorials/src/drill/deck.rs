@@ -100,7 +100,12 @@ const ACKNOWLEDGEMENT: &[Share] = &[
         partition_runs::uneven_progress,
         |it| matches!(it, Acknowledgement(last) if is_yes(it) && last.batch.end == last.partition.me.log_end),
     ),
-    share([4, 4, 3], partition_runs::uneven_progress, |it| refutes(it, "min-isr-copies")),
+    share([1, 1, 1], partition_runs::uneven_progress, |it| refutes(it, "min-isr-copies")),
+    // The slowest follower may have the first waiting batch without having said so, but it does lack the later ones.
+    share([3, 3, 2], partition_runs::uneven_progress, |it| {
+        refutes(it, "min-isr-copies")
+            && matches!(it, Acknowledgement(later) if later.partition.hw < later.batch.start)
+    }),
     share(
         [1, 1, 0],
         partition_runs::uneven_progress,
