@@ -11,8 +11,9 @@ use crate::level::Level;
 use crate::{Chapter, Lesson, files};
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner};
 use kraftscope_core::rule::Point;
-use kraftscope_core::scenario::moment::ScriptPosition;
+use kraftscope_core::scenario::moment::{Moment, ScriptPosition};
 use kraftscope_core::scenario::{Condition, Line};
+use kraftscope_core::time::Span;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -20,6 +21,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 const MAX_WORK_LINES: usize = 2000;
 /// Each student gets one of a million seeds. Sharing one is less likely than sharing this many [`ItemMark::moments`].
 const SEED_MOMENTS: u32 = 2;
+/// How far the start and the goal of a run may have moved since another release recorded it. This covers a different
+/// order of election timeouts.
+const MAX_DRIFT: Span = Span::millis(5_000);
 
 /// What the work on an item is replayed on.
 #[derive(Clone, Debug)]
@@ -239,22 +243,26 @@ impl Challenge {
 
     fn play(&self, script: &[String], history: &mut History) -> Result<(), (Verdict, String)> {
         let mut left = MAX_EVENTS_PER_LINE;
-        let mut latest = self.start.moment();
+        let start = self.start.moment();
+        let mut latest = None;
         if script.len() > MAX_WORK_LINES {
             return Err((Verdict::Long, String::new()));
         }
         for text in script {
             let unreadable = |why: String| (Verdict::Unreadable, why);
-            let line = Line::parse(text, &history.names()).map_err(unreadable)?;
+            let mut line = Line::parse(text, &history.names()).map_err(unreadable)?;
             let (Line::At(ScriptPosition::Moment(moment), _) | Line::Seek(ScriptPosition::Moment(moment))) =
-                line
+                &mut line
             else {
                 return Err(unreadable(format!("'{text}' is not a valid line in a recorded run")));
             };
-            if moment < latest {
+            if latest.map_or_else(|| self.is_early(*moment), |latest| *moment < latest) {
                 return Err((Verdict::Early, text.clone()));
             }
-            latest = moment;
+            latest = Some(*moment);
+            if moment.time < start.time {
+                *moment = history.moment();
+            }
             let (before, unplayed) = (history.end().0, history.unplayed().len());
             let there = ScriptRunner::of_line(line)
                 .go_on(history, left)
@@ -267,7 +275,35 @@ impl Challenge {
                 return Err((Verdict::Impossible, error.message.clone()));
             }
         }
+        if latest.is_some_and(|end| is_from_another_release(end, history)) {
+            self.run_to_goal(history, left);
+        }
         Ok(())
+    }
+
+    /// Whether a run that begins at this moment changes what happened before the start.
+    fn is_early(&self, first: Moment) -> bool {
+        if first >= self.start.moment() {
+            return false;
+        }
+        let mut past = self.start.clone();
+        past.seek_time(first.time, 0);
+        first.time + MAX_DRIFT < self.start.now() || !is_from_another_release(first, &past)
+    }
+
+    /// Continues without actions until every goal holds. The cursor stays if that takes longer than [`MAX_DRIFT`].
+    fn run_to_goal(&self, history: &mut History, max_events: u64) {
+        let cursor = history.event();
+        let deadline = history.now() + MAX_DRIFT;
+        for _ in 0..max_events {
+            if !self.level.reached(history).contains(&false) {
+                return;
+            }
+            if history.step().is_none() || history.now() > deadline {
+                break;
+            }
+        }
+        history.seek(cursor);
     }
 
     fn judge(&self, history: &History, reached: &[bool]) -> (Verdict, String) {
@@ -290,4 +326,9 @@ impl Challenge {
         let own = self.begins.own(history).iter();
         own.filter(|done| done.nth == 0 && !done.time.0.is_multiple_of(1000)).count() as u32
     }
+}
+
+/// Whether a recorded moment follows an event that does not exist in `history`, which has run up to that moment.
+fn is_from_another_release(moment: Moment, history: &History) -> bool {
+    moment.nth > 0 && history.now() != moment.time
 }

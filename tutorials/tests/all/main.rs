@@ -2,6 +2,7 @@
 //!
 //! They share one binary, which compiles faster than many.
 
+mod answers;
 mod archives;
 mod chapters;
 mod claims;

@@ -1,0 +1,40 @@
+//! Grades answers that an earlier release recorded. They solve every challenge and lesson, and stop at the very event
+//! that reaches each goal. Never record them again: a correction of the simulator must not cost a student points.
+
+use kraftscope_tutorials::task::{Answer, Grader, Item, ItemMark, Submission, Task, Verdict, Work};
+
+fn grade(task: Task, answer: String) -> Vec<ItemMark> {
+    let submission = Submission { from: String::new(), who: String::new(), text: Ok(answer) };
+    Grader::new(task).expect("known items").grade(&submission).items
+}
+
+/// The verdict on a run of a challenge that starts at 8 s, and in which a crashed leader is replaced at 15.75 s.
+fn verdict(script: &str) -> Verdict {
+    let task = Task::read("task 3\nitem challenge 02-another-leader\nitem lesson 04-isr\n").expect("a task");
+    let mut work = Work::new(Item::read("challenge 02-another-leader").expect("an item"));
+    work.play(script);
+    let answer = Answer::of_work(&task, "", Vec::new(), vec![work]).text();
+    grade(task, answer)[0].verdict
+}
+
+#[test]
+fn answers_of_an_earlier_release_keep_all_their_points() {
+    for answer in [include_str!("../answers/at-once.txt"), include_str!("../answers/after-a-pause.txt")] {
+        let marks =
+            grade(Task::read(include_str!("../answers/task.txt")).expect("a task"), answer.to_owned());
+        assert_eq!(marks.len(), 82);
+        for mark in marks {
+            assert_eq!(mark.points, mark.max, "{}: {:?} {}", mark.item, mark.verdict, mark.detail);
+        }
+    }
+}
+
+#[test]
+fn only_a_run_whose_events_have_moved_gets_a_few_seconds_of_tolerance() {
+    assert_eq!(verdict("@8s+1 crash broker-1\nseek 15000001us+1"), Verdict::Solved);
+    assert_eq!(verdict("@8s+1 crash broker-1\nseek 15s"), Verdict::Open);
+    assert_eq!(verdict("@8s+1 crash broker-1\nseek 9000001us+1"), Verdict::Open);
+    assert_eq!(verdict("@7999999us+1 crash broker-1\nseek 20s"), Verdict::Solved);
+    assert_eq!(verdict("@7999999us crash broker-1\nseek 20s"), Verdict::Early);
+    assert_eq!(verdict("@1000001us+1 crash broker-1\nseek 20s"), Verdict::Early);
+}
