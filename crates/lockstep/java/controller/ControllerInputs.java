@@ -35,7 +35,7 @@ public final class ControllerInputs {
         }
         sequence.other("show; brokers");
         sequence.input("config a min.insync.replicas 2");
-        while (sequence.inputs() < STEPS) {
+        while (sequence.inputs() < STEPS && controller.partitions.stream().allMatch(this::hasItsLastLeader)) {
             long before = controller.nextOffset;
             sequence.input(nextInput());
             // Only records change what these commands print.
@@ -43,6 +43,12 @@ public final class ControllerInputs {
                 sequence.other("show; brokers");
             }
         }
+    }
+
+    /** The allowance `dropped-leader`. */
+    private boolean hasItsLastLeader(PartitionName name) {
+        PartitionRegistration partition = controller.partition(name);
+        return Replicas.toList(partition.replicas).containsAll(Replicas.toList(partition.lastKnownElr));
     }
 
     private String nextInput() {

@@ -10,6 +10,7 @@ import org.apache.kafka.image.*;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.server.DelayedActionQueue;
 import org.apache.kafka.server.common.*;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.server.partition.DefaultAlterPartitionManager;
 import org.apache.kafka.server.purgatory.*;
 import org.apache.kafka.server.quota.QuotaFactory;
@@ -79,6 +80,9 @@ final class Broker {
     void close() throws IOException {
         replicas.shutdown(false);
         logs.shutdown();
+        // Gauges that remain in the global registry would keep every broker in memory.
+        var registry = KafkaYammerMetrics.defaultRegistry();
+        List.copyOf(registry.allMetrics().keySet()).forEach(registry::removeMetric);
     }
 
     /** Expires delayed requests. The purgatory's own thread, which would advance the clock, is off. */

@@ -46,7 +46,12 @@ final class Member {
     void stop() {
         isUp = false;
         links.values().forEach(Deque::clear);
-        clock.after(dice.between(600, 4000), () -> boot("restart"));
+        QuorumState state = replica.client.quorum();
+        boolean hasVotedForItself = state.votedKey().filter(key -> key.id() == id).isPresent();
+        // The allowance `removed-candidate`.
+        if (state.isVoter() || !hasVotedForItself) {
+            clock.after(dice.between(600, 4000), () -> boot("restart"));
+        }
     }
 
     /** Brings the replica's own clock to the quorum's time. */
