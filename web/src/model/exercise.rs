@@ -173,7 +173,7 @@ impl Model {
 
     pub(super) fn open_exercise(&mut self, place: Place) {
         self.job = None;
-        self.enter(Activity::Exercise(ExerciseState::new(place, true)), placeholder());
+        self.enter(Activity::Exercise(Box::new(ExerciseState::new(place, true))), placeholder());
         (self.player.playing, self.notice) = (false, None);
         self.follow();
     }
@@ -181,7 +181,7 @@ impl Model {
     /// Resumes the exercise at this address after a reload.
     pub(super) fn resume_exercise(&mut self, fragment: &str) {
         if let Some(Ok(address)) = Address::read(fragment) {
-            self.reenter(Activity::Exercise(ExerciseState::new(address.place.clone(), true)));
+            self.reenter(Activity::Exercise(Box::new(ExerciseState::new(address.place.clone(), true))));
             // Earlier releases also stored the lists, and names as they were typed.
             match address.place {
                 Place::Page(page) => {

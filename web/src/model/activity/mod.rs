@@ -38,7 +38,7 @@ pub enum Activity {
     /// Solving a challenge, possibly as part of a task.
     Challenge(Box<ChallengeState>),
     /// Solving an incident or a lab, or looking at its result.
-    Exercise(ExerciseState),
+    Exercise(Box<ExerciseState>),
     /// Looking at the run of a claim.
     Claim(ClaimState),
     /// Comparing variants of a run. The pane in focus is the model's session.

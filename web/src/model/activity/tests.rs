@@ -7,6 +7,7 @@ use crate::model::{
     ActMsg, ChallengeMsg, ClaimMsg, CompareMsg, ExerciseMsg, LessonMsg, LiveMsg, PageMsg, RunMsg, Theme,
     TimeMsg,
 };
+use kraftscope_core::history::seal;
 use kraftscope_core::time::Span;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,10 +21,14 @@ enum Kind {
     Claim,
     Compare,
     Home,
+    WhatIf,
 }
 
 const ENTERED: [Kind; 7] =
     [Kind::Lesson, Kind::Challenge, Kind::Incident, Kind::Lab, Kind::Claim, Kind::Compare, Kind::Home];
+
+const CONSEQUENCE: &str = "# consequence 1: acknowledged-loss broker-2 0 0ms\nformat 3\ncontrollers 1\n\
+    topic orders replicas 3\n----\n@5s what-if controller-1 leader orders-0 nobody\nseek 6s\n";
 
 fn kind(model: &Model) -> Kind {
     match model.activity() {
@@ -36,6 +41,7 @@ fn kind(model: &Model) -> Kind {
         Activity::Exercise(_) => Kind::Incident,
         Activity::Claim(_) => Kind::Claim,
         Activity::Compare(_) => Kind::Compare,
+        Activity::WhatIf(_) => Kind::WhatIf,
     }
 }
 
@@ -65,6 +71,7 @@ fn enter(model: &mut Model, next: Kind) {
         }
         Kind::Claim => model.say(ClaimMsg::Open("05-stale-reads".into())),
         Kind::Home => model.say(PageMsg::Home),
+        Kind::WhatIf => model.say(RunMsg::Load(seal(CONSEQUENCE.to_owned()))),
         Kind::Compare if kind(model) == Kind::Compare => model.say(CompareMsg::Kind("set".into())),
         Kind::Compare => model.say(CompareMsg::Toggle),
         Kind::Sandbox | Kind::Live => unreachable!("the page opens on one of these"),
@@ -79,6 +86,7 @@ fn leave(model: &mut Model) {
         Kind::Incident | Kind::Lab | Kind::Home => model.say(PageMsg::Sandbox),
         Kind::Claim => model.say(ClaimMsg::Open(String::new())),
         Kind::Compare => model.say(CompareMsg::Close),
+        Kind::WhatIf => model.say(RunMsg::Swap),
         Kind::Sandbox | Kind::Live => unreachable!("no activity is suspended"),
     }
 }
@@ -109,6 +117,23 @@ fn every_activity_is_entered_from_every_other_and_left_again() {
             assert_eq!(state(&model), own, "{bottom:?}, {first:?}, {second:?}");
             assert_eq!(model.own_text(), None);
         }
+    }
+}
+
+#[test]
+fn a_consequence_returns_to_any_activity_and_gives_way_to_any() {
+    for other in ENTERED {
+        let mut model = page(Kind::Sandbox);
+        let own_text = model.text();
+        enter(&mut model, other);
+        let before = state(&model);
+        enter(&mut model, Kind::WhatIf);
+        leave(&mut model);
+        assert_eq!(state(&model), before, "{other:?}");
+        enter(&mut model, Kind::WhatIf);
+        // A recording cannot be compared.
+        enter(&mut model, if other == Kind::Compare { Kind::Lesson } else { other });
+        assert_eq!(model.own_text().as_deref(), Some(&*own_text), "{other:?}");
     }
 }
 
