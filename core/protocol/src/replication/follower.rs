@@ -167,12 +167,8 @@ impl ReplicaManager {
                 }
                 if self.settings.follower_replication_throttled_rate.limit().is_some() {
                     let bytes = records.iter().map(|entry| entry.body.bytes()).sum();
-                    self.throttle.on_fetched(
-                        id,
-                        bytes,
-                        answer.high_watermark <= replica.leo(),
-                        self.settings.release,
-                    );
+                    let is_caught_up = answer.high_watermark <= replica.leo();
+                    self.throttle.on_fetched(id, bytes, is_caught_up, self.settings.release);
                 }
                 partition.hw = answer.high_watermark.clamp(replica.log.start(), replica.leo());
                 let start_moved = partition.advance_log_start(id, replica, answer.log_start_offset, out);
