@@ -124,7 +124,7 @@ impl NetworkClient {
         let end = previous_end.max(now + time);
         self.throttles.insert(node, end);
         for request in &mut self.connection(node).in_flight {
-            request.deadline = request.deadline + end.since(previous_end);
+            request.deadline += end.since(previous_end);
         }
     }
 
