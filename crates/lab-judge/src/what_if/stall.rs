@@ -40,7 +40,7 @@ impl Search {
         let mut current = None;
         let mut finding: Option<Finding> = None;
         while now < self.deadline(plan) {
-            now = now + TICK;
+            now += TICK;
             trial.advance(now, &mut self.events_left)?;
             control.advance(now, &mut self.events_left)?;
             if trial.damage.is_some() || control.damage.is_some() {

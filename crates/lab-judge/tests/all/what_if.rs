@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 const QUESTIONS: u32 = 20;
 
 fn search(question: &Question, choice: Choice) -> Option<Consequence> {
-    consequence(&question.run, question.decision.event, question.what_if(choice).unwrap()).unwrap()
+    consequence(&question.run, question.decision.event, question.what_if(choice).expect("a what-if"))
+        .expect("a search")
 }
 
 /// Whether the answer promises or removes more than Kafka's, rather than being too cautious.
@@ -26,7 +27,7 @@ fn is_risky(rule: Rule, choice: Choice, key: Choice) -> bool {
 
 /// Whether the checker, which does not share the search's bookkeeping, has found a violation or a loss.
 fn is_damaged(history: &History) -> bool {
-    let checker = history.sim().checker().unwrap();
+    let checker = history.sim().checker().expect("a checker");
     checker.broken_count() > 0 || checker.lost().any(|(_, lost)| lost.by_all)
 }
 
@@ -34,7 +35,7 @@ fn is_damaged(history: &History) -> bool {
 fn check_replay(found: &Consequence) {
     let run = &found.run;
     assert_eq!(Consequence::read(run).as_ref(), Some(found));
-    let history = History::from_text(run).unwrap();
+    let history = History::from_text(run).expect("a run");
     assert!(history.unplayed().is_empty() && history.sim().pending_what_ifs().is_empty(), "{run}");
     assert!(found.harm.kind.is_stall() || is_damaged(&history), "{run}");
     if found.harm.kind == HarmKind::CommittedLoss {
@@ -45,7 +46,7 @@ fn check_replay(found: &Consequence) {
     }
     let control: Vec<&str> =
         run.lines().filter(|line| !line.contains("what-if") && !line.starts_with("end ")).collect();
-    assert!(!is_damaged(&History::from_text(&(control.join("\n") + "\nrun 3s\n")).unwrap()), "{run}");
+    assert!(!is_damaged(&History::from_text(&(control.join("\n") + "\nrun 3s\n")).expect("a run")), "{run}");
 }
 
 /// Tries every wrong answer, and checks the percentages of all and of the risky ones that do harm.
@@ -55,7 +56,7 @@ fn check_shares(rule: Rule, min_of_all: usize, min_of_risky: usize) {
     // These two rules have about seven wrong answers per question.
     let count = if matches!(rule, Rule::HighWatermark | Rule::Truncation) { 12 } else { 60 };
     for (level, index) in test_support::sample(all, count) {
-        let question = Question::generate(Drill { rule, level }, 1, index).unwrap();
+        let question = Question::generate(Drill { rule, level }, 1, index).expect("a question");
         for choice in question.situation.choices().into_iter().filter(|choice| *choice != question.key) {
             let found = search(&question, choice);
             found.iter().for_each(check_replay);
