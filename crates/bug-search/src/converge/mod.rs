@@ -344,3 +344,29 @@ fn partition(
     };
     replicas.iter().find(|of| *of != leader && !same(*of)).and_then(|of| lacks(Goal::V12, Some(of)))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kraftscope_core::history::History;
+
+    /// Controller 3 raises its epoch in isolation and then fails. In between, this happens to the only broker.
+    fn must_be_read_after(faults: &str) -> bool {
+        let text = format!(
+            "release 3.7\nbrokers 1\ntopic orders\nset broker.session.timeout.ms 120000\n----\nuntil ready\n\
+             expect controller = controller-1\ncut c3 c1\ncut c3 c2\n{faults}run 30s\ncrash c3\n\
+             heal b1 c1\nheal b1 c2\nrun 2s\nexpect leader orders-0 = broker-1\n"
+        );
+        let history = History::from_text(&text).expect("a scenario");
+        let core = Core::whole(history.sim()).without(&[NodeId::controller(3)]);
+        must_be_read(history.sim(), &core, history.names().partition("orders-0").expect("a partition"))
+    }
+
+    /// Source: `KafkaRaftClient.maybeHandleCommonResponse`. The liveness goals exempt a broker whose quorum epoch is ahead
+    /// of the leader's, so the run can end while a consumer is still reading from it.
+    #[test]
+    fn c14_does_not_expect_records_that_the_run_did_not_wait_for() {
+        assert!(must_be_read_after(""));
+        assert!(!must_be_read_after("cut b1 c1\ncut b1 c2\n"));
+    }
+}

@@ -6,7 +6,7 @@ use crate::fault::Fault::{
     Blackout, Crash, Cut, Delay, DiskError, Fence, Loss, Operator, Pause, PowerLoss, ReplaceDisk, Resign,
     Shutdown, Slow, StaleControl, Unclean, Voters, Zombie,
 };
-use kraftscope_core::release::Release::{self, V0_10, V1_1, V2_0, V2_3, V3_3, V4_0, V4_2};
+use kraftscope_core::release::Release::{self, V0_10, V1_1, V2_0, V2_3, V4_0, V4_2};
 
 const fn bug(
     name: &'static str,
@@ -161,7 +161,7 @@ pub const BUGS: &[Bug] = &[
         .breaks(&["Z3"]).on(SearchProfile::partition(&[Pause, Cut, Delay, Slow, Resign]).in_zookeeper().brokers(3).with(SHORT_SESSIONS)).within(10),
     bug("b29", "a broker restart goes unnoticed", "KIP-380", V2_3, &[("broker_epoch_in_requests", "off"), ("failed_startup_exits", "off")])
         .breaks(&["V8", "V15"]).on(SearchProfile::partition(&[Shutdown, Operator]).in_zookeeper().brokers(3).slowly(200).with(BUSY_CONTROLLER)).within(300),
-    bug("b31", "a stale controller responds to a leader", "KAFKA-14154", V3_3, &[("diverging_answer_hw_ignored", "on"), ("ineligible_replicas_ignored_by_hw", "on")])
+    bug("b31", "a stale controller responds to a leader", "KAFKA-14154", V4_2, &[("not_controller_when_behind", "off"), ("check_quorum", "off")])
         .breaks(&["V7"]).on(SearchProfile::partition(&[Cut, Fence]).brokers(3).controllers(3).promising(1).slowly(1000).with(OLD_CONTROLLER)).within(800),
     bug("b32", "an isolated leader never resigns", "KAFKA-15489", V4_2, &[("check_quorum", "off")])
         .breaks(&["V14"]).on(SearchProfile::partition(QUORUM).controllers(3)).within(150),

@@ -6,10 +6,9 @@
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
-use kraftscope_core::release::Release;
 use kraftscope_core::wire::ErrorCode;
 use kraftscope_search::history::{
-    self, BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, judge,
+    BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, judge,
 };
 use kraftscope_search::preset::Preset;
 use kraftscope_search::run::Run;
@@ -388,21 +387,6 @@ fn c14_detects_an_acknowledged_record_that_a_consumer_never_read() {
     assert_eq!(case().readers(&[READER]).judged(), Some(ClientInvariant::C14));
     let read = case().read(READER, 0, written(0, ALICE, 0));
     assert_eq!(read.readers(&[READER]).judged(), None);
-}
-
-/// Source: `KafkaRaftClient.maybeHandleCommonResponse`. The liveness goals exempt a broker whose quorum epoch is ahead of
-/// the leader's, so the run can end while a consumer is still reading from it.
-#[test]
-fn c14_does_not_expect_records_that_the_run_did_not_wait_for() {
-    let (mut genesis, plan) = draw(9_170_904, Preset::find("3.5-3.7").unwrap());
-    // The run needs the heartbeat timing of 4.1. It keeps the switches and settings that were drawn.
-    genesis.settings.release = Release::V4_1;
-    let run = Run::play((genesis, plan)).unwrap();
-    let sim = run.sim();
-    let ends = history::ends(sim, run.ending().core.as_ref());
-    let unexcused = judge(run.history(), &ends, &history::readers(sim));
-    assert_eq!(unexcused.map(|broken| broken.promise), Some(ClientInvariant::C14));
-    assert_eq!(run.violation(), None);
 }
 
 /// Source: `RemoteLogManager.cleanupExpiredRemoteLogSegments` does not wait for followers. Reduced from fuzz seed 9108693
