@@ -56,6 +56,8 @@ pub struct Arrow {
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Content {
     Any,
+    /// A routine message. A pulse does not say whether a blocked one is a request.
+    Pulse,
     PreVote,
     Vote,
     ZooKeeperWrite,
@@ -171,7 +173,7 @@ impl Arrow {
             partition: None,
             at: Position { time: pulse.time, ..Position::default() },
             is_effect: false,
-            content: Content::Any,
+            content: Content::Pulse,
         }
     }
 
@@ -225,8 +227,8 @@ impl Arrow {
                 self.content == Content::Isr || message.api() == self.api
             }
             (Message::MetadataFetchResponse(_), _) if self.is_effect => false,
-            // A pulse does not say whether a blocked message is a request.
-            _ => message.api() == self.api && (!self.is_effect || message.is_request() == self.is_request),
+            (_, Content::Pulse) => message.api() == self.api,
+            _ => message.api() == self.api && message.is_request() == self.is_request,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The frames of a beat.
 
 use crate::arrow::ArrowId;
+use crate::belief::hearsay;
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::handles::{self, Handles};
@@ -82,7 +83,8 @@ impl Stage<'_> {
             }
             canvas
         };
-        let start = lay_out_start(framing);
+        let mut start = lay_out_start(framing);
+        hearsay::drop_outdated_notice(&mut start.picture, &end.picture);
         // Laying out a large cluster once more is not worth one row's scrolling.
         let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
         let has_tally = matches!(self.subject, Subject::Quorum | Subject::Voters(_));

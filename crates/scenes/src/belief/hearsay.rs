@@ -6,7 +6,7 @@ use crate::facts::Fact;
 use crate::geometry::Rect;
 use crate::layout::{Viewport, line_height, space, stroke};
 use crate::parts;
-use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
+use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
 use crate::place::Place;
 use crate::text::wrap_bold;
 use kraftscope_core::beats::Subject;
@@ -108,6 +108,13 @@ pub(crate) fn ignorance<'a>(scene: &Scene<'a, '_>) -> Option<Canvas<'a>> {
         }
     }
     Some(canvas)
+}
+
+/// Removes the text of [`ignorance`] from the start of a beat that ends it, because the beat's labels need its place.
+pub(crate) fn drop_outdated_notice(start: &mut Picture, end: &Picture) {
+    start
+        .items
+        .retain(|item| !item.key.starts_with("belief.no-") || end.items.iter().any(|it| it.key == item.key));
 }
 
 /// Outlines the node itself, gives every peer a dashed outline and pale records, and adds ages for a screen reader.
