@@ -44,7 +44,7 @@ fn every_step_of_a_correct_run_is_allowed_by_the_model() {
 /// Source: KIP-101: a follower keeps the records that it shares with its leader.
 #[test]
 fn truncating_to_the_high_watermark_is_a_mismatch() {
-    let found = first_mismatch(&[("truncation", "high-watermark")], 0..10);
+    let found = first_mismatch(&[("truncation", "high-watermark")], 1..11);
     assert_eq!(found, Some("truncates records that its leader has"));
 }
 
