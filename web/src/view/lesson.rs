@@ -71,10 +71,12 @@ pub fn lesson(props: &LessonProps) -> Html {
             </>
         },
     };
+    // A closing card has nothing to play, and offers revision instead.
+    let is_summary = !lesson_state.has_next() && step.script.is_empty() && step.goal.is_none() && !*watching;
     html! {
         <section class="teller lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
             <progress class="lesson-progress" max={lesson_state.steps.len().to_string()} value={(lesson_state.step + 1).to_string()} aria-label={t(lang, "lesson.step", &place)} />
-            { for props.controls.map(|state| controls(lang, state, send)) }
+            if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
             <div class="teller-words" tabindex="0" role="group" aria-label={t(lang, "lesson.step", &place)}>
                 <h2 class="caps">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 <div class="teller-text" aria-live={if *watching { "off" } else { "polite" }}>
