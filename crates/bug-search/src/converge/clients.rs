@@ -3,6 +3,7 @@
 //! Clients that cannot be served are exempt:
 //!
 //! - a producer that cannot get a producer ID from any broker;
+//! - a processor whose output partition has no leader in the core;
 //! - a group whose coordinator is outside the core, cannot write, or is waiting for a high watermark that will not
 //!   advance without another write;
 //! - a group whose static member restarted between the two rounds of a cooperative rebalance;
@@ -43,8 +44,11 @@ pub(super) fn missing(
         let missing = match &slot.process {
             Some(Process::Producer(producer)) => {
                 let rests = producer.batches().is_empty() && producer.blocked.is_empty();
-                (!rests && !cannot_get_producer_id(world, core, producer))
-                    .then(|| UnmetGoal::at(Goal::V10, slot.id))
+                let is_exempt = || {
+                    cannot_get_producer_id(world, core, producer)
+                        || reprocesses_forever(sim, core, image, producer)
+                };
+                (!rests && !is_exempt()).then(|| UnmetGoal::at(Goal::V10, slot.id))
             }
             Some(Process::Consumer(consumer)) => {
                 let answered = consumer
@@ -73,6 +77,20 @@ fn cannot_get_producer_id(world: &World, core: &Core, producer: &Producer) -> bo
     let connected = |id: NodeId| producer.network.can_send(id, &world.genesis.settings);
     let vain = |id: NodeId| !core.has(id) && connected(id) && world.health(id) == Health::Up;
     !named && world.genesis.broker_ids().any(vain)
+}
+
+/// Whether this is a processor whose output has nowhere to go. Each record does fail at its deadline, but the processor
+/// then aborts and reads the same input again, so it is hardly ever without a batch.
+fn reprocesses_forever(sim: &Sim, core: &Core, image: &Image, producer: &Producer) -> bool {
+    let world = sim.world();
+    let is_leaderless = |id| {
+        image.partitions.get(&id).is_some_and(|found| leader_for_clients(world, core, id, found).is_none())
+    };
+    let now = world.time_at(producer.id);
+    producer.processor.is_some()
+        && producer.failed > 0
+        && producer.blocked.is_empty()
+        && producer.batches().iter().all(|batch| is_leaderless(batch.partition) && now <= batch.deadline)
 }
 
 /// Checks that this member has joined its group and that each partition of its topics is assigned to one member.
@@ -311,5 +329,26 @@ mod tests {
             [false, true],
             "the written record is not committed until the next write"
         );
+    }
+
+    /// Source: `ExactlyOnceMessageProcessor` in Kafka's examples aborts and returns to the committed offsets.
+    #[test]
+    fn a_processor_without_a_leader_is_exempt_once_a_record_has_failed() {
+        let is_exempt_after = |span: &str| {
+            let text = format!(
+                "controllers 1\nbrokers 4\ntopic orders first-broker 1\ntopic results first-broker 4\n\
+                 producer topics orders\nproducer topics results transactional.id copy reads orders group copiers\n\
+                 ----\nuntil ready\nrun 10s\nshutdown broker-4\nrun 10s\nsend producer-1 orders\nrun {span}\n"
+            );
+            let history = kraftscope_core::history::History::from_text(&text).expect("a scenario");
+            let sim = history.sim();
+            let Some(Process::Producer(processor)) = sim.world().process(NodeId::producer(2)) else {
+                panic!("the processor has stopped");
+            };
+            assert!(!processor.batches().is_empty());
+            reprocesses_forever(sim, &Core::whole(sim), truth(sim).expect("a controller"), processor)
+        };
+        assert!(!is_exempt_after("20s"));
+        assert!(is_exempt_after("150s"));
     }
 }
