@@ -31,6 +31,17 @@ set batch.size 1048576
 until ready
 ";
 
+/// A tiered partition that uploads a segment every 1.6 s and never deletes one.
+const TIERED_CLUSTER: &str = "\
+set remote.log.storage.system.enable true
+set remote.log.manager.task.interval.ms 1000
+set log.retention.check.interval.ms 1000
+topic orders replicas 3 segment.bytes 4 remote.storage.enable true local.retention.bytes 4
+producer topics orders interval 400ms
+----
+until ready
+";
+
 /// Benchmarks the simulator on this machine
 ///
 /// Reports messages and commits per CPU-second, the cost of writing 100 MB/s, the cost of snapshots and seeks, and the
@@ -57,6 +68,8 @@ enum Workload {
     Cluster,
     /// Recording one minute of the six-broker cluster
     History,
+    /// Recording ten minutes of a tiered partition, and then ten times as much
+    Tiered,
 }
 
 /// How long a workload runs.
@@ -94,7 +107,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let report = match options.once {
         Some(Workload::Quorum) => quorum(Length::Fixed(100), false)?,
         Some(Workload::Cluster) => cluster(Length::Fixed(20), true)?,
-        Some(Workload::History) => record(Span::secs(60))?,
+        Some(Workload::History) => record(LARGE_CLUSTER, Span::secs(60))?,
+        Some(Workload::Tiered) => tiered()?,
         None => all_figures(options.seconds)?,
     };
     if options.json {
@@ -114,7 +128,7 @@ fn all_figures(round: Duration) -> Result<Value, String> {
         "cluster_3x12_checked": cluster(length, true)?,
         "bulk_1000_byte_records": bulk(round, 1000)?,
         "bulk_100_byte_records": bulk(round, 100)?,
-        "half_hour_6x60": record(Span::secs(1800))?,
+        "half_hour_6x60": record(LARGE_CLUSTER, Span::secs(1800))?,
         "snapshot_us": snapshot,
         "seek_us_p99": seek,
     }))
@@ -277,16 +291,24 @@ fn bulk(round: Duration, value_bytes: u32) -> Result<Value, String> {
     )
 }
 
-/// Records a run of [`LARGE_CLUSTER`] as the page does: with checks, in a history of bounded size.
-fn record(length: Span) -> Result<Value, String> {
+/// Shows whether the time of a tiered run grows faster than its length.
+fn tiered() -> Result<Value, String> {
+    Ok(json!({
+        "tiered_10_minutes": record(TIERED_CLUSTER, Span::secs(600))?,
+        "tiered_100_minutes": record(TIERED_CLUSTER, Span::secs(6000))?,
+    }))
+}
+
+/// Records a run as the page does: with checks, in a history of bounded size.
+fn record(scenario: &str, length: Span) -> Result<Value, String> {
     let start = ProcessTime::now();
-    let mut history = History::from_text(LARGE_CLUSTER).map_err(|error| error.to_string())?;
+    let mut history = History::from_text(scenario).map_err(|error| error.to_string())?;
     history.stay_small();
     history.seek_time(history.now() + length, u64::MAX);
     let seconds = start.elapsed().as_secs_f64();
     let bytes = committed(history.sim()) * u64::from(history.genesis().settings.record_bytes);
     Ok(json!({
-        "cpu_s": (seconds * 100.0).round() / 100.0,
+        "cpu_s": (seconds * 1000.0).round() / 1000.0,
         "events": history.event().0,
         "simulated_mb_per_s": (bytes as f64 / length.0 as f64).round(),
     }))

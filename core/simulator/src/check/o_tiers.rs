@@ -10,7 +10,7 @@
 //! Records below a log start offset that any replica has had are exempt, because retention has given them up.
 
 use super::findings::{Findings, Subject};
-use super::seen::partition::{PartitionGhost, Partitions};
+use super::seen::partition::{ListedSegment, PartitionGhost, Partitions};
 use super::table::InvariantId;
 use crate::world::World;
 use alloc::borrow::Cow;
@@ -20,7 +20,7 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Broker;
 use kraftscope_protocol::record::Record;
 use kraftscope_protocol::replication::ReplicaLog;
-use kraftscope_protocol::replication::tiered::RemoteTier;
+use kraftscope_protocol::replication::tiered::{RemoteSegment, RemoteTier};
 
 /// The part of a replica's epoch cache that describes its local records.
 pub(super) fn local_epochs(replica: &ReplicaLog) -> Cow<'_, LeaderEpochCache> {
@@ -40,6 +40,11 @@ pub(super) fn observe(
     findings: &mut Findings,
 ) {
     let Some(tier) = world.remote.as_deref() else { return };
+    for note in notes {
+        if let Note::RemoteSegmentsDeleted { partition, .. } = *note {
+            partitions.ghost(partition).covered_through = None;
+        }
+    }
     for note in notes {
         let (Note::SegmentUploadStarted { partition, .. }
         | Note::SegmentUploaded { partition, .. }
@@ -63,7 +68,7 @@ pub(super) fn observe(
             Note::SegmentUploadStarted { to, .. } => {
                 findings.check(InvariantId::O1, to <= replica.last_stable_offset(state.hw), subject.at(to));
             }
-            Note::SegmentUploaded { .. } => ghost.note_uploaded(tier),
+            Note::SegmentUploaded { from, .. } => ghost.note_uploaded(tier, from),
             Note::LocalSegmentsDeleted { from, to, .. } => {
                 findings.compare(InvariantId::O2, ghost.never_uploaded(replica, from, to), subject);
             }
@@ -86,8 +91,12 @@ pub(super) fn observe(
 }
 
 impl PartitionGhost {
-    fn note_uploaded(&mut self, tier: &RemoteTier) {
-        let finished = tier.segments(self.id).iter().filter(|segment| segment.is_readable());
+    /// Records the finished uploads that start at `from`.
+    fn note_uploaded(&mut self, tier: &RemoteTier, from: Offset) {
+        let all = tier.segments(self.id);
+        let later = &all[all.partition_point(|segment| segment.offsets().start < from)..];
+        let uploads = later.iter().take_while(|segment| segment.offsets().start == from);
+        let finished = uploads.filter(|segment| segment.is_readable());
         for (epoch, offsets) in finished.flat_map(|segment| segment.epochs()) {
             self.uploaded.entry(epoch).or_default().insert_range(offsets.start, offsets.end);
         }
@@ -103,18 +112,34 @@ impl PartitionGhost {
     }
 
     /// The first committed record before `local_start` that is not in a finished remote segment.
-    fn uncovered(&self, tier: &RemoteTier, local_start: Offset) -> Option<Offset> {
-        let mut next = self.readable_from();
-        for segment in tier.segments(self.id).iter().filter(|segment| segment.is_readable()) {
-            // An offset and an epoch identify a record and everything before it.
-            let last = Offset(segment.offsets().end.0 - 1);
-            let is_committed =
-                self.committed.get(last).map(|entry| entry.epoch) == segment.files.log.last_epoch();
-            if segment.offsets().contains(&next) && is_committed {
-                next = segment.offsets().end;
+    fn uncovered(&mut self, tier: &RemoteTier, local_start: Offset) -> Option<Offset> {
+        let all = tier.segments(self.id);
+        let is_in_place = |known: &ListedSegment| all.get(known.index).is_some_and(|it| it.id == known.id);
+        if let Some(known) = self.covered_through.take().filter(is_in_place) {
+            let from = all[known.index].offsets().end.max(self.readable_from());
+            self.covered_through = Some(known);
+            if self.extend_coverage(all, known.index + 1, from) >= local_start {
+                return None;
             }
         }
+        let next = self.extend_coverage(all, 0, self.readable_from());
         (next < local_start).then_some(next)
+    }
+
+    /// The first committed record from `next` on that the segments from index `first` on do not have.
+    fn extend_coverage(&mut self, all: &[RemoteSegment], first: usize, mut next: Offset) -> Offset {
+        for (index, segment) in all.iter().enumerate().skip(first) {
+            if !segment.is_readable() || !segment.offsets().contains(&next) {
+                continue;
+            }
+            // An offset and an epoch identify a record and everything before it.
+            let last = Offset(segment.offsets().end.0 - 1);
+            if self.committed.get(last).map(|entry| entry.epoch) == segment.files.log.last_epoch() {
+                next = segment.offsets().end;
+                self.covered_through = Some(ListedSegment { id: segment.id, index });
+            }
+        }
+        next
     }
 
     /// The first committed record before `end` whose epoch this replica does not know, or whose producer it would

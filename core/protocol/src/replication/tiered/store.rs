@@ -4,6 +4,7 @@
 //! found by leader epoch and offset, never by offset alone, because an unclean election gives offsets a second history.
 //! Source: `RemoteLogSegmentMetadata`, `RemoteLogMetadataCache`, `RemoteLogLeaderEpochState`.
 
+use crate::hint::Hint;
 use crate::id::{LeaderEpoch, NodeId, Offset, TopicPartition};
 use crate::replication::ReplicaLog;
 use crate::short::ShortMap;
@@ -103,6 +104,30 @@ pub(super) struct RemoteLog {
     pub(super) segments: Vec<RemoteSegment>,
     /// How far each leader epoch has been uploaded. Deleting segments does not lower it.
     pub(super) epoch_ends: ShortMap<LeaderEpoch, Offset>,
+    pub(super) summary: Hint<Summary>,
+}
+
+/// What the periodic task needs to know about all segments of a partition. Without it, the time of a run would grow
+/// with the square of its length.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Summary {
+    /// The size of the segments in every state.
+    pub(super) bytes: u64,
+    /// The lowest epoch in which a segment ends, as [`ReplicaLog::latest_epoch`] gives it. `None` without segments.
+    pub(super) lowest_last_epoch: Option<Option<LeaderEpoch>>,
+    /// Whether any segment is in the state [`SegmentState::DeleteStarted`].
+    pub(super) is_deleting: bool,
+}
+
+impl Summary {
+    pub(super) fn with(self, segment: &RemoteSegment) -> Summary {
+        let last_epoch = segment.files.latest_epoch();
+        Summary {
+            bytes: self.bytes + segment.bytes,
+            lowest_last_epoch: Some(self.lowest_last_epoch.unwrap_or(last_epoch).min(last_epoch)),
+            is_deleting: self.is_deleting || segment.state == SegmentState::DeleteStarted,
+        }
+    }
 }
 
 /// The object store that all brokers share, with its segments.
@@ -120,6 +145,16 @@ impl RemoteTier {
         self.logs.get(&partition).map_or(&[], |log| &log.segments)
     }
 
+    /// The segments of a partition that start before `offset`.
+    pub(super) fn segments_before(&self, partition: TopicPartition, offset: Offset) -> &[RemoteSegment] {
+        let all = self.segments(partition);
+        &all[..all.partition_point(|segment| segment.offsets().start < offset)]
+    }
+
+    pub(super) fn summary(&self, partition: TopicPartition) -> Summary {
+        self.logs.get(&partition).map(|log| log.summary.0).unwrap_or_default()
+    }
+
     /// The segments of all partitions.
     pub fn all_segments(&self) -> impl Iterator<Item = &RemoteSegment> + '_ {
         self.logs.values().flat_map(|log| &log.segments)
@@ -132,7 +167,7 @@ impl RemoteTier {
         epoch: LeaderEpoch,
         offset: Offset,
     ) -> Option<&RemoteSegment> {
-        self.segments(partition).iter().rfind(|segment| {
+        self.segments_before(partition, offset.next()).iter().rfind(|segment| {
             segment.is_readable()
                 && segment.epochs().any(|(own, offsets)| own == epoch && offsets.contains(&offset))
         })

@@ -8,7 +8,7 @@
 //! Left out: Kafka has one task per partition, and looks for the log start offset only once per leadership. Here one
 //! task serves all partitions, and looks on every run. Deleting a segment takes no time.
 
-use super::store::{RemoteSegment, RemoteTier, SegmentState, StoreCondition};
+use super::store::{RemoteSegment, RemoteTier, SegmentState, StoreCondition, Summary};
 use crate::config::long_limit;
 use crate::id::{Offset, TopicPartition};
 use crate::log_config::LogConfig;
@@ -61,7 +61,9 @@ impl ReplicaManager {
             replica.update_uploaded(id, tier, &self.settings.features);
             if partition.is_leader() && partition.adopt_remote_start(id, replica, tier, out) {
                 let uploading = self.remote.uploads.get(&id).copied();
-                let start = partition.retained_from(replica, tier.segments(id), uploading, now, &config);
+                let all = tier.segments(id);
+                let excess = excess_bytes(replica, all, tier.summary(id), &config);
+                let start = partition.retained_from(replica, all, uploading, excess, now, &config);
                 partition.advance_log_start(id, replica, start, out);
                 tier.delete_obsolete_segments(id, replica, uploading, out);
                 self.upload_next(now, id, out);
@@ -115,7 +117,9 @@ impl ReplicaManager {
         if tier.condition != StoreCondition::Hanging {
             out.arm(Timer::RemoteUpload(segment.id), tier.condition.latency());
         }
-        let list = &mut tier.log_mut(id).segments;
+        let log = tier.log_mut(id);
+        log.summary.0 = log.summary.0.with(&segment);
+        let list = &mut log.segments;
         list.insert(list.partition_point(|other| other.offsets().start <= from), segment);
         out.note(Note::SegmentUploadStarted { partition: id, from, to });
     }
@@ -130,7 +134,7 @@ impl ReplicaManager {
         let has_failed = tier.condition == StoreCondition::Down;
         let log = tier.log_mut(partition);
         // Another leader may have deleted the segment meanwhile, or have begun to.
-        let Some(segment) = log.segments.iter_mut().find(|other| other.id == segment) else { return };
+        let Some(segment) = log.segments.iter_mut().rfind(|other| other.id == segment) else { return };
         if segment.state != SegmentState::CopyStarted {
             return;
         }
@@ -138,6 +142,7 @@ impl ReplicaManager {
         let to = segment.offsets().end;
         if has_failed {
             segment.state = SegmentState::DeleteStarted;
+            log.summary.0.is_deleting = true;
             out.note(Note::SegmentUploadFailed { partition, from, to });
             return;
         }
@@ -175,25 +180,19 @@ impl Partition {
         start <= self.hw
     }
 
-    /// The log start offset that the total retention allows. Unfinished uploads do not count (KAFKA-17062).
-    /// Retention stops at the segment that this broker is `uploading` (`segmentIdsBeingCopied`).
+    /// The log start offset that the total retention allows, for a log that is `excess` bytes too large. Retention stops
+    /// at the segment that this broker is `uploading` (`segmentIdsBeingCopied`).
     fn retained_from(
         &self,
         replica: &ReplicaLog,
         all: &[RemoteSegment],
         uploading: Option<u32>,
+        mut excess: u64,
         now: Time,
         config: &LogConfig,
     ) -> Offset {
-        let is_own = |segment: &&RemoteSegment| segment.is_readable() && segment.matches(replica);
-        let uploaded = replica.tiering.as_ref().map_or(Offset(0), |tiering| tiering.uploaded);
-        let local = replica.segments.iter().flat_map(|segments| segments.list());
-        let only_local: u64 =
-            local.filter(|segment| segment.base >= uploaded).map(|segment| segment.contents.bytes).sum();
-        let total = only_local + all.iter().filter(is_own).map(|segment| segment.bytes).sum::<u64>();
-        let mut excess = total.saturating_sub(long_limit(config.retention_records));
         let before_upload = all.iter().take_while(|segment| Some(segment.id) != uploading);
-        let expired = before_upload.filter(is_own).take_while(|segment| {
+        let expired = before_upload.filter(|segment| is_own(segment, replica)).take_while(|segment| {
             let is_breached =
                 Timestamp::of(now).since(segment.newest) >= config.retention || segment.bytes <= excess;
             excess = excess.saturating_sub(segment.bytes);
@@ -201,6 +200,26 @@ impl Partition {
         });
         expired.map(|segment| segment.offsets().end).max().unwrap_or_default()
     }
+}
+
+/// Whether a segment counts for this replica's retention. Unfinished uploads do not (KAFKA-17062).
+fn is_own(segment: &RemoteSegment, replica: &ReplicaLog) -> bool {
+    segment.is_readable() && segment.matches(replica)
+}
+
+/// The bytes by which both tiers together exceed `retention.bytes`.
+fn excess_bytes(replica: &ReplicaLog, all: &[RemoteSegment], summary: Summary, config: &LogConfig) -> u64 {
+    let uploaded = replica.tiering.as_ref().map_or(Offset(0), |tiering| tiering.uploaded);
+    let local = replica.segments.iter().flat_map(|segments| segments.list());
+    let only_local: u64 =
+        local.filter(|segment| segment.base >= uploaded).map(|segment| segment.contents.bytes).sum();
+    let limit = long_limit(config.retention_records);
+    if only_local + summary.bytes <= limit {
+        return 0;
+    }
+    let remote: u64 =
+        all.iter().filter(|segment| is_own(segment, replica)).map(|segment| segment.bytes).sum();
+    (only_local + remote).saturating_sub(limit)
 }
 
 impl RemoteTier {
@@ -220,14 +239,20 @@ impl RemoteTier {
                 last_epoch < first_epoch || (last_epoch == first_epoch && segment.offsets().end <= start);
             Some(segment.id) != uploading && (precedes || segment.state == SegmentState::DeleteStarted)
         };
-        if !self.segments(id).iter().any(is_obsolete) {
+        let summary = self.summary(id);
+        let may_be_anywhere =
+            summary.is_deleting || summary.lowest_last_epoch.is_some_and(|epoch| epoch < first_epoch);
+        let candidates =
+            if may_be_anywhere { self.segments(id) } else { self.segments_before(id, start.next()) };
+        if !candidates.iter().any(is_obsolete) {
             return;
         }
         let is_down = self.condition == StoreCondition::Down;
         let mut from = Offset(u64::MAX);
         let mut to = Offset(0);
         let mut segments = 0;
-        self.log_mut(id).segments.retain_mut(|segment| {
+        let log = self.log_mut(id);
+        log.segments.retain_mut(|segment| {
             if !is_obsolete(segment) {
                 return true;
             }
@@ -239,6 +264,7 @@ impl RemoteTier {
             segment.state = SegmentState::DeleteStarted;
             is_down
         });
+        log.summary.0 = log.segments.iter().fold(Summary::default(), Summary::with);
         if segments > 0 {
             out.note(Note::RemoteSegmentsDeleted { partition: id, from, to, segments });
         }

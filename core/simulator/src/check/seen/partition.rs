@@ -126,6 +126,15 @@ pub(crate) struct PartitionGhost {
     pub(crate) tiered_start: Option<Offset>,
     /// The offsets of each leader epoch that were ever uploaded.
     pub(crate) uploaded: ShortMap<LeaderEpoch, Gaps>,
+    /// The remote tier is known to have all readable records up to the end of this segment.
+    pub(crate) covered_through: Option<ListedSegment>,
+}
+
+/// A remote segment, and its index among the segments of its partition.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ListedSegment {
+    pub(crate) id: u32,
+    pub(crate) index: usize,
 }
 
 /// The newest committed record of one producer id.
@@ -163,6 +172,7 @@ impl PartitionGhost {
             stable: Offset(0),
             tiered_start: None,
             uploaded: ShortMap::new(),
+            covered_through: None,
         }
     }
 
