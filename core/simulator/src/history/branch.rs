@@ -1,7 +1,7 @@
 //! One branch of a run: its interventions, event log and snapshots.
 
 use super::event_log::EventLog;
-use super::snapshots::Snapshots;
+use super::snapshots::{Distance, MAX_TOTAL_BYTES, MAX_UNCHECKED_BYTES, SnapshotStage, Snapshots};
 use crate::sim::Sim;
 use crate::world::action::Action;
 use crate::world::message_description::MessageDescription;
@@ -64,6 +64,9 @@ pub(super) struct Branch {
     pub(super) event_log: EventLog,
     pub(super) snapshots: Snapshots,
     pub(super) forked_at: StepId,
+    /// The last event that the checker has seen, if it was stopped there. Every replay stops it at the same event, so
+    /// that each event has the same notes.
+    pub(super) checked_until: Option<StepId>,
 }
 
 /// The number of complete chunks and snapshots that an inactive branch keeps.
@@ -99,6 +102,7 @@ impl Branch {
             event_log: EventLog::default(),
             snapshots: Snapshots::of(sim),
             forked_at: StepId(0),
+            checked_until: None,
         }
     }
 
@@ -112,14 +116,56 @@ impl Branch {
         }
     }
 
+    const fn max_snapshot_bytes(&self) -> u64 {
+        if self.checked_until.is_some() { MAX_UNCHECKED_BYTES } else { MAX_TOTAL_BYTES }
+    }
+
+    pub(super) fn is_snapshot_due(&self, sim: &Sim, distance: Distance) -> bool {
+        self.snapshots.is_due(sim, self.end(), distance, self.max_snapshot_bytes())
+    }
+
+    /// Takes a snapshot of `sim` if one is due.
+    pub(super) fn pass(&mut self, sim: &mut Sim, distance: Distance) {
+        let mut next = self.is_snapshot_due(sim, distance).then_some(SnapshotStage::ShareRecords);
+        while let Some(stage) = next {
+            next = self.continue_snapshot(sim, stage);
+        }
+    }
+
+    /// Does one stage of a snapshot of `sim`, and returns the next.
+    pub(super) fn continue_snapshot(&mut self, sim: &mut Sim, stage: SnapshotStage) -> Option<SnapshotStage> {
+        match stage {
+            SnapshotStage::ShareRecords => {
+                sim.share_records();
+                Some(SnapshotStage::Copy)
+            }
+            SnapshotStage::Copy => {
+                self.snapshots.keep(sim, sim.weight());
+                Some(SnapshotStage::Trim)
+            }
+            SnapshotStage::Trim => {
+                self.snapshots.trim(sim.event(), self.end(), self.max_snapshot_bytes());
+                None
+            }
+        }
+    }
+
     /// The intervention at this event number, if any.
     pub(super) fn scripted(&self, event: StepId) -> Option<&Intervention> {
         let at = self.script.binary_search_by_key(&event, |done| done.event).ok()?;
         self.script.get(at)
     }
 
+    /// Drops the checker of `sim` if its next event is not checked in this branch.
+    pub(super) fn limit_checks(&self, sim: &mut Sim) {
+        if self.checked_until == Some(sim.event()) {
+            sim.stop_checking();
+        }
+    }
+
     /// Applies the next event of this branch to `sim`. Returns whether there was one.
     pub(super) fn advance(&self, sim: &mut Sim, step: &mut Step) -> bool {
+        self.limit_checks(sim);
         match self.scripted(sim.event().next()) {
             Some(&Intervention { time, action, .. }) => match sim.apply_at(time, action) {
                 Ok(done) => {
@@ -160,6 +206,7 @@ impl Branch {
         self.event_log.truncate(event);
         self.script.retain(|intervention| intervention.event <= event);
         self.snapshots.truncate(event);
+        self.checked_until.take_if(|until| event < *until);
     }
 
     /// Releases memory when another branch becomes current.

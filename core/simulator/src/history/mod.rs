@@ -16,6 +16,8 @@ mod effective;
 mod event_log;
 mod mismatch;
 mod play;
+mod postponed;
+mod recheck;
 mod recording;
 mod replay;
 mod snapshots;
@@ -23,6 +25,7 @@ mod snapshots;
 pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
 pub use caveats::Gap;
 pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, play_line, print, read};
+pub use recheck::Recheck;
 pub use recording::{is_whole, seal, write};
 
 use crate::scenario::moment::Moment;
@@ -44,7 +47,7 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
 use serde::Serialize;
-use snapshots::Distance;
+use snapshots::{Distance, SnapshotStage};
 
 #[allow(deprecated)]
 pub use crate::deprecated::history::{Acted, MOST_EVENTS, Reading};
@@ -87,6 +90,8 @@ pub struct History {
     scratch: Step,
     /// The requests of external clients in all branches. Owning them keeps their handles valid.
     requests: BTreeMap<RequestHandle, Arc<Message>>,
+    /// The next stage of a snapshot that was postponed.
+    postponed: Option<SnapshotStage>,
 }
 
 impl History {
@@ -105,7 +110,17 @@ impl History {
     fn of(live: Sim) -> History {
         let (branch, others, unplayed) = (Branch::of(&live), Vec::new(), Vec::new());
         let (scratch, requests) = (Step::default(), BTreeMap::new());
-        History { live, branch, others, branch_index: 0, moved: None, unplayed, scratch, requests }
+        History {
+            live,
+            branch,
+            others,
+            branch_index: 0,
+            moved: None,
+            unplayed,
+            scratch,
+            requests,
+            postponed: None,
+        }
     }
 
     /// Bounds memory use from now on. Only an outline of old events is kept, and the details are replayed when the
@@ -170,6 +185,11 @@ impl History {
     /// Moves forward by one event. Returns `None` if there are no more events.
     pub fn step(&mut self) -> Option<StepId> {
         let happened = self.advance();
+        self.stepped(happened)
+    }
+
+    /// The result of a step, after restoring the details of an old event.
+    fn stepped(&mut self, happened: bool) -> Option<StepId> {
         if happened && self.event() < self.end() {
             self.branch.recall(self.event(), 0);
         }
@@ -181,6 +201,14 @@ impl History {
     }
 
     fn advance_at(&mut self, distance: Distance) -> bool {
+        let happened = self.advance_without_snapshot();
+        if happened {
+            self.branch.pass(&mut self.live, distance);
+        }
+        happened
+    }
+
+    fn advance_without_snapshot(&mut self) -> bool {
         let known = self.event() < self.end();
         if !self.branch.advance(&mut self.live, &mut self.scratch) {
             return false;
@@ -188,8 +216,6 @@ impl History {
         if !known {
             self.branch.record(&self.scratch);
         }
-        let end = self.branch.end();
-        self.branch.snapshots.pass(&mut self.live, end, distance);
         true
     }
 
@@ -273,6 +299,7 @@ impl History {
             Action::Call(_, Command::Request(_, handle)) => handle.message().map(|message| (handle, message)),
             _ => None,
         };
+        self.branch.limit_checks(&mut self.live);
         // A rejected action changes nothing, so only a fork needs a copy of the cluster.
         let (step, kept) = if self.event() == self.end() {
             (self.live.apply_at(at, action)?, None)
@@ -287,8 +314,7 @@ impl History {
         self.moved = None;
         self.branch.script.push(Intervention { event: step.event, time: at, nth, action, message });
         self.branch.record(&step);
-        let end = self.branch.end();
-        self.branch.snapshots.pass(&mut self.live, end, Distance::Near);
+        self.branch.pass(&mut self.live, Distance::Near);
         self.scratch = step;
         Ok(ActionResult { event: self.scratch.event, kept })
     }

@@ -101,6 +101,13 @@ impl ScriptRunner {
         self.end
     }
 
+    /// Whether a line that has not finished [needs the checker](Condition::needs_checker).
+    pub fn needs_checker(&self) -> bool {
+        self.lines.iter().skip(self.next).any(|(_, line)| {
+            matches!(line, Line::Until(condition, _) | Line::Expect(condition, _) if condition.needs_checker())
+        })
+    }
+
     /// Continues the script for about `events` events. Returns whether it has finished.
     pub fn go_on(&mut self, history: &mut History, events: u64) -> Result<bool, ScenarioError> {
         let mut budget = events;

@@ -1,7 +1,7 @@
 //! Snapshots of the cluster, so that any point in a run can be reached by replaying a few events.
 //!
 //! Snapshots are dense around the cursor and the end of the run, and increasingly sparse elsewhere. Their total size is
-//! limited to [`MAX_TOTAL_BYTES`].
+//! limited to [`MAX_TOTAL_BYTES`], or to [`MAX_UNCHECKED_BYTES`] while checks are deferred.
 
 use crate::sim::Sim;
 use alloc::sync::Arc;
@@ -19,13 +19,23 @@ const FAR_FACTOR: u64 = 16;
 /// The snapshot size in bytes at which a cluster counts as large.
 const LARGE_BYTES: u64 = 2_000_000;
 /// The approximate limit on the total size of all snapshots, in bytes.
-const MAX_TOTAL_BYTES: u64 = 96_000_000;
+pub(super) const MAX_TOTAL_BYTES: u64 = 96_000_000;
+/// The same while checks are deferred. These snapshots are soon replaced, and until then both kinds are in memory.
+pub(super) const MAX_UNCHECKED_BYTES: u64 = 24_000_000;
 
 /// How far an event is from where the cursor will stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Distance {
     Near,
     Far,
+}
+
+/// The stages of taking a snapshot. In a large cluster each takes milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SnapshotStage {
+    ShareRecords,
+    Copy,
+    Trim,
 }
 
 /// Snapshots in event order. The first is the initial state, which is always kept.
@@ -49,39 +59,38 @@ impl Snapshots {
         &self.0[after.saturating_sub(1)].1
     }
 
-    /// Takes a snapshot of `sim` if one is due. `end` is the last event of the run.
-    pub(super) fn pass(&mut self, sim: &mut Sim, end: StepId, distance: Distance) {
+    /// Whether a snapshot of `sim` is due. `end` is the last event of the run.
+    pub(super) fn is_due(&self, sim: &Sim, end: StepId, distance: Distance, max_bytes: u64) -> bool {
         let event = sim.event();
-        if event.0.is_multiple_of(LARGE_SPACING) {
-            let weight = sim.weight();
-            if event.0.is_multiple_of(self.spacing(weight, event == end, distance)) {
-                sim.share_records();
-                self.keep(sim, weight, end);
-            }
-        }
+        event.0.is_multiple_of(LARGE_SPACING)
+            && event.0.is_multiple_of(self.spacing(sim.weight(), event == end, distance, max_bytes))
     }
 
     /// The number of events between snapshots of this size. `is_new` is false while known events are replayed.
-    fn spacing(&self, weight: u64, is_new: bool, distance: Distance) -> u64 {
+    fn spacing(&self, weight: u64, is_new: bool, distance: Distance, max_bytes: u64) -> u64 {
         let dense = if weight < LARGE_BYTES { SPACING } else { LARGE_SPACING };
         let factor = if distance == Distance::Far { FAR_FACTOR } else { SPARSE_FACTOR };
-        if is_new && self.total_bytes() + weight > MAX_TOTAL_BYTES { dense * factor } else { dense }
+        if is_new && self.total_bytes() + weight > max_bytes { dense * factor } else { dense }
     }
 
     fn total_bytes(&self) -> u64 {
         self.0.iter().map(|(weight, _)| weight).sum()
     }
 
-    fn keep(&mut self, sim: &Sim, weight: u64, end: StepId) {
-        let event = sim.event();
-        if let Err(place) = self.0.binary_search_by_key(&event, |(_, sim)| sim.event()) {
+    /// Adds a snapshot of `sim`, unless there is one for its event.
+    pub(super) fn keep(&mut self, sim: &Sim, weight: u64) {
+        if let Err(place) = self.0.binary_search_by_key(&sim.event(), |(_, sim)| sim.event()) {
             self.0.insert(place, (weight, Arc::new(sim.clone())));
-            let mut all = self.total_bytes();
-            while all > MAX_TOTAL_BYTES
-                && let Some(place) = self.least_useful(event, end)
-            {
-                all -= self.0.remove(place).0;
-            }
+        }
+    }
+
+    /// Discards the least useful snapshots until the rest fit into `max_bytes`.
+    pub(super) fn trim(&mut self, cursor: StepId, end: StepId, max_bytes: u64) {
+        let mut all = self.total_bytes();
+        while all > max_bytes
+            && let Some(place) = self.least_useful(cursor, end)
+        {
+            all -= self.0.remove(place).0;
         }
     }
 
@@ -122,14 +131,17 @@ mod tests {
     fn only_new_events_get_fewer_snapshots_at_the_size_limit() {
         let mut sim = Sim::new(Genesis::default()).expect("the default genesis is valid");
         let (mut all, weight) = (Snapshots::of(&sim), sim.weight());
-        assert_eq!(all.spacing(weight, true, Distance::Far), SPACING);
+        assert_eq!(all.spacing(weight, true, Distance::Far, MAX_TOTAL_BYTES), SPACING);
         sim.step();
-        all.keep(&sim, MAX_TOTAL_BYTES - weight, sim.event());
+        all.keep(&sim, MAX_TOTAL_BYTES - weight);
         assert_eq!(
-            (all.spacing(weight, true, Distance::Near), all.spacing(weight, false, Distance::Far)),
+            (
+                all.spacing(weight, true, Distance::Near, MAX_TOTAL_BYTES),
+                all.spacing(weight, false, Distance::Far, MAX_TOTAL_BYTES)
+            ),
             (SPACING * SPARSE_FACTOR, SPACING)
         );
-        assert_eq!(all.spacing(weight, true, Distance::Far), SPACING * FAR_FACTOR);
+        assert_eq!(all.spacing(weight, true, Distance::Far, MAX_TOTAL_BYTES), SPACING * FAR_FACTOR);
     }
 
     #[test]
@@ -139,7 +151,8 @@ mod tests {
         let weight = MAX_TOTAL_BYTES / 20;
         for _ in 0..60 {
             (0..SPACING).for_each(|_| drop(sim.step()));
-            all.keep(&sim, weight, sim.event());
+            all.keep(&sim, weight);
+            all.trim(sim.event(), sim.event(), MAX_TOTAL_BYTES);
         }
         let events: Vec<u64> = all.0.iter().map(|(_, sim)| sim.event().0 / SPACING).collect();
         assert!(events.len() <= 21 && events[0] == 0, "{events:?}");

@@ -141,6 +141,16 @@ impl Condition {
         (genesis.consumers.is_empty() && counts(&[Count::Consumed])).then_some("there is no consumer")
     }
 
+    /// Whether the condition is about the checker's findings, and so cannot be evaluated while checks are deferred.
+    #[doc(hidden)]
+    pub fn needs_checker(&self) -> bool {
+        self.0.iter().any(|clause| match clause {
+            Clause::Counted(count, ..) => matches!(count, Count::Broken | Count::Lost),
+            Clause::Noted(name) => name == "InvariantBroken",
+            _ => false,
+        })
+    }
+
     /// The current value and the target, if the condition waits for a single number to grow.
     pub fn count(&self, sim: &Sim) -> Option<(u64, u64)> {
         match self.0.as_slice() {

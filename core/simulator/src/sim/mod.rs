@@ -174,6 +174,11 @@ impl Sim {
         self.checker.as_ref()
     }
 
+    /// Drops the checker. This does not affect the simulation or its digests.
+    pub(crate) fn stop_checking(&mut self) {
+        self.checker = None;
+    }
+
     /// Starts measuring the figures used to compare runs. This does not affect the simulation or its digests.
     pub fn measure(&mut self) {
         self.meter.get_or_insert_default();

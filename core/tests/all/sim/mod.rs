@@ -2,6 +2,7 @@
 
 mod acks;
 mod default_cluster;
+mod deferred_checks;
 mod external;
 mod faults;
 mod limits;
