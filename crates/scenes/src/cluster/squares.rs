@@ -19,8 +19,8 @@ const MIN_HEIGHT: f64 = 16.0;
 pub(super) const FOLLOWER_OPACITY: f64 = 0.3;
 const DOWN_OPACITY: f64 = 0.5;
 
-/// A replica as a square. The order puts problems first, and leaders before followers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// A replica as a square.
+#[derive(Clone, Copy, Debug)]
 struct Square {
     broker: NodeId,
     condition: Condition,
@@ -28,7 +28,33 @@ struct Square {
     partition: TopicPartition,
 }
 
-/// The squares of all brokers, in order.
+impl Square {
+    /// Orders by broker, then puts problems first, and leaders before followers.
+    fn rank(&self) -> usize {
+        let of_condition = usize::from(self.broker.0) * Condition::ALL.len() + self.condition as usize;
+        of_condition * 2 + usize::from(self.follows)
+    }
+}
+
+/// Sorts stably by counting the ranks. Comparing thousands of squares would take a tenth of each frame.
+fn ranked(squares: &[Square]) -> Vec<Square> {
+    let mut next = vec![0; squares.iter().map(Square::rank).max().unwrap_or(0) + 1];
+    for square in squares {
+        next[square.rank()] += 1;
+    }
+    let mut before = 0;
+    for count in &mut next {
+        before += std::mem::replace(count, before);
+    }
+    let mut ranked = squares.to_vec();
+    for square in squares {
+        ranked[next[square.rank()]] = *square;
+        next[square.rank()] += 1;
+    }
+    ranked
+}
+
+/// The squares of all brokers, by rank and then by partition.
 pub(super) struct Squares {
     all: Vec<Square>,
     /// The most that one broker has.
@@ -51,7 +77,9 @@ pub(super) fn free_end(state: &State<'_>, mut area: Rect) -> Rect {
 impl Squares {
     pub(super) fn of(state: &State<'_>) -> Squares {
         let mut squares: Vec<Square> = Vec::new();
-        for Row { view, condition, .. } in &state.rows {
+        let mut rows: Vec<&Row<'_>> = state.rows.iter().collect();
+        sort::by_key(&mut rows, |row| row.view.partition);
+        for Row { view, condition, .. } in rows {
             // Waiting and degraded partitions have one colour.
             let condition = if *condition == Condition::Waiting { Condition::Degraded } else { *condition };
             let leader = crowned(view);
@@ -63,7 +91,7 @@ impl Squares {
             };
             squares.extend(view.copies.iter().map(|copy| square(copy.broker)));
         }
-        sort::by_key(&mut squares, |square| *square);
+        let squares = ranked(&squares);
         let counts = squares.chunk_by(|a, b| a.broker == b.broker).map(<[Square]>::len);
         Squares { max_count: counts.max().unwrap_or(1), all: squares }
     }
