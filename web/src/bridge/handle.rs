@@ -100,6 +100,13 @@ fn send(store: &Rc<Store>, msg: impl Into<Msg>) -> JsValue {
     store.with(|model| model.refusal().map_or(JsValue::NULL, JsValue::from))
 }
 
+/// Finishes any deferred checks, for a call whose result includes what they find.
+fn finish_checks(store: &Store) {
+    if store.model().session.has_deferred_checks() {
+        store.with(Model::finish_checks);
+    }
+}
+
 fn event(store: &Store) -> JsValue {
     JsValue::from_f64(store.model().session.event().0 as f64)
 }
@@ -194,6 +201,7 @@ fn by_beat(object: &Object, store: &Rc<Store>) {
     define(object, "beat", store, move |store, n, _| times(store, n, TimeMsg::Forward));
     define(object, "beatBack", store, move |store, n, _| times(store, n, TimeMsg::Back));
     define(object, "beats", store, |store, from, to| {
+        finish_checks(store);
         let model = store.model();
         let history = model.session.history();
         let at = |event: f64| {
@@ -247,10 +255,12 @@ fn look(object: &Object, store: &Rc<Store>) {
         format!("{:016x}", store.model().session.history().digest()).into()
     });
     define(object, "view", store, |store, _, _| {
+        finish_checks(store);
         let json = serde_json::to_string(&*store.model().session.view()).unwrap_or_default();
         JSON::parse(&json).unwrap_or(JsValue::NULL)
     });
     define(object, "notes", store, |store, from, to| {
+        finish_checks(store);
         let model = store.model();
         let history = model.session.history();
         let first = history.first_note(StepId(number(&from, 1.0) as u64));

@@ -141,6 +141,10 @@ impl Model {
     /// Runs one slice of the job. Returns whether work remains.
     fn go_on(&mut self) -> bool {
         let slice_events = self.session.slice_events();
+        if self.is_job_waiting_for_checks() {
+            self.session.continue_checks(slice_events);
+            return true;
+        }
         match self.job.take() {
             None => {}
             Some(Job::Read(mut reading, text)) => {
@@ -267,6 +271,9 @@ impl Model {
         let share = |end: Time| (end > Time::ZERO).then(|| (now.0 * 100 / end.0).min(100) as u32);
         let args = |end: Time| vec![("now", now.to_string()), ("end", end.to_string())];
         Some(match self.job.as_ref()? {
+            _ if self.is_job_waiting_for_checks() => {
+                Progress { key: "busy.check", args: Vec::new(), percent: self.session.checked_percent() }
+            }
             Job::Read(reading, _) if reading.end() > Time::ZERO => {
                 Progress { key: "busy.read", args: args(reading.end()), percent: share(reading.end()) }
             }

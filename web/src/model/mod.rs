@@ -12,6 +12,7 @@ pub mod assets;
 mod beats;
 mod bookmark;
 mod cause;
+mod checks;
 #[cfg(test)]
 mod error_tests;
 pub mod export;

@@ -222,6 +222,7 @@ impl Model {
             || self.reel.stepping
             || !self.reel.recalls.is_empty()
             || self.job.is_some()
+            || self.session.has_deferred_checks()
             || self.notice.is_some()
             || self.session.follows()
             || (self.presentation.is_on && self.presentation.lecture.notes)

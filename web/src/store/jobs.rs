@@ -5,10 +5,14 @@
 
 use super::Store;
 use crate::platform::clock;
+use gloo_timers::callback::Timeout;
+use std::rc::Rc;
 use yew::Callback;
 
-/// The time budget for a job, in milliseconds per frame. Playback is paused meanwhile.
+/// The time budget for a job in milliseconds, in each frame and once between two frames. Playback is paused meanwhile.
 pub(super) const WORK_PER_FRAME: f64 = 40.0;
+/// The time budget for deferred checks, in milliseconds per frame. The page is in use meanwhile.
+pub(super) const CHECKS_PER_FRAME: f64 = 10.0;
 
 impl Store {
     /// Registers the callback that renders the progress indicator.
@@ -25,7 +29,7 @@ impl Store {
     }
 
     /// Spends this frame on a job that does not show partial results. Returns whether there was one.
-    pub(super) fn job_frame(&self, wall: f64) -> bool {
+    pub(super) fn job_frame(self: &Rc<Self>, wall: f64) -> bool {
         if !self.model().has_hidden_job() {
             return false;
         }
@@ -35,8 +39,21 @@ impl Store {
             self.frames.show(&tick);
             self.show_panes(&tick);
         }
-        self.model.borrow_mut().work(|| clock() - wall < WORK_PER_FRAME);
+        self.model.borrow_mut().defer_checks();
+        self.continue_job(wall);
         self.frame_ended.set(clock());
+        // The browser would be idle from painting this frame until the display is ready for the next.
+        let store = Rc::clone(self);
+        self.job_timer.replace(Some(Timeout::new(0, move || store.continue_job(clock()))));
+        true
+    }
+
+    /// Works on the job, if it has not ended, for one budget that began at `wall`.
+    fn continue_job(&self, wall: f64) {
+        if !self.model().has_hidden_job() {
+            return;
+        }
+        self.model.borrow_mut().work(|| clock() - wall < WORK_PER_FRAME);
         self.has_unsaved_changes.set(true);
         if self.model().has_hidden_job() {
             let draw = self.draw_progress.borrow().clone();
@@ -44,6 +61,5 @@ impl Store {
         } else {
             self.redraw();
         }
-        true
     }
 }

@@ -27,6 +27,7 @@ use crate::run::announcer::Announcer;
 use crate::screens::editor::{self, EditorMsg};
 use crate::screens::homework::HomeworkMsg;
 use crate::screens::{AppMsg, Input, Screens, audience};
+use gloo_timers::callback::Timeout;
 use router::Router;
 use startup::{MAKING, Opening, is_plain, width_class};
 use std::cell::{Cell, Ref, RefCell};
@@ -56,6 +57,8 @@ pub struct Store {
     screens: RefCell<Screens>,
     draw: RefCell<Callback<()>>,
     draw_progress: RefCell<Callback<()>>,
+    /// Continues a job between two frames.
+    job_timer: RefCell<Option<Timeout>>,
     /// The page has been rendered since a job last ran.
     is_rendered: Cell<bool>,
     beliefs: RefCell<viewpoint::BeliefCache>,
@@ -111,6 +114,7 @@ impl Store {
             model: RefCell::new(model),
             draw: RefCell::new(Callback::noop()),
             draw_progress: RefCell::default(),
+            job_timer: RefCell::default(),
             beliefs: RefCell::default(),
             is_rendered: Cell::new(false),
             frames: Frames::default(),
@@ -380,12 +384,14 @@ impl Store {
         let changed = {
             let mut model = self.model.borrow_mut();
             let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
-            let for_beats = if is_deferred { 0.0 } else { BEATS_PER_FRAME };
+            let is_copying = model.session.continue_snapshot();
+            let for_beats = if is_deferred || is_copying { 0.0 } else { BEATS_PER_FRAME };
             let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.panels.tab == Tab::Events && model.panels.dock_open && model.search_events();
             let faded = model.fade(passed);
-            worked || happened || found || faded || is_solved
+            let checked = model.continue_checks(|| clock() - wall < jobs::CHECKS_PER_FRAME);
+            worked || happened || found || faded || checked || is_solved
         };
         let speaks = self.feed(Input::Frame(wall)) | self.speak(wall);
         let tick = self.tick(wall);

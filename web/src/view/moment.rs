@@ -34,12 +34,14 @@ pub struct MomentProps {
     pub narration: Narration,
     /// The progress of a long-running job.
     pub busy: Option<Progress>,
+    /// The progress of deferred checks, in percent.
+    pub checked: Option<u32>,
     pub send: Dispatcher,
 }
 
 /// The strip between the stage and the playback controls.
 pub fn moment(props: &MomentProps) -> Html {
-    let MomentProps { lang, narration, busy, send } = props.clone();
+    let MomentProps { lang, narration, busy, checked, send } = props.clone();
     html! {
         <div class="moment">
             <p class="sentence" title={(!narration.source.is_empty()).then_some(narration.source)}>
@@ -48,6 +50,9 @@ pub fn moment(props: &MomentProps) -> Html {
             </p>
             if !narration.routine.is_empty() { <p class="routine" data-testid="routine">{ narration.routine }</p> }
             { for narration.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
+            if let Some(percent) = checked.filter(|_| busy.is_none()) {
+                <p class="stuck" data-testid="checking">{ t(lang, "busy.check.background", &[("percent", percent.to_string())]) }</p>
+            }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
         </div>
     }

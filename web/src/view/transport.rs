@@ -23,7 +23,7 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     html! {
         <div class="transport">
             { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }
-            { memo(moment, MomentProps { lang, narration, busy: model.progress(), send: send.clone() }) }
+            { memo(moment, MomentProps { lang, narration, busy: model.progress(), checked: session.checked_percent(), send: send.clone() }) }
             { super::cards::why::button(lang, model.why_contents().is_some(), send) }
             { model.notice.clone().map(|notice| notice_bar(lang, notice, send)).unwrap_or_default() }
             { memo(time, TimeProps { lang, pace: model.player.pace, reached: model.player.reached(), send: send.clone() }) }

@@ -90,7 +90,8 @@ const WATCH_PROGRESS: &str = "const steps = new Set();
     };
     requestAnimationFrame(frame)";
 
-/// Opens a share link to half an hour of a large cluster. The time is counted from the request for the page.
+/// Opens a share link to half an hour of a large cluster, and waits for its deferred checks. Times are counted
+/// from the request for the page.
 pub(crate) fn long_link(page: &mut Page) -> Result<Value> {
     page.open("")?;
     let error = page.run(
@@ -102,5 +103,9 @@ pub(crate) fn long_link(page: &mut Page) -> Result<Value> {
     page.visit_url(&link)?;
     page.run(WATCH_PROGRESS, &[])?;
     page.wait_long_until("window.loaded")?;
-    page.js("window.loaded")
+    let mut report = page.js("window.loaded")?;
+    page.wait_long_until("!document.querySelector('[data-testid=checking]')")?;
+    report["checked_ms"] = page.js("Math.round(performance.now())")?;
+    report["memory_after_checks_bytes"] = page.js("kraftscope.memory()")?;
+    Ok(report)
 }

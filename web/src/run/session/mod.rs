@@ -7,6 +7,7 @@
 mod feed;
 mod notable;
 mod plan;
+mod recheck;
 mod sites;
 mod view;
 
@@ -18,6 +19,7 @@ use super::conditions;
 use super::marks::Marks;
 use super::player::Outlook;
 use super::same::Same;
+use kraftscope_core::beats::Subject;
 use kraftscope_core::explain;
 use kraftscope_core::history::{self, BranchInfo, History, Intervention, NoteLog, ScriptRunner, StepLog};
 use kraftscope_core::id::StepId;
@@ -28,6 +30,7 @@ use kraftscope_core::sim::adapt::together;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::ClusterView;
+use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::Lesson;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -49,6 +52,8 @@ pub struct Session {
     view: RefCell<Same<ClusterView>>,
     /// Whether a beat has moved the cursor since `view` was built.
     is_view_stale: Cell<bool>,
+    /// The latest result of [`Session::recent_snapshot`] for a large cluster.
+    recent: RefCell<Option<(Subject, Snapshot)>>,
     names: Rc<Names>,
     marks: Marks,
     /// For each user action, the event of its last intervention and its number of interventions.
@@ -59,6 +64,8 @@ pub struct Session {
     same_until: StepId,
     /// The source of events, for a live cluster.
     feed: Option<Box<Feed>>,
+    /// The checks that were deferred, once they have begun.
+    recheck: Option<Box<recheck::MarkedRecheck>>,
 }
 
 impl Session {
@@ -130,6 +137,7 @@ impl Session {
         let mut session = Session {
             view: RefCell::new(Same::new(view::picture(&history))),
             is_view_stale: Cell::new(false),
+            recent: RefCell::default(),
             names: Rc::new(history.names()),
             history,
             marks: Marks::default(),
@@ -137,6 +145,7 @@ impl Session {
             past: 0,
             same_until: StepId(0),
             feed: None,
+            recheck: None,
         };
         session.marks.extend(&session.history);
         session
@@ -227,14 +236,21 @@ impl Session {
     }
 
     /// Rolls through the events up to `time` and `limit` while `go_on` allows, and arrives. Returns whether none is left.
+    /// A large cluster leaves its snapshots to [`Session::continue_snapshot`].
     pub fn roll_until(&mut self, limit: StepId, time: Time, go_on: impl Fn() -> bool) -> bool {
         let is_due = |it: &Session| it.event() < limit && it.next_due().is_some_and(|due| due <= time);
-        while is_due(self) && self.roll() && go_on() {}
+        let step = if self.is_large() { History::step_postponing_snapshot } else { History::step };
+        while is_due(self) && step(&mut self.history).is_some() && go_on() {}
         if self.view.get_mut().event != self.history.event() {
             self.is_view_stale.set(true);
             self.refresh_names_and_marks();
         }
         !is_due(self)
+    }
+
+    /// Does a frame's share of a snapshot that playback has postponed. Returns whether there was one.
+    pub fn continue_snapshot(&mut self) -> bool {
+        self.history.continue_snapshot()
     }
 
     /// Updates the view after [`Session::roll`].

@@ -28,6 +28,7 @@ impl Session {
     fn build_view(&self) {
         self.view.replace(Same::new(picture(&self.history)));
         self.is_view_stale.set(false);
+        self.recent.take();
     }
 
     pub(super) fn refresh_names_and_marks(&mut self) {
@@ -51,11 +52,16 @@ impl Session {
         Snapshot::with_view(self.history.sim(), self.view().0, subject)
     }
 
-    /// The same for a frame while beats play. A large cluster keeps the view that was built last, because building one
-    /// takes most of a frame.
+    /// The same for a frame while beats play. A large cluster keeps the view that was built last, and what was derived
+    /// from it, because building them takes most of a frame.
     pub fn recent_snapshot(&self, subject: Subject) -> Snapshot {
-        let view = if self.is_large() { self.view.borrow().clone() } else { self.view() };
-        Snapshot::with_view(self.history.sim(), view.0, subject)
+        if !self.is_large() {
+            return self.snapshot(subject);
+        }
+        let mut recent = self.recent.borrow_mut();
+        recent.take_if(|(of, _)| *of != subject);
+        let build = || Snapshot::with_view(self.history.sim(), self.view.borrow().clone().0, subject);
+        recent.get_or_insert_with(|| (subject, build())).1.clone()
     }
 
     /// Whether the cluster has so many replicas that its view is built sparingly.

@@ -23,6 +23,8 @@ pub(super) struct ChecksProps {
     pub mode: Mode,
     /// In table order; empty when checking is off.
     pub states: Rc<Vec<State>>,
+    /// Whether the checks of this run are deferred.
+    pub is_deferred: bool,
     pub send: Dispatcher,
 }
 
@@ -33,7 +35,8 @@ pub(super) fn Checks(props: &ChecksProps) -> Html {
     let mode = props.mode;
     let unfolded = use_state(|| false);
     if props.states.is_empty() {
-        return html! { <p class="ev-empty" data-testid="checks-off">{ tr(lang, "dock.checks.off") }</p> };
+        let key = if props.is_deferred { "busy.check" } else { "dock.checks.off" };
+        return html! { <p class="ev-empty" data-testid="checks-off">{ tr(lang, key) }</p> };
     }
     let head = ["state", "id", "name", "statement", "needs", "source"].map(|column| {
         html! { <th key={column} scope="col" class={column}>{ tr(lang, &format!("dock.checks.{column}")) }</th> }

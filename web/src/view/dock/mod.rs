@@ -57,7 +57,7 @@ pub fn Dock(props: &DockProps) -> Html {
         }
         Panel::Events(state) => html! { <Events {lang} state={state.clone()} send={send.clone()} /> },
         Panel::Checks(states) => {
-            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} send={send.clone()} /> }
+            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} is_deferred={props.state.has_deferred_checks} send={send.clone()} /> }
         }
         Panel::Screen(screen) => screen.clone(),
     };

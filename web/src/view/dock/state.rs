@@ -27,6 +27,8 @@ pub struct DockView {
     pub live: bool,
     /// The number of invariants violated so far; `None` when checking is off.
     pub broken: Option<u64>,
+    /// Whether the invariants are still being checked.
+    pub has_deferred_checks: bool,
     /// The active tab's content.
     pub panel: Panel,
 }
@@ -110,6 +112,7 @@ pub fn of(model: &Model, screen: Html) -> DockView {
         mode,
         live,
         broken: checker.map(|checker| checker.broken_count()),
+        has_deferred_checks: model.session.has_deferred_checks(),
         panel,
     }
 }

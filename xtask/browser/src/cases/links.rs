@@ -9,6 +9,7 @@ use std::io::Write;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a share link brings back the same moment", run: shares },
+    Case { name: "a long run opens first, and is then checked in the background", run: checks_later },
     Case { name: "a reload loses nothing", run: reloads },
     Case { name: "a reload right after an action loses nothing either", run: reloads_at_once },
     Case { name: "a hostile link shows a message and a page that works", run: survives_hostile_links },
@@ -26,6 +27,20 @@ fn shares(page: &mut Page) -> Result<()> {
     let after = page.js_text("kraftscope.digest()")?;
     ensure!(before == after, "the link {link} led to {after} instead of {before}");
     Ok(())
+}
+
+fn checks_later(page: &mut Page) -> Result<()> {
+    const RUN: &str =
+        "brokers 3\ntopic orders replicas 3\nproducer topics orders interval 10ms\n----\nstep 80000\n";
+    const STATUS: &str = "document.querySelector('[data-testid=checking]')";
+    let open = format!(
+        "const watch = () => ({STATUS} ? (window.wasChecking = true) : requestAnimationFrame(watch));
+        watch();
+        kraftscope.open([new File([arguments[0]], 'run.txt')])"
+    );
+    page.run(&open, &[RUN.into()])?;
+    page.wait_long_until(&format!("window.wasChecking && !{STATUS}"))?;
+    page.wait_until("kraftscope.view().partitions[0].copies[0].log.cells[0].ever_committed")
 }
 
 /// The page saves the run shortly after the last change.
