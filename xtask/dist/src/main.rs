@@ -4,10 +4,12 @@
 //! share links from the single file point there. The build fails if a first visit loads more than
 //! [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
 mod package;
+mod parallel;
 mod preview;
 mod verify;
 
 use anyhow::{Context, Result, ensure};
+use page_server::Site;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use xtask::articles::{self, Generator};
@@ -45,12 +47,10 @@ fn run() -> Result<()> {
     if dist.exists() {
         std::fs::remove_dir_all(&dist).with_context(|| format!("cannot empty {}", dist.display()))?;
     }
-    let mut weights = Vec::new();
-    for (name, file) in site.iter() {
-        let weight = write(&dist, name, &file.bytes).with_context(|| name.to_string())?;
-        weights.extend((!name.starts_with(ARTICLES)).then_some((name, weight)));
-    }
-    write_articles(&dist, address.as_deref())?;
+    let (weights, articles) =
+        parallel::join(|| write_site(&dist, &site), || write_articles(&dist, address.as_deref()));
+    let weights = weights?;
+    articles?;
     shell::write(&dist.join("kraftscope.html"), &single)?;
     let [gzip, first_load] = report(&weights);
     println!("{:<42}{:>10}", "kraftscope.html (all in one)", single.len());
@@ -63,17 +63,26 @@ fn run() -> Result<()> {
     Ok(())
 }
 
+/// Writes the page's files. Returns their sizes, without the files that only the articles use.
+fn write_site<'a>(dist: &Path, site: &'a Site) -> Result<Vec<(&'a str, [usize; 3])>> {
+    let files: Vec<_> = site.iter().collect();
+    let mut weights = parallel::map(&files, |&(name, file)| {
+        Ok((name, write(dist, name, &file.bytes).with_context(|| name.to_string())?))
+    })?;
+    weights.retain(|(name, _)| !name.starts_with(ARTICLES));
+    Ok(weights)
+}
+
 /// Writes the generated files of the articles.
 fn write_articles(dist: &Path, address: Option<&str>) -> Result<()> {
-    let (files, painter) = (Generator::build()?.all(address)?, preview::Painter::new()?);
-    for (name, text) in &files {
-        match name.strip_suffix(".svg") {
-            Some(stem) => {
-                shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)?
-            }
-            None => drop(write(dist, name, text.as_bytes())?),
+    let files = Generator::build()?.all(address)?;
+    let painter = preview::Painter::new()?;
+    parallel::map(&Vec::from_iter(&files), |&(name, text)| match name.strip_suffix(".svg") {
+        Some(stem) => {
+            shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)
         }
-    }
+        None => write(dist, name, text.as_bytes()).map(drop),
+    })?;
     println!("{ARTICLES}: {} pages", files.keys().filter(|name| name.ends_with(".html")).count());
     Ok(())
 }

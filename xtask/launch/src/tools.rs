@@ -6,6 +6,8 @@ use std::process::{Child, Command, Stdio};
 const TOOL: u64 = 120;
 const PAGE: u64 = 330;
 const SMALL_PAGE: u64 = 600;
+/// The CPU-seconds to compile and run the generator of the articles.
+const ARTICLES: u64 = 400;
 
 /// A package whose binary implements a command.
 #[derive(Debug)]
@@ -13,6 +15,8 @@ pub(crate) struct Tool {
     package: &'static str,
     /// The build profile of the page, if the tool needs the page.
     page: Option<&'static str>,
+    /// The generator of the articles, if the tool runs it. Compiling it beside the page keeps all cores busy.
+    generator: Option<&'static str>,
 }
 
 impl Tool {
@@ -31,7 +35,8 @@ impl Tool {
             }
             _ => return None,
         };
-        Some(Self { package, page })
+        let generator = (command == "dist").then_some("kraftscope-articles");
+        Some(Self { package, page, generator })
     }
 
     /// Builds the program and hands over to it. Returns only on failure.
@@ -51,14 +56,17 @@ impl Tool {
 
     /// Selects the whole workspace, as the tests do, so that they share the compiled dependencies.
     fn build(&self) -> Command {
-        cargo(&["build", "--workspace", "--bin", self.package])
+        let mut command = cargo(&["build", "--workspace", "--bin", self.package]);
+        command.args(self.generator.iter().flat_map(|generator| ["--bin", generator]));
+        command
     }
 
     /// Compiles the page in the foreground and the tool in the background, because neither saturates the CPU alone.
     /// Errors in the tool are reported later, when it is run.
     fn build_with_page(&self, profile: &str) -> Result<(), String> {
         let page = if profile == "wasm-release" { SMALL_PAGE } else { PAGE };
-        announce("compiling the page and its build tool", page + TOOL);
+        let generator = if self.generator.is_some() { ARTICLES } else { 0 };
+        announce("compiling the page and its build tool", page + TOOL + generator);
         cargo::ensure_target()?;
         let beside = self.build().stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
         let page = cargo::run(&mut cargo::build_page(profile));
