@@ -19,7 +19,7 @@ type Counts = BTreeMap<String, u64>;
 pub(super) fn run(write: bool) -> Result<()> {
     let valgrind = shell::find_program("valgrind").context("counting instructions needs Valgrind on PATH")?;
     let (target, file) = (shell::target_dir()?, shell::root().join(COUNTS));
-    let cli = build_cli(&shell::root(), &target)?;
+    let cli = build_cli(&shell::root(), &target, "bench")?;
     let mut counts = Counts::new();
     for workload in WORKLOADS {
         counts.insert(workload.to_owned(), count(&valgrind, &cli, workload, &target.join("cachegrind.out"))?);

@@ -36,10 +36,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     ratios::run(against.as_deref())
 }
 
-/// Builds the command-line tool of the source tree in `root` with link-time optimisation, and returns its path.
-fn build_cli(root: &Path, target: &Path) -> Result<PathBuf> {
+/// Builds the command-line tool of the source tree in `root` with this profile, and returns its path.
+fn build_cli(root: &Path, target: &Path, profile: &str) -> Result<PathBuf> {
     let mut cargo = shell::cargo();
-    cargo.current_dir(root).args(["build", "--locked", "--profile", "bench", "--package", "kraftscope-cli"]);
+    cargo.current_dir(root).args(["build", "--locked", "--profile", profile, "--package", "kraftscope-cli"]);
     shell::run(cargo.arg("--target-dir").arg(target))?;
     Ok(program(target, "kraftscope"))
 }

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use xtask::shell;
 
+/// The profile that `cargo install` builds.
+const PROFILE: &str = "release";
 /// Each ratio is the median of this many turns.
 const TURNS: usize = 3;
 /// The number of seeds that each fuzz preset runs in a turn.
@@ -22,7 +24,8 @@ struct Rates {
 
 pub(super) fn run(against: Option<&str>) -> Result<()> {
     let target = shell::target_dir()?;
-    let (ours, raft) = (build_cli(&shell::root(), &target)?, build_raft(&target.join("speed/raft"))?);
+    let ours = build_cli(&shell::root(), &target, PROFILE)?;
+    let raft = build_raft(&target.join("speed/raft"))?;
     let earlier = against.map(|commit| build_commit(commit, &target.join("speed"))).transpose()?;
     // Presets differ in speed, so both builds run those of the earlier one.
     let presets = presets(earlier.as_ref().unwrap_or(&ours))?;
@@ -78,7 +81,7 @@ fn build_commit(commit: &str, folder: &Path) -> Result<PathBuf> {
         "--detach",
         hash.trim(),
     ]))?;
-    build_cli(&tree, &tree.join("target"))
+    build_cli(&tree, &tree.join("target"), PROFILE)
 }
 
 /// The fuzz presets that a build lists in its help.
