@@ -1,8 +1,8 @@
 //! A stretch of a run in one scene, as an article's figure shows it.
 //!
-//! The build draws the last frame of each beat, and the page's worker draws the frames between them. Both open the
-//! same [`ClipSource`], so they find the same beats.
+//! The build draws the last frame of each beat, and the [keyframes](crate::keyframes) of the motion between them.
 
+use crate::keyframes::Footage;
 use crate::{
     Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history, motion_millis, svg,
 };
@@ -142,6 +142,14 @@ impl Clip {
         stage.sample_with(&mut self.history.clone(), beat, progress, |cursor| self.snapshot(cursor))
     }
 
+    /// The states of the cluster that the motion of each beat shows.
+    #[doc(hidden)]
+    pub fn footage(&self) -> Vec<Footage> {
+        let mut cursor = self.history.clone();
+        let footage = |beat: &Beat| Footage::of(&mut cursor, beat.clone(), |cursor| self.snapshot(cursor));
+        self.beats.iter().map(footage).collect()
+    }
+
     /// The last frame of each beat.
     #[doc(hidden)]
     pub fn last_frames(&self, cursor: &mut History, stage: &Stage<'_>) -> Vec<Picture> {
@@ -189,11 +197,14 @@ pub struct Items(BTreeMap<String, usize>);
 impl Items {
     /// Adds the items of a picture.
     pub fn frame(&mut self, picture: &Picture) -> Frame {
-        let number = |item| {
-            let next = self.0.len();
-            *self.0.entry(visible_markup(item)).or_insert(next)
-        };
+        let number = |item| self.number(visible_markup(item));
         (svg::view_box(picture), picture.painted().into_iter().map(number).collect())
+    }
+
+    /// Adds this markup if it is new, and returns its number.
+    pub(crate) fn number(&mut self, markup: String) -> usize {
+        let next = self.0.len();
+        *self.0.entry(markup).or_insert(next)
     }
 
     /// The markup of all items, by number.

@@ -68,7 +68,11 @@ pub mod arrow;
 pub mod belief;
 pub mod choice;
 pub mod clip;
+#[doc(hidden)]
+pub mod keyframes;
 pub mod packet;
+#[doc(hidden)]
+pub mod welcome;
 
 pub use canvas::{NARROW_BELOW, WIDE};
 pub use handles::countdown_hit;
