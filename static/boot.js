@@ -83,7 +83,7 @@ export default function initializer() {
     if (!isTyped && text.trim().includes('\n')) globalThis.kraftscope?.open([new File([text], '')]);
   });
 
-  /** The last click on the placeholder: a button's test id, or a point in the picture. @type {string | number[] | null} */
+  /** The last click on the placeholder: a control, or a point in the picture. @type {Element | number[] | null} */
   let clicked = null;
   document.querySelector('.still')?.addEventListener('click', (event) => {
     const { target, clientX, clientY } = /** @type {MouseEvent & { target: HTMLElement }} */ (event);
@@ -92,16 +92,28 @@ export default function initializer() {
     if (!control && !target.closest('.stage')) return;
     document.querySelector('.is-pressed')?.classList.remove('is-pressed');
     control?.classList.add('is-pressed');
-    clicked = control ? (target.dataset.click ?? null) : root.dataset.boot ? [clientX, clientY] : null;
+    clicked = control ?? (root.dataset.boot ? [clientX, clientY] : null);
   });
 
-  /** Repeats that click once the page has replaced the placeholder. */
+  /** The control of the placeholder that last had the focus. @type {Element | null} */
+  let focused = null;
+  document.querySelector('.still')?.addEventListener('focusin', ({ target }) => {
+    focused = /** @type {Element} */ (target);
+  });
+
+  /** The page's button that replaces one of the placeholder. @param {Element | null} control */
+  const successor = (control) =>
+    /** @type {HTMLElement | null} */ (document.querySelector(`[data-testid=${control?.getAttribute('data-click')}]`));
+
+  /** Repeats that click once the page has replaced the placeholder, and keeps the keyboard focus. */
   const repeatClick = async () => {
     while (document.getElementById('boot')) await new Promise(requestAnimationFrame);
+    successor(focused)?.focus();
     // The scene is drawn once the stage has been measured.
     for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
-    if (typeof clicked === 'string') {
-      /** @type {HTMLElement | null} */ (document.querySelector(`[data-testid=${clicked}]`))?.click();
+    if (clicked instanceof Element) {
+      // The keyframes release a button whose click they have carried out.
+      if (clicked.matches('.is-pressed')) successor(clicked)?.click();
     } else if (clicked) {
       const [clientX, clientY] = clicked;
       const click = new MouseEvent('click', { bubbles: true, clientX, clientY });
@@ -113,8 +125,14 @@ export default function initializer() {
   const label = async (file) => {
     const words = await (await fetch(file)).json();
     for (const part of document.querySelectorAll('.still [data-text]')) {
-      part.textContent = words[part.getAttribute('data-text') ?? ''];
+      part.textContent ||= words[part.getAttribute('data-text') ?? ''];
     }
+  };
+
+  /** Makes the first screen move. If that fails, it stays still until the page starts. @param {string} folder */
+  const welcome = async (folder) => {
+    const { Welcome } = await import(new URL(`${folder}/welcome.js`, document.baseURI).href);
+    if (document.getElementById('boot')) globalThis.kraftscopeWelcome = new Welcome(root.lang);
   };
 
   /** Shows how much of a response has arrived. @param {Response} response @param {number} size its decoded length */
@@ -127,8 +145,11 @@ export default function initializer() {
   };
 
   return {
-    /** Chooses the language and theme before any text is shown, and fetches the translations while the module loads. */
-    onStart() {
+    /**
+     * Chooses the language and theme before any text is shown, and fetches the translations while the module loads.
+     * @param {string} [keyframes] the folder of the first screen's keyframes, if this build has them
+     */
+    onStart(keyframes) {
       // An embedding page can set the appearance, and a link can set the language.
       const asked = new URLSearchParams(location.search);
       if (asked.has('embed') || 'embed' in root.dataset) root.dataset.embed = asked.get('controls') ?? 'transport';
@@ -142,6 +163,9 @@ export default function initializer() {
       // The single-file build bundles its texts; other builds serve them from a folder.
       const texts = globalThis.kraftscopeTexts ?? './texts';
       if (typeof texts === 'string') label(`${texts}/i18n/${lang}.json`).catch(() => {});
+      // In the full view, the page opens with the sandbox.
+      const isWelcome = root.dataset.boot && kept('depth') !== 'full' && !asked.has('live');
+      if (keyframes && isWelcome) welcome(keyframes).catch(() => {});
       globalThis.kraftscopeFailed = fail;
     },
     onProgress() {},

@@ -7,6 +7,8 @@ declare global {
   var kraftscopeTexts: string | Record<string, string> | undefined;
   /** The URL of the worker of this build. */
   var kraftscopeWorker: (() => string) | undefined;
+  /** The first screen's keyframes: `web/src/platform/welcome.rs` asks for their position. */
+  var kraftscopeWelcome: import('./welcome.js').Welcome | undefined;
   /** Loads a module from `later` and calls one of its functions. */
   var kraftscopeLater: (work: string, ...given: unknown[]) => Promise<unknown>;
   /** How these modules reach the page: `web/src/bridge/host.rs`. */

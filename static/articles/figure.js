@@ -1,24 +1,20 @@
-/**
- * A figure of an article. It steps through the frames that the build has drawn, and shows the motion between them once
- * the simulator has loaded.
- */
-import { isReady, motionOf } from './simulator.js';
+/** A figure of an article. It steps through the frames that the build has drawn, and plays the keyframes between them. */
+import { frameAt, paint } from '../keyframes.js';
 
-/** @typedef {import('./simulator.js').Frame} Frame */
+/** A `viewBox`, and the numbers of the items that are drawn. @typedef {[string, number[]]} Frame */
 /**
  * One run of a figure.
  * @typedef {object} Strip
- * @property {{ run: string }} source
- * @property {number[]} size
  * @property {Frame[]} frames
  * @property {string[]} moments
  * @property {string} captions
  * @property {string} link
  */
 /** @typedef {{ items: string[], figures: Strip[][] }} Frames */
+/** A figure's motions, by variant and beat. @typedef {{ items: string[], variants: import('../keyframes.js').Motion[][] }} Keyframes */
 /** @typedef {'wide' | 'narrow'} Layout */
 
-/** How long a click waits for the simulator's frames, in milliseconds. */
+/** How long a click waits for the keyframes, in milliseconds. */
 const PATIENCE_MS = 350;
 /** How long a step stays while a figure plays by itself, with and without motion, in milliseconds. */
 const HOLD_MS = { moving: 1200, still: 2400 };
@@ -46,39 +42,33 @@ function complete(frames, name) {
     for (const [place, item] of keyItems.entries()) frames.items[item] ||= original[name][place].outerHTML;
     strip.link = original.link;
     strip.captions = original.captions;
-    strip.source.run = original.link.replace(/.*#run=|&.*/g, '');
   }
   return frames;
 }
 
-/** @type {Map<string, Promise<Frames | undefined>>} */
+/** @type {Map<string, Promise<any>>} */
 const files = new Map();
-/** The frames of this page's figures. A failed download is tried again at the next call. @param {Layout} name */
-function load(name) {
+/**
+ * A file of this page. A failed download is tried again at the next call.
+ * @template T
+ * @param {string} ending its name after that of the page
+ * @param {(json: any) => T} read
+ * @returns {Promise<T | undefined> | undefined}
+ */
+function download(ending, read) {
   // A host may shorten the address, so the page's file name comes from the link to its translation.
   const page = /** @type {HTMLAnchorElement} */ (document.querySelector('a[hreflang]')).href.split('/').pop();
-  const download = () =>
-    fetch(`${page}`.replace(/html$/, `${name}.json`))
+  const request = () =>
+    fetch(`${page}`.replace(/html$/, ending))
       .then((response) => response.json())
-      .then((frames) => complete(frames, name))
-      .catch(() => void files.delete(name));
-  if (!files.has(name)) files.set(name, download());
-  return files.get(name);
+      .then(read)
+      .catch(() => void files.delete(ending));
+  if (!files.has(ending)) files.set(ending, request());
+  return files.get(ending);
 }
 
-/** The markup that each group of a picture was last given. @type {WeakMap<Element, string>} */
-const painted = new WeakMap();
-/** Changes only the items that differ. @param {Element} svg @param {string[]} items @param {Frame} frame */
-function paint(svg, items, [box, numbers]) {
-  svg.setAttribute('viewBox', box);
-  if (!painted.has(svg.children[0])) svg.replaceChildren();
-  while (svg.children.length > numbers.length) svg.lastElementChild?.remove();
-  for (const [place, number] of numbers.entries()) {
-    const group = svg.children[place] ?? svg.appendChild(document.createElementNS(svg.namespaceURI, 'g'));
-    if (painted.get(group) !== items[number]) group.innerHTML = items[number];
-    painted.set(group, items[number]);
-  }
-}
+/** The frames of this page's figures. @param {Layout} name */
+const load = (name) => download(`${name}.json`, (frames) => complete(frames, name));
 
 export class Figure {
   /** @param {HTMLElement} element @param {number} number its place among the page's figures */
@@ -103,13 +93,21 @@ export class Figure {
     element.querySelector('.forward')?.addEventListener('click', () => this.show((this.step % this.last) + 1, true));
     new IntersectionObserver((changes) => {
       this.isVisible = changes[changes.length - 1].isIntersecting;
-      if (this.isVisible) load(layout())?.then((frames) => frames && this.link(frames.figures[number][this.variant]));
+      if (!this.isVisible) return;
+      load(layout())?.then((frames) => frames && this.link(frames.figures[number][this.variant]));
+      this.keyframes(layout());
     }).observe(element);
     narrow.addEventListener('change', () => this.turn > 0 && this.show(this.step));
     element.addEventListener('change', () => this.choose());
     // The reader may have been faster than this script.
     if (this.options[0]?.checked === false) this.choose();
     this.preparePrinting();
+  }
+
+  /** This figure's keyframes, unless motion is paused. @param {Layout} name */
+  keyframes(name) {
+    if (motion.isPaused) return undefined;
+    return download(`${this.number + 1}.${name}.json`, (json) => /** @type {Keyframes} */ (json));
   }
 
   /** Paper gets the key beat of the first run, which is what the text describes. */
@@ -163,28 +161,28 @@ export class Figure {
     const turn = ++this.turn;
     const name = layout();
     this.step = step;
+    const request = mayMove ? this.keyframes(name) : undefined;
     const frames = await load(name);
     if (!frames || turn !== this.turn) return;
     const strip = frames.figures[this.number][this.variant];
     const svg = /** @type {Element} */ (this.element.querySelector(`.picture .is-${name}`));
     this.mark();
     this.link(strip);
-    const request = mayMove && !motion.isPaused && isReady() ? motionOf(strip, step - 1) : undefined;
-    // The next step is drawn in advance, so that it starts at once.
-    if (!motion.isPaused) motionOf(strip, step % this.last);
-    const film = await (request && Promise.race([request, sleep(PATIENCE_MS).then(() => undefined)]));
+    const keyframes = await (request && Promise.race([request, sleep(PATIENCE_MS).then(() => undefined)]));
+    const beat = keyframes?.variants[this.variant]?.[step - 1];
     const began = performance.now();
-    while (film && turn === this.turn && this.isVisible && !motion.isPaused) {
-      const frame = film.frames[Math.floor((performance.now() - began) / film.interval)];
-      if (!frame) break;
+    while (keyframes && beat && turn === this.turn && this.isVisible && !motion.isPaused) {
+      const millis = performance.now() - began;
+      if (millis >= beat.millis) break;
       this.element.classList.add('is-moving');
-      paint(svg, film.items, frame);
+      paint(svg, frameAt(beat, keyframes.items, millis));
       await new Promise(requestAnimationFrame);
     }
     if (turn !== this.turn) return;
     this.element.classList.remove('is-moving');
-    paint(svg, frames.items, strip.frames[step]);
-    return Boolean(film);
+    const [box, numbers] = strip.frames[step];
+    paint(svg, [box, numbers.map((number) => frames.items[number])]);
+    return Boolean(beat);
   }
 
   /** Points the link to the sandbox at the current step. @param {Strip} strip */

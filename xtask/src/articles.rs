@@ -42,6 +42,11 @@ impl Generator {
         self.files(Command::new(&self.0).args(["file", path]))
     }
 
+    /// The keyframes of the first screen in each language and each of these sizes.
+    pub(crate) fn welcome(&self, sizes: &[String]) -> Result<BTreeMap<String, String>> {
+        self.files(Command::new(&self.0).arg("welcome").args(sizes))
+    }
+
     fn files(&self, command: &mut Command) -> Result<BTreeMap<String, String>> {
         serde_json::from_str(&shell::output(command)?)
             .with_context(|| format!("{GENERATOR} printed invalid JSON"))
@@ -63,7 +68,7 @@ pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
     let mut files =
         BTreeMap::from([("articles/style.css".to_owned(), shared? + &read("articles/article.css")?)]);
     files.insert("articles/icon.svg".into(), read("icons/icon.svg")?);
-    for path in ["articles/article.js", "articles/figure.js", "articles/simulator.js"] {
+    for path in ["articles/article.js", "articles/figure.js", "keyframes.js"] {
         files.insert(path.into(), read(path)?);
     }
     let index = read("../tutorials/recordings/index.txt")?;

@@ -54,6 +54,15 @@ impl Parts {
         Ok(())
     }
 
+    /// Lets the first screen of [`Parts::hosted_folder`] move while the module downloads.
+    ///
+    /// # Errors
+    /// Fails if the keyframes cannot be generated.
+    pub fn add_keyframes(&mut self, generator: &articles::Generator) -> Result<()> {
+        self.0.welcome = Some(page::welcome::files(generator)?);
+        Ok(())
+    }
+
     /// Bundles the page as a directory without the hosting extras, for tests.
     ///
     /// # Errors

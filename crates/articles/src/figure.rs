@@ -6,10 +6,12 @@ use crate::strip::{Layout, Strip, opening};
 use kraftscope_core::beats::Position;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::{Clip, ClipSource, Items, visible_markup};
+use kraftscope_scenes::keyframes::Motion;
 use kraftscope_scenes::{Picture, svg};
 use kraftscope_words::caption::{Caption, authored};
 use kraftscope_words::{Lang, t, tr};
 use maud::{Markup, PreEscaped, html};
+use serde::Serialize;
 use serde_json::json;
 
 /// The icon of the forward button at the last step, where it starts again.
@@ -26,6 +28,7 @@ pub(crate) struct Figure {
 #[derive(Debug)]
 struct Variant {
     source: ClipSource,
+    clip: Clip,
     /// The name of the node whose point of view is shown.
     viewpoint: Option<String>,
     /// The link to the sandbox, without a moment.
@@ -42,12 +45,20 @@ struct Step {
     moment: String,
 }
 
+/// The file of a figure's motion in one layout.
+#[derive(Debug, Serialize)]
+struct Keyframes {
+    items: Vec<String>,
+    /// For each variant, the motion of each beat.
+    variants: Vec<Vec<Motion>>,
+}
+
 impl Figure {
     pub(crate) fn new(sources: &[ClipSource], lang: Lang) -> Result<Figure, String> {
         let clips = sources.iter().map(ClipSource::open).collect::<Result<Vec<_>, _>>()?;
         let sizes = Layout::ALL.map(|layout| layout.fit(&clips, lang));
         let variants =
-            sources.iter().zip(&clips).map(|(source, clip)| Variant::new(source, clip, lang, sizes));
+            sources.iter().zip(clips).map(|(source, clip)| Variant::new(source, clip, lang, sizes));
         Ok(Figure { lang, variants: variants.collect() })
     }
 
@@ -55,6 +66,21 @@ impl Figure {
     pub(crate) fn key_picture(&self, layout: Layout) -> &Picture {
         let variant = &self.variants[0];
         &variant.strips[layout as usize].pictures[variant.steps.len() - 1]
+    }
+
+    /// The motion of every beat of every variant, as JSON for each layout.
+    pub(crate) fn keyframes(&self) -> [String; 2] {
+        let footage: Vec<_> = self.variants.iter().map(|variant| variant.clip.footage()).collect();
+        Layout::ALL.map(|layout| {
+            let mut items = Items::default();
+            let mut variants = Vec::new();
+            for (variant, beats) in self.variants.iter().zip(&footage) {
+                let stage = variant.clip.stage(self.lang, variant.strips[layout as usize].size);
+                variants.push(beats.iter().map(|beat| beat.motion(&stage, &mut items)).collect());
+            }
+            serde_json::to_string(&Keyframes { items: items.into_list(), variants })
+                .expect("keyframes consist of lists, numbers and texts")
+        })
     }
 
     /// The figure as HTML, showing its key beat. After a question, readers with JavaScript see its start instead.
@@ -88,7 +114,7 @@ impl Figure {
 }
 
 impl Variant {
-    fn new(source: &ClipSource, clip: &Clip, lang: Lang, sizes: [(f64, f64); 2]) -> Variant {
+    fn new(source: &ClipSource, clip: Clip, lang: Lang, sizes: [(f64, f64); 2]) -> Variant {
         let stage = clip.stage(lang, Layout::Wide.size());
         let mut cursor = clip.history.clone();
         let mut step = |caption, end: Position| {
@@ -96,7 +122,7 @@ impl Variant {
             let moment = cursor.moment();
             Step { caption, moment: format!("{}-{}", moment.time.0, moment.nth) }
         };
-        let start = opening(clip);
+        let start = opening(&clip);
         let time = stage.words.span(start.time.since(Time::ZERO));
         let mut steps = vec![step(authored(&t(lang, "article.moment", &[("time", time)])), start)];
         for (index, beat) in clip.beats.iter().enumerate() {
@@ -110,8 +136,9 @@ impl Variant {
             source: source.clone(),
             viewpoint: clip.viewpoint.map(|node| stage.words.node(node)),
             link: simulator_url(&place, lang),
-            strips: sizes.map(|size| Strip::draw(clip, lang, size)),
+            strips: sizes.map(|size| Strip::draw(&clip, lang, size)),
             steps,
+            clip,
         }
     }
 
@@ -146,23 +173,25 @@ fn button(name: &str, outlines: &[&str], lang: Lang) -> Markup {
 }
 
 fn caption(caption: &Caption) -> Markup {
+    html! { b { (phrases(caption)) } " " span.why { (caption.why) } }
+}
+
+/// A caption's sentence, with each process in its colour.
+pub(crate) fn phrases(caption: &Caption) -> Markup {
     html! {
-        b {
-            @for phrase in &caption.phrases {
-                @if phrase.strong || phrase.node.is_some() {
-                    span.phrase.is-strong[phrase.strong] data-node=[phrase.node] { (phrase.text) }
-                } @else {
-                    (phrase.text)
-                }
+        @for phrase in &caption.phrases {
+            @if phrase.strong || phrase.node.is_some() {
+                span.phrase.is-strong[phrase.strong] data-node=[phrase.node] { (phrase.text) }
+            } @else {
+                (phrase.text)
             }
         }
-        " "
-        span.why { (caption.why) }
     }
 }
 
 /// What `static/articles/figure.js` needs to step through these figures, as JSON. It leaves out what the script
-/// can read from the page: the captions, the run and the key picture's items of each figure's first variant.
+/// can read from the page: the captions, the run and the key picture's items of each figure's first variant. A
+/// variant's source and size are enough to simulate and draw it again.
 pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
     let mut items = Items::default();
     let mut all = Vec::new();

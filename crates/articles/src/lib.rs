@@ -9,11 +9,13 @@
 //! |---|---|
 //! | `LANG/NAME.html` | A page with all its text, and a picture for each figure |
 //! | `LANG/NAME.wide.json`, `LANG/NAME.narrow.json` | The last frame of each step of its figures and their variants |
-//! | `LANG/words.json` | The language file, for the worker that animates them |
+//! | `LANG/NAME.N.wide.json`, `LANG/NAME.N.narrow.json` | The keyframes between the steps of its Nth figure |
 //! | `previews/NAME.svg` | The link preview, which `cargo xtask dist` converts to PNG |
 //!
 //! The bundler adds the style sheet, the scripts and the twin's recordings. All links are relative, so the site works from any
 //! folder.
+//!
+//! The simulator's first screen is a figure too until the simulator has loaded, so its keyframes are also written here.
 
 mod body;
 mod cards;
@@ -22,18 +24,22 @@ mod document;
 mod draft;
 mod figure;
 mod pages;
+mod parallel;
 mod preview;
 mod prose;
 mod strip;
+mod welcome;
 
 #[doc(hidden)]
 pub use draft::check_draft;
 pub use pages::Topic;
+#[doc(hidden)]
+pub use welcome::welcome_files;
 
 use kraftscope_words::Lang;
 use maud::{PreEscaped, html};
 use std::collections::BTreeMap;
-use std::sync::Mutex;
+use strip::Layout;
 
 /// Text files by their path from the site's root.
 pub type Files = BTreeMap<String, String>;
@@ -55,17 +61,14 @@ pub fn files_for(path: &str) -> Result<Files, String> {
     let in_language = |lang| Some((lang, path.strip_prefix(&folder(lang))?.split('.').next()?));
     let Some((lang, name)) = Lang::WRITTEN.into_iter().find_map(in_language) else { return Ok(Files::new()) };
     match Topic::all().into_iter().find(|topic| topic.name() == name) {
-        Some(topic) => Site::default().page(topic, lang),
-        None => Ok([words(lang)].into()),
+        // Keyframes take longer than the page, so they wait until they are requested.
+        Some(topic) => Site::default().files(topic, lang, |keyframes| keyframes == path),
+        None => Ok(Files::new()),
     }
 }
 
 fn folder(lang: Lang) -> String {
     format!("articles/{}/", lang.tag())
-}
-
-fn words(lang: Lang) -> (String, String) {
-    (format!("{}words.json", folder(lang)), kraftscope_words::source(lang).to_owned())
 }
 
 impl Site<'_> {
@@ -75,20 +78,8 @@ impl Site<'_> {
     /// Fails if a text cannot be parsed or run.
     pub fn all(&self) -> Result<Files, String> {
         let pages = Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| (topic, lang)));
-        let pages = Mutex::new(pages);
-        let done = Mutex::new(Vec::new());
-        let next = || pages.lock().ok()?.next();
-        std::thread::scope(|scope| {
-            for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
-                scope.spawn(|| {
-                    let own: Vec<_> =
-                        std::iter::from_fn(next).map(|(topic, lang)| self.page(topic, lang)).collect();
-                    done.lock().expect("no thread panics while it holds the lock").extend(own);
-                });
-            }
-        });
-        let mut files: Files = Lang::WRITTEN.map(words).into_iter().chain(self.sitemap()).collect();
-        for page in done.into_inner().map_err(|error| error.to_string())? {
+        let mut files: Files = self.sitemap().into_iter().collect();
+        for page in parallel::map(&pages.collect::<Vec<_>>(), |&(topic, lang)| self.page(topic, lang)) {
             files.extend(page?);
         }
         Ok(files)
@@ -99,6 +90,11 @@ impl Site<'_> {
     /// # Errors
     /// Fails if its text cannot be parsed or run.
     pub fn page(&self, topic: Topic, lang: Lang) -> Result<Files, String> {
+        self.files(topic, lang, |_| true)
+    }
+
+    /// The same, with the keyframes of only those figures for which a file is wanted.
+    fn files(&self, topic: Topic, lang: Lang, is_wanted: impl Fn(&str) -> bool) -> Result<Files, String> {
         let name = topic.name();
         let stem = folder(lang) + &name;
         let page = topic.page(lang).map_err(|error| format!("{stem}: {error}"))?;
@@ -106,7 +102,13 @@ impl Site<'_> {
         if !page.body.figures.is_empty() {
             let frames =
                 |layout| (format!("{stem}.{layout}.json"), figure::frames(&page.body.figures, layout));
-            files.extend(strip::Layout::ALL.map(frames));
+            files.extend(Layout::ALL.map(frames));
+        }
+        for (number, figure) in (1..).zip(&page.body.figures) {
+            let paths = Layout::ALL.map(|layout| format!("{stem}.{number}.{layout}.json"));
+            if paths.iter().any(|path| is_wanted(path)) {
+                files.extend(paths.into_iter().zip(figure.keyframes()));
+            }
         }
         if self.has_previews && lang == Lang::English {
             files.insert(format!("articles/previews/{name}.svg"), preview::draw(&page)?.into_string());

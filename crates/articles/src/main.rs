@@ -1,9 +1,10 @@
 //! Prints files of the articles as one JSON object, for `cargo xtask`, which links no kraftscope crate.
 //!
 //! `kraftscope-articles all [URL]` prints the whole site, and `kraftscope-articles file PATH` the files that are
-//! generated together with one. For authors, `kraftscope-articles check FILE` lists an article's beats and problems.
+//! generated together with one. `kraftscope-articles welcome SIZE...` prints the keyframes of the first screen. For
+//! authors, `kraftscope-articles check FILE` lists an article's beats and problems.
 
-use kraftscope_articles::{Site, check_draft, files_for};
+use kraftscope_articles::{Site, check_draft, files_for, welcome_files};
 use kraftscope_tutorials::ArticleText;
 
 fn main() -> Result<(), String> {
@@ -12,8 +13,13 @@ fn main() -> Result<(), String> {
         ["all"] => Site { address: None, has_previews: true }.all()?,
         ["all", address] => Site { address: Some(address), has_previews: true }.all()?,
         ["file", path] => files_for(path)?,
+        ["welcome", ref sizes @ ..] => welcome_files(sizes)?,
         ["check", path] => return check(path),
-        _ => return Err("usage: kraftscope-articles all [URL] | file PATH | check FILE".into()),
+        _ => {
+            return Err(
+                "usage: kraftscope-articles all [URL] | file PATH | welcome SIZE... | check FILE".into()
+            );
+        }
     };
     serde_json::to_writer(std::io::BufWriter::new(std::io::stdout().lock()), &files)
         .map_err(|error| error.to_string())

@@ -83,6 +83,12 @@ fn complete_frames_of(page: &str) -> Value {
     frames
 }
 
+/// The size with gzip.
+fn size(text: &str) -> usize {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish()).expect("it is in memory").len()
+}
+
 fn assert_none(problems: impl Iterator<Item = String>) {
     let problems: Vec<_> = problems.collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -230,20 +236,34 @@ fn the_first_figure_comes_within_100_words_and_the_median_gap_is_at_most_120() {
 
 #[test]
 fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
-    let size = |text: &str| {
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
-        encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish()).expect("it is in memory").len()
-    };
     let read = |path: PathBuf| std::fs::read_to_string(root().join("static").join(path)).expect("an asset");
     let own = root().join("static/articles").read_dir().expect("the folder").flatten().map(|it| it.path());
     let shared = ["font", "tokens", "base", "header", "scene"].map(|name| format!("css/{name}.css").into());
-    let assets: usize = own.chain(shared).map(|path| size(&read(path))).sum();
+    let assets: usize = own.chain(shared).chain(["keyframes.js".into()]).map(|path| size(&read(path))).sum();
     let frames = |name: &str| ["wide.json", "narrow.json"].map(|it| size(&SITE[&name.replace("html", it)]));
     let sizes = pages_with_figures()
         .map(|(name, html)| (assets + size(html) + frames(name)[0].max(frames(name)[1]), name));
     let largest = sizes.max().expect("a page");
     println!("the largest page with gzip: {largest:?}");
     assert!(largest.0 <= 120_000, "{largest:?}");
+}
+
+#[test]
+fn every_step_of_every_figure_has_keyframes_of_at_most_40_kb() {
+    for (name, _) in pages_with_figures() {
+        for (number, variants) in (1..).zip(list(&frames_of(name)["figures"])) {
+            let [wide, narrow] =
+                ["wide", "narrow"].map(|it| name.replace("html", &format!("{number}.{it}.json")));
+            let largest = size(&SITE[&wide]).max(size(&SITE[&narrow]));
+            assert!(largest <= 40_000, "{wide}: {largest} bytes");
+            let keyframes: Value = serde_json::from_str(&SITE[&wide]).expect("JSON");
+            let beats = list(&keyframes["variants"]).iter().map(|beats| list(beats).len());
+            assert!(
+                beats.eq(list(variants).iter().map(|variant| list(&variant["frames"]).len() - 1)),
+                "{wide}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -319,6 +339,7 @@ fn every_link_leads_somewhere_and_every_page_can_be_reached() {
                 "" => check_link_to_the_simulator(fragment),
                 // The bundler adds these.
                 "articles/style.css" | "articles/article.js" | "articles/icon.svg" => {}
+                "articles/figure.js" | "keyframes.js" => {}
                 path if path.starts_with("articles/recordings/") => {
                     assert!(root().join(path.replace("articles", "tutorials")).is_file(), "{page}: {link}");
                 }
@@ -366,5 +387,7 @@ fn a_local_server_gets_a_page_with_its_frames_and_no_canonical_link() {
     let files = files_for("articles/zh/claim-8.narrow.json").expect("a page");
     assert!(files.contains_key("articles/zh/claim-8.narrow.json"));
     assert!(!files["articles/zh/claim-8.html"].contains("canonical"));
+    let keyframes = "articles/zh/claim-8.1.narrow.json";
+    assert!(!files.contains_key(keyframes) && files_for(keyframes).expect("a page").contains_key(keyframes));
     assert!(files_for("articles/pt/index.html").expect("no page").is_empty());
 }

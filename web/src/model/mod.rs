@@ -31,6 +31,7 @@ pub mod run;
 pub(crate) mod split_vote;
 pub mod time;
 pub mod viewpoint;
+pub mod welcome;
 pub mod why;
 
 pub use act::ActMsg;

@@ -7,8 +7,8 @@ use crate::activities::present::PresentMsg;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::TopicPartition;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_scenes::welcome;
 
 /// The bookmark of the first screen above the user's own run.
 pub(crate) const HOME: &str = "home";
@@ -43,29 +43,16 @@ pub(super) fn needs_stage(msg: &Msg) -> bool {
     }
 }
 
-/// A cluster with one partition, whose records need no keys.
-fn first_cluster() -> Genesis {
-    let mut genesis = Genesis::default();
-    genesis.topics.truncate(1);
-    genesis.topics.iter_mut().for_each(|topic| topic.partitions = 1);
-    for producer in &mut genesis.producers {
-        producer.topics.truncate(1);
-        producer.keys = 0;
-    }
-    genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
-    genesis
-}
-
 impl Model {
     /// The first screen of a first visit, whose cluster becomes the user's own once they act on it.
     pub fn welcoming(lang: Lang, theme: Theme) -> Model {
-        let mut model = Model::playing(first_cluster(), lang, theme);
+        let mut model = Model::playing(welcome::genesis(), lang, theme);
         model.show_welcome();
         model
     }
 
     fn show_welcome(&mut self) {
-        self.reel.subject = Subject::Partition(TopicPartition::default());
+        self.reel.subject = welcome::subject();
         self.welcome = true;
         self.player.playing = true;
     }
@@ -118,7 +105,7 @@ impl Model {
         if !self.welcome {
             self.job = None;
             self.assets.forget();
-            self.enter(Activity::Home, built_in(first_cluster()));
+            self.enter(Activity::Home, built_in(welcome::genesis()));
             self.follow();
         }
         self.page = None;

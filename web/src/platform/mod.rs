@@ -24,6 +24,7 @@ pub mod speaker;
 pub mod storage;
 pub mod svg;
 pub mod texts;
+pub mod welcome;
 pub mod worker;
 
 /// `None` in native tests, where every function of this module is a no-op.

@@ -1,15 +1,15 @@
 //! Watches the size of an element.
 
-use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::ResizeObserver;
 use yew::NodeRef;
 
-/// Reports the size of an element, now and whenever it changes, until it is dropped.
+/// Reports the size of an element, after the next layout and whenever it changes, until it is dropped.
 #[derive(Debug)]
 pub struct SizeWatch {
     observer: ResizeObserver,
-    _report: Closure<dyn FnMut()>,
+    report: Closure<dyn FnMut()>,
 }
 
 impl SizeWatch {
@@ -23,7 +23,12 @@ impl SizeWatch {
         });
         let observer = ResizeObserver::new(report.as_ref().unchecked_ref()).ok()?;
         observer.observe(&element);
-        Some(SizeWatch { observer, _report: report })
+        Some(SizeWatch { observer, report })
+    }
+
+    /// Reports the size at once. The browser's first report comes only after the next frame's callbacks.
+    pub fn report(&self) {
+        let _ = self.report.as_ref().unchecked_ref::<js_sys::Function>().call0(&JsValue::NULL);
     }
 }
 

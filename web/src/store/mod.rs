@@ -144,6 +144,9 @@ impl Store {
         store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
         store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
+        if let Some(playback) = platform::welcome::playback() {
+            store.model.borrow_mut().continue_welcome(playback);
+        }
         store.merge_records();
         store.restore_homework();
         store.model.borrow_mut().panels.width = width_class();

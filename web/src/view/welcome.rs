@@ -3,11 +3,9 @@
 use super::caption::{Controls, caption, controls};
 use super::props::Dispatcher;
 use crate::activities::lesson::LessonMsg;
-use crate::i18n::{t, tr};
+use crate::i18n::tr;
 use crate::model::{ActMsg, Model, PageMsg};
-use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::view::Health;
+use kraftscope_scenes::welcome::Suggestion;
 use kraftscope_tutorials::CHAPTERS;
 use yew::prelude::*;
 
@@ -19,20 +17,8 @@ pub(super) fn intro(model: &Model) -> Html {
 /// The first screen's strip: the caption and three ways to continue.
 pub(super) fn welcome(model: &Model, send: &Dispatcher) -> Html {
     let lang = model.lang;
-    let view = model.session.view();
-    let row = model.subject().partitions(&view).next();
-    let down = row
-        .and_then(|row| row.copies.iter().find(|copy| copy.health == Health::Down))
-        .map(|copy| copy.broker);
-    let suggestion = match down {
-        Some(broker) => Some((
-            t(lang, "welcome.restart", &[("node", model.words(|words| words.node(broker)))]),
-            Action::Start(broker),
-        )),
-        None => row
-            .and_then(|row| row.leader)
-            .map(|leader| (tr(lang, "welcome.crash"), Action::Crash(leader, Loss::Nothing))),
-    };
+    let suggestion = Suggestion::of(&model.session.view(), model.subject())
+        .map(|suggestion| (model.words(|words| suggestion.label(words)), suggestion.action()));
     html! {
         <section class="narration is-welcome" data-testid="welcome" aria-label={tr(lang, "welcome.label")}>
             { controls(lang, Controls { playing: model.player.playing, enabled: [true; 3] }, send) }

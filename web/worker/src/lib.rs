@@ -1,5 +1,4 @@
-//! What the page's web worker does: searches, exports, imports, grading, incidents, labs, teaching plans, and the
-//! motion of the articles' figures.
+//! What the page's web worker does: searches, exports, imports, grading, incidents, labs and teaching plans.
 //!
 //! [`Worker::accept`] turns a posted request into a [`Job`], which yields its responses. Nothing here uses a browser, so
 //! the page's tests run the same code natively.
@@ -7,7 +6,6 @@
 mod catalog;
 mod draft;
 mod export;
-mod figures;
 mod grading;
 mod import;
 mod labs;
@@ -26,7 +24,6 @@ use qrcodegen::QrCodeEcc;
 pub struct Worker {
     shifts: oncall::LastShift,
     runs: tools::LastRun,
-    clips: figures::LastClip,
 }
 
 /// The work on one request.
@@ -52,11 +49,6 @@ impl Worker {
             Err(Envelope { id, body }) => (id, Err(body)),
         };
         Job { id, work: Some(work.unwrap_or_else(|why| Work::Done(Err(why)))) }
-    }
-
-    /// Answers an article's request for the frames of a beat. Both are JSON.
-    pub fn draw(&mut self, request: &str) -> String {
-        self.clips.draw(request)
     }
 
     fn begin(&mut self, request: Request) -> Result<Work, String> {

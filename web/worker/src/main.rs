@@ -12,9 +12,6 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 fn main() {
     let mut worker = Worker::default();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        if let Some(request) = event.data().as_string() {
-            return drop(scope().post_message(&worker.draw(&request).into()));
-        }
         let bytes = event.data().dyn_into::<Uint8Array>().map(|bytes| bytes.to_vec()).unwrap_or_default();
         run(worker.accept(&bytes));
     });

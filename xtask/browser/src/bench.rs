@@ -3,7 +3,7 @@
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--space-time` measures only that diagram, `--scenes` only the close-up scenes, `--labs`
 //! only the verdicts, `--why` only the Why card, `--drills` only the next question and a consequence,
-//! `--link` only a link to a long run, and `--loading` only a first visit to `dist/`.
+//! `--link` only a link to a long run, and `--loading` only visits to `dist/`, or to the folder after `--dist`.
 use crate::cases;
 use crate::page::Page;
 use crate::shell;
@@ -30,9 +30,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let only_drills = args.flag("--drills");
     let only_link = args.flag("--link");
     let only_loading = args.flag("--loading");
+    let dist = args.value("--dist")?.map_or_else(|| shell::root().join("dist"), Into::into);
     args.finish()?;
     if only_loading {
-        let stage = Stage::of_dist()?;
+        let stage = Stage::of_folder(&dist)?;
         println!("{:#}", crate::loading::measure(&mut stage.browser()?)?);
         return Ok(());
     }

@@ -1,12 +1,12 @@
 //! A static host for the tests of the service worker. Unlike the project's own server it can fail, redirect, and let
 //! browsers cache pages, as public hosts do.
+use crate::link::Link;
 use anyhow::{Result, ensure};
 use page_server::{File, Site};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
 /// A name that the tests' Chromium resolves to 127.0.0.1. Unlike that address, it is not a secure context.
 pub(crate) const INSECURE_NAME: &str = "classroom.test";
@@ -35,8 +35,8 @@ struct State {
     files: BTreeMap<String, File>,
     health: Health,
     max_age_seconds: u32,
-    /// If set, files are served with brotli, and those of the worker wait as long as this says for their size.
-    worker_delay: Option<fn(usize) -> Duration>,
+    /// If set, files are served with brotli, over this link.
+    link: Option<Arc<Link>>,
     stopped: bool,
 }
 
@@ -92,12 +92,12 @@ impl Host {
         Ok(())
     }
 
-    /// Serves the site unchanged, with the brotli version of each file that has one. A browser's own throttling
-    /// does not apply to a worker's requests, so the host delays those.
-    pub(crate) fn precompressed(self, worker_delay: fn(usize) -> Duration) -> Self {
+    /// Serves the site unchanged over a slow link, with the brotli version of each file that has one.
+    pub(crate) fn behind(self, link: Link) -> Self {
         let files = self.site.iter().map(|(name, file)| (name.to_owned(), file.clone())).collect();
         let mut state = lock(&self.state);
-        (state.files, state.worker_delay) = (files, Some(worker_delay));
+        state.files = files;
+        state.link = Some(Arc::new(link));
         drop(state);
         self
     }
@@ -153,7 +153,7 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         (Health::Failing, _) => (503, String::new(), "unavailable".into()),
         (Health::Up, Some(file)) => {
             let (kind, age) = (content_type(&name), state.max_age_seconds);
-            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.worker_delay.is_some());
+            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.link.is_some());
             let encoding = if packed.is_some() { "Content-Encoding: br\r\n" } else { "" };
             let headers = format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n{encoding}");
             (200, headers, packed.unwrap_or(file).bytes.clone())
@@ -163,12 +163,14 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         }
         (Health::Up, None) => (404, String::new(), "not found".into()),
     };
-    let delay = state.worker_delay.filter(|_| name.starts_with("kraftscope-worker"));
+    let link = state.link.clone();
     drop(state);
     let length = body.len();
-    std::thread::sleep(delay.map_or(Duration::ZERO, |delay| delay(length)));
     let head =
         format!("HTTP/1.1 {status} \r\n{headers}Content-Length: {length}\r\nConnection: close\r\n\r\n");
+    if let Some(link) = link {
+        return link.send(stream, &[head.as_bytes(), &body].concat());
+    }
     stream.write_all(head.as_bytes())?;
     stream.write_all(&body)
 }

@@ -1,12 +1,13 @@
-//! Measures loading: a first visit at 1.6 Mbit/s with a latency of 150 ms, and a link to a long run.
+//! Measures loading: visits at 1.6 Mbit/s with a latency of 150 ms, and a link to a long run.
 use crate::host::Host;
+use crate::link::Link;
 use crate::page::Page;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use std::time::Duration;
 
 const BYTES_PER_SECOND: u32 = 200_000;
-const LATENCY_MILLIS: u32 = 150;
+const LATENCY: Duration = Duration::from_millis(150);
 const FIRST_PAINT: &str = "performance.getEntriesByName('first-contentful-paint')[0].startTime";
 const LAYOUT_SHIFT: &str = "return new Promise((done) => {
     new PerformanceObserver((list) => done(list.getEntries().reduce((sum, it) => sum + it.value, 0)))
@@ -14,45 +15,88 @@ const LAYOUT_SHIFT: &str = "return new Promise((done) => {
     setTimeout(done, 200, 0);
   })";
 
-fn download_time(bytes: usize) -> Duration {
-    Duration::from_millis(LATENCY_MILLIS.into()) + Duration::from_secs(bytes as u64) / BYTES_PER_SECOND
-}
-
-/// Milliseconds from the request for a page of `dist/`, served with brotli and an empty cache.
-pub(crate) fn measure(page: &mut Page) -> Result<Value> {
-    // Each host is an origin of its own, so nothing is cached.
-    let hosts: [Host; 2] =
-        [page.host(600)?.precompressed(download_time), page.host(600)?.precompressed(download_time)];
-    page.throttle(BYTES_PER_SECOND, LATENCY_MILLIS)?;
-    let time_until = |page: &Page, condition: &str| {
-        page.wait_long_until(condition)?;
-        page.js_number("performance.now()").map(f64::round)
+/// An impatient visitor, who runs in the page because a driver would add its own delays. `window.reached` has the time
+/// of each milestone, and the requests and bytes until then. `?crash` clicks *Crash the leader* at once. In an article,
+/// the first figure is stepped until it moves.
+const VISITOR: &str = "window.reached = {};
+    const find = (selector) => document.querySelector(selector);
+    const reach = (name, isReached) => {
+      if (!isReached || reached[name]) return;
+      const files = performance.getEntries().filter((it) => it.responseEnd > 0);
+      const bytes = files.reduce((sum, it) => sum + (it.transferSize > 0 ? it.encodedBodySize : 0), 0);
+      reached[name] = { ms: Math.round(performance.now()), requests: files.length, bytes };
     };
-    page.visit_url(&format!("{}?newcomer", hosts[0].url()))?;
-    let running = time_until(page, "window.kraftscope?.ready")?;
-    let first_screen = json!({
+    let due = 0;
+    const watch = () => {
+      requestAnimationFrame(watch);
+      const caption = find('.is-welcome .caption')?.textContent;
+      reach('moves', caption);
+      reach('crashes', caption?.includes('crashes'));
+      reach('runs', window.kraftscope?.ready);
+      reach('lists', find('a[href^=\"#plan=\"]'));
+      reach('animates', find('figure.is-moving'));
+      const crash = find('[data-click=welcome-act]');
+      if (location.search.includes('crash') && crash?.textContent && due === 0) {
+        due = Infinity;
+        crash.click();
+      }
+      if (find('figure.is-live') && !reached.animates && performance.now() > due) {
+        due = performance.now() + 400;
+        find('figure').scrollIntoView();
+        find('figure .forward').click();
+      }
+    };
+    requestAnimationFrame(watch);
+    // The tests' browser asks for the full view, but this visitor is new.
+    if (location.search.startsWith('?newcomer')) localStorage.removeItem('kraftscope.depth')";
+
+/// Milliseconds from the request for a page of `dist/`, served with brotli.
+pub(crate) fn measure(page: &mut Page) -> Result<Value> {
+    page.run_in_every_document(VISITOR)?;
+    let host = slow_host(page)?;
+    let first_visit = json!({
+        "moves": visit(page, &host, "?newcomer", "moves")?,
+        "runs": milestone(page, "runs")?,
         "picture_ms": page.js_number(FIRST_PAINT)?.round(),
-        "running_ms": running,
         "layout_shift": page.run(LAYOUT_SHIFT, &[])?,
     });
-    page.visit_url(&format!("{}articles/en/how-kafka-keeps-your-data.html", hosts[1].url()))?;
-    let steps =
-        time_until(page, "performance.getEntriesByType('resource').some((it) => it.name.endsWith('.json'))")?;
-    let (before, step) = (page.js(TRANSFERRED)?, "document.querySelector('.forward').click()");
-    page.run(step, &[])?;
-    page.wait_long_until("document.documentElement.dataset.simulator")?;
-    page.run(step, &[])?;
-    let moves = time_until(page, "document.querySelector('.is-moving')")?;
+    // The service worker stores the other files at once, when the last has arrived.
+    page.wait_long_until("navigator.serviceWorker.controller")?;
+    page.wait_long_until("(caches.match(kraftscopeWorker()).then((it) => (window.stored = it)), window.stored)")?;
+    let second_visit = json!({ "runs": visit(page, &host, "?newcomer", "runs")? });
+    let host = slow_host(page)?;
+    let crash = visit(page, &host, "?newcomer&crash", "crashes")?;
+    let host = slow_host(page)?;
+    let teach = visit(page, &host, "#teach", "lists")?;
+    let host = slow_host(page)?;
     let essay = json!({
+        "animates": visit(page, &host, "articles/en/how-kafka-keeps-your-data.html", "animates")?,
         "picture_ms": page.js_number(FIRST_PAINT)?.round(),
-        "steps_ms": steps,
-        "bytes_before_the_simulator": before,
-        "animation_ms": moves,
     });
-    Ok(json!({ "first_screen": first_screen, "essay": essay }))
+    Ok(json!({
+        "first_visit": first_visit,
+        "crash_the_leader": crash,
+        "second_visit": second_visit,
+        "teaching_plans": teach,
+        "essay": essay,
+    }))
 }
 
-const TRANSFERRED: &str = "performance.getEntries().reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)";
+/// Each host is an origin of its own, so nothing of it is cached.
+fn slow_host(page: &Page) -> Result<Host> {
+    Ok(page.host(600)?.behind(Link::new(BYTES_PER_SECOND, LATENCY)))
+}
+
+/// Opens a page, and waits for a milestone of the [`VISITOR`].
+fn visit(page: &mut Page, host: &Host, path: &str, name: &str) -> Result<Value> {
+    page.visit_url(&format!("{}{path}", host.url()))?;
+    milestone(page, name)
+}
+
+fn milestone(page: &Page, name: &str) -> Result<Value> {
+    page.wait_long_until(&format!("reached.{name}"))?;
+    page.js(&format!("reached.{name}"))
+}
 
 /// The run that `kraftscope bench` calls `half_hour_6x60`. One line may not take that many events.
 const HALF_HOUR: &str = "\

@@ -11,6 +11,7 @@ mod engine;
 mod firefox;
 mod host;
 mod install;
+mod link;
 mod loading;
 mod menus;
 mod nginx;

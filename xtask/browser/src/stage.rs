@@ -5,7 +5,7 @@ use crate::page::Page;
 use anyhow::{Context, Result, ensure};
 use page_server::{File, Server, Site};
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use xtask::articles::{self, Generator};
 use xtask::{Parts, Profile, shell};
@@ -41,24 +41,29 @@ pub(crate) struct Stage {
 impl Stage {
     pub(crate) fn new(profile: Profile) -> Result<Self> {
         let driver = Driver::start()?;
-        let parts = Parts::build(profile)?;
+        let mut parts = Parts::build(profile)?;
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
         let (html, mut site) = (parts.single_file()?, with_example(articles::add_to(parts.folder()?)?)?);
         shell::write(&single, &html)?;
         site.add("kraftscope.html", html);
         let (server, generator) = (Server::start(site, 0)?, Generator::build()?);
+        parts.add_keyframes(&generator)?;
         articles::serve(&server, move |path| generator.file(path));
         Ok(Self { driver, server, single, hosted: Arc::new(parts.hosted_folder()?) })
     }
 
     /// Serves the files that `cargo xtask dist` wrote.
     pub(crate) fn of_dist() -> Result<Self> {
-        let dist = shell::root().join("dist");
+        Self::of_folder(&shell::root().join("dist"))
+    }
+
+    /// Serves a copy of `dist/`, which may be of another version.
+    pub(crate) fn of_folder(dist: &Path) -> Result<Self> {
         let single = dist.join("kraftscope.html");
         ensure!(single.is_file(), "{} is missing: run `cargo xtask dist`", single.display());
         let (mut served, mut hosted) = (Site::default(), Site::default());
-        for path in shell::files_below(&dist).into_iter().filter(|path| *path != single) {
-            let name = path.strip_prefix(&dist)?.to_string_lossy().replace('\\', "/");
+        for path in shell::files_below(dist).into_iter().filter(|path| *path != single) {
+            let name = path.strip_prefix(dist)?.to_string_lossy().replace('\\', "/");
             let file = File { bytes: shell::read_bytes(&path)?.into(), hashed: false };
             served.put(&name, file.clone());
             hosted.put(&name, file);

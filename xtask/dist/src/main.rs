@@ -42,13 +42,15 @@ fn run() -> Result<()> {
         let folder = package::run(&parts)?;
         return if verifies { verify::run(&folder) } else { Ok(()) };
     }
+    let generator = Generator::build()?;
+    parts.add_keyframes(&generator)?;
     let (site, single) = (articles::add_to(parts.hosted_folder()?)?, parts.single_file()?);
     let dist = shell::root().join("dist");
     if dist.exists() {
         std::fs::remove_dir_all(&dist).with_context(|| format!("cannot empty {}", dist.display()))?;
     }
     let (weights, articles) =
-        parallel::join(|| write_site(&dist, &site), || write_articles(&dist, address.as_deref()));
+        parallel::join(|| write_site(&dist, &site), || write_articles(&generator, &dist, address.as_deref()));
     let weights = weights?;
     articles?;
     shell::write(&dist.join("kraftscope.html"), &single)?;
@@ -74,8 +76,8 @@ fn write_site<'a>(dist: &Path, site: &'a Site) -> Result<Vec<(&'a str, [usize; 3
 }
 
 /// Writes the generated files of the articles.
-fn write_articles(dist: &Path, address: Option<&str>) -> Result<()> {
-    let files = Generator::build()?.all(address)?;
+fn write_articles(generator: &Generator, dist: &Path, address: Option<&str>) -> Result<()> {
+    let files = generator.all(address)?;
     let painter = preview::Painter::new()?;
     parallel::map(&Vec::from_iter(&files), |&(name, text)| match name.strip_suffix(".svg") {
         Some(stem) => {

@@ -49,12 +49,12 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --link | --loading]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --link | --loading [--dist DIR]]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
                                              --scenes measures only the frame times of the scenes, and --labs only
                                              the time to each lab's verdict; --link opens a link to a long run, and
-                                             --loading measures a first visit to dist/ on a slow connection";
+                                             --loading measures visits to dist/ (or to DIR) on a slow connection";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

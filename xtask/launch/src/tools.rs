@@ -30,6 +30,7 @@ impl Tool {
             "twin" => ("kraftscope-twin", None),
             "dist" | "package" => ("xtask-dist", Some("wasm-release")),
             "shots" | "picture" | "animation" => ("xtask-browser", Some("wasm-dev")),
+            "browser-bench" if has("--loading") => ("xtask-browser", None),
             "browser-bench" => {
                 ("xtask-browser", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
             }

@@ -1,19 +1,20 @@
 //! Extras for a hosted page: a slim version for embedding, and a service worker for offline use.
 use super::Site;
+use crate::first::is_keyframes;
 use crate::{is_first, shell};
 use anyhow::{Result, bail};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
 /// Derives the slim version of the page from `index.html`. The frames on one page share the module, so the slim version
-/// does not preload it. It is also not installable as an app.
+/// does not preload it. It is also not installable as an app, and has no first screen.
 pub(crate) fn slim(html: &str) -> Result<String> {
     let root = "<html lang=\"en\">";
     if !html.contains(root) {
         bail!("index.html: `{root}` is missing, but the slim version needs it: start the page with this tag");
     }
     let is_left_out = |line: &&str| {
-        ["rel=\"manifest\"", "rel=\"apple-touch-icon\"", "as=\"fetch\""]
+        ["rel=\"manifest\"", "rel=\"apple-touch-icon\"", "as=\"fetch\"", "href=\"welcome-"]
             .iter()
             .any(|link| line.contains(link))
     };
@@ -28,8 +29,9 @@ pub(crate) fn add_worker(site: &mut Site) -> Result<()> {
         hash.update(name);
         hash.update(&file.bytes);
     }
-    let (first, rest): (Vec<&str>, Vec<&str>) =
-        site.iter().map(|(name, _)| name).partition(|name| is_first(name));
+    // A cached page starts before its keyframes could.
+    let names = site.iter().map(|(name, _)| name).filter(|name| !is_keyframes(name));
+    let (first, rest): (Vec<&str>, Vec<&str>) = names.partition(|name| is_first(name));
     let first: Vec<&str> =
         first.into_iter().map(|name| if name == "index.html" { "./" } else { name }).collect();
     let kept = json!({ "version": format!("{:x}", hash.finalize()), "first": first, "rest": rest });

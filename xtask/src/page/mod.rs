@@ -9,6 +9,7 @@ mod order;
 mod single;
 mod site;
 mod wasm;
+pub(crate) mod welcome;
 
 pub(crate) use single::single_file;
 pub(crate) use site::{Site, gzip};
@@ -45,6 +46,8 @@ pub(crate) struct Parts {
     compression: flate2::Compression,
     /// The page's public URL.
     pub(crate) published: Option<String>,
+    /// The files of the [`welcome`] folder.
+    pub(crate) welcome: Option<BTreeMap<String, String>>,
 }
 
 /// Compiles the page and reads every file that `index.html` links to.
@@ -71,7 +74,7 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
     let texts = texts(&index)?;
     let compression =
         if profile == Profile::Dev { flate2::Compression::fast() } else { flate2::Compression::best() };
-    Ok(Parts { index, bindings, worker, initializer, css, texts, compression, published: None })
+    Ok(Parts { index, bindings, worker, initializer, css, texts, compression, published: None, welcome: None })
 }
 
 /// Reads every file in the page's text directories.
@@ -98,6 +101,16 @@ pub(crate) enum Folder {
     Hosted,
 }
 
+/// The hashed names of the files and folders that the page starts with.
+struct Names {
+    bindings: String,
+    initializer: String,
+    wasm: String,
+    texts: String,
+    worker: String,
+    welcome: Option<String>,
+}
+
 /// Bundles the page as a directory.
 pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let root = shell::root();
@@ -110,14 +123,15 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let initializer = site.add_hashed("initializer", "js", parts.initializer.clone().into_bytes());
     let texts = site.add_hashed_folder("texts", &parts.texts);
     let worker = add_web_worker(&mut site, &parts.worker);
-    let boot =
-        boot_script([&bindings, &initializer, &wasm, &texts, &worker], parts.bindings.wasm.len(), folder);
-    let boot = site.add_hashed("boot", "js", boot.into_bytes());
+    let welcome = parts.welcome.as_ref().filter(|_| folder == Folder::Hosted);
+    let welcome = welcome.map(|files| site.add_hashed_folder(welcome::FOLDER, files));
+    let names = Names { bindings, initializer, wasm, texts, worker, welcome };
+    let boot = site.add_hashed("boot", "js", boot_script(&names, parts.bindings.wasm.len(), folder).into_bytes());
     let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
     let html = parts.index.replace(|link| {
         Ok(match link {
-            Link::Rust(Rust { .. }) => start_tags(&bindings, &wasm, &boot, folder),
+            Link::Rust(Rust { .. }) => start_tags(&names, &boot, folder),
             Link::Worker(_) | Link::Texts(..) => String::new(),
             Link::Css(_) => style.take().unwrap_or_default(),
             Link::Inline(path) => shell::read(&root.join(path))?,
@@ -148,29 +162,26 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
 }
 
 /// Adds the worker with a loader like Trunk's, and returns the loader's name. That name is hashed, because a page only
-/// understands the worker of its own build. The articles have no hashed names, so they get a copy.
+/// understands the worker of its own build.
 fn add_web_worker(site: &mut Site, worker: &wasm::Bindings) -> String {
     let script = site.add_hashed(WORKER, "js", worker.js.clone().into_bytes());
     let module = site.add_hashed(WORKER, "wasm", worker.wasm.clone());
     let loader = format!("importScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n");
-    site.add(&format!("{WORKER}_articles.js"), loader.clone());
     site.add_hashed(&format!("{WORKER}_loader"), "js", loader)
 }
 
 /// The boot script, equivalent to Trunk's: loads the bindings and reports the result to the initializer. It also sets
 /// the directory of this build's texts, and its worker.
-fn boot_script(
-    [bindings, initializer, wasm, texts, worker]: [&str; 5],
-    size: usize,
-    folder: Folder,
-) -> String {
+fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
+    let Names { bindings, initializer, wasm, texts, worker, welcome } = names;
+    let welcome = welcome.as_ref().map(|folder| format!("'./{folder}'")).unwrap_or_default();
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
     format!(
         "import initializer from './{initializer}';\n\
          globalThis.kraftscopeTexts = './{texts}';\n\
          globalThis.kraftscopeWorker = () => './{worker}';\n\
          const hooks = initializer();\n\
-         hooks.onStart();\n\
+         hooks.onStart({welcome});\n\
          try {{\n  \
            const module = hooks.module(new URL('./{wasm}', import.meta.url), {size});\n  \
            const [{{ default: init }}, source] = await Promise.all([import('./{bindings}'), module]);\n  \
@@ -184,12 +195,19 @@ fn boot_script(
     )
 }
 
-fn start_tags(bindings: &str, wasm: &str, boot: &str, folder: Folder) -> String {
-    let mut tags = format!(
-        "<link rel=\"modulepreload\" href=\"{bindings}\">\n    \
-         <link rel=\"preload\" href=\"{wasm}\" as=\"fetch\" type=\"application/wasm\" crossorigin>\n    \
-         <script type=\"module\" src=\"{boot}\"></script>"
-    );
+/// Requests all scripts at once, because each import would take a round trip of its own. The module has a low priority,
+/// so that a server sends the small files of the first screen before it.
+fn start_tags(names: &Names, boot: &str, folder: Folder) -> String {
+    let players = names.welcome.iter().flat_map(|folder| welcome::SCRIPTS.map(|name| format!("{folder}/{name}")));
+    let mut tags = String::new();
+    for script in [names.bindings.clone(), names.initializer.clone()].into_iter().chain(players) {
+        tags.push_str(&format!("<link rel=\"modulepreload\" href=\"{script}\">\n    "));
+    }
+    tags.push_str(&format!(
+        "<link rel=\"preload\" href=\"{}\" as=\"fetch\" type=\"application/wasm\" fetchpriority=\"low\" crossorigin>\n    \
+         <script type=\"module\" src=\"{boot}\"></script>",
+        names.wasm
+    ));
     if folder == Folder::Reloading {
         tags.push_str("\n    <script src=\"reload.js\" defer></script>");
     }

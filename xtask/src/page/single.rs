@@ -6,7 +6,7 @@
 //!
 //! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.js`.
 use super::index::Link;
-use super::{Parts, WORKER, root_of, site, with_head};
+use super::{Parts, root_of, site, with_head};
 use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
@@ -61,14 +61,14 @@ fn script(parts: &Parts) -> Result<String> {
     let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, parts.compression));
     let module = packed(&parts.bindings.wasm);
     let texts = packed(&serde_json::to_vec(&parts.texts)?);
+    let worker = serde_json::to_string(&worker_script(&parts.worker.js, &packed(&parts.worker.wasm)))?;
     // `kraftscope open` reads this line, and serves its files beside the articles.
-    let (mut files, loader) = (articles::assets()?, format!("{WORKER}_articles.js"));
-    files.insert(loader.clone(), worker_script(&parts.worker.js, &packed(&parts.worker.wasm)));
-    let files = serde_json::to_string(&files)?;
+    let files = serde_json::to_string(&articles::assets()?)?;
     let text = format!(
         "\n{hooks}\n{bindings}\n\
          const bootFiles = {files};\n\
-         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob([bootFiles['{loader}']], {{ type: 'text/javascript' }}));\n\
+         const bootWorker = {worker};\n\
+         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob([bootWorker], {{ type: 'text/javascript' }}));\n\
          const bootUnpack = (packed) => {{\n  \
            const bytes = Uint8Array.from(atob(packed), (c) => c.charCodeAt(0));\n  \
            return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')));\n\

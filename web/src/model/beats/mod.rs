@@ -16,7 +16,7 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::PartitionView;
 use kraftscope_scenes::Viewer;
-use kraftscope_scenes::choice;
+use kraftscope_scenes::{choice, welcome};
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
@@ -73,7 +73,7 @@ impl Model {
     /// The indicators that the open lesson hides. The first screen hides those that need an explanation.
     pub fn hidden(&self) -> Rc<Vec<Sign>> {
         if self.welcome {
-            return Rc::new(vec![Sign::Readers, Sign::Elr]);
+            return Rc::new(welcome::HIDDEN.to_vec());
         }
         if let Some(detour) = self.activity.detour() {
             return Rc::clone(&detour.origin.hidden);
@@ -218,7 +218,7 @@ impl Model {
         changed || was_playing != self.player.playing
     }
 
-    fn start_beat(&mut self, mut go_on: impl FnMut() -> bool) -> Next {
+    pub(super) fn start_beat(&mut self, mut go_on: impl FnMut() -> bool) -> Next {
         if self.activity.comparison().is_some() {
             return self.start_shared_beat();
         }

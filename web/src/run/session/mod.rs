@@ -126,7 +126,7 @@ impl Session {
         let mut session = Session::new(genesis)?;
         session.until("ready", MAX_STEP_EVENTS)?;
         if session.genesis().producers.iter().any(|producer| producer.interval != Span::ZERO) {
-            session.until("acked >= 12", MAX_STEP_EVENTS)?;
+            session.until(kraftscope_scenes::welcome::OPENING, MAX_STEP_EVENTS)?;
         }
         Ok(session)
     }

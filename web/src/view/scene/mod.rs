@@ -349,6 +349,8 @@ fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<R
                 projector.scrolled_for = None;
                 projector.forget();
             });
+            // The stage would be empty in the first frame otherwise.
+            watch.iter().for_each(SizeWatch::report);
             move || drop(watch)
         }
     });

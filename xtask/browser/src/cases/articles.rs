@@ -4,14 +4,14 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
-    Case { name: "a figure steps through its beats although the simulator does not load", run: steps_alone },
+    Case { name: "a figure steps through its beats although its keyframes do not load", run: steps_alone },
     Case {
-        name: "a figure moves once the simulator has loaded, until it is paused or scrolled away",
+        name: "a figure moves without the simulator, until it is paused or scrolled away",
         run: moves,
     },
     Case { name: "taking over opens the figure's step in the sandbox", run: takes_over },
     Case {
-        name: "a figure's control changes its outcome without the simulator, by keyboard and on a phone",
+        name: "a figure's control changes its outcome without keyframes, by keyboard and on a phone",
         run: switches_variants,
     },
     Case {
@@ -31,9 +31,10 @@ const ARTICLE: &str = "articles/en/03-leader-dies.html";
 const ESSAY: &str = "articles/en/how-kafka-keeps-your-data.html";
 const SECOND_OPTION: &str = "#figure-1 label:nth-child(2) > input";
 const FIGURE: &str = "document.getElementById('figure-1')";
-/// The number of requests for the language file, which loads with the simulator.
-const LOADS: &str =
-    "performance.getEntriesByType('resource').filter((it) => it.name.includes('words.json')).length";
+/// The keyframes of the first figure.
+const KEYFRAMES: [&str; 2] = ["*.1.wide.json", "*.1.narrow.json"];
+/// The names of the files that have been requested.
+const REQUESTS: &str = "performance.getEntriesByType('resource').map((it) => it.name).join(' ')";
 
 fn open(page: &Page, file: &str) -> Result<()> {
     page.visit(file)?;
@@ -46,7 +47,7 @@ fn wait_for_step(page: &Page, step: usize) -> Result<()> {
 
 fn steps_alone(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
-    page.block(&["*kraftscope-worker*", "*words.json"])?;
+    page.block(&KEYFRAMES)?;
     open(page, "articles/en/high-watermark.html")?;
     let picture = format!("{FIGURE}.querySelector('.is-wide').textContent");
     let mut seen = page.js_text(&picture)?;
@@ -63,7 +64,7 @@ fn steps_alone(page: &mut Page) -> Result<()> {
     page.block(&[])
 }
 
-/// Steps until a step moves. On a busy machine, the simulator may be too late for one.
+/// Steps until a step moves. On a busy machine, the keyframes may be too late for one.
 fn step_with_motion(page: &Page) -> Result<()> {
     page.run(&format!("{FIGURE}.scrollIntoView()"), &[])?;
     page.wait_long_until(&format!(
@@ -74,7 +75,6 @@ fn step_with_motion(page: &Page) -> Result<()> {
 
 fn moves(page: &mut Page) -> Result<()> {
     open(page, ESSAY)?;
-    ensure!(page.js_number(LOADS)? == 0.0, "the simulator loads before a figure is used");
     // Records how many frames are drawn after this call, until the motion ends.
     let frames_after = |page: &Page, action: &str| {
         let script = format!(
@@ -90,6 +90,9 @@ fn moves(page: &mut Page) -> Result<()> {
         ensure!(frames <= 5, "{frames} frames were drawn after {action}");
     }
     ensure!(page.count(".pause[aria-pressed=true]")? == 1, "the pause button is not pressed");
+    let requests = page.js_text(REQUESTS)?;
+    ensure!(!requests.contains("kraftscope-worker"), "the simulator has loaded: {requests}");
+    ensure!(!requests.contains(".18.wide.json"), "a figure loads before it is seen: {requests}");
     Ok(())
 }
 
@@ -129,7 +132,7 @@ fn wait_for_copies(page: &Page, copies: usize) -> Result<()> {
 
 fn switches_variants(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
-    page.block(&["*kraftscope-worker*", "*words.json"])?;
+    page.block(&KEYFRAMES)?;
     for view in [View::default(), View::phone()] {
         page.look(view)?;
         open(page, ESSAY)?;

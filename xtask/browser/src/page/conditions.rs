@@ -35,6 +35,12 @@ impl Page {
         self.throttle(0, 0).and(checked)
     }
 
+    /// Runs a script in every further document, before its own scripts.
+    pub(crate) fn run_in_every_document(&self, source: &str) -> Result<()> {
+        let source = format!("{{ {source} }}");
+        self.session.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source })).map(drop)
+    }
+
     /// Hides the first tab behind a new one, and returns to it.
     pub(crate) fn switch_tabs(&self) -> Result<()> {
         self.session.open_tab()?;

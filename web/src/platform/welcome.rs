@@ -1,0 +1,21 @@
+//! Asks the loader how far it has played the first screen.
+
+use super::window;
+use crate::model::welcome::Playback;
+use js_sys::{Array, Function, Reflect};
+use wasm_bindgen::JsCast;
+
+/// The position of the keyframes, if they have started.
+pub fn playback() -> Option<Playback> {
+    let welcome = Reflect::get(&window()?.into(), &"kraftscopeWelcome".into()).ok()?;
+    let position: Function = Reflect::get(&welcome, &"position".into()).ok()?.dyn_into().ok()?;
+    let numbers: Array = position.call0(&welcome).ok()?.dyn_into().ok()?;
+    let [beats, crash_after, millis, is_playing] =
+        [0, 1, 2, 3].map(|index| numbers.get(index).as_f64().unwrap_or_default());
+    Some(Playback {
+        beats: beats as u32,
+        crash_after: (crash_after > 0.0).then_some(crash_after as u32),
+        millis,
+        is_playing: is_playing > 0.0,
+    })
+}
