@@ -121,18 +121,24 @@ export default function initializer() {
     }
   };
 
-  /** Writes the placeholder's labels. The page reports a language file that does not load. @param {string} file */
+  /** Writes the placeholder's labels, and returns the file that has them. @param {string} file */
   const label = async (file) => {
-    const words = await (await fetch(file)).json();
+    const json = await (await fetch(file)).text();
+    const words = JSON.parse(json);
     for (const part of document.querySelectorAll('.still [data-text]')) {
       part.textContent ||= words[part.getAttribute('data-text') ?? ''];
     }
+    return json;
   };
 
   /** Makes the first screen move. If that fails, it stays still until the page starts. @param {string} folder */
   const welcome = async (folder) => {
+    const words = label(`${folder}/words-${root.lang}.json`).catch(() => undefined);
     const { Welcome } = await import(new URL(`${folder}/welcome.js`, document.baseURI).href);
-    if (document.getElementById('boot')) globalThis.kraftscopeWelcome = new Welcome(root.lang);
+    if (!document.getElementById('boot')) return;
+    const player = new Welcome(root.lang);
+    globalThis.kraftscopeWelcome = player;
+    player.words = await words;
   };
 
   /** Shows how much of a response has arrived. @param {Response} response @param {number} size its decoded length */
@@ -162,10 +168,11 @@ export default function initializer() {
       root.dataset.boot = location.hash || kept('session') || root.dataset.embed ? '' : 'welcome';
       // The single-file build bundles its texts; other builds serve them from a folder.
       const texts = globalThis.kraftscopeTexts ?? './texts';
-      if (typeof texts === 'string') label(`${texts}/i18n/${lang}.json`).catch(() => {});
       // In the full view, the page opens with the sandbox.
       const isWelcome = root.dataset.boot && kept('depth') !== 'full' && !asked.has('live');
+      // The page reports a language file that does not load.
       if (keyframes && isWelcome) welcome(keyframes).catch(() => {});
+      else if (typeof texts === 'string') label(`${texts}/i18n/${lang}.json`).catch(() => {});
       globalThis.kraftscopeFailed = fail;
     },
     onProgress() {},

@@ -5,6 +5,8 @@ type Beat = { kind: string; event: number; time: number; text: string; why: stri
 declare global {
   /** The folder with the page's texts, or the texts themselves. */
   var kraftscopeTexts: string | Record<string, string> | undefined;
+  /** Whether that folder has the lists that the worker would otherwise make. */
+  var kraftscopeHasCatalogs: boolean | undefined;
   /** The URL of the worker of this build. */
   var kraftscopeWorker: (() => string) | undefined;
   /** The first screen's keyframes: `web/src/platform/welcome.rs` asks for their position. */

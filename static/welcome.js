@@ -29,6 +29,8 @@ export class Welcome {
   /** @param {string} lang */
   constructor(lang) {
     this.lang = lang;
+    /** The first screen's part of the language file, with which the page can start. @type {string | undefined} */
+    this.words = undefined;
     this.stage = part('.sc');
     this.picture = part('.keyframes');
     this.caption = part('.caption');

@@ -11,6 +11,7 @@ use crate::prose::Block;
 use crate::{CHAPTER_FILES, CHAPTERS, Chapter, Language};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::check;
+use std::sync::OnceLock;
 
 /// The case file for one of a claim's runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -133,7 +134,18 @@ pub(crate) fn english_source(chapter: &Chapter) -> Option<&'static str> {
         }
         files
     };
-    Some(FILES[chapter.number()? - 1])
+    let number = chapter.number()?;
+    Some(if ARE_LESSONS_FETCHED { chapter.source(Language::English) } else { FILES[number - 1] })
+}
+
+/// Whether this is the page's worker. Native programs of its workspace get the feature too, and keep their lessons.
+const ARE_LESSONS_FETCHED: bool = cfg!(target_arch = "wasm32") && cfg!(feature = "fetched-lessons");
+
+static LESSON_LOADER: OnceLock<fn(&str) -> &'static str> = OnceLock::new();
+
+/// Sets the function that returns the text of a [`Chapter::file`] if lessons are not compiled in.
+pub fn set_lesson_loader(load: fn(&str) -> &'static str) {
+    LESSON_LOADER.get_or_init(|| load);
 }
 
 /// The built-in challenges in a language. Errors include the line number.
@@ -161,6 +173,10 @@ impl Chapter {
     /// The chapter's Markdown source.
     pub fn source(&self, language: Language) -> &'static str {
         let number = CHAPTERS.iter().position(|chapter| chapter.name == self.name);
+        if ARE_LESSONS_FETCHED {
+            let load = LESSON_LOADER.get().expect("a program without lessons sets their loader");
+            return number.map_or("", |_| load(&self.file(language)));
+        }
         let files = number.and_then(|number| CHAPTER_FILES.get(number));
         files.map_or("", |files| files[language.of_lessons() as usize])
     }

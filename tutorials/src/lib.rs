@@ -69,6 +69,8 @@ pub use beginning::Beginning;
 pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
+#[doc(hidden)]
+pub use files::set_lesson_loader;
 pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary, level};
 pub use focus::{Sign, Thing, things};
 pub use glossary::{Term, TermMatch, places, read_glossary};

@@ -44,23 +44,31 @@ pub mod view;
 pub mod bridge;
 
 use i18n::Lang;
-use platform::{dom, texts};
+use platform::{dom, files, storage, texts, welcome};
 use std::rc::Rc;
 use store::Store;
 
-/// Fetches the translations for the page's language, then starts the page.
+/// Starts the page once it has its translations. The first screen needs only those that the loader has fetched.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
     let lang = Lang::of_tag(&dom::language());
+    let is_welcome = files::fragment().is_empty() && storage::load(store::startup::SESSION).is_none();
+    if is_welcome && welcome::words().is_some_and(|words| i18n::learn_part(lang, &words).is_ok()) {
+        return open(lang, None);
+    }
     let learn = move |words: String| i18n::learn(lang, &words).map(|()| words);
     texts::fetch(&i18n::file(lang), false, move |words| match words.and_then(learn) {
-        Ok(words) => {
-            let store = Rc::new(Store::open(lang, words, bridge::export));
-            bridge::install(&store);
-            store.run(mount);
-        }
+        Ok(words) => open(lang, Some(words)),
         Err(why) => texts::give_up(&why),
     });
+}
+
+/// `words` is the whole language file, if it has loaded.
+fn open(lang: Lang, words: Option<String>) {
+    let store = Rc::new(Store::open(lang, words, bridge::export));
+    bridge::install(&store);
+    store.run(mount);
+    store.fetch_words(false);
 }
 
 /// Mounts the page on the document's body.

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use std::process::Command;
 
 const GENERATOR: &str = "kraftscope-articles";
+const CATALOG_GENERATOR: &str = "kraftscope-catalog";
 /// The page's style sheets that the articles share.
 const STYLES: [&str; 5] = ["font", "tokens", "base", "header", "scene"];
 
-/// The program that generates the pages.
+/// The program that generates the pages. The one for the catalogues is built with it.
 #[derive(Debug)]
 pub struct Generator(PathBuf);
 
@@ -22,7 +23,15 @@ impl Generator {
     /// Fails if compilation fails.
     pub fn build() -> Result<Self> {
         // With the whole workspace selected, it shares its compiled dependencies with the tests.
-        shell::run(shell::cargo().args(["build", "--quiet", "--workspace", "--bin", GENERATOR]))?;
+        shell::run(shell::cargo().args([
+            "build",
+            "--quiet",
+            "--workspace",
+            "--bin",
+            GENERATOR,
+            "--bin",
+            CATALOG_GENERATOR,
+        ]))?;
         Ok(Self(shell::target_dir()?.join("debug").join(GENERATOR)))
     }
 
@@ -47,9 +56,14 @@ impl Generator {
         self.files(Command::new(&self.0).arg("welcome").args(sizes))
     }
 
+    /// The lists of the built-in material, by their path among the page's texts.
+    pub(crate) fn catalogs(&self) -> Result<BTreeMap<String, String>> {
+        self.files(&mut Command::new(self.0.with_file_name(CATALOG_GENERATOR)))
+    }
+
     fn files(&self, command: &mut Command) -> Result<BTreeMap<String, String>> {
         serde_json::from_str(&shell::output(command)?)
-            .with_context(|| format!("{GENERATOR} printed invalid JSON"))
+            .with_context(|| format!("{} printed invalid JSON", command.get_program().display()))
     }
 }
 

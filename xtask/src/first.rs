@@ -6,11 +6,18 @@ use crate::page::welcome;
 
 /// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, the
 /// files for embedding, and the articles.
-const LATER: [&str; 7] =
-    ["kraftscope-worker", "icons/icon-", "kraft-scope.js", "embed.html", "articles/", "keyframes.js", "sitemap.xml"];
+const LATER: [&str; 7] = [
+    "kraftscope-worker",
+    "icons/icon-",
+    "kraft-scope.js",
+    "embed.html",
+    "articles/",
+    "keyframes.js",
+    "sitemap.xml",
+];
 /// Directories of texts that load when their list is opened, and of rarely needed modules.
-const LATER_TEXTS: [&str; 6] =
-    ["/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];
+const LATER_TEXTS: [&str; 7] =
+    ["/catalog/", "/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];
 /// The lazy modules that a hosted page always loads.
 const EARLY: [&str; 2] = ["/later/offline.js", "/later/page.js"];
 /// The directory of language files. A visit loads one of them.
@@ -23,20 +30,35 @@ pub fn is_first(name: &str) -> bool {
             && !LATER_TEXTS.iter().any(|folder| name.contains(folder))
 }
 
-/// Whether this file has the first screen's keyframes in one size and language. A visit loads one of them.
-pub(crate) fn is_keyframes(name: &str) -> bool {
+/// Whether this is the first screen's keyframes in one size and language, or its texts in one language.
+pub(crate) fn is_welcome_data(name: &str) -> bool {
     name.starts_with(welcome::FOLDER) && name.ends_with(".json")
 }
 
+/// Whether this is the first screen's keyframes in one size and language.
+pub fn is_keyframes(name: &str) -> bool {
+    is_welcome_data(name) && !name.contains(welcome::WORDS)
+}
+
 /// Given files and their sizes, returns how much each adds to the largest possible first load.
+///
+/// A link starts with a whole language file. The first screen starts with its keyframes and its own texts instead, and
+/// loads the language file in the background, as it does the files for offline use.
 pub fn first_load(files: &[(&str, usize)]) -> Vec<usize> {
-    let choices: [fn(&str) -> bool; 2] = [|name| name.contains(WORDS), is_keyframes];
-    let heaviest = |is_choice: fn(&str) -> bool| {
-        files.iter().filter(|(name, _)| is_choice(name)).max_by_key(|(_, weight)| *weight).map(|(name, _)| *name)
+    let heaviest = |is_choice: &dyn Fn(&str) -> bool| {
+        files.iter().filter(|(name, _)| is_choice(name)).max_by_key(|(_, weight)| *weight).copied()
     };
-    let is_passed_over =
-        |name| choices.into_iter().any(|is_choice| is_choice(name) && heaviest(is_choice) != Some(name));
-    files.iter().map(|&(name, weight)| if is_first(name) && !is_passed_over(name) { weight } else { 0 }).collect()
+    let with_link = [heaviest(&|name| name.contains(WORDS)), None];
+    let with_welcome =
+        [heaviest(&is_keyframes), heaviest(&|name| is_welcome_data(name) && !is_keyframes(name))];
+    let total =
+        |start: &[Option<(&str, usize)>; 2]| start.iter().flatten().map(|(_, weight)| weight).sum::<usize>();
+    let start = std::cmp::max_by_key(with_link, with_welcome, total);
+    let counts = |file: &(&str, usize)| {
+        let is_choice = file.0.contains(WORDS) || is_welcome_data(file.0);
+        if is_choice { start.contains(&Some(*file)) } else { is_first(file.0) }
+    };
+    files.iter().map(|file| if counts(file) { file.1 } else { 0 }).collect()
 }
 
 #[cfg(test)]
@@ -56,10 +78,22 @@ mod tests {
             ("texts-00ff/claims/en.md", 128),
             ("texts-00ff/later/picture.js", 256),
             ("texts-00ff/later/offline.js", 512),
-            ("welcome-00ff/en-900x390.json", 1024),
-            ("welcome-00ff/zh-320x330.json", 2048),
-            ("welcome-00ff/welcome.js", 4096),
         ];
-        assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512, 0, 2048, 4096]);
+        assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512]);
+    }
+
+    #[test]
+    fn the_first_screen_counts_if_its_files_are_heavier_than_a_language_file() {
+        let files = |language| {
+            [
+                ("texts-00ff/i18n/en.json", language),
+                ("welcome-00ff/en-900x390.json", 1),
+                ("welcome-00ff/zh-320x330.json", 2),
+                ("welcome-00ff/words-en.json", 4),
+                ("welcome-00ff/welcome.js", 8),
+            ]
+        };
+        assert_eq!(first_load(&files(5)), [0, 0, 2, 4, 8]);
+        assert_eq!(first_load(&files(7)), [7, 0, 0, 0, 8]);
     }
 }

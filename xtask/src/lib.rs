@@ -16,7 +16,7 @@ mod package;
 mod page;
 pub mod shell;
 
-pub use first::{first_load, is_first};
+pub use first::{first_load, is_first, is_keyframes};
 
 use anyhow::Result;
 use page::Folder;
@@ -54,12 +54,13 @@ impl Parts {
         Ok(())
     }
 
-    /// Lets the first screen of [`Parts::hosted_folder`] move while the module downloads.
+    /// Adds the files that spare a visitor of [`Parts::hosted_folder`] a wait: the keyframes of the first screen, and the
+    /// catalogues.
     ///
     /// # Errors
-    /// Fails if the keyframes cannot be generated.
-    pub fn add_keyframes(&mut self, generator: &articles::Generator) -> Result<()> {
-        self.0.welcome = Some(page::welcome::files(generator)?);
+    /// Fails if they cannot be generated.
+    pub fn prepare(&mut self, generator: &articles::Generator) -> Result<()> {
+        self.0.prepared = Some(page::Prepared::generate(&self.0, generator)?);
         Ok(())
     }
 

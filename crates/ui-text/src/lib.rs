@@ -41,6 +41,9 @@ type Texts = ShortMap<String, String>;
 /// The loaded strings, indexed by language.
 static LEARNED: [OnceLock<Texts>; Lang::ALL.len()] = [const { OnceLock::new() }; Lang::ALL.len()];
 
+/// The strings that stand in for a language until it is loaded.
+static PARTS: [OnceLock<Texts>; Lang::ALL.len()] = [const { OnceLock::new() }; Lang::ALL.len()];
+
 /// The file of each language.
 #[cfg(any(test, feature = "embedded"))]
 const FILES: [&str; Lang::ALL.len()] =
@@ -59,14 +62,23 @@ pub const fn source(lang: Lang) -> &'static str {
 
 /// Loads a language from the contents of its file. Fails if the JSON is not a flat map of strings.
 pub fn learn(lang: Lang, json: &str) -> Result<(), String> {
-    let texts = serde_json::from_str(json).map_err(|error| error.to_string())?;
-    let _ = LEARNED[lang as usize].set(texts);
+    parse_into(&LEARNED[lang as usize], json)
+}
+
+/// Loads some strings of a language, which are used until [`learn`] loads all of them.
+#[doc(hidden)]
+pub fn learn_part(lang: Lang, json: &str) -> Result<(), String> {
+    parse_into(&PARTS[lang as usize], json)
+}
+
+fn parse_into(place: &OnceLock<Texts>, json: &str) -> Result<(), String> {
+    let _ = place.set(serde_json::from_str(json).map_err(|error| error.to_string())?);
     Ok(())
 }
 
 /// Whether this language is loaded.
 pub fn is_known(lang: Lang) -> bool {
-    texts(lang).is_some()
+    whole(lang).is_some()
 }
 
 /// Whether there is a text under this key.
@@ -75,6 +87,10 @@ pub fn has(lang: Lang, key: &str) -> bool {
 }
 
 fn texts(lang: Lang) -> Option<&'static Texts> {
+    whole(lang).or_else(|| PARTS[lang as usize].get())
+}
+
+fn whole(lang: Lang) -> Option<&'static Texts> {
     #[cfg(any(test, feature = "embedded"))]
     LEARNED[lang as usize].get_or_init(|| {
         serde_json::from_str(FILES[lang as usize]).expect("a language file must be a flat map of strings")

@@ -135,6 +135,18 @@ pub enum Reply {
     Search(search::SearchReport),
 }
 
+impl Request {
+    /// The file among the texts of a hosted page that holds the reply, if the build knows it in advance.
+    pub fn file(&self) -> Option<String> {
+        match self {
+            Request::Catalog(lang) => Some(format!("catalog/material-{}.txt", lang.tag())),
+            Request::Plans(lang) => Some(format!("catalog/plans-{}.txt", lang.tag())),
+            Request::Sentences => Some("catalog/sentences.txt".to_owned()),
+            _ => None,
+        }
+    }
+}
+
 impl Reply {
     /// Whether no further response to the same request follows.
     pub const fn is_final(&self) -> bool {
@@ -164,9 +176,22 @@ impl<Body: Serialize> Envelope<Body> {
     pub fn encode(&self) -> Vec<u8> {
         postcard::to_allocvec(self).unwrap_or_default()
     }
+
+    /// The same bytes as one character each, so that they can be served and cached like the page's other texts.
+    pub fn to_text(&self) -> String {
+        self.encode().into_iter().map(char::from).collect()
+    }
 }
 
 impl<Body: for<'a> Deserialize<'a>> Envelope<Body> {
+    /// Reads the result of [`Envelope::to_text`].
+    ///
+    /// # Errors
+    /// See [`Envelope::decode`].
+    pub fn from_text(text: &str) -> Result<Envelope<Body>, Envelope<String>> {
+        Self::decode(&text.chars().map(|letter| letter as u8).collect::<Vec<_>>())
+    }
+
     /// Reads posted bytes.
     ///
     /// # Errors

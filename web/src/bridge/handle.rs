@@ -80,7 +80,10 @@ fn define(
     call: impl Fn(&Rc<Store>, JsValue, JsValue) -> JsValue + 'static,
 ) {
     let store = Rc::clone(store);
-    let closure = Closure::<Call>::new(move |a, b| call(&store, a, b));
+    let closure = Closure::<Call>::new(move |a, b| {
+        store.fetch_words(true);
+        call(&store, a, b)
+    });
     set(object, name, closure.as_ref().unchecked_ref());
     closure.forget();
 }

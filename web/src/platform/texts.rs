@@ -34,6 +34,11 @@ pub fn address(file: &str) -> String {
     format!("{}/{file}", global("kraftscopeTexts").as_string().as_deref().unwrap_or(FOLDER))
 }
 
+/// Whether this build has the catalogues as files.
+pub fn has_catalogs() -> bool {
+    global("kraftscopeHasCatalogs").is_truthy()
+}
+
 /// The text of a file in the single-file build.
 pub fn embedded(file: &str) -> Option<String> {
     Reflect::get(&global("kraftscopeTexts"), &file.into()).ok()?.as_string()

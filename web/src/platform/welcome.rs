@@ -1,13 +1,13 @@
-//! Asks the loader how far it has played the first screen.
+//! Asks the loader how far it has played the first screen, and for that screen's texts.
 
 use super::window;
 use crate::model::welcome::Playback;
 use js_sys::{Array, Function, Reflect};
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 
 /// The position of the keyframes, if they have started.
 pub fn playback() -> Option<Playback> {
-    let welcome = Reflect::get(&window()?.into(), &"kraftscopeWelcome".into()).ok()?;
+    let welcome = player()?;
     let position: Function = Reflect::get(&welcome, &"position".into()).ok()?.dyn_into().ok()?;
     let numbers: Array = position.call0(&welcome).ok()?.dyn_into().ok()?;
     let [beats, crash_after, millis, is_playing] =
@@ -18,4 +18,13 @@ pub fn playback() -> Option<Playback> {
         millis,
         is_playing: is_playing > 0.0,
     })
+}
+
+/// The first screen's part of the language file, if it has arrived.
+pub fn words() -> Option<String> {
+    Reflect::get(&player()?, &"words".into()).ok()?.as_string()
+}
+
+fn player() -> Option<JsValue> {
+    Reflect::get(&window()?.into(), &"kraftscopeWelcome".into()).ok()
 }

@@ -10,6 +10,7 @@ mod saving;
 pub mod startup;
 mod ticks;
 mod viewpoint;
+mod words;
 mod workers;
 
 use crate::activities::compare::MAX_PANES;
@@ -93,6 +94,8 @@ pub struct Store {
     /// The latest announcement for screen readers.
     announcement: RefCell<AttrValue>,
     should_reopen_draft: Cell<bool>,
+    /// Set until the whole language file has loaded.
+    missing_words: RefCell<Option<words::MissingWords>>,
 }
 
 impl fmt::Debug for Store {
@@ -102,8 +105,9 @@ impl fmt::Debug for Store {
 }
 
 impl Store {
-    /// Creates the store from the URL, or from the state stored in this browser. `words` is the language's file.
-    pub fn open(lang: Lang, words: String, export: Draw) -> Store {
+    /// Creates the store from the URL, or from the state stored in this browser. `words` is the language's file;
+    /// without it, call [`Store::fetch_words`].
+    pub fn open(lang: Lang, words: Option<String>, export: Draw) -> Store {
         // The loader has already chosen the theme, from storage or at the request of an embedding page.
         let theme = dom::root_value("data-theme").unwrap_or_default();
         let Opening { model, message_before_mount, message_at_mount } =
@@ -137,13 +141,16 @@ impl Store {
             announcer: RefCell::default(),
             announcement: RefCell::default(),
             should_reopen_draft: Cell::new(true),
+            missing_words: RefCell::new(words.is_none().then(words::MissingWords::default)),
         };
         if !router::is_known(&files::fragment()) {
             DRAFTS.into_iter().for_each(storage::forget);
         }
         store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
-        store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
+        if let Some(words) = words {
+            store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
+        }
         if let Some(playback) = platform::welcome::playback() {
             store.model.borrow_mut().continue_welcome(playback);
         }
@@ -193,6 +200,7 @@ impl Store {
 
     /// Applies a message and performs its effects.
     pub fn dispatch(self: &Rc<Self>, msg: AppMsg) {
+        let Some(msg) = self.defer_for_words(msg) else { return };
         self.feed(Input::Message(msg));
         self.redraw();
     }

@@ -1,6 +1,7 @@
 //! Starts a worker when a screen first needs it, and routes its responses to the client that asked.
 
 use super::Store;
+use crate::platform::texts;
 use crate::platform::worker::Worker;
 use crate::screens::{Client, Input};
 use kraftscope_messages::{Envelope, Reply, Request, Response};
@@ -18,6 +19,9 @@ pub(super) struct Running {
 
 impl Store {
     pub(super) fn ask(self: &Rc<Self>, client: Client, request: &Envelope<Request>) {
+        if let Some(file) = request.body.file().filter(|_| texts::has_catalogs()) {
+            return self.fetch_reply(client, request.id, &file);
+        }
         let owner = client.worker();
         let store = Rc::clone(self);
         let start = || Worker::start(move |message| store.hear(owner, message));
@@ -33,6 +37,16 @@ impl Store {
             None => running.worker.post(&request.encode()),
         }
         self.workers.borrow_mut().push(running);
+    }
+
+    /// Responds with a reply that the build has written.
+    fn fetch_reply(self: &Rc<Self>, client: Client, id: u32, file: &str) {
+        let store = Rc::clone(self);
+        texts::fetch(file, false, move |text| {
+            let read =
+                |text: String| Envelope::<Response>::from_text(&text).map_err(|error| error.body)?.body;
+            store.respond(client, Envelope { id, body: text.and_then(read) });
+        });
     }
 
     /// Removes a worker from the list. It ends when the result is dropped.

@@ -3,7 +3,6 @@
 //! [`Worker::accept`] turns a posted request into a [`Job`], which yields its responses. Nothing here uses a browser, so
 //! the page's tests run the same code natively.
 
-mod catalog;
 mod draft;
 mod export;
 mod grading;
@@ -15,6 +14,7 @@ mod report;
 mod search;
 mod tools;
 
+use kraftscope_catalog as catalog;
 use kraftscope_messages::{Envelope, QrCode, Reply, Request, Response, Texts};
 use qrcodegen::QrCodeEcc;
 
@@ -79,7 +79,7 @@ impl Worker {
                 Err(nothing) => Reply::Graded(nothing),
             },
             Request::Report(query) => Reply::Report(Box::new(report::report(*query)?)),
-            Request::Plans(lang) => Reply::Plans(plan::all(lang)?),
+            Request::Plans(lang) => Reply::Plans(catalog::plans(lang)?),
             Request::Plan { address, lang, rehearse } => {
                 Reply::Plan(Box::new(plan::open(&address, lang, rehearse)?))
             }

@@ -1,12 +1,10 @@
 //! Reads teaching plans, and prepares their material.
 
-use crate::catalog::plain;
 use crate::draft;
+use kraftscope_catalog::plain;
 use kraftscope_core::history::{History, is_whole};
 use kraftscope_messages::plan::{Material, OpenPlan};
-use kraftscope_tutorials::plan::{
-    Addition, MAX_STEP_MINUTES, PLANS, Plan, PlanStep, StepKind, TOPIC, takeaways,
-};
+use kraftscope_tutorials::plan::{Addition, MAX_STEP_MINUTES, Plan, PlanStep, StepKind, TOPIC, takeaways};
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, rename_in_scenario};
 use kraftscope_tutorials::{Block, Challenge, Chapter, Lesson, Level, Run, challenges, level};
 use kraftscope_words::Lang;
@@ -15,10 +13,6 @@ use kraftscope_words::Lang;
 const MAX_LESSON_EVENTS: u64 = 1_000_000;
 /// The least time that a new step gets.
 const MIN_ADDED_MINUTES: u32 = 3;
-
-pub(crate) fn all(lang: Lang) -> Result<Vec<Plan>, String> {
-    PLANS.iter().map(|name| Plan::built_in(name, lang)).collect()
-}
 
 pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan, String> {
     let mut plan = Plan::open(address, lang)?;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 /// A name that the tests' Chromium resolves to 127.0.0.1. Unlike that address, it is not a secure context.
 pub(crate) const INSECURE_NAME: &str = "classroom.test";
@@ -37,6 +38,8 @@ struct State {
     max_age_seconds: u32,
     /// If set, files are served with brotli, over this link.
     link: Option<Arc<Link>>,
+    /// A request for a file whose name contains one of these gets no response yet.
+    withheld: &'static [&'static str],
     stopped: bool,
 }
 
@@ -69,6 +72,11 @@ impl Host {
 
     pub(crate) fn set_health(&self, health: Health) {
         lock(&self.state).health = health;
+    }
+
+    /// Delays the files whose names contain one of these texts until a later call leaves that text out.
+    pub(crate) fn withhold(&self, parts: &'static [&'static str]) {
+        lock(&self.state).withheld = parts;
     }
 
     /// Replaces all files with a version of the site, in which every hash is the version's number.
@@ -147,6 +155,10 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
     let Some(path) = head.first().and_then(|line| line.split([' ', '?']).nth(1)) else { return Ok(()) };
     let index = if path.ends_with('/') { "index.html" } else { "" };
     let name = format!("{}{index}", path.trim_start_matches('/'));
+    let is_withheld = |state: &State| !state.stopped && state.withheld.iter().any(|part| name.contains(part));
+    while is_withheld(&lock(state)) {
+        std::thread::sleep(Duration::from_millis(20));
+    }
     let state = lock(state);
     let (status, headers, body) = match (state.health, state.files.get(&name)) {
         (Health::Unreachable, _) => return Ok(()),

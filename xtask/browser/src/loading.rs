@@ -62,7 +62,9 @@ pub(crate) fn measure(page: &mut Page) -> Result<Value> {
     });
     // The service worker stores the other files at once, when the last has arrived.
     page.wait_long_until("navigator.serviceWorker.controller")?;
-    page.wait_long_until("(caches.match(kraftscopeWorker()).then((it) => (window.stored = it)), window.stored)")?;
+    page.wait_long_until(
+        "(caches.match(kraftscopeWorker()).then((it) => (window.stored = it)), window.stored)",
+    )?;
     let second_visit = json!({ "runs": visit(page, &host, "?newcomer", "runs")? });
     let host = slow_host(page)?;
     let crash = visit(page, &host, "?newcomer&crash", "crashes")?;

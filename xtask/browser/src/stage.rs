@@ -40,6 +40,15 @@ pub(crate) struct Stage {
 
 impl Stage {
     pub(crate) fn new(profile: Profile) -> Result<Self> {
+        Self::build(profile, false)
+    }
+
+    /// The same, where a static host also has the keyframes and the catalogues, which take some seconds to generate.
+    pub(crate) fn prepared(profile: Profile) -> Result<Self> {
+        Self::build(profile, true)
+    }
+
+    fn build(profile: Profile, is_prepared: bool) -> Result<Self> {
         let driver = Driver::start()?;
         let mut parts = Parts::build(profile)?;
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
@@ -47,7 +56,9 @@ impl Stage {
         shell::write(&single, &html)?;
         site.add("kraftscope.html", html);
         let (server, generator) = (Server::start(site, 0)?, Generator::build()?);
-        parts.add_keyframes(&generator)?;
+        if is_prepared {
+            parts.prepare(&generator)?;
+        }
         articles::serve(&server, move |path| generator.file(path));
         Ok(Self { driver, server, single, hosted: Arc::new(parts.hosted_folder()?) })
     }

@@ -43,7 +43,7 @@ fn run() -> Result<()> {
         return if verifies { verify::run(&folder) } else { Ok(()) };
     }
     let generator = Generator::build()?;
-    parts.add_keyframes(&generator)?;
+    parts.prepare(&generator)?;
     let (site, single) = (articles::add_to(parts.hosted_folder()?)?, parts.single_file()?);
     let dist = shell::root().join("dist");
     if dist.exists() {
@@ -96,8 +96,8 @@ fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
     if !is_text(path) {
         return Ok([bytes.len(); 3]);
     }
-    // The highest quality would take minutes for the articles.
-    let quality = if name.starts_with(ARTICLES) { 9 } else { 11 };
+    // The highest quality would take minutes for the articles and the keyframes.
+    let quality = if name.starts_with(ARTICLES) || xtask::is_keyframes(name) { 9 } else { 11 };
     let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes, quality));
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
     shell::write(&beside("gz"), &gzip)?;

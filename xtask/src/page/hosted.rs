@@ -1,6 +1,6 @@
 //! Extras for a hosted page: a slim version for embedding, and a service worker for offline use.
 use super::Site;
-use crate::first::is_keyframes;
+use crate::first::is_welcome_data;
 use crate::{is_first, shell};
 use anyhow::{Result, bail};
 use serde_json::json;
@@ -30,7 +30,7 @@ pub(crate) fn add_worker(site: &mut Site) -> Result<()> {
         hash.update(&file.bytes);
     }
     // A cached page starts before its keyframes could.
-    let names = site.iter().map(|(name, _)| name).filter(|name| !is_keyframes(name));
+    let names = site.iter().map(|(name, _)| name).filter(|name| !is_welcome_data(name));
     let (first, rest): (Vec<&str>, Vec<&str>) = names.partition(|name| is_first(name));
     let first: Vec<&str> =
         first.into_iter().map(|name| if name == "index.html" { "./" } else { name }).collect();

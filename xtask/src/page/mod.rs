@@ -15,6 +15,7 @@ pub(crate) use single::single_file;
 pub(crate) use site::{Site, gzip};
 pub(crate) use wasm::Profile;
 
+use crate::articles::Generator;
 use crate::shell;
 use anyhow::{Context, Result, bail};
 use index::{Index, Link, Rust};
@@ -46,8 +47,23 @@ pub(crate) struct Parts {
     compression: flate2::Compression,
     /// The page's public URL.
     pub(crate) published: Option<String>,
+    /// The files that only a site for a static host has.
+    pub(crate) prepared: Option<Prepared>,
+}
+
+/// Results that the page could compute itself, but only after a long download.
+#[derive(Debug)]
+pub(crate) struct Prepared {
     /// The files of the [`welcome`] folder.
-    pub(crate) welcome: Option<BTreeMap<String, String>>,
+    welcome: BTreeMap<String, String>,
+    /// The lists of the built-in material, by their path among the texts.
+    catalogs: BTreeMap<String, String>,
+}
+
+impl Prepared {
+    pub(crate) fn generate(parts: &Parts, generator: &Generator) -> Result<Self> {
+        Ok(Self { welcome: welcome::files(generator, &parts.texts)?, catalogs: generator.catalogs()? })
+    }
 }
 
 /// Compiles the page and reads every file that `index.html` links to.
@@ -74,7 +90,17 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
     let texts = texts(&index)?;
     let compression =
         if profile == Profile::Dev { flate2::Compression::fast() } else { flate2::Compression::best() };
-    Ok(Parts { index, bindings, worker, initializer, css, texts, compression, published: None, welcome: None })
+    Ok(Parts {
+        index,
+        bindings,
+        worker,
+        initializer,
+        css,
+        texts,
+        compression,
+        published: None,
+        prepared: None,
+    })
 }
 
 /// Reads every file in the page's text directories.
@@ -108,6 +134,7 @@ struct Names {
     wasm: String,
     texts: String,
     worker: String,
+    /// Set if the site has the [`Prepared`] files.
     welcome: Option<String>,
 }
 
@@ -121,12 +148,15 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
         site.add(&format!("snippets/{name}"), text.clone().into_bytes());
     }
     let initializer = site.add_hashed("initializer", "js", parts.initializer.clone().into_bytes());
-    let texts = site.add_hashed_folder("texts", &parts.texts);
-    let worker = add_web_worker(&mut site, &parts.worker);
-    let welcome = parts.welcome.as_ref().filter(|_| folder == Folder::Hosted);
-    let welcome = welcome.map(|files| site.add_hashed_folder(welcome::FOLDER, files));
+    let prepared = parts.prepared.as_ref().filter(|_| folder == Folder::Hosted);
+    let mut texts = parts.texts.clone();
+    texts.extend(prepared.into_iter().flat_map(|prepared| prepared.catalogs.clone()));
+    let texts = site.add_hashed_folder("texts", &texts);
+    let worker = add_web_worker(&mut site, &parts.worker, &texts);
+    let welcome = prepared.map(|prepared| site.add_hashed_folder(welcome::FOLDER, &prepared.welcome));
     let names = Names { bindings, initializer, wasm, texts, worker, welcome };
-    let boot = site.add_hashed("boot", "js", boot_script(&names, parts.bindings.wasm.len(), folder).into_bytes());
+    let boot =
+        site.add_hashed("boot", "js", boot_script(&names, parts.bindings.wasm.len(), folder).into_bytes());
     let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
     let html = parts.index.replace(|link| {
@@ -162,11 +192,13 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
 }
 
 /// Adds the worker with a loader like Trunk's, and returns the loader's name. That name is hashed, because a page only
-/// understands the worker of its own build.
-fn add_web_worker(site: &mut Site, worker: &wasm::Bindings) -> String {
+/// understands the worker of its own build. The worker fetches lessons from the folder `texts`.
+fn add_web_worker(site: &mut Site, worker: &wasm::Bindings, texts: &str) -> String {
     let script = site.add_hashed(WORKER, "js", worker.js.clone().into_bytes());
     let module = site.add_hashed(WORKER, "wasm", worker.wasm.clone());
-    let loader = format!("importScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n");
+    let loader = format!(
+        "self.kraftscopeTexts = './{texts}';\nimportScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n"
+    );
     site.add_hashed(&format!("{WORKER}_loader"), "js", loader)
 }
 
@@ -174,11 +206,13 @@ fn add_web_worker(site: &mut Site, worker: &wasm::Bindings) -> String {
 /// the directory of this build's texts, and its worker.
 fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
     let Names { bindings, initializer, wasm, texts, worker, welcome } = names;
+    let has_catalogs = welcome.is_some();
     let welcome = welcome.as_ref().map(|folder| format!("'./{folder}'")).unwrap_or_default();
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
     format!(
         "import initializer from './{initializer}';\n\
          globalThis.kraftscopeTexts = './{texts}';\n\
+         globalThis.kraftscopeHasCatalogs = {has_catalogs};\n\
          globalThis.kraftscopeWorker = () => './{worker}';\n\
          const hooks = initializer();\n\
          hooks.onStart({welcome});\n\
@@ -198,7 +232,8 @@ fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
 /// Requests all scripts at once, because each import would take a round trip of its own. The module has a low priority,
 /// so that a server sends the small files of the first screen before it.
 fn start_tags(names: &Names, boot: &str, folder: Folder) -> String {
-    let players = names.welcome.iter().flat_map(|folder| welcome::SCRIPTS.map(|name| format!("{folder}/{name}")));
+    let players =
+        names.welcome.iter().flat_map(|folder| welcome::SCRIPTS.map(|name| format!("{folder}/{name}")));
     let mut tags = String::new();
     for script in [names.bindings.clone(), names.initializer.clone()].into_iter().chain(players) {
         tags.push_str(&format!("<link rel=\"modulepreload\" href=\"{script}\">\n    "));

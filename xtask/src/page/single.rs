@@ -68,7 +68,9 @@ fn script(parts: &Parts) -> Result<String> {
         "\n{hooks}\n{bindings}\n\
          const bootFiles = {files};\n\
          const bootWorker = {worker};\n\
-         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob([bootWorker], {{ type: 'text/javascript' }}));\n\
+         const bootLessons = () => Object.fromEntries(Object.entries(kraftscopeTexts).filter(([name]) => name.startsWith('chapters/')));\n\
+         const bootWorkerParts = () => [`self.kraftscopeTexts = ${{JSON.stringify(bootLessons())}};`, bootWorker];\n\
+         globalThis.kraftscopeWorker = () => URL.createObjectURL(new Blob(bootWorkerParts(), {{ type: 'text/javascript' }}));\n\
          const bootUnpack = (packed) => {{\n  \
            const bytes = Uint8Array.from(atob(packed), (c) => c.charCodeAt(0));\n  \
            return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')));\n\

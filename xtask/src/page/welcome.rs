@@ -1,4 +1,5 @@
-//! The folder that makes the first screen move while the module downloads: `static/welcome.js` and its keyframes.
+//! The folder that makes the first screen move while the module downloads: `static/welcome.js`, its keyframes, and
+//! the texts with which the page can start.
 //!
 //! Only a site for a static host has it. The single file and a local server load too quickly to need it.
 use crate::articles::Generator;
@@ -10,15 +11,47 @@ use std::collections::BTreeMap;
 pub(crate) const FOLDER: &str = "welcome";
 /// The player and its import.
 pub(super) const SCRIPTS: [&str; 2] = ["welcome.js", "keyframes.js"];
+/// The start of the name of a file with the first screen's texts in one language.
+pub(crate) const WORDS: &str = "words-";
+/// The first words of the keys of those texts. A browser case fails if the first screen needs any other.
+const SECTIONS: [&str; 13] = [
+    "aloud",
+    "api",
+    "beat",
+    "header",
+    "moment",
+    "nav",
+    "notice",
+    "scene",
+    "stage",
+    "transport",
+    "unit",
+    "welcome",
+    "word",
+];
 
-/// The files of the folder.
-pub(crate) fn files(generator: &Generator) -> Result<BTreeMap<String, String>> {
+/// The files of the folder. `texts` has the language files.
+pub(super) fn files(
+    generator: &Generator,
+    texts: &BTreeMap<String, String>,
+) -> Result<BTreeMap<String, String>> {
     let read = |name: &str| shell::read(&shell::root().join("static").join(name));
     let mut files = generator.welcome(&sizes(&read("opening.html")?))?;
     for name in SCRIPTS {
         files.insert(name.into(), read(name)?);
     }
+    for (name, language) in texts.iter().filter_map(|(path, text)| Some((path.strip_prefix("i18n/")?, text)))
+    {
+        files.insert(format!("{WORDS}{name}"), first_words(language)?);
+    }
     Ok(files)
+}
+
+/// The part of a language file that the first screen shows.
+fn first_words(language: &str) -> Result<String> {
+    let mut words: BTreeMap<String, String> = serde_json::from_str(language)?;
+    words.retain(|key, _| key.split('.').next().is_some_and(|section| SECTIONS.contains(&section)));
+    Ok(serde_json::to_string(&words)?)
 }
 
 /// The sizes for which the placeholder has a picture.
@@ -30,6 +63,12 @@ fn sizes(pictures: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_words_are_whole_sections() {
+        let language = r#"{"beat.crash": "a", "beats.all": "b", "why.Crashed": "c"}"#;
+        assert_eq!(first_words(language).unwrap(), r#"{"beat.crash":"a"}"#);
+    }
 
     #[test]
     fn the_sizes_are_those_of_the_placeholder() {

@@ -5,10 +5,7 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a figure steps through its beats although its keyframes do not load", run: steps_alone },
-    Case {
-        name: "a figure moves without the simulator, until it is paused or scrolled away",
-        run: moves,
-    },
+    Case { name: "a figure moves without the simulator, until it is paused or scrolled away", run: moves },
     Case { name: "taking over opens the figure's step in the sandbox", run: takes_over },
     Case {
         name: "a figure's control changes its outcome without keyframes, by keyboard and on a phone",

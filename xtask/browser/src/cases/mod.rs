@@ -73,6 +73,7 @@ mod tasks;
 mod texts;
 mod verdict;
 mod viewpoint;
+mod welcome;
 mod what_if;
 mod why;
 
@@ -110,6 +111,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("shell", shell::CASES),
     ("texts", texts::CASES),
     ("picture", picture::CASES),
+    ("welcome", welcome::CASES),
     ("script_api", script_api::CASES),
     ("links", links::CASES),
     ("storage", storage::CASES),

@@ -73,11 +73,13 @@ pub(super) fn open_lesson(page: &Page) -> Result<()> {
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")
 }
 
-/// Opens the teaching plans, which the web worker lists. Returns the worker's script.
+/// Opens a teaching plan, which the web worker reads together with its lessons. Returns the worker's script.
 pub(super) fn use_worker(page: &Page) -> Result<String> {
     page.run("Worker = class extends Worker { constructor(url) { super(url); window.started = url } }", &[])?;
     page.click("nav-teach")?;
     page.wait_long_until("document.querySelector('a[href^=\"#plan=\"]')")?;
+    page.click_css("a[href^='#plan=']")?;
+    page.wait_long_until("document.querySelector('[data-testid=plan-present]')")?;
     page.js_text("fetch(started).then((script) => script.text())")
 }
 

@@ -56,7 +56,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     }
     let in_chromium = if is_sample { first_of_each_area(in_chromium) } else { in_chromium };
     ensure!(!in_chromium.is_empty() || !elsewhere.is_empty(), "no browser test has `{filter}` in its name");
-    let stage = if dist { Stage::of_dist()? } else { Stage::new(profile)? };
+    let stage = if dist { Stage::of_dist()? } else { Stage::prepared(profile)? };
     let runner = Runner { stage, strict, tally: Mutex::default() };
     let (next_case, next_engine) = (AtomicUsize::new(0), AtomicUsize::new(0));
     let work = || {

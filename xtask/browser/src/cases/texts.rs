@@ -13,6 +13,14 @@ pub(super) const CASES: &[Case] = &[
         run: tells_without_words,
     },
     Case { name: "the single file includes the lessons, claims and languages", run: single_file_has_all },
+    Case {
+        name: "a hosted page lists its plans and searches its lessons without the worker",
+        run: lists_from_files,
+    },
+    Case {
+        name: "the worker fetches the lessons that it needs, and reports a lost one",
+        run: worker_fetches_lessons,
+    },
 ];
 
 /// The texts fetched so far, without their directory.
@@ -24,19 +32,52 @@ fn loads_little(page: &mut Page) -> Result<()> {
     let fetched = page.js_text(FETCHED)?;
     ensure!(fetched.split(' ').all(|file| file == "i18n/en.json"), "fetched at once: {fetched}");
     // Any lesson file that the code includes would end up in the WebAssembly module.
+    ensure_no_lesson(
+        page,
+        "performance.getEntriesByType('resource').find((it) => it.name.endsWith('.wasm')).name",
+    )
+}
+
+/// Searches the module at the URL that this expression gives.
+fn ensure_no_lesson(page: &Page, url: &str) -> Result<()> {
     let lesson = shell::read(&shell::root().join("tutorials/chapters/01-partition/en.md"))?;
     let line = lesson
         .lines()
         .find(|line| line.is_ascii() && line.len() > 60)
         .context("a lesson without a long line")?;
-    let search = "return (async (line) => {
-        const entries = performance.getEntriesByType('resource').map((entry) => entry.name);
-        const module = await (await fetch(entries.find((name) => name.endsWith('.wasm')))).arrayBuffer();
-        return new TextDecoder('latin1').decode(module).includes(line);
-      })(arguments[0])";
-    let found = page.run(search, &[line.into()])?;
-    ensure!(found == false, "the module brings a lesson along: {line}");
+    let search = format!(
+        "return (async (line) => {{
+          const module = new TextDecoder('latin1').decode(await (await fetch({url})).arrayBuffer());
+          return module.startsWith('\\0asm') ? module.includes(line) : 'no module';
+        }})(arguments[0])"
+    );
+    let found = page.run(&search, &[line.into()])?;
+    ensure!(found == false, "the module brings a lesson along ({found}): {line}");
     Ok(())
+}
+
+fn lists_from_files(page: &mut Page) -> Result<()> {
+    let host = page.host(0)?;
+    host.withhold(&["kraftscope-worker"]);
+    page.open_url(&format!("{}#teach", host.url()))?;
+    page.wait_until("document.querySelector('[data-testid=plan-replication]')")?;
+    page.click("palette")?;
+    page.type_into("palette-input", "marker file")?;
+    page.wait_until("document.querySelector('[data-testid=palette-item]')")
+}
+
+fn worker_fetches_lessons(page: &mut Page) -> Result<()> {
+    // This address has no service worker, which could have stored the lessons.
+    let host = page.host(0)?;
+    page.open_url(&format!("{}#plan=replication", host.insecure_url()))?;
+    page.wait_long_until("document.querySelector('[data-testid=plan-present]')")?;
+    ensure_no_lesson(page, "(await (await fetch(kraftscopeWorker())).text()).match(/[\\w-]+\\.wasm/)[0]")?;
+    page.expect_console_errors();
+    host.clear();
+    page.run("location.hash = 'plan=operations'", &[])?;
+    page.wait_until(
+        "document.querySelector('[data-testid=plan-wrong]')?.innerText.includes('could not be loaded')",
+    )
 }
 
 fn speaks_chinese(page: &mut Page) -> Result<()> {
@@ -83,5 +124,7 @@ fn single_file_has_all(page: &mut Page) -> Result<()> {
         refused.is_null() && page.js("!!kraftscope.view()")? == true,
         "the claim does not open: {refused}"
     );
-    Ok(())
+    // The worker reads the lessons of a plan.
+    page.run("location.hash = 'plan=replication'", &[])?;
+    page.wait_long_until("document.querySelector('[data-testid=plan-present]')")
 }

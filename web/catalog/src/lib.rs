@@ -1,11 +1,39 @@
-//! Lists the built-in material.
+//! Lists the built-in material for the page.
+//!
+//! The worker calls these functions when it is asked. For a static host, the build also writes the longer lists as
+//! [`files`], so that a page can show them without downloading the worker.
 
 use kraftscope_messages::catalog::{CardSentences, Entry};
-use kraftscope_oncall::INCIDENTS;
+use kraftscope_messages::{Envelope, NO_REQUEST, Reply, Request, Response};
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
+use kraftscope_tutorials::incidents::{self, INCIDENTS};
+use kraftscope_tutorials::plan::{PLANS, Plan};
 use kraftscope_tutorials::task::{Item, ItemKind, Rubric};
-use kraftscope_tutorials::{Block, Chapter, Lesson, Run, Step, TRACKS, challenges, course};
-use kraftscope_words::Lang;
+use kraftscope_tutorials::{
+    Block, Chapter, Language as Lang, Lesson, Run, Step, TRACKS, challenges, course, labs,
+};
+use std::collections::BTreeMap;
+
+/// The reply to every request that has a [file](Request::file), by the name of that file.
+///
+/// # Errors
+/// Fails if a built-in text cannot be parsed.
+pub fn files() -> Result<BTreeMap<String, String>, String> {
+    let mut replies = vec![(Request::Sentences, Reply::Sentences(sentences()?))];
+    for lang in Lang::ALL {
+        replies.push((Request::Catalog(lang), Reply::Catalog(entries(lang)?)));
+        replies.push((Request::Plans(lang), Reply::Plans(plans(lang)?)));
+    }
+    let file = |(request, reply): (Request, Reply)| {
+        Some((request.file()?, Envelope::<Response> { id: NO_REQUEST, body: Ok(reply) }.to_text()))
+    };
+    Ok(replies.into_iter().filter_map(file).collect())
+}
+
+/// The built-in teaching plans.
+pub fn plans(lang: Lang) -> Result<Vec<Plan>, String> {
+    PLANS.iter().map(|name| Plan::built_in(name, lang)).collect()
+}
 
 fn entry(kind: ItemKind, name: &str, title: &str, group: &str) -> Entry {
     let item = Item { kind, name: name.to_owned() };
@@ -25,7 +53,7 @@ fn lesson(name: &str, lang: Lang) -> Result<Lesson, String> {
 }
 
 /// Everything, in the recommended order. The page has the titles of the drills and labs.
-pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
+pub fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
     let mut all = Vec::new();
     for (track, chapter) in
         TRACKS.iter().flat_map(|track| track.chapters().map(move |chapter| (track, chapter)))
@@ -50,18 +78,26 @@ pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
                 .map(|challenge| entry(ItemKind::Challenge, &challenge.name, &challenge.title, &group.title)),
         );
     }
-    all.extend(kraftscope_labs::NAMES.map(|name| entry(ItemKind::Lab, name, "", "")));
+    all.extend(labs::NAMES.map(|name| entry(ItemKind::Lab, name, "", "")));
     for name in INCIDENTS {
-        let summary = crate::oncall::read(name, lang, 0)?.summary();
-        let incident = entry(ItemKind::Incident, name, &summary.title, &summary.level.to_string());
-        all.push(Entry { minutes: summary.minutes as u32, ..incident });
+        all.push(
+            incident(name, lang).ok_or_else(|| format!("the incident '{name}' needs a level and minutes"))?,
+        );
     }
     Ok(all)
 }
 
+/// Reads only an incident's heading, because the build would otherwise have to compile the incident player.
+fn incident(name: &str, lang: Lang) -> Option<Entry> {
+    let (_, settings) = incidents::builtin(name, lang)?.split_once("```incident")?;
+    let value = |key| settings.lines().find_map(|line| line.strip_prefix(key));
+    let incident = entry(ItemKind::Incident, name, incidents::title(name, lang)?, value("level ")?);
+    Some(Entry { minutes: value("minutes ")?.parse().ok()?, ..incident })
+}
+
 /// A lesson's questions with the text before them, and their answers with the correct one first. Those that quote a
 /// figure of the run are left out.
-pub(crate) fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, String> {
+pub fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, String> {
     let question = |step: &Step| {
         let predict = step.predict.as_ref()?;
         let context = step.before.text.iter().map(|block| plain(Block::runs(block)));
@@ -79,7 +115,7 @@ pub(crate) fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<Strin
 }
 
 /// The sentences of all cards, in the order of the course.
-pub(crate) fn sentences() -> Result<Vec<CardSentences>, String> {
+pub fn sentences() -> Result<Vec<CardSentences>, String> {
     let mut all = Vec::new();
     for lang in Lang::WRITTEN {
         for chapter in course() {
@@ -126,6 +162,38 @@ fn without_figures(text: &str) -> String {
     text.trim().split(['{', '}']).step_by(2).collect::<Vec<_>>().join("…")
 }
 
-pub(crate) fn plain<'a>(runs: impl IntoIterator<Item = &'a Run>) -> String {
+/// The text without its formatting.
+pub fn plain<'a>(runs: impl IntoIterator<Item = &'a Run>) -> String {
     runs.into_iter().map(Run::text).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kraftscope_oncall::Incident;
+
+    #[test]
+    fn an_incident_is_listed_as_its_player_reads_it() {
+        for (name, lang) in INCIDENTS.iter().flat_map(|name| Lang::WRITTEN.map(|lang| (name, lang))) {
+            let played = Incident::read(incidents::builtin(name, lang).unwrap(), 0).unwrap().summary();
+            let listed = incident(name, lang).unwrap();
+            assert_eq!(
+                (listed.title, listed.group, u64::from(listed.minutes)),
+                (played.title, played.level.to_string(), played.minutes)
+            );
+        }
+    }
+
+    #[test]
+    fn a_file_holds_the_reply_that_the_worker_would_give() {
+        let files = files().unwrap();
+        let reply = |request: Request| {
+            Envelope::<Response>::from_text(&files[&request.file().unwrap()]).unwrap().body
+        };
+        for lang in Lang::ALL {
+            assert_eq!(reply(Request::Catalog(lang)), entries(lang).map(Reply::Catalog));
+            assert_eq!(reply(Request::Plans(lang)), plans(lang).map(Reply::Plans));
+        }
+        assert_eq!(reply(Request::Sentences), sentences().map(Reply::Sentences));
+    }
 }
