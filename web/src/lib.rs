@@ -44,7 +44,7 @@ pub mod view;
 pub mod bridge;
 
 use i18n::Lang;
-use platform::{dom, files, storage, texts, welcome};
+use platform::{dom, files, keyboard, storage, texts, welcome};
 use std::rc::Rc;
 use store::Store;
 
@@ -68,6 +68,10 @@ fn open(lang: Lang, words: Option<String>) {
     let store = Rc::new(Store::open(lang, words, bridge::export));
     bridge::install(&store);
     store.run(mount);
+    // On a busy machine, Yew would let the browser paint an empty stage between the keyframes and the scene.
+    if welcome::playback().is_some() {
+        keyboard::catch_up();
+    }
     store.fetch_words(false);
 }
 

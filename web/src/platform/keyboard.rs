@@ -22,7 +22,7 @@ thread_local! {
 
 /// Flushes pending renders and does the work that waits for them. Call it only from browser callbacks, never during a render
 /// or an update.
-fn catch_up() {
+pub fn catch_up() {
     // The first poll does the work; later ones would only wait for the timer.
     let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
     for work in AFTER_RENDER.take() {
