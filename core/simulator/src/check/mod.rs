@@ -64,7 +64,7 @@ use clients::ClientGhost;
 use findings::{Findings, RunFacts};
 use g_members::GroupGhost;
 use kraftscope_protocol::config::ReadMode;
-use kraftscope_protocol::id::{LeaderEpoch, NodeId, TopicPartition};
+use kraftscope_protocol::id::{LeaderEpoch, NodeId, Offset, TopicPartition};
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::note::Note;
@@ -195,6 +195,11 @@ impl Checker {
     /// The records of a partition that any of its leaders has committed.
     pub fn committed(&self, partition: TopicPartition) -> Option<&Log<Record>> {
         self.partitions.ghosts.iter().find(|ghost| ghost.id == partition).map(|ghost| &ghost.committed)
+    }
+
+    /// The offset after the last record of a partition that any consumer has read.
+    pub(crate) fn read_end(&self, partition: TopicPartition) -> Option<Offset> {
+        self.partitions.ghosts.iter().find(|ghost| ghost.id == partition).map(|ghost| ghost.consumed)
     }
 
     /// Shares the storage of identical records with these logs.

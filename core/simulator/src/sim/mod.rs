@@ -95,6 +95,7 @@ pub struct Sim {
     messages: u64,
     acked_records: acked_records::AckedRecords,
     first_positions: Vec<skipped::FirstPosition>,
+    forward_resets: Vec<skipped::ForwardReset>,
     checker: Option<Checker>,
     meter: Option<Box<Meter>>,
     out: Out,
@@ -137,6 +138,7 @@ impl Sim {
             acked_records: acked_records::AckedRecords::default(),
             checker: genesis.checks.then(|| Checker::new(&genesis)),
             first_positions: Vec::new(),
+            forward_resets: Vec::new(),
             meter: None,
             out: Out::default(),
         };
@@ -406,6 +408,7 @@ impl Sim {
         self.setup_progress(step);
         if !step.notes.is_empty() {
             self.acked_records.observe(&self.world, step);
+            self.note_resets(step);
         }
         self.note_first_positions(step);
         if let Some(checker) = &mut self.checker {

@@ -1,8 +1,11 @@
-//! Tracks the records that consumers skip because they start at the end of a log, so that views can show them.
+//! Tracks the records that consumers skip because they start at the end of a log or their group is reset, so that
+//! views can show them.
 
 use super::Sim;
 use crate::world::step::Step;
+use core::ops::Range;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
+use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::wire::Api;
 
@@ -16,13 +19,40 @@ pub(super) struct FirstPosition {
     position: Offset,
 }
 
+/// The records that no consumer had read when a group's offset was reset past them.
+#[derive(Clone, Debug)]
+pub(super) struct ForwardReset {
+    group: Text,
+    partition: TopicPartition,
+    offsets: Range<Offset>,
+}
+
 impl Sim {
+    /// The unread offsets that the latest reset of each partition has made this group skip. It is empty without the
+    /// checker, which knows what has been read.
+    pub fn skipped_by_reset(&self, group: Text) -> impl Iterator<Item = (TopicPartition, Range<Offset>)> {
+        let own = self.forward_resets.iter().filter(move |reset| reset.group == group);
+        own.map(|reset| (reset.partition, reset.offsets.clone()))
+    }
+
+    /// Records the resets of this step.
+    pub(super) fn note_resets(&mut self, step: &Step) {
+        for note in &step.notes {
+            let Note::OffsetsReset { group, partition, offset } = *note else { continue };
+            self.forward_resets.retain(|reset| (reset.group, reset.partition) != (group, partition));
+            let read_end = self.checker.as_ref().and_then(|checker| checker.read_end(partition));
+            if let Some(read_end) = read_end.filter(|end| *end < offset) {
+                self.forward_resets.push(ForwardReset { group, partition, offsets: read_end..offset });
+            }
+        }
+    }
+
     /// The offsets before a consumer's first position in each partition, as with `auto.offset.reset=latest`. In a group
     /// they count for the member that had the partition first. Later resets are not included.
     pub fn skipped_at_start(
         &self,
         consumer: NodeId,
-    ) -> impl Iterator<Item = (TopicPartition, core::ops::Range<Offset>)> {
+    ) -> impl Iterator<Item = (TopicPartition, Range<Offset>)> {
         let own = self.first_positions.iter().filter(move |first| first.consumer == consumer);
         own.map(|first| (first.partition, first.log_start..first.position))
             .filter(|(_, offsets)| !offsets.is_empty())
@@ -38,10 +68,6 @@ impl Sim {
             return;
         };
         let Some(Process::Consumer(consumer)) = &client.process else { return };
-        // Once it has read something, a position may no longer be the first.
-        if consumer.consumed > 0 {
-            return;
-        }
         let group = consumer.spec.group;
         for (&partition, position) in &consumer.positions {
             let Some((position, replica)) = position.offset.zip(broker.logs().replicas.get(&partition))
@@ -52,7 +78,9 @@ impl Sim {
                 first.partition == partition
                     && (first.consumer == node || (group.is_some() && first.group == group))
             });
-            if !is_known {
+            // Once it has read something, a position may no longer be the first, except in a partition that is new.
+            let read_end = self.checker.as_ref().and_then(|checker| checker.read_end(partition));
+            if !is_known && (consumer.consumed == 0 || read_end == Some(Offset(0))) {
                 let log_start = replica.log.start();
                 self.first_positions.push(FirstPosition {
                     consumer: node,

@@ -120,6 +120,11 @@ impl Load {
         of_client.map(|(_, quota)| quota.muted_for(now)).max().unwrap_or_default()
     }
 
+    /// The time up to which records have left the page cache, if any have.
+    pub const fn evicted_until(&self) -> Option<Time> {
+        self.evicted
+    }
+
     fn cache(&mut self, now: Time, bytes: u64, size: u64) {
         match self.cached.last_mut() {
             Some(last) if last.1 < size / CACHE_STEPS => *last = (now, last.1 + bytes),
