@@ -175,6 +175,13 @@ pub(crate) fn consumer(
         card.facts
             .push(Fact::new(canvas.stage.count("lag", lag), if lag > 0 { Paint::Bad } else { Paint::Quiet }));
     }
+    // A label covers the last line, and what sets this consumer apart should stay in view.
+    if consumer.reads_committed {
+        card.facts.push(Fact::new("read_committed", Paint::Quiet));
+    }
+    card.facts.extend(
+        consumer.rack_name.map(|rack| Fact::new(canvas.stage.count("cluster.rack", rack), Paint::Quiet)),
+    );
     let count = if counts_other_partitions(scene) {
         Fact::new(canvas.stage.count("has-read.total", consumer.consumed), Paint::Ink)
             .or_brief(canvas.stage.count("has-read", consumer.consumed))
@@ -195,12 +202,6 @@ pub(crate) fn consumer(
     {
         card.facts.push(Fact::new(canvas.stage.text("not-assigned"), Paint::Quiet));
     }
-    if consumer.reads_committed {
-        card.facts.push(Fact::new("read_committed", Paint::Quiet));
-    }
-    card.facts.extend(
-        consumer.rack_name.map(|rack| Fact::new(canvas.stage.count("cluster.rack", rack), Paint::Quiet)),
-    );
     card
 }
 

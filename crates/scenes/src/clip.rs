@@ -11,7 +11,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::storyboard::Storyboard;
+use kraftscope_tutorials::storyboard::{BeatStep, Storyboard};
 use kraftscope_tutorials::{Sign, pack, unpack};
 use kraftscope_words::Lang;
 use kraftscope_words::caption::{self, Caption};
@@ -85,7 +85,7 @@ impl ClipSource {
         };
         Ok(Clip {
             beats: storyboard.played().iter().map(|step| step.beat.clone()).collect(),
-            captions: storyboard.played().iter().map(|step| step.caption.clone()).collect(),
+            steps: storyboard.played().to_vec(),
             viewpoint,
             lag: if let Subject::Group(group) = subject { lag_history(&history, group) } else { Vec::new() },
             hidden: Sign::ALL.iter().copied().filter(is_hidden).collect(),
@@ -109,8 +109,8 @@ pub struct Clip {
     /// The node whose point of view is shown.
     #[doc(hidden)]
     pub viewpoint: Option<NodeId>,
-    /// For each beat, the author's caption.
-    captions: Vec<Option<String>>,
+    /// For each beat, its step of the storyboard.
+    steps: Vec<BeatStep>,
     names: Names,
     subject: Subject,
     hidden: Vec<Sign>,
@@ -139,31 +139,47 @@ impl Clip {
     pub fn motion(&self, stage: &Stage<'_>, beat: &Beat) -> Vec<Picture> {
         let count = (motion_millis(beat) / FRAME_MILLIS) as u32;
         let progress = (1..=count).map(|frame| f64::from(frame) / f64::from(count));
-        stage.sample_with(&mut self.history.clone(), beat, progress, |cursor| self.snapshot(cursor))
+        self.sample(&mut self.history.clone(), stage, beat, progress)
     }
 
     /// The states of the cluster that the motion of each beat shows.
     #[doc(hidden)]
     pub fn footage(&self) -> Vec<Footage> {
         let mut cursor = self.history.clone();
-        let footage = |beat: &Beat| Footage::of(&mut cursor, beat.clone(), |cursor| self.snapshot(cursor));
-        self.beats.iter().map(footage).collect()
+        let footage = |step| Footage::of_step(&mut cursor, step, |cursor| self.snapshot(cursor));
+        self.steps.iter().map(footage).collect()
     }
 
     /// The last frame of each beat.
     #[doc(hidden)]
     pub fn last_frames(&self, cursor: &mut History, stage: &Stage<'_>) -> Vec<Picture> {
-        let last_frame =
-            |beat| stage.sample_with(cursor, beat, std::iter::once(1.0), |cursor| self.snapshot(cursor));
+        let last_frame = |beat| self.sample(cursor, stage, beat, std::iter::once(1.0));
         self.beats.iter().flat_map(last_frame).collect()
     }
 
     /// The caption of the beat with this index.
     #[doc(hidden)]
     pub fn caption(&self, stage: &Stage<'_>, index: usize) -> Caption {
-        match &self.captions[index] {
+        match &self.steps[index].caption {
             Some(text) => caption::authored(text),
             None => stage.caption(&self.beats[index]),
+        }
+    }
+
+    fn sample(
+        &self,
+        cursor: &mut History,
+        stage: &Stage<'_>,
+        beat: &Beat,
+        progress: impl Iterator<Item = f64>,
+    ) -> Vec<Picture> {
+        let snapshot = |cursor: &History| self.snapshot(cursor);
+        match self.steps.iter().find(|step| step.beat == *beat) {
+            Some(step) if !beat.is_lapse() => {
+                let take = Footage::of_step(cursor, step, snapshot).take(stage);
+                progress.map(|progress| take.frame(progress)).collect()
+            }
+            _ => stage.sample_with(cursor, beat, progress, snapshot),
         }
     }
 

@@ -137,7 +137,7 @@ fn directory(canvas: &Canvas<'_>, machine: &Machine, index: usize, dir: &Directo
     };
     let detail = match size {
         _ if has_failed && dir.is_offline => canvas.stage.text("gauge.offline"),
-        Some(size) => Limit::DiskSize.show(size),
+        Some(size) => canvas.stage.words.bytes(size),
         None => String::new(),
     };
     let (paint, brief) = match percent {
@@ -257,6 +257,9 @@ pub(crate) fn fault_label(
         Some(machine) if health == Health::Up && machine.is_offline(partition) => {
             Some((canvas.stage.text("replica-offline"), Paint::Bad))
         }
+        _ if health == Health::Down && scene.insight(broker).is_starting => {
+            Some((canvas.stage.text("starting"), Paint::Lead))
+        }
         _ => parts::fault_label(canvas, health),
     }
 }
@@ -295,7 +298,12 @@ pub(crate) fn draw(
     let key = format!("{}-{} {}", partition.topic.0, partition.partition, broker);
     let owner = Some(broker);
     // The strip is opaque, so that records and the high watermark pass behind its text.
-    canvas.add(format!("strip {key}"), Layer::Front, owner, vec![Shape::rect(area, 7.0, Paint::Bed)]);
+    // It has the colour of its lane, because a visible strip would look like the empty part of a bar.
+    let row = scene.view.partitions.iter().find(|row| row.partition == partition);
+    let copy = row.and_then(|row| row.copies.iter().find(|copy| copy.broker == broker));
+    let health = copy.map_or(Health::Up, |copy| scene.health(partition, copy));
+    let strip = parts::body(area, health).edged(Paint::None, 0.0);
+    canvas.add(format!("strip {key}"), Layer::Front, owner, vec![strip]);
     let width = (area.w / gauges.len() as f64).min(WIDEST);
     for (place, gauge) in gauges.iter().enumerate() {
         let x = area.x + place as f64 * width + PADDING;

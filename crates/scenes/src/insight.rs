@@ -5,7 +5,9 @@ use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::metadata::image::Deleted;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::time::Time;
 use kraftscope_core::world::Slot;
+use kraftscope_core::world::load::Load;
 use std::ops::Range;
 
 /// The most records of a producer, and of all logs together, among which losses are counted. Each snapshot counts them.
@@ -22,6 +24,12 @@ pub(crate) struct Insight {
     pub(crate) lost: u32,
     /// The offsets that a consumer never read, because it started after them.
     pub(crate) skipped: Vec<(TopicPartition, Range<Offset>)>,
+    /// The unread offsets that a reset has moved a consumer's group past.
+    pub(crate) reset_past: Vec<(TopicPartition, Range<Offset>)>,
+    /// The time up to which a broker's records have left its page cache.
+    pub(crate) evicted_until: Option<Time>,
+    /// Whether a server has been started, and is not running yet.
+    pub(crate) is_starting: bool,
     /// Whether a consumer has restarted, which resets its count of records.
     pub(crate) has_restarted: bool,
 }
@@ -44,6 +52,7 @@ impl Insight {
         match &slot.process {
             _ if slot.id.kind() == NodeKind::Consumer => Insight {
                 skipped: skipped_offsets(sim, slot.id),
+                reset_past: reset_offsets(sim, slot.id),
                 has_restarted: slot.incarnation.0 > 1,
                 ..Insight::default()
             },
@@ -54,9 +63,10 @@ impl Insight {
             },
             Some(process) => Insight {
                 leadership: partition.and_then(|partition| leadership(process, partition)),
+                evicted_until: sim.world().machines.loads.get(&slot.id).and_then(Load::evicted_until),
                 ..Insight::default()
             },
-            None => Insight::default(),
+            None => Insight { is_starting: sim.starts_at(slot.id).is_some(), ..Insight::default() },
         }
     }
 }
@@ -78,6 +88,12 @@ fn skipped_offsets(sim: &Sim, consumer: NodeId) -> Vec<(TopicPartition, Range<Of
     }
     skipped.retain(|(_, offsets)| !offsets.is_empty());
     skipped
+}
+
+fn reset_offsets(sim: &Sim, consumer: NodeId) -> Vec<(TopicPartition, Range<Offset>)> {
+    let index = usize::from(consumer.number()).saturating_sub(1);
+    let group = sim.world().genesis.consumers.get(index).and_then(|spec| spec.group);
+    group.into_iter().flat_map(|group| sim.skipped_by_reset(group)).collect()
 }
 
 pub(crate) fn leadership(process: &Process, partition: TopicPartition) -> Option<Leadership> {

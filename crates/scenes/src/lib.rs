@@ -325,7 +325,7 @@ impl<'a> Stage<'a> {
         clients::unreadable_records(&scene, &mut canvas);
         belief::hearsay::mark_peers(&scene, &mut canvas);
         if self.subject != Subject::Cluster {
-            links::draw(&mut canvas, view);
+            links::draw(&mut canvas, view, script);
         }
         canvas
     }

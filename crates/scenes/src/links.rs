@@ -5,7 +5,10 @@ use crate::geometry::{Point, Rect};
 use crate::layout::{radius, space, stroke};
 use crate::parts::CROSS;
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::{Message, Script};
 use crate::tracks::{Route, SIGN, Track, Trip};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::distinct;
@@ -44,7 +47,7 @@ pub(crate) fn route(canvas: &Canvas<'_>, a: NodeId, b: NodeId) -> Option<Route> 
 }
 
 /// Draws the links between visible processes that are cut or lose every message.
-pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView) {
+pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script) {
     for node in distinct(canvas.anchors.iter().filter_map(|anchor| anchor.place.node())) {
         if is_isolated(view, node) {
             outline_isolated(canvas, node);
@@ -58,13 +61,39 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView) {
         if drawn.contains(&route) || is_isolated(view, a) || is_isolated(view, b) {
             continue;
         }
+        // The arrow of a lost message shows the same.
+        let is_lost_here = |message: &Message| {
+            message.is_lost
+                && [message.trip.from, message.trip.to].map(Place::node) == [link.from, link.to].map(Some)
+        };
+        if !link.cut && script.messages.iter().any(is_lost_here) {
+            continue;
+        }
         drawn.push(route);
-        let middle = route.path.at(f64::midpoint(route.entry, route.exit));
+        let cross = cross_position(canvas, route, [a, b]);
         let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
-        shapes.extend(cut_sign(middle));
+        shapes.extend(cut_sign(cross));
         canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
         let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
-        canvas.target(Hit::Link(a, b), Rect::around(middle, SIGN, SIGN).grow(space::TIGHT), label);
+        canvas.target(Hit::Link(a, b), Rect::around(cross, SIGN, SIGN).grow(space::TIGHT), label);
+    }
+}
+
+/// The middle of a link. If that is beside the lane of a third broker, the cross moves down to the next gap between
+/// lanes, where it hides no message either.
+fn cross_position(canvas: &Canvas<'_>, route: Route, ends: [NodeId; 2]) -> Point {
+    let middle = route.path.at(f64::midpoint(route.entry, route.exit));
+    if !matches!(canvas.stage.subject, Subject::Partition(_)) {
+        return middle;
+    }
+    let lower_end = route.path.at(0.0).y.max(route.path.end().y);
+    let is_bystander = |node: NodeId| node.kind() == NodeKind::Broker && !ends.contains(&node);
+    let lanes = canvas.anchors.iter().filter(|anchor| anchor.place.node().is_some_and(is_bystander));
+    let gaps = lanes.map(|lane| lane.area.bottom()).filter(|y| (middle.y..lower_end).contains(y));
+    let is_between_brokers = ends.iter().all(|node| node.kind() == NodeKind::Broker);
+    match gaps.reduce(f64::max) {
+        Some(y) if is_between_brokers => Point::new(middle.x, y),
+        _ => middle,
     }
 }
 

@@ -15,7 +15,7 @@ use crate::slots::{self, Label};
 use crate::timing::{ease, time_at, within};
 use crate::travel::{self, Flight, Parcel};
 use crate::{Cues, Snapshot, Stage, cluster, countdown, lapse};
-use kraftscope_core::beats::{Beat, Kind, Subject};
+use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 
@@ -27,10 +27,14 @@ const MAX_SCROLLED_ROWS: usize = 200;
 const COUNT: (f64, f64) = (0.88, 1.0);
 /// The part of a beat that a message's label takes to appear.
 const APPEAR: f64 = 0.1;
+/// The part of a folded step in which the picture catches up with the beats that it skips.
+const CATCH_UP: (f64, f64) = (0.0, 0.28);
 
 /// A beat that is ready to be drawn at any progress.
 #[derive(Clone, Debug)]
 pub struct Take {
+    /// The cluster before the skipped beats, if this is a folded step.
+    origin: Option<Picture>,
     /// The cluster before the beat.
     first: Picture,
     /// The same, scrolled as after the beat.
@@ -73,7 +77,9 @@ impl Stage<'_> {
         let mut labels = slots::fill(&end, warnings.into_iter());
         labels.extend(slots::fill(&end, callouts.into_iter()));
         // Only a timer that this beat ends is drawn, because any other would distract from the beat.
-        let ended = before.overdue(beat.from.time).filter(|timer| !after.countdowns.contains(timer));
+        // An acknowledgement in time is not about its timeout.
+        let is_ended = |timer: &_| beat.kind != Kind::Acknowledge && !after.countdowns.contains(timer);
+        let ended = before.overdue(beat.from.time).filter(is_ended);
         let is_footer_free = labels.iter().all(|label| label.place != Place::Scene);
         let lay_out_start = |framing: &Snapshot| {
             let cues = Cues { answers: &script.decisive_ballots, ..cues };
@@ -93,6 +99,7 @@ impl Stage<'_> {
         let parcels = travel::parcels(&script, &start, &end);
         let counted = (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
+            origin: None,
             landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
             first: if is_large { start.picture.clone() } else { lay_out_start(before).picture },
             counted: counted.map(|canvas| canvas.picture),
@@ -113,6 +120,15 @@ impl Stage<'_> {
             start: start.picture,
             end: end.picture,
         }
+    }
+
+    /// Prepares a folded step, which starts at `origin`. Its messages and labels belong to its last beat, so they wait
+    /// until the picture has reached the state `before` that beat.
+    pub fn take_folded(&self, step: &Beat, origin: &Snapshot, before: &Snapshot, after: &Snapshot) -> Take {
+        let last =
+            Beat { from: Position { event: before.view.event, time: before.view.now }, ..step.clone() };
+        let origin = self.lay_out_at_rest(None, origin, step.from.time).picture;
+        Take { origin: Some(origin), ..self.take(&last, before, after) }
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
@@ -207,6 +223,16 @@ fn lifted(moves: &[(Place, Point)]) -> Option<NodeId> {
 impl Take {
     /// The picture at `progress`, from 0 to 1. The last one is a complete still of the beat.
     pub fn frame(&self, progress: f64) -> Picture {
+        match &self.origin {
+            Some(origin) if progress < CATCH_UP.1 => {
+                origin.towards(&self.first, ease(within(progress, CATCH_UP)))
+            }
+            Some(_) => self.frame_of_beat(within(progress, (CATCH_UP.1, 1.0))),
+            None => self.frame_of_beat(progress),
+        }
+    }
+
+    fn frame_of_beat(&self, progress: f64) -> Picture {
         let changed = ease(within(progress, self.schedule.change));
         let moved = within(changed, MOVE);
         let mut picture = match &self.counted {

@@ -297,7 +297,7 @@ pub(crate) fn stored(
 /// Shows that a log continues to the left of its `first` cell, with the edge of one more record.
 pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
     let edge = Rect { x: first.x - space::SNUG, w: space::TIGHT, ..first };
-    let shapes = vec![Shape::rect(edge, space::HAIR, Paint::Faint)];
+    let shapes = vec![Shape::rect(edge, space::HAIR, Paint::Record(0))];
     canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
 }
 

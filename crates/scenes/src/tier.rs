@@ -204,7 +204,7 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
 
 fn segment(canvas: &mut Canvas<'_>, SegmentBox { first, end, count, state, area }: SegmentBox) {
     let body = |fill, edge| Shape::rect(area, radius::RECORD, fill).edged(edge, stroke::THIN);
-    let colour = Paint::Record(if canvas.by_key { 0 } else { first.epoch.0 as u8 });
+    let colour = Paint::Record(first.epoch.0 as u8);
     let (body, ink) = match state {
         "uploaded" => (body(colour, Paint::Blue), Paint::Ink),
         "uploading" => (body(Paint::Panel, Paint::Blue).dashed(), Paint::Blue),

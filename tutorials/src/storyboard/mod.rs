@@ -1,7 +1,7 @@
 //! A card's `beats` block, which names the beat that makes the card's point and folds familiar beats into single steps.
 //!
-//! A storyboard only changes how a run is shown. A folded step is an ordinary [`Beat`] that starts earlier, so scenes
-//! draw it like any other.
+//! A storyboard only changes how a run is shown. A folded step is an ordinary [`Beat`] that starts earlier, and whose
+//! picture first catches up with the beats that it skips.
 
 mod name;
 #[cfg(test)]
@@ -39,6 +39,8 @@ pub struct BeatStep {
     pub caption: Option<String>,
     /// The indices of the original beats.
     pub covers: RangeInclusive<usize>,
+    /// Where the last of several folded beats starts.
+    pub last_start: Option<Position>,
 }
 
 /// A line of a `beats` block.
@@ -61,8 +63,12 @@ impl Storyboard {
     /// Applies the lines of a `beats` block to the beats of a stretch that ends at `end`. Without lines, each beat is a
     /// step. The error identifies the line.
     pub fn new(lines: &[String], beats: &[Beat], end: Position) -> Result<Storyboard, String> {
-        let single =
-            |index: usize| BeatStep { beat: beats[index].clone(), caption: None, covers: index..=index };
+        let single = |index: usize| BeatStep {
+            beat: beats[index].clone(),
+            caption: None,
+            covers: index..=index,
+            last_start: None,
+        };
         let mut storyboard = Storyboard { steps: (0..beats.len()).map(single).collect(), key: None };
         // Folding changes the indices of steps, so it comes first.
         for folds in [true, false] {
@@ -119,6 +125,7 @@ impl Storyboard {
         if self.steps[first..=last].iter().any(|step| step.covers.start() < step.covers.end()) {
             return Err("this fold overlaps another".into());
         }
+        self.steps[last].last_start = (first < last).then_some(self.steps[last].beat.from);
         self.steps[last].beat.from = self.steps[first].beat.from;
         self.steps[last].covers = *self.steps[first].covers.start()..=*self.steps[last].covers.end();
         self.steps.drain(first..last);

@@ -67,7 +67,7 @@ impl Still {
         let time = beat.as_ref().map_or(run.history.now(), |beat| beat.to.time.max(run.history.now()));
         let shot = beat.map(|beat| {
             let has_ends = !beat.is_lapse();
-            Shot { beat, ends: has_ends.then(|| Rc::new((before, now.clone()))), progress: 1.0 }
+            Shot { beat, ends: has_ends.then(|| Rc::new((before, now.clone()))), origin: None, progress: 1.0 }
         });
         Some(Still { subject, hidden, names: Rc::new(run.history.names()), now, time, shot })
     }

@@ -17,6 +17,7 @@ pub(super) struct BeliefCache {
     key: Option<(NodeId, Subject)>,
     now: Option<(Rc<ClusterView>, Snapshot)>,
     ends: Option<(Ends, Ends)>,
+    origin: Option<(Rc<Snapshot>, Rc<Snapshot>)>,
 }
 
 impl BeliefCache {
@@ -38,6 +39,12 @@ impl BeliefCache {
                 self.ends = Some((Rc::clone(ends), Rc::new(believed)));
             }
             *ends = Rc::clone(&self.ends.as_ref()?.1);
+        }
+        if let Some(origin) = shot.as_mut().and_then(|shot| shot.origin.as_mut()) {
+            if self.origin.as_ref().is_none_or(|(real, _)| !Rc::ptr_eq(real, origin)) {
+                self.origin = Some((Rc::clone(origin), Rc::new(seen(origin.view.event)?)));
+            }
+            *origin = Rc::clone(&self.origin.as_ref()?.1);
         }
         let Snapshot { view, countdowns, machines } = self.now.as_ref()?.1.clone();
         Some(Tick { view, countdowns, machines, shot, ..*tick })

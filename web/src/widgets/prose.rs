@@ -4,6 +4,9 @@ use kraftscope_tutorials::{Block, Figure, Run, Term, places};
 use std::cell::RefCell;
 use yew::prelude::*;
 
+/// The length of the longest code that stays on one line, such as `orders-0`.
+const MAX_UNBROKEN_CODE: usize = 16;
+
 /// Renders styled text.
 pub fn runs(all: &[Run]) -> Html {
     ProseRenderer::default().runs(all)
@@ -54,7 +57,9 @@ impl<'a> ProseRenderer<'a> {
             Run::Text(_) => self.explained(text),
             Run::Strong(_) => html! { <strong>{ self.explained(text) }</strong> },
             Run::Emphasis(_) => html! { <em>{ self.explained(text) }</em> },
-            Run::Code(_) => html! { <code>{ text.to_owned() }</code> },
+            Run::Code(_) => {
+                html! { <code class={classes!((text.len() <= MAX_UNBROKEN_CODE).then_some("is-short"))}>{ text.to_owned() }</code> }
+            }
         }
     }
 

@@ -12,6 +12,7 @@ use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::CellView;
+use kraftscope_tutorials::Sign;
 
 /// The height of the line.
 pub(super) const HEIGHT: f64 = 28.0;
@@ -106,9 +107,10 @@ impl Entry {
     }
 }
 
-/// Whether this kind of stage has a legend. A lesson introduces its signs itself.
+/// Whether this kind of stage has a legend. A lesson that hides any of its signs introduces them itself.
 pub(super) fn suits(stage: &Stage<'_>) -> bool {
-    stage.room.0 >= NARROW_BELOW && !stage.viewer.is_pane && stage.hidden.is_empty()
+    let is_complete = stage.hidden.iter().all(|sign| *sign == Sign::Elr);
+    stage.room.0 >= NARROW_BELOW && !stage.viewer.is_pane && is_complete
 }
 
 /// The signs that the picture uses.

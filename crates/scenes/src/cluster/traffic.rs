@@ -136,11 +136,11 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
     let viewer = canvas.stage.viewer;
     let is_notable =
         |flight: &&FlightView| !flight.routine || viewer.selected == Some(Hit::Flight(flight.id));
-    let all = view
-        .flights
-        .iter()
-        .filter(is_notable)
-        .chain(view.flights.iter().filter(|flight| !is_notable(flight)));
+    // In a lesson's simplified picture, a routine or blocked message at rest would be one more thing to explain.
+    let is_simplified = !canvas.stage.hidden.is_empty() && viewer.is_paused;
+    let flights =
+        view.flights.iter().filter(|flight| !is_simplified || (is_notable(flight) && !flight.blocked));
+    let all = flights.clone().filter(is_notable).chain(flights.filter(|flight| !is_notable(flight)));
     let shown: Vec<_> =
         all.filter_map(|flight| Some((flight, flight_route(canvas, flight)?))).take(MAX_FLIGHTS).collect();
     let mut callouts: Vec<Callout> = Vec::new();

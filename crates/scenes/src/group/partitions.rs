@@ -81,9 +81,11 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     canvas.add(format!("progress {place}"), Layer::Front, None, texts);
     if !row.skipped.is_empty() {
         let end = areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5);
+        let wording =
+            if row.skipped.start == copy.log.start { "group.skipped" } else { "group.skipped.later" };
         let key = Shape::text(
             end,
-            canvas.stage.count("group.skipped", row.skipped.end.0 - row.skipped.start.0),
+            canvas.stage.count(wording, row.skipped.end.0 - row.skipped.start.0),
             canvas.fonts.small,
             Paint::Lead,
         );

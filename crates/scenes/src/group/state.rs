@@ -39,7 +39,7 @@ pub(super) struct Row<'v> {
     pub(super) position: Offset,
     /// Zero in a lesson that hides the high watermark.
     pub(super) lag: u64,
-    /// The offsets before the group's first position.
+    /// The unread offsets that a reset has moved the group past, or else those before its first position.
     pub(super) skipped: Range<Offset>,
 }
 
@@ -142,7 +142,9 @@ impl<'v> Row<'v> {
         // Without a position or a committed offset, it is still open where the group will start.
         let has_lag = scene.shows(Sign::HighWatermark) && known_position.is_some();
         let lag = lanes::high_watermark(view).0.saturating_sub(committed.unwrap_or(position).0);
-        let mut skipped = consumers.iter().flat_map(|consumer| scene.insight(consumer.id).skipped);
+        let insights = consumers.iter().map(|consumer| scene.insight(consumer.id));
+        let reset_past = insights.clone().flat_map(|insight| insight.reset_past);
+        let mut skipped = reset_past.chain(insights.flat_map(|insight| insight.skipped));
         Row {
             view,
             owner: owner.map(|owner| owner.id),

@@ -2,9 +2,10 @@
 
 use super::{Motion, SAMPLE_MILLIS};
 use crate::clip::Items;
-use crate::{Snapshot, Stage, motion_millis, time_at};
+use crate::{Snapshot, Stage, Take, motion_millis, time_at};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
+use kraftscope_tutorials::storyboard::BeatStep;
 
 /// A beat that has been simulated, and can be drawn in any size and language.
 #[derive(Clone, Debug)]
@@ -13,6 +14,8 @@ pub struct Footage {
     pub beat: Beat,
     /// The cluster before and after the beat or, if only time passes, at every sample.
     snapshots: Vec<Snapshot>,
+    /// The cluster at the start of a folded step, whose snapshots belong to its last beat.
+    origin: Option<Snapshot>,
 }
 
 impl Footage {
@@ -39,7 +42,32 @@ impl Footage {
         if !beat.is_lapse() {
             snapshots.push(snapshot(history));
         }
-        Footage { beat, snapshots }
+        Footage { beat, snapshots, origin: None }
+    }
+
+    /// The same for a step of a storyboard, which may be several folded beats.
+    pub(crate) fn of_step(
+        history: &mut History,
+        step: &BeatStep,
+        snapshot: impl Fn(&History) -> Snapshot,
+    ) -> Footage {
+        let mut footage = Footage::of(history, step.beat.clone(), &snapshot);
+        if let Some(last_start) = step.last_start
+            && !step.beat.is_lapse()
+        {
+            history.seek(last_start.event);
+            footage.origin = Some(std::mem::replace(&mut footage.snapshots[0], snapshot(history)));
+            history.seek(step.beat.to.event);
+        }
+        footage
+    }
+
+    /// The animation of a beat in which something happens.
+    pub(crate) fn take(&self, stage: &Stage<'_>) -> Take {
+        match &self.origin {
+            Some(origin) => stage.take_folded(&self.beat, origin, &self.snapshots[0], self.end()),
+            None => stage.take(&self.beat, &self.snapshots[0], self.end()),
+        }
     }
 
     /// The cluster at the beat's end.
@@ -54,7 +82,7 @@ impl Footage {
             let frames = samples(beat).zip(&self.snapshots);
             return Motion::of(frames.map(|(progress, now)| stage.lapse(beat, now, progress)), items);
         }
-        let take = stage.take(beat, &self.snapshots[0], self.end());
+        let take = self.take(stage);
         Motion::of(samples(beat).map(|progress| take.frame(progress)), items)
     }
 }

@@ -1,7 +1,7 @@
 //! The records of a lane, and the ruler above them.
 
 use super::lane::Lane;
-use super::{high_watermark, look};
+use super::{framed, high_watermark, look};
 use crate::belief::hearsay;
 use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Point, Rect};
@@ -148,7 +148,9 @@ pub(super) fn draw(
     if window.first > log.start.0 && log.end > log.start {
         parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
     }
-    if log.end.0 < window.first
+    // A log that is about to receive these records is not behind.
+    let framed_copy = framed(scene.framing, row).copies.iter().find(|other| other.broker == copy.broker);
+    if log.end.max(framed_copy.unwrap_or(copy).log.end).0 < window.first
         && !scene.is_peer(copy.broker)
         && canvas.removed.iter().all(|removed| removed.0 != replica)
     {

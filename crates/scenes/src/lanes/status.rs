@@ -109,6 +109,14 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         {
             Fact::new(format!("{role} · e{}", row.leader_epoch), paint).or_brief(role)
         }
+        None if key == "leader"
+            && row.leader_epoch.0 > 0
+            && scene.belief.is_none()
+            && scene.shows(Sign::Epochs) =>
+        {
+            let epoch = canvas.stage.count("epoch", row.leader_epoch);
+            Fact::new(format!("{role} · {epoch}"), paint).or_brief(role)
+        }
         Some(raft) if scene.shows(Sign::Epochs) => {
             Fact::new(format!("{role} · e{}", raft.epoch), paint).or_brief(role)
         }

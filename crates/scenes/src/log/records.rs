@@ -9,8 +9,10 @@ use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{fit_number, width_of};
 use crate::{lanes, parts, tier};
-use kraftscope_core::id::Offset;
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::time::Timestamp;
 use kraftscope_core::view::CellView;
+use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
 
 /// The height that each line of a record's own text takes, in ems of small print.
@@ -40,6 +42,8 @@ pub(super) fn draw(
             parts::stored(canvas, replica.partition, replica.broker, area, cell, look);
             if has_details {
                 age_and_size(scene, canvas, area, cell);
+            } else {
+                cache_state(scene, canvas, replica.broker, area, cell);
             }
         } else if !tier::placeholder(canvas, "", view, offset, area) {
             empty_cell(canvas, log, offset, area);
@@ -100,6 +104,29 @@ fn age_and_size(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, mut area: Rect, 
         small_print(canvas, area.cut_bottom(edge), [size, brief_size], Paint::Ink),
     ];
     canvas.add(format!("record {} size", cell.offset), Layer::Note, None, shapes);
+}
+
+/// Whether a record is still in a limited page cache, along its bottom edge.
+fn cache_state(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    broker: NodeId,
+    mut area: Rect,
+    cell: &CellView,
+) {
+    let is_limited = scene.machine(broker).is_some_and(|machine| machine.limit(Limit::PageCache).is_some());
+    let edge = line_height(canvas.fonts.small) + space::HAIR;
+    let has_space = area.h >= 2.0 * edge + CONTENT_EMS * canvas.fonts.small;
+    let Some(record) = cell.record else { return };
+    if !is_limited || !has_space || cell.removed || !record.key.is_empty() {
+        return;
+    }
+    let evicted_until = scene.insight(broker).evicted_until;
+    let is_evicted = evicted_until.is_some_and(|until| record.timestamp <= Timestamp::of(until));
+    let (key, ink) = if is_evicted { ("on-disk", Paint::Bad) } else { ("in-memory", Paint::Ink) };
+    let wordings = [canvas.stage.text(key), canvas.stage.text(&format!("{key}.brief"))];
+    let text = small_print(canvas, area.cut_bottom(edge), wordings, ink);
+    canvas.add(format!("record {} {key}", cell.offset), Layer::Note, None, vec![text]);
 }
 
 /// The first of these wordings that fits into `area`.

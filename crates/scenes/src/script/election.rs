@@ -159,8 +159,14 @@ impl Writer<'_> {
         // Elsewhere, gold is the colour of partition leaders.
         let tone = if is_quorum_scene { Paint::Lead } else { Paint::Heart };
         self.mark(Place::controller(node), self.stage.text("activated"), tone);
-        if is_quorum_scene && self.after.ensemble.is_some() {
-            let state = Message::new(Place::ZooKeeper, node, Phase::Incoming, Paint::Heart, "GetData");
+        if self.has_control_plane() && self.after.ensemble.is_some() {
+            let state = Message::new(
+                Place::ZooKeeper,
+                Place::controller(node),
+                Phase::Incoming,
+                Paint::Heart,
+                "GetData",
+            );
             self.announce(state.responding(), self.stage.text("state"));
         }
     }

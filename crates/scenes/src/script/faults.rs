@@ -13,6 +13,7 @@ use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::view::StoreCondition;
+use kraftscope_core::world::limits::Limit;
 use kraftscope_words::caption::distinct;
 use kraftscope_words::{actions, caption};
 
@@ -93,6 +94,10 @@ impl Writer<'_> {
             Action::Configure(Change::Limit(node, limit, _)) if Machine::are_shown(self.beat.subject) => {
                 let machine = self.machines.iter().find(|machine| machine.node == node);
                 let old = machine.and_then(|machine| machine.limit(limit));
+                // A step that had no duration was not infinitely slow.
+                if old.is_none() && matches!(limit, Limit::RecordTime | Limit::RequestTime) {
+                    return None;
+                }
                 Some(old.map_or_else(|| self.stage.text("unlimited"), |old| limit.show(old)))
             }
             Action::Call(node, Command::SetRate { .. }) => {

@@ -65,10 +65,11 @@ impl Writer<'_> {
         let leader = Replica { broker: via.from, ..follower };
         self.send(Message::new(follower, leader, Phase::Request, Paint::Blue, via.api));
         let last_epoch = cell(self.before, follower, records.last()).map(|cell| cell.epoch);
-        let last_shared = cell(self.after, leader, Offset(records.from.0.wrapping_sub(1)));
-        // An OffsetForLeaderEpoch response names the follower's last epoch if the leader has it too.
-        let shared_epoch = last_shared.map(|cell| cell.epoch).filter(|epoch| Some(*epoch) == last_epoch);
-        let epoch_end = self.beat.divergence(part).or(shared_epoch.map(|epoch| (epoch, records.from)));
+        // The leader answers with its latest epoch that is not newer than the follower's last one.
+        let cells = copy(self.after, leader).into_iter().flat_map(|copy| &copy.log.cells);
+        let last_of_epoch = cells.rev().find(|cell| Some(cell.epoch) <= last_epoch);
+        let named = last_of_epoch.map(|cell| (cell.epoch, cell.offset.next()));
+        let epoch_end = self.beat.divergence(part).or(named.filter(|(_, end)| *end >= records.from));
         let text = match epoch_end {
             Some((epoch, end)) => {
                 self.stage.fill("epoch-ends", &[("epoch", epoch.to_string()), ("n", end.to_string())])

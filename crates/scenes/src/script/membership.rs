@@ -29,7 +29,14 @@ impl Writer<'_> {
         let stage = self.stage;
         match note {
             Note::BrokerFenced { broker, .. } => {
-                let key = if self.is_fenced_out_of_isr(broker) { "fenced.left-isr" } else { "fenced.mark" };
+                // Without sessions in the picture, a lesson may not have introduced the word.
+                let key = if self.hides(Sign::Sessions) {
+                    "fenced.plain"
+                } else if self.is_fenced_out_of_isr(broker) {
+                    "fenced.left-isr"
+                } else {
+                    "fenced.mark"
+                };
                 self.mark(broker, stage.text(key), Paint::Bad);
             }
             Note::SessionExpired { client, .. } => self.expire_session(client),

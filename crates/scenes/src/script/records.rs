@@ -53,10 +53,14 @@ impl Writer<'_> {
                 self.read(node, Replica { partition, broker: sender }.records(from, to));
             }
             Note::ProduceRefused { producer, error, .. } => self.refuse(producer, node, error),
-            Note::DuplicateBatch { partition, base, count, .. } => {
+            Note::DuplicateBatch { partition, base, count, sequence, .. } => {
                 let retry = Message::new(sender, self.place(node), Phase::Incoming, Paint::Producer, PRODUCE);
-                self.announce(retry.with(Badge::Icon(RECORD)), stage.text("again"));
-                self.mark_records(batch(partition, base, count), stage.text("duplicate"), Paint::Ok);
+                self.announce(retry.with(Badge::Icon(RECORD)), stage.count("again", sequence));
+                self.mark_records(
+                    batch(partition, base, count),
+                    stage.count("duplicate", sequence),
+                    Paint::Ok,
+                );
             }
             Note::MessageDropped { from, to } => {
                 let api = part.via.map_or("", |via| via.api);
@@ -84,7 +88,8 @@ impl Writer<'_> {
     fn carry(&mut self, message: Message, cells: &[&CellView]) {
         let limit = if self.stage.subject == Subject::Cluster { 1 } else { MAX_RECORDS };
         for (followers, &cell) in cells.iter().rev().take(limit).enumerate().rev() {
-            let is_committed = cell.ever_committed && self.beat.kind != Kind::Append;
+            let is_read = message.tone == Paint::Consumer;
+            let is_committed = (cell.ever_committed || is_read) && self.beat.kind != Kind::Append;
             self.load(message, Load::Record { cell: *cell, is_committed }, followers);
         }
     }

@@ -17,6 +17,7 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;
+use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
 const MAX_WIDTH: f64 = 1180.0;
@@ -76,7 +77,8 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let above_list = if viewport.is_narrow { panel.height() + space::SNUG } else { 0.0 };
     let available = viewport.content_height() - above_list;
     let mut header = strip_height + viewport.margin + space::TIGHT;
-    let has_phases = List::measure(scene, available - header).height() <= available - header;
+    let has_space = List::measure(scene, available - header).height() <= available - header;
+    let has_phases = has_space && scene.shows(Sign::Votes);
     if !has_phases {
         header = 0.0;
     }

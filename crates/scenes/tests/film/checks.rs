@@ -61,22 +61,10 @@ impl Findings {
         hidden: &[Sign],
         stretch: (Position, Position),
     ) {
-        if stages::is_selected(subject) {
-            let beats = beats::between(history, subject, stretch, false);
-            self.film_beats(name, history, subject, hidden, stretch, beats);
+        if !stages::is_selected(subject) {
+            return;
         }
-    }
-
-    /// The same for beats that are known already.
-    pub(crate) fn film_beats(
-        &mut self,
-        name: &str,
-        history: &mut History,
-        subject: Subject,
-        hidden: &[Sign],
-        stretch: (Position, Position),
-        beats: Vec<Beat>,
-    ) {
+        let beats = beats::between(history, subject, stretch, false);
         let (from, until) = stretch;
         let names = history.names();
         let mode = history.genesis().mode;

@@ -7,7 +7,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
 use kraftscope_scenes::geometry::{Curve, Rect};
-use kraftscope_scenes::{Form, Picture, Stage};
+use kraftscope_scenes::{Form, Item, Picture, Snapshot, Stage};
+use kraftscope_tutorials::{CardRun, Chapter};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -105,4 +106,27 @@ fn a_compacted_record_points_at_the_newer_one_with_its_key() {
     for (first, last) in frames(&mut history, beat, 0.2).iter().zip(frames(&mut history, beat, 1.0)) {
         assert!(has_arrow(&last, target(first, "offset 0: ann"), target(&last, "offset 4: ann")));
     }
+}
+
+/// The texts of the picture at the end of a card, which is counted from 1.
+fn texts_after_card(lesson: &str, card: usize) -> Vec<String> {
+    let lesson = Chapter::named(lesson).unwrap().lesson(Lang::English).unwrap();
+    let CardRun { history, subject, hidden, .. } = lesson.card_run(card - 1).unwrap();
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, (1020.0, 719.0)) };
+    let picture = stage.still(&Snapshot::of(history.sim(), subject), history.now());
+    picture.items.iter().flat_map(Item::texts).map(|(text, _)| text.to_owned()).collect()
+}
+
+#[test]
+fn records_that_a_group_never_reads_are_marked_as_skipped() {
+    assert!(texts_after_card("19-where-the-offset-is-committed", 5).contains(&"3 skipped".to_owned()));
+    assert!(texts_after_card("26-where-a-new-group-starts", 5).contains(&"skipped the first 2".to_owned()));
+}
+
+#[test]
+fn a_limited_page_cache_holds_the_newest_records() {
+    let mut places = texts_after_card("28-batching", 6);
+    places.retain(|text| ["only on disk", "in memory"].contains(&text.as_str()));
+    assert_eq!(places, [["only on disk"; 3], ["in memory"; 3]].concat());
 }

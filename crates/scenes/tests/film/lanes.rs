@@ -135,7 +135,7 @@ fn a_consumers_count_is_explained_when_it_differs_from_its_position() {
     let mut history = History::from_text(text).unwrap();
     assert_says(&history, NodeId::consumer(1), &["2 skipped"]);
     play(&mut history, "crash consumer-1; start consumer-1; run 1s");
-    assert_says(&history, NodeId::consumer(1), &["0 ", "since restart"]);
+    assert_says(&history, NodeId::consumer(1), &["0 ", "since start"]);
 }
 
 #[test]
@@ -164,4 +164,23 @@ fn a_stale_controller_gives_its_own_order_and_its_successor_does_not_know() {
     let order = last.items.iter().find(|item| item.key.ends_with("trail")).unwrap();
     let Form::Curve(path) = order.shapes[0].form else { panic!("no path") };
     assert!(area(&last, Hit::Node(NodeId::broker(1))).grow(1.0).contains(path.at(0.0)));
+}
+
+#[test]
+fn the_cross_of_a_cut_is_not_beside_a_third_broker() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "cut broker-1 broker-3");
+    for size in [LAPTOP, PHONE] {
+        let picture = still(&history, size);
+        let cross = area(&picture, Hit::Link(NodeId::broker(1), NodeId::broker(3))).middle();
+        let bystander = area(&picture, Hit::Node(NodeId::broker(2)));
+        assert!(cross.y > bystander.bottom() - 1.0, "{size:?}");
+    }
+}
+
+#[test]
+fn a_leader_names_its_epoch_after_a_failover() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "crash broker-1; run 15s");
+    assert!(texts_of(&still(&history, LAPTOP), Some(NodeId::broker(2))).contains(&"leader · epoch 1"));
 }

@@ -17,6 +17,7 @@ mod checks;
 mod cluster;
 mod elections;
 mod explanations;
+mod folds;
 mod group_and_log;
 mod labels;
 mod lanes;
@@ -56,33 +57,6 @@ fn every_lesson_card_renders_valid_beats() {
             let until = Position::of(&history);
             findings.film(&name, &mut history, subject, &hidden, (from, until));
         }
-    }
-    findings.assert_none();
-}
-
-#[test]
-fn every_folded_step_of_a_lesson_renders_a_valid_beat() {
-    let mut findings = Findings::default();
-    for chapter in CHAPTERS {
-        let lesson = chapter.lesson(Lang::English).unwrap();
-        let played = lesson.for_each_card_run(|card, run| {
-            let name = format!("{} card {}", chapter.name, card + 1);
-            let mut history = run.history.clone();
-            for step in run.storyboard(&lesson.steps[card]).unwrap().steps {
-                if step.covers.start() < step.covers.end() && stages::is_selected(run.subject) {
-                    let stretch = (step.beat.from, step.beat.to);
-                    findings.film_beats(
-                        &name,
-                        &mut history,
-                        run.subject,
-                        &run.hidden,
-                        stretch,
-                        vec![step.beat],
-                    );
-                }
-            }
-        });
-        played.unwrap();
     }
     findings.assert_none();
 }

@@ -181,7 +181,8 @@ impl Model {
 
 /// What a pane whose next beat is `own` does during `lead`.
 fn cue(lead: &Rc<Beat>, own: Beat, ends: Option<(Snapshot, Snapshot)>) -> Cue {
-    let shot = |beat: Beat| Some(Shot { beat: Rc::new(beat), ends: ends.map(Rc::new), progress: 0.0 });
+    let shot =
+        |beat: Beat| Some(Shot { beat: Rc::new(beat), ends: ends.map(Rc::new), origin: None, progress: 0.0 });
     let (limit, shot) = match own.parts.first() {
         None if lead.is_lapse() => {
             (own.to.event, shot(Beat { to: Position { time: lead.to.time, ..own.to }, ..own }))

@@ -52,7 +52,7 @@ impl Beside {
     pub fn shot(&self, time: Time) -> Option<Shot> {
         let beat = self.waits.iter().find(|beat| beat.from.time < time && time < beat.to.time)?;
         let progress = time.since(beat.from.time).0 as f64 / beat.to.time.since(beat.from.time).0 as f64;
-        Some(Shot { beat: Rc::clone(beat), ends: None, progress })
+        Some(Shot { beat: Rc::clone(beat), ends: None, origin: None, progress })
     }
 
     /// The titles of the card's own cluster and of this one.

@@ -19,7 +19,14 @@ impl Model {
         let progress = lesson_state.progress();
         let now = lesson_state.now();
         let open = (progress.ran || now.script.is_empty()) && !progress.reached;
-        if !open || self.player.stop_at.is_some_and(|end| self.session.event() < end) {
+        if !open {
+            return;
+        }
+        if self.player.stop_at.is_some_and(|end| self.session.event() < end) {
+            // The checklist follows the picture of a solution, but the verdict waits for its end.
+            if progress.shown && !self.reel.is_moving() {
+                lesson_state.parts = parts(Some(goal), &self.session);
+            }
             return;
         }
         let history = self.session.history();

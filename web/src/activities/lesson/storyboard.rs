@@ -76,8 +76,7 @@ impl Model {
 
     /// The caption that the author wrote for this step.
     pub(super) fn authored_caption(&self, beat: &Beat) -> Option<Caption> {
-        let step = self.storyboard()?.steps.iter().find(|step| step.beat == *beat)?;
-        step.caption.as_deref().map(caption::authored)
+        self.step_of(beat)?.caption.as_deref().map(caption::authored)
     }
 
     /// The steps that the playing script has yet to show, if it has a storyboard.
@@ -93,7 +92,20 @@ impl Model {
         let next = self.coming_steps()?.next().map(|step| step.beat.clone());
         let Some(beat) = next else { return Some(Next::End) };
         self.reel.start_known(&mut self.session, beat);
+        self.fold_shot();
         Some(Next::Started)
+    }
+
+    /// Tells the reel if the beat that it has just put on the screen is a folded step.
+    pub(crate) fn fold_shot(&mut self) {
+        let last_start = self.reel.shot().and_then(|shot| self.step_of(&shot.beat)?.last_start);
+        if let Some(last_start) = last_start {
+            self.reel.fold(&mut self.session, last_start);
+        }
+    }
+
+    fn step_of(&self, beat: &Beat) -> Option<&BeatStep> {
+        self.storyboard()?.steps.iter().find(|step| step.beat == *beat)
     }
 
     /// The steps that start before `until`, if the storyboard reaches that far.

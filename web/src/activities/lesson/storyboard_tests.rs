@@ -105,3 +105,17 @@ fn a_card_without_a_valid_key_beat_plays_every_beat() {
         assert!(seen.len() >= 3 && model.session.holds("fenced broker-1"), "{seen:?}");
     }
 }
+
+#[test]
+fn a_solution_ticks_each_goal_as_soon_as_the_picture_shows_it() {
+    let mut model = open(Lang::English, "20-scaling-out", 5);
+    model.send(LessonMsg::Solve);
+    let mut counts = Vec::new();
+    while model.player.stop_at.is_some() {
+        counts.push(state(&model).parts.iter().filter(|part| part.is_met()).count());
+        model.send(TimeMsg::Forward);
+        model.complete_step();
+    }
+    assert_eq!(counts.first(), Some(&0));
+    assert!(counts.last() > Some(&0), "{counts:?}");
+}

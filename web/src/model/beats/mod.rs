@@ -321,6 +321,7 @@ impl Model {
             Some(steps) => self.reel.show_last(&mut self.session, steps, floor),
             None => self.reel.show_before(&mut self.session, until, floor, workload),
         };
+        self.fold_shot();
         self.player.jump(time);
     }
 }

@@ -32,6 +32,8 @@ pub struct Shot {
     pub beat: Rc<Beat>,
     /// The cluster before and after it. `None` for a wait, which shows the cluster at the cursor.
     pub ends: Option<Rc<(Snapshot, Snapshot)>>,
+    /// The cluster at the start of a folded step, whose `ends` belong to its last beat.
+    pub origin: Option<Rc<Snapshot>>,
     /// The progress of the animation, from 0 to 1.
     pub progress: f64,
 }
@@ -235,6 +237,16 @@ impl Reel {
         self.start(beat, after.map(|after| (session.snapshot(self.subject), after)));
     }
 
+    /// Makes the shot a folded step whose last beat starts at `last_start`.
+    pub fn fold(&mut self, session: &mut Session, last_start: Position) {
+        let Some(Shot { ends: Some(ends), origin, .. }) = &mut self.shot else { return };
+        let cursor = session.event();
+        session.seek(last_start.event);
+        *origin = Some(Rc::new(ends.0.clone()));
+        *ends = Rc::new((session.snapshot(self.subject), ends.1.clone()));
+        session.seek(cursor);
+    }
+
     /// Shows a beat that starts at the cursor.
     pub fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
         self.recalls.clear();
@@ -245,7 +257,7 @@ impl Reel {
         if self.trail.len() > MAX_TRAIL_BEATS {
             self.trail.remove(0);
         }
-        self.shot = Some(Shot { beat: Rc::new(beat), ends: ends.map(Rc::new), progress: 0.0 });
+        self.shot = Some(Shot { beat: Rc::new(beat), ends: ends.map(Rc::new), origin: None, progress: 0.0 });
         self.timing = None;
         self.led = 0.0;
         self.held = 0.0;
@@ -307,6 +319,7 @@ impl Reel {
         self.shot = Some(Shot {
             beat,
             ends: before.map(|before| Rc::new((before, session.snapshot(subject)))),
+            origin: None,
             progress: 1.0,
         });
         time

@@ -90,7 +90,7 @@ impl Recall {
         } else {
             ends = Some(Rc::new((Snapshot::of(&before, self.subject), session.snapshot(self.subject))));
         }
-        Some(Shot { beat: Rc::new(beat), ends, progress: 1.0 })
+        Some(Shot { beat: Rc::new(beat), ends, origin: None, progress: 1.0 })
     }
 
     /// Returns whether the attempt has reached the cursor.

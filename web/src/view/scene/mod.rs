@@ -247,13 +247,17 @@ impl Projector {
     }
 
     fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, reduced_motion: bool) -> Picture {
-        let Some(Shot { beat, ends, progress }) = &inputs.shot else {
+        let Some(Shot { beat, ends, origin, progress }) = &inputs.shot else {
             return stage.still(&inputs.now, if reduced_motion { inputs.now.view.now } else { inputs.time });
         };
         let progress = if reduced_motion { 1.0 } else { *progress };
         let Some(ends) = ends else { return stage.lapse(beat, &inputs.now, progress) };
         let known = self.animation.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
-        let animation = known.map_or_else(|| stage.take(beat, &ends.0, &ends.1), |(_, animation)| animation);
+        let animation = match (known, origin) {
+            (Some((_, animation)), _) => animation,
+            (None, Some(origin)) => stage.take_folded(beat, origin, &ends.0, &ends.1),
+            (None, None) => stage.take(beat, &ends.0, &ends.1),
+        };
         self.animation.insert((Rc::clone(ends), animation)).1.frame(progress)
     }
 
