@@ -215,7 +215,9 @@ impl Model {
         };
         let subject = premise.scene.unwrap_or(self.subject());
         let history = route.extend(shown, self.position(), premise, subject, self.lang)?;
-        let outcome = self.words(|words| outcome::describe(&history, subject, words));
+        let shows_consumers = !self.hidden().contains(&Sign::Readers);
+        let outcome = self
+            .words(|words| outcome::describe(&history, route.start.event, subject, shows_consumers, words));
         let Route { start, end, .. } = route;
         self.leave_detour();
         let origin = self.origin_of_detour();
@@ -340,6 +342,13 @@ impl Model {
 
     fn shows_outcome(&self) -> bool {
         self.player.stop_at.is_none() && self.is_recording_over()
+    }
+
+    /// The number of the beat on the screen, and of all beats of the detour. `None` before the first one.
+    fn detour_progress(&self) -> Option<(usize, usize)> {
+        let starts = &self.activity.detour()?.route.beat_starts;
+        let shown = self.reel.shot()?.beat.to;
+        Some((starts.partition_point(|start| *start < shown), starts.len()))
     }
 
     /// Words a caption as the suspended lesson would.

@@ -1,4 +1,4 @@
-//! The sentences that conclude a detour: who leads, what was lost, and whether writes work.
+//! The sentences that conclude a detour: who leads, what was lost and read, and whether writes work.
 
 use super::offers;
 use crate::i18n::capital;
@@ -6,25 +6,42 @@ use crate::i18n::words::Words;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, StepId, TopicPartition};
+use kraftscope_core::note::Note;
 use kraftscope_core::sim::Step;
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, Health, QuorumRole};
+use kraftscope_core::view::{ClusterView, Health, ProducerView, QuorumRole};
+use kraftscope_scenes::CELLS;
+use std::collections::BTreeSet;
 
 /// How long a trial write may take. A producer needs 30 s to give up on a silent leader.
 const WRITE_LIMIT: Span = Span::secs(60);
 
-/// Describes the cluster at the cursor.
-pub(super) fn describe(history: &History, subject: Subject, words: &Words<'_>) -> Vec<String> {
+/// Describes the cluster at the cursor, starting with what has changed since `start`.
+pub(super) fn describe(
+    history: &History,
+    start: StepId,
+    subject: Subject,
+    shows_consumers: bool,
+    words: &Words<'_>,
+) -> Vec<String> {
     let view = history.sim().view(0);
-    let sentences = match subject {
+    let mut sentences = match subject {
         Subject::Quorum if !view.controllers.is_empty() => quorum(&view, words),
         Subject::Group(name) => {
             let members =
                 view.groups.iter().find(|group| group.group == name).map_or(0, |group| group.members.len());
             vec![words.tell("detour.end.members", &[("n", members.to_string())])]
         }
-        _ => partition(history, &view, subject, words),
+        _ => partition(history, start, &view, subject, words),
     };
+    if shows_consumers
+        && subject != Subject::Quorum
+        && let [consumer] = view.consumers.as_slice()
+    {
+        let args = [("node", words.node(consumer.id)), ("n", consumer.consumed.to_string())];
+        sentences.push(words.tell("detour.end.read", &args));
+    }
     sentences.iter().map(|sentence| capital(sentence)).collect()
 }
 
@@ -45,29 +62,66 @@ fn quorum(view: &ClusterView, words: &Words<'_>) -> Vec<String> {
     vec![result, words.tell("detour.end.majority", &counts.map(|(name, count)| (name, count.to_string())))]
 }
 
-fn partition(history: &History, view: &ClusterView, subject: Subject, words: &Words<'_>) -> Vec<String> {
+fn partition(
+    history: &History,
+    start: StepId,
+    view: &ClusterView,
+    subject: Subject,
+    words: &Words<'_>,
+) -> Vec<String> {
     let Some(row) = offers::partition(view, subject) else { return quorum(view, words) };
     let name = ("partition", words.partition(row.partition));
-    let leader = row.leader.filter(|leader| history.sim().world().health(*leader) == Health::Up);
-    let mut sentences = vec![match leader {
-        Some(leader) => words.tell("detour.end.leader", &[("node", words.node(leader)), name]),
-        None => words.tell("detour.end.no-leader", &[name]),
-    }];
-    if leader.is_some() && !row.isr.is_empty() {
-        let counts = [("n", row.isr.len().to_string()), ("of", row.replicas.len().to_string())];
-        sentences.push(words.tell("detour.end.isr", &counts));
+    let Some(leader) = row.leader.filter(|leader| history.sim().world().health(*leader) == Health::Up) else {
+        let offline = words.tell("detour.end.no-leader", &[name]);
+        return loss(history, words).into_iter().chain([offline]).collect();
+    };
+    let notes =
+        || history.steps(start.next()..history.event().next()).flat_map(|(event, _)| history.notes_of(event));
+    let has_retry = notes().any(|note| matches!(note, Note::ProduceRetried { .. }));
+    let has_new_leader = notes().any(|note| matches!(note, Note::LeaderElected { .. }));
+
+    let mut sentences = Vec::from_iter(loss(history, words));
+    if sentences.is_empty() && view.producers.iter().any(is_acknowledged) {
+        sentences.push(words.tell("detour.end.kept", &[]));
     }
-    let losses = history.sim().checker().into_iter().flat_map(|checker| checker.lost());
-    let lost: u64 = losses.map(|(_, lost)| u64::from(lost.record.count)).sum();
-    if lost > 0 {
-        sentences.push(words.tell("detour.end.lost", &[("n", lost.to_string())]));
+    if let Some(works) = is_write_acknowledged(history, view, subject) {
+        let sentence = words.tell(if works { "detour.end.writes" } else { "detour.end.no-writes" }, &[]);
+        sentences.insert(if works { sentences.len() } else { 0 }, sentence);
     }
-    if leader.is_some()
-        && let Some(works) = is_write_acknowledged(history, view, subject)
-    {
-        sentences.push(words.tell(if works { "detour.end.writes" } else { "detour.end.no-writes" }, &[]));
+    match duplicates(history, row.partition, leader) {
+        0 if has_retry && !has_new_leader => sentences.insert(0, words.tell("detour.end.once", &[])),
+        0 => {}
+        count => sentences.insert(0, words.tell("detour.end.twice", &[("n", count.to_string())])),
+    }
+    let leadership = words.tell("detour.end.leader", &[("node", words.node(leader)), name]);
+    sentences.insert(if has_new_leader { 0 } else { sentences.len() }, leadership);
+    if !row.isr.is_empty() {
+        let counts = [("n", row.isr.len()), ("of", row.replicas.len()), ("min", row.min_isr)];
+        sentences.push(words.tell("detour.end.isr", &counts.map(|(name, count)| (name, count.to_string()))));
     }
     sentences
+}
+
+fn loss(history: &History, words: &Words<'_>) -> Option<String> {
+    let losses = history.sim().checker().into_iter().flat_map(|checker| checker.lost());
+    let lost: u64 = losses.map(|(_, lost)| u64::from(lost.record.count)).sum();
+    (lost > 0).then(|| words.tell("detour.end.lost", &[("n", lost.to_string())]))
+}
+
+/// How many of the latest records in a broker's log repeat an earlier one of them.
+fn duplicates(history: &History, partition: TopicPartition, broker: NodeId) -> usize {
+    let view = history.sim().view(CELLS);
+    let rows = view.partitions.iter().filter(|row| row.partition == partition);
+    let copies = rows.flat_map(|row| &row.copies).filter(|copy| copy.broker == broker);
+    let cells = copies.flat_map(|copy| &copy.log.cells).filter(|cell| cell.marker.is_none());
+    let records = cells.filter_map(|cell| cell.record).filter(|record| !record.is_no_op());
+    let mut seen = BTreeSet::new();
+    records.filter(|record| !seen.insert((record.producer, record.value))).count()
+}
+
+/// Whether a broker has acknowledged any of the producer's records.
+fn is_acknowledged(producer: &ProducerView) -> bool {
+    producer.acks != Acks::Zero && producer.acknowledged > 0
 }
 
 /// Tries a write on a copy of the cluster. `None` if no producer could tell.

@@ -33,6 +33,8 @@ pub(super) struct Route {
     pub(super) variations: Vec<Variation>,
     pub(super) start: Position,
     pub(super) end: StepId,
+    /// Where each beat between the two starts.
+    pub(super) beat_starts: Vec<Position>,
 }
 
 impl Route {
@@ -57,6 +59,8 @@ impl Route {
         };
         self.end = find_end(&mut history, subject, self.start);
         history.seek(self.end);
+        let beats = beats::between(&history, subject, (self.start, Position::of(&history)), false);
+        self.beat_starts = beats.iter().map(|beat| beat.from).collect();
         Ok(history)
     }
 

@@ -131,7 +131,25 @@ fn a_crash_after_the_append_loses_an_acknowledged_record_only_with_acks_1() {
     choose(&mut model, "acks=1");
     assert!(outcome(&mut model).contains("records lost"));
     choose(&mut model, "min.insync.replicas is 2");
-    assert!(!outcome(&mut model).contains("records lost"));
+    let result = outcome(&mut model);
+    assert!(
+        !result.contains("records lost") && result.contains("No acknowledged record is lost"),
+        "{result}"
+    );
+}
+
+#[test]
+fn the_step_count_follows_the_remote() {
+    let mut model = lecture_at("03-leader-dies", Kind::Append);
+    choose(&mut model, "the leader crashes now");
+    let mut counts = Vec::new();
+    while !model.shows_outcome() {
+        counts.push(model.detour_progress().expect("a beat"));
+        press(&mut model);
+    }
+    let total = counts.len();
+    assert!(total > 2);
+    assert_eq!(counts, Vec::from_iter((1..=total).map(|number| (number, total))));
 }
 
 #[test]
@@ -202,4 +220,18 @@ fn only_an_unclean_election_replaces_a_lost_isr() {
     assert_eq!(model.detour_offers().suggested[0].name, "unclean");
     choose(&mut model, "unclean election is allowed");
     assert!(outcome(&mut model).starts_with("Broker 3 leads"));
+}
+
+#[test]
+fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
+    let mut model = lecture_at("01-partition", Kind::Acknowledge);
+    choose(&mut model, "the reply to the producer is lost");
+    assert!(outcome(&mut model).starts_with("The retry has created no duplicate."));
+    choose(&mut model, "the producer is not idempotent");
+    while !model.detour_offers().all.iter().any(|premise| premise.name == "lose-ack") {
+        press(&mut model);
+    }
+    choose(&mut model, "the reply to the producer is lost");
+    let result = outcome(&mut model);
+    assert!(result.starts_with("Records stored twice: 1."), "{result}");
 }

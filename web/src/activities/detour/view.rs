@@ -6,7 +6,7 @@ use crate::model::{Model, Msg, TimeMsg};
 use crate::view::caption::{Controls, caption, controls, sentence};
 use crate::view::overlay::dialogue;
 use crate::view::props::Dispatcher;
-use crate::widgets::button;
+use crate::widgets::{button, share};
 use yew::prelude::*;
 
 /// The button that lists every what-if.
@@ -82,7 +82,11 @@ fn return_label(lang: Lang, detour: &DetourState) -> String {
 }
 
 fn heading(model: &Model) -> String {
-    tr(model.lang, if model.shows_outcome() { "detour.outcome" } else { "detour.heading" })
+    match model.detour_progress() {
+        _ if model.shows_outcome() => tr(model.lang, "detour.outcome"),
+        Some((number, total)) => share(model.lang, "detour.step", number, total),
+        None => tr(model.lang, "detour.heading"),
+    }
 }
 
 /// The title and the text of a presentation's strip during a detour.
