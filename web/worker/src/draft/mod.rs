@@ -13,6 +13,7 @@ use kraftscope_core::beats::{self, Beat, Kind, Subject};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::Lesson;
+use kraftscope_tutorials::storyboard::BeatName;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption, decision};
 use recording::{Recording, before, fence};
@@ -116,14 +117,16 @@ fn outline<'a>(recording: &mut Recording, questions: &'a [Candidate]) -> (Vec<Ca
 fn write_card(words: &Words<'_>, recording: &mut Recording, card: &Card<'_>, end: StepId) -> Vec<String> {
     let scene = fence("scene", &card.scene.show(words.topics));
     let script = recording.scenario(card.start, end);
+    let from = recording.position(card.start);
+    let to = recording.position(end);
+    let key = key_beat(&beats::between(&recording.history, card.scene, (from, to), false), card);
+    let script = [Some(script), key].into_iter().flatten().collect::<Vec<_>>().join("\n\n");
     if let Some(candidate) = card.question {
         recording.history.seek(card.start);
         let why = decision::card(words, &candidate.decision);
         let question = question::write(words, candidate, recording.history.sim());
         return vec![format!("## {}", why.title), scene, question, script, why.rule];
     }
-    let from = recording.position(card.start);
-    let to = recording.position(end);
     let beats = beats::between(&recording.history, Subject::Cluster, (from, to), false);
     let is_action = |beat: &&Beat| {
         use Kind::*;
@@ -140,6 +143,17 @@ fn write_card(words: &Words<'_>, recording: &mut Recording, card: &Card<'_>, end
         script,
         words.tell("draft.passed", &span),
     ]
+}
+
+/// The `beats` block that makes a card rest on its decision, or else on its last beat.
+fn key_beat(beats: &[Beat], card: &Card<'_>) -> Option<String> {
+    let index = match card.question {
+        Some(question) => {
+            beats.iter().position(|beat| !beat.is_lapse() && beat.to.event >= question.decision.event)?
+        }
+        None => beats.len().checked_sub(1)?,
+    };
+    Some(fence("beats", &format!("key {}", BeatName::of(beats, index))))
 }
 
 /// The last card, with the rules behind the most instructive questions.

@@ -46,6 +46,9 @@ fn check(run: &str) -> usize {
         original.seek(history.event());
         assert_eq!(history.digest(), original.digest(), "card {index} of {text}");
         let card = &draft.steps[index];
+        let storyboard = played.storyboard(card).unwrap_or_else(|why| panic!("{why}\n{text}"));
+        let has_beat = played.beats.iter().any(|beat| !beat.is_lapse());
+        assert!(storyboard.key.is_some() || !has_beat, "card {index} of {text}");
         let Some(predict) = &card.predict else { return };
         let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
         let event = played.start.next();
