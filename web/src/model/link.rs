@@ -55,7 +55,7 @@ impl Model {
             return detour.origin.place.clone();
         }
         if let Some(state) = self.activity.what_if() {
-            return Some(Place::Run(state.consequence.run.clone()));
+            return Some(Place::Run(state.run.clone()));
         }
         if let Some(exercise) = self.activity.exercise() {
             return Some(exercise.address());

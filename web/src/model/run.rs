@@ -28,6 +28,8 @@ use kraftscope_tutorials::{Lesson, Level};
 pub enum RunMsg {
     /// Load a run from this text.
     Load(String),
+    /// Play the decision with which this run ends, above the current activity.
+    PlayDecision(String),
     /// A link or file contained an invalid run, for this reason.
     Refused(String),
     /// The chosen files are of an unsupported type.
@@ -74,8 +76,9 @@ impl Model {
     pub(crate) fn update_run(&mut self, msg: RunMsg) -> Vec<Effect> {
         match msg {
             RunMsg::Load(text) if let Some(found) = Consequence::read(&text) => {
-                return self.open_what_if(found);
+                return self.open_what_if(found.run, Some(found.harm));
             }
+            RunMsg::PlayDecision(run) => return self.open_what_if(run, None),
             RunMsg::Load(text) if is_comparison(&text) => return self.update_compare(CompareMsg::Load(text)),
             RunMsg::Load(text) if Level::is_level(&text) => {
                 return self.update_challenge(ChallengeMsg::Play(text));

@@ -160,9 +160,9 @@ impl Screens {
         }
         match msg {
             AppMsg::Model(Msg::Present(PresentMsg::Advance(_))) | AppMsg::WhatIf(_)
-                if let Some(attempt) = self.plan.claim_attempt(cx.model) =>
+                if let Some(answer) = self.plan.claim_answer(cx.model) =>
             {
-                self.what_if.update(attempt, cx)
+                self.handle(answer, cx)
             }
             AppMsg::Model(msg) => cx.send(msg),
             AppMsg::Alert(alert) => self.alerts.update(alert),

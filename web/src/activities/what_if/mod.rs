@@ -1,4 +1,5 @@
-//! Plays the harm that another answer than Kafka's does, from just before the decision.
+//! Plays the harm that another answer than Kafka's does, from just before the decision. In class, it also
+//! plays the answer that Kafka gives.
 //!
 //! The recording suspends the current activity, even a guided one, and leaving it restores the beat and
 //! the Why card.
@@ -19,19 +20,24 @@ use crate::model::{Activity, Effect, LinkMsg, Model, Msg, Notice, PageMsg, RunMs
 use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
-use kraftscope_tutorials::consequence::Consequence;
+use kraftscope_core::time::Span;
+use kraftscope_tutorials::consequence::{Consequence, Harm};
 
 /// The prefix of the bookmark. The address to return to follows, and then the run on the next line.
 pub(crate) const BOOKMARK: &str = "what-if";
 /// The element id of the strip with the caption.
 pub const STRIP: &str = "what-if-strip";
+/// How long Kafka's own decision plays on, so that the other nodes learn of it.
+const AFTERMATH: Span = Span::millis(10);
 
 /// A consequence on the stage.
 #[derive(Debug)]
 pub struct WhatIfState {
-    /// The run and its harm.
-    pub consequence: Consequence,
-    /// The position just before the decision, and the event of the harm. `None` while the run loads.
+    /// The text of the run, which ends with the harm, or else with Kafka's own decision.
+    pub run: String,
+    /// The harm that the other answer does.
+    pub harm: Option<Harm>,
+    /// The position just before the decision, and the last event that plays. `None` while the run loads.
     pub(crate) bounds: Option<(Position, StepId)>,
     /// Where the user came from; `None` for their own run.
     pub origin: Option<Place>,
@@ -47,7 +53,7 @@ impl WhatIfState {
 
     pub(crate) fn bookmark(&self) -> String {
         let origin = self.origin.as_ref().map(Place::to_string).unwrap_or_default();
-        format!("{BOOKMARK} {origin}\n{}", self.consequence.run)
+        format!("{BOOKMARK} {origin}\n{}", self.run)
     }
 }
 
@@ -62,16 +68,16 @@ impl Model {
             && history.what_if().is_none()
     }
 
-    pub(crate) fn open_what_if(&mut self, consequence: Consequence) -> Vec<Effect> {
-        let (session, reading) = match Session::begin(&consequence.run) {
+    pub(crate) fn open_what_if(&mut self, run: String, harm: Option<Harm>) -> Vec<Effect> {
+        let (session, reading) = match Session::begin(&run) {
             Ok(begun) => begun,
             Err(what) => return self.not_loaded(what),
         };
         self.leave_what_if();
         let view = self.suspend_view();
-        let text = consequence.run.clone();
+        let text = run.clone();
         let view = (!self.welcome).then_some(view);
-        let state = WhatIfState { consequence, bounds: None, origin: self.place_of_activity(), view };
+        let state = WhatIfState { run, harm, bounds: None, origin: self.place_of_activity(), view };
         self.enter(Activity::WhatIf(Box::new(state)), session);
         self.notice = None;
         self.player.playing = false;
@@ -82,13 +88,12 @@ impl Model {
     /// Resumes a consequence after a reload, which has loaded its run.
     pub(crate) fn resume_what_if(&mut self, bookmark: &str) {
         let (origin, run) = bookmark.split_once('\n').unwrap_or_default();
-        let Some((consequence, session)) = Consequence::read(run).zip(Session::load(run).ok()) else {
-            return;
-        };
+        let Ok(session) = Session::load(run) else { return };
         let origin = Address::read(origin).and_then(Result::ok).map(|address| address.place);
         self.session = session;
         self.reenter(Activity::WhatIf(Box::new(WhatIfState {
-            consequence,
+            run: run.to_owned(),
+            harm: Consequence::read(run).map(|consequence| consequence.harm),
             bounds: None,
             origin,
             view: None,
@@ -99,12 +104,15 @@ impl Model {
     /// Plays the run that has just loaded.
     pub(crate) fn start_what_if(&mut self) {
         self.session.arrive();
-        let end = self.session.event();
-        let Some((event, what_if)) = self.session.history().what_if() else {
+        let Some((event, subject)) = self.played_decision() else {
             self.leave_what_if();
             self.not_loaded(tr(self.lang, "what-if.missing"));
             return;
         };
+        if self.session.history().what_if().is_none() {
+            self.session.seek_time(self.session.now() + AFTERMATH);
+        }
+        let end = self.session.event();
         let start = Position {
             event: StepId(event.0 - 1),
             time: self.session.history().time_of(event).unwrap_or_default(),
@@ -112,13 +120,27 @@ impl Model {
         if let Some(state) = self.activity.what_if_mut() {
             state.bounds = Some((start, end));
         }
-        self.reel.subject = what_if.case.partition().map_or(Subject::Quorum, Subject::Partition);
+        self.reel.subject = subject;
         self.session.seek(start.event);
         self.follow();
         self.player.jump(start.time);
         self.player.stop_at = Some(end);
         self.player.playing = true;
         self.report_unplayed();
+    }
+
+    /// The event of the decision that the loaded run is about, and the scene that shows it.
+    fn played_decision(&self) -> Option<(StepId, Subject)> {
+        let history = self.session.history();
+        let (event, partition) = if self.activity.what_if()?.harm.is_some() {
+            history.what_if().map(|(event, what_if)| (event, what_if.case.partition()))?
+        } else {
+            let event = history.event();
+            let decisions: Vec<_> = history.decisions(event..event.next()).collect();
+            let partition = decisions.iter().find_map(|decision| decision.partition);
+            (decisions.first()?.event, partition)
+        };
+        Some((event, partition.map_or(Subject::Quorum, Subject::Partition)))
     }
 
     /// Returns to where the user came from, if a consequence is open.
@@ -182,14 +204,15 @@ impl Model {
 
     /// Whether a consequence has been played, and its last beat has been read.
     pub fn shows_harm(&self) -> bool {
-        self.activity.what_if().is_some() && self.is_recording_over() && !self.player.playing
+        let has_harm = self.activity.what_if().is_some_and(|state| state.harm.is_some());
+        has_harm && self.is_recording_over() && !self.player.playing
     }
 
     /// The text below a consequence: who is about to decide, then each beat's caption, and finally the harm.
     pub fn what_if_caption(&self) -> Option<Caption> {
-        let state = self.activity.what_if()?;
+        let Some(harm) = self.activity.what_if()?.harm else { return self.caption() };
         if self.shows_harm() {
-            return Some(self.words(|words| what_if::harm(words, state.consequence.harm)));
+            return Some(self.words(|words| what_if::harm(words, harm)));
         }
         let (event, what_if) = self.session.history().what_if()?;
         let before = self.words(|words| words.tell("what-if.before", &[("node", words.node(what_if.node))]));

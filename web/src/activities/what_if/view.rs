@@ -27,6 +27,7 @@ pub(crate) fn strip(model: &Model, state: &WhatIfState, send: &Dispatcher) -> Ht
     let lang = model.lang;
     let has_begun = model.recording_start().is_some_and(|start| model.session.event() > start.event);
     let enabled = [has_begun, true, !model.is_recording_over()];
+    let shown_harm = if model.shows_harm() { state.harm } else { None };
     let back = match state.origin {
         _ if state.is_from_card() => "what-if.back.card",
         _ if model.shows_slide() => "what-if.back.question",
@@ -34,7 +35,7 @@ pub(crate) fn strip(model: &Model, state: &WhatIfState, send: &Dispatcher) -> Ht
         _ => "what-if.back",
     };
     html! {
-        <div class="narration what-if-strip" data-testid={STRIP} data-harm={model.shows_harm().then_some(state.consequence.harm.kind.name())}>
+        <div class="narration what-if-strip" data-testid={STRIP} data-harm={shown_harm.map(|harm| harm.kind.name())}>
             { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
             <div class="narration-words" id={STRIP} tabindex="0" aria-live={model.is_recording_over().then_some("polite")}>
                 { for model.what_if_caption().as_ref().map(caption) }

@@ -70,7 +70,7 @@ pub(super) fn open(screens: &mut Screens, cx: &mut Context<'_>) {
 /// What students can open, starting with the best match for the screen.
 fn targets(screens: &Screens, model: &Model) -> Vec<(&'static str, Address)> {
     if let Some(state) = model.activity().what_if() {
-        return vec![("moment", Place::Run(state.consequence.run.clone()).into())];
+        return vec![("moment", Place::Run(state.run.clone()).into())];
     }
     if let Some(open) = open_question(screens, model) {
         return vec![("question", open.place.into())];

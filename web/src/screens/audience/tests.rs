@@ -130,3 +130,24 @@ fn the_choice_of_the_class_is_carried_out_and_the_class_returns_to_its_question(
         assert!(!question(&page).is_answered);
     }
 }
+
+#[test]
+fn the_right_answer_of_the_class_is_carried_out_in_every_drill() {
+    for rule in ["vote", "leader", "high-watermark", "isr", "acknowledgement", "truncation"] {
+        let mut page = class(&format!("step drill-{rule}-2 6"));
+        let asked = question(&page).question;
+        page.send(PlanEditorMsg::Choose(asked.key));
+        let cue = page.model.cue_index();
+        press(&mut page, "PageDown");
+        assert_eq!(page.model.subject().partition(), asked.decision.partition, "{rule}");
+        assert_eq!(page.model.session.history().what_if(), None, "{rule}");
+        let mut captions = Vec::new();
+        while page.model.activity().what_if().is_some() {
+            captions.extend(page.model.what_if_caption());
+            assert!(captions.len() < 12, "{rule}: {captions:?}");
+            press(&mut page, "PageDown");
+        }
+        assert!(!captions.is_empty(), "{rule}");
+        assert_eq!(page.model.cue_index(), cue, "{rule}");
+    }
+}

@@ -5,7 +5,8 @@ use super::slides::current;
 use super::{Plans, homework};
 use crate::activities::exercise::round::RoundKind;
 use crate::address::{Page, Place};
-use crate::model::Model;
+use crate::model::{Model, RunMsg};
+use crate::screens::AppMsg;
 use crate::screens::drill::OpenQuestion;
 use crate::screens::what_if::Attempt;
 use kraftscope_tutorials::drill::Choice;
@@ -49,14 +50,18 @@ impl Plans {
         }
     }
 
-    /// The wrong answer on the slide, unless it has been carried out already.
-    pub(in crate::screens) fn claim_attempt(&mut self, model: &Model) -> Option<Attempt> {
+    /// The message that carries out the class's answer on the slide, unless that has been done already.
+    pub(in crate::screens) fn claim_answer(&mut self, model: &Model) -> Option<AppMsg> {
         let open = self.open_question(model)?;
         let poll = self.class.as_mut()?.poll.as_mut()?;
         if !open.is_answered || poll.is_carried_out || model.presentation.lecture.black {
             return None;
         }
         poll.is_carried_out = true;
-        Attempt::of_choice(&open.question, poll.chosen?)
+        let chosen = poll.chosen?;
+        if chosen == open.question.key {
+            return Some(AppMsg::Model(RunMsg::PlayDecision(open.question.run.clone()).into()));
+        }
+        Attempt::of_choice(&open.question, chosen).map(AppMsg::WhatIf)
     }
 }

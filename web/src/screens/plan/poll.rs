@@ -1,5 +1,5 @@
 //! A drill in class. Each question has two slides: the room votes on the first, and the second has Kafka's decision.
-//! If the class chose another answer, the next press carries it out, and then returns to the second slide.
+//! The next press carries out the class's answer, and then returns to the second slide.
 
 use super::PlanEditorMsg;
 use crate::activities::exercise::round::RoundKind;
