@@ -98,5 +98,5 @@ fn a_scene_that_does_not_know_the_old_limit_states_none() {
 fn a_label_about_thin_rows_names_their_partitions() {
     let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 9"));
     let last = frames(&mut history, "crash broker-1; run 12s", Kind::Fence).remove(1);
-    assert!(shows(&last, "orders-1: ↓ leaves the ISR (+7 partitions)"), "{:?}", texts(&last));
+    assert!(shows(&last, "orders-1: ↓ leaves the ISR (+7)"), "{:?}", texts(&last));
 }
