@@ -84,7 +84,7 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
     for path in index.css() {
         let text = shell::read(&root.join(path))?;
         forbid_links(path, &text)?;
-        css.push_str(&text);
+        css.push_str(&without_comments(&text));
         css.push('\n');
     }
     let texts = texts(&index)?;
@@ -313,6 +313,19 @@ fn file_name(path: &str) -> Result<&str> {
         .with_context(|| format!("`{path}` has no file name"))
 }
 
+/// A style sheet without its comments, which every first visit would download.
+fn without_comments(css: &str) -> String {
+    let mut kept = String::new();
+    let mut rest = css;
+    while let Some((before, after)) = rest.split_once("/*")
+        && let Some((_, after)) = after.split_once("*/")
+    {
+        kept.push_str(before);
+        rest = after;
+    }
+    kept + rest
+}
+
 /// The style sheets are concatenated into a file in another directory, which would break relative URLs.
 fn forbid_links(path: &str, css: &str) -> Result<()> {
     for (number, line) in css.lines().enumerate() {
@@ -349,6 +362,11 @@ mod tests {
         for name in ["og:type", "og:title", "og:description", "og:image", "og:url", "twitter:card"] {
             assert_eq!(page.matches(&format!("\"{name}\" content=")).count(), 1, "{name}");
         }
+    }
+
+    #[test]
+    fn style_sheets_lose_their_comments() {
+        assert_eq!(without_comments("/* a */b{}/* c\n*/d{}"), "b{}d{}");
     }
 
     #[test]
