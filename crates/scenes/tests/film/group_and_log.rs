@@ -110,8 +110,8 @@ fn a_compacted_record_points_at_the_newer_one_with_its_key() {
 
 /// The texts of the picture at the end of a card, which is counted from 1.
 fn texts_after_card(lesson: &str, card: usize) -> Vec<String> {
-    let lesson = Chapter::named(lesson).unwrap().lesson(Lang::English).unwrap();
-    let CardRun { history, subject, hidden, .. } = lesson.card_run(card - 1).unwrap();
+    let lesson = Chapter::named(lesson).expect("a chapter").lesson(Lang::English).expect("a lesson");
+    let CardRun { history, subject, hidden, .. } = lesson.card_run(card - 1).expect("a valid card");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, (1020.0, 719.0)) };
     let picture = stage.still(&Snapshot::of(history.sim(), subject), history.now());
