@@ -168,6 +168,11 @@ fn drills(page: &mut Page) -> Result<()> {
     let grants = page.js(&format!("{NOTES}.innerText.includes('Grant the vote')"))? == true;
     page.click(if grants { "drill-choice-yes" } else { "drill-choice-no" })?;
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
+    page.press(&["PageDown"])?;
+    page.wait_until("document.querySelector('[data-testid=what-if-strip] [data-testid=sentence]')")?;
+    ensure!(page.count("[data-testid=what-if-mark]")? == 0, "Kafka's own answer is marked as a what-if");
+    page.click("what-if-back")?;
+    page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
     page.press(&["PageDown"; 4])?;
     page.wait_until(&format!(
         "{SLIDE}.innerText.includes('3 of 3') && {SLIDE}.querySelector('[data-result=right]')"
