@@ -41,7 +41,7 @@ type Texts = ShortMap<String, String>;
 /// The loaded strings, indexed by language.
 static LEARNED: [OnceLock<Texts>; Lang::ALL.len()] = [const { OnceLock::new() }; Lang::ALL.len()];
 
-/// The strings that stand in for a language until it is loaded.
+/// The strings that are used until a language has loaded.
 static PARTS: [OnceLock<Texts>; Lang::ALL.len()] = [const { OnceLock::new() }; Lang::ALL.len()];
 
 /// The file of each language.
