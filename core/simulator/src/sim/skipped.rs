@@ -40,6 +40,11 @@ impl Sim {
         for note in &step.notes {
             let Note::OffsetsReset { group, partition, offset } = *note else { continue };
             self.forward_resets.retain(|reset| (reset.group, reset.partition) != (group, partition));
+            // A group that is reset to before its first position reads those records after all.
+            let firsts = self.first_positions.iter_mut();
+            for first in firsts.filter(|first| (first.group, first.partition) == (Some(group), partition)) {
+                first.position = first.position.min(offset);
+            }
             let read_end = self.checker.as_ref().and_then(|checker| checker.read_end(partition));
             if let Some(read_end) = read_end.filter(|end| *end < offset) {
                 self.forward_resets.push(ForwardReset { group, partition, offsets: read_end..offset });
@@ -48,7 +53,7 @@ impl Sim {
     }
 
     /// The offsets before a consumer's first position in each partition, as with `auto.offset.reset=latest`. In a group
-    /// they count for the member that had the partition first. Later resets are not included.
+    /// they count for the member that had the partition first. A later reset can only shorten them.
     pub fn skipped_at_start(
         &self,
         consumer: NodeId,

@@ -151,7 +151,13 @@ pub(super) fn replica<'a>(
     view.tiering = super::remote::tiering(replica);
     super::transactions::show(&mut view, replica, hw);
     if let Some(leader) = has_cells.then(leader).flatten() {
-        view.diverges_at = parts_from(&view, &replica.log, &leader.log);
+        // Of the records that a leader has only in the remote tier, it still knows the epochs.
+        let differs =
+            |cell: &&CellView| leader.epochs.epoch_at(cell.offset).is_some_and(|own| own != cell.epoch);
+        let mut remote =
+            view.cells.iter().filter(|cell| view.tiering.is_some() && cell.offset < leader.log.start());
+        let first_remote = remote.find(differs).map(|cell| cell.offset);
+        view.diverges_at = first_remote.or_else(|| parts_from(&view, &replica.log, &leader.log));
     }
     view
 }
