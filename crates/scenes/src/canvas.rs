@@ -16,7 +16,7 @@ use crate::tracks::{Gutter, Route, Tracks, Trip};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::time::Time;
-use kraftscope_core::view::{ClusterView, Health, ReplicaView};
+use kraftscope_core::view::{ClusterView, ConsumerView, Health, ReplicaView};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::capital;
@@ -50,7 +50,7 @@ pub(crate) struct Scene<'a, 'v> {
     pub(crate) is_after: bool,
 }
 
-impl Scene<'_, '_> {
+impl<'v> Scene<'_, 'v> {
     pub(crate) fn is_narrow(&self) -> bool {
         Viewport::of(self.stage).is_narrow
     }
@@ -87,6 +87,14 @@ impl Scene<'_, '_> {
         } else {
             copy.health
         }
+    }
+
+    /// The consumers that get a card. A lesson that hides readers has no use for one that is switched off.
+    pub(crate) fn consumers(&self) -> impl Iterator<Item = &'v ConsumerView> {
+        let is_idle = |consumer: &ConsumerView| {
+            consumer.health == Health::Down && !self.script.cast.contains(&consumer.id)
+        };
+        self.view.consumers.iter().filter(move |consumer| self.shows(Sign::Readers) || !is_idle(consumer))
     }
 
     /// At most `limit` of these, in their order. Those in the cast are kept first.

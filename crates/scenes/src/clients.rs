@@ -105,15 +105,18 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if insight.lost > 0 {
         count.paint = Paint::Ink;
     }
-    card.facts.push(count);
+    // A stopped producer has no counts and no transaction.
+    let is_running = producer.health != Health::Down;
+    card.facts.extend(is_running.then_some(count));
     if insight.lost > 0 {
         // A producer that has restarted counts its acknowledgements from zero.
         let key = if insight.lost <= producer.acknowledged { "acked.lost" } else { "acked.lost.brief" };
         let lost = Fact::new(canvas.stage.count(key, insight.lost), Paint::Bad);
         card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", insight.lost)));
     }
-    card.facts.extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, cached)));
-    card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
+    card.facts
+        .extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
+    card.facts.extend(parts::transaction(canvas, producer).filter(|_| is_running).map(Fact::from));
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
     if waiting > 0 {
         // Followers can copy a record before its acknowledgement arrives, which would look like `acks=all`.
@@ -149,9 +152,18 @@ fn counts_other_partitions(scene: &Scene<'_, '_>) -> bool {
 }
 
 /// The leader in a producer's metadata, if another broker has taken over.
-fn outdated_leader(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, cached: NodeId) -> Option<Fact> {
+fn outdated_leader(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    producer: NodeId,
+    cached: NodeId,
+) -> Option<Fact> {
     let leader = crowned(scene.stage.subject.partitions(scene.view).next()?)?;
-    if leader == cached || !scene.shows(Sign::Acks) {
+    // A producer whose write goes to the new leader in this beat has learned of it.
+    let mut ends =
+        scene.script.messages.iter().map(|message| [message.trip.from.node(), message.trip.to.node()]);
+    let has_learned = ends.any(|ends| ends == [Some(producer), Some(leader)]);
+    if leader == cached || has_learned || !scene.shows(Sign::Acks) {
         return None;
     }
     let fact = Fact::new(canvas.stage.count("cached-leader", canvas.stage.words.node(cached)), Paint::Bad);
@@ -195,8 +207,10 @@ pub(crate) fn consumer(
         card.facts.push(fact.or_brief(canvas.stage.count("has-skipped", skipped)));
     }
     if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
-        let position = Fact::new(canvas.stage.count("next-offset", offset), Paint::Consumer);
-        card.facts.push(position.or_brief(canvas.stage.count("next-offset.brief", offset)));
+        let mark = if scene.shows(Sign::Readers) { "▼ " } else { "" };
+        let [text, brief] = ["next-offset", "next-offset.brief"]
+            .map(|key| format!("{mark}{}", canvas.stage.count(key, offset)));
+        card.facts.push(Fact::new(text, Paint::Consumer).or_brief(brief));
     } else if let Some(partition) = partition
         && consumer.membership.as_ref().is_some_and(|membership| !membership.owned.contains(&partition))
     {
@@ -205,7 +219,8 @@ pub(crate) fn consumer(
     card
 }
 
-/// A consumer's `count` of records, which is in its memory: a stopped one has none, and a restarted one says so.
+/// A consumer's `count` of records, which is in its memory: a stopped one has none, and once any has restarted, all
+/// say so.
 pub(crate) fn since_start(
     scene: &Scene<'_, '_>,
     canvas: &Canvas<'_>,
@@ -215,7 +230,7 @@ pub(crate) fn since_start(
     if consumer.health == Health::Down {
         return None;
     }
-    if !scene.insight(consumer.id).has_restarted {
+    if !scene.machines.iter().any(|machine| machine.insight.has_restarted) {
         return Some(count);
     }
     let fact = Fact::new(canvas.stage.count("has-read.restarted", consumer.consumed), count.paint);

@@ -137,7 +137,7 @@ fn directory(canvas: &Canvas<'_>, machine: &Machine, index: usize, dir: &Directo
     };
     let detail = match size {
         _ if has_failed && dir.is_offline => canvas.stage.text("gauge.offline"),
-        Some(size) => canvas.stage.words.bytes(size),
+        Some(size) => canvas.stage.count("gauge.size", canvas.stage.words.bytes(size)),
         None => String::new(),
     };
     let (paint, brief) = match percent {
@@ -230,6 +230,13 @@ fn of(
 /// The gauge of a broker that is nearest to its limit.
 pub(crate) fn most_urgent(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: NodeId) -> Option<Gauge> {
     of(scene, canvas, None, broker).into_iter().rev().max_by_key(Gauge::urgency)
+}
+
+/// The gauges of a broker that has two disks and no limits, so that neither has anything to measure.
+pub(crate) fn two_disks(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: NodeId) -> Option<[Gauge; 2]> {
+    let machine = scene.machine(broker)?;
+    let is_plain = machine.directories.len() == 2 && machine.limit(Limit::DiskSize).is_none();
+    is_plain.then(|| of(scene, canvas, None, broker).try_into().ok()).flatten()
 }
 
 /// A broker's gauges in words, for a screen reader. Empty if it has none.

@@ -1,6 +1,7 @@
 //! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
 use kraftscope_core::beats::Subject;
+use kraftscope_core::config::long_limit;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::metadata::image::Deleted;
 use kraftscope_core::process::Process;
@@ -28,6 +29,8 @@ pub(crate) struct Insight {
     pub(crate) reset_past: Vec<(TopicPartition, Range<Offset>)>,
     /// The time up to which a broker's records have left its page cache.
     pub(crate) evicted_until: Option<Time>,
+    /// The `retention.bytes` of the Log scene's partition, if it has a limit.
+    pub(crate) retention_bytes: Option<u64>,
     /// Whether a server has been started, and is not running yet.
     pub(crate) is_starting: bool,
     /// Whether a consumer has restarted, which resets its count of records.
@@ -63,12 +66,19 @@ impl Insight {
             },
             Some(process) => Insight {
                 leadership: partition.and_then(|partition| leadership(process, partition)),
+                retention_bytes: retention_bytes(sim, subject),
                 evicted_until: sim.world().machines.loads.get(&slot.id).and_then(Load::evicted_until),
                 ..Insight::default()
             },
             None => Insight { is_starting: sim.starts_at(slot.id).is_some(), ..Insight::default() },
         }
     }
+}
+
+fn retention_bytes(sim: &Sim, subject: Subject) -> Option<u64> {
+    let Subject::Log(partition) = subject else { return None };
+    let config = sim.world().truth()?.log_config(partition.topic, &sim.world().genesis.settings);
+    Some(long_limit(config.retention_records)).filter(|limit| *limit < u64::MAX)
 }
 
 /// The offsets before a consumer's first positions, without the empty entries that a Raft log begins with.

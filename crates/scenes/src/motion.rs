@@ -128,7 +128,9 @@ impl Stage<'_> {
         let last =
             Beat { from: Position { event: before.view.event, time: before.view.now }, ..step.clone() };
         let origin = self.lay_out_at_rest(None, origin, step.from.time).picture;
-        Take { origin: Some(origin), ..self.take(&last, before, after) }
+        // A wait that has been folded away is not explained, so its timer is left out too.
+        let before = Snapshot { countdowns: Vec::new(), ..before.clone() };
+        Take { origin: Some(origin), ..self.take(&last, &before, after) }
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.

@@ -14,6 +14,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{BrokerView, CellView, ClusterView, Health, ProducerView, TransactionFate};
 use kraftscope_core::wire::Api;
+use kraftscope_tutorials::Sign;
 use std::ops::RangeInclusive;
 
 /// The path of the symbol for a heartbeat.
@@ -183,6 +184,11 @@ pub(crate) fn key_paint(key: Text) -> Paint {
     Paint::Record((key.as_str().bytes().map(u32::from).sum::<u32>() % 6) as u8)
 }
 
+/// The pale colour of a leader epoch. A lesson that hides epochs has not explained a second colour.
+pub(crate) fn epoch_paint(stage: &Stage<'_>, epoch: u32) -> Paint {
+    Paint::Record(if stage.hidden.contains(&Sign::Epochs) { 0 } else { epoch as u8 })
+}
+
 /// A record's two lines of text: key and value, or what else the entry is.
 pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, String) {
     let key = cell.record.map(|record| record.key.to_string()).unwrap_or_default();
@@ -209,8 +215,11 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         return crate::cluster::record(area, cell, look);
     }
     let key = cell.record.map(|record| record.key).unwrap_or_default();
-    let colour =
-        if canvas.by_key && !key.is_empty() { key_paint(key) } else { Paint::Record(cell.epoch.0 as u8) };
+    let colour = if canvas.by_key && !key.is_empty() {
+        key_paint(key)
+    } else {
+        epoch_paint(canvas.stage, cell.epoch.0)
+    };
     let outline = if look.committed { Paint::None } else { Paint::Blue };
     let edge = Shape::rect(area, radius::RECORD, Paint::None).edged(outline, stroke::THIN);
     let (fill, ink, edge) = match (cell.marker, cell.transaction) {
@@ -237,8 +246,9 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
 fn record_wording(canvas: &Canvas<'_>, area: Rect, cell: &CellView) -> [String; 2] {
     let size = canvas.fonts.text;
     if cell.removed {
-        let fits = width_of(&canvas.stage.text("removed"), size) + space::LOOSE <= area.w;
-        return [String::new(), canvas.stage.text(if fits { "removed" } else { "gap" })];
+        let text = canvas.stage.text("removed");
+        let fits = width_of(&text, canvas.fonts.small) + space::TIGHT <= area.w;
+        return [String::new(), if fits { text } else { "✕".to_owned() }];
     }
     let (first, second) = record_lines(canvas.stage, cell);
     let has_two_lines = area.h >= TWO_LINE_EMS * size;
@@ -294,10 +304,16 @@ pub(crate) fn stored(
     canvas.target(Hit::Record(partition, broker, cell.offset), area, record_label(canvas, cell, look));
 }
 
-/// Shows that a log continues to the left of its `first` cell, with the edge of one more record.
+/// Three dots, one above the other.
+pub(crate) fn ellipsis(centre: Point) -> Vec<Shape> {
+    const DOT: f64 = 3.0;
+    let dot = |row: f64| Rect::around(centre.by(0.0, row * 2.0 * DOT), DOT, DOT);
+    [-1.0, 0.0, 1.0].map(|row| Shape::rect(dot(row), DOT / 2.0, Paint::Quiet)).into()
+}
+
+/// Shows that a log continues to the left of its `first` cell, with three dots. A line would look like an offset.
 pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
-    let edge = Rect { x: first.x - space::SNUG, w: space::TIGHT, ..first };
-    let shapes = vec![Shape::rect(edge, space::HAIR, Paint::Record(0))];
+    let shapes = ellipsis(first.at(0.0, 0.5).by(-space::TIGHT, 0.0));
     canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
 }
 

@@ -17,6 +17,8 @@ use kraftscope_words::caption::distinct;
 
 /// The space left and right of a label's text.
 const PADDING: f64 = space::NORMAL;
+/// The most labels in the footer for which each process gets its own.
+const MAX_SEPARATE: usize = 3;
 
 /// The area that is reserved for the labels of one place.
 #[derive(Clone, Debug)]
@@ -76,16 +78,17 @@ pub(crate) fn fill<'c>(canvas: &Canvas<'_>, callouts: impl Iterator<Item = &'c C
             let subject = group.callouts[0].subject;
             let is_stand_in = subject.node().is_some() && subject.node() != slot.place.node();
             let text = if is_stand_in { group.named_text(canvas) } else { group.text(canvas) };
-            if let Some(text) = group.closed_row_text(canvas) {
+            let counted = group.first_of_several(canvas).filter(|_| !is_stand_in);
+            let wordings = group.closed_row_text(canvas).into_iter().chain(counted).chain([text]);
+            let placed = pills.len();
+            for text in wordings {
                 pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
                 if fits(&pills, slot.area) {
-                    continue;
+                    break;
                 }
                 pills.pop();
             }
-            pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
-            if !fits(&pills, slot.area) {
-                pills.pop();
+            if pills.len() == placed {
                 for_footer.extend(group.callouts);
             }
         }
@@ -95,12 +98,17 @@ pub(crate) fn fill<'c>(canvas: &Canvas<'_>, callouts: impl Iterator<Item = &'c C
     labels
 }
 
-fn fill_footer(canvas: &Canvas<'_>, callouts: Vec<&Callout>) -> Vec<Label> {
+fn fill_footer<'c>(canvas: &Canvas<'_>, callouts: Vec<&'c Callout>) -> Vec<Label> {
     let mut area = canvas.footer;
-    let pills: Vec<Pill<'_>> = group(callouts.into_iter())
-        .iter()
-        .map(|group| Pill::measure(canvas, group.callouts[0], &group.named_text(canvas), area.w))
-        .collect();
+    let measure =
+        |group: &Group<'c>| Pill::measure(canvas, group.callouts[0], &group.named_text(canvas), area.w);
+    let groups = group(callouts.into_iter());
+    // A label for each process is easier to read than "each of", if they all fit on one line.
+    let mut pills: Vec<Pill<'_>> =
+        groups.iter().flat_map(Group::by_process).map(|own| measure(&own)).collect();
+    if pills.len() > MAX_SEPARATE || row_width(&pills) > area.w {
+        pills = groups.iter().map(measure).collect();
+    }
     area.h = area.h.max(total_height(&rows(&pills, area.w)));
     arrange(canvas, &Slot { place: Place::Scene, area, align: Align::Centre }, &pills)
 }
@@ -116,7 +124,14 @@ fn group<'c>(callouts: impl Iterator<Item = &'c Callout>) -> Vec<Group<'c>> {
     groups
 }
 
-impl Group<'_> {
+impl<'c> Group<'c> {
+    /// The same callouts in one group for each process.
+    fn by_process(&self) -> Vec<Group<'c>> {
+        let nodes = distinct(self.callouts.iter().map(|callout| callout.subject.node()));
+        let own = |node| self.callouts.iter().copied().filter(move |callout| callout.subject.node() == node);
+        nodes.into_iter().map(|node| Group { callouts: own(node).collect() }).collect()
+    }
+
     /// The first text after its partition, if the Cluster scene has none of their rows open. Without that name, the
     /// label would seem to be about the open row.
     fn closed_row_text(&self, canvas: &Canvas<'_>) -> Option<String> {
@@ -128,6 +143,14 @@ impl Group<'_> {
         let first = canvas.stage.words.partition(*partitions.first()?);
         let text = canvas.stage.fill("named", &[("node", first), ("label", self.callouts[0].text.clone())]);
         Some(with_count(canvas, text, partitions.len() - 1))
+    }
+
+    /// The first text after its partition, if other partitions have other texts. A bare count could be read as a broker.
+    fn first_of_several(&self, canvas: &Canvas<'_>) -> Option<String> {
+        let first = self.callouts[0];
+        let partition = canvas.stage.words.partition(first.partition()?);
+        let is_mixed = self.callouts.iter().any(|callout| callout.text != first.text);
+        is_mixed.then(|| canvas.stage.fill("named", &[("node", partition), ("label", first.text.clone())]))
     }
 
     /// The first callout's text, and the number of those with another text.

@@ -1,7 +1,6 @@
 //! The remote tier of a partition: the state of the object store, and a box for each remote segment.
 
 use crate::canvas::{Canvas, Scene};
-use crate::card;
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
 use crate::layout::{line_height, radius, space, stroke};
@@ -9,11 +8,13 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::{Place, Records};
 use crate::slots::Align;
 use crate::text::bold_width_of;
+use crate::{card, parts};
 use kraftscope_core::id::Offset;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{
     ClusterView, LogView, PartitionView, RemoteSegmentView, SegmentState, StoreCondition,
 };
+use kraftscope_tutorials::Sign;
 
 /// The symbol for the remote tier.
 pub(crate) const CLOUD: &str = "M-7 7A5 5 0 0 1-7-3A7 7 0 0 1 6-3A5 5 0 0 1 7 7Z";
@@ -94,10 +95,15 @@ fn boxes(view: &ClusterView, row: &PartitionView, mut excess: usize) -> Vec<Segm
     boxes
 }
 
-/// The area of the latest remote segment with this offset, preferably in the leader's history.
-pub(crate) fn segment_area(canvas: &Canvas<'_>, offset: Offset) -> Option<Rect> {
+/// The latest remote segment with this offset, preferably in the leader's history.
+fn segment_at(canvas: &Canvas<'_>, offset: Offset) -> Option<SegmentBox> {
     let boxes = canvas.remote.iter().filter(|segment| (segment.first.base..segment.end).contains(&offset));
-    boxes.max_by_key(|segment| !segment.first.diverges).map(|segment| segment.area)
+    boxes.max_by_key(|segment| !segment.first.diverges).copied()
+}
+
+/// The area of that segment.
+pub(crate) fn segment_area(canvas: &Canvas<'_>, offset: Offset) -> Option<Rect> {
+    segment_at(canvas, offset).map(|segment| segment.area)
 }
 
 /// The areas of the remote segments that have some of these records, as [`segment_area`] chooses them.
@@ -116,8 +122,10 @@ fn range(from: Offset, to: Offset) -> String {
 
 /// Some offsets on their way to or from the tier.
 pub(crate) fn parcel(canvas: &Canvas<'_>, records: Records, area: Rect) -> Vec<Shape> {
-    let text = Shape::text(area.middle(), range(records.from, records.to), canvas.fonts.small, Paint::Panel);
-    vec![Shape::rect(area, radius::RECORD, Paint::Blue), text.bold().centred()]
+    let text = Shape::text(area.middle(), range(records.from, records.to), canvas.fonts.small, Paint::Ink);
+    let epoch = segment_at(canvas, records.from).map_or(0, |segment| segment.first.epoch.0);
+    let body = Shape::rect(area, radius::RECORD, parts::epoch_paint(canvas.stage, epoch));
+    vec![body.edged(Paint::Blue, stroke::MEDIUM), text.bold().centred()]
 }
 
 /// The place of a record that a replica has only in the remote tier. Returns whether this offset is one.
@@ -151,11 +159,12 @@ pub(crate) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     let end = framed.iter().chain(segments).map(|segment| segment.end).max().unwrap_or_default();
     let range_width = bold_width_of(&format!("{end}–{end}"), canvas.fonts.small) + space::LOOSE;
     let width = range_width.max(if canvas.narrow { BRIEF_BOX_WIDTH } else { BOX_WIDTH });
+    let has_epochs = scene.shows(Sign::Epochs) && framed.iter().any(|segment| segment.epoch.0 > 0);
     let fitting = ((inner.w + space::SNUG) / (width + space::SNUG)) as usize;
     for mut entry in boxes(scene.view, row, segments.len().max(framed.len()).saturating_sub(fitting.max(1))) {
         entry.area = inner.cut_left(width);
         inner.cut_left(space::SNUG);
-        segment(canvas, entry);
+        segment(canvas, entry, has_epochs);
         canvas.remote.push(entry);
     }
     heading(scene, canvas, row, area, line);
@@ -191,6 +200,7 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
     }
     if let Some(copy) = row.shown()
         && let Some(tiering) = copy.log.tiering
+        && copy.log.start > Offset(0)
     {
         let args = [("start", tiering.start.to_string()), ("local", copy.log.start.to_string())];
         let starts = Fact::new(canvas.stage.fill("tier.starts", &args), Paint::Quiet);
@@ -202,9 +212,10 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
     canvas.reserve_slot(Place::Store, slot, Align::Right);
 }
 
-fn segment(canvas: &mut Canvas<'_>, SegmentBox { first, end, count, state, area }: SegmentBox) {
+fn segment(canvas: &mut Canvas<'_>, entry: SegmentBox, has_epochs: bool) {
+    let SegmentBox { first, end, count, state, area } = entry;
     let body = |fill, edge| Shape::rect(area, radius::RECORD, fill).edged(edge, stroke::THIN);
-    let colour = Paint::Record(first.epoch.0 as u8);
+    let colour = parts::epoch_paint(canvas.stage, first.epoch.0);
     let (body, ink) = match state {
         "uploaded" => (body(colour, Paint::Blue), Paint::Ink),
         "uploading" => (body(Paint::Panel, Paint::Blue).dashed(), Paint::Blue),
@@ -217,9 +228,14 @@ fn segment(canvas: &mut Canvas<'_>, SegmentBox { first, end, count, state, area 
     let text =
         if canvas.narrow { String::new() } else { canvas.stage.count(&format!("tier.{state}"), count) };
     let apart = if canvas.narrow { 0.0 } else { line_height(size) / 2.0 };
+    let mut name = range(first.base, end);
+    let with_epoch = format!("{name} · e{}", first.epoch);
+    if has_epochs && count == 1 && bold_width_of(&with_epoch, size) + space::NORMAL <= area.w {
+        name = with_epoch;
+    }
     let shapes = vec![
         body,
-        Shape::text(area.middle().by(0.0, -apart), range(first.base, end), size, ink).bold().centred(),
+        Shape::text(area.middle().by(0.0, -apart), name, size, ink).bold().centred(),
         Shape::text(area.middle().by(0.0, apart), text, size, ink).centred().fitted(area.w),
     ];
     canvas.add(format!("record remote {}", first.id), Layer::Record, None, shapes);

@@ -4,15 +4,17 @@ use crate::arrow::ArrowId;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::handles::Handles;
-use crate::layout::stroke;
+use crate::layout::{radius, space, stroke};
 use crate::parts::{self, ARROW, CROSS, Look, RECORD, TICK};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Badge, Load, Message, Phase, Script, Transfer};
+use crate::text::bold_width_of;
 use crate::timing::{ease, within};
 use crate::tracks::{Route, SIGN, Shipment};
 use crate::{group, links, tier};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeId;
 
 /// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
 const ARROWHEAD: f64 = 0.8;
@@ -48,6 +50,9 @@ pub(crate) struct Parcel {
     id: Option<ArrowId>,
     path: Curve,
     span: (f64, f64),
+    /// The distance that its train covers before it leaves, and in all.
+    wait: f64,
+    journey: f64,
     /// The record, around the origin.
     shapes: Vec<Shape>,
 }
@@ -136,8 +141,13 @@ fn badge(canvas: &Canvas<'_>, message: &Message) -> Vec<Shape> {
             Shape::text(centre, number.to_string(), canvas.fonts.small, Paint::Panel).bold().centred()
         }
     };
-    let corner = if matches!(message.badge, Badge::Number(_)) { SIGN / 4.0 } else { SIGN / 2.0 };
-    vec![Shape::rect(Rect::around(centre, SIGN, SIGN), corner, message.tone), content]
+    let (width, corner) = match message.badge {
+        Badge::Number(number) => {
+            (SIGN.max(bold_width_of(&number.to_string(), canvas.fonts.small) + space::TIGHT), SIGN / 4.0)
+        }
+        _ => (SIGN, SIGN / 2.0),
+    };
+    vec![Shape::rect(Rect::around(centre, width, SIGN), corner, message.tone), content]
 }
 
 impl Flight {
@@ -193,7 +203,35 @@ impl Flight {
 
 /// The records of a script that the scene shows travelling.
 pub(crate) fn parcels(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Parcel> {
-    script.transfers.iter().filter_map(|transfer| parcel(script, transfer, start, end)).collect()
+    let mut parcels = Vec::new();
+    for transfers in script.transfers.chunk_by(|a, b| a.trip == b.trip && a.followers > b.followers) {
+        let mut train: Vec<Parcel> =
+            transfers.iter().filter_map(|transfer| parcel(script, transfer, start, end)).collect();
+        let is_client = |place: Place| place.node().is_some_and(NodeId::is_client);
+        let Transfer { trip, phase, .. } = transfers[0];
+        if is_client(trip.to) {
+            // A consumer gets the oldest record first, wherever that is in its row.
+            let pitch = train.iter().map(Parcel::width).fold(0.0, f64::max) + space::TIGHT;
+            couple(&mut train, pitch, phase);
+        } else if is_client(trip.from) {
+            // A batch keeps the distances that its records will have in the log.
+            couple(&mut train, 0.0, phase);
+        }
+        parcels.append(&mut train);
+    }
+    parcels
+}
+
+/// Gives the records on one track the same speed, so that none covers another. They arrive `pitch` apart.
+fn couple(train: &mut [Parcel], pitch: f64, phase: Phase) {
+    let lead = |index: usize, parcel: &Parcel| parcel.path.length() - index as f64 * pitch;
+    let longest = train.iter().enumerate().map(|(index, parcel)| lead(index, parcel)).fold(0.0, f64::max);
+    let journey = longest + train.len().saturating_sub(1) as f64 * pitch;
+    for (index, parcel) in train.iter_mut().enumerate() {
+        parcel.wait = longest - lead(index, parcel);
+        parcel.journey = journey;
+        parcel.span = phase.span();
+    }
 }
 
 fn parcel(script: &Script, transfer: &Transfer, start: &Canvas<'_>, end: &Canvas<'_>) -> Option<Parcel> {
@@ -212,24 +250,40 @@ fn parcel(script: &Script, transfer: &Transfer, start: &Canvas<'_>, end: &Canvas
             group::partition_parcel(start, area, *partition, transfer.tone)
         }
         (Some(area), Load::Record { cell, .. }) if matches!(start.stage.subject, Subject::Group(_)) => {
-            group::unread_record(start, area, cell.offset)
+            outlined(group::unread_record(start, area, cell.offset), area, transfer.tone)
         }
         (Some(area), Load::Record { cell, is_committed }) => {
-            parts::record(start, area, cell, Look { committed: *is_committed, ..Look::default() })
+            let look = Look { committed: *is_committed, ..Look::default() };
+            outlined(parts::record(start, area, cell, look), area, transfer.tone)
         }
-        (Some(area), Load::Segment(records)) => tier::parcel(start, *records, area),
+        (Some(area), Load::Segment(records)) => tier::parcel(end, *records, area),
     };
     let (departure, arrival) = transfer.phase.span();
     let span = (departure, arrival - transfer.followers as f64 * HEADWAY);
-    Some(Parcel { id: script.arrow_on(trip, transfer.phase), path: delivery.path, span, shapes })
+    let id = script.arrow_on(trip, transfer.phase);
+    Some(Parcel { id, path: delivery.path, span, wait: 0.0, journey: delivery.path.length(), shapes })
+}
+
+/// An edge sets a travelling record apart from those that it passes.
+fn outlined(mut shapes: Vec<Shape>, area: Rect, tone: Paint) -> Vec<Shape> {
+    shapes.push(Shape::rect(area, radius::RECORD, Paint::None).edged(tone, stroke::THIN));
+    shapes
 }
 
 impl Parcel {
+    fn width(&self) -> f64 {
+        match self.shapes[0].form {
+            Form::Box(area, _) => area.w,
+            _ => SIGN,
+        }
+    }
+
     pub(crate) fn item(&self, index: usize, progress: f64, handles: &mut Handles) -> Option<Item> {
-        if progress <= self.span.0 {
+        let travelled = ease(within(progress, self.span)) * self.journey - self.wait;
+        if progress <= self.span.0 || travelled < 0.0 {
             return None;
         }
-        let shift = self.path.at(ease(within(progress, self.span)));
+        let shift = self.path.at((travelled / self.path.length().max(1.0)).min(1.0));
         if let Some(id) = self.id
             && progress < self.span.1
         {

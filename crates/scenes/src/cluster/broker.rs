@@ -208,6 +208,18 @@ pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &Brok
 }
 
 fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
+    if let Some(disks) = gauges::two_disks(state.scene, canvas, broker.id) {
+        let shapes = disks.map(|disk| {
+            let paint = if disk.paint == Paint::Bad { Paint::Bad } else { Paint::Quiet };
+            Phrase::new(disk.texts, paint).status(area.cut_top(LINE))
+        });
+        return canvas.add(
+            format!("{GAUGE_KEY} {} disks", broker.id),
+            Layer::Record,
+            Some(broker.id),
+            shapes.into(),
+        );
+    }
     let Some(gauge) = gauges::most_urgent(state.scene, canvas, broker.id) else { return };
     let mut line = area.cut_top(LINE);
     let name = Phrase::new([gauge.key.clone()], Paint::Quiet).regular(line);

@@ -105,7 +105,10 @@ fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
     let majority = match running {
         _ if running == count || state.scene.belief.is_some() => Phrase::new([], Paint::Ok),
         _ if 2 * running > count => Phrase::new([canvas.stage.fill("cluster.majority", &args)], Paint::Ok),
-        _ => Phrase::new([canvas.stage.text("no-majority")], Paint::Bad),
+        _ => Phrase::new(
+            [canvas.stage.fill("row.no-majority", &args), canvas.stage.text("no-majority")],
+            Paint::Bad,
+        ),
     };
     let name =
         if view.ensemble.is_some() { "ZooKeeper".to_owned() } else { canvas.stage.text("controllers") };

@@ -7,7 +7,7 @@ use crate::belief::hearsay;
 use crate::canvas::{Canvas, NARROW_BELOW};
 use crate::geometry::{Point, Rect};
 use crate::layout::{space, stroke};
-use crate::parts::{CROWN, HEART, TICK};
+use crate::parts::{self, CROWN, HEART, TICK};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
 use kraftscope_core::mode::ReplicationPlane;
@@ -34,7 +34,7 @@ pub(super) enum Entry {
     Record(u8),
     Uncommitted(u8),
     Watermark,
-    /// The edge of the records that have scrolled out of view.
+    /// The records that have scrolled out of view.
     Earlier,
     NoOp,
     /// The frame of a broker that the control plane has excluded, and the key of its meaning.
@@ -73,7 +73,7 @@ impl Entry {
             Entry::Uncommitted(_) => (5, 4),
             Entry::Watermark => (6, 1),
             Entry::Epoch(_) => (6, 2),
-            Entry::Earlier => (6, 3),
+            Entry::Earlier => (6, 2),
             Entry::NoOp => (7, 0),
             Entry::Icon(..) | Entry::Dashed(_) => (8, 0),
         }
@@ -90,9 +90,7 @@ impl Entry {
                 vec![cell(Paint::Record(epoch)), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
             }
             Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, stroke::THIN).dashed()],
-            Entry::Earlier => {
-                vec![Shape::rect(Rect::around(at, space::TIGHT, RECORD), space::HAIR, Paint::Faint)]
-            }
+            Entry::Earlier => parts::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(epoch) => vec![cell(Paint::Record(epoch))],
             Entry::Square { leads } => {
@@ -109,7 +107,7 @@ impl Entry {
 
 /// Whether this kind of stage has a legend. A lesson that hides any of its signs introduces them itself.
 pub(super) fn suits(stage: &Stage<'_>) -> bool {
-    let is_complete = stage.hidden.iter().all(|sign| *sign == Sign::Elr);
+    let is_complete = stage.hidden.iter().all(|sign| matches!(sign, Sign::Elr | Sign::Epochs));
     stage.room.0 >= NARROW_BELOW && !stage.viewer.is_pane && is_complete
 }
 
@@ -117,6 +115,8 @@ pub(super) fn suits(stage: &Stage<'_>) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct Legend {
     entries: Vec<Entry>,
+    /// Whether a record is uncommitted. That sign is listed in any case, but only then kept on a short line.
+    has_uncommitted: bool,
 }
 
 impl Legend {
@@ -131,6 +131,7 @@ impl Legend {
             return self.note(Entry::NoOp);
         }
         let epoch = cell.epoch.0 as u8;
+        self.has_uncommitted |= !cell.committed && !cell.ever_committed;
         self.note(Entry::Record(epoch));
         self.note(Entry::Uncommitted(epoch));
         if !self.entries.contains(&Entry::Record(epoch)) {
@@ -151,8 +152,13 @@ impl Legend {
         let mut entries = self.entries;
         // The order does not depend on where a sign was first seen.
         kraftscope_core::sort::by_key(&mut entries, |entry| (entry.rank().0, entry.key()));
+        let dispensability = |entry: Entry| match entry {
+            Entry::Uncommitted(_) if self.has_uncommitted => 0,
+            _ => entry.rank().1,
+        };
         while entries.iter().map(|entry| entry.width(canvas)).sum::<f64>() > line.w + GAP {
-            entries.remove((0..entries.len()).max_by_key(|index| entries[*index].rank().1).unwrap_or(0));
+            entries
+                .remove((0..entries.len()).max_by_key(|index| dispensability(entries[*index])).unwrap_or(0));
         }
         for entry in entries {
             let mut area = line.cut_left(entry.width(canvas));

@@ -7,6 +7,7 @@ use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::space;
 use crate::links::cut_sign;
+use crate::parts;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::tracks::{SIGN, Track, Tracks, Trip};
 use kraftscope_core::id::NodeId;
@@ -50,7 +51,7 @@ pub(super) fn wire(path: Curve, paint: Paint) -> Shape {
 
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     // Only the keeper of the sessions knows who sends heartbeats.
-    if state.scene.belief.is_none_or(|belief| belief.has_sessions) {
+    if state.scene.belief.is_none_or(|belief| belief.has_sessions) && has_session_keeper(state, drawing) {
         draw_heartbeat_wires(state, drawing);
     }
     if state.view.links.is_empty() {
@@ -94,6 +95,11 @@ fn draw_fault(canvas: &mut Canvas<'_>, a: NodeId, b: NodeId, path: Curve, is_cut
     let ends = [("a", canvas.name(a)), ("b", canvas.name(b))];
     let description = canvas.stage.fill(if is_cut { "link" } else { "cluster.link" }, &ends);
     canvas.target(Hit::Link(a, b), Rect::around(middle, SIGN, SIGN).grow(space::HAIR), description);
+}
+
+/// Whether an active controller or ZooKeeper answers heartbeats. Otherwise a wire would pair a broker with any server.
+fn has_session_keeper(state: &State<'_>, drawing: &Drawing<'_>) -> bool {
+    drawing.grid.active.is_some() || parts::has_majority(state.view)
 }
 
 /// A wire from each running broker, and the trunk that joins them and leads to the active controller.

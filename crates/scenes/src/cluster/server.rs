@@ -14,6 +14,7 @@ use crate::slots::Align;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{ClusterView, ControllerView, Health, QuorumRole, TimerView, ZooKeeperView};
+use kraftscope_tutorials::Sign;
 
 /// The width of a card that has its full name.
 pub(super) const NAME_WIDTH: f64 = 108.0;
@@ -137,7 +138,7 @@ fn status(state: &State<'_>, canvas: &Canvas<'_>, server: &Server, has_epoch_lin
     }
     match links::fault_of(state, canvas, server.id) {
         Some(fault) if server.status.paint == Paint::Quiet => fault,
-        _ if server.claims_epoch && !has_epoch_line => {
+        _ if server.claims_epoch && !has_epoch_line && state.scene.shows(Sign::Epochs) => {
             let both = canvas.stage.fill(
                 "cluster.both",
                 &[("a", server.status.whole().to_owned()), ("b", server.epoch.clone())],
@@ -182,7 +183,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     shapes.push(name);
     let is_bold = status.paint != Paint::Quiet && area.w >= NAME_WIDTH;
     let mut texts = vec![if is_bold { status.bold(line) } else { status.regular(line) }];
-    if has_epoch_line {
+    if has_epoch_line && state.scene.shows(Sign::Epochs) {
         texts.push(Phrase::new([server.epoch], Paint::Quiet).optional().regular(lines.cut_top(LINE)));
     }
     if slot::height(drawing.frame, inside.w).is_some() {
@@ -199,7 +200,7 @@ fn body(state: &State<'_>, server: &Server, area: Rect) -> Shape {
     let is_up = server.health == Health::Up;
     let body = Shape::rect(area, radius::CARD, if is_up { Paint::Panel } else { Paint::Bed });
     if !is_up || state.is_isolated(server.id) {
-        body.edged(Paint::Bad, stroke::THIN).dashed()
+        body.edged(Paint::Bad, stroke::THIN)
     } else if server.is_active {
         body.edged(Paint::Heart, stroke::MEDIUM)
     } else {

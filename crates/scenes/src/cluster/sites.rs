@@ -146,12 +146,16 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect
         draw_panel(state, drawing, site, area, remark);
         if sites.get(index + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
             let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
-            let wall = Shape::curve(
-                Curve::line(start, Point::new(start.x, levels.bottom)),
-                Paint::Bad,
-                stroke::THICK,
-            );
-            drawing.canvas.add(format!("wall {index}"), Layer::Ground, None, vec![wall.dashed()]);
+            // Heartbeats to a third site pass between the servers and the brokers, but do not use this link.
+            let active = state.view.controllers.iter().find(|server| server.active);
+            let active_site = active.and_then(|active| state.view.site_of(active.id));
+            let is_bypassed = active_site.is_some_and(|own| own.cut_from.is_empty());
+            let gap = if is_bypassed { levels.brokers.y } else { levels.band.bottom() };
+            let wall = [(start.y, levels.band.bottom()), (gap, levels.bottom)].map(|(top, bottom)| {
+                let line = Curve::line(Point::new(start.x, top), Point::new(start.x, bottom));
+                Shape::curve(line, Paint::Bad, stroke::THICK).dashed()
+            });
+            drawing.canvas.add(format!("wall {index}"), Layer::Ground, None, wall.into());
             if !frame.is_narrow {
                 drawing.canvas.add(format!("wall {index} sign"), Layer::Wire, None, cut_sign(start));
             }

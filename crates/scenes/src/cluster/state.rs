@@ -206,6 +206,9 @@ impl<'v> State<'v> {
             _ if self.is_raft() && 2 * sound <= row.replicas.len() => (Condition::Unwritable, "no-majority"),
             None if self.is_raft() => (Condition::Unwritable, "electing"),
             None => (Condition::Unwritable, "offline"),
+            Some(copy) if copy.health == Health::Up && health(copy) == Health::Down => {
+                (Condition::Unwritable, "leader-disk")
+            }
             Some(copy) if health(copy) == Health::Down => (Condition::Unwritable, "leader-down"),
             Some(copy) if health(copy) == Health::Paused => (Condition::Unwritable, "leader-frozen"),
             Some(copy) if self.is_isolated(copy.broker) => (Condition::Unwritable, "leader-cut-off"),

@@ -96,9 +96,11 @@ fn coordinator(
 }
 
 fn frame(canvas: &mut Canvas<'_>, group: &Group<'_>, area: Rect, line: Rect) {
-    let is_stable = group.state() == "Stable";
-    let ground = if is_stable { Paint::OkBed } else { Paint::LeadBed };
-    let tone = if is_stable { Paint::Ok } else { Paint::Lead };
+    let (ground, tone) = match group.state() {
+        "Stable" => (Paint::OkBed, Paint::Ok),
+        _ if group.is_empty() => (Paint::Bed, Paint::Quiet),
+        _ => (Paint::LeadBed, Paint::Lead),
+    };
     canvas.add(
         "group",
         Layer::Ground,
@@ -120,10 +122,15 @@ fn steps(group: &Group<'_>) -> &'static [Step] {
 /// The steps of a rebalance. The narrow layout has only the current one.
 fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
     let size = canvas.fonts.small;
-    if group.coordinator.is_some_and(|broker| broker.health == Health::Down) {
-        let start = line.inset(space::SNUG, 0.0).at(0.0, 0.5);
-        let text = Shape::text(start, canvas.stage.text("group.no-coordinator"), size, Paint::Bad);
-        return canvas.add("phase unknown", Layer::Front, None, vec![text]);
+    let lacks_coordinator = group.coordinator.is_some_and(|broker| broker.health == Health::Down);
+    if lacks_coordinator || group.is_empty() {
+        let (key, ink) = if lacks_coordinator {
+            ("group.no-coordinator", Paint::Bad)
+        } else {
+            ("group.empty", Paint::Quiet)
+        };
+        let text = Shape::text(line.inset(space::SNUG, 0.0).at(0.0, 0.5), canvas.stage.text(key), size, ink);
+        return canvas.add("no phase", Layer::Front, None, vec![text]);
     }
     for (index, step) in steps(group).iter().enumerate() {
         let is_current = step.states.contains(&group.state());
@@ -179,10 +186,13 @@ fn activity(canvas: &Canvas<'_>, group: &Group<'_>, consumer: &ConsumerView) -> 
     if matches!(state::phase(consumer), Some(Phase::Joining | Phase::Syncing)) {
         return Fact::new(canvas.stage.text("member.waiting"), Paint::Lead);
     }
-    let owned = consumer.membership.as_ref().map_or(0, |membership| membership.owned.len());
-    let paint = if owned > 0 { Paint::Consumer } else { Paint::Quiet };
-    Fact::new(canvas.stage.count("member.reading", owned), paint)
-        .or_brief(canvas.stage.count("member.reading.short", owned))
+    let owned = consumer.membership.as_ref().map_or(&[][..], |membership| &membership.owned);
+    let paint = if owned.is_empty() { Paint::Quiet } else { Paint::Consumer };
+    let text = match owned {
+        [only] => canvas.stage.count("member.reading.one", canvas.stage.words.partition(*only)),
+        _ => canvas.stage.count("member.reading", owned.len()),
+    };
+    Fact::new(text, paint).or_brief(canvas.stage.count("member.reading.short", owned.len()))
 }
 
 /// The fraction of a member's session that is left. It does not run while the member waits for a rebalance.

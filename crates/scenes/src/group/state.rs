@@ -75,6 +75,11 @@ impl<'v> Group<'v> {
         }
     }
 
+    /// Whether it has no members.
+    pub(super) fn is_empty(&self) -> bool {
+        self.state() == "Empty" && !self.consumers.iter().any(|consumer| self.contains(consumer))
+    }
+
     /// Kafka's name for its state. It counts as stable only once the members have received their assignments.
     pub(super) fn state(&self) -> &'static str {
         let is_syncing = |consumer: &&ConsumerView| {

@@ -89,7 +89,7 @@ impl<'v> Stack<'v> {
         members.extend(producers.into_iter().map(Member::Producer));
         if has_one_stack(scene) {
             let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
-            let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, count);
+            let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, count);
             members.extend(consumers.into_iter().map(Member::Consumer));
         }
         Stack::new(scene, &members, density)
@@ -97,7 +97,7 @@ impl<'v> Stack<'v> {
 
     pub(super) fn readers(scene: &Scene<'_, 'v>, density: Density) -> Stack<'v> {
         let count = if has_one_stack(scene) { 0 } else { capacity(scene).clamp(1, density.max_clients) };
-        let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, count);
+        let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, count);
         let members: Vec<Member<'v>> = consumers.into_iter().map(Member::Consumer).collect();
         Stack::new(scene, &members, density)
     }

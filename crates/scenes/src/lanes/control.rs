@@ -141,7 +141,7 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
     card
 }
 
-/// ZooKeeper's card names the leader that it stores while the controller believes in another.
+/// ZooKeeper's card names the leader that it stores while the controller believes in another, or has a rival.
 fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
     let believed = parts::controller_broker(scene.view).and_then(|controller| belief(scene, controller));
     let fact = if !parts::has_majority(scene.view) {
@@ -150,6 +150,8 @@ fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) ->
         let mut stored = leader(canvas, row.leader);
         stored.paint = Paint::Bad;
         stored
+    } else if parts::stale_controller(scene.view).is_some() {
+        leader(canvas, row.leader)
     } else {
         Fact::new(canvas.stage.text("sessions"), Paint::Quiet)
     };

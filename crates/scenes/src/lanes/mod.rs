@@ -67,6 +67,10 @@ pub(crate) fn high_watermark(row: &PartitionView) -> Offset {
 pub(crate) fn look(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView, cell: &CellView) -> Look {
     let diverged = copy.log.diverges_at.is_some_and(|at| cell.offset >= at);
     let committed = cell.ever_committed || cell.committed || (cell.offset < high_watermark(row) && !diverged);
+    // A follower also truncates records that it shares with the leader, if they come after a difference.
+    let mut leader_cells =
+        row.copies.iter().filter(|other| other.is_true_leader).flat_map(|leader| &leader.log.cells);
+    let diverged = diverged && !leader_cells.any(|own| (own.offset, own.epoch) == (cell.offset, cell.epoch));
     Look { committed, diverged, offline: scene.health(row.partition, copy) == Health::Down }
 }
 

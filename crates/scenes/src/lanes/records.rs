@@ -91,7 +91,7 @@ pub(super) fn ruler(
         canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![text]);
     }
     let name = canvas.stage.text("offset");
-    let start = Point::new(window.x - space::LOOSE - width_of(&name, size), line.middle().y);
+    let start = Point::new(window.x - space::WIDE - width_of(&name, size), line.middle().y);
     if start.x >= line.x {
         canvas.add(
             format!("offset {place}"),
@@ -145,7 +145,8 @@ pub(super) fn draw(
             canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
         }
     }
-    if window.first > log.start.0 && log.end > log.start {
+    let start = log.tiering.map_or(log.start, |tiering| tiering.start);
+    if window.first > start.0 && log.end > start {
         parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
     }
     // A log that is about to receive these records is not behind.

@@ -79,6 +79,10 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, log: Log<'_>) -> Vec<Fact>
     if log.has_sizes() && !segments.is_empty() {
         let bytes = segments.iter().map(|segment| segment.bytes).sum();
         facts.push(Fact::new(canvas.stage.words.bytes(bytes), Paint::Ink));
+        if let Some(limit) = scene.insight(broker).retention_bytes {
+            let limit = canvas.stage.count("limit", canvas.stage.words.bytes(limit));
+            facts.push(Fact::new(limit, Paint::Quiet));
+        }
     }
     facts
 }

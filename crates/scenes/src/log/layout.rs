@@ -109,7 +109,7 @@ impl Layout {
             viewport,
             density: densities[0],
             producers: scene.view.producers.len().min(max_clients),
-            consumers: scene.view.consumers.len().min(max_clients),
+            consumers: scene.consumers().count().min(max_clients),
             has_segments: scene.shows(Sign::Segments)
                 && copies.iter().any(|copy| !copy.log.segments.is_empty()),
             is_compacted,

@@ -70,7 +70,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, partition: TopicPartition) -> Canv
         clients::producer(scene, &canvas, producer).draw(scene, &mut canvas, area, layout.cards());
         tracks.connect(producer.id.into(), area);
     }
-    let consumers = scene.pick(scene.view.consumers.iter(), |consumer| consumer.id, areas.consumers.len());
+    let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, areas.consumers.len());
     for (consumer, area) in consumers.into_iter().zip(areas.consumers) {
         clients::consumer(scene, &canvas, consumer, Some(partition)).draw(
             scene,

@@ -41,7 +41,7 @@ pub(super) fn draw(
             let look = lanes::look(scene, log.row, log.copy, cell);
             parts::stored(canvas, replica.partition, replica.broker, area, cell, look);
             if has_details {
-                age_and_size(scene, canvas, area, cell);
+                age_and_size(scene, canvas, area, cell, view.clean_until.is_none());
             } else {
                 cache_state(scene, canvas, replica.broker, area, cell);
             }
@@ -81,8 +81,15 @@ fn empty_cell(canvas: &mut Canvas<'_>, log: Log<'_>, offset: Offset, area: Rect)
     }
 }
 
-/// A record's age along its top edge and its size along the bottom, where they fit around its key and value.
-fn age_and_size(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, mut area: Rect, cell: &CellView) {
+/// A record's age along its top edge and its size along the bottom, where they fit around its key and value. The
+/// sizes in a compacted log would not add up, because a batch's header outlasts its first record.
+fn age_and_size(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    mut area: Rect,
+    cell: &CellView,
+    has_size: bool,
+) {
     let Some(record) = cell.record else { return };
     let lines = if record.key.is_empty() && cell.transaction.is_none() { 1.0 } else { 2.0 };
     let edge = line_height(canvas.fonts.small) + space::HAIR;
@@ -92,7 +99,11 @@ fn age_and_size(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, mut area: Rect, 
     }
     area = area.inset(0.0, (spare / 2.0).min(space::TIGHT));
     let age = Age::of(scene, record.timestamp);
-    let size = record.size.map(|_| canvas.stage.words.bytes(record.bytes())).unwrap_or_default();
+    let size = record
+        .size
+        .filter(|_| has_size)
+        .map(|_| canvas.stage.words.bytes(record.bytes()))
+        .unwrap_or_default();
     let brief_size = size.replace(' ', "");
     let shapes = vec![
         small_print(

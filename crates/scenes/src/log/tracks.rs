@@ -60,9 +60,9 @@ impl LogTracks {
         self.peers.iter().copied().find(|peer| is_other_end(peer.0))
     }
 
-    /// The cell of the last record that travels with a message.
+    /// The cell of the first record that travels with a message.
     fn cell(&self, trip: Trip) -> Option<Rect> {
-        let load = self.loads.iter().rfind(|load| load.0 == trip && self.grid.contains(load.1))?;
+        let load = self.loads.iter().find(|load| load.0 == trip && self.grid.contains(load.1))?;
         Some(self.grid.cell(load.1))
     }
 

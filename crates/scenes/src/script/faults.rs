@@ -29,7 +29,14 @@ impl Writer<'_> {
             }
             (Some(Kind::Stall), _, Some(node)) => {
                 let has_left = self.beat.notes().any(|(_, note)| matches!(note, Note::BatchSent { .. }));
-                self.mark(node, stage.text(if has_left { "stalled.sent" } else { "stalled" }), Paint::Bad);
+                let producer = self.after.producers.iter().find(|producer| producer.id == node);
+                let is_collecting = producer.is_some_and(|it| it.queued > 0 && it.in_flight.is_empty());
+                let (key, tone) = match (has_left, is_collecting) {
+                    (true, _) => ("stalled.sent", Paint::Bad),
+                    (false, true) => ("stalled.unsent", Paint::Producer),
+                    (false, false) => ("stalled", Paint::Bad),
+                };
+                self.mark(node, stage.text(key), tone);
             }
             (_, Action::Isolate(node), _) => self.label(node, stage.text("isolated"), Paint::Bad),
             (_, Action::Rejoin(node), _) => self.mark(node, stage.text("reconnected"), Paint::Ok),
@@ -240,6 +247,10 @@ impl Writer<'_> {
                 "SetData",
             );
             self.ask(write, self.stage.text("stale-write"));
+        }
+        // The label names lost records, and one frame would single out the first of them.
+        if self.lost_records(note).is_some() {
+            return;
         }
         let Some(row) = partition.and_then(|partition| row(self.after, partition)) else { return };
         let broker = node.filter(|node| row.replicas.contains(*node)).or(row.shown().map(|copy| copy.broker));

@@ -148,12 +148,18 @@ impl Writer<'_> {
     fn change_isr(&mut self, partition: TopicPartition, old: NodeList, new: NodeList, sender: Option<Place>) {
         let stage = self.stage;
         for broker in old.iter().filter(|broker| !new.contains(*broker)) {
-            if !self.is_fenced_out_of_isr(broker) {
+            if row(self.after, partition).is_some_and(|row| !row.replicas.contains(broker)) {
+                self.mark(self.place(broker), stage.text("replica-removed"), Paint::Bad);
+            } else if !self.is_fenced_out_of_isr(broker) {
                 self.mark(self.place(broker), stage.text("left-isr"), Paint::Bad);
             }
         }
         for broker in new.iter().filter(|broker| !old.contains(*broker)) {
-            self.mark(self.place(broker), stage.text("joined-isr"), Paint::Ok);
+            if self.beat.kind == Kind::Fence && self.is_unclean(partition) {
+                self.mark(self.place(broker), stage.text("elected.unclean"), Paint::Bad);
+            } else {
+                self.mark(self.place(broker), stage.text("joined-isr"), Paint::Ok);
+            }
         }
         let members = stage.words.nodes(&new.sorted());
         let leader = row(self.after, partition).and_then(|row| row.leader);
@@ -222,19 +228,21 @@ impl Writer<'_> {
         self.complete_reassignment(leader.partition);
     }
 
+    /// Whether the beat elects a leader from outside this partition's ISR.
+    fn is_unclean(&self, partition: TopicPartition) -> bool {
+        self.beat.notes().any(|(_, note)| match note {
+            Note::LeaderElected { partition: own, choice, .. } => {
+                own == partition && matches!(choice, LeaderChoice::Unclean | LeaderChoice::LastKnown)
+            }
+            _ => false,
+        })
+    }
+
     fn crown(&mut self, leader: Replica, sender: Option<Place>, api: &'static str) {
         let stage = self.stage;
-        let is_unclean = self.beat.notes().any(|(_, note)| match note {
-            Note::LeaderElected {
-                partition,
-                choice: LeaderChoice::Unclean | LeaderChoice::LastKnown,
-                ..
-            } => partition == leader.partition,
-            _ => false,
-        });
         if self.hides(Sign::Brokers) {
             self.mark(leader, stage.text("partition-ready"), Paint::Lead);
-        } else if is_unclean {
+        } else if self.is_unclean(leader.partition) {
             self.mark(leader, stage.text("new-leader.unclean"), Paint::Bad);
             self.forfeit(leader);
         } else {

@@ -276,6 +276,11 @@ impl Callout {
         Callout { is_filled: false, ..self }
     }
 
+    /// The partition of the note that it reports.
+    pub(crate) fn partition(&self) -> Option<TopicPartition> {
+        self.fact.map(|(_, partition)| partition)
+    }
+
     /// Whether it has the same text as `other`, or is the same subject's report about one more partition.
     pub(crate) fn repeats(&self, other: &Callout) -> bool {
         let is_parallel = self.fact.zip(other.fact).is_some_and(|(a, b)| a.0 == b.0 && a.1 != b.1);

@@ -1,14 +1,15 @@
 //! The choreography of records: on their way into a log, between logs and to a consumer.
 
-use super::writer::{Writer, cell, copy};
+use super::writer::{Writer, cell, copy, row};
 use super::{Badge, Callout, Load, Message, Phase, Target, Transfer};
 use crate::parts::{self, RECORD};
 use crate::picture::Paint;
 use crate::place::{Records, Replica};
 use kraftscope_core::beats::{Kind, Part, Subject};
-use kraftscope_core::id::{NodeId, NodeList, Offset};
+use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;
-use kraftscope_core::view::{CellView, ClusterView, TransactionFate};
+use kraftscope_core::sequence::{ProducerId, Sequence};
+use kraftscope_core::view::{CellView, ClusterView, ConsumerView, TransactionFate};
 use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_tutorials::Sign;
 
@@ -69,8 +70,12 @@ impl Writer<'_> {
                     Message::new(from, to, Phase::Incoming, Paint::Bad, api).with(Badge::Icon(icon));
                 self.announce(Message { is_lost: true, ..message }, stage.count("lost", stage.text(name)));
             }
-            Note::ProduceRetried { .. } if self.beat.kind == Kind::Retry => {
-                self.mark(node, stage.text("retry"), Paint::Producer);
+            Note::ProduceRetried { partition, .. } if self.beat.kind == Kind::Retry => {
+                let text = match self.stored_sequence(node, partition) {
+                    Some(sequence) => stage.count("retry.sequence", sequence),
+                    None => stage.text("retry"),
+                };
+                self.mark(node, text, Paint::Producer);
             }
             Note::ProduceRetried { .. } => {}
             Note::RecordTooLarge { .. } => self.mark(node, stage.text("too-large"), Paint::Bad),
@@ -82,6 +87,16 @@ impl Writer<'_> {
             _ => return false,
         }
         true
+    }
+
+    /// The sequence number of an idempotent producer's oldest open batch, if the leader has committed it already.
+    fn stored_sequence(&self, producer: NodeId, partition: TopicPartition) -> Option<Sequence> {
+        let batches = &self.after.producers.iter().find(|client| client.id == producer)?.in_flight;
+        let first = batches.iter().find(|batch| batch.partition == partition)?.first;
+        let cells = row(self.after, partition)?.shown()?.log.cells.iter().filter(|cell| cell.committed);
+        let mut records = cells.filter_map(|cell| cell.record);
+        let stamp = records.find(|record| record.producer == producer && record.value == first)?.stamp;
+        (stamp.producer_id != ProducerId::NONE).then_some(stamp.sequence)
     }
 
     /// Lets the last of these records travel with a message.
@@ -107,7 +122,16 @@ impl Writer<'_> {
         let key = if self.beat.parts.iter().any(Part::is_resend) { "resent" } else { "write" };
         self.announce(write, self.stage.text(key));
         self.carry(write, &stored(self.after, records));
-        self.mark_records(records, self.stage.text("appended"), Paint::Producer);
+        // In the Group scene, a label would take the place of the high watermark, from which the lag is counted.
+        let is_read_here = |consumer: &ConsumerView| {
+            consumer.group.map(Subject::Group) == Some(self.stage.subject)
+                && consumer.positions.iter().any(|position| position.0 == records.replica.partition)
+        };
+        if self.after.consumers.iter().any(is_read_here) {
+            self.highlight(Target::Records(records), Paint::Producer);
+        } else {
+            self.mark_records(records, self.stage.text("appended"), Paint::Producer);
+        }
     }
 
     fn refuse(&mut self, producer: NodeId, broker: NodeId, error: ErrorCode) {
@@ -214,10 +238,12 @@ impl Writer<'_> {
                 received.push(cell);
             }
         }
-        self.carry(response, &received);
-        let is_remote = copy(self.after, records.replica).is_some_and(|copy| records.from < copy.log.start);
-        if received.is_empty() && is_remote {
-            self.load(response, Load::Segment(records), 0);
+        let local_start = copy(self.after, records.replica).map_or(records.from, |copy| copy.log.start);
+        if records.from < local_start {
+            let remote = Records { to: records.to.min(local_start), ..records };
+            self.highlight(Target::Records(remote), Paint::Consumer);
+            self.load(response, Load::Segment(remote), received.len().min(MAX_RECORDS));
         }
+        self.carry(response, &received);
     }
 }

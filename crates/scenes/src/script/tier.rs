@@ -7,6 +7,7 @@ use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
+use kraftscope_core::view::StoreCondition;
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption;
 
@@ -56,6 +57,11 @@ impl Writer<'_> {
                     Message::new(leader, replica, Phase::Response, Paint::Blue, Api::Fetch.name()),
                     text,
                 );
+                if self.after.object_store == Some(StoreCondition::Down) {
+                    let failure = Message { phase: Phase::Outgoing, tone: Paint::Bad, ..download };
+                    self.script.messages.push(Message { is_lost: true, ..failure });
+                    self.mark(Place::Store, self.stage.text("tier.no-download"), Paint::Bad);
+                }
             }
             _ => return false,
         }

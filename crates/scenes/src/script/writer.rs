@@ -138,16 +138,22 @@ impl Writer<'_> {
                 | Note::SnapshotDownloaded { .. }
                 | Note::CoordinatorLoaded { .. }
         );
-        let text = caption::label(&self.stage.words, &note).unwrap_or_default();
+        let has_one_disk = |machine: &Machine| machine.node == node && machine.directories.len() == 1;
+        let text = match note {
+            Note::LogDirOffline { full: true, .. } if self.machines.iter().any(has_one_disk) => {
+                self.stage.text("disk-full")
+            }
+            _ => caption::label(&self.stage.words, &note).unwrap_or_default(),
+        };
         let tone = if is_routine { Paint::Blue } else { Paint::Bad };
         let subject = match note {
             // The note is made where a message is sent, which can be its other end.
             Note::QueueBuiltUp { node, .. } => node.into(),
             Note::OffsetsReset { partition, .. } => Place::Partition(partition),
-            Note::ControllerRefused { controller, .. } => {
+            Note::ControllerRefused { controller, epoch, .. } => {
                 let order =
                     Message::new(Place::controller(controller), node, Phase::Incoming, Paint::Bad, "");
-                self.ask(order, self.stage.text("stale-order"));
+                self.ask(order, self.stage.count("stale-order", epoch));
                 node.into()
             }
             _ => self.place(node),

@@ -90,6 +90,11 @@ impl Panel {
         if let Some([age, _]) = scene.last_heard(Place::ZooKeeper) {
             let text = Shape::text(title.at(1.0, 0.5), age, canvas.fonts.small, Paint::Heart);
             canvas.add_idle(Place::ZooKeeper, vec![text.aligned(1.0)]);
+        } else {
+            // Servers that have only a number could be taken for brokers.
+            let count = canvas.stage.count("zookeeper.servers", scene.view.zookeepers.len());
+            let text = Shape::text(title.at(0.0, 0.5), count, canvas.fonts.small, Paint::Quiet);
+            canvas.add_idle(Place::ZooKeeper, vec![text]);
         }
         let lines = servers.rows(self.server_lines, self.server + self.site, space::TIGHT);
         let cards = lines.flat_map(|line| line.columns(SERVERS_PER_LINE, space::TIGHT));

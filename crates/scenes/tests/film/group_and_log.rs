@@ -76,7 +76,7 @@ fn a_crashed_coordinator_stays_in_the_picture_and_so_do_its_members() {
     let beats = story(&mut history, GROUP, &format!("crash {coordinator}; run 1ms"));
     for frame in frames(&mut history, &beats[0], 1.0) {
         let shown: Vec<&str> = texts(&frame).into_iter().map(|(text, _)| text).collect();
-        for text in ["crashes", "no coordinator", "reads 1 partition"] {
+        for text in ["crashes", "no coordinator", "reads orders-0"] {
             assert!(shown.contains(&text), "no '{text}' in {shown:?}");
         }
     }
@@ -122,6 +122,19 @@ fn texts_after_card(lesson: &str, card: usize) -> Vec<String> {
 fn records_that_a_group_never_reads_are_marked_as_skipped() {
     assert!(texts_after_card("19-where-the-offset-is-committed", 5).contains(&"3 skipped".to_owned()));
     assert!(texts_after_card("26-where-a-new-group-starts", 5).contains(&"skipped the first 2".to_owned()));
+}
+
+#[test]
+fn records_that_a_reset_brings_back_are_no_longer_marked_as_skipped() {
+    let texts = texts_after_card("26-where-a-new-group-starts", 7);
+    assert!(texts.iter().all(|text| !text.contains("skipped")), "{texts:?}");
+}
+
+#[test]
+fn a_log_shows_its_size_limit_and_remote_segments_their_epochs() {
+    assert!(texts_after_card("21-when-a-record-goes", 5).contains(&"limit 1.2 MB".to_owned()));
+    let texts = texts_after_card("35-tiered-storage", 6);
+    assert!(["3–5 · e0", "3–5 · e2"].iter().all(|name| texts.iter().any(|text| text == name)), "{texts:?}");
 }
 
 #[test]
