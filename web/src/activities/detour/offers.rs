@@ -333,8 +333,15 @@ impl Situation<'_> {
     fn controller_faults(&self, row: &PartitionView) -> Vec<Premise> {
         let voters = self.running_voters();
         let mut premises = Vec::new();
+        if voters.len() > 1 && voters.len() >= self.majority() {
+            let doomed = &voters[self.majority() - 1..];
+            premises.extend(self.during_write("no-majority", &[], crashes(doomed)));
+        }
         let Some(active) = self.history.sim().world().active_controller().filter(|node| self.is_up(*node))
         else {
+            let another =
+                voters.first().map(|voter| Premise::named("crash-another", &[], crashes(&[*voter])));
+            premises.extend(another.map(|premise| Premise { scene: Some(Subject::Quorum), ..premise }));
             return premises;
         };
         let leader = row.leader.filter(|node| self.is_up(*node));

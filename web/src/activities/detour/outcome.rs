@@ -7,15 +7,17 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
+use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Step;
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, Health, ProducerView, QuorumRole};
-use kraftscope_scenes::CELLS;
+use kraftscope_core::view::{ClusterView, Health, ProducerView, QuorumRole, ReplicaView};
 use std::collections::BTreeSet;
 
 /// How long a trial write may take. A producer needs 30 s to give up on a silent leader.
 const WRITE_LIMIT: Span = Span::secs(60);
+/// How many of a log's latest records are searched for duplicates.
+const COMPARED_RECORDS: u32 = 1_000;
 
 /// Describes the cluster at the cursor, starting with what has changed since `start`.
 pub(super) fn describe(
@@ -27,7 +29,10 @@ pub(super) fn describe(
 ) -> Vec<String> {
     let view = history.sim().view(0);
     let mut sentences = match subject {
-        Subject::Quorum if !view.controllers.is_empty() => quorum(&view, words),
+        Subject::Quorum if !view.controllers.is_empty() => quorum(&view, words)
+            .into_iter()
+            .chain(writes(history, &view, subject, words).map(|it| it.0))
+            .collect(),
         Subject::Group(name) => {
             let members =
                 view.groups.iter().find(|group| group.group == name).map_or(0, |group| group.members.len());
@@ -73,19 +78,23 @@ fn partition(
     let name = ("partition", words.partition(row.partition));
     let Some(leader) = row.leader.filter(|leader| history.sim().world().health(*leader) == Health::Up) else {
         let offline = words.tell("detour.end.no-leader", &[name]);
-        return loss(history, words).into_iter().chain([offline]).collect();
+        let is_spare = |copy: &ReplicaView| copy.health == Health::Up && !copy.in_isr;
+        let is_passed_over =
+            view.mode.replication() == ReplicationPlane::Isr && row.copies.iter().any(is_spare);
+        let reason = is_passed_over.then(|| words.tell("detour.end.not-eligible", &[]));
+        return loss(history, words).into_iter().chain([offline]).chain(reason).collect();
     };
     let notes =
         || history.steps(start.next()..history.event().next()).flat_map(|(event, _)| history.notes_of(event));
     let has_retry = notes().any(|note| matches!(note, Note::ProduceRetried { .. }));
     let has_new_leader = notes().any(|note| matches!(note, Note::LeaderElected { .. }));
 
-    let mut sentences = Vec::from_iter(loss(history, words));
-    if sentences.is_empty() && view.producers.iter().any(is_acknowledged) {
+    let loss = loss(history, words);
+    let mut sentences = Vec::new();
+    if loss.is_none() && view.producers.iter().any(is_acknowledged) {
         sentences.push(words.tell("detour.end.kept", &[]));
     }
-    if let Some(works) = is_write_acknowledged(history, view, subject) {
-        let sentence = words.tell(if works { "detour.end.writes" } else { "detour.end.no-writes" }, &[]);
+    if let Some((sentence, works)) = writes(history, view, subject, words) {
         sentences.insert(if works { sentences.len() } else { 0 }, sentence);
     }
     match duplicates(history, row.partition, leader) {
@@ -99,7 +108,18 @@ fn partition(
         let counts = [("n", row.isr.len()), ("of", row.replicas.len()), ("min", row.min_isr)];
         sentences.push(words.tell("detour.end.isr", &counts.map(|(name, count)| (name, count.to_string()))));
     }
-    sentences
+    loss.into_iter().chain(sentences).collect()
+}
+
+/// The sentence on whether a write would succeed now, and whether it would.
+fn writes(
+    history: &History,
+    view: &ClusterView,
+    subject: Subject,
+    words: &Words<'_>,
+) -> Option<(String, bool)> {
+    let works = is_write_acknowledged(history, view, subject)?;
+    Some((words.tell(if works { "detour.end.writes" } else { "detour.end.no-writes" }, &[]), works))
 }
 
 fn loss(history: &History, words: &Words<'_>) -> Option<String> {
@@ -110,7 +130,7 @@ fn loss(history: &History, words: &Words<'_>) -> Option<String> {
 
 /// How many of the latest records in a broker's log repeat an earlier one of them.
 fn duplicates(history: &History, partition: TopicPartition, broker: NodeId) -> usize {
-    let view = history.sim().view(CELLS);
+    let view = history.sim().view(COMPARED_RECORDS);
     let rows = view.partitions.iter().filter(|row| row.partition == partition);
     let copies = rows.flat_map(|row| &row.copies).filter(|copy| copy.broker == broker);
     let cells = copies.flat_map(|copy| &copy.log.cells).filter(|cell| cell.marker.is_none());

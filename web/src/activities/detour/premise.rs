@@ -67,6 +67,7 @@ impl Premise {
             [Action::Call(node, Command::ShutDown)] => ("shutdown", vec![node]),
             [Action::Call(node, Command::Send { count: 1, .. })] => ("send", vec![node]),
             [Action::Cut(link), Action::Cut(_)] => ("cut", vec![link.from, link.to]),
+            [Action::ReplaceDisk(node)] => ("lose-disk", vec![node]),
             [Action::HealAll] => ("heal", Vec::new()),
             _ => ("other", Vec::new()),
         };
@@ -76,7 +77,9 @@ impl Premise {
     /// The clause that follows "What if".
     pub fn label(&self, words: &Words<'_>) -> String {
         let value = match &self.change {
-            Change::Actions(all) => all.first().map(|action| actions::label(words, action)),
+            Change::Actions(all) => all
+                .first()
+                .map(|action| actions::label(words, action).trim_end_matches(['.', '。']).to_owned()),
             Change::Message { api, is_request, .. } => Some(message::title(words, api, *is_request)),
             Change::Setup(variation) => Some(variation.value(words)),
             Change::Timeout(_) | Change::SplitVote | Change::Wait(_) => None,

@@ -219,7 +219,8 @@ fn only_an_unclean_election_replaces_a_lost_isr() {
     choose(&mut model, "every in-sync replica crashes");
     assert_eq!(model.detour_offers().suggested[0].name, "unclean");
     choose(&mut model, "unclean election is allowed");
-    assert!(outcome(&mut model).starts_with("Broker 3 leads"));
+    let result = outcome(&mut model);
+    assert!(result.contains("Broker 3 leads"), "{result}");
 }
 
 #[test]
@@ -234,4 +235,15 @@ fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
     choose(&mut model, "the reply to the producer is lost");
     let result = outcome(&mut model);
     assert!(result.starts_with("Records stored twice: 1."), "{result}");
+}
+
+#[test]
+fn writes_continue_when_a_second_controller_fails() {
+    let mut model = lecture_at("02-election", Kind::Pause);
+    choose(&mut model, "another controller crashes");
+    let result = outcome(&mut model);
+    assert!(
+        result.starts_with("No controller leads") && result.contains("would be acknowledged"),
+        "{result}"
+    );
 }

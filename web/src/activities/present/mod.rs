@@ -284,7 +284,15 @@ impl Model {
         match stop {
             Stop::Asked | Stop::Goal if !scene_text.text.is_empty() => self.turn(false),
             Stop::Seen | Stop::Goal if asks && !lesson_state.progress().reached => self.pass_answer(false),
-            Stop::Watched if self.reel.shot().is_some() => self.update_time(TimeMsg::Back),
+            Stop::Watched if self.reel.shot().is_some() => {
+                let effects = self.update_time(TimeMsg::Back);
+                // Going forward, there is no stop between a question and the first beat.
+                if self.reel.shot().is_none() && self.job.is_none() {
+                    self.previous_stop(stop)
+                } else {
+                    effects
+                }
+            }
             Stop::Seen | Stop::Answered
                 if self.reel.shot().is_some() && lesson_state.now().goal.is_none() =>
             {

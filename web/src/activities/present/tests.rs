@@ -27,10 +27,9 @@ fn a_remote_stops_at_the_question_each_beat_the_answer_and_the_conclusion() {
     assert_eq!([on(&mut model), on(&mut model)], [Some(Stop::Watched), Some(Stop::Seen)]);
     let card: Vec<_> = (0..6).filter_map(|_| on(&mut model)).collect();
     assert_eq!(card, [Stop::Opening, Stop::Asked, Stop::Watched, Stop::Watched, Stop::Answered, Stop::Seen]);
-    let mut stops: Vec<_> =
+    let stops: Vec<_> =
         (0..12).map_while(|_| back(&mut model).filter(|stop| *stop != Stop::Opening)).collect();
-    stops.dedup();
-    assert!(stops == [Stop::Answered, Stop::Watched, Stop::Asked], "{stops:?}");
+    assert_eq!(stops, [Stop::Answered, Stop::Watched, Stop::Watched, Stop::Asked]);
     assert_eq!(model.activity.lesson().map(|lesson_state| lesson_state.step), Some(1));
 }
 

@@ -204,7 +204,9 @@ fn of_node(node: NodeId, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     }
     items.extend(limits::of(node, view));
     if matches!(node.kind(), NodeKind::Broker | NodeKind::Controller | NodeKind::ZooKeeper) {
-        items.push(harm("replace-disk", vec![Action::ReplaceDisk(node)]));
+        // Of a server that is down, the next question is whether it still has its data.
+        let place = if health(node, view) == Health::Down { 1 } else { items.len() };
+        items.insert(place, harm("replace-disk", vec![Action::ReplaceDisk(node)]));
     }
     items.into_iter().map(|item| item.with("node", &name)).collect()
 }
