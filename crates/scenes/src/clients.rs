@@ -101,7 +101,11 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         card.facts.push(Fact::new(format!("acks={}", producer.acks.word(&canvas.stage.words)), Paint::Quiet));
     }
     let insight = scene.insight(producer.id);
-    let mut count = acknowledged(scene, canvas, producer.acknowledged);
+    let mut count = if producer.acks == Acks::Zero && scene.belief.is_none() {
+        Fact::new(canvas.stage.count("sent", insight.created.saturating_sub(producer.queued)), Paint::Ink)
+    } else {
+        acknowledged(scene, canvas, producer.acknowledged)
+    };
     if insight.lost > 0 {
         count.paint = Paint::Ink;
     }
@@ -114,8 +118,6 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         let lost = Fact::new(canvas.stage.count(key, insight.lost), Paint::Bad);
         card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", insight.lost)));
     }
-    card.facts
-        .extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
     card.facts.extend(parts::transaction(canvas, producer).filter(|_| is_running).map(Fact::from));
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
     if waiting > 0 {
@@ -126,6 +128,8 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         let text = canvas.stage.count(if is_answered { "waiting.answered" } else { "waiting" }, waiting);
         card.facts.push(Fact::new(text, Paint::Producer).or_brief(canvas.stage.count("waiting", waiting)));
     }
+    card.facts
+        .extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
     if producer.failed > 0 {
         card.facts.push(Fact::new(canvas.stage.count("failed", producer.failed), Paint::Bad));
     }
@@ -211,6 +215,12 @@ pub(crate) fn consumer(
         let [text, brief] = ["next-offset", "next-offset.brief"]
             .map(|key| format!("{mark}{}", canvas.stage.count(key, offset)));
         card.facts.push(Fact::new(text, Paint::Consumer).or_brief(brief));
+    } else if consumer.health == Health::Down {
+        let offsets = scene.view.groups.iter().filter(|group| Some(group.group) == consumer.group);
+        let saved = offsets.flat_map(|group| &group.offsets).find(|entry| Some(entry.0) == partition);
+        card.facts.extend(
+            saved.map(|entry| Fact::new(canvas.stage.count("saved-offset", entry.1), Paint::Consumer)),
+        );
     } else if let Some(partition) = partition
         && consumer.membership.as_ref().is_some_and(|membership| !membership.owned.contains(&partition))
     {

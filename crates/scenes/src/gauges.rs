@@ -115,7 +115,8 @@ impl Gauge {
                     let x = area.right() - ICON_WIDTH - (place + 1) as f64 * pitch;
                     let is_taken = place < length;
                     let (height, paint) = if is_taken { (area.h, self.paint) } else { (3.0, Paint::Faint) };
-                    Shape::rect(Rect::new(x, area.bottom() - height, pitch * 0.72, height), 1.5, paint)
+                    // The blocks touch, because separate ones would be counted as requests.
+                    Shape::rect(Rect::new(x, area.bottom() - height, pitch + 0.5, height), 0.0, paint)
                 };
                 let icon = Shape::icon(icon, area.at(1.0, 0.5).by(-10.0, 0.0), 1.0, self.paint);
                 (0..BLOCKS.len()).map(block).chain([icon]).collect()
@@ -170,7 +171,7 @@ fn queue(canvas: &Canvas<'_>, limit: Limit, icon: &'static str, value: u64, wait
     let value = limit.show(value);
     let wait = canvas.stage.words.span(rounded(wait));
     let speed =
-        if limit == Limit::RequestTime { canvas.stage.count("gauge.each", &value) } else { value.clone() };
+        canvas.stage.count(if limit == Limit::RequestTime { "gauge.each" } else { "gauge.up-to" }, &value);
     let (paint, texts) = match length {
         0 => (Paint::Blue, [speed, String::new(), value]),
         _ => (

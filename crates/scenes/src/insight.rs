@@ -1,7 +1,7 @@
 //! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
 use kraftscope_core::beats::Subject;
-use kraftscope_core::config::long_limit;
+use kraftscope_core::config::{Acks, long_limit};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::metadata::image::Deleted;
 use kraftscope_core::process::Process;
@@ -21,6 +21,8 @@ pub(crate) struct Insight {
     pub(crate) leadership: Option<Leadership>,
     /// The leader of that partition in a producer's metadata.
     pub(crate) cached_leader: Option<NodeId>,
+    /// How many records a producer with `acks=0` has created. It has no acknowledgements to count.
+    pub(crate) created: u32,
     /// How many records were acknowledged to a producer and are on no broker any more. Zero if that is unknown.
     pub(crate) lost: u32,
     /// The offsets that a consumer never read, because it started after them.
@@ -61,6 +63,7 @@ impl Insight {
             },
             Some(Process::Producer(producer)) => Insight {
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
+                created: if producer.acks == Acks::Zero { producer.next_value } else { 0 },
                 lost: lost_records(sim, slot.id, producer.next_value).unwrap_or(0),
                 ..Insight::default()
             },

@@ -176,7 +176,7 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
     let is_stuck = canvas.remote.iter().any(|segment| segment.state == "stuck");
     let is_down = scene.view.object_store == Some(StoreCondition::Down);
     let problem =
-        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::Bad)) } else { problem(scene.view) };
+        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::Lead)) } else { problem(scene.view) };
     let (key, ink) = problem.unwrap_or(("tier.store", Paint::Quiet));
     let tone = if problem.is_some() { ink } else { Paint::Blue };
     let name = canvas.stage.text("tier");

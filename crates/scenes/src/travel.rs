@@ -88,7 +88,8 @@ pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> 
             message.badge = Badge::None;
         }
         let is_sender_isolated = message.trip.from.node().is_some_and(|node| end.isolated.contains(&node));
-        let reach = match (message.is_lost, is_sender_isolated) {
+        let fails_at_sender = is_sender_isolated || message.trip.from == Place::Store;
+        let reach = match (message.is_lost, fails_at_sender) {
             (false, _) if message.is_delayed => route.exit,
             (false, _) => 1.0,
             (true, true) => route.entry,

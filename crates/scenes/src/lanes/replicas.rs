@@ -64,7 +64,8 @@ pub(super) fn draw(
             && !scene.is_peer(copy.broker)
             && let Some(last) = copy.log.cells.last()
         {
-            facts.insert(1, Fact::new(canvas.stage.count("last-epoch", last.epoch), Paint::Quiet));
+            let fact = Fact::new(canvas.stage.count("last-epoch.long", last.epoch), Paint::Quiet);
+            facts.insert(1, fact.or_brief(canvas.stage.count("last-epoch", last.epoch)));
         }
         if is_outside(scene, copy) && density.outside_heading <= 0.0 {
             facts.push(Fact::new(canvas.stage.text("outside"), Paint::Bad));

@@ -7,7 +7,7 @@ use crate::facts::Fact;
 use crate::picture::Paint;
 use crate::{gauges, links, sites};
 use kraftscope_core::id::{NodeId, NodeList};
-use kraftscope_core::view::{Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
+use kraftscope_core::view::{BrokerPhase, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 /// A replica's status, followed by the details that matter at the moment.
@@ -70,6 +70,9 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
     let broker = scene.view.brokers.iter().find(|broker| broker.id == copy.broker);
     let is_fenced = is_fenced(scene, copy.broker);
     let fencing_key = if scene.view.ensemble.is_some() { "cluster.no-session" } else { "fenced" };
+    let is_registering = scene.belief.is_none()
+        && scene.view.ensemble.is_none()
+        && broker.is_some_and(|broker| broker.phase == BrokerPhase::Starting);
     let is_slow = broker.is_some_and(|broker| broker.slowed.0 > 0);
     let fault = gauges::fault_label(scene, canvas, row.partition, copy.broker, copy.health);
     if let Some((text, paint)) = fault.or_else(|| is_slow.then(|| (canvas.stage.text("slow"), Paint::Bad))) {
@@ -91,6 +94,8 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         _ if copy.role == ReplicaRole::Leader => ("stale-leader", Paint::Bad),
         Some(RaftRoleView::Candidate | RaftRoleView::Prospective) => ("candidate", Paint::Lead),
         _ if is_fenced => (fencing_key, Paint::Bad),
+        // A restarted broker cannot register, and so sends no heartbeats, while its old session lasts.
+        _ if is_registering && scene.shows(Sign::Sessions) => ("unregistered", Paint::Lead),
         _ => ("follower", Paint::Quiet),
     };
     let role = canvas.stage.text(key);

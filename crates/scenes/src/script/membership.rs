@@ -191,7 +191,13 @@ impl Writer<'_> {
             if let Note::ReassignmentCompleted { partition: moved, replicas, .. } = note
                 && moved == partition
             {
-                let text = self.stage.count("reassigned", self.stage.words.nodes(&replicas));
+                // A row of the Cluster scene has no space for the list.
+                let key = if self.stage.subject == Subject::Cluster {
+                    "note.ReassignmentCompleted"
+                } else {
+                    "reassigned"
+                };
+                let text = self.stage.count(key, self.stage.words.nodes(&replicas));
                 self.label(Place::Partition(partition), text, Paint::Ok);
             }
         }

@@ -127,7 +127,9 @@ impl Writer<'_> {
             consumer.group.map(Subject::Group) == Some(self.stage.subject)
                 && consumer.positions.iter().any(|position| position.0 == records.replica.partition)
         };
-        if self.after.consumers.iter().any(is_read_here) {
+        let shown = row(self.after, records.replica.partition).and_then(|row| row.shown());
+        let is_shown = shown.is_some_and(|copy| copy.broker == records.replica.broker);
+        if is_shown && self.after.consumers.iter().any(is_read_here) {
             self.highlight(Target::Records(records), Paint::Producer);
         } else {
             self.mark_records(records, self.stage.text("appended"), Paint::Producer);
@@ -152,7 +154,9 @@ impl Writer<'_> {
 
     pub(super) fn fetch(&mut self, follower: Replica, leader: Replica, offset: Offset, phase: Phase) {
         let fetch = Message::new(follower, leader, phase, Paint::Blue, FETCH);
-        self.ask(fetch.with(Badge::number(offset.0)), self.stage.count("fetch", offset));
+        // A request can outlive its sender.
+        let key = if self.is_down(follower.broker) { "fetch.earlier" } else { "fetch" };
+        self.ask(fetch.with(Badge::number(offset.0)), self.stage.count(key, offset));
     }
 
     fn replicate(&mut self, part: &Part, leader: NodeId, records: Records) {

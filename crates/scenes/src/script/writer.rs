@@ -266,7 +266,7 @@ impl Writer<'_> {
         });
     }
 
-    fn is_down(&self, node: NodeId) -> bool {
+    pub(super) fn is_down(&self, node: NodeId) -> bool {
         let controllers = self.after.controllers.iter().map(|controller| (controller.id, controller.health));
         let brokers = self.after.brokers.iter().map(|broker| (broker.id, broker.health));
         controllers.chain(brokers).any(|server| server == (node, Health::Down))
