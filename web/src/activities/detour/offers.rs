@@ -109,11 +109,12 @@ impl Situation<'_> {
             _ if self.is_election() && self.running_voters().len() > 3 => {
                 &["crash-two", "crash-three", "isolate-two"]
             }
-            Kind::Candidate | Kind::Ballot | Kind::Elected => &["lose-vote", "timeout-first", "controllers"],
+            Kind::Elected => &["return", "timeout-first", "controllers", "lose-vote"],
+            Kind::Candidate | Kind::Ballot => &["lose-vote", "timeout-first", "controllers"],
             _ if self.is_election() => &["timeout-first", "return", "controllers", "crash", "timeout"],
             _ if matches!(self.subject, Subject::Group(_)) => &["crash-consumer", "consumer", "return"],
             _ if is_stranded => &["unclean", "return", "send"],
-            _ if self.is_detour => &["send", "crash-leader", "return", "crash"],
+            _ if self.is_detour => &["heal", "send", "crash-leader", "return", "crash"],
             Kind::Append | Kind::Send => &["crash-leader", "lose-record", "acks"],
             Kind::Replicate => &["lose", "crash-leader", "replicas"],
             Kind::Commit | Kind::Acknowledge | Kind::Read => &["lose-ack", "crash-leader", "acks"],

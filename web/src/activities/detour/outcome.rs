@@ -40,6 +40,17 @@ pub(super) fn describe(
         }
         _ => partition(history, start, &view, subject, words),
     };
+    let waiting: u32 = view
+        .producers
+        .iter()
+        .map(|it| it.queued + it.in_flight.iter().map(|batch| batch.count).sum::<u32>())
+        .sum();
+    if waiting > 0 && view.producers.iter().all(|producer| producer.interval == Span::ZERO) {
+        sentences.push(words.tell("detour.end.waiting", &[("n", waiting.to_string())]));
+    }
+    if view.links.iter().any(|link| link.cut) {
+        sentences.push(words.tell("detour.end.cut", &[]));
+    }
     if shows_consumers
         && subject != Subject::Quorum
         && let [consumer] = view.consumers.as_slice()

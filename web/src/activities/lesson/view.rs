@@ -281,12 +281,10 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
     let parts = goal.parts.iter().zip(&lesson_state.parts);
     let part = |(part, far): (&kraftscope_tutorials::Part, &PartProgress)| {
         let count = match *far {
-            PartProgress::Count(now, to) => t(
-                lang,
-                "lesson.count",
-                &[("n", now.min(to)), ("of", to)].map(|(key, n)| (key, n.to_string())),
-            ),
-            PartProgress::Met(_) => String::new(),
+            PartProgress::Count(now, to) if now <= to => {
+                t(lang, "lesson.count", &[("n", now.to_string()), ("of", to.to_string())])
+            }
+            PartProgress::Count(..) | PartProgress::Met(_) => String::new(),
         };
         html! {
             <li data-testid="goal-part" data-reached={far.is_met().to_string()}>
