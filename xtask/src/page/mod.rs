@@ -4,6 +4,7 @@
 //! hashed file name always identifies exactly the same bytes, and every URL is relative, so the site works from any
 //! directory of any static host.
 mod hosted;
+mod imports;
 mod index;
 mod order;
 mod single;

@@ -86,7 +86,11 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     .context("wasm-bindgen rejected the module")?;
     if profile == Profile::Release {
         let file = out.join(format!("{name}_bg.wasm"));
-        shell::write(&file, super::order::sorted(&shell::read_bytes(&file)?)?)?;
+        let script_file = out.join(format!("{name}.js"));
+        let sorted = super::order::sorted(&shell::read_bytes(&file)?)?;
+        let (module, script) = super::imports::shortened(&sorted, shell::read(&script_file)?)?;
+        shell::write(&file, module)?;
+        shell::write(&script_file, script)?;
     }
     shell::write(&stamp, key)?;
     Ok(true)
