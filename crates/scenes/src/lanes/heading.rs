@@ -141,15 +141,18 @@ impl Heading<'_> {
         canvas.add("isr", Layer::Ground, None, vec![frame]);
     }
 
-    /// The longest title that fits. It has the minimum once `acks` is known, if there are followers.
+    /// The longest title that fits. It has the minimum once `acks` is known.
     fn isr_title(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Rect) -> Option<Shape> {
         let size = canvas.fonts.small;
         let is_too_small = self.row.isr.len() < self.row.min_isr;
+        // A minimum of one would mislead a reader who does not know yet what a commit waits for.
+        let is_minimum_notable =
+            self.row.min_isr > 1 || (self.row.replicas.len() > 1 && scene.shows(Sign::HighWatermark));
         let keys = if is_too_small {
             ["isr.short", "isr.minimum.brief"]
         } else if scene.belief.is_some_and(|belief| !belief.has_sessions) {
             ["belief.isr", "belief.isr.brief"]
-        } else if self.row.replicas.len() > 1 && scene.shows(Sign::Acks) {
+        } else if is_minimum_notable && scene.shows(Sign::Acks) {
             ["isr.minimum", "isr.minimum.brief"]
         } else {
             ["isr", "isr.brief"]
