@@ -104,10 +104,7 @@ fn votes(page: &mut Page) -> Result<()> {
     page.wait_until("!document.querySelector('[data-testid=black]')")?;
     page.click("present-onward")?;
     page.wait_until(&format!("{STOP} === 'watched'"))?;
-    // The first press rewinds the beat.
-    for _ in 0..2 {
-        page.click("present-back")?;
-    }
+    page.click("present-back")?;
     page.wait_until(&format!("{STOP} === 'asked'"))?;
     page.click("present-notes")?;
     page.click("present-leave")?;
