@@ -129,7 +129,7 @@ fn five_controllers_survive_two_crashes_and_three_do_not() {
 fn a_crash_after_the_append_loses_an_acknowledged_record_only_with_acks_1() {
     let mut model = lecture_at("03-leader-dies", Kind::Crash);
     choose(&mut model, "acks=1");
-    assert!(outcome(&mut model).contains("records lost"));
+    assert!(outcome(&mut model).starts_with("Acknowledged records lost"));
     choose(&mut model, "min.insync.replicas is 2");
     let result = outcome(&mut model);
     assert!(
@@ -220,7 +220,7 @@ fn only_an_unclean_election_replaces_a_lost_isr() {
     assert_eq!(model.detour_offers().suggested[0].name, "unclean");
     choose(&mut model, "unclean election is allowed");
     let result = outcome(&mut model);
-    assert!(result.contains("Broker 3 leads"), "{result}");
+    assert!(result.starts_with("Broker 3 leads"), "{result}");
 }
 
 #[test]
