@@ -234,7 +234,9 @@ impl Writer<'_> {
         if all.min_by_key(|note| self.lost_records(*note).is_none()).is_some_and(|chosen| chosen != note) {
             return;
         }
-        let text = self.lost_records(note).or_else(|| caption::label(&self.stage.words, &note));
+        let loss = self.lost_records(note);
+        let names_records = loss.is_some();
+        let text = loss.or_else(|| caption::label(&self.stage.words, &note));
         self.label(Place::Scene, text.unwrap_or_default(), Paint::Bad);
         let is_in_zookeeper =
             self.beat.main().any(|part| part.node.is_some_and(|at| at.kind() == NodeKind::ZooKeeper));
@@ -249,7 +251,7 @@ impl Writer<'_> {
             self.ask(write, self.stage.text("stale-write"));
         }
         // The label names lost records, and one frame would single out the first of them.
-        if self.lost_records(note).is_some() {
+        if names_records {
             return;
         }
         let Some(row) = partition.and_then(|partition| row(self.after, partition)) else { return };
