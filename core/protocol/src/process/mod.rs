@@ -18,6 +18,7 @@ use crate::config::Settings;
 use crate::decision::{Decision, collect};
 use crate::id::{BrokerEpoch, CallId, NodeId, TopicPartition};
 use crate::kraft::{Quorum, QuorumDisk};
+use crate::log::Log;
 use crate::metadata::controller::QuorumController;
 use crate::node::{Command, Effect, Input, Loss, Out, Outcome, Timer};
 use crate::record::MetadataRecord;
@@ -312,6 +313,17 @@ impl Process {
                 None
             }
         }
+    }
+
+    /// Its copy of the metadata log, so that the simulator can share the storage of equal copies.
+    #[doc(hidden)]
+    pub fn metadata_log_mut(&mut self) -> Option<&mut Log<MetadataRecord>> {
+        let quorum = match self {
+            Process::Broker(broker) => &mut broker.kraft_mut()?.quorum,
+            Process::Controller(controller) => &mut controller.quorum,
+            _ => return None,
+        };
+        Some(&mut quorum.disk.log)
     }
 
     /// The active controller's logic, if this is a controller.

@@ -183,7 +183,24 @@ impl<R: Clone> Log<R> {
     where
         R: PartialEq,
     {
-        for mine in self.chunks.iter_mut().rev() {
+        self.share_chunks(other, 0);
+    }
+
+    /// Like [`Log::share_with`], but keeps the last chunk, which the next append would have to copy.
+    #[doc(hidden)]
+    pub fn share_full_chunks_with(&mut self, other: &Log<R>)
+    where
+        R: PartialEq,
+    {
+        self.share_chunks(other, 1);
+    }
+
+    /// Shares all but the last `kept` chunks.
+    fn share_chunks(&mut self, other: &Log<R>, kept: usize)
+    where
+        R: PartialEq,
+    {
+        for mine in self.chunks.iter_mut().rev().skip(kept) {
             let Some(theirs) = other.chunks.get(other.chunk_of(mine.base)) else { return };
             if Arc::ptr_eq(mine, theirs) {
                 return;
@@ -329,6 +346,17 @@ mod tests {
             [62, 63, 64, 65]
         );
         assert_eq!(log.get(Offset(200)), None);
+    }
+
+    #[test]
+    fn equal_full_chunks_are_shared_and_a_later_truncation_changes_only_one_log() {
+        let (mut mine, theirs) = (log(200), log(200));
+        mine.share_full_chunks_with(&theirs);
+        let shared: Vec<bool> =
+            mine.chunks.iter().zip(&theirs.chunks).map(|(a, b)| Arc::ptr_eq(a, b)).collect();
+        assert_eq!(shared, [true, true, true, false]);
+        mine.truncate_to(Offset(100));
+        assert_eq!((mine.end(), theirs), (Offset(100), log(200)));
     }
 
     #[test]

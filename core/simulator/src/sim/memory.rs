@@ -2,6 +2,7 @@
 
 use super::Sim;
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
 use kraftscope_protocol::id::TopicPartition;
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::process::Process;
@@ -14,7 +15,29 @@ const REPLICA: u64 = 4_000;
 const KNOWN: u64 = 8;
 const CHECKED: u64 = 8_000;
 
+/// The number of events after which the copies of the metadata log share their new records.
+const SHARING_INTERVAL: u64 = 1024;
+
 impl Sim {
+    /// From time to time, shares the storage of identical metadata records between all nodes. Each takes about 250
+    /// bytes, so a busy quorum would otherwise spend a quarter of its time on getting memory from the system.
+    #[inline]
+    pub(super) fn maybe_share_metadata(&mut self) {
+        if self.event.0.is_multiple_of(SHARING_INTERVAL) {
+            self.share_metadata();
+        }
+    }
+
+    fn share_metadata(&mut self) {
+        let processes = self.world.slots.iter_mut().filter_map(|slot| slot.process.as_mut());
+        let mut logs: Vec<_> = processes.filter_map(Process::metadata_log_mut).collect();
+        let Some(longest) = (0..logs.len()).max_by_key(|place| logs[*place].end()) else { return };
+        let longest = logs.swap_remove(longest);
+        for log in logs {
+            log.share_full_chunks_with(longest);
+        }
+    }
+
     /// Shares the storage of identical records between each partition's replicas and the checker.
     pub(crate) fn share_records(&mut self) {
         let mut known: BTreeMap<TopicPartition, Log<Record>> = BTreeMap::new();

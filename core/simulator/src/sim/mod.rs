@@ -404,6 +404,7 @@ impl Sim {
         if !self.pauses.is_empty() {
             self.pauses.retain(|&(_, node, _)| world.health(node) == Health::Paused);
         }
+        self.maybe_share_metadata();
         self.pass_on_requests();
         self.setup_progress(step);
         if !step.notes.is_empty() {
