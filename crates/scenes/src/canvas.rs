@@ -136,10 +136,13 @@ pub(crate) struct Cell {
     pub(crate) area: Rect,
 }
 
-/// A picture and its geography.
+/// A picture and its geography, on the stage that it is drawn for.
+pub(crate) type Canvas<'a> = Sheet<&'a Stage<'a>>;
+
+/// A picture and its geography. Without a stage, it can be kept between frames.
 #[derive(Clone, Debug)]
-pub(crate) struct Canvas<'a> {
-    pub(crate) stage: &'a Stage<'a>,
+pub(crate) struct Sheet<S> {
+    pub(crate) stage: S,
     /// The point of view, unless the scene shows everything.
     pub(crate) belief: Option<Arc<Belief>>,
     pub(crate) picture: Picture,
@@ -168,6 +171,32 @@ pub(crate) struct Canvas<'a> {
     pub(crate) rings: Vec<(NodeId, Point, f64)>,
     /// The segments in the remote tier.
     pub(crate) remote: Vec<SegmentBox>,
+}
+
+impl<S> Sheet<S> {
+    pub(crate) fn with_stage<T>(self, stage: T) -> Sheet<T> {
+        Sheet {
+            stage,
+            belief: self.belief,
+            picture: self.picture,
+            area: self.area,
+            narrow: self.narrow,
+            anchors: self.anchors,
+            fonts: self.fonts,
+            footer: self.footer,
+            slots: self.slots,
+            tracks: self.tracks,
+            aliases: self.aliases,
+            removed: self.removed,
+            isolated: self.isolated,
+            bottlenecks: self.bottlenecks,
+            cells: self.cells,
+            landmarks: self.landmarks,
+            by_key: self.by_key,
+            rings: self.rings,
+            remote: self.remote,
+        }
+    }
 }
 
 impl<'a> Canvas<'a> {

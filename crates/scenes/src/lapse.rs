@@ -1,19 +1,18 @@
 //! The frames of a beat in which only time passes: the countdown and the routine traffic.
 
-use crate::Stage;
 use crate::arrow::{Arrow, ArrowId};
-use crate::canvas::Canvas;
+use crate::canvas::{Canvas, Sheet};
 use crate::geometry::Curve;
 use crate::handles::{self, Handles};
 use crate::layout::stroke;
 use crate::parts::{self, HEART, RECORD};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{Layer, Paint, Picture, Shape};
 use crate::place::Place;
 use crate::script::Callout;
 use crate::timing::time_at;
 use crate::tracks::{Route, Track, Trip};
 use crate::travel::ICON;
-use crate::{countdown, slots};
+use crate::{Snapshot, Stage, cluster, countdown, slots};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::wire::Api;
@@ -58,7 +57,39 @@ impl Stream {
     }
 }
 
+/// The layout of a frame of a wait, without its clock and its messages. A large cluster takes milliseconds to lay out,
+/// so the page uses one for several frames.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct Backdrop(Sheet<()>);
+
 impl Stage<'_> {
+    /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
+    pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        self.lapse_over(self.backdrop(beat, now, progress), beat, now, progress)
+    }
+
+    /// The layout of that frame.
+    #[doc(hidden)]
+    pub fn backdrop(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Backdrop {
+        let beat = &*now.witnessed(beat);
+        Backdrop(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)).with_stage(()))
+    }
+
+    /// Like [`Stage::lapse`], with the layout of another frame of the same beat, cluster and stage.
+    #[doc(hidden)]
+    pub fn lapse_over(&self, backdrop: Backdrop, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        let beat = &*now.witnessed(beat);
+        let mut canvas = backdrop.0.with_stage(self);
+        draw_clock(&mut canvas, beat, progress);
+        if self.subject == Subject::Cluster {
+            cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
+        } else {
+            draw_traffic(&mut canvas, beat, progress);
+        }
+        canvas.picture
+    }
+
     /// Whether the lesson has introduced this kind of routine message.
     pub(crate) fn shows_pulse(&self, pulse: &Pulse) -> bool {
         let hides = |sign| self.hidden.contains(&sign);
@@ -69,7 +100,7 @@ impl Stage<'_> {
 }
 
 /// Draws the countdown of a wait, or else the time that has passed.
-pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let now = time_at(beat, progress);
     let passed = canvas.stage.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
     let Some(timer) = beat.countdown else {
@@ -85,7 +116,7 @@ pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
 }
 
 /// Draws the routine messages of a close-up.
-pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
     let streams = streams(beat, |pulse| route_of(canvas, pulse));
     let mut handles = Handles::default();
     for (index, stream) in streams.iter().enumerate() {

@@ -79,6 +79,8 @@ pub use handles::countdown_hit;
 pub use journey::thumbnail;
 pub use lag::lag_history;
 pub use landmarks::Landmarks;
+#[doc(hidden)]
+pub use lapse::Backdrop;
 pub use machine::Machine;
 pub use motion::Take;
 pub use parts::{CROWN, HEART};

@@ -14,7 +14,7 @@ use crate::script::{Phase, Schedule, Script};
 use crate::slots::{self, Label};
 use crate::timing::{ease, time_at, within};
 use crate::travel::{self, Flight, Parcel};
-use crate::{Cues, Snapshot, Stage, cluster, countdown, lapse};
+use crate::{Cues, Snapshot, Stage, countdown};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
@@ -169,19 +169,6 @@ impl Stage<'_> {
         let frames = progress.map(frame).collect();
         history.seek(beat.to.event);
         frames
-    }
-
-    /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
-    pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
-        let beat = &*now.witnessed(beat);
-        let mut canvas = self.lay_out_at_rest(Some(beat), now, time_at(beat, progress));
-        lapse::draw_clock(&mut canvas, beat, progress);
-        if self.subject == Subject::Cluster {
-            cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
-        } else {
-            lapse::draw_traffic(&mut canvas, beat, progress);
-        }
-        canvas.picture
     }
 }
 

@@ -68,8 +68,17 @@ impl HiddenStage {
             ..shown
         };
         let Snapshot { view, countdowns, machines } = now;
-        let tick =
-            Tick { time, view, shot, countdowns, machines, playing: false, reduced_motion: false, wall: 0.0 };
+        let tick = Tick {
+            time,
+            view,
+            shot,
+            countdowns,
+            machines,
+            playing: false,
+            keeps_layout: false,
+            reduced_motion: false,
+            wall: 0.0,
+        };
         HiddenStage { scene: Renderer::<Scene>::with_root_and_props(host, props).render(), frames, tick }
     }
 }

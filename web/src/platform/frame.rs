@@ -26,6 +26,8 @@ pub struct Tick {
     pub machines: Vec<Machine>,
     /// Whether the run is playing.
     pub playing: bool,
+    /// Whether a wait may keep the layout of its previous frame.
+    pub keeps_layout: bool,
     /// Whether the user prefers reduced motion.
     pub reduced_motion: bool,
     /// Milliseconds since the page was opened.

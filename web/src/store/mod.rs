@@ -79,6 +79,8 @@ pub struct Store {
     has_unsaved_changes: Cell<bool>,
     /// The last frame was too busy to draw the page, so this one does.
     has_deferred_render: Cell<bool>,
+    /// The number of frames since a large cluster was last laid out; 0 if this frame must be.
+    layout_age: Cell<u32>,
     /// The time at which the run is next saved.
     next_save_time: Cell<f64>,
     workers: RefCell<Vec<workers::Running>>,
@@ -130,6 +132,7 @@ impl Store {
             first_render_time: Cell::new(0.0),
             has_unsaved_changes: Cell::new(false),
             has_deferred_render: Cell::new(false),
+            layout_age: Cell::new(0),
             next_save_time: Cell::new(0.0),
             workers: RefCell::default(),
             router: Router::default(),
@@ -396,7 +399,9 @@ impl Store {
             let mut model = self.model.borrow_mut();
             let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
             let is_copying = model.session.continue_snapshot();
-            let for_beats = if is_deferred || is_copying { 0.0 } else { BEATS_PER_FRAME };
+            let is_large_playing = model.session.is_large() && model.player.playing && model.plays_beats();
+            let lays_out = self.begins_layout(is_large_playing, is_copying);
+            let for_beats = if is_deferred || is_copying || lays_out { 0.0 } else { BEATS_PER_FRAME };
             let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.panels.tab == Tab::Events && model.panels.dock_open && model.search_events();

@@ -5,7 +5,20 @@ use crate::platform::frame::Tick;
 use crate::platform::{clock, dom};
 use kraftscope_scenes::Snapshot;
 
+/// While a large cluster plays, a wait is laid out once in this many frames. Its clock and its messages move in every
+/// frame, and its rings and timers only then.
+const FRAMES_PER_LAYOUT: u32 = 8;
+
 impl Store {
+    /// Counts a frame, and returns whether it lays out a large cluster, which leaves no time to simulate. A frame that
+    /// `is_copying` a snapshot leaves that to the next.
+    pub(super) fn begins_layout(&self, is_large_playing: bool, is_copying: bool) -> bool {
+        let age = self.layout_age.get() + 1;
+        let is_due = age >= FRAMES_PER_LAYOUT && !is_copying;
+        self.layout_age.set(if is_large_playing && !is_due { age } else { 0 });
+        is_large_playing && is_due
+    }
+
     /// The input for drawing the current frame.
     pub fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();
@@ -21,6 +34,7 @@ impl Store {
             countdowns,
             machines,
             playing: model.player.moves() || model.reel.stepping,
+            keeps_layout: self.layout_age.get() > 0 && model.player.playing,
             reduced_motion: dom::prefers_reduced_motion(),
             wall,
         };

@@ -65,8 +65,8 @@ pub(super) struct State<'v> {
     pub(super) racks: Vec<(Option<char>, Vec<&'v BrokerView>)>,
     /// The directed links that deliver nothing, in order.
     cuts: Vec<(NodeId, NodeId)>,
-    /// The crowned broker of each row, in order.
-    leaders: Vec<NodeId>,
+    /// How many rows each broker leads, by its id.
+    leaderships: Vec<usize>,
     /// The brokers that believe they lead a row of which they are no longer the leader.
     pub(super) stale_leaders: Vec<NodeId>,
     /// The processes that are cut off from every server that they talk to.
@@ -98,14 +98,13 @@ impl<'v> State<'v> {
             rows: Vec::new(),
             racks,
             cuts,
-            leaders: Vec::new(),
+            leaderships: Vec::new(),
             stale_leaders: Vec::new(),
             isolated: Vec::new(),
         };
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
-        state.leaders = state.rows.iter().filter_map(|row| crowned(row.view)).collect();
-        sort::by_key(&mut state.leaders, |id| *id);
+        state.leaderships = count_leaders(&state.rows);
         let copies = state.rows.iter().flat_map(|row| &row.view.copies);
         let stale = copies.filter(|copy| copy.role == ReplicaRole::Leader && !copy.is_true_leader);
         state.stale_leaders = stale.map(|copy| copy.broker).collect();
@@ -123,7 +122,7 @@ impl<'v> State<'v> {
 
     /// How many rows this broker leads.
     pub(super) fn leaderships(&self, broker: NodeId) -> usize {
-        self.leaders.partition_point(|id| *id <= broker) - self.leaders.partition_point(|id| *id < broker)
+        self.leaderships.get(usize::from(broker.0)).copied().unwrap_or(0)
     }
 
     pub(super) fn has_details(&self) -> bool {
@@ -263,4 +262,17 @@ impl<'v> State<'v> {
         };
         self.highlighted().or_else(worst).or(self.rows.first())
     }
+}
+
+/// How many of the rows each broker leads, by its id.
+fn count_leaders(rows: &[Row<'_>]) -> Vec<usize> {
+    let mut counts = Vec::new();
+    for leader in rows.iter().filter_map(|row| crowned(row.view)) {
+        let id = usize::from(leader.0);
+        if counts.len() <= id {
+            counts.resize(id + 1, 0);
+        }
+        counts[id] += 1;
+    }
+    counts
 }

@@ -1,5 +1,6 @@
 //! Shows a scene. Frames are drawn outside the virtual DOM.
 
+mod backdrop;
 pub mod viewport;
 
 pub use viewport::Fit;
@@ -12,6 +13,7 @@ use crate::platform::svg::Screen;
 use crate::platform::{focus, scroll};
 use crate::run::reel::Shot;
 use crate::run::select::{Ask, Selection, WindowPoint};
+use backdrop::KeptBackdrop;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::id::NodeId;
@@ -148,6 +150,7 @@ struct Projector {
     /// The landmarks of a picture that is not from `take`. They cost a second layout, so they are found on demand.
     landmarks: OnceCell<Landmarks>,
     animation: Option<(Rc<(Snapshot, Snapshot)>, Take)>,
+    backdrop: KeptBackdrop,
     /// The scene of `picture`.
     subject: Option<Subject>,
     /// The last picture of the previous scene, and when the zoom from it began.
@@ -185,6 +188,9 @@ impl Projector {
             self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
             self.screen.iter_mut().for_each(Screen::clear_targets);
             self.scrolled_for = None;
+        }
+        if !tick.keeps_layout {
+            self.backdrop.clear();
         }
         self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
         self.picture.scale *= factor;
@@ -251,7 +257,7 @@ impl Projector {
             return stage.still(&inputs.now, if reduced_motion { inputs.now.view.now } else { inputs.time });
         };
         let progress = if reduced_motion { 1.0 } else { *progress };
-        let Some(ends) = ends else { return stage.lapse(beat, &inputs.now, progress) };
+        let Some(ends) = ends else { return self.backdrop.lapse(stage, beat, &inputs.now, progress) };
         let known = self.animation.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
         let animation = match (known, origin) {
             (Some((_, animation)), _) => animation,
@@ -291,6 +297,7 @@ impl Projector {
     fn forget(&mut self) {
         self.shown = None;
         self.animation = None;
+        self.backdrop.clear();
     }
 
     /// An event's target and position. Key presses and screen reader clicks have no position of their own.
