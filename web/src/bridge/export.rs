@@ -5,7 +5,7 @@
 use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::export::Still;
-use crate::platform::frame::{Frames, Tick};
+use crate::platform::frame::{Frames, Layout, Tick};
 use crate::platform::js::{define, set};
 use crate::platform::later::{self, Canvas2d};
 use crate::store::Store;
@@ -75,7 +75,7 @@ impl HiddenStage {
             countdowns,
             machines,
             playing: false,
-            keeps_layout: false,
+            layout: Layout::Exact,
             reduced_motion: false,
             wall: 0.0,
         };

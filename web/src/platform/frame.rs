@@ -26,12 +26,23 @@ pub struct Tick {
     pub machines: Vec<Machine>,
     /// Whether the run is playing.
     pub playing: bool,
-    /// Whether a wait may keep the layout of its previous frame.
-    pub keeps_layout: bool,
+    /// Which layout a frame of a wait uses.
+    pub layout: Layout,
     /// Whether the user prefers reduced motion.
     pub reduced_motion: bool,
     /// Milliseconds since the page was opened.
     pub wall: f64,
+}
+
+/// Which layout a frame of a wait uses. A large cluster has no time to lay out every frame while it plays.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Layout {
+    /// Its own.
+    Exact,
+    /// That of the previous frame.
+    Kept,
+    /// That of the previous frame, and it prepares a new one for the next.
+    Renewed,
 }
 
 type Subscriber = Rc<dyn Fn(&Tick)>;

@@ -21,7 +21,7 @@ use crate::i18n::{Lang, tr};
 use crate::input::keys::{self, Press};
 use crate::model::job::SYNC_SLICES;
 use crate::model::{Effect, LinkMsg, Model, Msg, Overlay, PageMsg, Tab, TextMsg, Theme};
-use crate::platform::frame::{FrameTimes, Frames};
+use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::{self, clock, dom, files, frame_loop, keyboard, storage};
 use crate::run::announcer::Announcer;
@@ -79,7 +79,7 @@ pub struct Store {
     has_unsaved_changes: Cell<bool>,
     /// The last frame was too busy to draw the page, so this one does.
     has_deferred_render: Cell<bool>,
-    /// The number of frames since a large cluster was last laid out; 0 if this frame must be.
+    /// The number of frames since a large cluster was last laid out.
     layout_age: Cell<u32>,
     /// The time at which the run is next saved.
     next_save_time: Cell<f64>,
@@ -395,22 +395,24 @@ impl Store {
             self.save_record(record);
         }
         let is_deferred = self.has_deferred_render.take();
-        let changed = {
+        let (changed, layout) = {
             let mut model = self.model.borrow_mut();
             let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
             let is_copying = model.session.continue_snapshot();
-            let is_large_playing = model.session.is_large() && model.player.playing && model.plays_beats();
-            let lays_out = self.begins_layout(is_large_playing, is_copying);
-            let for_beats = if is_deferred || is_copying || lays_out { 0.0 } else { BEATS_PER_FRAME };
+            let layout = self.choose_layout(&model, is_copying);
+            let for_beats =
+                if is_deferred || is_copying || layout == Layout::Renewed { 0.0 } else { BEATS_PER_FRAME };
             let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.panels.tab == Tab::Events && model.panels.dock_open && model.search_events();
             let faded = model.fade(passed);
             let checked = model.continue_checks(|| clock() - wall < jobs::CHECKS_PER_FRAME);
-            worked || happened || found || faded || checked || is_solved
+            (worked || happened || found || faded || checked || is_solved, layout)
         };
         let speaks = self.feed(Input::Frame(wall)) | self.speak(wall);
         let tick = self.tick(wall);
+        // A paused picture stays on the screen, so it must be exact.
+        let tick = if tick.playing { Tick { layout, ..tick } } else { tick };
         self.frames.show(&tick);
         self.show_panes(&tick);
         self.frame_ended.set(clock());

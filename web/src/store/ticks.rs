@@ -1,7 +1,8 @@
 //! What the scenes need to draw a frame.
 
 use super::Store;
-use crate::platform::frame::Tick;
+use crate::model::Model;
+use crate::platform::frame::{Layout, Tick};
 use crate::platform::{clock, dom};
 use kraftscope_scenes::Snapshot;
 
@@ -10,13 +11,19 @@ use kraftscope_scenes::Snapshot;
 const FRAMES_PER_LAYOUT: u32 = 8;
 
 impl Store {
-    /// Counts a frame, and returns whether it lays out a large cluster, which leaves no time to simulate. A frame that
-    /// `is_copying` a snapshot leaves that to the next.
-    pub(super) fn begins_layout(&self, is_large_playing: bool, is_copying: bool) -> bool {
+    /// Chooses the layout of this frame. One that renews it has no time to simulate, nor one that `is_copying` a
+    /// snapshot to renew it.
+    pub(super) fn choose_layout(&self, model: &Model, is_copying: bool) -> Layout {
         let age = self.layout_age.get() + 1;
-        let is_due = age >= FRAMES_PER_LAYOUT && !is_copying;
-        self.layout_age.set(if is_large_playing && !is_due { age } else { 0 });
-        is_large_playing && is_due
+        let layout = if !(model.session.is_large() && model.player.playing && model.plays_beats()) {
+            Layout::Exact
+        } else if age >= FRAMES_PER_LAYOUT && !is_copying {
+            Layout::Renewed
+        } else {
+            Layout::Kept
+        };
+        self.layout_age.set(if layout == Layout::Kept { age } else { 0 });
+        layout
     }
 
     /// The input for drawing the current frame.
@@ -34,7 +41,7 @@ impl Store {
             countdowns,
             machines,
             playing: model.player.moves() || model.reel.stepping,
-            keeps_layout: self.layout_age.get() > 0 && model.player.playing,
+            layout: Layout::Exact,
             reduced_motion: dom::prefers_reduced_motion(),
             wall,
         };
@@ -48,6 +55,7 @@ impl Store {
             return false;
         }
         let was_stale = self.model().session.update_view();
+        self.layout_age.set(FRAMES_PER_LAYOUT);
         self.frame_ended.set(clock());
         if !was_stale {
             self.has_deferred_render.set(false);

@@ -1,33 +1,46 @@
 //! Keeps the layout of a wait from one frame to the next.
 
+use crate::platform::frame::Layout;
 use kraftscope_core::beats::Beat;
-use kraftscope_core::view::ClusterView;
 use kraftscope_scenes::{Backdrop, Picture, Snapshot, Stage};
 use std::rc::Rc;
 
-/// The latest layout, with the beat and the cluster that it shows.
+/// The latest layout, with the beat that it belongs to.
 #[derive(Debug, Default)]
-pub(super) struct KeptBackdrop(Option<(Rc<Beat>, Rc<ClusterView>, Backdrop)>);
+pub(super) struct KeptBackdrop(Option<(Rc<Beat>, Backdrop)>);
 
 impl KeptBackdrop {
     pub(super) fn clear(&mut self) {
         self.0 = None;
     }
 
-    /// A frame of a wait. The last one is always laid out, because it stays on the screen.
+    pub(super) const fn is_kept(&self) -> bool {
+        self.0.is_some()
+    }
+
+    /// A frame of a wait. The last one is exact, because it stays on the screen.
     pub(super) fn lapse(
         &mut self,
         stage: &Stage<'_>,
         beat: &Rc<Beat>,
         now: &Snapshot,
         progress: f64,
+        layout: Layout,
     ) -> Picture {
-        self.0.take_if(|(of, view, _)| {
-            !Rc::ptr_eq(of, beat) || !Rc::ptr_eq(view, &now.view) || progress >= 1.0
-        });
-        let lay_out = || (Rc::clone(beat), Rc::clone(&now.view), stage.backdrop(beat, now, progress));
-        let (_, _, backdrop) = self.0.get_or_insert_with(lay_out);
-        stage.lapse_over(backdrop.clone(), beat, now, progress)
+        let known = self.0.take().filter(|(of, _)| Rc::ptr_eq(of, beat));
+        if layout == Layout::Exact || progress >= 1.0 {
+            return stage.lapse(beat, now, progress);
+        }
+        let lay_out = || stage.backdrop(beat, now, progress);
+        let (shown, next) = match known {
+            Some((_, old)) if layout == Layout::Renewed => (old, lay_out()),
+            _ => {
+                let backdrop = known.map_or_else(lay_out, |(_, old)| old);
+                (backdrop.clone(), backdrop)
+            }
+        };
+        self.0 = Some((Rc::clone(beat), next));
+        stage.lapse_over(shown, beat, now, progress)
     }
 }
 
@@ -40,7 +53,7 @@ mod tests {
     use kraftscope_core::history::History;
 
     #[test]
-    fn a_kept_layout_lets_the_clock_run_and_is_renewed_for_the_last_frame() {
+    fn a_kept_layout_lets_the_clock_run_but_is_not_used_for_the_last_frame() {
         let history = History::from_text("brokers 3\n----\nuntil ready\ncrash broker-1\nrun 1s").unwrap();
         let stretch = Stretch { until: None, workload: false };
         let mut search = Search::new(history.sim().clone(), history.now(), Subject::Cluster, stretch);
@@ -52,11 +65,12 @@ mod tests {
         let now = Snapshot::of(history.sim(), stage.subject);
         let exact = |progress| stage.lapse(&beat, &now, progress);
         let mut kept = KeptBackdrop::default();
-        assert_eq!(kept.lapse(&stage, &beat, &now, 0.1), exact(0.1));
-        let later = kept.lapse(&stage, &beat, &now, 0.6);
+        let mut frame = |progress, layout| kept.lapse(&stage, &beat, &now, progress, layout);
+        assert_eq!(frame(0.1, Layout::Kept), exact(0.1));
+        let later = frame(0.6, Layout::Renewed);
         assert!(later != exact(0.1) && later != exact(0.6));
-        assert_eq!(kept.lapse(&stage, &beat, &now, 1.0), exact(1.0));
-        kept.clear();
-        assert_eq!(kept.lapse(&stage, &beat, &now, 0.6), exact(0.6));
+        assert_eq!(frame(0.6, Layout::Kept), exact(0.6));
+        assert_eq!(frame(0.7, Layout::Exact), exact(0.7));
+        assert_eq!(frame(1.0, Layout::Kept), exact(1.0));
     }
 }

@@ -7,7 +7,7 @@ pub use viewport::Fit;
 
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
-use crate::platform::frame::{Frames, Tick};
+use crate::platform::frame::{Frames, Layout, Tick};
 use crate::platform::size::SizeWatch;
 use crate::platform::svg::Screen;
 use crate::platform::{focus, scroll};
@@ -175,9 +175,12 @@ impl Projector {
             shot,
             is_paused: !tick.playing,
         };
+        // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
+        let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
+        let is_shown = self.shown.as_ref().is_some_and(|shown| shown.is(&inputs));
         if self.viewport.0 <= 0.0
             || self.viewport.1 <= 0.0
-            || (self.zoom.is_none() && self.shown.as_ref().is_some_and(|shown| shown.is(&inputs)))
+            || (is_shown && self.zoom.is_none() && !is_renewing)
         {
             return;
         }
@@ -189,10 +192,7 @@ impl Projector {
             self.screen.iter_mut().for_each(Screen::clear_targets);
             self.scrolled_for = None;
         }
-        if !tick.keeps_layout {
-            self.backdrop.clear();
-        }
-        self.picture = self.compose(&stage, &inputs, tick.reduced_motion);
+        self.picture = self.compose(&stage, &inputs, tick);
         self.picture.scale *= factor;
         self.picture.targets.retain(|target| props.opens(target.hit));
         self.landmarks.take();
@@ -252,12 +252,18 @@ impl Projector {
         areas
     }
 
-    fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, reduced_motion: bool) -> Picture {
+    fn compose(&mut self, stage: &Stage<'_>, inputs: &Inputs, tick: &Tick) -> Picture {
+        let reduced_motion = tick.reduced_motion;
+        if inputs.shot.as_ref().is_none_or(|shot| shot.ends.is_some()) {
+            self.backdrop.clear();
+        }
         let Some(Shot { beat, ends, origin, progress }) = &inputs.shot else {
             return stage.still(&inputs.now, if reduced_motion { inputs.now.view.now } else { inputs.time });
         };
         let progress = if reduced_motion { 1.0 } else { *progress };
-        let Some(ends) = ends else { return self.backdrop.lapse(stage, beat, &inputs.now, progress) };
+        let Some(ends) = ends else {
+            return self.backdrop.lapse(stage, beat, &inputs.now, progress, tick.layout);
+        };
         let known = self.animation.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
         let animation = match (known, origin) {
             (Some((_, animation)), _) => animation,
