@@ -43,7 +43,7 @@ pub fn is_keyframes(name: &str) -> bool {
 /// Given files and their sizes, returns how much each adds to the largest possible first load.
 ///
 /// A link starts with a whole language file. The first screen starts with its keyframes and its own texts instead, and
-/// loads the language file in the background. Both load the rest of the module there, and the files for offline use.
+/// loads the language file in the background. The rest of the module and the offline files always load later.
 pub fn first_load(files: &[(&str, usize)]) -> Vec<usize> {
     let heaviest = |is_choice: &dyn Fn(&str) -> bool| {
         files.iter().filter(|(name, _)| is_choice(name)).max_by_key(|(_, weight)| *weight).copied()

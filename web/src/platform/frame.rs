@@ -37,11 +37,11 @@ pub struct Tick {
 /// Which layout a frame of a wait uses. A large cluster has no time to lay out every frame while it plays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Layout {
-    /// Its own.
+    /// The frame is laid out for its own time.
     Exact,
-    /// That of the previous frame.
+    /// The frame reuses the latest layout.
     Kept,
-    /// That of the previous frame, and it prepares a new one for the next.
+    /// The frame reuses the latest layout, and computes a new one for the following frames.
     Renewed,
 }
 

@@ -11,8 +11,8 @@ use kraftscope_scenes::Snapshot;
 const FRAMES_PER_LAYOUT: u32 = 8;
 
 impl Store {
-    /// Chooses the layout of this frame. One that renews it has no time to simulate, nor one that `is_copying` a
-    /// snapshot to renew it.
+    /// Chooses the layout of this frame. A renewal is postponed while the frame `is_copying` a snapshot, because both
+    /// are slow.
     pub(super) fn choose_layout(&self, model: &Model, is_copying: bool) -> Layout {
         let age = self.layout_age.get() + 1;
         let layout = if !(model.session.is_large() && model.player.playing && model.plays_beats()) {
