@@ -188,9 +188,9 @@ export default function initializer() {
       else repeatClick();
     },
     /**
-     * A Wasm module's source. Frames on the same page share one compiled module, provided by the embedding element.
+     * The Wasm module's source. Frames on the same page share one compiled module, provided by the embedding element.
      * @param {URL} url
-     * @param {number} [size] its length in bytes before compression, to show the progress
+     * @param {number} size its length in bytes, before compression
      */
     async module(url, size) {
       const frame = /** @type {{ kraftscopeModule?: (url: string) => Promise<WebAssembly.Module> } | null} */ (
@@ -199,7 +199,7 @@ export default function initializer() {
       const shared = await frame?.kraftscopeModule?.(url.href).catch(() => null);
       if (shared) return shared;
       const response = await fetch(url);
-      if (size) showProgress(response.clone(), size).catch(() => {});
+      showProgress(response.clone(), size).catch(() => {});
       return response;
     },
     /** Caches a hosted page for offline use. */

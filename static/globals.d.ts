@@ -25,10 +25,6 @@ declare global {
   };
   /** Reports that the page cannot start. */
   var kraftscopeFailed: (error: unknown) => void;
-  /** Stops the page because the rest of its module cannot be downloaded. */
-  var kraftscopeStop: (error: string) => void;
-  /** The functions of the rest of the module, given the exports of its first part. */
-  var kraftscopeRest: (first: () => WebAssembly.Exports) => WebAssembly.ModuleImports;
   /** The page's handle: `web/src/bridge/handle.rs`. */
   var kraftscope: {
     load: (text: string) => string | null;

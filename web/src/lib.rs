@@ -51,7 +51,6 @@ use store::Store;
 /// Starts the page once it has its translations. The first screen needs only those that the loader has fetched.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
-    platform::panic::listen_for_missing_code();
     let lang = Lang::of_tag(&dom::language());
     let is_welcome = files::fragment().is_empty() && storage::load(store::startup::SESSION).is_none();
     if is_welcome && welcome::words().is_some_and(|words| i18n::learn_part(lang, &words).is_ok()) {

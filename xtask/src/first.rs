@@ -2,7 +2,7 @@
 //!
 //! Any file not listed here counts towards the first load. A browser test compares this with the page's actual
 //! requests.
-use crate::page::{REST, welcome};
+use crate::page::welcome;
 
 /// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, the
 /// files for embedding, and the articles.
@@ -43,7 +43,7 @@ pub fn is_keyframes(name: &str) -> bool {
 /// Given files and their sizes, returns how much each adds to the largest possible first load.
 ///
 /// A link starts with a whole language file. The first screen starts with its keyframes and its own texts instead, and
-/// loads the language file in the background. The rest of the module and the offline files always load later.
+/// loads the language file in the background. The offline files always load later.
 pub fn first_load(files: &[(&str, usize)]) -> Vec<usize> {
     let heaviest = |is_choice: &dyn Fn(&str) -> bool| {
         files.iter().filter(|(name, _)| is_choice(name)).max_by_key(|(_, weight)| *weight).copied()
@@ -56,7 +56,7 @@ pub fn first_load(files: &[(&str, usize)]) -> Vec<usize> {
     let start = std::cmp::max_by_key(with_link, with_welcome, total);
     let counts = |file: &(&str, usize)| {
         let is_choice = file.0.contains(WORDS) || is_welcome_data(file.0);
-        if is_choice { start.contains(&Some(*file)) } else { is_first(file.0) && !file.0.starts_with(REST) }
+        if is_choice { start.contains(&Some(*file)) } else { is_first(file.0) }
     };
     files.iter().map(|file| if counts(file) { file.1 } else { 0 }).collect()
 }
@@ -78,9 +78,8 @@ mod tests {
             ("texts-00ff/claims/en.md", 128),
             ("texts-00ff/later/picture.js", 256),
             ("texts-00ff/later/offline.js", 512),
-            ("kraftscope_rest-00ff.wasm", 1024),
         ];
-        assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512, 0]);
+        assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512]);
     }
 
     #[test]

@@ -3,26 +3,19 @@
 //! It does not touch the page's state, which may be what is broken. The run last saved in browser storage is offered
 //! for copying and download. The strings are defined here because the language files only work while the program does.
 
-use super::{js, storage, window};
+use super::{storage, window};
 use crate::i18n::Lang;
 use std::sync::atomic::{AtomicBool, Ordering};
 use wasm_bindgen::JsCast;
 
 /// The strings, each in the order of the languages that lessons are written in.
-const TEXT: [[&str; Lang::WRITTEN.len()]; 6] = [
+const TEXT: [[&str; Lang::WRITTEN.len()]; 5] = [
     ["kraftscope stopped because of an internal error.", "kraftscope 自身发生错误并已停止。"],
     ["Restart with this run", "用这次运行重新开始"],
     ["Start with a new cluster", "用新集群重新开始"],
     ["Error details (please report this)", "出错原因（请报告）"],
     ["The last saved version of your run is below.", "以下是最近一次保存的运行。"],
-    [
-        "A part of kraftscope could not be downloaded. Check your connection, and then restart.",
-        "kraftscope 的部分内容下载失败。请检查网络连接，然后重新开始。",
-    ],
 ];
-/// The strings that give the reason for stopping.
-const INTERNAL_ERROR: usize = 0;
-const NOT_DOWNLOADED: usize = 5;
 
 static FAILED: AtomicBool = AtomicBool::new(false);
 
@@ -33,23 +26,11 @@ pub fn has_failed() -> bool {
 
 /// Shows the message, and writes the panic to the console.
 pub fn on_panic(info: &std::panic::PanicHookInfo<'_>) {
-    stop(INTERNAL_ERROR, &info.to_string());
-}
-
-/// Lets `static/rest.js` stop the page if it needs code that cannot be downloaded.
-pub fn listen_for_missing_code() {
-    let Some(window) = window() else { return };
-    js::define(&window, "kraftscopeStop", |message, _| {
-        stop(NOT_DOWNLOADED, &message.as_string().unwrap_or_default());
-        wasm_bindgen::JsValue::UNDEFINED
-    });
-}
-
-fn stop(reason: usize, message: &str) {
     FAILED.store(true, Ordering::Relaxed);
-    error(message);
+    let message = info.to_string();
+    error(&message);
     // A panic while the message is built must not hide the first one.
-    let _ = show(reason, message);
+    let _ = show(&message);
 }
 
 fn error(message: &str) {
@@ -60,7 +41,7 @@ fn error(message: &str) {
     }
 }
 
-fn show(reason: usize, message: &str) -> Option<()> {
+fn show(message: &str) -> Option<()> {
     let document = window()?.document()?;
     if document.get_element_by_id("panic").is_some() {
         return Some(());
@@ -78,7 +59,7 @@ fn show(reason: usize, message: &str) -> Option<()> {
         overlay.append_child(&element).ok()?;
         Some(element)
     };
-    add("p", text(reason))?;
+    add("p", text(0))?;
     if let Some(saved) = storage::load("session") {
         add("p", text(4))?;
         let area = add("textarea", &saved)?;

@@ -15,9 +15,9 @@ use std::path::{Path, PathBuf};
 use xtask::articles::{self, Generator};
 use xtask::{Parts, Profile, shell};
 
-/// A tripwire for the total size of the files fetched before the first click, in bytes after brotli. It catches
-/// accidents, such as a large dependency in the page, and is no reason to choose a worse design.
-const MAX_FIRST_LOAD_BYTES: usize = 1_800_000;
+/// A tripwire for the total size of the module, its texts and the other files of a first visit, in bytes after brotli.
+/// It catches accidents, such as a large dependency in the page, and is no reason to choose a worse design.
+const MAX_FIRST_LOAD_BYTES: usize = 2_200_000;
 /// The folder of the articles.
 const ARTICLES: &str = "articles";
 

@@ -9,7 +9,6 @@ mod index;
 mod order;
 mod single;
 mod site;
-mod split;
 mod wasm;
 pub(crate) mod welcome;
 
@@ -33,8 +32,6 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; 
 
 /// The worker's file name in the bundle.
 const WORKER: &str = "kraftscope-worker";
-/// The file name of the module's second part.
-pub(crate) const REST: &str = "kraftscope_rest";
 
 /// The page's assets before they get file names: the input for both the directory and the single-file build.
 #[derive(Debug)]
@@ -136,8 +133,6 @@ struct Names {
     bindings: String,
     initializer: String,
     wasm: String,
-    /// The module's second part and the script that loads it, if it is split.
-    rest: Option<(String, String)>,
     texts: String,
     worker: String,
     /// Set if the site has the [`Prepared`] files.
@@ -148,15 +143,8 @@ struct Names {
 pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let root = shell::root();
     let mut site = Site::default();
-    let (script, module, rest) = match &parts.bindings.split {
-        Some(split) => {
-            let loader = site.add_hashed("rest", "js", shell::read(&root.join("static/rest.js"))?);
-            (&split.js, &split.first, Some((site.add_hashed(REST, "wasm", split.rest.clone()), loader)))
-        }
-        None => (&parts.bindings.js, &parts.bindings.wasm, None),
-    };
-    let wasm = site.add_hashed("kraftscope_bg", "wasm", module.clone());
-    let bindings = site.add_hashed("kraftscope", "js", script.clone().into_bytes());
+    let wasm = site.add_hashed("kraftscope_bg", "wasm", parts.bindings.wasm.clone());
+    let bindings = site.add_hashed("kraftscope", "js", parts.bindings.js.clone().into_bytes());
     for (name, text) in &parts.bindings.snippets {
         site.add(&format!("snippets/{name}"), text.clone().into_bytes());
     }
@@ -167,8 +155,9 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let texts = site.add_hashed_folder("texts", &texts);
     let worker = add_web_worker(&mut site, &parts.worker, &texts);
     let welcome = prepared.map(|prepared| site.add_hashed_folder(welcome::FOLDER, &prepared.welcome));
-    let names = Names { bindings, initializer, wasm, rest, texts, worker, welcome };
-    let boot = site.add_hashed("boot", "js", boot_script(&names, module.len(), folder).into_bytes());
+    let names = Names { bindings, initializer, wasm, texts, worker, welcome };
+    let boot =
+        site.add_hashed("boot", "js", boot_script(&names, parts.bindings.wasm.len(), folder).into_bytes());
     let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
     let html = parts.index.replace(|link| {
@@ -217,14 +206,12 @@ fn add_web_worker(site: &mut Site, worker: &wasm::Bindings, texts: &str) -> Stri
 /// The boot script, equivalent to Trunk's: loads the bindings and reports the result to the initializer. It also sets
 /// the directory of this build's texts, and its worker.
 fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
-    let Names { bindings, initializer, wasm, rest, texts, worker, welcome } = names;
+    let Names { bindings, initializer, wasm, texts, worker, welcome } = names;
     let has_catalogs = welcome.is_some();
     let welcome = welcome.as_ref().map(|folder| format!("'./{folder}'")).unwrap_or_default();
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
-    let [provide, before, after] = rest.as_ref().map(rest_statements).unwrap_or_default();
     format!(
         "import initializer from './{initializer}';\n\
-         {provide}\
          globalThis.kraftscopeTexts = './{texts}';\n\
          globalThis.kraftscopeHasCatalogs = {has_catalogs};\n\
          globalThis.kraftscopeWorker = () => './{worker}';\n\
@@ -232,10 +219,8 @@ fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
          hooks.onStart({welcome});\n\
          try {{\n  \
            const module = hooks.module(new URL('./{wasm}', import.meta.url), {size});\n  \
-           const [{{ default: init }}, source] = await Promise.all([import('./{bindings}'), module]);\n\
-         {before}  \
-           const wasm = await init({{ module_or_path: source }});\n\
-         {after}  \
+           const [{{ default: init }}, source] = await Promise.all([import('./{bindings}'), module]);\n  \
+           const wasm = await init({{ module_or_path: source }});\n  \
            hooks.onComplete();\n  \
            hooks.onSuccess(wasm);\n\
          {hosted}}} catch (error) {{\n  \
@@ -245,27 +230,13 @@ fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
     )
 }
 
-/// The boot script's statements for the module's second part: at its top, before the start and after it.
-fn rest_statements((rest, loader): &(String, String)) -> [String; 3] {
-    [
-        format!(
-            "import {{ provideRest }} from './{loader}';\n\
-             const rest = provideRest(new URL('./{rest}', import.meta.url), (url) => hooks.module(url));\n"
-        ),
-        "  await rest.beforeStart();\n".to_owned(),
-        "  rest.afterStart();\n".to_owned(),
-    ]
-}
-
 /// Requests all scripts at once, because each import would take a round trip of its own. The module has a low priority,
 /// so that a server sends the small files of the first screen before it.
 fn start_tags(names: &Names, boot: &str, folder: Folder) -> String {
     let players =
         names.welcome.iter().flat_map(|folder| welcome::SCRIPTS.map(|name| format!("{folder}/{name}")));
     let mut tags = String::new();
-    let loader = names.rest.iter().map(|(_, loader)| loader.clone());
-    for script in [names.bindings.clone(), names.initializer.clone()].into_iter().chain(loader).chain(players)
-    {
+    for script in [names.bindings.clone(), names.initializer.clone()].into_iter().chain(players) {
         tags.push_str(&format!("<link rel=\"modulepreload\" href=\"{script}\">\n    "));
     }
     tags.push_str(&format!(

@@ -20,8 +20,8 @@ struct Order {
     indices: Vec<u32>,
 }
 
-/// Returns the module with its functions sorted and without any custom section, and the name of each definition.
-pub(super) fn sorted(module: &[u8]) -> Result<(Vec<u8>, Vec<String>)> {
+/// Returns the module with its functions sorted, and without their names or any other custom section.
+pub(super) fn sorted(module: &[u8]) -> Result<Vec<u8>> {
     let (mut imported, mut defined, mut names) = (0, 0, BTreeMap::new());
     for payload in Parser::new(0).parse_all(module) {
         match payload? {
@@ -41,11 +41,9 @@ pub(super) fn sorted(module: &[u8]) -> Result<(Vec<u8>, Vec<String>)> {
     for (new, old) in definitions.iter().enumerate() {
         indices[imported + old] = (imported + new) as u32;
     }
-    let name = |old: &usize| names.get(&(imported + old)).copied().unwrap_or_default().to_owned();
-    let names = definitions.iter().map(name).collect();
     let mut sorted = Module::new();
     Order { definitions, indices }.parse_core_module(&mut sorted, Parser::new(0), module)?;
-    Ok((sorted.finish(), names))
+    Ok(sorted.finish())
 }
 
 /// Each function's index and name, without the hash that differs between the instances of a generic function.
@@ -131,8 +129,7 @@ mod tests {
 
     #[test]
     fn calls_and_exports_follow_the_functions_that_move() {
-        let (moved, names) = sorted(&module(0, &["b::h01", "a::h02"])).unwrap();
-        assert_eq!((moved, names), (module(1, &[]), vec!["a".to_owned(), "b".to_owned()]));
-        assert_eq!(sorted(&module(0, &["a::h02", "a::h01"])).unwrap().0, module(0, &[]));
+        assert_eq!(sorted(&module(0, &["b::h01", "a::h02"])).unwrap(), module(1, &[]));
+        assert_eq!(sorted(&module(0, &["a::h02", "a::h01"])).unwrap(), module(0, &[]));
     }
 }

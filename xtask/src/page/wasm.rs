@@ -2,7 +2,6 @@
 //!
 //! wasm-bindgen is used as a library, at the exact version in Cargo.lock, so nothing needs to be installed. Its output
 //! is cached by the hash of its input, because most runs of `cargo xtask test` do not change the page.
-use super::split::{self, Split};
 pub(crate) use crate::Profile;
 use crate::shell;
 use anyhow::{Context, Result};
@@ -12,8 +11,6 @@ use std::time::Instant;
 use wasm_bindgen_cli_support::Bindgen;
 
 const TARGET: &str = "wasm32-unknown-unknown";
-/// The cached files of a [`Split`].
-const SPLIT_FILES: [&str; 3] = ["first.js", "first.wasm", "rest.wasm"];
 
 /// The output of wasm-bindgen.
 #[derive(Debug)]
@@ -22,8 +19,6 @@ pub(crate) struct Bindings {
     pub(crate) wasm: Vec<u8>,
     /// Scripts included by crates, with their paths relative to `snippets/`.
     pub(crate) snippets: Vec<(String, String)>,
-    /// The page's module in two parts, in a release build.
-    pub(crate) split: Option<Split>,
 }
 
 impl Profile {
@@ -71,7 +66,7 @@ pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Resu
 /// Runs wasm-bindgen unless `out` is already up to date. Returns whether it ran.
 fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> Result<bool> {
     let bytes = shell::read_bytes(module)?;
-    let key = format!("{:x}", Sha256::new_with_prefix(split::LATER.concat()).chain_update(&bytes).finalize());
+    let key = format!("{:x}", Sha256::digest(&bytes));
     let stamp = out.join("stamp");
     if std::fs::read_to_string(&stamp).is_ok_and(|old| old == key) {
         return Ok(false);
@@ -92,14 +87,8 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     if profile == Profile::Release {
         let file = out.join(format!("{name}_bg.wasm"));
         let script_file = out.join(format!("{name}.js"));
-        let (sorted, names) = super::order::sorted(&shell::read_bytes(&file)?)?;
+        let sorted = super::order::sorted(&shell::read_bytes(&file)?)?;
         let (module, script) = super::imports::shortened(&sorted, shell::read(&script_file)?)?;
-        if form == Form::Module {
-            let Split { js, first, rest } = split::split(&module, &names, &script)?;
-            for (name, bytes) in SPLIT_FILES.into_iter().zip([js.into_bytes(), first, rest]) {
-                shell::write(&out.join(name), bytes)?;
-            }
-        }
         shell::write(&file, module)?;
         shell::write(&script_file, script)?;
     }
@@ -116,19 +105,7 @@ fn read(out: &Path, name: &str) -> Result<Bindings> {
     }
     let js = shell::read(&out.join(format!("{name}.js")))?;
     let wasm = shell::read_bytes(&out.join(format!("{name}_bg.wasm")))?;
-    Ok(Bindings { js, wasm, snippets, split: read_split(out)? })
-}
-
-fn read_split(out: &Path) -> Result<Option<Split>> {
-    let [js, first, rest] = SPLIT_FILES.map(|name| out.join(name));
-    if !js.exists() {
-        return Ok(None);
-    }
-    Ok(Some(Split {
-        js: shell::read(&js)?,
-        first: shell::read_bytes(&first)?,
-        rest: shell::read_bytes(&rest)?,
-    }))
+    Ok(Bindings { js, wasm, snippets })
 }
 
 #[cfg(test)]

@@ -33,10 +33,9 @@ fn embeds(page: &mut Page) -> Result<()> {
     let here = page.js_number(&of("performance.getEntriesByType('resource')"))?;
     let there = page
         .js_number(&of(&format!("{WINDOWS}.flatMap((w) => w.performance.getEntriesByType('resource'))")))?;
-    let parts = if page.js(&format!("'kraftscopeRest' in {WINDOWS}[0]"))? == true { 2.0 } else { 1.0 };
     ensure!(
-        (here, there) == (parts, 0.0),
-        "the module's {parts} parts took {here} requests here and {there} in frames"
+        (here, there) == (1.0, 0.0),
+        "the module was loaded {here} times here and {there} times in frames"
     );
     let header = page.js_number(&format!("{WINDOWS}[0].document.querySelector('.header').offsetHeight"))?;
     ensure!(header == 0.0, "an embedded page has its header, {header} pixels high");

@@ -67,7 +67,6 @@ mod shell;
 mod sites;
 mod size;
 mod smoke;
-mod split;
 mod stages;
 mod storage;
 mod tasks;
@@ -113,7 +112,6 @@ const AREAS: &[(&str, &[Case])] = &[
     ("texts", texts::CASES),
     ("picture", picture::CASES),
     ("welcome", welcome::CASES),
-    ("split", split::CASES),
     ("script_api", script_api::CASES),
     ("links", links::CASES),
     ("storage", storage::CASES),
