@@ -40,6 +40,8 @@ struct State {
     link: Option<Arc<Link>>,
     /// A request for a file whose name contains one of these gets no response yet.
     withheld: &'static [&'static str],
+    /// A response with a file whose name contains one of these pauses halfway.
+    stalled: &'static [&'static str],
     stopped: bool,
 }
 
@@ -77,6 +79,11 @@ impl Host {
     /// Delays the files whose names contain one of these texts until a later call leaves that text out.
     pub(crate) fn withhold(&self, parts: &'static [&'static str]) {
         lock(&self.state).withheld = parts;
+    }
+
+    /// Like [`Host::withhold`], but sends the first half of each file at once.
+    pub(crate) fn stall(&self, parts: &'static [&'static str]) {
+        lock(&self.state).stalled = parts;
     }
 
     /// Replaces all files with a version of the site, in which every hash is the version's number.
@@ -155,10 +162,13 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
     let Some(path) = head.first().and_then(|line| line.split([' ', '?']).nth(1)) else { return Ok(()) };
     let index = if path.ends_with('/') { "index.html" } else { "" };
     let name = format!("{}{index}", path.trim_start_matches('/'));
-    let is_withheld = |state: &State| !state.stopped && state.withheld.iter().any(|part| name.contains(part));
-    while is_withheld(&lock(state)) {
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    let wait_while_in = |list: fn(&State) -> &'static [&'static str]| {
+        let is_listed = |state: &State| !state.stopped && list(state).iter().any(|part| name.contains(part));
+        while is_listed(&lock(state)) {
+            std::thread::sleep(Duration::from_millis(20));
+        }
+    };
+    wait_while_in(|state| state.withheld);
     let state = lock(state);
     let (status, headers, body) = match (state.health, state.files.get(&name)) {
         (Health::Unreachable, _) => return Ok(()),
@@ -184,7 +194,10 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         return link.send(stream, &[head.as_bytes(), &body].concat());
     }
     stream.write_all(head.as_bytes())?;
-    stream.write_all(&body)
+    let (first_half, second_half) = body.split_at(length / 2);
+    stream.write_all(first_half)?;
+    wait_while_in(|state| state.stalled);
+    stream.write_all(second_half)
 }
 
 /// Browsers require these content types and sniff the others.

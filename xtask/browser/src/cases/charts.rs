@@ -117,6 +117,7 @@ fn plots(page: &mut Page) -> Result<()> {
 
 fn seeks_by_plot(page: &mut Page) -> Result<()> {
     open(page, "metrics")?;
+    page.wait_for_paint()?;
     let end = page.js_number("kraftscope.view().now")?;
     let canvas = "document.querySelector('.tl-canvas').getBoundingClientRect()";
     let (x, y) =

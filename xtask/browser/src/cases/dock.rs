@@ -135,8 +135,9 @@ fn events(page: &Page) -> Result<()> {
 fn event_by_click(page: &mut Page) -> Result<()> {
     events(page)?;
     let row = "document.querySelector('[data-testid=event-row]')";
-    let event = page.js_text(&format!("{row}.dataset.event"))?;
-    page.run(&format!("{row}.click()"), &[])?;
+    // The rows change while the list is being filled, so one script reads and clicks.
+    let click = format!("const row = {row}; const event = +row.dataset.event; row.click(); return event");
+    let event = page.run(&click, &[])?;
     page.wait_until(&format!("kraftscope.view().event === {event}"))?;
     // The Why panel explains the selected row.
     let said = "document.querySelector('[data-testid=event-row][aria-selected=true] .ev-text').textContent";

@@ -10,7 +10,8 @@ pub(super) const CASES: &[Case] = &[
 
 fn create(page: &Page, versions: &str) -> Result<()> {
     page.click("exam-versions")?;
-    page.press(&["Control+a", versions, "Enter"])
+    page.select_all()?;
+    page.press(&[versions, "Enter"])
 }
 
 fn prints(page: &mut Page) -> Result<()> {

@@ -175,6 +175,7 @@ fn exports_events(page: &mut Page) -> Result<()> {
     );
     page.click("tab-events")?;
     page.type_into("events-search", "becomes the leader")?;
+    page.wait_until("!document.querySelector('[data-testid=events-count]').textContent.includes('…')")?;
     let (_, json) = take(page, &[("events", "shown")], "events.json")?;
     let rows: Vec<serde_json::Value> = serde_json::from_slice(&json)?;
     let fits = |row: &serde_json::Value| {
@@ -224,6 +225,7 @@ fn edits_a_lesson(page: &mut Page) -> Result<()> {
     page.click("editor-play")?;
     let line = page.js_number(&format!("{TEXT}.value.split('\\n').indexOf('fly 5s') + 1"))?;
     let wrong = page.text_of("editor-wrong")?;
+    page.wait_for_paint()?;
     ensure!(wrong.contains(&format!("line {line}:")), "told as: {wrong}");
     let chosen = page.js_text(&format!("{TEXT}.value.slice({TEXT}.selectionStart, {TEXT}.selectionEnd)"))?;
     ensure!(chosen == "fly 5s", "chosen is {chosen}");
@@ -244,6 +246,7 @@ fn renames_a_topic(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("{TEXT}?.value.startsWith('# When the leader dies')"))?;
     replace_in_editor(page, "topic orders", "topic grades")?;
     page.click("editor-play")?;
+    page.wait_until(&format!("{TEXT}.selectionStart < {TEXT}.selectionEnd"))?;
     let chosen = page.js_text(&format!("{TEXT}.value.slice({TEXT}.selectionStart, {TEXT}.selectionEnd)"))?;
     ensure!(chosen.starts_with("producer topics orders"), "the error is at '{chosen}'");
     page.type_into("editor-name", "grades")?;
@@ -288,6 +291,7 @@ fn prints(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
     page.print_media(true)?;
     page.look(View { width: 718, height: 1000, ..View::default() })?;
+    page.wait_for_paint()?;
     let width = page.js_number("document.querySelector('.stage .sc-svg').getBoundingClientRect().width")?;
     ensure!((600.0..=718.0).contains(&width), "the cluster is {width} pixels wide on paper");
     page.print_media(false)?;

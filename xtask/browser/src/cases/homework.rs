@@ -88,6 +88,7 @@ fn solve_challenge(page: &Page) -> Result<()> {
     page.click("item-challenge-02-another-leader")?;
     appears(page, "level")?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
+    page.wait_until("document.querySelector('[data-testid=level]').dataset.solved === 'true'")?;
     page.click("to-homework")?;
     shows(page, "item-challenge-02-another-leader", "5 of 5 points")
 }
@@ -262,10 +263,12 @@ fn asks(page: &mut Page) -> Result<()> {
     );
     export::catch(page)?;
     page.type_into("gradebook-max", "100")?;
+    // Saving is disabled until the worker has scaled the grades.
+    shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")?;
     page.click("gradebook-save")?;
     let sheet = String::from_utf8(export::caught(page)?.1)?;
     ensure!(sheet.contains("anna@example.com,90.48,") && sheet.contains("wei@example.com,23.81,"), "{sheet}");
-    shows(page, "gradebook-count", "3 of 3 students graded · 21 points give the grade 100")
+    Ok(())
 }
 
 fn groups(page: &mut Page) -> Result<()> {

@@ -70,9 +70,9 @@ fn replays(page: &mut Page) -> Result<()> {
     page.right_click_css(RECORD)?;
     page.click("do-follow")?;
     page.wait_until(READ)?;
-    page.click("journey-film")?;
-    page.wait_until(
+    page.observe(
         "kraftscope.at().scene === 'partition orders-0' && kraftscope.at().beat?.kind === 'replicate'",
+        || page.click("journey-film"),
     )?;
     page.wait_until("!kraftscope.playing()")?;
     page.wait_until("document.querySelector('[data-picture=Read]').dataset.passed === 'true'")

@@ -160,6 +160,7 @@ fn speaks(page: &mut Page) -> Result<()> {
         page.wait_until(&format!("{SAID} && {SAID} === kraftscope.at().beat?.text"))?;
         ensure!(page.js_text(SAID)? == page.text_of("sentence")?, "the spoken and the shown caption differ");
     }
-    page.press(&["1", "k", "Space"])?;
-    page.wait_until(&format!("{SAID}.includes('lead') && kraftscope.at().beat.kind === 'leader'"))
+    page.observe(&format!("{SAID}.includes('lead') && kraftscope.at().beat?.kind === 'leader'"), || {
+        page.press(&["1", "k", "Space"])
+    })
 }

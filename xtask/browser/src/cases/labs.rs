@@ -117,7 +117,8 @@ fn editing(page: &mut Page) -> Result<()> {
     page.press(&["Alt+ArrowDown"])?;
     page.wait_until(&selected("replicas"))?;
     write(page, "1 + nonsense + 2")?;
-    appears(page, "lab-mark")?;
+    // The previous text may have been underlined too.
+    page.wait_long_until("document.querySelector('[data-testid=lab-mark]')?.textContent === 'nonsense'")?;
     let (marked, message) = (page.text_of("lab-mark")?, page.text_of("lab-value")?);
     ensure!(marked == "nonsense" && message.contains("nonsense"), "'{marked}' is underlined: {message}");
     page.click("lab-check")?;
@@ -170,7 +171,7 @@ fn by_keyboard(page: &mut Page) -> Result<()> {
     page.press(&["Enter"])?;
     loaded(page)?;
     tab_to(page, "lab-rule")?;
-    page.press(&["Control+a"])?;
+    page.select_all()?;
     page.type_into("lab-rule", RIGHT)?;
     rule_is(page, RIGHT)?;
     page.press(&["Control+Enter", "Escape"])?;

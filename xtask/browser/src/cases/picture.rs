@@ -54,21 +54,14 @@ fn stays_in_place(page: &mut Page) -> Result<()> {
 }
 
 fn keeps_a_click(page: &mut Page) -> Result<()> {
-    // The development build's module is large, so this leaves several seconds.
-    page.throttle(5_000_000, 0)?;
-    let url = page.js_text("location.origin")?;
     let host = page.host(0)?;
-    let clicked = (|| {
-        page.run("location.href = arguments[0]", &[format!("{}?newcomer", host.url()).into()])?;
-        page.wait_until(&format!(
-            "location.origin !== '{url}' && document.getElementById('boot-progress')?.value > 0"
-        ))?;
-        page.wait_until(
-            "document.querySelector('[data-click=welcome-course]').textContent === 'Start the course'",
-        )?;
-        page.click_css("[data-click=welcome-course]")
-    })();
-    page.throttle(0, 0)?;
-    clicked?;
+    host.stall(&[super::welcome::MODULE]);
+    page.visit_url(&format!("{}?newcomer", host.url()))?;
+    page.wait_until("document.getElementById('boot-progress')?.value > 0")?;
+    page.wait_until(
+        "document.querySelector('[data-click=welcome-course]').textContent === 'Start the course'",
+    )?;
+    page.click_css("[data-click=welcome-course]")?;
+    host.stall(&[]);
     page.wait_long_until("window.kraftscope?.ready && kraftscope.at().lesson === '01-partition'")
 }

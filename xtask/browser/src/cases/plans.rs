@@ -82,7 +82,8 @@ fn edits(page: &mut Page) -> Result<()> {
         page.click(id)?;
     }
     page.click("plan-topic")?;
-    page.press(&["Control+a", "g", "r", "a", "d", "e", "s"])?;
+    page.select_all()?;
+    page.press(&["g", "r", "a", "d", "e", "s"])?;
     // The click must wait until the new name has been checked.
     page.click("plan-present")?;
     page.wait_long_until(SLIDE)?;
@@ -192,7 +193,8 @@ fn rejects(page: &mut Page) -> Result<()> {
         [(&["1", "x"][..], "Start with a letter"), (&["a", "u", "d", "i", "t"], "already uses")]
     {
         page.click("plan-topic")?;
-        page.press(&[&["Control+a"], keys].concat())?;
+        page.select_all()?;
+        page.press(keys)?;
         page.click("plan-present")?;
         page.wait_long_until(&format!("document.querySelector('main').innerText.includes('{reason}')"))?;
     }

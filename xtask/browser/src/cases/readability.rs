@@ -225,6 +225,7 @@ fn scrolls_when_large(page: &mut Page) -> Result<()> {
     for (width, height) in [(320, 256), (640, 400)] {
         page.look(View { width, height, ..View::default() })?;
         page.open("#lesson=03-leader-dies&card=1")?;
+        page.wait_for_paint()?;
         for what in [".sc-target", "[data-testid=before]", "[data-testid=lesson-run]"] {
             let hidden = page.js_text(&format!(
                 "(() => {{ const thing = document.querySelector('{what}'); thing.scrollIntoView({{ block: 'center' }}); \

@@ -44,8 +44,10 @@ fn laptop() -> View {
 fn greets(page: &mut Page) -> Result<()> {
     first_visit(page, laptop())?;
     page.wait_until(&format!("{SCENE} === 'partition orders-0' && kraftscope.at().beat"))?;
-    page.click("welcome-act")?;
-    page.wait_until("document.querySelector('.sc-svg').textContent.includes('broker.session.timeout.ms')")?;
+    page.observe(
+        "document.querySelector('.sc-svg')?.textContent.includes('broker.session.timeout.ms')",
+        || page.click("welcome-act"),
+    )?;
     page.wait_until("kraftscope.view().partitions[0].leader !== 1")?;
     page.click("welcome-course")?;
     page.wait_until("kraftscope.at().lesson === '01-partition'")?;
@@ -78,8 +80,11 @@ fn places_of_a_record(page: &mut Page) -> Result<u64> {
         await new Promise((done) => setTimeout(done, 1000));
         document.querySelector('[data-testid=forward]').click();
         const places = new Set();
-        for (const began = performance.now(); performance.now() - began < 2500;) {
+        // However long a frame takes, it advances a beat by at most 100 ms.
+        for (let played = 0; played < 2500;) {
+          const began = performance.now();
           await new Promise(requestAnimationFrame);
+          played += Math.min(performance.now() - began, 100);
           const value = [...document.querySelectorAll('.sc-svg text')].findLast((text) => text.textContent === 'parcel');
           if (value) places.add(Math.round(value.getBoundingClientRect().x));
         }

@@ -109,6 +109,7 @@ fn solve_challenge(page: &Page) -> Result<()> {
         "page.kraftscope.act('crash broker-1'); page.kraftscope.until('leader orders-0 = broker-2')",
         &[],
     )?;
+    page.wait_until("find('level').dataset.solved === 'true'")?;
     click(page, "to-homework")?;
     shows(page, "homework-progress", "1 of 3 done")
 }

@@ -29,8 +29,7 @@ fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
 fn search(page: &Page) -> Result<()> {
     // An animating stage takes CPU time away from the worker.
     page.run("kraftscope.pause()", &[])?;
-    page.click("hunt-start")?;
-    page.wait_until(&format!("{STAGE} !== 'found'"))?;
+    page.observe(&format!("{STAGE} !== 'found'"), || page.click("hunt-start"))?;
     let began = Instant::now();
     while page.js_text(STAGE)? != "found" {
         let said = page.js(WORDS)?;

@@ -102,6 +102,7 @@ fn is_large_enough(page: &mut Page) -> Result<()> {
         page.open(address)?;
         for screen in screens {
             page.look(window("laptop")?)?;
+            page.wait_for_paint()?;
             show(page, screen)?;
             let is_shown = |line: &mut &str| {
                 line.contains(screen) && line.starts_with("embed") == address.starts_with("embed")
@@ -128,6 +129,7 @@ fn keeps_notices_apart(page: &mut Page) -> Result<()> {
         show(page, screen)?;
         for name in ["phone", "tablet", "laptop"] {
             page.look(window(name)?)?;
+            page.wait_for_paint()?;
             for mode in ["Present", "the page"] {
                 page.press(&["f"])?;
                 page.run("try { kraftscope.act('crash broker-99') } catch {}", &[])?;
@@ -171,6 +173,7 @@ fn keeps_panels_apart(page: &mut Page) -> Result<()> {
     page.click_css(".prose-more > summary")?;
     for name in ["phone", "tablet", "laptop"] {
         page.look(window(name)?)?;
+        page.wait_for_paint()?;
         ensure_apart(page, ".prose-more > .prose", name)?;
         page.run("document.querySelector('.term').focus()", &[])?;
         ensure_apart(page, ".term-tip", name)?;

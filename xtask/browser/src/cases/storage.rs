@@ -5,6 +5,7 @@ use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "two tabs keep separate runs and share lesson progress", run: has_two_tabs },
@@ -212,9 +213,12 @@ fn mends_links(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-/// Writes a file to disk, as a user's editor would.
+/// Writes a file to disk, as a user's editor would. Each file gets its own folder, because parallel cases use the same
+/// names.
 pub(super) fn file(name: &str, bytes: &[u8]) -> Result<PathBuf> {
-    let path = shell::target_dir()?.join("browser").join("files").join(name);
+    static COUNT: AtomicU32 = AtomicU32::new(0);
+    let folder = COUNT.fetch_add(1, Ordering::Relaxed).to_string();
+    let path = shell::target_dir()?.join("browser").join("files").join(folder).join(name);
     shell::write(&path, bytes)?;
     Ok(path)
 }
@@ -231,8 +235,10 @@ fn opens_files(page: &mut Page) -> Result<()> {
     for (name, bytes) in [("notepad.txt", notepad), ("marked.txt", marked.into_bytes())] {
         let path = file(name, &bytes)?;
         page.run("kraftscope.load('seed 9')", &[])?;
-        page.hold_files(std::slice::from_ref(&path))?;
-        page.wait_until("document.querySelector('[data-testid=drop-here]')?.innerText.includes('Drop')")?;
+        page.observe(
+            "document.querySelector('[data-testid=drop-here]')?.innerText.includes('Drop')",
+            || page.hold_files(std::slice::from_ref(&path)),
+        )?;
         page.drop_files(&[path])?;
         page.wait_until(&format!("{DIGEST} === {}", json!(own))).with_context(|| name.to_owned())?;
         page.wait_until("!document.querySelector('[data-testid=drop-here]')")?;

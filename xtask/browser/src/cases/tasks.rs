@@ -49,6 +49,8 @@ fn answer(page: &mut Page, task: &str, who: &str, line: &str) -> Result<String> 
     page.wait_until("document.querySelector('[data-testid=level]')")?;
     let play = "kraftscope.seekTime(9000 + arguments[0].length); kraftscope.act(arguments[1]); kraftscope.until('time >= 40s')";
     page.run(play, &[json!(who), json!(line)])?;
+    // After a long job, the goals are checked only in the next frame.
+    page.wait_for_paint()?;
     // The full name is submitted even if rendering lags behind.
     busy::meanwhile(page, || {
         page.type_into("task-who", who)?;

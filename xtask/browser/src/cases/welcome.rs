@@ -11,9 +11,9 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "without its keyframes the first screen still starts", run: starts_without_keyframes },
 ];
 
-const MODULE: &str = "kraftscope_bg";
+pub(super) const MODULE: &str = "kraftscope_bg";
 const LANGUAGE_FILE: &str = "/i18n/";
-const CAPTION: &str = "document.querySelector('.is-welcome .caption').textContent";
+const CAPTION: &str = "document.querySelector('.is-welcome .caption')?.textContent";
 
 /// The centre of every visible shape, caption and button, with its text.
 const PARTS: &str =
@@ -62,8 +62,7 @@ fn moves(page: &mut Page) -> Result<()> {
     let picture = "document.querySelector('.keyframes').innerHTML";
     let first = page.js_text(picture)?;
     page.wait_until(&format!("{picture} !== {}", json!(first)))?;
-    page.click_css("[data-click=welcome-act]")?;
-    page.wait_until(&format!("{CAPTION}.includes('crashes')"))?;
+    page.observe(&format!("{CAPTION}?.includes('crashes')"), || page.click_css("[data-click=welcome-act]"))?;
     let button = page.js_text("document.querySelector('[data-click=welcome-act]').textContent")?;
     ensure!(button == "Restart broker 1", "the button says '{button}'");
     host.withhold(&[]);
@@ -111,8 +110,7 @@ fn takes_over(page: &mut Page) -> Result<()> {
 fn waits_for_words(page: &mut Page) -> Result<()> {
     let host = open_slowly(page)?;
     start(page, &host)?;
-    page.click("welcome-act")?;
-    page.wait_until(&format!("{CAPTION}.includes('crashes')"))?;
+    page.observe(&format!("{CAPTION}?.includes('crashes')"), || page.click("welcome-act"))?;
     page.click("nav-learn")?;
     page.wait_for_paint()?;
     ensure!(page.sees("welcome")?, "the course has opened without its texts");
