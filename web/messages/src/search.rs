@@ -5,6 +5,35 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use serde::{Deserialize, Serialize};
 
+/// The names of the faults that a search can inject. They are listed here so that the page compiles without the search;
+/// a test in the worker keeps them equal to its own.
+pub const FAULTS: &[&str] = &[
+    "crash",
+    "power-loss",
+    "blackout",
+    "replace-disk",
+    "disk-error",
+    "shutdown",
+    "pause",
+    "cut",
+    "loss",
+    "response-loss",
+    "duplicate",
+    "delay",
+    "reorder",
+    "clock",
+    "slow",
+    "resign",
+    "zombie",
+    "stale-control",
+    "voters",
+    "fence",
+    "operator",
+    "reassign",
+    "unclean",
+    "client",
+];
+
 /// The parameters of a search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchQuery {

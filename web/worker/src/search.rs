@@ -99,3 +99,14 @@ const fn reason(excuse: Excuse) -> &'static str {
         Excuse::Void(VoidReason::MinIsrUnheardOf { .. }) => "unheard",
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_page_offers_every_fault_of_the_search() {
+        let names: Vec<&str> = Fault::ALL.iter().map(|fault| fault.name()).collect();
+        assert_eq!(names, kraftscope_messages::search::FAULTS);
+    }
+}

@@ -11,9 +11,10 @@ use kraftscope_core::config::Acks;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_messages::search::{Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress};
+use kraftscope_messages::search::{
+    FAULTS, Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress,
+};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_search::fault::Fault;
 
 /// Messages for the counterexample search.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,7 +30,7 @@ pub enum SearchMsg {
     /// Set whether replicas outside the ISR may become leader.
     Unclean(bool),
     /// Toggle this fault.
-    Fault(Fault),
+    Fault(&'static str),
     /// Enable or disable all faults.
     Faults(bool),
     /// Invert this switch relative to the release. An empty name inverts none.
@@ -76,15 +77,15 @@ pub struct Search {
 impl Default for Search {
     /// An instructive search that succeeds immediately: acks=1.
     fn default() -> Search {
-        let unsafe_faults = [Fault::Unclean, Fault::Operator];
-        let faults = Fault::ALL.iter().filter(|fault| !unsafe_faults.contains(fault));
+        let unsafe_faults = ["unclean", "operator"];
+        let faults = FAULTS.iter().copied().filter(|fault| !unsafe_faults.contains(fault));
         let query = SearchQuery {
             mode: Mode::KRaft,
             release: Release::default(),
             acks: Acks::All,
             min_isr: 1,
             unclean: false,
-            faults: faults.map(|fault| fault.name().to_owned()).collect(),
+            faults: faults.map(str::to_owned).collect(),
             switch: None,
             seed: 1,
         };
@@ -116,15 +117,14 @@ impl Search {
             SearchMsg::Unclean(unclean) => self.query.unclean = unclean,
             SearchMsg::Fault(fault) => {
                 let faults = &mut self.query.faults;
-                match faults.iter().position(|name| name == fault.name()) {
+                match faults.iter().position(|name| name == fault) {
                     Some(place) => drop(faults.remove(place)),
-                    None => faults.push(fault.name().to_owned()),
+                    None => faults.push(fault.to_owned()),
                 }
             }
             SearchMsg::Faults(false) => self.query.faults.clear(),
             SearchMsg::Faults(true) => {
-                let names = Fault::ALL.iter().map(|fault| fault.name().to_owned());
-                self.query.faults = names.collect();
+                self.query.faults = FAULTS.iter().copied().map(str::to_owned).collect()
             }
             SearchMsg::Switch(name) => self.query.switch = inverted(&name, self.query.release),
             SearchMsg::Start | SearchMsg::Stop | SearchMsg::Open => {}
@@ -243,9 +243,9 @@ mod tests {
     fn a_fault_can_be_toggled() {
         let mut search = Search::default();
         search.change(SearchMsg::Faults(false));
-        search.change(SearchMsg::Fault(Fault::Crash));
+        search.change(SearchMsg::Fault("crash"));
         assert_eq!(search.query.faults, ["crash"]);
-        search.change(SearchMsg::Fault(Fault::Crash));
+        search.change(SearchMsg::Fault("crash"));
         assert!(search.query.faults.is_empty());
     }
 }

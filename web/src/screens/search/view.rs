@@ -10,8 +10,7 @@ use kraftscope_core::config::Acks;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::switches::SWITCHES;
-use kraftscope_messages::search::{Finding, SearchProgress, ShrinkProgress};
-use kraftscope_search::fault::Fault;
+use kraftscope_messages::search::{FAULTS, Finding, SearchProgress, ShrinkProgress};
 use yew::prelude::*;
 
 /// The values offered for min.insync.replicas.
@@ -107,13 +106,12 @@ fn option(value: &str, text: String, selected: bool) -> Html {
 
 fn faults(lang: Lang, search: &Search, send: &Link) -> Html {
     let disabled = search.is_running();
-    let chip = |fault: &Fault| {
-        let name = fault.name();
+    let chip = |name: &'static str| {
         let pressed = search.query.faults.iter().any(|known| known == name);
         html! {
             <button key={name} class="button chip" data-testid={format!("hunt-fault-{name}")} {disabled}
                 aria-pressed={pressed.to_string()} title={tr(lang, &format!("fault.{name}.what"))}
-                onclick={send.on_click(SearchMsg::Fault(*fault))}>{ tr(lang, &format!("fault.{name}")) }</button>
+                onclick={send.on_click(SearchMsg::Fault(name))}>{ tr(lang, &format!("fault.{name}")) }</button>
         }
     };
     html! {
@@ -122,7 +120,7 @@ fn faults(lang: Lang, search: &Search, send: &Link) -> Html {
                 { tr(lang, "hunt.faults.all") }</button>
             <button class="button" data-testid="hunt-faults-none" {disabled} onclick={send.on_click(SearchMsg::Faults(false))}>
                 { tr(lang, "hunt.faults.none") }</button>
-            { for Fault::ALL.iter().map(chip) }
+            { for FAULTS.iter().copied().map(chip) }
         </>
     }
 }
@@ -202,9 +200,7 @@ mod tests {
 
     #[test]
     fn every_fault_has_a_label_in_every_language() {
-        let keys = Fault::ALL
-            .iter()
-            .flat_map(|fault| [format!("fault.{}", fault.name()), format!("fault.{}.what", fault.name())]);
+        let keys = FAULTS.iter().flat_map(|fault| [format!("fault.{fault}"), format!("fault.{fault}.what")]);
         let missing: Vec<String> = keys.filter(|key| !Lang::ALL.iter().all(|lang| has(*lang, key))).collect();
         assert_eq!(missing, Vec::<String>::new());
     }
