@@ -250,8 +250,7 @@ impl Cluster {
     ) -> Result<Process> {
         let file = |extension: &str| self.folder.join(name).with_extension(extension);
         fs::write(file("hosts"), self.links.hosts(node))?;
-        let lines: Vec<String> = properties.iter().map(|(key, value)| format!("{key}={value}\n")).collect();
-        fs::write(file("properties"), lines.concat())?;
+        fs::write(file("properties"), config::file_text(properties))?;
         let mut java = self.kafka.java(&file("classes"));
         java.arg(format!("-Djdk.net.hosts.file={}", file("hosts").display()));
         Process::spawn(java.arg(program).arg(file("properties")).args(arguments), &file("log"))

@@ -89,6 +89,16 @@ pub(super) fn of<const N: usize>(pairs: [(&str, &dyn ToString); N]) -> Propertie
     pairs.into_iter().map(|(key, value)| (key.to_owned(), value.to_string())).collect()
 }
 
+/// The text of a properties file. Java reads it as Latin-1, so other characters, such as in a path, are escaped.
+pub(super) fn file_text(properties: &Properties) -> String {
+    let text: String = properties.iter().map(|(key, value)| format!("{key}={value}\n")).collect();
+    let escape = |unit: u16| match u8::try_from(unit) {
+        Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    text.encode_utf16().map(escape).collect()
+}
+
 /// The options of `kafka-storage.sh format`. As in the simulator, a controller's first disk makes it a voter.
 pub(super) fn format_options(genesis: &Genesis, node: NodeId, is_first_disk: bool) -> Vec<String> {
     let voter = |id: NodeId| format!("{}@{id}:{PORT}:kraftscopeTwinDisk{:03}A", kafka_id(id), id.number());
@@ -268,4 +278,15 @@ pub(super) fn topic_configs(topic: &TopicSpec) -> Properties {
     ];
     let logs = topic.logs.iter().map(|(key, value)| (key.names().0, Some(key.show(value))));
     options.into_iter().chain(logs).filter_map(|(key, value)| Some((key.to_owned(), value?))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chinese_path_is_escaped_for_java() {
+        let properties = Properties::from([("log.dirs".to_owned(), "/my 项目".to_owned())]);
+        assert_eq!(file_text(&properties), "log.dirs=/my \\u9879\\u76ee\n");
+    }
 }
