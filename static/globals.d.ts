@@ -9,6 +9,8 @@ declare global {
   var kraftscopeHasCatalogs: boolean | undefined;
   /** The URL of the worker of this build. */
   var kraftscopeWorker: (() => string) | undefined;
+  /** Whether the worker and the single file are built after the page has started: `later/deferred.js`. */
+  var kraftscopeIsDeferred: boolean | undefined;
   /** The first screen's keyframes: `web/src/platform/welcome.rs` asks for their position. */
   var kraftscopeWelcome: import('./welcome.js').Welcome | undefined;
   /** Loads a module from `later` and calls one of its functions. */
@@ -21,7 +23,10 @@ declare global {
      * Reports an event. `warning` has the key of a course system's problem, `banner` the key of why it does not grade and
      * its score, and `student` the name, the id and the stored work.
      */
-    tell: (event: 'dragging' | 'newer' | 'warning' | 'banner' | 'student', given?: string[]) => void;
+    tell: (
+      event: 'dragging' | 'newer' | 'building' | 'built' | 'warning' | 'banner' | 'student',
+      given?: string[],
+    ) => void;
   };
   /** Reports that the page cannot start. */
   var kraftscopeFailed: (error: unknown) => void;

@@ -10,6 +10,7 @@ const SINGLE = ['globalThis.kraftscope', 'Worker = '].join('');
 /** The single-file build: this page if it is one, and otherwise the file next to it. @returns {Promise<string>} */
 async function singleFile() {
   if (typeof globalThis.kraftscopeTexts !== 'object') {
+    if (globalThis.kraftscopeIsDeferred) await kraftscopeLater('deferred.built', 'single');
     const response = await fetch(new URL('kraftscope.html', document.baseURI)).catch(() => null);
     return response?.ok ? response.text() : '';
   }

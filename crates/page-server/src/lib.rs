@@ -62,7 +62,7 @@ struct Shared(Mutex<State>);
 
 #[derive(Debug)]
 struct State {
-    site: Arc<Site>,
+    site: Site,
     channel: EventChannel,
     generator: Option<Generator>,
     /// The files that it has generated for the current site.
@@ -95,7 +95,7 @@ impl Server {
             tokio::net::TcpListener::from_std(listener)?
         };
         let shared = Arc::new(Shared(Mutex::new(State {
-            site: Arc::new(site),
+            site,
             channel: EventChannel::new(),
             generator: None,
             generated: Site::default(),
@@ -119,8 +119,17 @@ impl Server {
     /// Replaces the site and notifies every open page of the new build.
     pub fn replace(&self, site: Site) {
         let mut state = self.shared.lock();
-        (state.site, state.generated) = (Arc::new(site), Site::default());
+        state.site = site;
+        state.generated = Site::default();
         state.channel.next_build();
+    }
+
+    /// Adds files to the current site, or replaces those with the same names. Open pages are not notified.
+    pub fn extend(&self, files: &Site) {
+        let mut state = self.shared.lock();
+        for (name, file) in files.iter() {
+            state.site.put(name, file.clone());
+        }
     }
 
     /// Calls `generate` with each requested path that starts with `prefix` and that the site lacks. The text files that

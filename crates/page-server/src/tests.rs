@@ -162,3 +162,15 @@ fn missing_files_are_generated_once_until_the_site_is_replaced() {
     assert_eq!(get("made/").1, b"2");
     assert_eq!(["made/broken", "made/other", "other"].map(get).each_ref().map(status), ["500", "404", "404"]);
 }
+
+#[test]
+fn an_extended_site_keeps_its_files_and_its_build_number() {
+    let (server, _) = serve("hello");
+    let build = listen(&server).0;
+    let mut files = Site::default();
+    files.add("late.js", "late");
+    server.extend(&files);
+    assert_eq!(ask(&server, "GET /late.js", "", "").1, b"late");
+    assert_eq!(ask(&server, "GET /", "", "").1, b"hello");
+    assert_eq!(listen(&server).0, build);
+}

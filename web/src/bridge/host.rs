@@ -33,6 +33,8 @@ fn message(event: &str, [first, second, third]: [String; 3]) -> Option<AppMsg> {
     Some(match event {
         "dragging" => FilesMsg::Dragging.into(),
         "newer" => Alert::Newer(true).into(),
+        "building" => Alert::Building.into(),
+        "built" => Alert::Built.into(),
         "warning" => Alert::Course(first).into(),
         "banner" => HomeworkMsg::Banner(first, second).into(),
         "student" => HomeworkMsg::Connect(Student { name: first, id: second, suspend_data: third }).into(),

@@ -5,6 +5,11 @@ use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
+/// A property of `window`, or `undefined`.
+pub fn global(name: &str) -> JsValue {
+    window().and_then(|window| Reflect::get(&window, &name.into()).ok()).unwrap_or_default()
+}
+
 /// Sets a property.
 pub fn set(object: &JsValue, name: &str, value: &JsValue) {
     let _ = Reflect::set(object, &name.into(), value);

@@ -1,6 +1,6 @@
 //! Fetches the page's text assets: translations, lessons and claims. The single-file build embeds them.
 
-use super::window;
+use super::js::global;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -56,8 +56,4 @@ pub fn give_up(why: &str) {
     if let Ok(on_done) = global("kraftscopeFailed").dyn_into::<Function>() {
         let _ = on_done.call1(&JsValue::NULL, &why.into());
     }
-}
-
-fn global(name: &str) -> JsValue {
-    window().and_then(|window| Reflect::get(&window, &name.into()).ok()).unwrap_or_default()
 }

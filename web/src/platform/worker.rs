@@ -1,16 +1,25 @@
 //! Starts, messages and terminates the page's web worker.
 
-use super::window;
+use super::js::global;
+use super::later;
 use js_sys::{Function, Reflect, Uint8Array};
+use std::cell::OnceCell;
+use std::rc::Rc;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
 /// Trunk's name for the worker's script. Each build of `cargo xtask` names its own in `kraftscopeWorker`.
 const SCRIPT: &str = "./kraftscope-worker_loader.js";
 
-/// A worker that runs until this is dropped.
+/// Receives a worker's message, or an error.
+type Listener = Rc<dyn Fn(Result<Vec<u8>, String>)>;
+
+/// A worker that runs until this is dropped. The cell is empty while `cargo xtask serve` is still building its script.
 #[derive(Debug)]
-pub struct Worker {
+pub struct Worker(Rc<OnceCell<Thread>>);
+
+#[derive(Debug)]
+struct Thread {
     inner: web_sys::Worker,
     _on_message: Closure<dyn Fn(web_sys::MessageEvent)>,
     _on_error: Closure<dyn Fn(JsValue)>,
@@ -22,9 +31,39 @@ impl Worker {
     /// # Errors
     /// Returns the browser's message if the worker cannot be created.
     pub fn start(hear: impl Fn(Result<Vec<u8>, String>) + 'static) -> Result<Worker, String> {
-        let inner = web_sys::Worker::new(&address()).map_err(|error| words(&error))?;
-        let hear = std::rc::Rc::new(hear);
-        let on_success = std::rc::Rc::clone(&hear);
+        let hear: Listener = Rc::new(hear);
+        if global("kraftscopeIsDeferred").is_truthy() {
+            return Ok(Worker::start_when_built(hear));
+        }
+        Ok(Worker(Rc::new(OnceCell::from(Thread::start(&address(), hear)?))))
+    }
+
+    /// Posts a message to a worker that has reported that it is ready.
+    pub fn post(&self, bytes: &[u8]) {
+        if let Some(thread) = self.0.get() {
+            let _ = thread.inner.post_message(&Uint8Array::from(bytes));
+        }
+    }
+
+    fn start_when_built(hear: Listener) -> Worker {
+        let worker = Worker(Rc::default());
+        let cell = Rc::downgrade(&worker.0);
+        later::call("deferred.built", &"worker".into(), move |script| {
+            let Some(cell) = cell.upgrade() else { return };
+            let script = script.map(|script| script.as_string().unwrap_or_default());
+            match script.and_then(|script| Thread::start(&script, Rc::clone(&hear))) {
+                Ok(thread) => drop(cell.set(thread)),
+                Err(why) => hear(Err(why)),
+            }
+        });
+        worker
+    }
+}
+
+impl Thread {
+    fn start(script: &str, hear: Listener) -> Result<Thread, String> {
+        let inner = web_sys::Worker::new(script).map_err(|error| words(&error))?;
+        let on_success = Rc::clone(&hear);
         let on_message =
             Closure::<dyn Fn(web_sys::MessageEvent)>::new(move |event: web_sys::MessageEvent| {
                 on_success(Ok(Uint8Array::new(&event.data()).to_vec()));
@@ -32,16 +71,11 @@ impl Worker {
         let on_error = Closure::<dyn Fn(JsValue)>::new(move |event: JsValue| hear(Err(words(&event))));
         inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         inner.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Ok(Worker { inner, _on_message: on_message, _on_error: on_error })
-    }
-
-    /// Posts a message to the worker.
-    pub fn post(&self, bytes: &[u8]) {
-        let _ = self.inner.post_message(&Uint8Array::from(bytes));
+        Ok(Thread { inner, _on_message: on_message, _on_error: on_error })
     }
 }
 
-impl Drop for Worker {
+impl Drop for Thread {
     fn drop(&mut self) {
         self.inner.set_onmessage(None);
         self.inner.set_onerror(None);
@@ -50,9 +84,8 @@ impl Drop for Worker {
 }
 
 fn address() -> String {
-    let own = window().and_then(|window| Reflect::get(&window, &"kraftscopeWorker".into()).ok());
-    let made =
-        own.and_then(|own| own.dyn_into::<Function>().ok()).and_then(|make| make.call0(&JsValue::NULL).ok());
+    let make = global("kraftscopeWorker").dyn_into::<Function>().ok();
+    let made = make.and_then(|make| make.call0(&JsValue::NULL).ok());
     made.and_then(|url| url.as_string()).unwrap_or_else(|| SCRIPT.to_owned())
 }
 

@@ -1,4 +1,4 @@
-//! Messages from outside the app that stay until they are dismissed: a new version, and a course system's problems.
+//! Messages from outside the app: a new version, a course system's problems, and a build that is still running.
 
 use super::{Link, backup};
 use crate::i18n::{Lang, tr};
@@ -13,6 +13,10 @@ pub enum Alert {
     Newer(bool),
     /// The key of a problem in the course system. An empty key removes it.
     Course(String),
+    /// A screen is waiting for a file that `cargo xtask serve` is still building.
+    Building,
+    /// One such wait has ended.
+    Built,
 }
 
 /// The alerts that are shown.
@@ -20,6 +24,8 @@ pub enum Alert {
 pub struct Alerts {
     is_outdated: bool,
     problem: String,
+    /// The number of waits for the build.
+    waits: u32,
 }
 
 impl Alerts {
@@ -27,11 +33,13 @@ impl Alerts {
         match alert {
             Alert::Newer(is_outdated) => self.is_outdated = is_outdated,
             Alert::Course(problem) => self.problem = problem,
+            Alert::Building => self.waits += 1,
+            Alert::Built => self.waits = self.waits.saturating_sub(1),
         }
     }
 }
 
-/// The more important alert, if there is one.
+/// The most important alert, if there is one.
 pub fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
     let (id, role, key, buttons) = if !alerts.problem.is_empty() {
         let close =
@@ -43,6 +51,8 @@ pub fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
             button("newer-later", "small", tr(lang, "newer.later"), link.on_click(Alert::Newer(false)));
         let key = if backup::is_stored() { "newer.there" } else { "newer.unsaved" };
         ("newer", "status", key.to_owned(), vec![load, later])
+    } else if alerts.waits > 0 {
+        ("building", "status", "building.wait".to_owned(), Vec::new())
     } else {
         return Html::default();
     };
