@@ -27,6 +27,8 @@ pub(crate) fn run(parts: &Parts) -> Result<PathBuf> {
     // Cargo would compile every crate on its own; `--verify` compiles them once, as a user does.
     let mut cargo = shell::cargo();
     cargo.args(["package", "--workspace", "--no-verify", "--allow-dirty", "--quiet"]);
+    // With a mirror of crates.io, Cargo cannot resolve the crates' dependencies on each other for their lock files.
+    cargo.arg("--exclude-lockfile");
     let packaged = shell::run(cargo.args(unpublished()?.iter().flat_map(|name| ["--exclude", name])));
     // Otherwise `cargo install --path cli` would embed this page after the sources have changed.
     std::fs::remove_file(shell::root().join(PAGE)).with_context(|| format!("cannot remove {PAGE}"))?;
