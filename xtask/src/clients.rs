@@ -5,9 +5,10 @@
 //! examples in `examples`. A client that cannot be installed is an error in CI; elsewhere its tests are skipped.
 use crate::shell::{self, find_program};
 use anyhow::{Context, Result};
+use launch::{PYTHON, Prerequisite};
 use std::path::Path;
 use std::process::Command;
-use xtask::install::{fail_fast, install};
+use xtask::install::fail_fast;
 
 /// A client's name and its install function.
 type Client = (&'static str, fn(&Path) -> Result<()>);
@@ -32,7 +33,10 @@ pub(crate) fn run() -> Result<()> {
 }
 
 fn kcat(_: &Path) -> Result<()> {
-    if find_program("kcat").is_some() { Ok(()) } else { install(&["kcat"]) }
+    match Prerequisite::install(&[Prerequisite::KCAT]).pop() {
+        Some((_, why)) => Err(anyhow::Error::msg(why)),
+        None => Ok(()),
+    }
 }
 
 fn kafka_python(folder: &Path) -> Result<()> {
@@ -45,11 +49,9 @@ fn pytest(folder: &Path) -> Result<()> {
 
 fn virtual_environment(folder: &Path, wanted: &str) -> Result<()> {
     once(folder, wanted, || {
-        // On Windows, `python3` is often only a shortcut to the Microsoft Store.
-        let name = if cfg!(windows) { "python" } else { "python3" };
-        let python = find_program(name).with_context(|| format!("`{name}` was not found"))?;
+        Prerequisite::PYTHON.check().map_err(anyhow::Error::msg)?;
+        let python = find_program(PYTHON).context("Python was not found")?;
         let python = python.to_string_lossy();
-        // On Debian, `venv` is a separate package.
         shell::output(shell::command(&python).args(["-m", "venv"]).arg(folder))?;
         let mut install = shell::command(&launch::python_in(folder).to_string_lossy());
         install.args(["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r", wanted]);
@@ -60,7 +62,6 @@ fn virtual_environment(folder: &Path, wanted: &str) -> Result<()> {
 
 fn java(folder: &Path) -> Result<()> {
     let (wanted, folder) = ("crates/live-server/tests/programs/pom.xml", folder.join("java"));
-    find_program("java").context("`java` was not found")?;
     once(&folder, wanted, || {
         let mut copy = maven()?;
         copy.args(["--file", wanted, "dependency:copy-dependencies"]);
@@ -85,6 +86,7 @@ fn junit(folder: &Path) -> Result<()> {
 }
 
 fn maven() -> Result<Command> {
+    Prerequisite::JAVA.check().map_err(anyhow::Error::msg)?;
     let program = find_program("mvn").context("`mvn` was not found")?;
     let mut maven = shell::command(&program.to_string_lossy());
     maven.args(["--batch-mode", "--quiet"]);

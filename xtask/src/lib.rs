@@ -20,7 +20,7 @@ pub use first::{first_load, is_first, is_keyframes};
 
 use anyhow::Result;
 use page::Folder;
-use page_server::Site;
+use page_server::{Server, Site};
 
 /// The page's build profile.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,6 +42,14 @@ impl Parts {
     /// Fails if compilation fails or a linked file is missing.
     pub fn build(profile: Profile) -> Result<Self> {
         page::build(profile).map(Self)
+    }
+
+    /// Like [`Parts::build`], but the worker is compiled only when a bundle needs it.
+    ///
+    /// # Errors
+    /// See [`Parts::build`].
+    pub fn build_without_worker(profile: Profile) -> Result<Self> {
+        page::build_without_worker(profile).map(Self)
     }
 
     /// Sets the page's public URL. Share links from the single-file build and from a page on loopback point there.
@@ -80,12 +88,21 @@ impl Parts {
         page::assemble(&self.0, Folder::Hosted)
     }
 
-    /// Bundles the page with a script that reloads it after every [`page_server::Server::replace`].
+    /// Bundles the page with a script that reloads it after every [`Server::replace`]. It runs without the worker and
+    /// the single file until [`Parts::complete`] adds them.
     ///
     /// # Errors
     /// See [`Parts::folder`].
     pub fn reloading_folder(&self) -> Result<Site> {
         page::assemble(&self.0, Folder::Reloading)
+    }
+
+    /// Builds the worker and the single file for a server that has the [`Parts::reloading_folder`].
+    ///
+    /// # Errors
+    /// Fails if either cannot be built. A screen that waits for it then shows the error.
+    pub fn complete(&self, server: &Server) -> Result<()> {
+        page::deferred::complete(&self.0, server)
     }
 
     /// Returns all files of the npm package.

@@ -26,9 +26,8 @@ mod tests {
 
     #[test]
     fn the_package_can_be_imported_on_a_server() -> Result<()> {
-        if shell::find_program("node").is_none() {
-            return launch::skip("importing the npm package", "`node` was not found")
-                .map_err(anyhow::Error::msg);
+        if let Err(why) = launch::Prerequisite::NODE.check() {
+            return launch::skip("importing the npm package", &why).map_err(anyhow::Error::msg);
         }
         let folder = shell::target_dir()?.join("npm-import");
         for (from, to) in [

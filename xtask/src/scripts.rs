@@ -3,8 +3,8 @@
 //!
 //! Installs pinned versions of both in the target directory with npm. If that fails, it is an error in CI;
 //! elsewhere the check is skipped, since the page itself does not need Node.
-use crate::shell::{self, find_program};
-use anyhow::{Context, Result};
+use crate::shell;
+use anyhow::Result;
 use std::path::PathBuf;
 
 /// Pinned, because browser type definitions differ between versions.
@@ -19,7 +19,8 @@ pub(crate) fn run(write: bool) -> Result<()> {
     let (compiler, biome) = match compiler().and_then(|compiler| Ok((compiler, biome()?))) {
         Ok(tools) => tools,
         Err(why) => {
-            return launch::skip("the JavaScript checks", &format!("{why:#}")).map_err(anyhow::Error::msg);
+            return launch::skip(launch::Prerequisite::NODE.needed_by, &format!("{why:#}"))
+                .map_err(anyhow::Error::msg);
         }
     };
     for project in PROJECTS {
@@ -33,6 +34,6 @@ pub(crate) fn run(write: bool) -> Result<()> {
 }
 
 fn compiler() -> Result<PathBuf> {
-    find_program("node").context("`node` was not found: install Node.js")?;
+    launch::Prerequisite::NODE.check().map_err(anyhow::Error::msg)?;
     xtask::install::npm("typescript", TYPESCRIPT, "typescript/bin/tsc")
 }

@@ -1,7 +1,7 @@
 //! `cargo xtask serve`: serves the page locally and rebuilds it whenever a source file changes.
 use crate::shell;
 use anyhow::Result;
-use page_server::{Server, open_browser};
+use page_server::{Server, Site, open_browser};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
@@ -29,8 +29,8 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
     args.finish()?;
     let mut seen = snapshot();
-    let build = || articles::add_to(Parts::build(profile)?.reloading_folder()?);
-    let server = Server::start(build()?, port)?;
+    let (parts, site) = build(profile)?;
+    let server = Server::start(site, port)?;
     articles::serve(&server, |path| {
         println!("articles: generating {path} (the first one compiles the generator)");
         Generator::build()?.file(path)
@@ -42,6 +42,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     if !quiet {
         open_browser(&server.url());
     }
+    complete(parts, &server);
     loop {
         std::thread::sleep(POLL);
         let now = snapshot();
@@ -49,13 +50,30 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
             continue;
         }
         seen = settle(now);
-        match build() {
-            Ok(site) => {
+        match build(profile) {
+            Ok((parts, site)) => {
                 server.replace(site);
                 println!("page: reloaded");
+                complete(parts, &server);
             }
             Err(error) => eprintln!("error: {error:#}\nserving the previous build until this is fixed"),
         }
+    }
+}
+
+/// Builds as much as the page needs to start.
+fn build(profile: Profile) -> Result<(Parts, Site)> {
+    let parts = Parts::build_without_worker(profile)?;
+    let site = articles::add_to(parts.reloading_folder()?)?;
+    Ok((parts, site))
+}
+
+/// Builds the rest, while the page is running.
+fn complete(parts: Parts, server: &Server) {
+    println!("page: running; now building the worker, which labs, incidents and the teachers' screens need");
+    match parts.complete(server) {
+        Ok(()) => println!("page: complete at {}", server.url()),
+        Err(error) => eprintln!("error: {error:#}\nsome screens will not work until this is fixed"),
     }
 }
 

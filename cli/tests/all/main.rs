@@ -10,4 +10,6 @@ mod grade;
 mod lab;
 mod live;
 mod oncall;
+mod reference;
 mod run;
+mod stock;

@@ -9,7 +9,7 @@
 //! measured with one request at a time on a single connection, and throughput with eight concurrent connections. The
 //! topic has one partition with three replicas, and each record is 100 bytes.
 
-#[path = "../tests/common/records.rs"]
+#[path = "../tests/all/batches.rs"]
 mod records;
 
 use bytes::{Buf, Bytes, BytesMut};

@@ -1,4 +1,4 @@
-//! The lockstep comparison. Only a full run starts Kafka's classes.
+//! The lockstep comparison. Only CI and a full run start Kafka's classes.
 
 use kraftscope_core::decision::{Procedure, Question};
 use kraftscope_core::scenario::check;
@@ -11,7 +11,7 @@ const STEPS: u64 = 60_000;
 const MAX_CONTROL_SEEDS: u64 = 20;
 
 fn oracle() -> Option<Oracle> {
-    if !launch::is_full() {
+    if launch::is_quick() {
         return None;
     }
     // Nothing can be installed to change this, so it is skipped in CI too.
@@ -21,7 +21,8 @@ fn oracle() -> Option<Oracle> {
             .expect("standard output");
         return None;
     }
-    match Oracle::install() {
+    let java = launch::Prerequisite::JAVA.check().map_err(anyhow::Error::msg);
+    match java.and_then(|()| Oracle::install()) {
         Ok(kafka) => Some(Oracle::start(&kafka).expect("a JVM")),
         Err(error) => {
             launch::skip("lockstep", &format!("{error:#}")).expect("Kafka");

@@ -1,20 +1,11 @@
-//! Chromium, which every browser command needs: finding or installing it and its driver, and Chromium-only commands.
-use crate::install::{self, Package};
+//! Chromium, which every browser command needs: starting it and its driver, and Chromium-only commands.
 use crate::process::{ChildProcess, TempDir};
-use crate::shell::find_program;
 use crate::webdriver::{Http, Session, TIMEOUT};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
+use launch::{Prerequisite, browsers};
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
-
-/// Without this font, Chinese screenshots show boxes instead of text.
-const FONT: Package = Package { name: "fonts-noto-cjk", is_installed: has_chinese_font };
-const PACKAGES: &[Package] = &[
-    Package { name: "chromium", is_installed: || browser().is_some() },
-    Package { name: "chromium-driver", is_installed: || driver().is_some() },
-    FONT,
-];
 
 /// A running chromedriver. It stops when dropped, and must outlive its browsers.
 #[derive(Debug)]
@@ -27,10 +18,11 @@ pub(crate) struct Driver {
 impl Driver {
     /// Starts chromedriver on a free port, first installing any missing packages if permitted.
     pub(crate) fn start() -> Result<Self> {
-        install_missing()?;
-        let (Some(browser), Some(driver)) = (browser(), driver()) else {
-            bail!("{}", advice(&install::missing(PACKAGES)))
-        };
+        for (program, why) in Prerequisite::install(&[Prerequisite::CHROMIUM, Prerequisite::CHINESE_FONT]) {
+            eprintln!("warning: {} will not work: {why}", program.needed_by);
+        }
+        let browser = browsers::chromium().context("neither Chromium nor Chrome was found")?;
+        let driver = browsers::chromedriver().context("`chromedriver` was not found")?;
         let mut command = Command::new(driver);
         command.args(["--port=0", "--log-level=WARNING"]);
         let (process, port) = ChildProcess::start_and_read_address(&mut command, port_in)?;
@@ -41,14 +33,6 @@ impl Driver {
     pub(crate) fn session(&self) -> Result<Session> {
         let profile = TempDir::for_profile()?;
         let mut flags: Vec<String> = [
-            "--headless",
-            "--disable-gpu",
-            "--disable-quic",
-            "--no-first-run",
-            "--disable-background-networking",
-            "--disable-component-update",
-            "--disable-sync",
-            "--disable-dev-shm-usage",
             // Disable renderer processes that no case uses: the spare one after every navigation, and the address bar's
             // popups.
             "--disable-features=SpareRendererForSitePerProcess,WebUIOmniboxPopup,WebUIOmniboxAimPopup",
@@ -63,10 +47,7 @@ impl Driver {
         .into();
         flags.push(format!("--user-data-dir={}", profile.path().display()));
         flags.push(format!("--host-resolver-rules=MAP {} 127.0.0.1", crate::host::INSECURE_NAME));
-        // Chromium refuses to run as root unless its sandbox is disabled.
-        if install::is_root() {
-            flags.push("--no-sandbox".into());
-        }
+        flags.extend(browsers::chromium_flags().into_iter().map(String::from));
         let wanted = json!({
             "browserName": "chrome",
             "goog:chromeOptions": { "binary": self.browser, "args": flags },
@@ -119,74 +100,4 @@ impl Session {
         let entries = entries.as_array().cloned().unwrap_or_default();
         Ok(entries.iter().map(|entry| (text(entry, "level"), text(entry, "message"))).collect())
     }
-}
-
-/// `KRAFTSCOPE_BROWSER` (a path, or a name on PATH), or else the first installed browser.
-fn browser() -> Option<PathBuf> {
-    let on_mac = ["Google Chrome", "Chromium"]
-        .map(|name| PathBuf::from(format!("/Applications/{name}.app/Contents/MacOS/{name}")));
-    let on_windows = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"]
-        .into_iter()
-        .filter_map(std::env::var_os)
-        .map(|folder| Path::new(&folder).join(r"Google\Chrome\Application\chrome.exe"));
-    std::env::var_os("KRAFTSCOPE_BROWSER")
-        // The driver does not search PATH.
-        .map(|named| named.to_str().and_then(find_program).unwrap_or_else(|| named.into()))
-        .or_else(|| {
-            ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"]
-                .iter()
-                .find_map(|name| find_program(name))
-        })
-        .or_else(|| on_mac.into_iter().chain(on_windows).find(|path| path.is_file()))
-}
-
-/// `KRAFTSCOPE_CHROMEDRIVER`, or else the driver on PATH, or else the one in `CHROMEWEBDRIVER`, which hosted CI runners
-/// set.
-fn driver() -> Option<PathBuf> {
-    std::env::var_os("KRAFTSCOPE_CHROMEDRIVER")
-        .map(PathBuf::from)
-        .or_else(|| find_program("chromedriver"))
-        .or_else(|| {
-            let name = format!("chromedriver{}", std::env::consts::EXE_SUFFIX);
-            Some(Path::new(&std::env::var_os("CHROMEWEBDRIVER")?).join(name)).filter(|path| path.is_file())
-        })
-}
-
-/// Systems other than Linux ship with a Chinese font.
-fn has_chinese_font() -> bool {
-    if !cfg!(target_os = "linux") {
-        return true;
-    }
-    let listed = Command::new("fc-list").args([":lang=zh-cn", "family"]).output();
-    listed.is_ok_and(|output| output.status.success() && !output.stdout.is_empty())
-}
-
-fn install_missing() -> Result<()> {
-    let missing = install::missing(PACKAGES);
-    if missing.is_empty() {
-        return Ok(());
-    }
-    match install::install(&missing) {
-        // A missing font affects only screenshots, not test results.
-        Err(_) if missing == [FONT.name] => {
-            eprintln!("note: no Chinese font is installed, so screenshots will show boxes");
-            Ok(())
-        }
-        installed => installed.with_context(|| advice(&missing)),
-    }
-}
-
-fn advice(packages: &[&str]) -> String {
-    format!(
-        "the browser tests need Chromium or Chrome and a matching chromedriver. Install them and try again:
-  Debian: sudo apt-get install {}
-  Fedora: sudo dnf install chromium chromedriver
-  Arch:   sudo pacman -S chromium
-  Windows, macOS and Ubuntu:
-          npx @puppeteer/browsers install chrome@stable
-          npx @puppeteer/browsers install chromedriver@stable
-          Then set KRAFTSCOPE_BROWSER and KRAFTSCOPE_CHROMEDRIVER to the paths that they print.
-`cargo xtask test --native` runs the other tests.",
-        packages.join(" ")
-    )
 }

@@ -3,24 +3,19 @@
 //! A message consists of its length, a colon and JSON. A request is `[0, id, command, parameters]` and its response is
 //! `[1, id, error, result]`. The commands are WebDriver's, under different names.
 use crate::engine::Engine;
-use crate::install::Package;
 use crate::process::{ChildProcess, TempDir};
-use crate::shell::{self, find_program};
-use crate::webdriver::{Session, TIMEOUT, Transport, check_error};
+use crate::shell;
+use crate::webdriver::{Crash, Session, TIMEOUT, Transport, check_error};
 use anyhow::{Context, Result, bail, ensure};
+use launch::{Prerequisite, browsers};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::PathBuf;
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-pub(crate) const ENGINE: Engine = Engine {
-    name: "Firefox",
-    packages: &[Package { name: "firefox-esr", is_installed: || browser().is_some() }],
-    start,
-};
+pub(crate) const ENGINE: Engine = Engine { name: "Firefox", prerequisite: Prerequisite::FIREFOX, start };
 
 /// Disabling DNS keeps Firefox on this machine. The other preferences turn off work that no case needs.
 const PREFERENCES: &[(&str, &str)] = &[
@@ -37,21 +32,11 @@ const PREFERENCES: &[(&str, &str)] = &[
     ("extensions.update.enabled", "false"),
 ];
 
-/// `KRAFTSCOPE_FIREFOX`, or else the first installed Firefox.
-fn browser() -> Option<PathBuf> {
-    let on_mac = PathBuf::from("/Applications/Firefox.app/Contents/MacOS/firefox");
-    let on_windows = PathBuf::from(r"C:\Program Files\Mozilla Firefox\firefox.exe");
-    std::env::var_os("KRAFTSCOPE_FIREFOX")
-        .map(PathBuf::from)
-        .or_else(|| ["firefox-esr", "firefox"].into_iter().find_map(find_program))
-        .or_else(|| [on_mac, on_windows].into_iter().find(|path| path.is_file()))
-}
-
 fn start() -> Result<Session> {
     let profile = TempDir::for_profile()?;
     let line = |(name, value): &(&str, &str)| format!("user_pref(\"{name}\", {value});\n");
     shell::write(&profile.path().join("user.js"), PREFERENCES.iter().map(line).collect::<String>())?;
-    let mut command = Command::new(browser().context("Firefox was not found")?);
+    let mut command = Command::new(browsers::firefox().context("Firefox was not found")?);
     command.args(["--headless", "--marionette", "--no-remote", "--profile"]).arg(profile.path());
     // Firefox refuses to run as root in another user's home directory.
     let mut browser = ChildProcess::quiet(command.env("HOME", profile.path()))?;
@@ -123,7 +108,9 @@ impl Connection {
 
     fn receive(&mut self) -> Result<Value> {
         let mut length = Vec::new();
-        self.stream.read_until(b':', &mut length)?;
+        if self.stream.read_until(b':', &mut length)? == 0 {
+            bail!(Crash);
+        }
         let length = String::from_utf8_lossy(&length).trim_end_matches(':').parse()?;
         let mut message = vec![0; length];
         self.stream.read_exact(&mut message)?;

@@ -12,12 +12,14 @@ use std::time::Duration;
 /// A name that the tests' Chromium resolves to 127.0.0.1. Unlike that address, it is not a secure context.
 pub(crate) const INSECURE_NAME: &str = "classroom.test";
 
-/// Each host has its own port, and so its own service worker and caches. It stops when it is dropped.
-#[derive(Debug)]
+/// Each host has its own port, and so its own service worker and caches. It stops when its last clone is dropped.
+#[derive(Debug, Clone)]
 pub(crate) struct Host {
     address: SocketAddr,
     site: Arc<Site>,
     state: Arc<Mutex<State>>,
+    /// Counts the clones.
+    owners: Arc<()>,
 }
 
 /// How a host responds.
@@ -50,7 +52,8 @@ impl Host {
     pub(crate) fn start(site: Arc<Site>, max_age_seconds: u32) -> Result<Self> {
         let listener = TcpListener::bind(("127.0.0.1", 0))?;
         let state = Arc::new(Mutex::new(State { max_age_seconds, ..State::default() }));
-        let host = Self { address: listener.local_addr()?, site, state: state.clone() };
+        let host =
+            Self { address: listener.local_addr()?, site, state: state.clone(), owners: Arc::default() };
         host.deploy(1)?;
         std::thread::spawn(move || {
             for stream in listener.incoming().flatten().take_while(|_| !lock(&state).stopped) {
@@ -140,6 +143,9 @@ impl Host {
 
 impl Drop for Host {
     fn drop(&mut self) {
+        if Arc::strong_count(&self.owners) > 1 {
+            return;
+        }
         lock(&self.state).stopped = true;
         // Wakes the thread that waits for connections.
         let _ = TcpStream::connect(self.address);

@@ -10,7 +10,6 @@ mod chrome;
 mod engine;
 mod firefox;
 mod host;
-mod install;
 mod link;
 mod loading;
 mod menus;

@@ -83,22 +83,6 @@ impl Page {
         self.run("document.activeElement.select()", &[]).map(drop)
     }
 
-    /// Runs `action` and waits until a JavaScript condition has held, however briefly. The page checks the condition
-    /// after every change to the document, so it cannot pass between two polls.
-    pub(crate) fn observe(&self, condition: &str, action: impl FnOnce() -> Result<()>) -> Result<()> {
-        let watch = format!(
-            "window.wasObserved = false;
-            new MutationObserver((_, observer) => {{
-              if (!({condition})) return;
-              window.wasObserved = true;
-              observer.disconnect();
-            }}).observe(document, {{ subtree: true, childList: true, attributes: true, characterData: true }})"
-        );
-        self.run(&watch, &[])?;
-        action()?;
-        self.wait_until(&format!("window.wasObserved || ({condition})"))
-    }
-
     /// Closes the open menu, if there is one.
     pub(crate) fn close_menu(&self) -> Result<()> {
         self.js("document.querySelector('[data-testid=menu-veil]')?.click()")?;

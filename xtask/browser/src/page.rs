@@ -1,34 +1,38 @@
 //! A page under test, with methods for user actions and for waiting on conditions.
 mod conditions;
+mod waits;
 
 use crate::host::Host;
 use crate::shell;
-use crate::webdriver::{Element, Pointer, Session, file_url};
-use anyhow::{Context, Result, bail, ensure};
+use crate::stage::Bundles;
+use crate::webdriver::{Pointer, Session, file_url};
+use anyhow::{Context, Result, ensure};
 use page_server::Site;
 use serde_json::{Value, json};
+use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The timeout for loading the page: long enough for a large module on a slow, busy machine.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(60);
-/// The timeout for all other waits.
-const WAIT_TIMEOUT: Duration = Duration::from_secs(20);
+/// Yew defers a render on a busy machine, and the page completes it on any key event. Only `cases::busy` prevents this.
+const FINISH_RENDER: &str =
+    "if (window.kraftscope?.ready && !window.busy?.isOn) dispatchEvent(new KeyboardEvent('keyup'));";
 
 /// A browser with the page loaded.
 #[derive(Debug)]
 pub(crate) struct Page {
     session: Session,
     url: String,
-    single: PathBuf,
-    /// The files for a static host.
-    hosted: Arc<Site>,
+    bundles: Arc<Bundles>,
     /// Whether the browser is Chromium, which supports commands beyond standard WebDriver.
     chromium: bool,
     /// The console entries of the current case.
     console: Vec<(String, String)>,
     errors_expected: bool,
+    /// The hosts of the current case. They run until the page has left them, so that no late request fails.
+    hosts: RefCell<Vec<Host>>,
 }
 
 /// The emulated viewport and user preferences.
@@ -60,15 +64,23 @@ impl View {
 }
 
 impl Page {
-    pub(crate) fn new(session: Session, url: String, single: PathBuf, hosted: Arc<Site>) -> Self {
-        Self { session, url, single, hosted, chromium: true, console: Vec::new(), errors_expected: false }
+    pub(crate) fn new(session: Session, url: String, bundles: Arc<Bundles>) -> Self {
+        Self {
+            session,
+            url,
+            bundles,
+            chromium: true,
+            console: Vec::new(),
+            errors_expected: false,
+            hosts: RefCell::default(),
+        }
     }
 
     /// Creates a page in a browser other than Chromium. There, [`Page::look`] sets only the size, and blocking
     /// requests, printing and clearing other origins are unsupported. `url` must be a page that records its own console
     /// errors.
-    pub(crate) fn elsewhere(session: Session, url: String, single: PathBuf, hosted: Arc<Site>) -> Self {
-        Self { chromium: false, ..Self::new(session, url, single, hosted) }
+    pub(crate) fn elsewhere(session: Session, url: String, bundles: Arc<Bundles>) -> Self {
+        Self { chromium: false, ..Self::new(session, url, bundles) }
     }
 
     /// Resets everything left by the previous case: storage, console, viewport and theme.
@@ -85,6 +97,8 @@ impl Page {
         self.look(View::default())?;
         if self.chromium {
             self.forget(&self.url)?;
+            // A later host may get the same port.
+            self.hosts.take().iter().try_for_each(|host| self.forget(&host.url()))?;
             self.block(&[])?;
             self.session.console()?;
         }
@@ -166,8 +180,8 @@ impl Page {
 
     /// Reloads the page and waits until it is ready.
     pub(crate) fn reload(&mut self) -> Result<()> {
-        self.session.run("location.reload()", &[])?;
-        self.wait("window.kraftscope && kraftscope.ready", LOAD_TIMEOUT)
+        self.session.run("window.left = true; location.reload()", &[])?;
+        self.wait("!window.left && window.kraftscope && kraftscope.ready", LOAD_TIMEOUT)
     }
 
     /// Goes back `pages` entries in the browser history.
@@ -188,12 +202,19 @@ impl Page {
 
     /// Starts a new host that serves the page with its service worker.
     pub(crate) fn host(&self, max_age_seconds: u32) -> Result<Host> {
-        Host::start(self.hosted.clone(), max_age_seconds)
+        let host = Host::start(self.bundles.hosted.clone(), max_age_seconds)?;
+        self.hosts.borrow_mut().push(host.clone());
+        Ok(host)
     }
 
     /// The files for a static host.
     pub(crate) fn hosted(&self) -> &Site {
-        &self.hosted
+        &self.bundles.hosted
+    }
+
+    /// The compiled page, for a case that bundles it in another way.
+    pub(crate) fn parts(&self) -> Result<&xtask::Parts> {
+        self.bundles.parts.as_ref().context("this case cannot run on dist/")
     }
 
     /// Opens the single-file build from disk.
@@ -203,12 +224,12 @@ impl Page {
 
     /// Opens the single-file build with `rest` appended to its URL.
     pub(crate) fn open_single_file_with(&mut self, rest: &str) -> Result<()> {
-        self.open_url(&format!("{}{rest}", file_url(&self.single)))
+        self.open_url(&format!("{}{rest}", file_url(&self.bundles.single)))
     }
 
     /// The path of the single-file build.
     pub(crate) fn single_file(&self) -> &Path {
-        &self.single
+        &self.bundles.single
     }
 
     /// Replaces the page with this HTML.
@@ -233,7 +254,7 @@ impl Page {
 
     /// Evaluates a JavaScript expression.
     pub(crate) fn js(&self, expression: &str) -> Result<Value> {
-        self.session.run(&format!("return ({expression});"), &[]).with_context(|| format!("`{expression}`"))
+        self.run(&format!("return ({expression});"), &[]).with_context(|| format!("`{expression}`"))
     }
 
     /// Evaluates a JavaScript expression that returns a string.
@@ -249,45 +270,9 @@ impl Page {
         value.as_f64().with_context(|| format!("`{expression}` is {value}, not a number"))
     }
 
-    /// Runs a JavaScript function body, which receives `args` as `arguments`.
+    /// Runs a JavaScript function body, which receives `args` as `arguments`. It sees the result of every earlier action.
     pub(crate) fn run(&self, body: &str, args: &[Value]) -> Result<Value> {
-        self.session.run(body, args)
-    }
-
-    /// Waits until a JavaScript condition holds.
-    pub(crate) fn wait_until(&self, condition: &str) -> Result<()> {
-        self.wait(condition, WAIT_TIMEOUT)
-    }
-
-    /// Like [`Page::wait_until`], with a longer timeout for results from a worker.
-    pub(crate) fn wait_long_until(&self, condition: &str) -> Result<()> {
-        self.wait(condition, WAIT_TIMEOUT * 9)
-    }
-
-    fn wait(&self, condition: &str, patience: Duration) -> Result<()> {
-        let until = Instant::now() + patience;
-        loop {
-            if self.js(&format!("!!({condition})"))? == true {
-                return Ok(());
-            }
-            if Instant::now() > until {
-                bail!("timed out after {} s waiting for: {condition}", patience.as_secs());
-            }
-            std::thread::sleep(Duration::from_millis(25));
-        }
-    }
-
-    /// Waits until all pending changes are painted, fonts have loaded and transitions have finished.
-    pub(crate) fn wait_for_paint(&self) -> Result<()> {
-        let body = "return (async () => {
-            const frame = () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-            await document.fonts.ready;
-            await frame();
-            const ends = (a) => Number.isFinite(a.effect?.getComputedTiming().endTime) && a.playState === 'running';
-            await Promise.allSettled(document.getAnimations().filter(ends).map((a) => a.finished));
-            await frame();
-          })()";
-        self.session.run(body, &[]).map(drop)
+        self.session.run(&format!("{FINISH_RENDER}\n{body}"), args)
     }
 
     /// Waits for the element with this `data-testid` and clicks it, after opening the menu or panel that holds it.
@@ -312,7 +297,8 @@ impl Page {
         let change = "const list = document.querySelector(`[data-testid=${arguments[0]}]`);
             list.value = arguments[1]; list.dispatchEvent(new Event('change', { bubbles: true }))";
         let is_in_menu = self.reveal(id)?;
-        self.wait_for(&test_id(id))?;
+        let options = format!("[...document.querySelector({}).options]", json!(test_id(id)));
+        self.wait_until(&format!("{options}.some((it) => it.value === {})", json!(value)))?;
         self.run(change, &[json!(id), json!(value)])?;
         if is_in_menu { self.close_menu() } else { Ok(()) }
     }
@@ -350,14 +336,6 @@ impl Page {
         self.middle_of_css(&test_id(id))
     }
 
-    fn middle_of_css(&self, css: &str) -> Result<(i64, i64)> {
-        self.wait_for(css)?;
-        let body = "const box = document.querySelector(arguments[0]).getBoundingClientRect();\
-                    return [Math.round(box.x + box.width / 2), Math.round(box.y + box.height / 2)];";
-        let point = self.session.run(body, &[json!(css)])?;
-        Ok((point[0].as_i64().unwrap_or_default(), point[1].as_i64().unwrap_or_default()))
-    }
-
     /// Whether an element with this `data-testid` exists and is visible.
     pub(crate) fn sees(&self, id: &str) -> Result<bool> {
         let seen =
@@ -374,27 +352,8 @@ impl Page {
 
     /// The number of elements that match the selector.
     pub(crate) fn count(&self, css: &str) -> Result<u64> {
-        let count =
-            self.session.run("return document.querySelectorAll(arguments[0]).length", &[json!(css)])?;
+        let count = self.run("return document.querySelectorAll(arguments[0]).length", &[json!(css)])?;
         count.as_u64().context("the count is not a number")
-    }
-
-    /// Waits for the first matching element and calls `work` on it. Retries if the page re-renders the element in
-    /// between, as lists do, since a user would not notice that.
-    fn with_element<T>(&self, css: &str, work: impl Fn(&Element) -> Result<T>) -> Result<T> {
-        let until = Instant::now() + WAIT_TIMEOUT;
-        loop {
-            self.wait_for(css)?;
-            let done = self.session.find(css).and_then(|element| work(&element));
-            match done {
-                Err(error) if Instant::now() < until && is_gone(&error) => {}
-                done => return done,
-            }
-        }
-    }
-
-    fn wait_for(&self, css: &str) -> Result<()> {
-        self.wait_until(&format!("document.querySelector({})", json!(css)))
     }
 
     /// Allows console errors in the current case.
@@ -467,14 +426,6 @@ impl Page {
 /// The selector for the thing in the scene whose description starts with this text.
 pub(crate) fn thing(description: &str) -> String {
     format!(".sc-target[aria-label^={}]", json!(description))
-}
-
-/// Whether the error means that an element was removed after it was found.
-fn is_gone(error: &anyhow::Error) -> bool {
-    error.chain().any(|cause| {
-        let text = cause.to_string();
-        text.starts_with("stale element reference") || text.starts_with("no such element")
-    })
 }
 
 fn test_id(id: &str) -> String {

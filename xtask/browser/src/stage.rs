@@ -32,10 +32,18 @@ const RECORDING_PAGE: &str = "noting.html";
 pub(crate) struct Stage {
     driver: Driver,
     server: Server,
+    bundles: Arc<Bundles>,
+}
+
+/// The forms of the page other than the one that is served.
+#[derive(Debug)]
+pub(crate) struct Bundles {
     /// The single-file build.
-    single: PathBuf,
+    pub(crate) single: PathBuf,
     /// The files for a static host.
-    hosted: Arc<Site>,
+    pub(crate) hosted: Arc<Site>,
+    /// What they were made from, unless they were read from `dist/`.
+    pub(crate) parts: Option<Parts>,
 }
 
 impl Stage {
@@ -60,7 +68,8 @@ impl Stage {
             parts.prepare(&generator)?;
         }
         articles::serve(&server, move |path| generator.file(path));
-        Ok(Self { driver, server, single, hosted: Arc::new(parts.hosted_folder()?) })
+        let bundles = Bundles { single, hosted: Arc::new(parts.hosted_folder()?), parts: Some(parts) };
+        Ok(Self { driver, server, bundles: Arc::new(bundles) })
     }
 
     /// Serves the files that `cargo xtask dist` wrote.
@@ -84,8 +93,7 @@ impl Stage {
         Ok(Self {
             driver: Driver::start()?,
             server: Server::start(served, 0)?,
-            single,
-            hosted: Arc::new(hosted),
+            bundles: Arc::new(Bundles { single, hosted: Arc::new(hosted), parts: None }),
         })
     }
 
@@ -95,14 +103,14 @@ impl Stage {
         for source in [FULL, BLOCKED] {
             session.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }))?;
         }
-        Ok(Page::new(session, self.server.url(), self.single.clone(), self.hosted.clone()))
+        Ok(Page::new(session, self.server.url(), self.bundles.clone()))
     }
 
     /// Starts a browser other than Chromium.
     pub(crate) fn other_browser(&self, engine: &Engine) -> Result<Page> {
         let session = (engine.start)()?;
         let url = format!("{}{RECORDING_PAGE}", self.server.url());
-        Ok(Page::elsewhere(session, url, self.single.clone(), self.hosted.clone()))
+        Ok(Page::elsewhere(session, url, self.bundles.clone()))
     }
 }
 

@@ -15,6 +15,22 @@ const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 /// A command that takes longer than this is considered hung.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(180);
 
+/// How drivers report that the browser or its tab has died.
+const CRASH_REPORTS: [&str; 5] =
+    ["tab crashed", "page crash", "invalid session id", "chrome not reachable", "disconnected:"];
+
+/// The cause of an error if the browser or its tab has died.
+#[derive(Debug)]
+pub(crate) struct Crash;
+
+impl std::fmt::Display for Crash {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("the browser crashed")
+    }
+}
+
+impl std::error::Error for Crash {}
+
 /// A running browser, which is closed on drop.
 #[derive(Debug)]
 pub(crate) struct Session {
@@ -93,7 +109,11 @@ impl Drop for Http {
 pub(crate) fn check_error(answer: &Value) -> Result<()> {
     let Some(error) = answer["error"].as_str() else { return Ok(()) };
     let message = answer["message"].as_str().unwrap_or_default();
-    bail!("{error}: {}", message.lines().next().unwrap_or_default())
+    let text = format!("{error}: {}", message.lines().next().unwrap_or_default());
+    if error != "javascript error" && CRASH_REPORTS.iter().any(|report| text.contains(report)) {
+        return Err(Crash).context(text);
+    }
+    bail!(text)
 }
 
 impl Session {
@@ -251,5 +271,7 @@ fn key_code(key: &str) -> Result<String> {
 
 /// Converts a path to a `file:` URL.
 pub(crate) fn file_url(path: &Path) -> String {
-    format!("file://{}", path.display())
+    // The browser escapes all other characters itself.
+    let path = path.display().to_string().replace('%', "%25").replace('#', "%23").replace('?', "%3F");
+    format!("file://{path}")
 }

@@ -1,10 +1,9 @@
 //! Drives WebKit, Safari's engine, through WebKitGTK's MiniBrowser. It needs a display, so it runs on a virtual one.
 use crate::engine::Engine;
-use crate::install::Package;
 use crate::process::{ChildProcess, TempDir};
-use crate::shell::find_program;
 use crate::webdriver::{Http, Session, TIMEOUT};
 use anyhow::{Context, Result, ensure};
+use launch::Prerequisite;
 use serde_json::json;
 use std::net::{TcpListener, TcpStream};
 use std::process::Command;
@@ -13,14 +12,7 @@ use std::time::{Duration, Instant};
 const DRIVER: &str = "WebKitWebDriver";
 const SCREEN: &str = "Xvfb";
 
-pub(crate) const ENGINE: Engine = Engine {
-    name: "WebKit",
-    packages: &[
-        Package { name: "webkit2gtk-driver", is_installed: || find_program(DRIVER).is_some() },
-        Package { name: "xvfb", is_installed: || find_program(SCREEN).is_some() },
-    ],
-    start,
-};
+pub(crate) const ENGINE: Engine = Engine { name: "WebKit", prerequisite: Prerequisite::WEBKIT, start };
 
 fn start() -> Result<Session> {
     let home = TempDir::new()?;

@@ -1,10 +1,8 @@
 //! Helpers for running Cargo and finding its build output.
+use launch::WASM_TARGET;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-
-/// The page's compilation target.
-pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
 /// A Cargo command with these arguments, run in the project root.
 pub(crate) fn cargo(words: &[&str]) -> Command {
@@ -30,20 +28,9 @@ fn command(program: &OsStr) -> Command {
     command
 }
 
-/// Compiles the page's binaries. The bundler runs Cargo again later, which is then a no-op.
-pub(crate) fn build_page(profile: &str) -> Command {
-    cargo(&[
-        "build",
-        "--package",
-        "kraftscope-web",
-        "--package",
-        "kraftscope-worker",
-        "--bins",
-        "--target",
-        WASM,
-        "--profile",
-        profile,
-    ])
+/// Compiles some of the page's binaries. The bundler runs Cargo again later, which is then a no-op.
+pub(crate) fn build_page(binaries: &[&str], profile: &str) -> Command {
+    cargo(&launch::page_build_args(binaries, profile))
 }
 
 /// The path of a workspace binary, which Cargo puts next to this one.
@@ -55,7 +42,7 @@ pub(crate) fn program(name: &str) -> PathBuf {
 /// Whether the page has been compiled before.
 pub(crate) fn has_page(profile: &str) -> bool {
     let target = program("launch").parent().and_then(Path::parent).map(Path::to_path_buf).unwrap_or_default();
-    target.join(WASM).join(profile).join("kraftscope-web.wasm").is_file()
+    target.join(WASM_TARGET).join(profile).join("kraftscope-web.wasm").is_file()
 }
 
 /// Runs a command with inherited output.
@@ -66,18 +53,18 @@ pub(crate) fn run(command: &mut Command) -> Result<(), String> {
 
 /// Installs the WebAssembly target with rustup if it is missing.
 pub(crate) fn ensure_target() -> Result<(), String> {
-    let asked = Command::new("rustc").args(["--print", "target-libdir", "--target", WASM]).output();
+    let asked = Command::new("rustc").args(["--print", "target-libdir", "--target", WASM_TARGET]).output();
     let folder = asked.map_err(|error| format!("cannot start rustc: {error}"))?.stdout;
     if Path::new(String::from_utf8_lossy(&folder).trim()).is_dir() {
         return Ok(());
     }
-    eprintln!("adding the Rust target {WASM}");
-    let added = Command::new("rustup").args(["target", "add", WASM]).stdin(Stdio::null()).status();
+    eprintln!("adding the Rust target {WASM_TARGET}");
+    let added = Command::new("rustup").args(["target", "add", WASM_TARGET]).stdin(Stdio::null()).status();
     if added.is_ok_and(|status| status.success()) {
         return Ok(());
     }
     Err(format!(
-        "the Rust target {WASM} is missing and rustup could not add it: connect to the network and \
-            run `rustup target add {WASM}`, or install your distribution's package for that target"
+        "the Rust target {WASM_TARGET} is missing and rustup could not add it: connect to the network and \
+            run `rustup target add {WASM_TARGET}`, or install your distribution's package for that target"
     ))
 }

@@ -1,30 +1,61 @@
 //! What the jobs of `cargo xtask test` share with their runner.
 //!
-//! A job uses [`is_full`] and [`sample`] to decide how much to test. To report a skipped check or a flaky case, it
-//! prints a line that begins with [`SKIPPED`] or [`FLAKY`], and the runner repeats the line in its summary.
+//! A job uses [`sample`] and [`sample_seeds`] to decide how much to test, and [`Prerequisite`] to see what this machine
+//! can run. To report a skipped check or a browser's crash, it prints a line that begins with [`SKIPPED`] or [`FLAKY`],
+//! and the runner repeats the line in its summary.
+pub mod apt;
+pub mod browsers;
+mod prerequisites;
 mod programs;
 
-pub use programs::{find_program, python_in};
+pub use prerequisites::Prerequisite;
+pub use programs::{PYTHON, find_program, python_in};
 
 use std::ffi::OsStr;
 
 /// The prefix of a line that names a skipped check and the reason.
 pub const SKIPPED: &str = "skipped: ";
-/// The prefix of a line that names a case that failed and then passed its retries.
+/// The prefix of a line that names a case that passed after its browser had crashed.
 pub const FLAKY: &str = "flaky: ";
 
 /// The environment variable that `--full` sets.
 pub const FULL_VAR: &str = "KRAFTSCOPE_FULL";
 
-/// Whether long sweeps run in full. CI implies it.
-pub fn is_full() -> bool {
-    is_ci() || is_on(std::env::var_os(FULL_VAR).as_deref())
+/// The page's compilation target.
+pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
+/// The packages of the page and its worker. Each has a binary of the same name.
+pub const PAGE_PACKAGES: [&str; 2] = ["kraftscope-web", "kraftscope-worker"];
+
+/// Cargo's arguments to compile some of the page's binaries. They select both packages, so that the features of shared
+/// dependencies are the same and nothing is compiled twice.
+pub fn page_build_args<'a>(binaries: &[&'a str], profile: &'a str) -> Vec<&'a str> {
+    let mut args = vec!["build", "--target", WASM_TARGET, "--profile", profile];
+    args.extend(PAGE_PACKAGES.into_iter().flat_map(|package| ["--package", package]));
+    args.extend(binaries.iter().flat_map(|binary| ["--bin", binary]));
+    args
 }
 
-/// All items of a sweep in a full run, and otherwise `count` of them, evenly spaced and starting with the first.
+/// Whether this run has `--full`, and samples nothing.
+pub fn is_full() -> bool {
+    is_on(std::env::var_os(FULL_VAR).as_deref())
+}
+
+/// Whether this is a default run: neither a full one nor CI.
+pub fn is_quick() -> bool {
+    !is_full() && !is_ci()
+}
+
+/// `count` items of a sweep in a default run, evenly spaced and starting with the first. Other runs get all of them.
 pub fn sample<T>(items: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
     let items: Vec<T> = items.into_iter().collect();
-    if is_full() { items } else { evenly_spaced(items, count) }
+    if is_quick() { evenly_spaced(items, count) } else { items }
+}
+
+/// Like [`sample`], for random inputs. CI gets twice as many as a default run, and only a full run gets all.
+pub fn sample_seeds<T>(seeds: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
+    let seeds: Vec<T> = seeds.into_iter().collect();
+    let count = if is_ci() { 2 * count } else { count };
+    if is_full() { seeds } else { evenly_spaced(seeds, count) }
 }
 
 fn evenly_spaced<T>(items: Vec<T>, count: usize) -> Vec<T> {

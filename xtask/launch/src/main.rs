@@ -21,12 +21,12 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                              installs the command from those crates outside the clone, and runs it
   page FILE                                  write only the single-file build
   test [--full] [--strict] [--native | --rust | --kafka | --tidy | --browser [FILTER] | --dist [FILTER]]
-                                             run all checks and tests, or one suite. --kafka (or --clients) runs kcat,
+                                             run the quick tests, or one suite. --kafka (or --clients) runs kcat,
                                              kafka-python and Kafka's Java client and tools against a simulated cluster;
                                              --rust runs all else that needs no browser, and --native runs both; --dist
-                                             builds and smoke-tests dist/. --full runs long sweeps whole instead of a
-                                             sample, and includes dist/ and the twin. CI=true implies --full and lets
-                                             nothing be skipped; --strict also disables retries of failed browser cases
+                                             builds and smoke-tests dist/. --full runs every suite and samples nothing.
+                                             CI=true runs every suite but --dist, samples only seeds, and lets nothing
+                                             be skipped; --strict is --full without any skip or retry
   mutants [FILTER] [--minutes N] [--fuzz-only] [--json]
                                              remove guards from the core one at a time and check that a test fails
   twin [SCENARIO...] [--lesson NAME] [--random N]
@@ -49,6 +49,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts
+  speed --commands PROGRAM PROGRAM...        time `live`, `import` and `grade` in builds of the command, against the first
   browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --link | --loading [--dist DIR]]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;

@@ -46,6 +46,7 @@ impl Summary {
         lines.push(format!("{:<36}{}\n", "total", against(total, budget)));
         let mut remarks = self.remarks.clone();
         remarks.sort();
+        remarks.dedup();
         lines.extend(remarks);
         lines.extend(self.totals.iter().cloned());
         lines.join("\n").trim_end().into()

@@ -1,52 +1,34 @@
 //! `cargo xtask test`: which jobs run, and in what order.
 //!
-//! There are two main lanes, because neither keeps the processor busy alone: the native builds and tests, and the page
-//! with its browser tests. Within a lane the cheapest job comes first. Every native cargo command selects the whole
-//! workspace: a subset would resolve other features and compile the libraries again. Clippy checks the page as native
-//! code, since no line of it is specific to WebAssembly; a test in xtask enforces that.
+//! There are three lanes, because none keeps the processor busy alone: the native builds and tests, the page with its
+//! browser tests, and the checks of the source. Every native cargo command selects the whole workspace: a subset would
+//! resolve other features and compile the libraries again. Clippy checks the page as native code, since no line of it
+//! is specific to WebAssembly; a test in xtask enforces that.
 //!
-//! A test that repeats one check over many inputs takes them from `sample` (`test_support` natively, `launch` in
-//! browser cases). The sizes of these sweeps are:
-//!
-//! ```text
-//! Sweep                                                      Default         --full
-//! Browser cases of each area, without --browser              1               all
-//! Seeds of each incident                                     1               20
-//! Rules of each lab                                          15              all
-//! What-ifs on the high watermark and on truncation           12 each         60 each
-//! Seeds of a controller failover in the scenes               10              100
-//! Random clusters per mode whose scenes are checked          1               8
-//! Lessons taken in the browser                               3               all
-//! Incidents and labs solved through their screens, natively  2 each          all
-//! Labs compared with native code in the browser              2               all
-//! Cases that check screens with axe-core                     3, in English   all, also in Chinese
-//! Cases that open the single file or a SCORM package         3               all
-//! Window sizes, crowded pictures and damaged links           4, 2 and 3      all
-//! Cases in Firefox and in WebKit                             1               3
-//! ```
+//! A test that repeats one check over many inputs takes them from [`launch::sample`] or [`launch::sample_seeds`], which
+//! native tests get from `test_support`. `CONTRIBUTING.md` compares a default run, CI and a full run.
 //!
 //! The summary marks a job that exceeds its budget but does not fail it, because times depend on the machine's load.
 use crate::cargo::{self, cargo, program};
 use crate::plan::{self, Job};
 use crate::tools::{self, Tool};
+use launch::Prerequisite;
 use std::process::Command;
 use std::time::Duration;
 
-/// The job that builds the programs that other jobs run.
-const TOOLS: &str = "build the tools";
+/// The job that builds `xtask`.
+const TOOL: &str = "build xtask";
+/// The job that builds the test programs, and the programs that the browser tests run.
+const BUILD: &str = "build the tests";
 /// The job that installs the Kafka clients.
 const CLIENTS: &str = "install Kafka clients";
 /// The job that writes `dist/`.
 const DIST: &str = "build dist";
-/// The prefix of the tests that run Kafka or its clients. They are in the test programs `stock`, `twin` and
-/// `lockstep`.
+/// The prefix of the tests that run Kafka or its clients.
 const INTEROP: &str = "interop_";
-/// The budget of a default run after `cargo xtask serve`, in seconds on two idle cores.
-const BUDGET_SECONDS: u64 = 20 * 60;
-/// The budget of a full run in a fresh clone.
-const FULL_BUDGET_SECONDS: u64 = 45 * 60;
 /// What a default run leaves out.
-const NOT_FULL: &str = "dist, the twins of real Kafka clusters, the lockstep comparison, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
+const NOT_FULL: &str = "Clippy, doc tests, the Kafka tests, dist, and all but a sample of the browser cases and of each \
+    long sweep: `cargo xtask test --full` runs them";
 
 /// The parts of the suite that can be run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,35 +48,40 @@ struct Options<'a> {
     suite: Suite,
     /// Only browser cases whose names contain this string are run.
     filter: &'a str,
-    /// A failed browser case is not retried.
+    /// A browser case is not retried even if its browser crashes.
     strict: bool,
     /// Nothing may be skipped. `--strict` implies it.
     ci: bool,
-    /// Long sweeps are not sampled, and `dist` is included. `ci` implies it.
+    /// Nothing is sampled, and `dist` is included. `--strict` implies it.
     full: bool,
+    /// Whether Chromium is usable. Without it, the jobs that need it are left out.
+    has_browser: bool,
 }
 
 pub(crate) fn run(args: &[String]) -> Result<(), String> {
-    let options = Options::parse(args, launch::is_ci(), launch::is_full())?;
+    let mut options = Options::parse(args, launch::is_ci(), launch::is_full())?;
     if options.suite == Suite::Tidy {
         return Tool::of("tidy", &[]).map_or(Ok(()), |tool| tool.build_and_run(&["tidy".into()]));
     }
     cargo::ensure_target()?;
-    let budget = options.seconds(BUDGET_SECONDS, FULL_BUDGET_SECONDS);
+    let mut skipped = options.skip(&Prerequisite::install(&options.prerequisites()))?;
+    if options.is_sample() {
+        skipped.push(format!("{}{NOT_FULL}", launch::SKIPPED));
+    }
+    skipped.iter().for_each(|line| println!("{line}"));
+    let budget = options.budget([18, 47, 80]);
     if options.suite == Suite::All {
-        tools::announce("running every check", 2 * budget);
+        tools::announce("running the tests", 2 * budget);
     }
     let mut summary = plan::run(options.lanes(), std::io::stdout());
-    if options.suite == Suite::All && !options.full {
-        summary.scan(&format!("{}{NOT_FULL}", launch::SKIPPED));
-    }
+    skipped.iter().for_each(|line| summary.scan(line));
     println!("\n{}", summary.text(Duration::from_secs(budget)));
     summary.error.map_or(Ok(()), Err)
 }
 
 impl<'a> Options<'a> {
     fn parse(args: &'a [String], ci: bool, full: bool) -> Result<Self, String> {
-        let mut options = Self { suite: Suite::All, filter: "", strict: false, ci, full: full || ci };
+        let mut options = Self { suite: Suite::All, filter: "", strict: false, ci, full, has_browser: true };
         let command = args.iter().position(|arg| arg == "test");
         for (_, arg) in args.iter().enumerate().filter(|(at, _)| Some(*at) != command) {
             let suite = match arg.as_str() {
@@ -126,29 +113,75 @@ impl<'a> Options<'a> {
         Ok(options)
     }
 
-    /// The release build takes too long for every local run.
+    /// Whether this is the README's command, which leaves the slow checks to CI.
+    fn is_sample(&self) -> bool {
+        self.suite == Suite::All && !self.ci && !self.full
+    }
+
+    fn tests_rust(&self) -> bool {
+        matches!(self.suite, Suite::All | Suite::Native | Suite::Rust)
+    }
+
+    fn tests_kafka(&self) -> bool {
+        matches!(self.suite, Suite::All | Suite::Native | Suite::Kafka) && !self.is_sample()
+    }
+
+    fn tests_page(&self) -> bool {
+        matches!(self.suite, Suite::All | Suite::Browser | Suite::Dist) && self.has_browser
+    }
+
+    /// Drawing and compressing every article takes too long for the other runs.
     fn builds_dist(&self) -> bool {
         self.suite == Suite::Dist || self.suite == Suite::All && self.full
     }
 
-    /// Picks the budget that applies to this run.
-    fn seconds(&self, default: u64, full: u64) -> u64 {
-        if self.full { full } else { default }
+    /// Picks the minutes of a default run after `cargo xtask serve`, of CI or of a full run, and returns seconds.
+    fn budget(&self, [default, ci, full]: [u64; 3]) -> u64 {
+        let minutes = match (self.full, self.ci) {
+            (true, _) => full,
+            (false, true) => ci,
+            (false, false) => default,
+        };
+        minutes * 60
+    }
+
+    /// The programs that this run needs besides Rust.
+    fn prerequisites(&self) -> Vec<Prerequisite> {
+        let mut needed = Vec::new();
+        if self.suite != Suite::Kafka {
+            needed.push(Prerequisite::NODE);
+        }
+        if self.tests_page() {
+            needed.extend([Prerequisite::CHROMIUM, Prerequisite::CHINESE_FONT]);
+        }
+        if self.tests_page() && self.suite != Suite::Dist && !self.is_sample() {
+            needed.extend([Prerequisite::FIREFOX, Prerequisite::WEBKIT, Prerequisite::APT]);
+        }
+        if self.tests_kafka() {
+            needed.extend([Prerequisite::JAVA, Prerequisite::PYTHON, Prerequisite::KCAT]);
+        }
+        needed
+    }
+
+    /// Returns a line for each unusable program. Fails if nothing may be skipped, or if nothing would be left to run.
+    fn skip(&mut self, unusable: &[(Prerequisite, String)]) -> Result<Vec<String>, String> {
+        self.has_browser = unusable.iter().all(|(it, _)| it.needed_by != Prerequisite::CHROMIUM.needed_by);
+        let lines: Vec<String> =
+            unusable.iter().map(|(it, why)| format!("{}: {why}", it.needed_by)).collect();
+        if self.ci && !lines.is_empty() {
+            return Err(format!(
+                "CI=true and --strict allow no skipping, but these cannot run:\n{}",
+                lines.join("\n")
+            ));
+        }
+        if !self.has_browser && self.suite != Suite::All {
+            return Err(format!("these cannot run:\n{}", lines.join("\n")));
+        }
+        Ok(lines.iter().map(|line| format!("{}{line}", launch::SKIPPED)).collect())
     }
 
     fn lanes(&self) -> Vec<Vec<Job>> {
-        let clients = || Job::new(CLIENTS, 120, xtask("clients")).after(TOOLS);
-        let mut lanes = match self.suite {
-            Suite::All => vec![self.native(), self.page(), vec![clients()]],
-            Suite::Native => vec![self.native(), vec![clients()]],
-            Suite::Rust => vec![self.native()],
-            Suite::Tidy => Vec::new(),
-            Suite::Kafka => {
-                let tools = Job::new(TOOLS, 120, cargo(&["build", "--workspace", "--bin", "xtask"]));
-                vec![vec![tools, clients(), kafka_tests()]]
-            }
-            Suite::Browser | Suite::Dist => vec![vec![self.tools()], self.page()],
-        };
+        let mut lanes = vec![self.source(), self.native(), self.page()];
         for job in lanes.iter_mut().flatten() {
             job.command.envs(self.ci.then_some(("CI", "true")));
             job.command.envs(self.full.then_some((launch::FULL_VAR, "true")));
@@ -156,68 +189,87 @@ impl<'a> Options<'a> {
         lanes
     }
 
-    /// The jobs that build and test the page. A run that builds `dist` uses that build for all browser cases: this saves
-    /// a second compilation, and the cases run faster.
+    /// The jobs that need only `xtask`, and so can fail early.
+    fn source(&self) -> Vec<Job> {
+        let mut jobs = Vec::new();
+        if self.tests_rust() {
+            jobs.push(Job::new("formatting", 60, cargo(&["fmt", "--all", "--check"])));
+            jobs.push(Job::new("tidy", 60, xtask("tidy")).after(TOOL));
+            jobs.push(Job::new("JavaScript", 60, xtask("scripts")));
+        }
+        if self.tests_kafka() {
+            jobs.push(Job::new(CLIENTS, 180, xtask("clients")).after(TOOL));
+        }
+        jobs
+    }
+
+    /// The native builds, which Cargo runs one at a time, and the tests that need no browser.
+    fn native(&self) -> Vec<Job> {
+        let is_thorough = self.tests_rust() && !self.is_sample();
+        let mut jobs = vec![Job::new(TOOL, 240, cargo(&["build", "--workspace", "--bin", "xtask"]))];
+        if is_thorough {
+            let mut clippy = cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
+            // Recording incremental state slows a first run down, and unchanged crates are skipped without it.
+            clippy.env("CARGO_INCREMENTAL", "0");
+            jobs.push(Job::new("clippy", 600, clippy));
+        }
+        jobs.push(self.build());
+        if self.tests_kafka() {
+            let tests = cargo_test(&["--test", "*", "--", "--nocapture", INTEROP]);
+            jobs.push(Job::new("Kafka tests", 600, tests).after(CLIENTS));
+        }
+        if self.tests_rust() {
+            let tests = cargo_test(&["--tests", "--", "--quiet", "--skip", INTEROP]);
+            jobs.push(Job::new("native tests", self.budget([6, 18, 30]), tests));
+        }
+        if is_thorough {
+            jobs.push(Job::new("doc tests", 240, cargo_test(&["--doc", "--", "--quiet"])));
+        }
+        jobs
+    }
+
+    /// One Cargo run keeps the cores busier than several would.
+    fn build(&self) -> Job {
+        let mut build = cargo(&["build", "--workspace"]);
+        if self.tests_rust() {
+            build.arg("--tests");
+        } else if self.tests_kafka() {
+            build.args(["--test", "*"]);
+        }
+        if self.tests_page() {
+            let programs = ["xtask-browser", "kraftscope", "kraftscope-articles", "kraftscope-catalog"];
+            let programs = programs.into_iter().chain(self.builds_dist().then_some("xtask-dist"));
+            build.args(programs.flat_map(|name| ["--bin", name]));
+        }
+        Job::new(BUILD, 900, build)
+    }
+
+    /// The jobs that build and test the page. A run of everything uses the release build: it compiles for longer, but
+    /// hundreds of cases load it faster.
     fn page(&self) -> Vec<Job> {
-        // Browsers may have to be installed, and only one apt-get can run at a time.
-        let prerequisite = if self.suite == Suite::All { CLIENTS } else { TOOLS };
-        let profile = if self.builds_dist() { "wasm-release" } else { "wasm-dev" };
-        let mut jobs = vec![Job::new("build the page", 600, cargo::build_page(profile))];
+        if !self.tests_page() {
+            return Vec::new();
+        }
+        let is_release = self.suite != Suite::Browser && !self.is_sample();
+        let profile = if is_release { "wasm-release" } else { "wasm-dev" };
+        let mut jobs =
+            vec![Job::new("build the page", 960, cargo::build_page(&launch::PAGE_PACKAGES, profile))];
         if self.builds_dist() {
             let mut dist = cargo::built("xtask-dist");
             dist.arg("dist");
-            jobs.push(Job::new(DIST, 300, dist).after(prerequisite));
+            jobs.push(Job::new(DIST, 480, dist).after(BUILD));
             let filter = if self.suite == Suite::Dist { self.filter } else { "" };
-            jobs.push(self.browser("smoke tests of dist", 180, &["test", "--dist", filter]));
+            jobs.push(self.browser("smoke tests of dist", 300, &["test", "--dist", filter]));
         }
         let (budget, args): (u64, &[&str]) = match self.suite {
             Suite::Dist => return jobs,
-            Suite::All if self.full => (1500, &["test", "--release", "--after-dist", self.filter]),
-            Suite::All if self.filter.is_empty() => (480, &["test", "--sample"]),
-            _ => (self.seconds(960, 1800), &["test", self.filter]),
+            Suite::All if self.full => (1800, &["test", "--release", "--after-dist", self.filter]),
+            Suite::All if self.ci => (1800, &["test", "--release", self.filter]),
+            Suite::All if self.filter.is_empty() => (240, &["test", "--sample"]),
+            _ => (1800, &["test", self.filter]),
         };
-        jobs.push(self.browser("browser tests", budget, args).after(prerequisite));
+        jobs.push(self.browser("browser tests", budget, args).after(BUILD));
         jobs
-    }
-
-    /// The jobs that need no browser.
-    fn native(&self) -> Vec<Job> {
-        let mut clippy = cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
-        // Recording incremental state slows a first run down, and unchanged crates are skipped without it.
-        clippy.env("CARGO_INCREMENTAL", "0");
-        let mut jobs = vec![
-            Job::new("formatting", 20, cargo(&["fmt", "--all", "--check"])),
-            self.tools(),
-            Job::new("tidy", 20, xtask("tidy")),
-            Job::new("JavaScript", 30, xtask("scripts")),
-            Job::new("clippy", 300, clippy),
-            Job::new("build the native tests", 420, cargo(&["test", "--workspace", "--no-run"])),
-        ];
-        // They mostly wait, so they should run while the other lane is still busy.
-        if self.suite != Suite::Rust {
-            jobs.push(kafka_tests());
-        }
-        let tests = cargo(&["test", "--workspace", "--no-fail-fast", "--", "--quiet", "--skip", INTEROP]);
-        jobs.push(Job::new("native tests", self.seconds(240, 600), tests));
-        jobs
-    }
-
-    fn tools(&self) -> Job {
-        let mut build = cargo(&["build", "--workspace"]);
-        build.args([
-            "--bin",
-            "xtask",
-            "--bin",
-            "xtask-browser",
-            "--bin",
-            "kraftscope",
-            "--bin",
-            "kraftscope-articles",
-        ]);
-        if self.builds_dist() {
-            build.args(["--bin", "xtask-dist"]);
-        }
-        Job::new(TOOLS, 300, build)
     }
 
     fn browser(&self, title: &'static str, budget_seconds: u64, args: &[&str]) -> Job {
@@ -228,11 +280,8 @@ impl<'a> Options<'a> {
     }
 }
 
-/// Stock clients against a simulated cluster and, in a full run, the twin and the lockstep comparison.
-fn kafka_tests() -> Job {
-    let mut tests = cargo(&["test", "--workspace", "--no-fail-fast", "--test", "stock", "--test", "twin"]);
-    tests.args(["--test", "lockstep", "--", "--nocapture", INTEROP]);
-    Job::new("Kafka tests", 480, tests).after(CLIENTS)
+fn cargo_test(args: &[&str]) -> Command {
+    cargo(&[&["test", "--workspace", "--no-fail-fast"], args].concat())
 }
 
 fn xtask(command: &str) -> Command {
@@ -250,6 +299,10 @@ mod tests {
         Ok(Options::parse(&args, ci, false)?.lanes().into_iter().flatten().collect())
     }
 
+    fn titles(line: &str, ci: bool) -> Vec<&'static str> {
+        jobs(line, ci).unwrap().iter().map(|job| job.title).collect()
+    }
+
     fn titles_with(argument: &str, line: &str, ci: bool) -> Vec<&'static str> {
         let jobs = jobs(line, ci).unwrap().into_iter();
         jobs.filter(|job| job.command.get_args().any(|arg| arg == argument)).map(|job| job.title).collect()
@@ -258,30 +311,50 @@ mod tests {
     #[test]
     fn dist_is_built_and_tested_in_a_full_run_and_on_request() {
         for (line, ci) in
-            [("test", true), ("test --strict", false), ("test --full", false), ("test --dist", false)]
+            [("test --dist", true), ("test --strict", false), ("test --full", false), ("test --dist", false)]
         {
             assert_eq!(titles_with("dist", line, ci), [DIST], "{line}");
             assert_eq!(titles_with("--dist", line, ci), ["smoke tests of dist"], "{line}");
         }
-        for (line, ci) in [("test", false), ("test --native", true), ("test --browser --strict", true)] {
+        for (line, ci) in
+            [("test", false), ("test", true), ("test --native", true), ("test --browser --strict", true)]
+        {
             assert!(titles_with("dist", line, ci).is_empty(), "{line}");
         }
     }
 
     #[test]
-    fn the_suites_of_the_workflow_together_run_every_job() {
-        let workflow = include_str!("../../../.github/workflows/ci.yml");
-        let suites = workflow.lines().find_map(|line| line.trim().strip_prefix("suite: [")).unwrap();
-        let suites = suites.trim_end_matches(']').split(", ");
-        let parts: Vec<Job> =
-            suites.flat_map(|suite| jobs(&format!("test --{suite}"), true).unwrap()).collect();
-        for job in jobs("test", true).unwrap() {
-            assert!(parts.iter().any(|part| part.title == job.title), "{}", job.title);
+    fn ci_leaves_only_dist_to_a_strict_run() {
+        let in_ci = titles("test", true);
+        let mut only_strict = titles("test --strict", false);
+        only_strict.retain(|title| !in_ci.contains(title));
+        assert_eq!(only_strict, [DIST, "smoke tests of dist"]);
+        assert!(titles_with("--after-dist", "test", true).is_empty());
+    }
+
+    #[test]
+    fn a_default_run_leaves_the_slow_jobs_to_ci() {
+        let by_default = titles("test", false);
+        let mut only_ci = titles("test", true);
+        only_ci.retain(|title| !by_default.contains(title));
+        assert_eq!(only_ci, [CLIENTS, "clippy", "Kafka tests", "doc tests"]);
+    }
+
+    #[test]
+    fn a_missing_browser_is_skipped_unless_it_is_required() {
+        let unusable = [(Prerequisite::CHROMIUM, "not found".to_owned())];
+        let args = ["test", "--browser"].map(String::from);
+        let mut options = Options::parse(&args[..1], false, false).unwrap();
+        assert_eq!(options.skip(&unusable).unwrap(), ["skipped: the browser tests: not found"]);
+        assert!(options.page().is_empty());
+        for (args, ci) in [(&args[..1], true), (&args[..], false)] {
+            let error = Options::parse(args, ci, false).unwrap().skip(&unusable).unwrap_err();
+            assert!(error.ends_with("the browser tests: not found"), "{error}");
         }
     }
 
     #[test]
-    fn a_full_run_compiles_only_the_release_page() {
+    fn ci_compiles_only_the_release_page() {
         assert_eq!(titles_with("wasm-release", "test", true), ["build the page"]);
         assert_eq!(titles_with("--release", "test", true), ["browser tests"]);
         assert!(titles_with("wasm-dev", "test", true).is_empty());
@@ -298,9 +371,10 @@ mod tests {
     }
 
     #[test]
-    fn a_full_run_which_ci_implies_is_passed_to_every_job() {
+    fn a_full_run_is_passed_to_every_job() {
         let is_full = |job: &Job| job.command.get_envs().any(|(name, _)| name == launch::FULL_VAR);
-        for (line, ci) in [("test --full", false), ("test --browser --full", false), ("test", true)] {
+        for (line, ci) in [("test --full", false), ("test --browser --full", false), ("test --strict", true)]
+        {
             assert!(jobs(line, ci).unwrap().iter().all(is_full), "{line}");
         }
         assert!(!jobs("test", false).unwrap().iter().any(is_full));

@@ -1,13 +1,14 @@
 //! Maps each command to the program that implements it, and builds that program.
 use crate::cargo::{self, cargo};
+use launch::PAGE_PACKAGES;
 use std::process::{Child, Command, Stdio};
 
 /// The CPU-seconds for a first build of a tool alone, a tool with the page, and the page for `dist`.
-const TOOL: u64 = 120;
-const PAGE: u64 = 330;
-const SMALL_PAGE: u64 = 600;
+const TOOL: u64 = 160;
+const PAGE: u64 = 440;
+const SMALL_PAGE: u64 = 800;
 /// The CPU-seconds to compile and run the generator of the articles.
-const ARTICLES: u64 = 400;
+const ARTICLES: u64 = 800;
 
 /// A package whose binary implements a command.
 #[derive(Debug)]
@@ -15,6 +16,8 @@ pub(crate) struct Tool {
     package: &'static str,
     /// The build profile of the page, if the tool needs the page.
     page: Option<&'static str>,
+    /// The page's binaries that the tool needs before it can start.
+    binaries: &'static [&'static str],
     /// The generator of the articles, if the tool runs it. Compiling it beside the page keeps all cores busy.
     generator: Option<&'static str>,
 }
@@ -37,7 +40,8 @@ impl Tool {
             _ => return None,
         };
         let generator = (command == "dist").then_some("kraftscope-articles");
-        Some(Self { package, page, generator })
+        let binaries = if command == "serve" { &PAGE_PACKAGES[..1] } else { &PAGE_PACKAGES[..] };
+        Some(Self { package, page, binaries, generator })
     }
 
     /// Builds the program and hands over to it. Returns only on failure.
@@ -69,8 +73,13 @@ impl Tool {
         let generator = if self.generator.is_some() { ARTICLES } else { 0 };
         announce("compiling the page and its build tool", page + TOOL + generator);
         cargo::ensure_target()?;
-        let beside = self.build().stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
-        let page = cargo::run(&mut cargo::build_page(profile));
+        // The page takes longer and ends with one large crate, so the tool leaves it most of the cores until then.
+        let mut tool = self.build();
+        if self.generator.is_none() {
+            tool.args(["--jobs", &cores().div_ceil(2).to_string()]);
+        }
+        let beside = tool.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+        let page = cargo::run(&mut cargo::build_page(self.binaries, profile));
         if let Ok(beside) = beside {
             finish(beside, page.is_ok());
         }
@@ -90,7 +99,7 @@ fn finish(mut beside: Child, is_needed: bool) {
 
 /// Prints the current step with a time estimate.
 pub(crate) fn announce(what: &str, seconds: u64) {
-    let cores = std::thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
+    let cores = cores();
     // Cores beyond four are idle for much of the build.
     let time = match seconds / cores.min(4) {
         short @ 0..90 => format!("{} seconds", short.next_multiple_of(10)),
@@ -99,6 +108,10 @@ pub(crate) fn announce(what: &str, seconds: u64) {
     eprintln!(
         "kraftscope: {what}. The first run takes about {time} on {cores} idle cores; later runs are much faster."
     );
+}
+
+fn cores() -> u64 {
+    std::thread::available_parallelism().map_or(1, |cores| cores.get() as u64)
 }
 
 /// Replaces this process with the program, so that signals reach it directly.

@@ -3,6 +3,7 @@
 //! A site is held in memory, so a rebuild replaces it atomically and a browser never loads a partial page. Invariant: a
 //! hashed file name always identifies exactly the same bytes, and every URL is relative, so the site works from any
 //! directory of any static host.
+pub(crate) mod deferred;
 mod hosted;
 mod imports;
 mod index;
@@ -22,6 +23,7 @@ use anyhow::{Context, Result, bail};
 use index::{Index, Link, Rust};
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::OnceLock;
 use wasm::Form;
 
 /// Allows requests only to the page's own origin, and no inline content except the style attributes that components
@@ -32,20 +34,21 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; 
 
 /// The worker's file name in the bundle.
 const WORKER: &str = "kraftscope-worker";
+/// The folder of the texts in the bundle.
+const TEXTS: &str = "texts";
 
 /// The page's assets before they get file names: the input for both the directory and the single-file build.
 #[derive(Debug)]
 pub(crate) struct Parts {
     index: Index,
     bindings: wasm::Bindings,
-    /// The web worker, which keeps searches from blocking the page.
-    worker: wasm::Bindings,
+    /// The web worker, which keeps searches from blocking the page. It is built on first use.
+    worker: OnceLock<wasm::Bindings>,
     initializer: String,
     css: String,
     /// The texts that the page fetches at run time, keyed by request path.
     texts: BTreeMap<String, String>,
-    /// How hard the single-file build is compressed. A development build is large and rebuilt often.
-    compression: flate2::Compression,
+    profile: Profile,
     /// The page's public URL.
     pub(crate) published: Option<String>,
     /// The files that only a site for a static host has.
@@ -67,19 +70,40 @@ impl Prepared {
     }
 }
 
-/// Compiles the page and reads every file that `index.html` links to.
+impl Parts {
+    fn worker(&self) -> Result<&wasm::Bindings> {
+        if let Some(worker) = self.worker.get() {
+            return Ok(worker);
+        }
+        wasm::compile(&[self.index.worker()?], self.profile)?;
+        let worker = bind_worker(&self.index, self.profile)?;
+        Ok(self.worker.get_or_init(|| worker))
+    }
+}
+
+/// Compiles the page and its worker, and reads every file that `index.html` links to.
 pub(crate) fn build(profile: Profile) -> Result<Parts> {
+    let index = Index::read(&shell::root().join("index.html"))?;
+    wasm::compile(&[&index.rust()?.bin, index.worker()?], profile)?;
+    std::thread::scope(|scope| {
+        let worker = scope.spawn(|| bind_worker(&index, profile));
+        let parts = build_without_worker(profile)?;
+        let worker = worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
+        Ok(Parts { worker: worker.into(), ..parts })
+    })
+}
+
+fn bind_worker(index: &Index, profile: Profile) -> Result<wasm::Bindings> {
+    wasm::bound(index.worker()?, WORKER, Form::Script, profile)
+}
+
+/// Like [`build`], but leaves the worker until a bundle needs it.
+pub(crate) fn build_without_worker(profile: Profile) -> Result<Parts> {
     let root = shell::root();
     let index = Index::read(&root.join("index.html"))?;
-    let rust = index.rust()?.clone();
-    let worker = index.worker()?.to_string();
-    wasm::compile(&[&rust.bin, &worker], profile)?;
-    let (bindings, worker) = std::thread::scope(|scope| {
-        let worker = scope.spawn(|| wasm::bound(&worker, WORKER, Form::Script, profile));
-        let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile);
-        (bindings, worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-    });
-    let (bindings, worker) = (bindings?, worker?);
+    let rust = index.rust()?;
+    wasm::compile(&[&rust.bin], profile)?;
+    let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile)?;
     let initializer = shell::read(&root.join(&rust.initializer))?;
     let mut css = String::new();
     for path in index.css() {
@@ -89,16 +113,14 @@ pub(crate) fn build(profile: Profile) -> Result<Parts> {
         css.push('\n');
     }
     let texts = texts(&index)?;
-    let compression =
-        if profile == Profile::Dev { flate2::Compression::fast() } else { flate2::Compression::best() };
     Ok(Parts {
         index,
         bindings,
-        worker,
+        worker: OnceLock::new(),
         initializer,
         css,
         texts,
-        compression,
+        profile,
         published: None,
         prepared: None,
     })
@@ -122,7 +144,7 @@ fn texts(index: &Index) -> Result<BTreeMap<String, String>> {
 pub(crate) enum Folder {
     /// For tests: only the page.
     Plain,
-    /// For development: a script reloads the page after a rebuild.
+    /// For development: a script reloads the page after a rebuild, and some files are [`deferred`].
     Reloading,
     /// For a static host: a service worker caches the page for offline use.
     Hosted,
@@ -134,7 +156,8 @@ struct Names {
     initializer: String,
     wasm: String,
     texts: String,
-    worker: String,
+    /// `None` if it is [`deferred`].
+    worker: Option<String>,
     /// Set if the site has the [`Prepared`] files.
     welcome: Option<String>,
 }
@@ -152,8 +175,11 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     let prepared = parts.prepared.as_ref().filter(|_| folder == Folder::Hosted);
     let mut texts = parts.texts.clone();
     texts.extend(prepared.into_iter().flat_map(|prepared| prepared.catalogs.clone()));
-    let texts = site.add_hashed_folder("texts", &texts);
-    let worker = add_web_worker(&mut site, &parts.worker, &texts);
+    let texts = site.add_hashed_folder(TEXTS, &texts);
+    let worker = match folder {
+        Folder::Plain | Folder::Hosted => Some(add_web_worker(&mut site, parts.worker()?, &texts)),
+        Folder::Reloading => None,
+    };
     let welcome = prepared.map(|prepared| site.add_hashed_folder(welcome::FOLDER, &prepared.welcome));
     let names = Names { bindings, initializer, wasm, texts, worker, welcome };
     let boot =
@@ -184,8 +210,7 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
         Folder::Plain => {}
         Folder::Reloading => {
             site.add("reload.js", include_str!("reload.js"));
-            // The SCORM export fetches it, as it does from `dist/`.
-            site.add("kraftscope.html", single_file(parts)?);
+            site.add(deferred::STATUS, "{}");
         }
         Folder::Hosted => hosted::add_worker(&mut site)?,
     }
@@ -209,12 +234,16 @@ fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
     let Names { bindings, initializer, wasm, texts, worker, welcome } = names;
     let has_catalogs = welcome.is_some();
     let welcome = welcome.as_ref().map(|folder| format!("'./{folder}'")).unwrap_or_default();
+    let worker = match worker {
+        Some(name) => format!("globalThis.kraftscopeWorker = () => './{name}';"),
+        None => "globalThis.kraftscopeIsDeferred = true;".to_owned(),
+    };
     let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
     format!(
         "import initializer from './{initializer}';\n\
          globalThis.kraftscopeTexts = './{texts}';\n\
          globalThis.kraftscopeHasCatalogs = {has_catalogs};\n\
-         globalThis.kraftscopeWorker = () => './{worker}';\n\
+         {worker}\n\
          const hooks = initializer();\n\
          hooks.onStart({welcome});\n\
          try {{\n  \

@@ -6,7 +6,7 @@
 //!
 //! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.js`.
 use super::index::Link;
-use super::{Parts, root_of, site, with_head};
+use super::{Parts, Profile, root_of, site, with_head};
 use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
@@ -58,10 +58,16 @@ fn script(parts: &Parts) -> Result<String> {
         .find_map(|name| name.trim().trim_end_matches([' ', '}', ';', '\n']).strip_suffix(" as default"));
     let init = init.context("the wasm-bindgen bindings have no default export")?.trim();
     let hooks = parts.initializer.replacen("export default function", "function", 1);
-    let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, parts.compression));
+    // A development build is large and rebuilt often.
+    let compression = match parts.profile {
+        Profile::Dev => flate2::Compression::fast(),
+        Profile::Release => flate2::Compression::best(),
+    };
+    let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, compression));
     let module = packed(&parts.bindings.wasm);
     let texts = packed(&serde_json::to_vec(&parts.texts)?);
-    let worker = serde_json::to_string(&worker_script(&parts.worker.js, &packed(&parts.worker.wasm)))?;
+    let worker = parts.worker()?;
+    let worker = serde_json::to_string(&worker_script(&worker.js, &packed(&worker.wasm)))?;
     // `kraftscope open` reads this line, and serves its files beside the articles.
     let files = serde_json::to_string(&articles::assets()?)?;
     let text = format!(

@@ -10,8 +10,6 @@ use std::path::Path;
 use std::time::Instant;
 use wasm_bindgen_cli_support::Bindgen;
 
-const TARGET: &str = "wasm32-unknown-unknown";
-
 /// The output of wasm-bindgen.
 #[derive(Debug)]
 pub(crate) struct Bindings {
@@ -39,23 +37,16 @@ pub(crate) enum Form {
     Script,
 }
 
-/// Compiles binaries in a single Cargo run. Each is named after its package.
-///
-/// The launcher has usually compiled them already, so a flag that is set only here would compile everything twice.
+/// Compiles binaries in a single Cargo run.
 pub(crate) fn compile(bins: &[&str], profile: Profile) -> Result<()> {
-    let mut cargo = shell::cargo();
-    cargo.args(["build", "--target", TARGET, "--profile", profile.name()]);
-    for bin in bins {
-        cargo.args(["--package", bin, "--bin", bin]);
-    }
-    shell::run(&mut cargo)
+    shell::run(shell::cargo().args(launch::page_build_args(bins, profile.name())))
 }
 
 /// Generates the bindings for a compiled binary under `name`.
 pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Result<Bindings> {
     let started = Instant::now();
     let target = shell::target_dir()?;
-    let module = target.join(TARGET).join(profile.name()).join(format!("{bin}.wasm"));
+    let module = target.join(launch::WASM_TARGET).join(profile.name()).join(format!("{bin}.wasm"));
     let out = target.join("page").join(profile.name()).join(name);
     if bind(&module, &out, name, form, profile)? {
         eprintln!("page: generated bindings for {name} in {}", shell::seconds(started));

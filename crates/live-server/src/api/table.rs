@@ -13,9 +13,9 @@
 //!    handler. `crates/live-server/src/shape.rs` explains the layout notation. Add a sample request to the table's
 //!    tests, which check each layout against the library's encoding.
 //! 3. List the versions that each Kafka release supports in `crates/live-server/src/api/releases.rs`.
-//! 4. Add a case to `crates/live-server/tests/answers`, and record real Kafka's response.
+//! 4. Add a case to `crates/live-server/tests/all/answers`, and record real Kafka's response.
 //!
-//! `crates/live-server/tests/answers` and `crates/live-server/tests/stock/tools.txt` contain recordings from Kafka
+//! `crates/live-server/tests/all/answers` and `crates/live-server/tests/all/stock/tools.txt` contain recordings from Kafka
 //! 4.2; permitted differences are listed with their reasons. To record more, start an empty local cluster of three
 //! combined nodes and run the test with `KRAFTSCOPE_RECORD=127.0.0.1:19091,127.0.0.1:19092,127.0.0.1:19093`. For the
 //! tools test, give only the first address.

@@ -66,7 +66,7 @@ fn request(key: i16, version: i16, body: &[u8], has_tags: bool) -> Vec<u8> {
 
 /// All recorded requests in supported versions.
 fn requests(known: &[ApiVersion]) -> Vec<Vec<u8>> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/answers/recorded");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/answers/recorded");
     let mut files: Vec<_> =
         std::fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("a file").path()).collect();
     files.sort();

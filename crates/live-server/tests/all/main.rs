@@ -3,12 +3,11 @@
 //! They share one binary, which compiles faster than many.
 
 mod admin;
+mod answers;
 mod bad_input;
-#[path = "../common/records.rs"]
 mod batches;
 mod client;
 mod clients;
-#[path = "../common/cluster.rs"]
 mod cluster;
 mod coordinator;
 mod faults;
@@ -17,8 +16,8 @@ mod offsets;
 mod pause;
 mod reads;
 mod records;
-#[path = "../common/replay.rs"]
 mod replay;
+mod stock;
 mod tiering;
 mod timeouts;
 mod transactions;

@@ -14,7 +14,9 @@ const BUSY: &str = "
     let ahead = 0;
     Date.now = () => now() + (ahead += 20);
     window.setTimeout = (work, delay, ...rest) => (delay === 0 ? -held.push(work) : later(work, delay, ...rest));
-    window.busy = { held, end() { Date.now = now; window.setTimeout = later; held.forEach((work) => later(work)) } };
+    window.busy = { held, isOn: true, end() {
+      this.isOn = false; Date.now = now; window.setTimeout = later; held.forEach((work) => later(work));
+    } };
     kraftscope.pause()";
 
 /// Runs `work` while Yew is yielding.

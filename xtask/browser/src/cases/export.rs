@@ -289,8 +289,8 @@ fn links_a_lesson(page: &mut Page) -> Result<()> {
 
 fn prints(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
-    page.print_media(true)?;
     page.look(View { width: 718, height: 1000, ..View::default() })?;
+    page.print_media(true)?;
     page.wait_for_paint()?;
     let width = page.js_number("document.querySelector('.stage .sc-svg').getBoundingClientRect().width")?;
     ensure!((600.0..=718.0).contains(&width), "the cluster is {width} pixels wide on paper");

@@ -16,8 +16,8 @@
 //! standard WebDriver features. If one of those browsers cannot be installed, its cases fail in CI and are skipped
 //! elsewhere.
 //!
-//! A case that loops over all lessons, incidents or similar takes them from [`launch::sample`], so that only a full run
-//! visits every one.
+//! A case that loops over all lessons, incidents or similar takes them from [`launch::sample`], so that only CI and a
+//! full run visit every one.
 //!
 //! A case also fails if anything is logged to `console.error` or the page panics, unless it calls
 //! [`Page::expect_console_errors`]. A failed attempt leaves a screenshot and a transcript in `target/browser/`. See
@@ -63,6 +63,7 @@ mod scenes;
 mod scorm;
 mod script_api;
 mod search;
+mod serve;
 mod shell;
 mod sites;
 mod size;
@@ -112,6 +113,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("texts", texts::CASES),
     ("picture", picture::CASES),
     ("welcome", welcome::CASES),
+    ("serve", serve::CASES),
     ("script_api", script_api::CASES),
     ("links", links::CASES),
     ("storage", storage::CASES),
@@ -159,9 +161,19 @@ const AREAS: &[(&str, &[Case])] = &[
     ("live", live::CASES),
 ];
 
-/// Sweeps that consist of whole cases: the text that their names share, and how many of them a default run keeps. They
-/// repeat a check on every screen, or repeat a feature in the single file, which is slow to open.
-const SWEEPS: [(&str, usize); 3] = [("scorm::", 1), ("the single file", 2), ("axe finds", 3)];
+/// The cases of a default run, by the start of their names: one for each main way to use the page.
+const QUICK_CASES: [&str; 10] = [
+    "lessons::every lesson can be taken",
+    "smoke::the single file starts",
+    "scenes::the first screen shows a failover",
+    "script_api::WebAssembly and native code",
+    "actions::a broker's menu crashes it",
+    "links::a share link brings back",
+    "texts::a Chinese browser",
+    "rounds::a drill survives a reload",
+    "present::the user's run is presented",
+    "serve::a screen waits for the worker",
+];
 
 /// The areas that run on `dist/` when it is built. They cover what the release build or its packaging could break: loading, the
 /// simulator's results, the search worker, the service worker, the SCORM package and the articles.

@@ -1,21 +1,18 @@
 //! Runs the cases in a few browsers in parallel.
 use super::verdict::{Tally, Verdict};
-use super::{AREAS, Case, DIST_AREAS, SWEEPS, engines};
+use super::{AREAS, Case, DIST_AREAS, QUICK_CASES, engines};
 use crate::engine::{ENGINES, Engine};
 use crate::page::Page;
 use crate::shell;
 use crate::stage::Stage;
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use xtask::Profile;
 
 /// Running more browsers than this only slows them all down.
 const MAX_BROWSERS: usize = 4;
-
-/// How many cases of each area a sample has.
-const SAMPLED_CASES: usize = 1;
 
 /// A case with the name by which it is selected and reported.
 type NamedCase = (String, &'static Case);
@@ -24,13 +21,6 @@ type NamedCase = (String, &'static Case);
 struct EngineCases {
     engine: &'static Engine,
     cases: Vec<NamedCase>,
-    installed: OnceLock<Result<()>>,
-}
-
-impl EngineCases {
-    fn install(&self) -> &Result<()> {
-        self.installed.get_or_init(|| self.engine.ensure())
-    }
 }
 
 /// State shared by the threads of a run.
@@ -42,7 +32,7 @@ struct Runner {
 
 /// Runs every case whose `area::name` contains a `|`-separated part of the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
 /// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--sample`,
-/// runs only the first [`SAMPLED_CASES`] of each area. `--release` builds the page as `dist` does, and `--after-dist` leaves
+/// runs only the [`QUICK_CASES`]. `--release` builds the page as `dist` does, and `--after-dist` leaves
 /// out the cases that `--dist` has run on that build.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let (strict, dist, is_sample) = (args.flag("--strict"), args.flag("--dist"), args.flag("--sample"));
@@ -50,13 +40,19 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let is_after_dist = args.flag("--after-dist");
     let filter = args.word().unwrap_or_default();
     args.finish()?;
+    let filter = if is_sample { QUICK_CASES.join("|") } else { filter };
     let (mut in_chromium, elsewhere) = select(&filter, dist);
     if is_after_dist && filter.is_empty() {
         in_chromium.retain(|(name, _)| !DIST_AREAS.iter().any(|area| name.split("::").next() == Some(area)));
     }
-    let in_chromium = if is_sample { first_of_each_area(in_chromium) } else { in_chromium };
     ensure!(!in_chromium.is_empty() || !elsewhere.is_empty(), "no browser test has `{filter}` in its name");
-    let stage = if dist { Stage::of_dist()? } else { Stage::prepared(profile)? };
+    let stage = if dist {
+        Stage::of_dist()?
+    } else if is_sample {
+        Stage::new(profile)?
+    } else {
+        Stage::prepared(profile)?
+    };
     let runner = Runner { stage, strict, tally: Mutex::default() };
     let (next_case, next_engine) = (AtomicUsize::new(0), AtomicUsize::new(0));
     let work = || {
@@ -64,12 +60,6 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         queue(&elsewhere, &next_engine).try_for_each(|engine| runner.run_engine(engine))
     };
     let results: Vec<Result<()>> = std::thread::scope(|scope| {
-        // The other browsers are installed while Chromium is busy.
-        scope.spawn(|| {
-            for engine in &elsewhere {
-                engine.install();
-            }
-        });
         let browsers = std::thread::available_parallelism().map_or(1, usize::from).min(MAX_BROWSERS);
         let threads: Vec<_> = (0..browsers).map(|_| scope.spawn(work)).collect();
         threads.into_iter().map(|thread| thread.join().expect("a case returns its errors")).collect()
@@ -93,26 +83,10 @@ fn select(filter: &str, dist: bool) -> (Vec<NamedCase>, Vec<EngineCases>) {
     }
     let elsewhere = ENGINES.iter().map(|engine| {
         let cases = named("engines", engines::CASES, &format!(", in {}", engine.name));
-        let cases = if filter.is_empty() { launch::sample(cases, 1) } else { cases };
-        EngineCases { engine, cases, installed: OnceLock::new() }
+        EngineCases { engine, cases }
     });
-    let mut in_chromium: Vec<NamedCase> =
-        AREAS.iter().flat_map(|(area, cases)| named(area, cases, "")).collect();
-    if filter.is_empty() {
-        for (shared, count) in SWEEPS {
-            let sweep = in_chromium.iter().map(|(name, _)| name.clone()).filter(|name| name.contains(shared));
-            let kept = launch::sample(sweep, count);
-            in_chromium.retain(|(name, _)| !name.contains(shared) || kept.contains(name));
-        }
-    }
+    let in_chromium = AREAS.iter().flat_map(|(area, cases)| named(area, cases, "")).collect();
     (in_chromium, elsewhere.filter(|engine| !engine.cases.is_empty()).collect())
-}
-
-/// The first [`SAMPLED_CASES`] of each area.
-fn first_of_each_area(cases: Vec<NamedCase>) -> Vec<NamedCase> {
-    let area = |case: &NamedCase| case.0.split("::").next().map(str::to_owned);
-    let areas = cases.chunk_by(|a, b| area(a) == area(b));
-    areas.flat_map(|cases| cases.iter().take(SAMPLED_CASES).cloned()).collect()
 }
 
 /// The items that no other thread has taken yet.
@@ -127,9 +101,9 @@ impl Runner {
 
     fn run_engine(&self, engine: &EngineCases) -> Result<()> {
         let name = engine.engine.name;
-        if let Err(error) = engine.install() {
-            launch::skip(&format!("the cases in {name}"), &format!("{error:#}"))
-                .map_err(anyhow::Error::msg)?;
+        let prerequisite = engine.engine.prerequisite;
+        if let Err(why) = prerequisite.check() {
+            launch::skip(prerequisite.needed_by, &why).map_err(anyhow::Error::msg)?;
             self.tally().skipped += engine.cases.len();
             return Ok(());
         }
@@ -137,7 +111,7 @@ impl Runner {
     }
 
     /// Runs cases in one browser. A failed attempt may have crashed the browser or left it hanging, so the next attempt
-    /// gets a new one; a crash counts like any other failure. Returns an error if the browser does not start.
+    /// gets a new one. Returns an error if the browser does not start.
     fn run_cases<'a>(
         &self,
         cases: impl Iterator<Item = &'a NamedCase>,
@@ -154,7 +128,7 @@ impl Runner {
                 if let Err(error) = run_case(&mut page, case) {
                     let evidence = save_evidence(&page, &format!("{name}-{attempt}"));
                     let evidence = evidence.unwrap_or_else(|why| format!("no screenshot: {why:#}"));
-                    return Err(anyhow!("attempt {attempt}: {error:#}\n        {evidence}"));
+                    return Err(error.context(format!("attempt {attempt} ({evidence})")));
                 }
                 browser = Some(page);
                 Ok(())
@@ -187,11 +161,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sample_has_cases_of_every_area() {
-        let sample = first_of_each_area(select("::", false).0);
-        for (area, cases) in AREAS {
-            let count = sample.iter().filter(|(name, _)| name.starts_with(&format!("{area}::"))).count();
-            assert_eq!(count, cases.len().min(SAMPLED_CASES), "{area}");
+    fn each_quick_case_names_one_case_in_chromium() {
+        for name in QUICK_CASES {
+            let (cases, elsewhere) = select(name, false);
+            assert_eq!((cases.len(), elsewhere.len()), (1, 0), "{name}");
         }
     }
 

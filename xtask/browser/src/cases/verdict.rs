@@ -1,18 +1,16 @@
 //! The pass criteria for browser cases, and the totals of a run.
 //!
-//! On a busy machine, a browser sometimes fails for unrelated reasons, so a failed case is retried. It must then pass
-//! three times in a row, and is reported as flaky. With `--strict` there is no retry.
+//! A case is retried only if its browser crashed, and only once. Any other failure is a fault or a race, which a retry
+//! would hide. With `--strict` there is no retry at all.
+use crate::webdriver::Crash;
 use anyhow::{Error, Result};
-
-/// Consecutive passes that a case needs after a failure.
-const PASSES_AFTER_FAILURE: u32 = 3;
 
 #[derive(Debug)]
 pub(super) enum Verdict {
     Passed,
-    /// The first attempt failed with this error, and every retry passed.
+    /// The browser crashed with this error, and the retry passed.
     Flaky(Error),
-    /// The errors of the first attempt and of the retry that failed, if there was one.
+    /// The errors of the first attempt and of the retry, if there was one.
     Failed(Vec<Error>),
 }
 
@@ -20,10 +18,10 @@ impl Verdict {
     /// Runs a case as often as the rule requires. `attempt` gets the number of the attempt, from 1.
     pub(super) fn of(strict: bool, mut attempt: impl FnMut(u32) -> Result<()>) -> Self {
         let Err(first) = attempt(1) else { return Self::Passed };
-        if strict {
+        if strict || !first.is::<Crash>() {
             return Self::Failed(vec![first]);
         }
-        match (1..=PASSES_AFTER_FAILURE).try_for_each(|retry| attempt(1 + retry)) {
+        match attempt(2) {
             Ok(()) => Self::Flaky(first),
             Err(second) => Self::Failed(vec![first, second]),
         }
@@ -47,7 +45,7 @@ pub(super) struct Tally {
     passed: usize,
     flaky: Vec<String>,
     failed: Vec<String>,
-    /// The cases of a browser that could not be installed.
+    /// The cases of a browser that is not usable.
     pub(super) skipped: usize,
 }
 
@@ -79,14 +77,20 @@ impl Tally {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use anyhow::ensure;
+    use crate::webdriver::check_error;
+    use anyhow::Context;
+    use serde_json::json;
 
-    /// Judges a case whose attempts pass (`+`) or fail (`-`) as listed. It must use every one of them.
+    /// Judges a case whose attempts pass (`+`), fail (`-`) or crash (`!`) as listed. It must use every one of them.
     fn judge(strict: bool, attempts: &str) -> Verdict {
         let mut outcomes = attempts.chars();
         let verdict = Verdict::of(strict, |number| {
-            ensure!(outcomes.next().expect("no further attempt") == '+', "attempt {number}");
-            Ok(())
+            let answer = match outcomes.next().expect("no further attempt") {
+                '+' => json!({}),
+                '-' => json!({ "error": "timeout", "message": "slow" }),
+                _ => json!({ "error": "unknown error", "message": "tab crashed" }),
+            };
+            check_error(&answer).with_context(|| format!("attempt {number}"))
         });
         assert_eq!(outcomes.as_str(), "", "unused attempts of {attempts}");
         verdict
@@ -99,27 +103,31 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_case_must_pass_three_times_in_a_row() {
-        assert_eq!(judge(false, "-+++").describe("a"), "FLAKY   a\n        attempt 1");
-        for attempts in ["--", "-+-", "-++-"] {
-            let expected = format!("FAILED  a\n        attempt 1\n        attempt {}", attempts.len());
-            assert_eq!(judge(false, attempts).describe("a"), expected);
+    fn a_failed_case_is_not_retried() {
+        assert_eq!(judge(false, "-").describe("a"), "FAILED  a\n        attempt 1: timeout: slow");
+    }
+
+    #[test]
+    fn a_crash_is_retried_once() {
+        assert!(matches!(judge(false, "!+"), Verdict::Flaky(_)));
+        for attempts in ["!-", "!!"] {
+            assert!(matches!(judge(false, attempts), Verdict::Failed(errors) if errors.len() == 2));
         }
     }
 
     #[test]
     fn strict_allows_no_retry() {
-        assert_eq!(judge(true, "-").describe("a"), "FAILED  a\n        attempt 1");
+        assert!(matches!(judge(true, "!"), Verdict::Failed(_)));
     }
 
     #[test]
     fn the_report_names_flaky_and_failed_cases_and_only_the_failed_make_it_red() {
         let mut tally = Tally::default();
         tally.add("steady", &judge(false, "+"));
-        tally.add("shaky", &judge(false, "-+++"));
+        tally.add("shaky", &judge(false, "!+"));
         assert!(tally.is_green());
         assert_eq!(tally.report("browser"), "flaky: shaky\nbrowser: 2 passed, 0 failed");
-        tally.add("broken", &judge(false, "--"));
+        tally.add("broken", &judge(false, "-"));
         tally.skipped = 3;
         assert!(!tally.is_green());
         assert_eq!(tally.report("dist"), "flaky: shaky\nfailed: broken\ndist: 2 passed, 1 failed, 3 skipped");

@@ -240,7 +240,7 @@ pub(in crate::api) fn check_together(value_of: impl Fn(&str) -> Option<String>) 
 mod tests {
     use super::*;
 
-    /// Source: `LogConfigTest`; KAFKA-19080. Kafka 4.2's messages are in `tests/answers`.
+    /// Source: `LogConfigTest`; KAFKA-19080. Kafka 4.2's messages are in `tests/all/answers`.
     #[test]
     fn the_minimum_segment_size_depends_on_the_release() {
         let is_valid = |release, bytes| check(release, "segment.bytes", bytes).is_ok();

@@ -8,11 +8,5 @@
 //! those addresses (nodes 1, 2 and 3, new and empty) and record its responses.
 
 mod cases;
-#[path = "../common/cluster.rs"]
-mod cluster;
 mod differences;
 mod kafka;
-#[path = "../common/records.rs"]
-mod records;
-#[path = "../common/replay.rs"]
-mod replay;

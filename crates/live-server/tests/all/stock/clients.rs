@@ -2,9 +2,9 @@
 //!
 //! The clients get no warning of the failure.
 
+use super::program::{self, Running, with};
+use super::{TIMEOUT, bootstrap};
 use crate::cluster::{QUICK, assert_replays, live};
-use crate::program::{self, Running, with};
-use crate::{TIMEOUT, bootstrap};
 use kraftscope_live::Live;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};

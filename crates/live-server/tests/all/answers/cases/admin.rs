@@ -6,8 +6,8 @@
 use super::configs::{self, BROKER, SET, TOPIC};
 use super::records::{list, produce};
 use super::topics::{self, counted, create, placed, set};
-use crate::kafka::{Kafka, topic, word};
-use crate::records::{NO_PRODUCER, batch};
+use crate::answers::kafka::{Kafka, topic, word};
+use crate::batches::{NO_PRODUCER, batch};
 use kafka_protocol::messages::alter_configs_request::{AlterConfigsResource, AlterableConfig};
 use kafka_protocol::messages::create_acls_request::AclCreation;
 use kafka_protocol::messages::create_topics_request::CreatableTopicConfig;

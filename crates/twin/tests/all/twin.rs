@@ -1,4 +1,4 @@
-//! The twin, with and without Kafka. Only a full run starts real clusters.
+//! The twin, with and without Kafka. Only CI and a full run start real clusters.
 
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::check;
@@ -22,7 +22,7 @@ fn agrees_until_a_switch_is_wrong(plane: &str, switch: &str, symptom: &str) {
     let text = format!("{plane}\n{FAILOVER}start broker-1\nuntil isr orders-0 size = 2\n");
     let script = Script::read(&text).expect("a script");
     assert!(script.remarks.is_empty() && script.unplayable.is_empty(), "{script:?}");
-    if !launch::is_full() {
+    if launch::is_quick() {
         return;
     }
     // Nothing can be installed to change this, so it is skipped in CI too.
@@ -32,7 +32,8 @@ fn agrees_until_a_switch_is_wrong(plane: &str, switch: &str, symptom: &str) {
             .expect("standard output");
         return;
     }
-    let kafka = match Kafka::install(script.genesis.mode) {
+    let java = launch::Prerequisite::JAVA.check().map_err(anyhow::Error::msg);
+    let kafka = match java.and_then(|()| Kafka::install(script.genesis.mode)) {
         Ok(kafka) => kafka,
         Err(error) => return launch::skip("the twin", &format!("{error:#}")).expect("Kafka"),
     };

@@ -1,14 +1,10 @@
 //! Runs stock Kafka clients and Kafka's command-line tools against a simulated cluster.
 //!
-//! The test programs are in `../programs`, and `cargo xtask clients` installs the clients. If a client is missing, its
+//! The test programs are in `tests/programs`, and `cargo xtask clients` installs the clients. If a client is missing, its
 //! tests fail in CI and are reported as skipped elsewhere.
 
 mod clients;
-#[path = "../common/cluster.rs"]
-mod cluster;
 mod program;
-#[path = "../common/replay.rs"]
-mod replay;
 mod tools;
 
 use kraftscope_live::Live;

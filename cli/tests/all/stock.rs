@@ -4,7 +4,7 @@
 //! `cargo xtask clients` installs their dependencies.
 
 #[allow(dead_code, reason = "the tests of the live crate use the rest")]
-#[path = "../../crates/live-server/tests/stock/program.rs"]
+#[path = "../../../crates/live-server/tests/all/stock/program.rs"]
 mod program;
 
 use program::Running;
@@ -12,6 +12,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
+use test_support::Prerequisite;
 
 /// Maven can be slow on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(300);
@@ -54,7 +55,7 @@ fn passes_only_with_acks_all(name: &str, passed: &str, runner: impl Fn() -> Comm
 
 #[test]
 fn interop_the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
-    let Some(installed) = program::fetched("pytest", "pytest") else { return };
+    let Some(installed) = program::fetched("pytest", Prerequisite::PYTHON) else { return };
     passes_only_with_acks_all("pytest", "1 passed", || {
         program::with(Command::new(test_support::python_in(&installed)), ["-m", "pytest"])
     });
@@ -62,7 +63,7 @@ fn interop_the_pytest_example_passes_with_acks_all_and_finds_the_loss_with_acks_
 
 #[test]
 fn interop_the_junit_example_passes_with_acks_all_and_finds_the_loss_with_acks_1() {
-    let Some(installed) = program::fetched("junit", "JUnit") else { return };
+    let Some(installed) = program::fetched("junit", Prerequisite::JAVA) else { return };
     let maven = test_support::find_program("mvn").expect("Maven installed the dependencies");
     let repository = format!("-Dmaven.repo.local={}", installed.join("repository").display());
     passes_only_with_acks_all("junit", "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0", || {

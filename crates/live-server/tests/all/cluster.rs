@@ -6,7 +6,6 @@ use kraftscope_live::{Live, Notification};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 
-#[allow(dead_code, reason = "not every test waits for a death")]
 /// A cluster that detects broker failures quickly.
 pub(crate) const QUICK: &str = "brokers 3\nset broker.session.timeout.ms 600\nset broker.heartbeat.interval.ms 100\n\
     set group.initial.rebalance.delay.ms 0\n";

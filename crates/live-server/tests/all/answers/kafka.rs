@@ -1,7 +1,7 @@
 //! The cluster under test and the responses recorded from real Kafka.
 
+use crate::answers::differences;
 use crate::cluster::{assert_replays, live};
-use crate::differences;
 use bytes::{Bytes, BytesMut};
 use kafka_protocol::messages::list_offsets_request::{ListOffsetsPartition, ListOffsetsTopic};
 use kafka_protocol::messages::{
@@ -53,7 +53,7 @@ impl Kafka {
     /// Starts a simulated cluster, or connects to the real cluster when recording.
     pub(crate) fn start(name: &str) -> Kafka {
         let file =
-            PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(format!("tests/answers/recorded/{name}.txt"));
+            PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(format!("tests/all/answers/recorded/{name}.txt"));
         let real = std::env::var("KRAFTSCOPE_RECORD").ok();
         let live = real.is_none().then(|| live(CLUSTER).0);
         let addresses: Vec<SocketAddr> = match (&live, &real) {

@@ -4,7 +4,7 @@
 //! testListReassignmentsDoesNotShowNonReassigningPartitions, DescribeQuorumRequestTest, DescribeLogDirsRequestTest.
 
 use super::topics::{create, placed};
-use crate::kafka::{Kafka, topic};
+use crate::answers::kafka::{Kafka, topic};
 use kafka_protocol::messages::alter_partition_reassignments_request::{
     ReassignablePartition, ReassignableTopic,
 };

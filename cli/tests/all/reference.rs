@@ -1,6 +1,6 @@
 //! Generates `docs/command-line.md` from the `--help` output of every command.
 //!
-//! `UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test reference` rewrites the page.
+//! `UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test all reference::` rewrites the page.
 
 use expect_test::expect_file;
 use std::process::Command;
@@ -8,7 +8,7 @@ use std::process::Command;
 const INTRODUCTION: &str = "\
 # Command line
 
-<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test reference -->
+<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test all reference:: -->
 
 This page contains the `--help` output of every command. The exit status is 0 on success and 1 on an error or a failed
 check; only [`lab`](#lab) also uses 2. Scenario files are described in [Scenario language](scenario-language.md).

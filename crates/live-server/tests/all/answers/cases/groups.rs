@@ -4,7 +4,7 @@
 //! OffsetCommitRequestTest, OffsetFetchRequestTest, DescribeGroupsRequestTest, DeleteGroupsRequestTest.
 
 use super::topics::{create, placed};
-use crate::kafka::{Kafka, topic, word};
+use crate::answers::kafka::{Kafka, topic, word};
 use bytes::Bytes;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::offset_commit_request::{

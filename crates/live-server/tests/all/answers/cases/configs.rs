@@ -3,7 +3,7 @@
 //! Source: PlaintextAdminIntegrationTest.testDescribeAndAlterConfigs, testInvalidIncrementalAlterConfigs.
 
 use super::topics::{create, placed, set};
-use crate::kafka::{Kafka, word};
+use crate::answers::kafka::{Kafka, word};
 use kafka_protocol::messages::describe_configs_request::DescribeConfigsResource;
 use kafka_protocol::messages::incremental_alter_configs_request::{AlterConfigsResource, AlterableConfig};
 use kafka_protocol::messages::{

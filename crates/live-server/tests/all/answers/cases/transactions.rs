@@ -4,8 +4,8 @@
 
 use super::records::{fetch, list, produce};
 use super::topics::{create, placed};
-use crate::kafka::{Kafka, topic, word};
-use crate::records::{batch, transactional};
+use crate::answers::kafka::{Kafka, topic, word};
+use crate::batches::{batch, transactional};
 use kafka_protocol::messages::add_partitions_to_txn_request::AddPartitionsToTxnTopic;
 use kafka_protocol::messages::{
     AddPartitionsToTxnRequest, EndTxnRequest, FindCoordinatorRequest, InitProducerIdRequest, ProducerId,

@@ -4,13 +4,13 @@
 //! `KRAFTSCOPE_RECORD=127.0.0.1:19091`, the commands run against the new, empty cluster at that address and the file is
 //! regenerated.
 
+use super::program::{self, Running, with};
+use super::{TIMEOUT, bootstrap};
 use crate::cluster::{QUICK, assert_replays, live};
-use crate::program::{self, Running, with};
-use crate::{TIMEOUT, bootstrap};
 use std::fmt::Write;
 use std::time::Instant;
 
-const TRANSCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stock/tools.txt");
+const TRANSCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/stock/tools.txt");
 
 /// The non-default settings of the recorded cluster.
 const LIKE_RECORDED: &str = "controllers 3 combined\nset offsets.topic.num.partitions 5\n";
@@ -66,7 +66,7 @@ fn interop_kafkas_tools_print_the_same_output_as_with_real_kafka() {
     let live = real.is_none().then(|| live(&format!("{QUICK}{LIKE_RECORDED}")).0);
     let address = live.as_ref().map(bootstrap).or(real).expect("a simulated or a real cluster");
     let mut program = with(program, [&address]);
-    program.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stock"));
+    program.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/stock"));
     let mut tools = Running::start(program, "tools");
     let (head, commands) = transcript.split_once("\n$ ").expect("commands");
     let mut differences = String::new();

@@ -2,7 +2,7 @@
 //!
 //! Source: MetadataRequestTest, CreateTopicsRequestTest, CreatePartitionsRequestTest, DeleteTopicsRequestTest.
 
-use crate::kafka::{Kafka, topic, word};
+use crate::answers::kafka::{Kafka, topic, word};
 use kafka_protocol::messages::create_partitions_request::{
     CreatePartitionsAssignment, CreatePartitionsTopic,
 };

@@ -9,55 +9,52 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
+use test_support::Prerequisite;
 
 /// The directory of the test programs written in other languages.
 const PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/programs");
 
 /// kcat, from Debian's package or elsewhere.
 pub(crate) fn kcat() -> Option<Command> {
-    found(Command::new("kcat"), "-V", "kcat")
+    is_usable(Prerequisite::KCAT).then(|| Command::new("kcat"))
 }
 
 /// A Python program with kafka-python available.
 pub(crate) fn python(program: &str) -> Option<Command> {
-    let folder = fetched("python", "kafka-python")?;
-    let mut python = found(Command::new(test_support::python_in(&folder)), "--version", "kafka-python")?;
+    let folder = fetched("python", Prerequisite::PYTHON)?;
+    let mut python = Command::new(test_support::python_in(&folder));
     python.arg(Path::new(PROGRAMS).join(program));
     Some(python)
 }
 
 /// A Java program with Kafka's clients and tools on the classpath.
 pub(crate) fn java(program: &str) -> Option<Command> {
-    let jars = fetched("java", "Kafka's Java client")?;
-    let mut java = found(Command::new("java"), "-version", "Java")?;
+    let jars = fetched("java", Prerequisite::JAVA)?;
+    let mut java = Command::new("java");
     java.args(["-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"]);
     java.arg(jars.join("*")).arg(Path::new(PROGRAMS).join(program));
     Some(java)
 }
 
 /// The directory that `cargo xtask clients` installed into. An incomplete installation is ignored.
-pub(crate) fn fetched(name: &str, client: &str) -> Option<PathBuf> {
+pub(crate) fn fetched(name: &str, runtime: Prerequisite) -> Option<PathBuf> {
+    if !is_usable(runtime) {
+        return None;
+    }
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("clients").join(name);
     let is_whole = folder.join("filled-for").is_file();
     if !is_whole {
-        skip(client);
+        skip(&format!("{} is missing; `cargo xtask clients` installs it", folder.display()));
     }
     is_whole.then_some(folder)
 }
 
-fn found(program: Command, asked: &str, name: &str) -> Option<Command> {
-    let mut look = Command::new(program.get_program());
-    look.arg(asked).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let is_there = look.status().is_ok_and(|status| status.success());
-    if !is_there {
-        skip(name);
-    }
-    is_there.then_some(program)
+fn is_usable(program: Prerequisite) -> bool {
+    program.check().inspect_err(|why| skip(why)).is_ok()
 }
 
 /// Fails the test in CI. Elsewhere prints a line that `cargo xtask test` repeats in its summary.
-fn skip(program: &str) {
-    let reason = format!("{program} is missing; `cargo xtask clients` installs it");
+fn skip(reason: &str) {
     assert!(!test_support::is_ci(), "tests cannot be skipped in CI: {reason}");
     // Tests run in parallel, so write the whole line at once, bypassing output capture.
     let line = format!("\nskipped: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));

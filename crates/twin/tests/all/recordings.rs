@@ -88,7 +88,7 @@ fn every_mark_comes_from_a_passing_recording_of_the_current_script() {
 
 const LESSONS: &str = "# The course on a real Kafka cluster
 
-<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-twin --test recordings -->
+<!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-twin --test all recordings:: -->
 
 Each file is a run as [the twin](../../docs/twin.md) recorded it on Apache Kafka. The page shows its mark
 \"Reproduced on Apache Kafka\" for what is listed as reproduced here.

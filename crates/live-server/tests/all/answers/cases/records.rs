@@ -3,8 +3,8 @@
 //! Source: ProduceRequestTest, FetchRequestTest, ListOffsetsRequestTest.
 
 use super::topics::{create, placed, set};
-use crate::kafka::{Kafka, topic};
-use crate::records::{NO_PRODUCER, Producer, batch};
+use crate::answers::kafka::{Kafka, topic};
+use crate::batches::{NO_PRODUCER, Producer, batch};
 use bytes::{Bytes, BytesMut};
 use kafka_protocol::messages::describe_log_dirs_request::DescribableLogDirTopic;
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
