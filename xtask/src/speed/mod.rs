@@ -18,6 +18,7 @@
 //! that broker, and the checker compares each record with the other replicas and the committed log. No function
 //! accounts for a tenth of any workload. Fetches look each partition up in two `BTreeMap`s, which are public types and
 //! cannot be replaced compatibly.
+mod commands;
 mod instructions;
 mod ratios;
 
@@ -30,6 +31,11 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         let write = args.flag("--write");
         args.finish()?;
         return instructions::run(write);
+    }
+    if args.flag("--commands") {
+        let programs: Vec<String> = std::iter::from_fn(|| args.word()).collect();
+        args.finish()?;
+        return commands::run(&programs);
     }
     let against = args.value("--against")?;
     args.finish()?;
@@ -46,4 +52,11 @@ fn build_cli(root: &Path, target: &Path, profile: &str) -> Result<PathBuf> {
 
 fn program(target: &Path, name: &str) -> PathBuf {
     target.join("release").join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
+}
+
+/// The median of some measurements, and their range.
+fn spread(values: impl Iterator<Item = f64>) -> String {
+    let mut values: Vec<f64> = values.collect();
+    values.sort_by(f64::total_cmp);
+    format!("{:>5.2} ({:.2} to {:.2})", values[values.len() / 2], values[0], values[values.len() - 1])
 }

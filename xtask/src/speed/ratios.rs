@@ -1,5 +1,5 @@
 //! Runs the benchmarks in turn with raft-rs and with an earlier commit, and prints the ratios.
-use super::{build_cli, program};
+use super::{build_cli, program, spread};
 use anyhow::{Context, Result};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -52,9 +52,7 @@ pub(super) fn run(against: Option<&str>) -> Result<()> {
         turns.push(ratios);
     }
     for (row, (name, _)) in turns[0].iter().enumerate() {
-        let mut ratios: Vec<f64> = turns.iter().map(|turn| turn[row].1).collect();
-        ratios.sort_by(f64::total_cmp);
-        println!("{name:<52}{:>5.2} ({:.2} to {:.2})", ratios[TURNS / 2], ratios[0], ratios[TURNS - 1]);
+        println!("{name:<52}{}", spread(turns.iter().map(|turn| turn[row].1)));
     }
     Ok(())
 }
