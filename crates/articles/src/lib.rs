@@ -77,9 +77,17 @@ impl Site<'_> {
     /// # Errors
     /// Fails if a text cannot be parsed or run.
     pub fn all(&self) -> Result<Files, String> {
+        self.all_pages(|_| true)
+    }
+
+    /// Every page, with only the wanted files of keyframes, which take most of the time.
+    #[doc(hidden)]
+    pub fn all_pages(&self, is_wanted: impl Fn(&str) -> bool + Sync) -> Result<Files, String> {
         let pages = Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| (topic, lang)));
         let mut files: Files = self.sitemap().into_iter().collect();
-        for page in parallel::map(&pages.collect::<Vec<_>>(), |&(topic, lang)| self.page(topic, lang)) {
+        for page in
+            parallel::map(&pages.collect::<Vec<_>>(), |&(topic, lang)| self.files(topic, lang, &is_wanted))
+        {
             files.extend(page?);
         }
         Ok(files)

@@ -23,8 +23,18 @@ const SOURCES: [&str; 4] = [
     "https://github.com/Vanlightly/kafka-tlaplus",
 ];
 static SITE: LazyLock<Files> = LazyLock::new(|| {
-    Site { address: Some(ADDRESS), has_previews: true }.all().expect("the site is generated")
+    Site { address: Some(ADDRESS), has_previews: true }
+        .all_pages(has_keyframes)
+        .expect("the site is generated")
 });
+
+/// Whether this file belongs to a page whose keyframes are drawn in this run.
+fn has_keyframes(path: &str) -> bool {
+    static STEMS: LazyLock<Vec<String>> = LazyLock::new(|| {
+        test_support::sample(Topic::all().iter().map(|topic| format!("/{}.", topic.name())), 6)
+    });
+    STEMS.iter().any(|stem| path.contains(stem))
+}
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -250,7 +260,7 @@ fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
 
 #[test]
 fn every_step_of_every_figure_has_keyframes_of_at_most_40_kb() {
-    for (name, _) in pages_with_figures() {
+    for (name, _) in pages_with_figures().filter(|(name, _)| has_keyframes(name)) {
         for (number, variants) in (1..).zip(list(&frames_of(name)["figures"])) {
             let [wide, narrow] =
                 ["wide", "narrow"].map(|it| name.replace("html", &format!("{number}.{it}.json")));

@@ -465,7 +465,7 @@ mod tests {
     /// Replaying a run from its script or its scenario text gives the same run.
     #[test]
     fn a_run_replays_from_its_script_and_from_its_text() {
-        for preset in PRESETS {
+        for preset in test_support::sample(PRESETS, 4) {
             let run = Run::play(draw(3, preset)).expect("a valid genesis");
             let genesis = run.sim().world().genesis.as_ref().clone();
             let again = Run::replay(genesis, run.script().to_vec(), run.ending()).expect("a valid genesis");

@@ -305,7 +305,7 @@ mod tests {
     fn random_faults_do_no_harm_under_kafkas_rule() {
         for lab in Point::ALL.map(|point| Lab { point }) {
             let rule = Rule::new(lab.point, lab.value("solution")).expect("a valid rule");
-            for seed in 100..150 {
+            for seed in test_support::sample(100..150, 10) {
                 let mut run = random_run(lab, Some(rule), seed).expect("a valid cluster");
                 run.advance(RANDOM_EVENTS);
                 assert_eq!(run.violation(), None, "{lab:?}, seed {seed}");
@@ -335,7 +335,7 @@ mod tests {
             for (rule, first) in
                 sources.filter_map(|source| Rule::new(lab.point, source).ok()).zip((0..).step_by(SEEDS))
             {
-                for seed in first..first + SEEDS as u64 {
+                for seed in test_support::sample(first..first + SEEDS as u64, 2) {
                     let (mut genesis, plan) = draw(seed, &PRESETS[seed as usize % PRESETS.len()]);
                     genesis.settings.rule = Some(rule);
                     // Some modes have no such rule.

@@ -48,7 +48,9 @@ fn a_damaged_archive_never_yields_a_wrong_answer() {
     for name in ["infozip-zip64.zip", "python-zip64.zip"] {
         let whole = sample(name);
         let directory = whole.windows(4).position(|mark| mark == b"PK\x01\x02").expect("a directory");
-        for (at, width) in (directory..whole.len() - 8).flat_map(|at| [(at, 1), (at, 8)]) {
+        for (at, width) in
+            test_support::sample((directory..whole.len() - 8).flat_map(|at| [(at, 1), (at, 8)]), 101)
+        {
             let mut damaged = whole.clone();
             damaged[at..at + width].fill(0xff);
             for found in answers([(name, damaged.as_slice())]).into_iter().flat_map(|handed| handed.text) {

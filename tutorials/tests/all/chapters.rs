@@ -73,7 +73,10 @@ fn no_goal_is_reached_by_an_action_that_its_lesson_has_not_considered() {
         let found = lesson(chapter, Language::English).review_other_actions(Some(chapter));
         found.iter().map(|line| format!("{}: {line}", chapter.name)).collect::<Vec<_>>()
     };
-    assert_eq!(CHAPTERS.iter().flat_map(review).collect::<Vec<_>>(), Vec::<String>::new());
+    assert_eq!(
+        test_support::sample(CHAPTERS, 6).into_iter().flat_map(review).collect::<Vec<_>>(),
+        Vec::<String>::new()
+    );
 }
 
 #[test]

@@ -9,4 +9,5 @@ mod claims;
 mod drills;
 mod formats;
 mod levels;
+mod pinned;
 mod questions;

@@ -10,10 +10,10 @@ fn debrief(number: &str, commands: &[&str]) -> Debrief {
     Shift::replay(incident(number), commands).expect("it starts").debrief().expect("it is over")
 }
 
-/// Every application in a full run, and the first of each incident otherwise.
+/// A default run stops only the first application of three incidents.
 #[test]
 fn no_incident_is_solved_while_an_application_is_left_stopped() {
-    for name in INCIDENTS {
+    for name in test_support::sample(INCIDENTS, 3) {
         let list = start(name).enter("app list").output;
         let running = list.lines().filter(|row| row.contains("(at most") && !row.contains(" 0 (at most"));
         let apps: Vec<&str> = running.filter_map(|row| row.split(' ').next()).collect();

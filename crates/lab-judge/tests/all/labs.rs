@@ -1,7 +1,7 @@
 //! Judges lists of wrong and right rules, and mechanical mutations of Kafka's rule, in every lab.
 //!
 //! `rules/NAME.txt` has one rule per line, after `wrong`, `right`, or `harmless` for a mutant that is right too.
-//! In `rules/readers.txt`, each line starts with the lab's name. Only a full run judges every rule.
+//! In `rules/readers.txt`, each line starts with the lab's name. A default run judges only a sample.
 
 use kraftscope_core::history::History;
 use kraftscope_core::rule::{Point, Program};

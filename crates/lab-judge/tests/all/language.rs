@@ -149,7 +149,8 @@ fn the_parser_and_the_evaluator_survive_fuzzing() {
         samples.chain(NAMES.map(|name| brief(name, "en").expect("a lab").solution)).collect();
     let (mut rng, mut values) = (Rng::new(1), 0);
     let mut below = |limit: usize| rng.below(limit as u32) as usize;
-    for _ in 0..30_000 {
+    let rounds = test_support::sample(0..30_000, 5_000).len();
+    for _ in 0..rounds {
         let mut rule: Vec<char> = corpus[below(corpus.len())].chars().collect();
         for _ in 0..=below(2) {
             let (from, other) = (below(rule.len() + 1), corpus[below(corpus.len())]);
@@ -161,5 +162,5 @@ fn the_parser_and_the_evaluator_survive_fuzzing() {
         values += usize::from(!value(&rule).starts_with('«'));
         complete(NAMES[below(NAMES.len())], &rule);
     }
-    assert!(values > 300, "only {values} rules were valid");
+    assert!(values > rounds / 100, "only {values} rules were valid");
 }

@@ -130,7 +130,9 @@ fn an_event_without_the_decision_is_an_error() {
 /// A Why card can ask about any run, and its page can continue past the harm.
 #[test]
 fn every_answer_can_be_tried_in_a_run_with_random_faults() {
-    for mode in ["mode kraft", "mode kraft\nrelease 3.3", "mode zookeeper\nrelease 2.3"] {
+    for mode in
+        test_support::sample(["mode kraft", "mode kraft\nrelease 3.3", "mode zookeeper\nrelease 2.3"], 1)
+    {
         let cluster = "topic orders partitions 1 replicas 3\nproducer topics orders interval 700ms\nconsumer topics orders";
         let faults = "until ready\nrate crash 20000\nrate cut 30000\nrate recover 80000\nrun 90s";
         let history = History::from_text(&format!("{mode}\n{cluster}\n----\n{faults}\n")).unwrap();

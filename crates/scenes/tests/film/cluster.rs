@@ -94,7 +94,7 @@ fn random_run(mode: Mode, seed: u64) -> (History, (Position, Position)) {
 #[test]
 fn random_clusters_with_random_faults_follow_the_rules() {
     let mut findings = Findings::default();
-    let seeds = test_support::sample(1..=8, 1);
+    let seeds = test_support::sample_seeds(1..=8, 1);
     for (mode, seed) in Mode::ALL.into_iter().flat_map(|mode| seeds.iter().map(move |seed| (mode, *seed))) {
         let (mut history, stretch) = random_run(mode, seed);
         for subject in Subject::all(&history.sim().view(0), 1) {

@@ -49,7 +49,7 @@ fn items<'p>(picture: &'p Picture, prefix: &str) -> Vec<&'p Item> {
 #[test]
 fn one_to_nine_controllers_render_valid_beats() {
     let mut findings = Findings::default();
-    for count in 1..=9 {
+    for count in test_support::sample(1..=9, 2) {
         let mut history = cluster(Mode::KRaft, count, &format!("controllers {count}; brokers 2"));
         let leader = controller(&history);
         let stretch = play(&mut history, &format!("isolate {leader}; run 4s; rejoin {leader}; run 2s"));

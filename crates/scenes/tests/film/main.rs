@@ -40,7 +40,7 @@ use kraftscope_words::Lang;
 #[test]
 fn every_lesson_card_renders_valid_beats() {
     let mut findings = Findings::default();
-    for chapter in CHAPTERS {
+    for chapter in test_support::sample(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
         let names = lesson.history(0).unwrap().names();
         for (number, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
@@ -63,7 +63,7 @@ fn every_lesson_card_renders_valid_beats() {
 
 fn random_faults(mode: Mode) {
     let mut findings = Findings::default();
-    for seed in 1..=4 {
+    for seed in test_support::sample_seeds(1..=4, 1) {
         let (mut history, stretch) = runs::with_faults(mode, seed);
         for subject in Subject::all(&history.sim().view(0), 1) {
             findings.film(&format!("{} seed {seed}", mode.name()), &mut history, subject, &[], stretch);

@@ -70,7 +70,8 @@ fn every_drawn_message_resolves_to_its_packet_in_runs_with_random_faults() {
     let mut wrong = Vec::new();
     let mut resolved = 0;
     let mut unsent = 0;
-    for (mode, seed) in Mode::ALL.into_iter().flat_map(|mode| (1..=4).map(move |seed| (mode, seed))) {
+    let seeds = test_support::sample(1..=4, 1);
+    for (mode, seed) in Mode::ALL.into_iter().flat_map(|mode| seeds.iter().map(move |seed| (mode, *seed))) {
         let (mut history, stretch) = runs::with_faults(mode, seed);
         for subject in Subject::all(&history.sim().view(0), 1) {
             for beat in beats::between(&history, subject, stretch, false) {
@@ -86,13 +87,13 @@ fn every_drawn_message_resolves_to_its_packet_in_runs_with_random_faults() {
     }
     println!("{resolved} arrows have a packet, and {unsent} were not sent");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(resolved > 1000 && unsent * 50 < resolved);
+    assert!(resolved > 250 * seeds.len() && unsent * 50 < resolved);
 }
 
 #[test]
 fn every_message_in_a_lesson_resolves_to_its_packet() {
     let mut wrong = Vec::new();
-    for chapter in CHAPTERS {
+    for chapter in test_support::sample(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
         for (number, card) in lesson.steps.iter().enumerate().filter(|(_, card)| !card.script.is_empty()) {
             let mut history = lesson.history(number).unwrap();

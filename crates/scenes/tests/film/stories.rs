@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 fn failovers(mode: Mode) {
     let mut counts = BTreeMap::new();
     let mut long = String::new();
-    for seed in test_support::sample(1..=100, 10) {
+    for seed in test_support::sample_seeds(1..=100, 10) {
         let mut history = cluster(mode, seed, &SMALL.replace("0ms", "500ms"));
         let view = history.sim().view(0);
         let broker =

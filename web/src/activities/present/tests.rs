@@ -35,7 +35,7 @@ fn a_remote_stops_at_the_question_each_beat_the_answer_and_the_conclusion() {
 
 #[test]
 fn a_remote_alone_can_complete_every_lesson() {
-    for chapter in CHAPTERS {
+    for chapter in test_support::sample(CHAPTERS, 6) {
         let mut model = lecture(chapter.name);
         let mut asked = 0;
         for _ in 0..120 {

@@ -280,7 +280,7 @@ fn a_split_vote_is_real_with_and_without_pre_vote() {
         "mode kafkaraft; set kafkaraft.prevote false",
     ] {
         for size in [3, 5] {
-            for seed in 1..=25 {
+            for seed in test_support::sample(1..=25, 4) {
                 assert_splits(&format!(
                     "{mode}; seed {seed}; controllers {size}; brokers {size}; \
                      topic orders partitions 2 replicas {size}; producer topics orders interval 200ms"

@@ -174,7 +174,7 @@ fn every_decisive_beat_has_a_decision_whose_inputs_can_be_traced() {
     let script = "cut broker-1 broker-2\ncut broker-1 broker-3\nrun 4s\ncrash broker-1\nrun 25s\nheal all\n\
         start broker-1\nrun 10s\ncut broker-2 broker-3\nrun 50s\nheal all\nrun 5s";
     let mut faults = std::collections::BTreeSet::new();
-    for mode in MODES {
+    for mode in test_support::sample(MODES, 1) {
         let mut model = run_in(mode, script);
         let controller = model.session.history().sim().world().active_controller().unwrap();
         model.session.play(&[format!("crash {controller}"), "run 25s".into()]).unwrap();

@@ -69,9 +69,10 @@ fn check(run: &str) -> usize {
 
 fn check_random_runs(preset: &str) {
     let preset = Preset::find(preset).expect("a preset");
-    let runs = (0..SEEDS).map(|seed| Run::play(draw(seed, preset)).expect("a cluster").text());
+    let seeds = test_support::sample_seeds(0..SEEDS, 2);
+    let runs = seeds.iter().map(|&seed| Run::play(draw(seed, preset)).expect("a cluster").text());
     let questions: usize = runs.map(|run| check(&run)).sum();
-    assert!(questions >= 3 * SEEDS as usize, "{questions}");
+    assert!(questions >= 3 * seeds.len(), "{questions}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //!
 //! The digest covers what a run prints (times, messages, actions and notes) and not its state, so reordering or adding
 //! fields and variants leaves the file unchanged. A change that is meant to alter behaviour must regenerate the file
-//! and include the diff: `UPDATE_EXPECT=1 cargo test -p kraftscope-tutorials --test pinned`. The texts of the `kept`
+//! and include the diff: `UPDATE_EXPECT=1 cargo test -p kraftscope-tutorials --test all pinned::`. The texts of the `kept`
 //! sections are inputs: they represent runs that users have saved, and must load completely in every release.
 
 use kraftscope_core::config::Settings;
