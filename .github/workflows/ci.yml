@@ -1,29 +1,28 @@
-# Runs `cargo xtask test` in CI mode, one suite per job: for pull requests, and on behalf of the deploy and nightly
-# workflows.
+# Tests pull requests and `main`. The nightly workflow calls it for a strict run.
 name: test
 on:
   pull_request:
+  push:
+    branches: [main]
   workflow_call:
     inputs:
       strict:
-        description: Allow no retry of a failed browser case
+        description: Run everything on the real dist, without samples or retries
         type: boolean
         default: false
 
 permissions:
   contents: read
 
+env:
+  # The runner's `chromium` has no AppArmor profile, so its sandbox does not start.
+  KRAFTSCOPE_BROWSER: google-chrome
+  KRAFTSCOPE_SUDO: 'yes'
+
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        suite: [rust, kafka, browser, dist]
-    env:
-      # The runner's `chromium` has no AppArmor profile, so its sandbox does not start.
-      KRAFTSCOPE_BROWSER: google-chrome
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install
@@ -35,15 +34,24 @@ jobs:
             ~/.cargo/registry
             target/debug
             target/wasm*
-          key: ${{ matrix.suite }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
-      - run: bash .ci/run --${{ matrix.suite }} ${{ inputs.strict && '--strict' || '' }}
-      # A flaky case leaves evidence even when the run passes.
+          key: test-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
+      - run: bash .ci/run ${{ inputs.strict && '--strict' || '' }}
+      # A crashed browser leaves evidence even when the run passes.
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.suite }}-evidence
+          name: evidence
           path: target/browser
           if-no-files-found: ignore
+  # On `main`, the deploy workflow runs this.
+  dist:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install
+      - run: cargo xtask test --dist
   clippy:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 45

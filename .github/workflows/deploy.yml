@@ -1,5 +1,5 @@
-# Tests main, then publishes `dist/` on GitHub Pages. In the repository's settings, set the source of Pages to
-# "GitHub Actions".
+# Builds `dist/`, runs its smoke tests, and publishes it on GitHub Pages. In the repository's settings, set the source
+# of Pages to "GitHub Actions".
 name: deploy
 on:
   push:
@@ -13,10 +13,7 @@ permissions:
 concurrency: pages
 
 jobs:
-  test:
-    uses: ./.github/workflows/ci.yml
   dist:
-    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
@@ -27,7 +24,7 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v6
       - run: rustup toolchain install
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry
@@ -38,6 +35,7 @@ jobs:
         run: cargo xtask test --dist
         env:
           KRAFTSCOPE_BROWSER: google-chrome
+          KRAFTSCOPE_SUDO: 'yes'
           KRAFTSCOPE_URL: ${{ steps.pages.outputs.base_url }}/
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -23,12 +23,16 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install
-      - name: Run the README's test command as a user does, which skips the checks that need Linux
+      - name: Run the README's test command as a user does
         run: CI=false cargo xtask test
         shell: bash
   semver:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        release: ['165ecdd9', '51a97000']
     steps:
       - uses: actions/checkout@v6
         with:
@@ -36,7 +40,7 @@ jobs:
       - run: rustup toolchain install
       - run: cargo install --locked cargo-semver-checks@0.51.0
       - name: Check that programs written for the released libraries still compile
-        run: cargo semver-checks --workspace --baseline-rev 165ecdd9 --release-type minor
+        run: cargo semver-checks --workspace --baseline-rev ${{ matrix.release }} --release-type minor
   mutants:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
