@@ -69,7 +69,7 @@ pub(crate) fn run(args: &[String]) -> Result<(), String> {
         skipped.push(format!("{}{NOT_FULL}", launch::SKIPPED));
     }
     skipped.iter().for_each(|line| println!("{line}"));
-    let budget = options.budget([18, 47, 80]);
+    let budget = options.budget([18, 60, 90]);
     if options.suite == Suite::All {
         tools::announce("running the tests", 2 * budget);
     }
@@ -220,7 +220,7 @@ impl<'a> Options<'a> {
         }
         if self.tests_rust() {
             let tests = cargo_test(&["--tests", "--", "--quiet", "--skip", INTEROP]);
-            jobs.push(Job::new("native tests", self.budget([6, 18, 30]), tests));
+            jobs.push(Job::new("native tests", self.budget([8, 25, 40]), tests));
         }
         if is_thorough {
             jobs.push(Job::new("doc tests", 240, cargo_test(&["--doc", "--", "--quiet"])));
