@@ -90,6 +90,16 @@ impl Consumer {
         mut entries: Vec<Entry<Record>>,
         aborted: &[AbortedTransaction],
     ) {
+        // After a change of leader or read replica, two brokers can answer fetches for the same position. Kafka skips the
+        // second response, because the first has moved the position by then (`FetchCollector.fetchRecords`).
+        if self
+            .pace
+            .buffer
+            .iter()
+            .any(|buffered| (buffered.partition, buffered.offset) == (partition, offset))
+        {
+            return;
+        }
         let (mut aborted, mut at) = (AbortedRecords::new(aborted), offset);
         for Entry { body, .. } in &mut entries {
             if aborted.is_aborted(at, body) {
