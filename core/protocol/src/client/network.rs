@@ -52,6 +52,9 @@ pub struct NetworkClient {
     /// Whether the client has rebootstrapped and knows only the bootstrap servers.
     #[serde(rename = "anew")]
     has_rebootstrapped: bool,
+    /// Whether the latest metadata came from a broker that knew no topic yet, and may not have known every broker.
+    #[serde(default)]
+    has_early_metadata: bool,
     /// The end of each broker's latest throttle.
     #[serde(default)]
     throttles: ShortMap<NodeId, Time>,
@@ -95,6 +98,7 @@ impl NetworkClient {
             next_correlation: Correlation(1),
             update_since: None,
             has_rebootstrapped: false,
+            has_early_metadata: false,
             throttles: ShortMap::new(),
             overdue: ShortMap::new(),
         }
@@ -242,6 +246,7 @@ impl NetworkClient {
         self.metadata.update(response, settings, now, out);
         self.update_since = None;
         self.has_rebootstrapped = false;
+        self.has_early_metadata = response.topics.is_empty();
         Answer::Metadata
     }
 
@@ -370,7 +375,19 @@ impl NetworkClient {
     /// Picks a broker from the latest metadata, or a bootstrap server if none of those brokers is available.
     pub(super) fn least_loaded_node(&self, settings: &Settings, now: Time, out: &mut Out) -> Option<NodeId> {
         let known = self.least_loaded_of(&self.metadata.brokers, settings, now, out);
-        known.or_else(|| self.least_loaded_of(&self.bootstrap.into(), settings, now, out))
+        match known {
+            Some(node) if !self.may_miss_better_broker(node) => Some(node),
+            _ => self.least_loaded_of(&self.bootstrap.into(), settings, now, out).or(known),
+        }
+    }
+
+    /// Whether `node` has failed, and the metadata lacks a broker only because the cluster was still forming. Simulated
+    /// clients start a few milliseconds before the brokers know of each other. A real client starts later, knows every
+    /// broker, and would try the others before it returns to `node`.
+    fn may_miss_better_broker(&self, node: NodeId) -> bool {
+        self.has_early_metadata
+            && self.connections.get(&node).is_some_and(|connection| connection.failures > 0)
+            && self.bootstrap.iter().any(|server| !self.metadata.brokers.contains(server))
     }
 
     /// Picks the ready node with the fewest in-flight requests, then a connecting node, then the least recently tried

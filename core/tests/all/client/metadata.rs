@@ -6,6 +6,7 @@ use expect_test::expect;
 use kraftscope_core::client::ProducerSpec;
 use kraftscope_core::client::metadata::Metadata;
 use kraftscope_core::config::Settings;
+use kraftscope_core::history::History;
 use kraftscope_core::id::{LeaderEpoch, NodeList};
 use kraftscope_core::node::Out;
 use kraftscope_core::time::{Span, Time};
@@ -185,4 +186,17 @@ fn an_established_connection_is_preferred() {
     let mut harness = harness(steady());
     harness.wait(Span::secs(300)).wait(Span::secs(300)).wait(Span::secs(300));
     assert_eq!(harness.client.network.connections.len(), 1);
+}
+
+/// Source: `NetworkClient.leastLoadedNode` tries every broker of the cluster before it returns to one that has failed.
+#[test]
+fn a_producer_that_has_been_idle_since_startup_finds_the_last_broker() {
+    for seed in 1..=60 {
+        let run = format!(
+            "seed {seed}\ntopic orders replicas 3 first-broker 3\nproducer topics orders acks 1\n----\n\
+             until running producer-1\nrun 10s\ncrash broker-1\ncrash broker-2\nrun 20s\n\
+             send producer-1 orders\nrun 5s\nexpect acked = 1\n"
+        );
+        assert_eq!(History::from_text(&run).err(), None, "seed {seed}");
+    }
 }
