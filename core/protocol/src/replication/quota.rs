@@ -5,7 +5,8 @@
 //! Source: `ReplicationQuotaManager`, `ReplicaManager.shouldLeaderThrottle`,
 //! `RemoteLeaderEndPoint.shouldFollowerThrottle` (KIP-73).
 //!
-//! Unlike in Kafka, a broker that has no list throttles every partition, as with `*` in every topic.
+//! Unlike in Kafka, a broker that has no list throttles every partition, as with `*` in every topic. Left out: the
+//! size of each partition's own fields in a response.
 
 use super::manager::ReplicaManager;
 use super::throttled::ThrottledPartitions;
@@ -23,6 +24,8 @@ use serde::Serialize;
 const WINDOW: Span = Span::secs(1);
 /// `replication.quota.window.num`.
 const WINDOWS: u64 = 11;
+/// The size of a fetch response without partitions (`FetchResponse.sizeOf`).
+const EMPTY_RESPONSE_BYTES: u64 = 16;
 
 /// The throughput in one window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -163,16 +166,18 @@ impl ReplicaManager {
             && !in_sync()
     }
 
-    /// Counts a fetch response against the leader's quota.
+    /// Counts a fetch response against the leader's quota. With real record sizes, even an empty one counts
+    /// (`KafkaApis.sizeOfThrottledPartitions`), so the ISR's fetches alone keep a tiny quota exceeded.
     pub(super) fn count_sent(&mut self, fetcher: Fetcher, answers: &[FetchedPartition]) {
         let throttled = self.settings.leader_replication_throttled_rate.limit().is_some();
         if !throttled || !matches!(fetcher, Fetcher::Replica(..)) {
             return;
         }
         let covered = answers.iter().filter(|answer| self.throttle.leader.contains(answer.partition));
-        let sum = covered.map(FetchedPartition::bytes).sum();
+        let records: u64 = covered.map(FetchedPartition::bytes).sum();
+        let header = if self.settings.has_record_sizes() { EMPTY_RESPONSE_BYTES } else { 0 };
         let now = self.throttle.now;
-        self.throttle.sent.record(now, sum, self.settings.release);
+        self.throttle.sent.record(now, header + records, self.settings.release);
     }
 }
 
