@@ -55,21 +55,6 @@ pub(crate) fn at_cursor(history: &History, point: Point) -> Option<Harm> {
     })
 }
 
-/// Whether the batch that was acknowledged at the cursor has been written, at any offset. A rule can recognise a
-/// duplicate that the leader no longer remembers, as after a restart. The response then lacks the batch's offset, which
-/// breaks P10 although nothing is lost.
-pub(crate) fn is_acknowledged_batch_written(history: &History, producer: NodeId) -> bool {
-    history.notes_of(history.event()).any(|note| {
-        let Note::ProduceAcknowledged { partition, first, .. } = *note else { return false };
-        let world = history.sim().world();
-        let brokers = history.genesis().broker_ids().filter_map(|broker| world.slot(broker));
-        let replicas = brokers.filter_map(|slot| slot.logs().replicas.get(&partition));
-        replicas
-            .flat_map(|replica| replica.log.iter(replica.log.start(), replica.log.end()))
-            .any(|(_, entry)| entry.body.producer == producer && entry.body.value == first)
-    })
-}
-
 /// The code, node and offset of the invariant that this note reports as broken.
 pub(crate) fn violation(note: &Note) -> Option<(&'static str, Option<NodeId>, Option<Offset>)> {
     let Note::InvariantBroken { invariant, node, offset, .. } = *note else { return None };

@@ -127,11 +127,6 @@ impl<'a> Judge<'a> {
             if run.violation().is_some() {
                 let replay = Replay::of(self.lab, &run.text())?;
                 let history = History::from_text(&replay.text).map_err(|error| error.to_string())?;
-                if let Some(Failure::Harm(Harm { code: ["P10"], node: Some(producer), .. })) = replay.failure
-                    && harm::is_acknowledged_batch_written(&history, producer)
-                {
-                    continue;
-                }
                 if let Some(failure) = replay.failure {
                     return Ok(Some((history, failure, "")));
                 }

@@ -36,7 +36,7 @@ pub(super) fn find(
             (Verdict::Duplicate(appended), None | Some(true)) => {
                 appended.first_offset()..appended.last_offset.next()
             }
-            (_, Some(true)) => replica.leo()..replica.leo(),
+            (_, Some(true)) => rule_hooks::offsets_in_log(replica, stamp, count),
             (Verdict::New | Verdict::Duplicate(_), _) => return Ok(None),
             (Verdict::Refused { error, expected, epoch }, _) => {
                 out.note(refused_note(id, stamp, error, (epoch, expected)));

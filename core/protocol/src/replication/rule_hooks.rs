@@ -148,6 +148,18 @@ pub(super) fn is_duplicate(
     Some(ask(rule, duplicate_inputs(replica, stamp, count), out))
 }
 
+/// The offsets of a batch that a student's rule calls a duplicate, although the leader does not remember it, as after a
+/// restart. If the rule is wrong and the log lacks the batch, this is the empty range at the log end.
+#[cold]
+pub(super) fn offsets_in_log(replica: &ReplicaLog, stamp: BatchHeader, count: u32) -> Range<Offset> {
+    let leo = replica.leo();
+    let mut series = replica.log.series(replica.log.start(), leo);
+    match series.find(|(_, entry)| entry.body.stamp == stamp) {
+        Some((first, _)) => first..first.plus(count.into()),
+        None => leo..leo,
+    }
+}
+
 pub(super) fn duplicate_inputs(replica: &ReplicaLog, stamp: BatchHeader, count: u32) -> Vec<Value> {
     let batch = |id: ProducerId, epoch: ProducerEpoch, first: Sequence, last: Sequence| {
         [id.0 as f64, epoch.0 as f64, first.0 as f64, last.0 as f64]
