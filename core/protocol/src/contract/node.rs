@@ -399,7 +399,8 @@ pub enum Loss {
     Nothing,
     /// Power loss: all unflushed data is lost (F2).
     Unflushed,
-    /// Power loss that drops at most this many unflushed records from each log.
+    /// Power loss that cuts at most this many unflushed records from each log. If the cut is inside a partition's batch,
+    /// recovery drops the rest of that batch too.
     AtMost(u32),
 }
 
