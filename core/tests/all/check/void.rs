@@ -78,10 +78,12 @@ fn an_unclean_election_voids_the_guarantee() {
 fn a_leader_that_joins_the_isr_as_its_reassignment_completes_is_clean() {
     let run = "topic orders replicas 1 first-broker 1\nproducer topics orders interval 100ms\n----\n\
                until acked >= 5\nreassign orders-0 2\nuntil leader orders-0 = broker-2\nrun 2s\n";
-    let history = History::from_text(run).expect("a run");
-    let checker = history.sim().checker().expect("checks are on");
-    assert_eq!(checker.void().count(), 0);
-    assert_eq!(checker.broken_count(), 0);
+    for cluster in ["", "release 3.3\n", "release 3.9\n", "mode zookeeper\n"] {
+        let history = History::from_text(&format!("{cluster}{run}")).expect("a run");
+        let checker = history.sim().checker().expect("checks are on");
+        assert_eq!(checker.void().count(), 0, "{cluster}");
+        assert_eq!(checker.broken_count(), 0, "{cluster}");
+    }
 }
 
 /// Source: the documentation of `acks`.
