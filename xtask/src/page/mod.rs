@@ -76,7 +76,7 @@ impl Parts {
             return Ok(worker);
         }
         wasm::compile(&[self.index.worker()?], self.profile)?;
-        let worker = bind_worker(&self.index, self.profile)?;
+        let worker = bind_worker(self.index.worker()?, self.profile)?;
         Ok(self.worker.get_or_init(|| worker))
     }
 }
@@ -85,24 +85,30 @@ impl Parts {
 pub(crate) fn build(profile: Profile) -> Result<Parts> {
     let index = Index::read(&shell::root().join("index.html"))?;
     wasm::compile(&[&index.rust()?.bin, index.worker()?], profile)?;
+    let worker_bin = index.worker()?.to_owned();
     std::thread::scope(|scope| {
-        let worker = scope.spawn(|| bind_worker(&index, profile));
-        let parts = build_without_worker(profile)?;
+        let worker = scope.spawn(|| bind_worker(&worker_bin, profile));
+        let parts = read_parts(index, profile)?;
         let worker = worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
         Ok(Parts { worker: worker.into(), ..parts })
     })
 }
 
-fn bind_worker(index: &Index, profile: Profile) -> Result<wasm::Bindings> {
-    wasm::bound(index.worker()?, WORKER, Form::Script, profile)
+fn bind_worker(bin: &str, profile: Profile) -> Result<wasm::Bindings> {
+    wasm::bound(bin, WORKER, Form::Script, profile)
 }
 
 /// Like [`build`], but leaves the worker until a bundle needs it.
 pub(crate) fn build_without_worker(profile: Profile) -> Result<Parts> {
+    let index = Index::read(&shell::root().join("index.html"))?;
+    wasm::compile(&[&index.rust()?.bin], profile)?;
+    read_parts(index, profile)
+}
+
+/// Generates the bindings of the compiled page, and reads its other files.
+fn read_parts(index: Index, profile: Profile) -> Result<Parts> {
     let root = shell::root();
-    let index = Index::read(&root.join("index.html"))?;
     let rust = index.rust()?;
-    wasm::compile(&[&rust.bin], profile)?;
     let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile)?;
     let initializer = shell::read(&root.join(&rust.initializer))?;
     let mut css = String::new();
