@@ -1,4 +1,4 @@
-//! Bad conditions for a page: blocked requests, a slow or missing connection, and no JavaScript.
+//! Bad conditions for a page: blocked requests, a missing connection, and no JavaScript.
 use super::Page;
 use anyhow::Result;
 use serde_json::json;
@@ -13,26 +13,18 @@ impl Page {
         self.session.devtools("Network.setBlockedURLs", json!({ "urls": patterns })).map(drop)
     }
 
-    /// Slows down all further requests. A rate of 0 removes the limit.
-    pub(crate) fn throttle(&self, bytes_per_second: u32, latency_millis: u32) -> Result<()> {
-        let conditions = json!({
-            "offline": false,
-            "latency": latency_millis,
-            "downloadThroughput": bytes_per_second,
-            "uploadThroughput": bytes_per_second,
-        });
-        self.session.devtools("Network.enable", json!({}))?;
-        self.session.devtools("Network.emulateNetworkConditions", conditions).map(drop)
-    }
-
     /// Runs `check` while the browser is offline.
     pub(crate) fn without_network(&self, check: impl FnOnce(&Self) -> Result<()>) -> Result<()> {
-        let conditions =
-            json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
-        self.session.devtools("Network.enable", json!({}))?;
-        self.session.devtools("Network.emulateNetworkConditions", conditions)?;
+        self.set_offline(true)?;
         let checked = check(self);
-        self.throttle(0, 0).and(checked)
+        self.set_offline(false).and(checked)
+    }
+
+    fn set_offline(&self, is_offline: bool) -> Result<()> {
+        let conditions =
+            json!({ "offline": is_offline, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
+        self.session.devtools("Network.enable", json!({}))?;
+        self.session.devtools("Network.emulateNetworkConditions", conditions).map(drop)
     }
 
     /// Runs a script in every further document, before its own scripts.
