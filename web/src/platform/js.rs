@@ -22,8 +22,7 @@ pub fn define(object: &Object, name: &str, call: impl Fn(JsValue, JsValue) -> Js
 
 /// Sets `window.kraftscope.ready`. Called once the first frame is drawn.
 pub fn ready() {
-    let object = window().and_then(|window| Reflect::get(&window, &"kraftscope".into()).ok());
-    if let Some(object) = object {
-        set(&object, "ready", &JsValue::TRUE);
+    if window().is_some() {
+        set(&global("kraftscope"), "ready", &JsValue::TRUE);
     }
 }

@@ -1,5 +1,6 @@
 //! Calls into rarely needed JavaScript modules (`static/later`), which the loader fetches on demand.
 
+use super::js::global;
 use super::window;
 use js_sys::{Function, Promise, Reflect};
 use std::rc::Rc;
@@ -11,9 +12,8 @@ pub type Canvas2d = web_sys::CanvasRenderingContext2d;
 
 /// Calls a function such as `picture.png` with `given`, and passes its result or error to `on_done`.
 pub fn call(work: &str, given: &JsValue, on_done: impl Fn(Result<JsValue, String>) + 'static) {
-    let load = window().and_then(|window| Reflect::get(&window, &"kraftscopeLater".into()).ok());
-    let promise = load
-        .and_then(|load| load.dyn_into::<Function>().ok())
+    let promise = window()
+        .and_then(|_| global("kraftscopeLater").dyn_into::<Function>().ok())
         .and_then(|load| load.call2(&JsValue::NULL, &work.into(), given).ok())
         .and_then(|promise| promise.dyn_into::<Promise>().ok());
     let Some(promise) = promise else { return on_done(Err(work.to_owned())) };

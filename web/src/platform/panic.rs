@@ -3,7 +3,7 @@
 //! It does not touch the page's state, which may be what is broken. The run last saved in browser storage is offered
 //! for copying and download. The strings are defined here because the language files only work while the program does.
 
-use super::{storage, window};
+use super::{js, storage, window};
 use crate::i18n::Lang;
 use std::sync::atomic::{AtomicBool, Ordering};
 use wasm_bindgen::JsCast;
@@ -34,8 +34,7 @@ pub fn on_panic(info: &std::panic::PanicHookInfo<'_>) {
 }
 
 fn error(message: &str) {
-    let console = js_sys::Reflect::get(&js_sys::global(), &"console".into());
-    let error = console.as_ref().ok().and_then(|console| js_sys::Reflect::get(console, &"error".into()).ok());
+    let error = js_sys::Reflect::get(&js::global("console"), &"error".into()).ok();
     if let Some(error) = error.and_then(|error| error.dyn_into::<js_sys::Function>().ok()) {
         let _ = error.call1(&wasm_bindgen::JsValue::NULL, &message.into());
     }

@@ -1,5 +1,6 @@
 //! Asks the loader how far it has played the first screen, and for that screen's texts.
 
+use super::js::global;
 use super::window;
 use crate::model::welcome::Playback;
 use js_sys::{Array, Function, Reflect};
@@ -26,5 +27,5 @@ pub fn words() -> Option<String> {
 }
 
 fn player() -> Option<JsValue> {
-    Reflect::get(&window()?.into(), &"kraftscopeWelcome".into()).ok()
+    window().map(|_| global("kraftscopeWelcome"))
 }
