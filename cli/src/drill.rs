@@ -2,10 +2,10 @@
 
 use crate::decisions::json;
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule};
-use kraftscope_words::drill::{Lane, choice, figure, prompt};
+use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule, Series};
+use kraftscope_words::Lang;
+use kraftscope_words::drill::{Lane, choice, figure, prompt, reason};
 use kraftscope_words::words::Words;
-use kraftscope_words::{Lang, decision};
 use serde_json::{Value, json};
 
 const MAX_COUNT: u32 = 1_000;
@@ -58,9 +58,10 @@ fn parse_count(text: &str) -> Result<u32, String> {
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let drill = Drill { rule: options.rule, level: options.level };
+    let mut series = Series::new(options.seed);
     let mut key = Vec::new();
     for index in 0..options.count {
-        let question = Question::generate(drill, options.seed, index)?;
+        let question = series.question(drill, index)?;
         let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &question.topics };
         if options.json {
             outln!("{}", to_json(&words, &question));
@@ -68,7 +69,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         }
         let number = index + 1;
         outln!("{number}. {}\n", lines(&words, &question).join("\n   "));
-        let reason = decision::card(&words, &question.decision).conclusion;
+        let reason = reason(&words, &question);
         key.push(format!("{number}. {}. {reason}", choice(&words, &question.situation, question.key)));
     }
     if !options.json {

@@ -1,196 +1,209 @@
-//! The mix of cases in each drill.
+//! The cases of each rule, and how they are dealt.
 //!
-//! Of ten questions, at most six have the same answer, and each misconception of the level fails at least three.
+//! A deck has twenty cards, which are dealt in turn into four hands of five. A case with four cards, or neighbouring
+//! cases with four between them, are therefore in every hand. A round of ten is two hands, and has every case.
 //!
-//! The higher levels add these cases:
-//!
-//! - `vote`: logs that end in different epochs, and more of them at level 3.
-//! - `leader`: the ELR; then fenced members of the ELR, and an ELR beside an ISR.
-//! - `high-watermark`: an ISR of up to four; then five replicas, up to two of them outside the ISR.
-//! - `isr`: an idle partition; then a new leader, whose epoch starts above its high watermark.
-//! - `acknowledgement`: a hidden high watermark; then an ISR below the minimum.
-//! - `truncation`: an epoch that the leader lacks; then several leader changes, and an epoch that the follower lacks.
-//!
-//! Votes run on Kafka 3.9, because pre-vote later stops most outdated candidates before the real vote. Level 3 of
-//! `acknowledgement` runs on 3.6, because later releases let such a batch time out. Timeouts are shorter than Kafka's
-//! defaults.
-//!
-//! Every twenty questions have a fixed mix of cases. The tests check on 100 questions of each drill and level that at
-//! least 80 differ in their inputs, that no constant answer scores above 60%, and that no misconception about the
-//! level's material scores above 70%. The feedback names the misconception that a wrong answer fits. A rule that is
-//! wrong only in one rare case can score higher; the labs refute such rules.
+//! The tests check that each hand refutes every misconception of its level. On 100 questions of each drill and level,
+//! at least 80 differ in their inputs, no constant answer scores above 60%, and no misconception above 70%. A rule that
+//! is wrong only in one rare case can score higher; the labs refute such rules.
 
-use super::run::{Run, shuffle};
+use super::case::{Case, Setup, is_clear, is_outside, is_yes, refutes};
+use super::partition_runs::{self, ahead_after, alternating_leaders, uneven_progress};
+use super::run::shuffle;
 use super::situation::Situation::{self, Acknowledgement, HighWatermark, Isr, Truncation, Vote};
-use super::{Choice, Drill, Rule, partition_runs, quorum_runs};
+use super::{Choice, Drill, Rule, quorum_runs};
 use kraftscope_core::rng::Rng;
 
-/// A kind of question: a run that usually leads to it, and how to recognise it.
-#[derive(Clone, Copy)]
-pub(super) struct Case {
-    pub(super) setup: Setup,
-    pub(super) fits: fn(&Situation) -> bool,
+const HANDS: u32 = 4;
+const HAND_SIZE: u32 = 5;
+/// A hand begins with this many different cases, because a class usually stops there.
+const OPENING: usize = 3;
+
+/// One case of a rule.
+#[derive(Debug)]
+pub(super) struct Row {
+    /// The kind of answer. Rows with the same kind are neighbours, so that the hands share them evenly.
+    pub(super) outcome: &'static str,
+    /// The number of cards at each level.
+    cards: [usize; 3],
+    pub(super) case: Case,
 }
 
-type Setup = fn(Rng, Drill) -> Option<Run>;
-
-/// The case of the question with this index. Two decks are shuffled together, so that the last answers of a round of
-/// ten do not follow from the others.
-pub(super) fn case(drill: Drill, series: u64, index: u32) -> Case {
-    let mut cases = Vec::new();
-    for (counts, case) in deck(drill.rule) {
-        cases.extend(std::iter::repeat_n(*case, 2 * counts[usize::from(drill.level) - 1]));
+impl Row {
+    fn cards_at(&self, level: u8) -> usize {
+        self.cards[usize::from(level) - 1]
     }
-    let size = cases.len() as u32;
-    shuffle(&mut Rng::stream(!series, (index / size).into()), &mut cases);
-    cases[(index % size) as usize]
+
+    /// The number of levels before the first that has this case.
+    pub(super) fn depth(&self) -> usize {
+        self.cards.iter().take_while(|cards| **cards == 0).count()
+    }
 }
 
-/// How many of ten questions are of a case, at each level.
-type Share = ([usize; 3], Case);
-
-const fn share(counts: [usize; 3], setup: Setup, fits: fn(&Situation) -> bool) -> Share {
-    (counts, Case { setup, fits })
-}
-
-const fn deck(rule: Rule) -> &'static [Share] {
-    match rule {
+/// The cases of a drill.
+pub(super) fn rows(drill: Drill) -> Vec<&'static Row> {
+    let all = match drill.rule {
         Rule::Vote => VOTE,
         Rule::Leader => LEADER,
         Rule::HighWatermark => HIGH_WATERMARK,
         Rule::Isr => ISR,
         Rule::Acknowledgement => ACKNOWLEDGEMENT,
         Rule::Truncation => TRUNCATION,
+    };
+    all.iter().filter(|row| row.cards_at(drill.level) > 0).collect()
+}
+
+/// The case of the question with this index.
+pub(super) fn case(drill: Drill, series: u64, index: u32) -> Case {
+    let rows = rows(drill);
+    let number = index / HAND_SIZE;
+    // A round takes both even hands or both odd ones, so it has one of any two neighbouring cards.
+    let seat = [0, 2, 1, 3][(number % HANDS) as usize] ^ (series % u64::from(HANDS)) as usize;
+    let cards = (0..rows.len()).flat_map(|row| std::iter::repeat_n(row, rows[row].cards_at(drill.level)));
+    let mut hand: Vec<usize> = cards.skip(seat).step_by(HANDS as usize).collect();
+    shuffle(&mut Rng::stream(!series, number.into()), &mut hand);
+    for position in 1..OPENING {
+        if let Some(unseen) = (position..hand.len()).find(|later| !hand[..position].contains(&hand[*later])) {
+            hand.swap(position, unseen);
+        }
     }
+    rows[hand[(index % HAND_SIZE) as usize]].case
 }
 
-const VOTE: &[Share] = &[
-    share([3, 3, 3], quorum_runs::two_candidates, |situation| {
-        refutes(situation, "votes-twice")
-            && matches!(situation, Vote(vote) if vote.voted_for != Some(vote.me.id))
+const fn row(outcome: &'static str, cards: [usize; 3], setup: Setup, fits: fn(&Situation) -> bool) -> Row {
+    Row { outcome, cards, case: Case { setup, fits } }
+}
+
+const VOTE: &[Row] = &[
+    row("no", [6, 6, 6], quorum_runs::two_candidates, |it| {
+        refutes(it, "votes-twice") && matches!(it, Vote(vote) if vote.voted_for != Some(vote.me.id))
     }),
-    share([3, 1, 1], quorum_runs::shorter_log, |situation| refutes(situation, "ignores-log")),
-    share([3, 2, 1], quorum_runs::equal_logs, |situation| refutes(situation, "must-be-longer")),
-    share([1, 1, 0], quorum_runs::longer_log, |situation| {
-        is_yes(situation) && !refutes(situation, "must-be-longer")
-    }),
-    share([0, 2, 2], quorum_runs::older_epoch, |situation| {
-        !is_yes(situation) && refutes(situation, "longest-log")
-    }),
-    share([0, 1, 3], quorum_runs::newer_epoch, |situation| {
-        is_yes(situation) && refutes(situation, "longest-log")
+    row("no", [6, 3, 2], quorum_runs::shorter_log, |it| refutes(it, "ignores-log")),
+    row("no", [0, 3, 4], quorum_runs::older_epoch, |it| !is_yes(it) && refutes(it, "longest-log")),
+    row("yes", [0, 4, 6], quorum_runs::newer_epoch, |it| is_yes(it) && refutes(it, "longest-log")),
+    row("yes", [6, 4, 2], quorum_runs::equal_logs, |it| refutes(it, "must-be-longer")),
+    row("yes", [2, 0, 0], quorum_runs::longer_log, |it| is_yes(it) && !refutes(it, "must-be-longer")),
+];
+
+const LEADER: &[Row] = &[
+    // Only the order of the replica list decides.
+    row("isr", [7, 5, 4], partition_runs::isr_comes_first, |it| refutes(it, "lowest-id")),
+    // A live replica outside the ISR comes first in the list.
+    row("isr", [7, 4, 0], partition_runs::isr_survives, |it| refutes(it, "any-live-replica")),
+    // So does a member of the ELR.
+    row("isr", [0, 0, 6], partition_runs::isr_survives, |it| refutes(it, "elr-before-isr")),
+    row("elr", [0, 6, 6], partition_runs::elr_survives, |it| refutes(it, "ignores-elr")),
+    row("nobody", [6, 5, 4], partition_runs::only_stale_replicas_survive, |it| {
+        it.solution() == Choice::Nobody
     }),
 ];
 
-const LEADER: &[Share] = &[
-    share([3, 3, 3], partition_runs::isr_survives, |situation| refutes(situation, "lowest-id")),
-    share([3, 0, 0], partition_runs::isr_survives, |situation| refutes(situation, "any-live-replica")),
-    share([0, 3, 3], partition_runs::elr_survives, |situation| refutes(situation, "ignores-elr")),
-    share([4, 4, 4], partition_runs::only_stale_replicas_survive, |situation| {
-        situation.solution() == Choice::Nobody
+const HIGH_WATERMARK: &[Row] = &[
+    // It passes a replica outside the ISR.
+    row("advances", [7, 7, 7], uneven_progress, |it| {
+        ["waits-for-whole-log", "isr-majority", "every-replica"].iter().all(|name| refutes(it, name))
+            && !refutes(it, "replica-majority")
+    }),
+    // It stops short of records that a majority has.
+    row("advances", [4, 4, 4], uneven_progress, |it| {
+        refutes(it, "waits-for-whole-log") && refutes(it, "replica-majority")
+    }),
+    // It reaches the log end.
+    row("advances", [4, 4, 4], uneven_progress, |it| {
+        !refutes(it, "own-log-end") && matches!(it, HighWatermark(logs) if logs.isr_end() > logs.hw)
+    }),
+    row("stays", [5, 5, 5], uneven_progress, |it| {
+        refutes(it, "replica-majority") && matches!(it, HighWatermark(logs) if logs.isr_end() == logs.hw)
     }),
 ];
 
-const HIGH_WATERMARK: &[Share] = &[
-    share([4, 4, 4], partition_runs::uneven_progress, |situation| {
-        ["waits-for-whole-log", "isr-majority", "every-replica"].iter().all(|name| refutes(situation, name))
+const ISR: &[Row] = &[
+    row("yes", [6, 4, 2], partition_runs::silent_follower, |it| {
+        is_clear(it) && refutes(it, "must-match-leader")
     }),
-    share([3, 3, 3], partition_runs::uneven_progress, |situation| refutes(situation, "replica-majority")),
-    share(
-        [3, 3, 3],
-        partition_runs::uneven_progress,
-        |situation| matches!(situation, HighWatermark(partition) if partition.isr_end() > partition.hw),
+    row("yes", [0, 2, 2], partition_runs::idle_partition, |it| {
+        is_clear(it) && refutes(it, "fetching-is-enough")
+    }),
+    row("yes", [4, 4, 0], partition_runs::returning_follower, |it| {
+        is_outside(it) && refutes(it, "must-match-leader")
+    }),
+    row("yes", [0, 0, 4], partition_runs::returning_to_new_leader, |it| {
+        is_outside(it) && refutes(it, "must-match-leader")
+    }),
+    row("no", [3, 2, 0], partition_runs::silent_follower, |it| is_clear(it) && !is_yes(it)),
+    row("no", [3, 4, 4], partition_runs::slow_follower, |it| {
+        is_clear(it) && refutes(it, "fetching-is-enough") && matches!(it, Isr(isr) if isr.follower.in_isr)
+    }),
+    row("no", [4, 4, 2], partition_runs::returning_follower, |it| is_outside(it) && !is_yes(it)),
+    row("no", [0, 0, 6], partition_runs::returning_to_new_leader, |it| refutes(it, "ignores-epoch-start")),
+];
+
+const ACKNOWLEDGEMENT: &[Row] = &[
+    // Only replicas outside the ISR lack the batch.
+    row("yes", [6, 6, 4], uneven_progress, |it| refutes(it, "all-means-every-replica")),
+    // Every replica has it.
+    row("yes", [4, 4, 0], uneven_progress, |it| is_yes(it) && !refutes(it, "all-means-every-replica")),
+    // The ISR has shrunk to its minimum.
+    row("yes", [0, 0, 4], partition_runs::isr_shrinks::<0>, |it| refutes(it, "all-means-every-replica")),
+    // It has shrunk further.
+    row("no", [0, 0, 6], partition_runs::isr_shrinks::<1>, |it| refutes(it, "ignores-min-isr")),
+    // There are enough copies, but one member lacks the batch. It may have the first waiting batch without having said
+    // so, so this is a later one.
+    row("no", [6, 6, 6], uneven_progress, |it| {
+        refutes(it, "min-isr-copies")
+            && matches!(it, Acknowledgement(write) if write.partition.hw < write.batch.start)
+    }),
+    // There are too few copies.
+    row("no", [4, 4, 0], uneven_progress, |it| !is_yes(it) && !refutes(it, "min-isr-copies")),
+];
+
+const TRUNCATION: &[Row] = &[
+    // The leader's offset is above the follower's high watermark, in a log with one epoch or with several.
+    row(
+        "leader",
+        [8, 4, 2],
+        |rng, spec| ahead_after(rng, spec, 0..=0, |_| true),
+        |it| refutes(it, "cuts-at-watermark"),
+    ),
+    row(
+        "leader",
+        [8, 5, 4],
+        |rng, spec| ahead_after(rng, spec, 1..=2, |_| true),
+        |it| refutes(it, "cuts-at-watermark"),
+    ),
+    // The two are equal.
+    row(
+        "leader",
+        [4, 3, 2],
+        |rng, spec| ahead_after(rng, spec, 0..=2, |_| false),
+        |it| !refutes(it, "cuts-at-watermark"),
+    ),
+    // The epoch ends first in the follower's log.
+    row("own", [0, 8, 7], alternating_leaders::<2>, |it| {
+        refutes(it, "trusts-leader-end") && matches!(it, Truncation(log) if log.reply.end <= log.log_end())
+    }),
+    // The follower lacks the epoch.
+    row(
+        "own",
+        [0, 0, 5],
+        alternating_leaders::<4>,
+        |it| matches!(it, Truncation(log) if log.epochs.iter().all(|epoch| epoch.number != log.reply.number)),
     ),
 ];
 
-const ISR: &[Share] = &[
-    share([3, 2, 1], partition_runs::silent_follower, |situation| {
-        is_clear(situation) && refutes(situation, "must-match-leader")
-    }),
-    share([2, 1, 0], partition_runs::silent_follower, |situation| is_clear(situation) && !is_yes(situation)),
-    share([1, 2, 2], partition_runs::slow_follower, |situation| {
-        is_clear(situation)
-            && refutes(situation, "fetching-is-enough")
-            && matches!(situation, Isr(isr) if isr.follower.in_isr)
-    }),
-    share([0, 1, 1], partition_runs::idle_partition, |situation| {
-        is_clear(situation) && refutes(situation, "fetching-is-enough")
-    }),
-    share([2, 2, 1], partition_runs::returning_follower, |situation| {
-        is_outside(situation) && !is_yes(situation)
-    }),
-    share([2, 2, 0], partition_runs::returning_follower, |situation| {
-        is_outside(situation) && refutes(situation, "must-match-leader")
-    }),
-    share([0, 0, 2], partition_runs::returning_to_new_leader, |situation| {
-        is_outside(situation) && refutes(situation, "must-match-leader")
-    }),
-    share([0, 0, 3], partition_runs::returning_to_new_leader, |situation| {
-        refutes(situation, "ignores-epoch-start")
-    }),
-];
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::drill::LEVELS;
 
-const ACKNOWLEDGEMENT: &[Share] = &[
-    share([3, 3, 3], partition_runs::uneven_progress, |situation| {
-        refutes(situation, "all-means-every-replica")
-    }),
-    share(
-        [2, 2, 1],
-        partition_runs::uneven_progress,
-        |situation| matches!(situation, Acknowledgement(last) if is_yes(situation) && last.batch.end == last.partition.me.log_end),
-    ),
-    share([1, 1, 1], partition_runs::uneven_progress, |situation| refutes(situation, "min-isr-copies")),
-    // The slowest follower may have the first waiting batch without having said so, but it does lack the later ones.
-    share([3, 3, 2], partition_runs::uneven_progress, |situation| {
-        refutes(situation, "min-isr-copies")
-            && matches!(situation, Acknowledgement(later) if later.partition.hw < later.batch.start)
-    }),
-    share(
-        [1, 1, 0],
-        partition_runs::uneven_progress,
-        |situation| matches!(situation, Acknowledgement(waiting) if waiting.partition.hw == waiting.batch.start),
-    ),
-    share([0, 0, 3], partition_runs::isr_too_small, |situation| situation.solution() == Choice::Fail),
-];
-
-const TRUNCATION: &[Share] = &[
-    share([7, 4, 3], partition_runs::ahead_of_new_leader, |situation| {
-        refutes(situation, "cuts-at-watermark")
-    }),
-    share([3, 1, 0], partition_runs::ahead_of_new_leader, |situation| {
-        refutes(situation, "keeps-whole-epoch")
-    }),
-    share([0, 5, 3], partition_runs::alternating_leaders::<2>, |situation| {
-        refutes(situation, "trusts-leader-end")
-            && matches!(situation, Truncation(log) if log.reply.end <= log.log_end())
-    }),
-    share([0, 0, 2], partition_runs::alternating_leaders::<3>, |situation| {
-        matches!(situation, Truncation(_))
-    }),
-    share(
-        [0, 0, 2],
-        partition_runs::alternating_leaders::<4>,
-        |situation| matches!(situation, Truncation(log) if log.epochs.iter().all(|epoch| epoch.number != log.reply.number)),
-    ),
-];
-
-/// Whether the misconception with this name gives a wrong answer.
-fn refutes(situation: &Situation, name: &str) -> bool {
-    situation
-        .misconceptions()
-        .iter()
-        .any(|(known, answer)| known.name() == name && *answer != situation.solution())
-}
-
-fn is_yes(situation: &Situation) -> bool {
-    situation.solution() == Choice::Yes
-}
-
-fn is_outside(situation: &Situation) -> bool {
-    matches!(situation, Isr(isr) if !isr.follower.in_isr)
-}
-
-/// Whether the follower's lag is far enough from the limit that rounding does not matter.
-fn is_clear(situation: &Situation) -> bool {
-    matches!(situation, Isr(isr) if isr.since_caught_up.is_some_and(|lag| lag.abs_diff(isr.max_lag) > 2))
+    #[test]
+    fn a_deck_fills_four_hands_and_has_each_case_in_both_of_its_rounds() {
+        for drill in
+            Rule::ALL.into_iter().flat_map(|rule| (1..=LEVELS).map(move |level| Drill { rule, level }))
+        {
+            let cards: Vec<usize> = rows(drill).iter().map(|row| row.cards_at(drill.level)).collect();
+            assert_eq!(cards.iter().sum::<usize>(), (HANDS * HAND_SIZE) as usize, "{drill}");
+            assert!(cards.iter().all(|count| (2..=8).contains(count)), "{drill}");
+        }
+    }
 }

@@ -16,7 +16,7 @@ impl Misconception {
     /// The first level whose questions tell it apart from Kafka's rule.
     pub fn level(self) -> u8 {
         match self.0 {
-            "ignores-epoch-start" | "ignores-min-isr" => 3,
+            "ignores-epoch-start" | "ignores-min-isr" | "fails-below-min-isr" | "elr-before-isr" => 3,
             "longest-log" | "ignores-elr" | "trusts-leader-end" => 2,
             _ => 1,
         }
@@ -56,6 +56,10 @@ impl Situation {
                         "unclean-fallback",
                         election.first(|replica| replica.alive && (replica.in_isr || !election.has_isr())),
                     ),
+                    (
+                        "elr-before-isr",
+                        election.first(|replica| replica.alive && (replica.in_isr || replica.in_elr)),
+                    ),
                     ("any-live-replica", election.first(|replica| replica.alive)),
                     ("ignores-elr", election.first(|replica| replica.alive && replica.in_isr)),
                     ("ignores-fencing", election.first(|replica| election.is_member(replica))),
@@ -89,10 +93,12 @@ impl Situation {
                 ]
             }
             Situation::Acknowledgement(write) => {
+                let reached = if write.is_frozen() { write.partition.isr_end() } else { write.partition.hw };
                 let copies =
                     write.partition.isr().filter(|replica| replica.log_end >= write.batch.end).count();
                 vec![
-                    ("ignores-min-isr", (write.partition.hw >= write.batch.end).into()),
+                    ("ignores-min-isr", (reached >= write.batch.end).into()),
+                    ("fails-below-min-isr", if write.is_frozen() { Choice::Fail } else { self.solution() }),
                     ("min-isr-copies", (copies as u64 >= write.min_isr).into()),
                     (
                         "all-means-every-replica",

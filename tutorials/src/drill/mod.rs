@@ -13,20 +13,29 @@
 //! is that decision's inputs. `ui-text/src/drill` builds the figure from the situation alone, so it cannot reveal the
 //! result. Stored answers contain situations, so `Situation::solution` must keep its results.
 
+mod blueprint;
+mod case;
 mod choice;
 mod deck;
+#[cfg(test)]
+mod disagreement_tests;
 mod encoding;
+mod first_edition;
 mod misconception;
 mod observe;
 mod partition_runs;
 mod question;
 mod quorum_runs;
 mod run;
+mod series;
 mod situation;
 
+pub use blueprint::Blueprint;
 pub use choice::Choice;
 pub use misconception::Misconception;
 pub use question::Question;
+pub(crate) use series::MIN_HOMEWORK_SEED;
+pub use series::Series;
 pub use situation::{
     Acknowledgement, Candidate, Election, Epoch, Membership, Replica, Replication, Situation, Truncation,
     Vote, Voter,

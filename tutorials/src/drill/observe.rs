@@ -1,7 +1,8 @@
 //! Reads a situation and its key from a decision.
 //!
 //! A drill asks the core of a rule, as its lab does. A decision is left out if something else decided, such as an old
-//! epoch or a pending ISR change, or if the node lacked one of the inputs.
+//! epoch or a pending ISR change, or if the node lacked one of the inputs. `disagreement_tests.rs` counts the decisions
+//! that differ from the drill's rule, and requires a known cause for each.
 
 use super::Choice;
 use super::encoding::{broker, controller};
@@ -35,6 +36,21 @@ pub(super) fn situation(history: &History, decision: &Decision) -> Option<Situat
     if decision.by_student || !decision.checks.iter().all(is_shown) {
         return None;
     }
+    read(history, decision).filter(|situation| situation.fits_figure() && agrees(situation, decision))
+}
+
+/// Whether the rule that the drill states gives the node's answer.
+pub(super) fn agrees(situation: &Situation, decision: &Decision) -> bool {
+    let solution = situation.solution();
+    let follows_from_logs = match situation {
+        Situation::Acknowledgement(write) => write.verdict_from_logs() == solution,
+        _ => true,
+    };
+    follows_from_logs && key(decision) == Some(solution)
+}
+
+/// The inputs of the drill's rule. `None` if the decision has no drill, or the node lacked one of them.
+pub(super) fn read(history: &History, decision: &Decision) -> Option<Situation> {
     let inputs = &decision.inputs[..];
     let situation = match decision.procedure {
         Procedure::Vote => Situation::Vote(vote(decision)?),
@@ -50,7 +66,7 @@ pub(super) fn situation(history: &History, decision: &Decision) -> Option<Situat
         _ if decision.rule == RuleKind::Leader => Situation::Leader(election(history, decision)?),
         _ => return None,
     };
-    (situation.fits_figure() && Some(situation.solution()) == key(decision)).then_some(situation)
+    Some(situation)
 }
 
 /// Whether a figure shows what this check looked at, or the check had no effect.

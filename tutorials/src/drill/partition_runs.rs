@@ -3,10 +3,11 @@
 //! Timeouts are a few seconds, so that a run has few events. A cut link holds its messages, so a follower whose link
 //! *to* the leader is cut receives one more batch, and reports it only when the link heals.
 
-use super::run::{Run, pick, shuffle};
-use super::{Drill, LEVELS, Rule};
+use super::run::{Run, Spec, pick, shuffle};
+use super::{LEVELS, Rule};
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::rng::Rng;
+use std::ops::RangeInclusive;
 
 const MAX_BROKER_ID: u16 = 9;
 /// A broker handles one request of a producer at a time, so each waiting batch needs its own producer.
@@ -23,19 +24,19 @@ struct Partition {
 
 impl Partition {
     /// A partition with a few committed records. Its replicas are in random order.
-    fn new(mut rng: Rng, drill: Drill, replicas: u32, min_isr: u32) -> Option<Partition> {
+    fn new(mut rng: Rng, spec: Spec, replicas: u32, min_isr: u32) -> Option<Partition> {
         let mut assignment: Vec<NodeId> = (1..=MAX_BROKER_ID).map(NodeId::broker).collect();
         shuffle(&mut rng, &mut assignment);
         assignment.truncate(replicas as usize);
         let leader = assignment[rng.below(replicas) as usize];
         let first = leader.number();
         let ids = id_list(NodeList::of(&assignment).sorted().as_slice());
-        let max_lag_ms = if drill.rule == Rule::Isr { 2_000 * pick(&mut rng, 2..=5) } else { 4_000 };
-        let special = match drill.rule {
+        let max_lag_ms = if spec.rule == Rule::Isr { 2_000 * pick(&mut rng, 2..=5) } else { 4_000 };
+        let special = match spec.rule {
             // A follower that catches up is then checked at every offset.
             Rule::Isr => "set replica.fetch.max.bytes 1",
             // Later releases do not commit a batch below the minimum ISR, so it cannot fail at once.
-            Rule::Acknowledgement if drill.level == LEVELS => "release 3.6",
+            Rule::Acknowledgement if spec.is_first_edition && spec.level == LEVELS => "release 3.6",
             _ => "",
         };
         let producers = "producer topics orders\n".repeat(PRODUCERS as usize);
@@ -51,14 +52,18 @@ impl Partition {
         run.advance(700);
         assignment.retain(|id| *id != leader);
         let mut partition = Partition { run, leader, followers: assignment, max_lag_ms, batches: 0 };
-        partition.write(if drill.rule == Rule::Truncation { 9 } else { 3 })?;
+        partition.write(if spec.rule == Rule::Truncation { 9 } else { 3 })?;
         Some(partition)
+    }
+
+    const fn next_producer(&self) -> u32 {
+        self.batches % PRODUCERS + 1
     }
 
     /// Appends one batch of at most this many records.
     fn write(&mut self, max: u32) -> Option<()> {
         let count = self.run.pick(1..=max);
-        let producer = self.batches % PRODUCERS + 1;
+        let producer = self.next_producer();
         self.batches += 1;
         self.run.act(&format!("send producer-{producer} orders - {count}"))?;
         self.run.until("note RecordsAppended")
@@ -116,14 +121,21 @@ struct Survivors {
     fenced: u32,
 }
 
-fn fail_over(rng: Rng, drill: Drill, survivors: &Survivors) -> Option<Run> {
-    let min_isr = 1 + survivors.in_isr + survivors.in_elr;
-    let replicas = min_isr + survivors.stale;
-    let mut partition = Partition::new(rng, drill, replicas, if survivors.in_elr > 0 { min_isr } else { 1 })?;
-    // Otherwise the followers that drop out come first in the assignment, where they are most tempting.
+/// Puts the followers in the order in which they drop out of the ISR.
+type DropOrder = fn(&mut Partition);
+
+/// In half of the runs, the followers that drop out come first in the assignment, where they are most tempting.
+fn any_order(partition: &mut Partition) {
     if partition.run.pick(0..=1) == 0 {
         shuffle(&mut partition.run.rng, &mut partition.followers);
     }
+}
+
+fn fail_over(rng: Rng, spec: Spec, order: DropOrder, survivors: &Survivors) -> Option<Run> {
+    let min_isr = 1 + survivors.in_isr + survivors.in_elr;
+    let replicas = min_isr + survivors.stale;
+    let mut partition = Partition::new(rng, spec, replicas, if survivors.in_elr > 0 { min_isr } else { 1 })?;
+    order(&mut partition);
     partition.drop_followers(survivors.stale)?;
     for follower in partition.drop_followers(survivors.in_elr)?.iter().take(survivors.fenced as usize) {
         partition.run.act(&format!("crash {follower}"))?;
@@ -132,31 +144,40 @@ fn fail_over(rng: Rng, drill: Drill, survivors: &Survivors) -> Option<Run> {
     partition.crash_leader()
 }
 
-pub(super) fn isr_survives(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let in_elr = u32::from(drill.level == LEVELS);
+pub(super) fn isr_survives(rng: Rng, spec: Spec) -> Option<Run> {
+    fail_over_to_isr(rng, spec, any_order)
+}
+
+/// The members of the ISR come before the other followers in the assignment.
+pub(super) fn isr_comes_first(rng: Rng, spec: Spec) -> Option<Run> {
+    fail_over_to_isr(rng, spec, |partition| partition.followers.reverse())
+}
+
+fn fail_over_to_isr(mut rng: Rng, spec: Spec, order: DropOrder) -> Option<Run> {
+    let in_elr = u32::from(spec.level == LEVELS);
     let in_isr = pick(&mut rng, 2..=3 - in_elr);
     let stale = pick(&mut rng, 1 - in_elr..=1);
-    fail_over(rng, drill, &Survivors { in_isr, in_elr, stale, fenced: 0 })
+    fail_over(rng, spec, order, &Survivors { in_isr, in_elr, stale, fenced: 0 })
 }
 
-pub(super) fn elr_survives(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let fenced = u32::from(drill.level == LEVELS);
+pub(super) fn elr_survives(mut rng: Rng, spec: Spec) -> Option<Run> {
+    let fenced = u32::from(spec.level == LEVELS);
     let in_elr = fenced + pick(&mut rng, 1..=2);
-    fail_over(rng, drill, &Survivors { in_isr: 0, in_elr, stale: 1, fenced })
+    fail_over(rng, spec, any_order, &Survivors { in_isr: 0, in_elr, stale: 1, fenced })
 }
 
-pub(super) fn only_stale_replicas_survive(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let in_elr = if drill.level > 1 { pick(&mut rng, 1..=2) } else { 0 };
+pub(super) fn only_stale_replicas_survive(mut rng: Rng, spec: Spec) -> Option<Run> {
+    let in_elr = if spec.level > 1 { pick(&mut rng, 1..=2) } else { 0 };
     let stale = pick(&mut rng, 3..=4) - in_elr;
-    fail_over(rng, drill, &Survivors { in_isr: 0, in_elr, stale, fenced: in_elr })
+    fail_over(rng, spec, any_order, &Survivors { in_isr: 0, in_elr, stale, fenced: in_elr })
 }
 
 /// The members of the ISR stop at different offsets, and then report their progress one after another.
-pub(super) fn uneven_progress(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let in_isr = if drill.level > 1 { pick(&mut rng, 2..=3) } else { 2 };
-    let outside = if drill.level == LEVELS { 4 - in_isr } else { pick(&mut rng, 0..=2).min(1) };
-    let min_isr = if drill.rule == Rule::Acknowledgement { pick(&mut rng, 2..=in_isr) } else { 1 };
-    let mut partition = Partition::new(rng, drill, 1 + in_isr + outside, min_isr)?;
+pub(super) fn uneven_progress(mut rng: Rng, spec: Spec) -> Option<Run> {
+    let in_isr = if spec.level > 1 { pick(&mut rng, 2..=3) } else { 2 };
+    let outside = if spec.level == LEVELS { 4 - in_isr } else { pick(&mut rng, 0..=2).min(1) };
+    let min_isr = if spec.rule == Rule::Acknowledgement { pick(&mut rng, 2..=in_isr) } else { 1 };
+    let mut partition = Partition::new(rng, spec, 1 + in_isr + outside, min_isr)?;
     partition.drop_followers(outside)?;
     let leader = partition.leader;
     let followers = partition.followers.clone();
@@ -176,33 +197,46 @@ pub(super) fn uneven_progress(mut rng: Rng, drill: Drill) -> Option<Run> {
 }
 
 /// The ISR shrinks below its minimum while a batch waits.
-pub(super) fn isr_too_small(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let replicas = pick(&mut rng, 4..=5);
-    let min_isr = pick(&mut rng, 2..=4);
-    let mut partition = Partition::new(rng, drill, replicas, min_isr)?;
-    partition.write(3)?;
-    partition.run.begin_asking();
-    partition.drop_followers(replicas + 1 - min_isr)?;
+pub(super) fn isr_too_small(rng: Rng, spec: Spec) -> Option<Run> {
+    shrink_isr(rng, spec, 1)?.finish(0)
+}
+
+/// The ISR shrinks to `MISSING` members below its minimum. An `acks=1` write then makes the leader check again whether
+/// it can answer a waiting batch.
+pub(super) fn isr_shrinks<const MISSING: u32>(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = shrink_isr(rng, spec, MISSING)?;
+    partition.run.act(&format!("acks producer-{} 1", partition.next_producer()))?;
+    partition.write(2)?;
     partition.finish(0)
 }
 
+fn shrink_isr(mut rng: Rng, spec: Spec, missing: u32) -> Option<Partition> {
+    let replicas = pick(&mut rng, 4..=5);
+    let min_isr = pick(&mut rng, 2..=4);
+    let mut partition = Partition::new(rng, spec, replicas, min_isr)?;
+    partition.write(3)?;
+    partition.run.begin_asking();
+    partition.drop_followers(replicas + missing - min_isr)?;
+    Some(partition)
+}
+
 /// A follower stops fetching, and records arrive sooner or later.
-pub(super) fn silent_follower(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut partition = idle_with_cut_follower(rng, drill)?;
+pub(super) fn silent_follower(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = idle_with_cut_follower(rng, spec)?;
     partition.write(6)?;
     let wait = partition.max_lag_ms * 3 / 2;
     partition.finish(wait)
 }
 
 /// A follower stops fetching, but there is nothing to fetch.
-pub(super) fn idle_partition(rng: Rng, drill: Drill) -> Option<Run> {
-    let partition = idle_with_cut_follower(rng, drill)?;
+pub(super) fn idle_partition(rng: Rng, spec: Spec) -> Option<Run> {
+    let partition = idle_with_cut_follower(rng, spec)?;
     let wait = partition.max_lag_ms * 2;
     partition.finish(wait)
 }
 
-fn idle_with_cut_follower(rng: Rng, drill: Drill) -> Option<Partition> {
-    let mut partition = Partition::new(rng, drill, 3, 1)?;
+fn idle_with_cut_follower(rng: Rng, spec: Spec) -> Option<Partition> {
+    let mut partition = Partition::new(rng, spec, 3, 1)?;
     let pause = partition.run.pick(0..=partition.max_lag_ms / 2);
     partition.run.advance(pause);
     partition.cut(partition.followers[0])?;
@@ -211,8 +245,8 @@ fn idle_with_cut_follower(rng: Rng, drill: Drill) -> Option<Partition> {
 }
 
 /// A follower keeps fetching, but too slowly to catch up.
-pub(super) fn slow_follower(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut partition = Partition::new(rng, drill, 3, 1)?;
+pub(super) fn slow_follower(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = Partition::new(rng, spec, 3, 1)?;
     let max_lag = partition.max_lag_ms;
     let delay = partition.run.pick(max_lag / 3..=max_lag / 2);
     partition.use_acks_1()?;
@@ -223,8 +257,8 @@ pub(super) fn slow_follower(rng: Rng, drill: Drill) -> Option<Run> {
 }
 
 /// A follower catches up from outside the ISR, while another holds the high watermark back.
-pub(super) fn returning_follower(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut partition = Partition::new(rng, drill, 3, 1)?;
+pub(super) fn returning_follower(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = Partition::new(rng, spec, 3, 1)?;
     let returning = partition.drop_followers(1)?[0];
     partition.write_singly(1, 2)?;
     partition.cut(partition.followers[0])?;
@@ -235,8 +269,8 @@ pub(super) fn returning_follower(rng: Rng, drill: Drill) -> Option<Run> {
 }
 
 /// A follower catches up with a new leader, which has committed records above its own high watermark.
-pub(super) fn returning_to_new_leader(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut partition = Partition::new(rng, drill, 4, 1)?;
+pub(super) fn returning_to_new_leader(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = Partition::new(rng, spec, 4, 1)?;
     let returning = partition.drop_followers(1)?[0];
     let leader = partition.leader;
     let [successor, other] = partition.followers[..] else { return None };
@@ -256,9 +290,19 @@ pub(super) fn returning_to_new_leader(rng: Rng, drill: Drill) -> Option<Run> {
 }
 
 /// A follower has records that the new leader lacks, and does not know how many of the others are committed.
-pub(super) fn ahead_of_new_leader(mut rng: Rng, drill: Drill) -> Option<Run> {
-    let earlier_leaders = pick(&mut rng, 0..=2);
-    let mut partition = Partition::new(rng, drill, 3 + earlier_leaders, 1)?;
+pub(super) fn ahead_of_new_leader(rng: Rng, spec: Spec) -> Option<Run> {
+    ahead_after(rng, spec, 0..=2, |run| run.pick(0..=5) > 0)
+}
+
+/// The same, after this many earlier leaders.
+pub(super) fn ahead_after(
+    mut rng: Rng,
+    spec: Spec,
+    earlier_leaders: RangeInclusive<u32>,
+    is_watermark_stale: fn(&mut Run) -> bool,
+) -> Option<Run> {
+    let earlier_leaders = pick(&mut rng, earlier_leaders);
+    let mut partition = Partition::new(rng, spec, 3 + earlier_leaders, 1)?;
     for _ in 0..earlier_leaders {
         partition.run.act(&format!("shutdown {}", partition.leader))?;
         partition.leader = partition.followers.remove(0);
@@ -268,7 +312,7 @@ pub(super) fn ahead_of_new_leader(mut rng: Rng, drill: Drill) -> Option<Run> {
     }
     let leader = partition.leader;
     let [successor, follower] = partition.followers[..] else { return None };
-    if partition.run.pick(0..=5) > 0 {
+    if is_watermark_stale(&mut partition.run) {
         partition.run.act(&format!("cut {successor} -> {leader}"))?;
         partition.write(3)?;
     }
@@ -282,8 +326,8 @@ pub(super) fn ahead_of_new_leader(mut rng: Rng, drill: Drill) -> Option<Run> {
 
 /// Two replicas lead in turn, and each writes records that the other never sees. Both stay eligible, because nothing is
 /// committed below the minimum ISR.
-pub(super) fn alternating_leaders<const TURNS: u32>(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut partition = Partition::new(rng, drill, 2, 2)?;
+pub(super) fn alternating_leaders<const TURNS: u32>(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut partition = Partition::new(rng, spec, 2, 2)?;
     let mut other = partition.followers[0];
     partition.run.act(&format!("cut {other} -> {}", partition.leader))?;
     partition.write(3)?;

@@ -1,18 +1,14 @@
 //! Finds a question in a seeded run.
 
-use super::deck::{self, Case};
-use super::run::{Run, shuffle};
+use super::case::Case;
+use super::run::{Run, Spec, shuffle};
 use super::situation::WINDOW;
-use super::{Choice, Drill, LEVELS, Situation, observe};
+use super::{Choice, Drill, Series, Situation, observe};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::history::{self, History};
 use kraftscope_core::id::Offset;
-use kraftscope_core::rng::Rng;
 use kraftscope_core::rule::{Answer, WhatIf};
 use kraftscope_core::scenario::words::Names;
-
-/// How many runs are tried for one question. Most questions come from the first.
-const MAX_RUNS: u32 = 100;
 
 /// One decision of a run, for a student to make.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,19 +30,12 @@ pub struct Question {
 
 impl Question {
     /// The question with this index in the series of `seed`. Every twenty questions have the same mix of cases.
+    /// For several questions, a [`Series`] is faster.
     ///
     /// # Errors
     /// If the level does not exist, or no run leads to the case.
     pub fn generate(drill: Drill, seed: u64, index: u32) -> Result<Question, String> {
-        if !(1..=LEVELS).contains(&drill.level) {
-            return Err(format!("there is no level {}; choose one from 1 to {LEVELS}", drill.level));
-        }
-        let series = Rng::stream(seed, drill.rule as u64 * u64::from(LEVELS) + u64::from(drill.level)).next();
-        let case = deck::case(drill, series, index);
-        let mut rng = Rng::stream(series, index.into());
-        (0..MAX_RUNS)
-            .find_map(|_| Question::find(drill, case, (case.setup)(Rng::new(rng.next()), drill)?))
-            .ok_or_else(|| format!("drill {drill} has no question {index} for seed {seed}; use another seed"))
+        Series::new(seed).question(drill, index)
     }
 
     /// The question about a decision of any run, at the lowest level that shows enough. `None` if its rule has no drill,
@@ -80,11 +69,11 @@ impl Question {
     }
 
     /// Chooses one of the run's decisions that fit the case, and ends the run there.
-    fn find(drill: Drill, case: Case, run: Run) -> Option<Question> {
+    pub(super) fn find(spec: Spec, case: Case, run: Run) -> Option<Question> {
         let Run { mut history, mut rng, first_asked, .. } = run;
         let events = first_asked..history.event().next();
         let mut decisions: Vec<Decision> =
-            history.decisions(events).filter(|decision| decision.rule == drill.rule.kind()).collect();
+            history.decisions(events).filter(|decision| decision.rule == spec.rule.kind()).collect();
         shuffle(&mut rng, &mut decisions);
         let (decision, situation) = decisions.into_iter().find_map(|decision| {
             let situation = observe::situation(&history, &decision)?;
@@ -99,7 +88,7 @@ impl Question {
             key: observe::key(&decision)?,
             decision,
             situation,
-            level: drill.level,
+            level: spec.level,
             run,
             topics: history.names(),
         })

@@ -1,43 +1,55 @@
 //! Runs that lead to a controller's vote.
 //!
-//! They use Kafka 3.9, the last release without pre-vote. Later releases apply the same rule, but a candidate whose
-//! log is behind rarely gets as far as the real vote.
+//! A candidate must first win a pre-vote, which compares logs too. An outdated candidate reaches the real vote only if
+//! the voter's log grows between the two, so those runs hold the answer to the pre-vote back on a cut link.
 
-use super::Drill;
-use super::run::{Run, pick, shuffle};
+use super::run::{Run, Spec, shuffle};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::rng::Rng;
 
-/// A quorum whose logs are equal.
+/// Enough time for a request and its response.
+const ROUND_TRIP_MS: u32 = 20;
+
+/// Three controllers.
 struct Quorum {
     run: Run,
     leader: NodeId,
-    /// In random order.
-    followers: Vec<NodeId>,
+    /// The follower that runs for election.
+    candidate: NodeId,
+    voter: NodeId,
 }
 
 impl Quorum {
-    fn new(mut rng: Rng, drill: Drill) -> Option<Quorum> {
-        let size = if pick(&mut rng, 0..=2) == 0 { 5 } else { 3 };
-        let mut run = Run::new(rng, &format!("release 3.9\ncontrollers {size}\nbrokers 0"))?;
+    /// A quorum whose logs are equal.
+    fn new(rng: Rng, spec: Spec) -> Option<Quorum> {
+        let mut run = Run::new(rng, "controllers 3\nbrokers 0")?;
         run.until("controller exists")?;
         let leader = run.history.sim().world().active_controller()?;
-        let mut followers: Vec<NodeId> =
-            (1..=size).map(NodeId::controller).filter(|id| *id != leader).collect();
+        let mut followers: Vec<NodeId> = (1..=3).map(NodeId::controller).filter(|id| *id != leader).collect();
         shuffle(&mut run.rng, &mut followers);
-        let mut quorum = Quorum { run, leader, followers };
-        for _ in 0..quorum.run.pick(0..=u32::from(drill.level) + 1) {
+        let mut quorum = Quorum { run, leader, candidate: followers[0], voter: followers[1] };
+        for _ in 0..quorum.run.pick(0..=u32::from(spec.level) + 1) {
+            quorum.play(&["cut LEADER CANDIDATE", "cut LEADER VOTER"])?;
             quorum.replace_leader()?;
+            quorum.play(&["heal all"])?;
+            quorum.run.advance(200);
         }
-        quorum.append(1, 6)?;
+        quorum.append(1, 9)?;
         Some(quorum)
     }
 
-    /// The first follower changes places with the leader.
-    fn replace_leader(&mut self) -> Option<()> {
-        self.time_out(self.followers[0])?;
-        std::mem::swap(&mut self.leader, &mut self.followers[0]);
-        self.run.until(&format!("controller = {}", self.leader))
+    /// Performs lines of scenario text that name the controllers by role, and delivers the messages after each.
+    fn play(&mut self, lines: &[&str]) -> Option<()> {
+        for line in lines {
+            let mut line = (*line).to_owned();
+            for (role, id) in [("LEADER", self.leader), ("CANDIDATE", self.candidate), ("VOTER", self.voter)]
+            {
+                line = line.replace(role, &id.to_string());
+            }
+            self.run.act(&line)?;
+            self.run.advance(ROUND_TRIP_MS);
+        }
+        Some(())
     }
 
     fn append(&mut self, min: u32, max: u32) -> Option<()> {
@@ -49,89 +61,90 @@ impl Quorum {
         Some(())
     }
 
-    fn time_out(&mut self, follower: NodeId) -> Option<()> {
-        self.run.act(&format!("fire {follower} QuorumFetch"))
+    /// The candidate changes places with the leader, which is cut off.
+    fn replace_leader(&mut self) -> Option<()> {
+        self.play(CAMPAIGN)?;
+        std::mem::swap(&mut self.leader, &mut self.candidate);
+        self.run.until(&format!("controller = {}", self.leader))
     }
 
-    /// The leader crashes, and these followers become candidates.
-    fn fail_over(mut self, candidates: &[NodeId]) -> Option<Run> {
-        self.run.act(&format!("crash {}", self.leader))?;
-        self.campaign(candidates)
+    /// The leader appends records that it cannot replicate.
+    fn diverge(&mut self) -> Option<()> {
+        self.play(&["cut LEADER CANDIDATE", "cut LEADER VOTER"])?;
+        self.append(3, 6)
     }
 
-    fn campaign(mut self, candidates: &[NodeId]) -> Option<Run> {
+    /// Ends the run with the lines that lead to the question.
+    fn ask(mut self, lines: &[&str]) -> Option<Run> {
         self.run.begin_asking();
-        for &candidate in candidates {
-            self.time_out(candidate)?;
-        }
+        self.play(lines)?;
         self.run.advance(100);
         Some(self.run)
     }
-
-    /// The first follower misses some records.
-    fn leave_behind(&mut self) -> Option<()> {
-        self.run.act(&format!("cut {} {}", self.leader, self.followers[0]))?;
-        self.append(1, 4)
-    }
-
-    /// The leader appends records that it cannot replicate, and is replaced. Returns the former leader.
-    fn diverge(&mut self) -> Option<NodeId> {
-        let former = self.leader;
-        self.run.act(&format!("isolate {former}"))?;
-        self.append(3, 6)?;
-        self.replace_leader()?;
-        self.append(0, 1)?;
-        Some(former)
-    }
 }
 
-pub(super) fn equal_logs(rng: Rng, drill: Drill) -> Option<Run> {
-    let quorum = Quorum::new(rng, drill)?;
-    let candidate = quorum.followers[0];
-    quorum.fail_over(&[candidate])
+/// The voter times out first, because it refuses pre-votes while it trusts its leader.
+const CAMPAIGN: &[&str] = &["fire VOTER QuorumFetch", "fire CANDIDATE QuorumFetch"];
+/// The voter grants the pre-vote, but its answer is delayed.
+const DELAYED_CAMPAIGN: &[&str] =
+    &["fire VOTER QuorumFetch", "cut VOTER -> CANDIDATE", "fire CANDIDATE QuorumFetch"];
+
+pub(super) fn equal_logs(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut quorum = Quorum::new(rng, spec)?;
+    quorum.play(&["crash LEADER"])?;
+    quorum.ask(CAMPAIGN)
 }
 
-pub(super) fn shorter_log(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut quorum = Quorum::new(rng, drill)?;
-    quorum.leave_behind()?;
-    let candidate = quorum.followers[0];
-    quorum.fail_over(&[candidate])
+pub(super) fn longer_log(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut quorum = Quorum::new(rng, spec)?;
+    quorum.play(&["cut LEADER VOTER"])?;
+    quorum.append(1, 4)?;
+    quorum.play(&["crash LEADER"])?;
+    quorum.ask(CAMPAIGN)
 }
 
-pub(super) fn longer_log(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut quorum = Quorum::new(rng, drill)?;
-    quorum.leave_behind()?;
-    let candidate = quorum.followers[1];
-    quorum.fail_over(&[candidate])
+/// After granting a pre-vote, the voter finds its leader again, and the two commit more records.
+pub(super) fn shorter_log(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut quorum = Quorum::new(rng, spec)?;
+    quorum.play(&["cut LEADER CANDIDATE", "cut LEADER VOTER"])?;
+    quorum.play(DELAYED_CAMPAIGN)?;
+    quorum.play(&["heal LEADER VOTER"])?;
+    quorum.append(1, 4)?;
+    quorum.ask(&["crash LEADER", "heal VOTER -> CANDIDATE"])
 }
 
-/// Two followers time out together. In a quorum of five, a third is behind both.
-pub(super) fn two_candidates(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut quorum = Quorum::new(rng, drill)?;
-    if quorum.followers.len() > 2 {
-        quorum.leave_behind()?;
-    }
-    let candidates: [NodeId; 2] = *quorum.followers.last_chunk()?;
-    quorum.campaign(&candidates)
+/// Both followers win a pre-vote from the other, and then ask the former leader.
+pub(super) fn two_candidates(rng: Rng, spec: Spec) -> Option<Run> {
+    Quorum::new(rng, spec)?.ask(&[
+        "cut CANDIDATE VOTER",
+        "fire VOTER QuorumFetch",
+        "fire CANDIDATE QuorumFetch",
+        "heal CANDIDATE VOTER",
+    ])
 }
 
-/// A former leader with a long, outdated log returns as a candidate.
-pub(super) fn older_epoch(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut quorum = Quorum::new(rng, drill)?;
-    let former = quorum.diverge()?;
-    quorum.run.advance(9_000);
-    quorum.run.act(&format!("crash {}", quorum.leader))?;
-    quorum.run.begin_asking();
-    quorum.run.act(&format!("rejoin {former}"))?;
-    quorum.run.advance(1_500);
-    Some(quorum.run)
+/// A former leader with a long log wins a pre-vote just before its successor writes to the voter's log.
+pub(super) fn older_epoch(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut quorum = Quorum::new(rng, spec)?;
+    quorum.diverge()?;
+    quorum.play(DELAYED_CAMPAIGN)?;
+    // The candidate starts a new epoch, and this time the real vote is delayed.
+    quorum.play(&["cut CANDIDATE -> VOTER", "heal VOTER -> CANDIDATE"])?;
+    quorum.play(&["cut VOTER -> CANDIDATE", "heal CANDIDATE -> VOTER"])?;
+    // The former leader learns of that epoch, and asks for a pre-vote.
+    quorum.play(&["heal CANDIDATE -> LEADER", "cut CANDIDATE -> LEADER"])?;
+    quorum.play(&["fire LEADER Election", "heal LEADER -> VOTER", "heal VOTER -> CANDIDATE"])?;
+    quorum.run.until(&format!("controller = {}", quorum.candidate))?;
+    quorum.append(0, 1)?;
+    quorum.ask(&["crash CANDIDATE", "heal VOTER -> LEADER"])
 }
 
 /// A former leader with a long, outdated log is asked for its vote.
-pub(super) fn newer_epoch(rng: Rng, drill: Drill) -> Option<Run> {
-    let mut quorum = Quorum::new(rng, drill)?;
-    let former = quorum.diverge()?;
-    let candidate = quorum.followers[1];
-    quorum.run.act(&format!("rejoin {former}"))?;
-    quorum.fail_over(&[candidate])
+pub(super) fn newer_epoch(rng: Rng, spec: Spec) -> Option<Run> {
+    let mut quorum = Quorum::new(rng, spec)?;
+    quorum.diverge()?;
+    quorum.replace_leader()?;
+    quorum.append(0, 1)?;
+    std::mem::swap(&mut quorum.candidate, &mut quorum.voter);
+    quorum.ask(&["crash LEADER", "fire CANDIDATE QuorumFetch", "heal CANDIDATE VOTER"])
 }

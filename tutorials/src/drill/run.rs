@@ -2,6 +2,7 @@
 //!
 //! A step returns `None` if the run has gone another way than planned. The caller then tries another seed.
 
+use super::{Drill, Rule};
 use kraftscope_core::history::{self, History};
 use kraftscope_core::id::StepId;
 use kraftscope_core::rng::Rng;
@@ -11,6 +12,20 @@ use std::ops::RangeInclusive;
 
 /// The most events that a run waits for a condition.
 const MAX_WAIT_EVENTS: u64 = 4_000;
+
+/// The drill that a run is made for.
+#[derive(Clone, Copy)]
+pub(super) struct Spec {
+    pub(super) rule: Rule,
+    pub(super) level: u8,
+    pub(super) is_first_edition: bool,
+}
+
+impl From<Drill> for Spec {
+    fn from(Drill { rule, level }: Drill) -> Spec {
+        Spec { rule, level, is_first_edition: false }
+    }
+}
 
 pub(super) struct Run {
     pub(super) history: History,

@@ -290,6 +290,16 @@ impl Replication {
 }
 
 impl Acknowledgement {
+    /// Whether the high watermark has stopped because the ISR is smaller than `min.insync.replicas`.
+    pub fn is_frozen(&self) -> bool {
+        self.is_strict && (self.partition.isr().count() as u64) < self.min_isr
+    }
+
+    /// The answer of a student who sees the logs, but not the high watermark.
+    pub(super) fn verdict_from_logs(&self) -> Choice {
+        self.verdict(!self.is_frozen() && self.partition.isr_end() >= self.batch.end)
+    }
+
     pub(super) fn verdict(&self, is_committed: bool) -> Choice {
         if is_committed && (self.partition.isr().count() as u64) < self.min_isr {
             return Choice::Fail;

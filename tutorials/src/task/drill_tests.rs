@@ -16,9 +16,9 @@ fn round(name: &str, right: u32) -> Work {
     let seed = seed_without_repeats(drill, 7);
     let mut work = Work::new(drill.into());
     work.begin_drill(seed);
+    let mut series = drill::Series::new(seed);
     for index in 0..DRILL_QUESTIONS {
-        let drill::Question { situation, key, .. } =
-            drill::Question::generate(drill, seed, index).expect("a question");
+        let drill::Question { situation, key, .. } = series.question(drill, index).expect("a question");
         let wrong = situation.choices().into_iter().filter(|choice| *choice != key);
         let wrong = wrong.max_by_key(|choice| situation.misconception(*choice).is_some()).expect("a choice");
         work.decide(if index < right { key } else { wrong }, &situation.to_string());

@@ -6,14 +6,15 @@
 //! decided yes SITUATION
 //! ```
 //!
-//! The seed determines the questions, but only within one release. Each line therefore also has the [`Situation`] that
-//! the student saw, whose solution never changes. It is missing only if a course system had no room to store it.
+//! The seed determines the questions and their edition ([`Series::of_homework`]), but a later release may simulate their
+//! runs differently. Each line therefore also has the [`Situation`] that the student saw, whose solution never changes.
+//! It is missing only if a course system had no room to store it.
 //!
 //! An answer that the replay does not confirm earns nothing if its situation belongs to another rule or repeats an
 //! earlier one. Answers after the fifth are ignored.
 
 use super::{ITEM_POINTS, ItemMark, Verdict, Work, abridge};
-use crate::drill::{Choice, Drill, Question, Situation};
+use crate::drill::{Choice, Drill, MIN_HOMEWORK_SEED, Question, Series, Situation};
 
 /// The number of questions of a drill in homework. Each is worth a point.
 pub const DRILL_QUESTIONS: u32 = ITEM_POINTS;
@@ -24,20 +25,22 @@ const SEED_MOMENTS: u32 = 3;
 /// The number of seeds that [`seed_without_repeats`] tries.
 const MAX_SEED_ATTEMPTS: usize = 20;
 
-/// The first seed from `first` on whose questions all differ. A repeated question would lose its point in a release that
-/// cannot replay it.
+/// Turns a random number into the seed of a new round whose questions all differ. A repeated question would lose its
+/// point in a release that cannot replay it.
 pub fn seed_without_repeats(drill: Drill, first: u32) -> u64 {
     let has_no_repeats = |seed: &u64| {
+        let mut series = Series::new(*seed);
         let mut seen = Vec::new();
         for index in 0..DRILL_QUESTIONS {
-            match Question::generate(drill, *seed, index) {
+            match series.question(drill, index) {
                 Ok(question) if !seen.contains(&question.situation) => seen.push(question.situation),
                 _ => return false,
             }
         }
         true
     };
-    (u64::from(first)..).take(MAX_SEED_ATTEMPTS).find(has_no_repeats).unwrap_or(first.into())
+    let first = MIN_HOMEWORK_SEED + u64::from(first);
+    (first..).take(MAX_SEED_ATTEMPTS).find(has_no_repeats).unwrap_or(first)
 }
 
 impl Work {
@@ -88,10 +91,13 @@ pub(super) fn grade(drill: Drill, work: &Work) -> ItemMark {
     let mut counted = Work::new(work.item.clone());
     counted.begin_drill(round.seed);
     let mut seen = Vec::new();
+    // A program may have asked the current questions with a seed of its own.
+    let mut editions = [Series::of_homework(round.seed), Series::new(round.seed)];
     for (index, (choice, stored)) in (0..).zip(round.answers) {
-        let replayed = Question::generate(drill, round.seed, index).ok();
+        let is_stored =
+            |question: &Question| stored.as_ref().is_none_or(|stored| *stored == question.situation);
         let replayed =
-            replayed.filter(|question| stored.as_ref().is_none_or(|stored| *stored == question.situation));
+            editions.iter_mut().find_map(|series| series.question(drill, index).ok().filter(is_stored));
         mark.reached.push(replayed.is_some() && stored.is_some());
         let (key, situation) = match (replayed, stored) {
             (Some(question), _) => (question.key, question.situation),

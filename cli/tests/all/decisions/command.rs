@@ -3,7 +3,7 @@
 use crate::calls::{call, file};
 use expect_test::expect;
 use serde_json::{Value, json};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 const SCENARIO: &str = "brokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
                         producer topics orders interval 1s\n----\nuntil ready\nrun 3s\ncrash broker-1\nrun 15s\n";
@@ -19,7 +19,7 @@ fn decisions_are_printed_in_words() {
         > ✓ Is broker 1 available?  available
         All logs were empty, so the order of the replica list decided.
         Why broker 2 leads orders-0 (Kafka: electLeader)
-        The first available replica that has every committed record.
+        The first available replica in the ISR. Others count only if there is none.
           ✗ Can broker 1 lead?  unavailable
         > ✓ Can broker 2 lead?  available, in ISR
         Broker 2 is the first available ISR member in the replica list; log lengths are not compared."#]]
@@ -74,7 +74,7 @@ fn an_unknown_node_or_rule_gets_the_valid_ones() {
 fn a_closed_pipe_ends_the_output_quietly() {
     let (reader, writer) = std::io::pipe().unwrap();
     drop(reader);
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     command.args(["run", "--decisions", "--json", &file("why-pipe.txt", SCENARIO)]);
     let output = command.stdout(writer).stderr(Stdio::piped()).output().unwrap();
     assert_eq!((output.status.code(), output.stderr.len()), (Some(141), 0));

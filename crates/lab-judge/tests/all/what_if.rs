@@ -6,7 +6,7 @@ use kraftscope_core::note::Note;
 use kraftscope_core::rule::{Answer, WhatIf};
 use kraftscope_labs::consequence;
 use kraftscope_tutorials::consequence::{Consequence, HarmKind};
-use kraftscope_tutorials::drill::{Choice, Drill, LEVELS, Question, Rule};
+use kraftscope_tutorials::drill::{Choice, Drill, LEVELS, Question, Rule, Series};
 use std::collections::BTreeMap;
 
 /// The questions of each level. Every twenty have the same mix of cases.
@@ -55,8 +55,10 @@ fn check_shares(rule: Rule, min_of_all: usize, min_of_risky: usize) {
     let all = (1..=LEVELS).flat_map(|level| (0..QUESTIONS).map(move |index| (level, index)));
     // These two rules have about seven wrong answers per question.
     let count = if matches!(rule, Rule::HighWatermark | Rule::Truncation) { 12 } else { 60 };
+    let mut series = [1; LEVELS as usize].map(Series::new);
     for (level, index) in test_support::sample(all, count) {
-        let question = Question::generate(Drill { rule, level }, 1, index).expect("a question");
+        let question =
+            series[usize::from(level) - 1].question(Drill { rule, level }, index).expect("a question");
         for choice in question.situation.choices().into_iter().filter(|choice| *choice != question.key) {
             let found = search(&question, choice);
             found.iter().for_each(check_replay);

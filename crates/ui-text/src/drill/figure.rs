@@ -162,6 +162,9 @@ impl Builder<'_> {
             election.replicas.iter().map(|replica| replica.id.number().to_string()).collect();
         figure.own.facts.push(self.text("replica-list", &[("list", order.join(", "))]));
         figure.own.facts.push(self.text(if self.level > 1 { "unclean-off" } else { "no-fallback" }, &[]));
+        if self.level > 1 {
+            figure.own.facts.push(self.text("elr", &[]));
+        }
         figure
     }
 
@@ -211,7 +214,7 @@ impl Builder<'_> {
             figure.own.facts.push(self.text("not-strict", &[]));
         }
         // After the first level, the student works from the logs alone.
-        if self.level == 1 || waiting.partition.hw != waiting.partition.isr_end() {
+        if self.level == 1 || (waiting.partition.hw != waiting.partition.isr_end() && !waiting.is_frozen()) {
             figure.marks.push(Mark::new(self.words, "hw", waiting.partition.hw));
         }
         figure

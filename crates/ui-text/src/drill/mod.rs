@@ -1,12 +1,14 @@
 //! A drill's question, answers and feedback in words. The page, the printed exam and the command line share them.
 
 mod figure;
+#[cfg(test)]
+mod rule_tests;
 
 pub use figure::{Figure, Lane, Mark, Message, Record, Tag, figure};
 
 use crate::capital;
 use crate::words::Words;
-use kraftscope_tutorials::drill::{Choice, Situation};
+use kraftscope_tutorials::drill::{Choice, Question, Situation};
 
 /// The text around a figure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,14 +69,39 @@ pub fn feedback(words: &Words<'_>, situation: &Situation, answer: Choice) -> Fee
         return Feedback { heading: text("drill.feedback.right"), text: String::new() };
     }
     match situation.misconception(answer) {
+        // The corrections describe the current release.
+        Some(_) if situation.solution() == Choice::Fail => {
+            Feedback { heading: text("drill.feedback.wrong"), text: stated_rule(words, situation) }
+        }
         Some(misconception) => Feedback {
             heading: text(&format!("drill.misconception.{}", misconception.name())),
             text: text(&format!("drill.correction.{}", misconception.name())),
         },
-        None => Feedback {
-            heading: text("drill.feedback.wrong"),
-            text: text(&format!("drill.summary.{}", situation.rule().name())),
-        },
+        None => Feedback { heading: text("drill.feedback.wrong"), text: stated_rule(words, situation) },
+    }
+}
+
+/// The rule that gives the answer. It mentions the ELR only if a follower is in it.
+pub fn stated_rule(words: &Words<'_>, situation: &Situation) -> String {
+    let name = match situation {
+        Situation::Leader(election)
+            if election.replicas.iter().all(|it| !it.in_elr || it.id == election.former) =>
+        {
+            "leader-from-isr"
+        }
+        Situation::Acknowledgement(write) if !write.is_strict => "old-acknowledgement",
+        _ => situation.rule().name(),
+    };
+    words.tell(&format!("drill.summary.{name}"), &[])
+}
+
+/// Why the node gave its answer, in a sentence.
+pub fn reason(words: &Words<'_>, question: &Question) -> String {
+    match &question.situation {
+        Situation::Acknowledgement(write) if write.is_frozen() => {
+            words.tell("decision.conclusion.watermark-frozen", &[])
+        }
+        _ => crate::decision::card(words, &question.decision).conclusion,
     }
 }
 
@@ -91,7 +118,7 @@ mod tests {
     use super::*;
     use crate::Lang;
     use kraftscope_core::mode::Mode;
-    use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule};
+    use kraftscope_tutorials::drill::{Drill, LEVELS, Rule, Series};
 
     /// Everything that a student can read about a question.
     fn all_text(lang: Lang, question: &Question) -> String {
@@ -105,13 +132,14 @@ mod tests {
     }
 
     #[test]
-    fn every_question_and_answer_has_its_text_and_the_first_level_shows_no_elr_members() {
+    fn every_question_and_answer_has_its_text_and_the_first_level_never_mentions_the_elr() {
         for drill in Rule::ALL.into_iter().flat_map(|rule| [1, LEVELS].map(|level| Drill { rule, level })) {
+            let mut series = Series::new(1);
             for index in 0..20 {
-                let question = Question::generate(drill, 1, index).expect("a question");
+                let question = series.question(drill, index).expect("a question");
                 for text in Lang::ALL.map(|lang| all_text(lang, &question)) {
                     assert!(!text.contains("rill."), "{text}");
-                    assert!(drill.level > 1 || !text.contains("in-elr"), "{text}");
+                    assert!(drill.level > 1 || !(text.contains("in-elr") || text.contains("ELR")), "{text}");
                 }
             }
         }
