@@ -9,41 +9,57 @@ use serde::Serialize;
 /// The maximum number of log directories of a broker.
 pub const MAX_LOG_DIRS: u8 = 8;
 /// The number of disk replacements that a [`DiskNumber`] tells apart.
-const GENERATIONS: u8 = u8::MAX / (MAX_LOG_DIRS + 1);
+const GENERATIONS: u8 = 12;
+/// The distance between the numbers of two neighbouring directories. Programs rely on it in serialized data.
+const DIR_STRIDE: u8 = 32;
+/// The bit that marks a directory as reported by its broker.
+const REPORTED: u8 = 16;
+/// [`DIR_STRIDE`] in data that release `51a97000` serialized.
+const NARROW_STRIDE: u8 = 28;
+/// The number of the last directory. With [`NARROW_STRIDE`], it means the first directory, once reported.
+const LAST_DIR: u8 = MAX_LOG_DIRS * NARROW_STRIDE;
 
-/// A log directory: its index in `log.dirs`, and the index of the broker's successive disks, modulo 28.
+/// A log directory: 32 times its index in `log.dirs`, plus the index of the broker's successive disks, modulo 12.
 ///
-/// The controller assumes that a new replica is in the first directory. Once the broker has reported that directory, its
-/// index is stored as [`MAX_LOG_DIRS`] instead of 0, so that the report changes the partition exactly once.
+/// The controller assumes that a new replica is in the first directory. Once the broker has reported that directory, 16
+/// is added, so that the report changes the partition exactly once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub struct DiskNumber(u8);
+pub struct DiskNumber(#[serde(deserialize_with = "deserialize_number")] u8);
 
 impl DiskNumber {
     /// Whether it is the first directory that the broker started with.
     pub const fn is_first(&self) -> bool {
-        self.0.is_multiple_of(MAX_LOG_DIRS * GENERATIONS)
+        self.0 & !REPORTED == 0
     }
 
     /// The index in `log.dirs`.
     pub const fn dir(self) -> u8 {
-        self.0 / GENERATIONS % MAX_LOG_DIRS
+        self.0 / DIR_STRIDE
     }
 
     /// The directory at this index in `log.dirs` of the same machine.
     #[must_use]
     pub const fn with_dir(self, dir: u8) -> DiskNumber {
-        DiskNumber(self.0 % GENERATIONS + dir % MAX_LOG_DIRS * GENERATIONS)
+        DiskNumber(self.0 % REPORTED + dir % MAX_LOG_DIRS * DIR_STRIDE)
     }
 
     /// Like [`DiskNumber::with_dir`], for a directory that the broker has reported.
     pub(crate) const fn with_reported_dir(self, dir: u8) -> DiskNumber {
-        if dir == 0 {
-            DiskNumber(self.0 % GENERATIONS + MAX_LOG_DIRS * GENERATIONS)
-        } else {
-            self.with_dir(dir)
-        }
+        let disk = self.with_dir(dir);
+        if dir == 0 { DiskNumber(disk.0 | REPORTED) } else { disk }
     }
+}
+
+/// Also reads the numbers with [`NARROW_STRIDE`] that mean nothing else: those of the first six directories, on a
+/// broker's first four disks.
+#[cfg(feature = "deserialize")]
+fn deserialize_number<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u8, D::Error> {
+    let number: u8 = serde::Deserialize::deserialize(deserializer)?;
+    Ok(match (number / NARROW_STRIDE, number % NARROW_STRIDE) {
+        (dir @ 1..=5, generation @ 0..=3) => dir * DIR_STRIDE + generation,
+        _ => number,
+    })
 }
 
 impl From<DirectoryId> for DiskNumber {
@@ -87,7 +103,11 @@ impl LogDirSet {
 /// One disk per replica, in the order of a replica list. By default every replica is on its broker's first disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub struct Directories([DiskNumber; NODE_LIST_CAPACITY as usize]);
+pub struct Directories(
+    #[serde(serialize_with = "serialize_list", deserialize_with = "deserialize_list")] DiskList,
+);
+
+type DiskList = [DiskNumber; NODE_LIST_CAPACITY as usize];
 
 impl Directories {
     /// Every replica is on its broker's first disk.
@@ -106,4 +126,20 @@ impl Directories {
     pub fn get(&self, replicas: &NodeList, replica: NodeId) -> Option<DiskNumber> {
         replicas.iter().zip(self.0).find_map(|(id, disk)| (id == replica).then_some(disk))
     }
+}
+
+/// Marks the last directory as reported, because a plain [`LAST_DIR`] in a list is read as the first directory.
+fn serialize_list<S: serde::Serializer>(disks: &DiskList, serializer: S) -> Result<S::Ok, S::Error> {
+    let mark = |disk: DiskNumber| if disk.0 < LAST_DIR { disk } else { DiskNumber(disk.0 | REPORTED) };
+    disks.map(mark).serialize(serializer)
+}
+
+#[cfg(feature = "deserialize")]
+fn deserialize_list<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<DiskList, D::Error> {
+    let disks: DiskList = serde::Deserialize::deserialize(deserializer)?;
+    Ok(disks.map(|disk| match disk.0 {
+        ..LAST_DIR => disk,
+        number if number & REPORTED == 0 => disk.with_reported_dir(0),
+        number => DiskNumber(number & !REPORTED),
+    }))
 }
