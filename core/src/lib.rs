@@ -54,9 +54,21 @@
 #![no_std]
 #![warn(missing_docs)]
 
-// Each module lists its documented items. A glob exports any others, so a new item is hidden until it is listed.
+// Programs get the inner crates' own modules. A second module of the same name would be ambiguous in a program that
+// imports both this crate and an inner crate with globs.
+#[cfg(not(doc))]
+pub use kraftscope_protocol::{
+    client, config, decision, epochs, id, log, mode, node, note, process, rare, record, release, short,
+    switches, time, transaction, wire,
+};
+#[cfg(not(doc))]
+pub use kraftscope_simulator::{check, explain, history, sim, view, world, world::net};
+
+// Rustdoc gets the modules below instead. Each lists its documented items, and a glob exports any others, so a new item
+// is hidden until it is listed.
 
 /// Runs a scenario and records it, so that you can step, rewind and branch.
+#[cfg(doc)]
 pub mod history {
     #[doc(hidden)]
     pub use kraftscope_simulator::history::*;
@@ -67,6 +79,7 @@ pub mod history {
 }
 
 /// A running cluster, which applies one action at a time and keeps no past.
+#[cfg(doc)]
 pub mod sim {
     #[doc(hidden)]
     pub use kraftscope_simulator::sim::*;
@@ -90,6 +103,7 @@ pub mod scenario {
 }
 
 /// The description of a cluster, its processes, and the actions that change it.
+#[cfg(doc)]
 pub mod world {
     #[doc(hidden)]
     pub use kraftscope_simulator::world::*;
@@ -138,12 +152,14 @@ pub mod world {
 }
 
 /// Network links and their faults.
+#[cfg(doc)]
 pub mod net {
     #[doc(inline)]
     pub use kraftscope_simulator::world::net::{Latency, Link, LinkState, Net};
 }
 
 /// A cluster's state as plain data. Start with [`ClusterView`](view::ClusterView).
+#[cfg(doc)]
 pub mod view {
     #[doc(hidden)]
     pub use kraftscope_simulator::view::*;
@@ -159,6 +175,7 @@ pub mod view {
 }
 
 /// Kafka's invariants, and their state in a run.
+#[cfg(doc)]
 pub mod check {
     #[doc(hidden)]
     pub use kraftscope_simulator::check::*;
@@ -169,6 +186,7 @@ pub mod check {
 }
 
 /// Finds the events that caused an event.
+#[cfg(doc)]
 pub mod explain {
     #[doc(hidden)]
     pub use kraftscope_simulator::explain::*;
@@ -177,6 +195,7 @@ pub mod explain {
 }
 
 /// The conditions that a node checked before it acted.
+#[cfg(doc)]
 pub mod decision {
     #[doc(hidden)]
     pub use kraftscope_protocol::decision::*;
@@ -187,6 +206,7 @@ pub mod decision {
 }
 
 /// The trace events that nodes emit.
+#[cfg(doc)]
 pub mod note {
     #[doc(hidden)]
     pub use kraftscope_protocol::note::*;
@@ -197,6 +217,7 @@ pub mod note {
 }
 
 /// The inputs and effects of a node, including the commands of users.
+#[cfg(doc)]
 pub mod node {
     #[doc(hidden)]
     pub use kraftscope_protocol::node::*;
@@ -207,6 +228,7 @@ pub mod node {
 }
 
 /// A broker, controller, ZooKeeper server or client as a state machine.
+#[cfg(doc)]
 pub mod process {
     #[doc(inline)]
     pub use kraftscope_protocol::process::Process;
@@ -215,6 +237,7 @@ pub mod process {
 }
 
 /// Descriptions of producers and consumers.
+#[cfg(doc)]
 pub mod client {
     #[doc(hidden)]
     pub use kraftscope_protocol::client::*;
@@ -223,6 +246,7 @@ pub mod client {
 }
 
 /// Kafka's settings. [`Settings::set`](config::Settings::set) changes one by its Kafka name.
+#[cfg(doc)]
 pub mod config {
     #[doc(hidden)]
     pub use kraftscope_protocol::config::*;
@@ -234,6 +258,7 @@ pub mod config {
 }
 
 /// Identifiers, offsets and epochs.
+#[cfg(doc)]
 pub mod id {
     #[doc(hidden)]
     pub use kraftscope_protocol::id::*;
@@ -245,6 +270,7 @@ pub mod id {
 }
 
 /// The choice between KRaft, ZooKeeper and kafkaraft.
+#[cfg(doc)]
 pub mod mode {
     #[doc(inline)]
     pub use kraftscope_protocol::mode::Mode;
@@ -253,6 +279,7 @@ pub mod mode {
 }
 
 /// The simulated Kafka releases.
+#[cfg(doc)]
 pub mod release {
     #[doc(inline)]
     pub use kraftscope_protocol::release::Release;
@@ -261,6 +288,7 @@ pub mod release {
 }
 
 /// Behaviour that differs between Kafka releases.
+#[cfg(doc)]
 pub mod switches {
     #[doc(hidden)]
     pub use kraftscope_protocol::switches::*;
@@ -269,6 +297,7 @@ pub mod switches {
 }
 
 /// Virtual time.
+#[cfg(doc)]
 pub mod time {
     #[doc(hidden)]
     pub use kraftscope_protocol::time::*;
@@ -277,6 +306,7 @@ pub mod time {
 }
 
 /// The records of partitions and of the metadata log.
+#[cfg(doc)]
 pub mod record {
     #[doc(hidden)]
     pub use kraftscope_protocol::record::*;
@@ -285,6 +315,7 @@ pub mod record {
 }
 
 /// The messages between nodes.
+#[cfg(doc)]
 pub mod wire {
     #[doc(hidden)]
     pub use kraftscope_protocol::wire::*;
@@ -293,6 +324,7 @@ pub mod wire {
 }
 
 /// A small ordered map.
+#[cfg(doc)]
 pub mod short {
     #[doc(inline)]
     pub use kraftscope_protocol::short::ShortMap;
@@ -301,12 +333,14 @@ pub mod short {
 }
 
 /// A transparent wrapper around some fields.
+#[cfg(doc)]
 pub mod rare {
     #[doc(inline)]
     pub use kraftscope_protocol::rare::Rare;
 }
 
 /// Where each leader epoch starts in a log.
+#[cfg(doc)]
 pub mod epochs {
     #[doc(inline)]
     pub use kraftscope_protocol::epochs::EpochEntry;
@@ -315,6 +349,7 @@ pub mod epochs {
 }
 
 /// The states of a transaction.
+#[cfg(doc)]
 pub mod transaction {
     #[doc(inline)]
     pub use kraftscope_protocol::transaction::TransactionState;
@@ -323,6 +358,7 @@ pub mod transaction {
 }
 
 /// A log of records.
+#[cfg(doc)]
 pub mod log {
     #[doc(inline)]
     pub use kraftscope_protocol::log::Log;
@@ -333,8 +369,8 @@ pub mod log {
 pub use kraftscope_protocol::dice;
 #[doc(hidden)]
 pub use kraftscope_protocol::{
-    alarms, digest, directories, gaps, group, kraft, log_config, metadata, quorum, raft, replication, rng,
-    rule, segments, sequence, sizes, sort, voters, zk_controller, znode, zookeeper,
+    alarms, digest, directories, gaps, group, keyboard, kraft, log_config, metadata, quorum, raft,
+    replication, rng, rule, segments, sequence, sizes, sort, voters, zk_controller, znode, zookeeper,
 };
 #[doc(hidden)]
 pub use kraftscope_simulator::{beats, compare, journey, measure, metrics};

@@ -4,6 +4,7 @@
 //! number of events and the size of the output are bounded.
 
 use crate::command::Command;
+use crate::keyboard::fold_command;
 use crate::parts::{COMPONENTS, Part, cluster::Cluster, find};
 use alloc::boxed::Box;
 use alloc::format;
@@ -11,6 +12,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_simulator::scenario::ScenarioError;
 use kraftscope_simulator::scenario::case::{CLUSTER, Case};
+use kraftscope_simulator::scenario::words::fold_line;
 
 /// Placeholder for empty output, so that a block never looks unfinished.
 const EMPTY_OUTPUT: &str = "ok";
@@ -46,11 +48,25 @@ pub struct Checked {
 /// Runs a case file. An error identifies an invalid line or a cluster expectation that was not met.
 pub fn check(text: &str) -> Result<Report, ScenarioError> {
     let case = Case::parse(text)?;
+    let as_typed = check_case(&case);
+    if as_typed.is_ok() || case.component == CLUSTER || text.is_ascii() {
+        return as_typed;
+    }
+    // A component's members and topics can have any name, so its commands are folded only if they are invalid as typed.
+    let component = fold_line(case.component);
+    let mut folded = Case { component: &component, ..case };
+    for (_, command) in folded.blocks.iter_mut().flat_map(|block| &mut block.commands) {
+        *command = fold_command(&component, command);
+    }
+    check_case(&folded)
+}
+
+fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
     if let Some((line, _)) = case.blocks.iter().flat_map(|block| &block.commands).nth(MAX_COMMANDS) {
         let message = format!("the file has more than {MAX_COMMANDS} commands: split it");
         return Err(ScenarioError { line: *line, message });
     }
-    let mut part = open(&case)?;
+    let mut part = open(case)?;
     let mut report =
         Report { title: case.title.to_string(), component: case.component.to_string(), blocks: Vec::new() };
     for block in &case.blocks {

@@ -24,6 +24,7 @@ extern crate std;
 
 mod check;
 pub mod command;
+mod keyboard;
 pub mod parts;
 mod plain;
 

@@ -19,7 +19,7 @@ use kraftscope_simulator::check::{INVARIANTS, VoidReason};
 use kraftscope_simulator::explain;
 use kraftscope_simulator::history::History;
 use kraftscope_simulator::history::play_line;
-use kraftscope_simulator::scenario::words::Names;
+use kraftscope_simulator::scenario::words::{Names, fold_line};
 use kraftscope_simulator::scenario::{Line, ScenarioError, genesis, leader_of, truth};
 use kraftscope_simulator::view::{
     CellView, ClusterView, ConsumerView, ControllerView, Health, LogView, ProducerView, RaftRoleView,
@@ -111,6 +111,7 @@ impl Part for Cluster {
 /// # Errors
 /// Fails if `what` does not match a usage line in [`SHOWS`], or names something that does not exist.
 pub fn show(history: &History, what: &str, notes_printed: &mut u64) -> Result<String, String> {
+    let what = fold_line(what);
     if what.trim().is_empty() {
         let known: Vec<&str> = SHOWS.iter().map(Verb::name).collect();
         return Err(format!("'show' needs an argument: expected one of {}", known.join(", ")));

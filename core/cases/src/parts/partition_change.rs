@@ -89,7 +89,7 @@ impl Part for PartitionChangePart {
             }
             "release" => {
                 let name = command.at(0).unwrap_or_default();
-                let release = Release::parse(name).ok_or_else(|| format!("unknown release '{name}'"))?;
+                let release = Release::of_version(name)?;
                 self.features = release.features();
                 Ok(String::new())
             }

@@ -1,9 +1,7 @@
 //! Component settings: `release`, `set` and `switch` work as in a genesis and are applied before the component starts.
 
 use crate::command::{Command, Verb};
-use alloc::format;
 use alloc::string::{String, ToString};
-use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::release::Release;
 
@@ -27,7 +25,7 @@ pub(super) fn run(settings: &mut Settings, command: &Command<'_>) -> Result<bool
             // Keep the component's static voter set and its immediate appends, if it uses them.
             let (voters_in_log, linger) =
                 (settings.features.kraft_version_1, settings.controller_quorum_append_linger);
-            *settings = Settings::of(release(word(0))?);
+            *settings = Settings::of(Release::of_version(word(0))?);
             settings.features.kraft_version_1 &= voters_in_log;
             settings.controller_quorum_append_linger = settings.controller_quorum_append_linger.min(linger);
         }
@@ -36,11 +34,4 @@ pub(super) fn run(settings: &mut Settings, command: &Command<'_>) -> Result<bool
         _ => return Ok(false),
     }
     Ok(true)
-}
-
-fn release(name: &str) -> Result<Release, String> {
-    Release::parse(name).ok_or_else(|| {
-        let known: Vec<&str> = Release::ALL.iter().map(|release| release.name()).collect();
-        format!("unknown release '{name}': expected one of {}", known.join(", "))
-    })
 }

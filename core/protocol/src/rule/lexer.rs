@@ -8,7 +8,7 @@ use core::ops::Range;
 const SYMBOLS: &str = "=== !== ... == != <= >= => && || ?? ?. ** >> << // /* ( ) [ ] , . ? : ! < > + - * / %";
 /// Common spellings from other languages and keyboards, each followed by the right one.
 const SPELLINGS: &str = "= == & && | || and && or || not ! True true False false None null ≥ >= ≤ <= ≠ != \
-                         （ ( ） ) ， , ？ ? ： : ！ ! 。 . ** a*a >> floor(a/2) << a*2";
+                         ** a*a >> floor(a/2) << a*2";
 const STATEMENTS: &str = "if else return let const var for while function { } ; // /*";
 
 /// The byte ranges of the tokens. A semicolon at the end is ignored.

@@ -24,6 +24,7 @@ pub use value::Value;
 pub use what_if::{Answer, Case, WhatIf};
 
 use crate::id::Offset;
+use crate::keyboard::fold;
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -74,7 +75,7 @@ impl Rule {
     pub fn new(point: Point, source: &str) -> Result<Rule, RuleError> {
         Program::parse(point, source)?;
         // Scenario text has one statement per line, and error positions must refer to the stored text.
-        let line = source.split_whitespace().collect::<Vec<_>>().join(" ");
+        let line = fold(source).split_whitespace().collect::<Vec<_>>().join(" ");
         let mut rules = RULES.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = rules.iter().find(|known| known.point() == point && known.source() == line) {
             return Ok(Rule { program: Some(known), what_if: None });

@@ -5,6 +5,7 @@ use super::lexer;
 use super::members::{FUNCTIONS, Function, Method};
 use super::point::{BOOLEAN, NULL, NUMBER, Point, Scalar, Type};
 use super::value::Value;
+use crate::keyboard::{fold, typed_offset};
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -91,11 +92,23 @@ fn operator(token: &str) -> Option<(Operator, u8)> {
 pub(super) type Parsed<T = Expression> = Result<T, RuleError>;
 
 impl Program {
-    /// Parses an expression over the inputs of `point`.
+    /// Parses an expression over the inputs of `point`. Full-width characters are read as ASCII, and the positions of
+    /// errors refer to `source` as typed.
     ///
     /// # Errors
     /// The first syntax or type error.
     pub fn parse(point: Point, source: &str) -> Result<Program, RuleError> {
+        let mut root = Program::parse_folded(point, &fold(source)).map_err(|error| {
+            let span = typed_span(source, &error.span);
+            RuleError { choices: error.choices, ..RuleError::new(error.kind, source, span) }
+        })?;
+        if !source.is_ascii() {
+            root.locate_in(source);
+        }
+        Ok(Program { point, source: source.into(), root })
+    }
+
+    fn parse_folded(point: Point, source: &str) -> Parsed {
         if let Some((excess, _)) = source.char_indices().nth(MAX_CHARS) {
             return Err(RuleError::new(ErrorKind::TooLong, source, excess..source.len()));
         }
@@ -110,7 +123,7 @@ impl Program {
                 if point.answer() == NUMBER { ErrorKind::NeedsOffset } else { ErrorKind::NeedsBoolean };
             return Err(parser.error(kind, &root.span));
         }
-        Ok(Program { point, source: source.into(), root })
+        Ok(root)
     }
 
     /// The decision that the rule takes.
@@ -122,6 +135,20 @@ impl Program {
     pub fn source(&self) -> &str {
         &self.source
     }
+}
+
+impl Expression {
+    /// Converts all positions from the folded text to the text as typed.
+    fn locate_in(&mut self, source: &str) {
+        self.span = typed_span(source, &self.span);
+        for operand in &mut self.operands {
+            operand.locate_in(source);
+        }
+    }
+}
+
+fn typed_span(source: &str, folded: &Range<usize>) -> Range<usize> {
+    typed_offset(source, folded.start)..typed_offset(source, folded.end)
 }
 
 pub(super) struct Parser<'a> {

@@ -3,3 +3,4 @@
 pub mod config;
 pub mod release;
 pub mod switches;
+mod version;

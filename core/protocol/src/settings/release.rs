@@ -6,6 +6,8 @@
 //!
 //! To add a release, append a row. It behaves like the previous release until a switch or a default differs.
 
+pub use super::version::StandIn;
+
 use crate::mode::Mode;
 use core::fmt;
 use serde::{Deserialize, Serialize};
@@ -160,7 +162,7 @@ impl Release {
         ROWS[self as usize].0
     }
 
-    /// The release with this name.
+    /// The release with exactly this name. [`Release::of_version`] accepts any Kafka version.
     pub fn parse(name: &str) -> Option<Release> {
         Release::ALL.into_iter().find(|release| release.name() == name)
     }

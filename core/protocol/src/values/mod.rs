@@ -3,6 +3,7 @@
 pub mod digest;
 pub(crate) mod hint;
 pub mod id;
+pub mod keyboard;
 pub mod mode;
 pub mod quorum;
 pub mod rare;

@@ -36,7 +36,10 @@ impl Subject {
     /// # Errors
     /// Fails if the text is none of these or names an unknown topic.
     pub fn parse(text: &str, names: &Names) -> Result<Subject, String> {
-        let text = text.trim();
+        let folded = words::fold_line(text.trim());
+        // A group's name may contain spaces of any kind.
+        let text =
+            if text.starts_with("group ") || text.starts_with("group:") { text.trim() } else { &*folded };
         let (scene, of) = text.split_once([' ', ':']).map_or((text, ""), |(scene, of)| (scene, of.trim()));
         match (scene, of.is_empty()) {
             ("cluster", true) => Ok(Subject::Cluster),

@@ -9,6 +9,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 use kraftscope_protocol::config::Settings;
+use kraftscope_protocol::keyboard::fold;
 use kraftscope_protocol::mode::{Mode, ReplicationPlane};
 use kraftscope_protocol::release::Release;
 use serde::Serialize;
@@ -35,18 +36,20 @@ const HEADER: &str = "compare ";
 impl Dimension {
     /// The comparison requested in the leading comments of a text, if any.
     pub fn of_text(text: &str) -> Option<Dimension> {
-        let comments = text.lines().map_while(|line| line.trim().strip_prefix('#'));
+        let comments = text.lines().map_while(|line| line.trim().strip_prefix(['#', '＃']));
         comments.into_iter().find_map(|line| Dimension::parse(line.trim()))
     }
 
     /// Parses the output of [`Dimension`]'s `Display` implementation.
     pub fn parse(line: &str) -> Option<Dimension> {
+        let line = fold(line);
         let mut words = line.strip_prefix(HEADER)?.split_whitespace();
         match words.next()? {
             "modes" => words.map(Mode::parse).collect::<Option<Vec<Mode>>>().map(Dimension::Modes),
-            "releases" => {
-                words.map(Release::parse).collect::<Option<Vec<Release>>>().map(Dimension::Releases)
-            }
+            "releases" => words
+                .map(|version| Release::of_version(version).ok())
+                .collect::<Option<Vec<Release>>>()
+                .map(Dimension::Releases),
             "set" => {
                 let key = words.next()?.to_string();
                 Some(Dimension::Setting(key, words.map(ToString::to_string).collect()))

@@ -15,7 +15,7 @@ use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
-use kraftscope_protocol::release::{Fix, Release};
+use kraftscope_protocol::release::{Fix, Release, StandIn};
 use kraftscope_protocol::rule::WhatIf;
 
 /// The settings that some releases lack, by the first release that has them. Topic configs are under their broker key.
@@ -77,6 +77,8 @@ pub enum Gap {
     PartialRacks,
     /// A broker's session expires between two of its heartbeats.
     SlowHeartbeat,
+    /// The scenario names a release that a neighbour stands in for.
+    Release(StandIn),
 }
 
 /// A sentence with a remedy.
@@ -95,6 +97,7 @@ impl fmt::Display for Gap {
                  what-if line to see what Kafka does",
                 case.name()
             ),
+            Gap::Release(stand_in) => write!(f, "{stand_in}"),
             Gap::LogDirs => f.write_str(
                 "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
                  has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
@@ -133,7 +136,8 @@ impl History {
     /// The gaps that this run depends on, each once.
     pub fn gaps(&self) -> Vec<Gap> {
         let genesis = self.genesis();
-        let mut found = genesis.gaps();
+        let mut found = Vec::from_iter(self.stand_in.clone().map(Gap::Release));
+        found.extend(genesis.gaps());
         for done in self.interventions() {
             let caveat = match done.action {
                 _ if let Some(what_if) = done.action.what_if() => Some(Gap::WhatIf(what_if)),

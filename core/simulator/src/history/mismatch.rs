@@ -2,6 +2,7 @@
 
 use super::History;
 use crate::scenario::Condition;
+use crate::world::words::fold_line;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,6 +14,7 @@ impl History {
     /// The end of the message for a condition that does not hold at the cursor, such as `: it is broker-2`, or
     /// `: 'lost = 0' is false (it is 5)` if it has several clauses. It is empty if there is nothing to add.
     pub fn mismatch(&self, condition: &str) -> String {
+        let condition = &*fold_line(condition);
         let mut failures = Vec::new();
         for text in condition.split(" and ") {
             let Ok(clause) = Condition::parse(text, &self.names()) else { continue };

@@ -44,6 +44,7 @@ use core::ops::Range;
 use kraftscope_protocol::id::{CallId, StepId};
 use kraftscope_protocol::node::{Command, Outcome, RequestHandle};
 use kraftscope_protocol::note::Note;
+use kraftscope_protocol::release::StandIn;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Message;
 use serde::Serialize;
@@ -92,6 +93,8 @@ pub struct History {
     requests: BTreeMap<RequestHandle, Arc<Message>>,
     /// The next stage of a snapshot that was postponed.
     postponed: Option<SnapshotStage>,
+    /// The release that the scenario asked for, if a neighbour is simulated instead.
+    stand_in: Option<StandIn>,
 }
 
 impl History {
@@ -120,6 +123,7 @@ impl History {
             scratch,
             requests,
             postponed: None,
+            stand_in: None,
         }
     }
 

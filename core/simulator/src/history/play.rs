@@ -2,10 +2,11 @@
 
 use super::{History, effective, recording, write};
 use crate::scenario::moment::{Moment, ScriptPosition};
-use crate::scenario::{Condition, Line, Scenario, ScenarioError, actions, target};
+use crate::scenario::{Condition, Line, Scenario, ScenarioError, actions, stand_ins, target};
 use crate::world::action::Action;
 use crate::world::adapt::{administrator, together};
 use crate::world::step::NotEnabled;
+use crate::world::words::{fold_line, short};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -73,8 +74,10 @@ impl ScriptRunner {
     /// Parses a scenario without executing its script.
     pub fn begin(text: &str) -> Result<(History, ScriptRunner), ScenarioError> {
         let scenario = Scenario::parse(text)?;
-        let history =
+        let release = scenario.genesis.settings.release;
+        let mut history =
             History::new(scenario.genesis).map_err(|error| ScenarioError { line: 0, message: error.0 })?;
+        history.stand_in = stand_ins(text).into_iter().rfind(|stand_in| stand_in.release == release);
         let moment = |line: &Line| match line {
             Line::At(place, _) | Line::Seek(place) => place.time(),
             _ => None,
@@ -149,7 +152,7 @@ fn with_supervisor(history: &History) -> Option<History> {
     notes.find(|log| matches!(log.note, Note::StartupFailed { .. }))?;
     let mut genesis = history.genesis().clone();
     genesis.settings.features.failed_startup_exits = false;
-    History::new(genesis).ok()
+    Some(History { stand_in: history.stand_in.clone(), ..History::new(genesis).ok()? })
 }
 
 /// The difference between this run's event numbers and those in the format 1 recording being replayed, as of the last
@@ -359,6 +362,7 @@ const NO_CONTROLLER: NodeId = NodeId(u16::MAX);
 /// # Errors
 /// Fails if the line is invalid or no node matches its target.
 pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
+    let text = &*fold_line(text);
     let world = history.sim().world();
     // In KRaft mode a client's request waits for a controller. In ZooKeeper mode any broker can write it.
     let waits = world.genesis.mode.metadata() == MetadataPlane::KRaft && world.active_controller().is_none();
@@ -413,6 +417,7 @@ fn addressed(history: &History, text: &str) -> Result<String, String> {
         let leader = leader.ok_or_else(|| format!("'{text}': the partition has no leader"))?;
         Ok::<_, String>((leader, partition))
     };
+    let declared = |group: &str| short(group).map(|group| world.genesis.declared_name(group));
     let words: Vec<&str> = text.split_whitespace().collect();
     Ok(match words.as_slice() {
         ["delete-records", partition, ..] => format!("call {} {text}", leader(partition)?.0),
@@ -420,9 +425,12 @@ fn addressed(history: &History, text: &str) -> Result<String, String> {
             let (leader, id) = leader(partition)?;
             let hw = world.process(leader).and_then(|process| process.broker()?.replicas.partition(id));
             let hw = hw.map(|partition| partition.hw).unwrap_or_default();
-            format!("ask reset-offsets {group} {partition} {hw}")
+            format!("ask reset-offsets {} {partition} {hw}", declared(group)?)
         }
-        ["delete-group" | "reset-offsets", ..] | ["list-offsets", _, _] => format!("ask {text}"),
+        [verb @ ("delete-group" | "reset-offsets"), group, rest @ ..] => {
+            format!("ask {verb} {} {}", declared(group)?, rest.join(" "))
+        }
+        ["list-offsets", _, _] => format!("ask {text}"),
         _ => String::from(text),
     })
 }

@@ -5,9 +5,11 @@
 
 use super::file::BOM;
 use super::{MAX_TEXT_BYTES, ScenarioError, uncomment};
+use crate::world::words::fold_line;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
+use kraftscope_protocol::keyboard::{fold, split_once};
 
 /// The line between commands and their output.
 pub const RULE: &str = "----";
@@ -42,8 +44,9 @@ pub struct Block<'a> {
 
 /// Parses a header line: `scenario: title` or `component: name`.
 pub fn header(line: &str) -> Option<(&str, &str)> {
-    let (key, value) = line.split_once(':')?;
-    matches!(key, "scenario" | "component").then(|| (key, value.trim()))
+    let (key, value) = split_once(line, ":")?;
+    let key = ["scenario", "component"].into_iter().find(|known| fold(key) == *known)?;
+    Some((key, value.trim()))
 }
 
 fn error(line: u32, message: impl Into<String>) -> ScenarioError {
@@ -65,18 +68,22 @@ impl<'a> Case<'a> {
             let bare = uncomment(line);
             match header(bare) {
                 Some(("scenario", title)) => case.title = title,
-                Some((_, name)) => (case.component, case.component_line) = (name, number),
-                None if bare.is_empty() => {}
+                Some((_, name)) => {
+                    case.component = if fold_line(name) == CLUSTER { CLUSTER } else { name };
+                    case.component_line = number;
+                }
+                None if fold_line(bare).is_empty() => {}
                 None => break,
             }
             lines.next();
         }
         if case.component == CLUSTER {
             for (line, number) in lines.by_ref() {
-                match uncomment(line) {
+                let bare = uncomment(line);
+                match &*fold_line(bare) {
                     RULE => break,
                     "" => {}
-                    bare => case.genesis.push((number, bare)),
+                    _ => case.genesis.push((number, bare)),
                 }
             }
         }
@@ -103,8 +110,12 @@ impl<'a> Case<'a> {
             return Ok(());
         }
         let is_cluster = self.component == CLUSTER;
-        let bare = if is_cluster { uncomment(line) } else { uncomment_words(line) };
-        if bare == RULE {
+        let bare = if is_cluster {
+            fold_line(uncomment(line))
+        } else {
+            uncomment_words(line, self.takes_keys(line)).into()
+        };
+        if fold(&bare) == RULE {
             if block.commands.is_empty() {
                 return Err(error(number, "expected a command before this '----'"));
             }
@@ -113,12 +124,17 @@ impl<'a> Case<'a> {
             match block.commands.last_mut() {
                 Some((_, command)) if !is_cluster && line.starts_with(char::is_whitespace) => {
                     command.push(' ');
-                    command.push_str(bare);
+                    command.push_str(&bare);
                 }
-                _ => block.commands.push((number, bare.to_string())),
+                _ => block.commands.push((number, bare.into_owned())),
             }
         }
         Ok(())
+    }
+
+    /// Whether the arguments of a component's command are record keys.
+    fn takes_keys(&self, line: &str) -> bool {
+        self.component == "murmur2" || line.starts_with("hash ")
     }
 
     fn close(&mut self, block: &mut Block<'a>) -> Result<(), ScenarioError> {
@@ -142,13 +158,15 @@ impl Block<'_> {
     }
 }
 
-/// Strips a comment, which starts at an unquoted `#` at the beginning of a word.
-fn uncomment_words(line: &str) -> &str {
+/// Strips a comment, which starts at an unquoted `#` at the beginning of a word. So does `＃`, unless the word can be a
+/// record key.
+fn uncomment_words(line: &str, takes_keys: bool) -> &str {
     let (mut quoted, mut before) = (false, ' ');
     for (at, c) in line.char_indices() {
         match c {
             '"' => quoted = !quoted,
-            '#' if !quoted && before.is_whitespace() => return line[..at].trim(),
+            '＃' if takes_keys && at > 0 => {}
+            '#' | '＃' if !quoted && before.is_whitespace() => return line[..at].trim(),
             _ => {}
         }
         before = c;

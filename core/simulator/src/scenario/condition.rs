@@ -114,7 +114,7 @@ impl Condition {
     /// Parses a condition. Errors describe the expected syntax.
     pub fn parse(text: &str, names: &Names) -> Result<Condition, String> {
         let clauses: Result<Vec<Clause>, String> =
-            text.split(" and ").map(|part| clause(part, names)).collect();
+            words::fold_line(text).split(" and ").map(|part| clause(part, names)).collect();
         clauses.map(Condition)
     }
 
@@ -182,6 +182,7 @@ pub fn figure(text: &str, names: &Names, sim: &Sim) -> Result<String, String> {
 /// # Errors
 /// Fails if the text is not the left-hand side of a comparison, or names an unknown topic.
 pub fn value(text: &str, names: &Names, sim: &Sim) -> Result<Option<String>, String> {
+    let text = &*words::fold_line(text);
     let complete = ["= 0", "= none", "= 0s", "size = 0", "is leader", "is Empty"];
     let complete = complete.map(|rest| format!("{text} {rest}"));
     match complete.iter().find_map(|text| clause(text, names).ok()) {
@@ -471,6 +472,7 @@ pub fn leader_of(sim: &Sim, partition: TopicPartition) -> Option<(Option<NodeId>
 
 /// The state of the transaction with this id, according to its coordinator.
 fn transaction(sim: &Sim, id: Text) -> Option<TransactionState> {
+    let id = sim.world().genesis.declared_name(id);
     let brokers =
         sim.world().slots.iter().filter_map(|slot| Some((slot.id, slot.process.as_ref()?.broker()?)));
     let shards =

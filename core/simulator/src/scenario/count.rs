@@ -74,7 +74,9 @@ impl Count {
         let broker = |id: NodeId| world.process(id).and_then(Process::broker);
         match self {
             Count::HighWatermark(partition) => world.high_watermark(partition).map(|hw| hw.0),
-            Count::Lag(group) => Some(world.lags(group)?.iter().map(|lag| lag.records()).sum()),
+            Count::Lag(group) => {
+                Some(world.lags(world.genesis.declared_name(group))?.iter().map(|lag| lag.records()).sum())
+            }
             Count::DiskUsed(id) => {
                 Some(world.slot(id)?.logs().replicas.values().map(ReplicaLog::disk_bytes).sum())
             }

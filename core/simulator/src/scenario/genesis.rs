@@ -38,6 +38,8 @@ pub(super) fn parse_with(
     lines: &[(u32, &str)],
     adjust: impl FnOnce(&mut Genesis),
 ) -> Result<Genesis, ScenarioError> {
+    let folded: Vec<_> = lines.iter().map(|&(number, line)| (number, words::fold_line(line))).collect();
+    let lines: Vec<(u32, &str)> = folded.iter().map(|(number, line)| (*number, &**line)).collect();
     let mut genesis = Genesis {
         seed: 1,
         settings: Settings::default(),
@@ -64,13 +66,8 @@ pub(super) fn parse_with(
     let is_mode = |line: &str| line.starts_with("mode ");
     for (number, line) in lines.iter().filter(|(_, line)| is_release(line)) {
         let name = line["release ".len()..].trim();
-        let release = Release::parse(name).ok_or_else(|| ScenarioError {
-            line: *number,
-            message: format!(
-                "'{name}' is not a release; expected one of {}",
-                Release::ALL.map(Release::name).join(", ")
-            ),
-        })?;
+        let release =
+            Release::of_version(name).map_err(|message| ScenarioError { line: *number, message })?;
         genesis.settings = Settings::of(release);
     }
     for (number, line) in lines.iter().filter(|(_, line)| is_mode(line)) {

@@ -32,6 +32,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 use kraftscope_protocol::id::{NodeId, StepId, Text};
+use kraftscope_protocol::keyboard::fold;
+use kraftscope_protocol::release::StandIn;
 use kraftscope_protocol::time::Span;
 use moment::ScriptPosition;
 use serde::Serialize;
@@ -143,7 +145,25 @@ impl Scenario {
 
 /// Whether a text has only blank lines, comments and `----`. It would run the default cluster for no time at all.
 pub fn is_empty(text: &str) -> bool {
-    text.trim_start_matches(file::BOM).lines().all(|line| matches!(uncomment(line), "" | case::RULE))
+    text.trim_start_matches(file::BOM)
+        .lines()
+        .all(|line| matches!(&*words::fold_line(uncomment(line)), "" | case::RULE))
+}
+
+/// The releases that a neighbour stands in for, in the `release` and `compare releases` lines of a scenario, a case
+/// file or a lesson. Each is listed once.
+pub fn stand_ins(text: &str) -> Vec<StandIn> {
+    let mut found = Vec::new();
+    for line in fold(text).trim_start_matches(file::BOM).lines() {
+        let compared = line.trim_start_matches(['#', ' ']).strip_prefix("compare releases ");
+        let versions = compared.or(uncomment(line).strip_prefix("release ")).unwrap_or_default();
+        for stand_in in versions.split_whitespace().filter_map(StandIn::of) {
+            if !found.contains(&stand_in) {
+                found.push(stand_in);
+            }
+        }
+    }
+    found
 }
 
 fn uncomment(line: &str) -> &str {
@@ -154,6 +174,7 @@ impl Line {
     /// Parses one script line. Topics created later are not known yet, so actions and conditions that name them are
     /// parsed again on execution.
     pub fn parse(line: &str, names: &Names) -> Result<Line, String> {
+        let line = &*words::fold_line(line);
         let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
         let rest = rest.trim();
         match verb {

@@ -6,6 +6,7 @@ pub mod clock;
 pub mod ensemble;
 mod fast_failover;
 pub mod genesis;
+mod keyboard;
 pub mod lag;
 pub mod limits;
 pub mod load;

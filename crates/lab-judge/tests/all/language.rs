@@ -48,7 +48,8 @@ fn errors_give_the_location_and_the_remedy() {
         ("leader.logend", "«logend» This value has no 'logend'. It has: id, logEnd."),
         ("hw", "«hw» 'hw' is not defined. You can use: leader, replicas, isr, highWatermark"),
         ("leader.id = 1 ? 2 : 3", "«=» Write '==' instead of '='."),
-        ("min（1）", "«（» Write '(' instead"),
+        ("min（１，ｈｗ）", "«ｈｗ» 'ｈｗ' is not defined"),
+        ("（１）＋isr【２】。logEnd", "«isr【２】» 'isr【２】' is null here"),
         ("😀 + 1", "«😀» Rules cannot contain"),
         ("return 1", "«return» A rule is one expression, without 'return'. Remove it."),
         (
@@ -79,6 +80,12 @@ fn errors_give_the_location_and_the_remedy() {
     }
     assert!(value(&slow).contains("more than 2,000 steps"), "{}", value(&slow));
     assert_eq!(preview("vote", "me.id = 1", "zh").expect_err("an error").message, "请把“=”写成“==”。");
+}
+
+#[test]
+fn a_rule_can_be_typed_with_a_chinese_input_method() {
+    assert_eq!(value("２ 》＝ １ ？ max（……【１，７】。map（x ＝》 x ＋ １）） ： ０；"), "8");
+    assert_eq!(complete("high-watermark", "min（leader。l"), ["logEnd"]);
 }
 
 #[test]

@@ -43,6 +43,7 @@ const CONTROLLER_VERBS: [&str; 15] = [
 /// Parses one line. A link without an arrow means both directions and produces two actions. `controller` is the active
 /// controller, which receives controller-only commands.
 pub fn parse(line: &str, names: &Names, controller: NodeId) -> Result<Vec<Action>, String> {
+    let line = &*words::fold_line(line);
     let parts: Vec<&str> = line.split_whitespace().collect();
     let (&verb, rest) = parts.split_first().ok_or("expected an action")?;
     let node = |text: &str| NodeId::parse(text);
