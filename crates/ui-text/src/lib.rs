@@ -28,6 +28,7 @@ pub mod what_if;
 pub mod words;
 
 mod deprecated;
+mod retired;
 
 #[allow(deprecated)]
 pub use deprecated::doings;
@@ -83,7 +84,7 @@ pub fn is_known(lang: Lang) -> bool {
 
 /// Whether there is a text under this key.
 pub fn has(lang: Lang, key: &str) -> bool {
-    texts(lang).is_some_and(|texts| texts.contains_key(key))
+    released_template(lang, key).is_some()
 }
 
 fn texts(lang: Lang) -> Option<&'static Texts> {
@@ -103,13 +104,27 @@ fn template(lang: Lang, key: &str) -> Option<&'static str> {
     texts(lang)?.get(key).map(String::as_str)
 }
 
+/// Like [`template`], but also for the keys of earlier releases.
+fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
+    template(lang, key)
+        .or_else(|| retired::template(lang, key).filter(|_| is_known(lang)))
+        .or_else(|| template(lang, &retired::current_key(key)?))
+}
+
 /// The text under `key` with its placeholders filled in, or the key itself if it is missing.
 ///
 /// # Panics
 ///
 /// In this workspace's debug builds, if a placeholder has no argument. Any other build leaves the placeholder empty.
 pub fn t(lang: Lang, key: &str, args: &[(&str, String)]) -> String {
-    template(lang, key).map_or_else(|| key.to_owned(), |text| fill(text, args))
+    let Some(current) = released_template(lang, key) else { return key.to_owned() };
+    let earlier = retired::template(lang, key).filter(|_| lacks_argument(current, args));
+    fill(earlier.unwrap_or(current), args)
+}
+
+fn lacks_argument(text: &str, args: &[(&str, String)]) -> bool {
+    let mut names = text.split('{').skip(1).filter_map(|hole| hole.split(['|', '}']).next());
+    names.any(|name| args.iter().all(|(given, _)| *given != name))
 }
 
 /// The text under `key`, which has no placeholders.
