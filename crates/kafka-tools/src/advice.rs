@@ -76,6 +76,8 @@ pub struct Advisor {
     now: Partitions,
     /// The same partitions after running on without a new fault, since an earlier fault may not have taken effect yet.
     control: Partitions,
+    /// Whether that control run ends with a working controller.
+    has_controller: bool,
 }
 
 impl Advisor {
@@ -87,7 +89,12 @@ impl Advisor {
         let sim = History::from_text(text).map_err(|error| error.to_string())?.sim().clone();
         let mut control = sim.clone();
         settle(&mut control, |_| false);
-        Ok(Advisor { now: partitions(&sim), control: partitions(&control), sim })
+        Ok(Advisor {
+            now: partitions(&sim),
+            control: partitions(&control),
+            has_controller: has_controller(control.world()),
+            sim,
+        })
     }
 
     /// The brokers that are running and not fenced.
@@ -115,6 +122,20 @@ impl Advisor {
             NodeKind::Producer | NodeKind::Consumer => false,
         };
         world.slots.iter().map(|slot| slot.id).filter(is_unavailable).map(|node| node.to_string()).collect()
+    }
+
+    /// The outage that persists without another fault. An [`Outlook`] lists only the partitions that get worse.
+    pub fn existing_outage(&self) -> Impact {
+        let with = |service| {
+            let affected = self.control.values().filter(|partition| partition.service == service);
+            affected.map(|partition| partition.name.clone()).collect()
+        };
+        Impact {
+            leaders: with(Service::None),
+            writes: with(Service::NoAcksAll),
+            controller: !self.has_controller,
+            heirs: Vec::new(),
+        }
     }
 
     /// The outlook for each of [`Advisor::brokers`].

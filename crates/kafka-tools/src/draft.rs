@@ -1,7 +1,7 @@
 //! Fills the gaps in a cluster description and fits it to the simulator's limits. Every assumption and truncation is
 //! reported in a remark.
 
-use crate::known::{ClusterDescription, MAX_NODE_ID, Partition, Topic, nearest_release, version};
+use crate::known::{Clues, ClusterDescription, MAX_NODE_ID, Partition, Topic, nearest_release, version};
 use crate::lag::{Lag, MAX_LAG_RECORDS};
 use crate::read::list;
 use crate::remark::{self, Remark};
@@ -23,6 +23,8 @@ const OFFSETS_TOPIC: &str = "__consumer_offsets";
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Draft {
     pub(crate) release: Release,
+    /// Whether ELR is enabled, if that differs from the release's default.
+    pub(crate) elr: Option<bool>,
     pub(crate) brokers: Vec<u16>,
     /// The rack of each broker that has one, as the scenario names it.
     pub(crate) racks: BTreeMap<u16, String>,
@@ -50,7 +52,7 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// Moves the topics, settings and remarks out of the description.
-    pub(crate) fn of(known: &mut ClusterDescription) -> Draft {
+    pub(crate) fn of(known: &mut ClusterDescription, clues: &Clues) -> Draft {
         let mut draft = Draft {
             remarks: std::mem::take(&mut known.remarks),
             settings: std::mem::take(&mut known.settings),
@@ -65,12 +67,14 @@ impl Draft {
             draft.add_controllers(known);
         }
         draft.add_racks(&known.racks);
+        draft.complete_elr(clues);
         draft.complete_topics(known);
         draft.limit_partitions();
         draft.add_moves(known);
         draft.dead = draft.brokers.iter().copied().filter(|broker| draft.is_dead(*broker, known)).collect();
         draft.add_survivor(known);
         draft.add_clients(known);
+        draft.add_lag_producer();
         draft.complete_settings();
         draft.complete_tiering();
         draft.check_min_isr();
@@ -81,7 +85,15 @@ impl Draft {
     fn choose_release(&mut self, known: &ClusterDescription) {
         self.release = known.simulated_release();
         match &known.release {
-            None => self.remarks.push(remark::release(self.release)),
+            None => {
+                self.remarks.push(remark::release(self.release));
+                self.remarks.extend(match known.layout {
+                    Some("2.3") if known.is_zookeeper_mode() => Some(remark::release_with_old_layout()),
+                    Some("2.6") if known.is_zookeeper_mode() => Some(remark::release_without_topic_id()),
+                    Some("3.7") => Some(remark::release_without_elr()),
+                    _ => None,
+                });
+            }
             Some(said) if self.release != nearest_release(said) => {
                 self.remarks.push(remark::no_zookeeper_mode(said))
             }

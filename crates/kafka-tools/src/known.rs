@@ -115,6 +115,18 @@ pub struct Partition {
     pub elr: Option<Vec<u16>>,
 }
 
+impl Partition {
+    /// The leader or, if the partition is offline, a replica that may have led it last.
+    pub(crate) fn last_leader(&self) -> Option<u16> {
+        self.leader.or(self.isr.iter().chain(self.elr.iter().flatten()).next().copied())
+    }
+
+    /// Whether the broker is known to be in the ELR.
+    pub(crate) fn is_eligible(&self, broker: u16) -> bool {
+        self.elr.as_ref().is_some_and(|elr| elr.contains(&broker))
+    }
+}
+
 /// Settings that were not imported.
 #[derive(Clone, Debug, Default)]
 pub struct SkippedSettings {
@@ -130,6 +142,20 @@ pub struct SkippedSettings {
     pub unfilled: BTreeSet<String>,
     /// The number of unrecognized lines, and the first such line with its line number.
     pub lines: (usize, String),
+}
+
+/// Details of the input that help to fill the gaps in a [`ClusterDescription`].
+#[derive(Debug, Default)]
+pub(crate) struct Clues {
+    pub(crate) origins: Origins,
+    /// The Kafka versions in paths and commands.
+    pub(crate) installations: BTreeSet<String>,
+    /// Whether the output of `kafka-topics` lacks labels that every release prints.
+    pub(crate) is_shortened: bool,
+    /// Whether ELR is enabled, according to `kafka-features`.
+    pub(crate) elr: Option<bool>,
+    /// The size of each topic's largest ISR in the output of `--under-min-isr-partitions`.
+    pub(crate) isr_below_min: BTreeMap<String, usize>,
 }
 
 /// What the input says about the servers that helps to place them in sites.
@@ -153,8 +179,17 @@ impl ClusterDescription {
     /// Whether the scenario uses ZooKeeper. Without any sign of it, KRaft is assumed.
     pub(crate) fn is_zookeeper_mode(&self) -> bool {
         let is_too_old = self.release.as_deref().or(self.layout).is_some_and(|said| version(said) < (2, 8));
-        let has_quorum = !self.quorum.voters.is_empty() || self.quorum.at_least > 0;
-        !has_quorum && (self.zookeepers > 0 || self.uses_zookeeper || is_too_old)
+        !self.has_quorum() && (self.names_zookeeper() || is_too_old)
+    }
+
+    /// Whether the input mentions KRaft controllers.
+    pub(crate) fn has_quorum(&self) -> bool {
+        !self.quorum.voters.is_empty() || self.quorum.at_least > 0
+    }
+
+    /// Whether a server or a command in the input uses ZooKeeper.
+    pub(crate) const fn names_zookeeper(&self) -> bool {
+        self.zookeepers > 0 || self.uses_zookeeper
     }
 
     /// The release that the scenario runs.
@@ -234,18 +269,10 @@ pub(crate) fn version(text: &str) -> (u32, u32) {
     (parts.next().unwrap_or(0), parts.next().unwrap_or(u32::MAX))
 }
 
-/// The simulated release that covers a Kafka version, or else the newest earlier release, which at least contains no
-/// fix that the version lacks.
+/// The release that simulates a Kafka version.
 pub(crate) fn nearest_release(text: &str) -> Release {
-    match version(text) {
-        (0, 11) | (1, 0) => Release::V1_1,
-        (2, 1 | 2) => Release::V2_3,
-        (2, 7) => Release::V2_8,
-        wanted => Release::ALL
-            .into_iter()
-            .rfind(|release| version(release.name()) <= wanted)
-            .unwrap_or(Release::V0_10),
-    }
+    let (major, minor) = version(text);
+    Release::nearest(major, minor)
 }
 
 /// Whether `c` may appear in a topic name or a configuration key.

@@ -32,7 +32,9 @@
 pub mod advice;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod commands;
+mod crashes;
 mod draft;
+mod elr;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod known;
 mod lag;
@@ -41,6 +43,7 @@ mod placement;
 pub mod print;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod read;
+mod recorder;
 pub mod remark;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod replay;
@@ -82,9 +85,9 @@ pub fn import_with_sites<'a>(
     sites: Option<&SitePlan>,
 ) -> Result<Imported, Remark> {
     let mut known = ClusterDescription::default();
-    let origins = read::read_within_limits(files, &mut known)?;
+    let clues = read::read_within_limits(files, &mut known)?;
     if known.has_cluster() {
-        return state::best_match(known, &origins, sites);
+        return state::best_match(known, &clues, sites);
     }
     // Identifying the kind of file is more helpful than complaining about one of its lines.
     let rank = |remark: &Remark| (remark.key == "bad_setting", remark.key == "tool_failed", remark.clone());

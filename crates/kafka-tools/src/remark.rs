@@ -122,7 +122,17 @@ remarks! {
     Assumed assumed_layout(names);
     Assumed added_clients();
     Assumed added_producer();
+    Assumed added_lag_producer();
     Assumed release(release);
+    Assumed release_with_old_layout();
+    Assumed release_without_topic_id();
+    Assumed release_without_elr();
+    Assumed release_of_shortened_output();
+    Assumed installed_release(release);
+    Assumed inferred_min_isr(names);
+    Assumed assumed_min_isr(names);
+    Assumed elr_on(partition);
+    Assumed elr_off(partition);
     Assumed near_release(stated, release);
     Assumed tagged_release(names);
     Assumed controllers(n);

@@ -2,17 +2,14 @@
 //! first, so the simplest sequence of events that explains the state is chosen.
 
 use crate::draft::Draft;
-use crate::known::{ClusterDescription, Origins, Quorum};
+use crate::known::{Clues, ClusterDescription, Quorum};
 use crate::read::show;
 use crate::remark::{self, Kind, Remark};
 use crate::replay::{Elections, Timeline};
 use crate::{Imported, SitePlan};
-use kraftscope_core::history::History;
 use kraftscope_core::id::NodeList;
 use kraftscope_core::view::ClusterView;
 
-/// The maximum number of crash orders to try.
-const MAX_CRASH_ORDERS: usize = 24;
 /// The maximum number of controller elections to run to reach an epoch, and of seeds to try.
 const MAX_ELECTIONS: u32 = 12;
 const MAX_SEEDS: u64 = 12;
@@ -20,13 +17,13 @@ const MAX_SEEDS: u64 = 12;
 /// Finds the run that best matches the cluster description.
 pub(crate) fn best_match(
     mut known: ClusterDescription,
-    origins: &Origins,
+    clues: &Clues,
     sites: Option<&SitePlan>,
 ) -> Result<Imported, Remark> {
-    let mut draft = Draft::of(&mut known);
+    let mut draft = Draft::of(&mut known, clues);
     match sites {
-        Some(plan) => draft.add_sites(plan, &known, origins)?,
-        None => draft.report_unused_racks(&known, origins),
+        Some(plan) => draft.add_sites(plan, &known, &clues.origins)?,
+        None => draft.report_unused_racks(&known, &clues.origins),
     }
     draft.report_placement();
     let quorum = known.quorum;
@@ -35,10 +32,12 @@ pub(crate) fn best_match(
     }
     let mut best: Option<(Vec<Remark>, String)> = None;
     for timeline in timelines(&draft, &quorum) {
-        let text = draft.write(&timeline);
-        let differs = match play(&text) {
-            Ok(view) => [compare(&draft, &view), compare_quorum(&draft, &quorum, &view)].concat(),
-            Err(why) => vec![remark::refused(why)],
+        let (differs, text) = match draft.write(&timeline) {
+            Ok(run) => {
+                let view = run.view();
+                ([compare(&draft, &view), compare_quorum(&draft, &quorum, &view)].concat(), run.text)
+            }
+            Err(why) => (vec![remark::refused(why)], String::new()),
         };
         let is_better = best.as_ref().is_none_or(|(min, _)| weight(&differs) < weight(min));
         let is_exact = differs.is_empty();
@@ -59,23 +58,44 @@ pub(crate) fn best_match(
 
 /// The sequences of events to try. The simplest come first: the current leaders took over because other brokers crashed.
 fn timelines(draft: &Draft, quorum: &Quorum) -> Vec<Timeline> {
+    let mut orders = draft.crash_orders();
+    let needs_elections = !crashes_explain_leaders(draft);
+    let beginning = if draft.zookeepers > 0 && needs_elections && !draft.dead.is_empty() {
+        surviving_controller(draft)
+    } else if draft.is_cut {
+        Elections::default()
+    } else {
+        beginning(draft, quorum)
+    };
     // Runs at the simulator's limits are slow, so a cluster that was cut gets only the most general explanation.
     if draft.is_cut {
-        return vec![Timeline { leads_early: true, deaths: draft.dead.clone(), ..Timeline::default() }];
+        return vec![Timeline { beginning, leads_early: true, deaths: orders.swap_remove(0) }];
     }
-    let beginning = beginning(draft, quorum);
-    let with = |leads_early| {
-        orders(&draft.dead).into_iter().map(move |deaths| Timeline { beginning, leads_early, deaths })
-    };
-    with(false).chain(with(true)).collect()
+    let with =
+        |leads_early| orders.iter().cloned().map(move |deaths| Timeline { beginning, leads_early, deaths });
+    with(needs_elections).chain(with(!needs_elections)).collect()
+}
+
+/// Whether each leader is its partition's first running replica.
+fn crashes_explain_leaders(draft: &Draft) -> bool {
+    draft.topics.values().flat_map(|topic| topic.partitions.values()).all(|partition| {
+        let first = partition.replicas.iter().copied().find(|broker| !draft.dead.contains(broker));
+        partition.leader.is_none() || partition.leader == first
+    })
 }
 
 fn weight(remarks: &[Remark]) -> (bool, usize) {
     (remarks.iter().any(|remark| remark.kind == Kind::Wrong), remarks.len())
 }
 
-fn play(text: &str) -> Result<ClusterView, String> {
-    History::from_text(text).map(|history| history.sim().view(1)).map_err(|error| error.to_string())
+/// Finds a seed for which the ZooKeeper-based controller does not crash. Its successor would restore the preferred
+/// leaders within seconds.
+fn surviving_controller(draft: &Draft) -> Elections {
+    let survives = |beginning: &Elections| {
+        let controller = draft.begin(*beginning).ok().and_then(|run| run.controller());
+        controller.is_some_and(|controller| !draft.dead.contains(&controller.number()))
+    };
+    (1..=MAX_SEEDS).map(|seed| Elections { seed, ..Elections::default() }).find(survives).unwrap_or_default()
 }
 
 /// Finds elections that make the described controller active, in the described epoch if it is reachable. The winner is
@@ -90,7 +110,7 @@ fn beginning(draft: &Draft, said: &Quorum) -> Elections {
         (1..=MAX_SEEDS).map(move |seed| Elections { seed, resignations, crashes })
     });
     let is_right = |beginning: &Elections| {
-        let view = play(&draft.begin(*beginning)).ok();
+        let view = draft.begin(*beginning).ok().map(|run| run.view());
         let active =
             view.as_ref().and_then(|view| view.controllers.iter().find(|controller| controller.active));
         active.is_some_and(|active| {
@@ -98,25 +118,6 @@ fn beginning(draft: &Draft, said: &Quorum) -> Elections {
         })
     };
     beginnings.into_iter().find(is_right).unwrap_or_default()
-}
-
-/// The orders in which these brokers may have crashed, starting with the given order.
-fn orders(dead: &[u16]) -> Vec<Vec<u16>> {
-    let mut all = vec![Vec::new()];
-    for broker in dead {
-        all = all
-            .iter()
-            .flat_map(|order: &Vec<u16>| {
-                (0..=order.len()).rev().map(|at| {
-                    let mut next = order.clone();
-                    next.insert(at, *broker);
-                    next
-                })
-            })
-            .take(MAX_CRASH_ORDERS)
-            .collect();
-    }
-    all
 }
 
 /// Reports where the run's final state differs from the input.

@@ -3,16 +3,18 @@
 
 use super::server::{Config, SHAPE, Server, ZooKeeper, host, overlay};
 use super::settings::{self, is_placeholder};
-use super::{Input, merge};
-use crate::known::{ClusterDescription, Origins};
+use super::{Input, installation, merge};
+use crate::known::{Clues, ClusterDescription, Origins};
 use crate::remark;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The first id that a broker generates in ZooKeeper mode (`reserved.broker.max.id` + 1).
 const FIRST_GENERATED_ID: u16 = 1001;
 
-pub(super) fn assemble(input: Input) -> (ClusterDescription, Origins) {
-    let Input { mut known, mut servers, zookeepers, mut shared, dynamic, declared, targets, .. } = input;
+pub(super) fn assemble(input: Input) -> (ClusterDescription, Clues) {
+    let Input {
+        mut known, mut clues, mut servers, zookeepers, mut shared, dynamic, declared, targets, ..
+    } = input;
     if let [only] = zookeepers.as_slice() {
         servers.iter_mut().for_each(|server| through_the_host(server, only));
     }
@@ -23,10 +25,11 @@ pub(super) fn assemble(input: Input) -> (ClusterDescription, Origins) {
     let nodes = number(servers, &mut known);
     roles(&nodes, &mut known);
     release(&nodes, &mut known);
+    installation::infer_release(&clues, &mut known);
     let is_unresolved = |(id, server): &(u16, Server)| {
         server.is_broker() && server.has_unresolved_rack() && !known.racks.contains_key(id)
     };
-    let origins = Origins {
+    clues.origins = Origins {
         servers: unique_names(&nodes),
         zookeepers,
         has_unresolved_racks: nodes.iter().any(is_unresolved),
@@ -36,8 +39,8 @@ pub(super) fn assemble(input: Input) -> (ClusterDescription, Origins) {
         servers.push(Server { config: shared.clone(), ..Server::default() });
     }
     merge::topic_defaults(&servers, &declared, &mut known);
-    merge::server_settings(&servers, &shared, &mut known);
-    (known, origins)
+    merge::server_settings(&servers, &shared, &clues, &mut known);
+    (known, clues)
 }
 
 /// Reports shared settings that mean nothing without their server, such as a rack that was extracted with `grep`.

@@ -6,7 +6,7 @@ use super::limits::Budget;
 use super::server::{Config, Server, UNRESOLVED_RACK, ZooKeeper, zookeeper_remark};
 use super::settings::{is_broker_only, is_secret, key_use};
 use super::{Input, image, properties, shell, variables};
-use crate::remark::{self, Remark};
+use crate::remark;
 use kraftscope_core::config::is_vendor_key;
 
 /// Only a server sets these.
@@ -296,16 +296,6 @@ impl Container {
         }
     }
 
-    /// The Kafka version of the image. A guess from the tag of an unknown image is reported.
-    fn release(&self, config: &Config, remarks: &mut Vec<Remark>) -> Option<String> {
-        let is_kraft =
-            ["process.roles", "controller.quorum.voters"].iter().any(|key| config.contains_key(*key));
-        image::release(&self.image).or_else(|| {
-            image::tagged_release(&self.image, is_kraft)
-                .inspect(|_| remarks.push(remark::tagged_release(&self.image)))
-        })
-    }
-
     fn add_server(mut self, input: &mut Input) {
         self.create_topics(input);
         shell::create_topics(&self.name, &self.script(), input);
@@ -343,7 +333,9 @@ impl Container {
             config.insert("process.roles".into(), "broker,controller".into());
             config.entry("node.id".into()).or_insert("1".into());
         }
-        let release = self.release(&config, &mut known.remarks);
+        let is_kraft =
+            ["process.roles", "controller.quorum.voters"].iter().any(|key| config.contains_key(*key));
+        let release = image::server_release(&self.image, is_kraft, &mut known.remarks);
         if self.replicas > 1 {
             // Replicas cannot share an id.
             config.retain(|key, _| key != "node.id" && key != "broker.id");

@@ -189,13 +189,8 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
     {
         values["zookeeper"]["replicaCount"] = count;
     }
-    let base = Server {
-        release: image::release(&image),
-        cluster: Some("helm".into()),
-        is_deployed: true,
-        ..Server::default()
-    };
-    let mut chart = Chart { values, base, input };
+    let base = Server { cluster: Some("helm".into()), is_deployed: true, ..Server::default() };
+    let mut chart = Chart { values, image, base, input };
     chart.base.config = chart.settings("");
     chart.racks();
     if has(&chart.values, "/brokers") || has(&chart.values, "/replicas") || field == "cp-kafka" {
@@ -219,6 +214,7 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
 struct Chart<'a> {
     /// The fields that have not been read yet.
     values: Value,
+    image: String,
     /// The configuration shared by all nodes.
     base: Server,
     input: &'a mut Input,
@@ -277,6 +273,8 @@ impl Chart<'_> {
 
     /// Adds nodes with consecutive ids. Without roles they are brokers in ZooKeeper mode.
     fn add(&mut self, (first, count): (usize, usize), roles: &str, own: &Config) {
+        self.base.release =
+            image::server_release(&self.image, !roles.is_empty(), &mut self.input.known.remarks);
         for id in first..first.saturating_add(count) {
             let mut server =
                 Server { name: format!("kafka-{id}"), uses_zookeeper: roles.is_empty(), ..self.base.clone() };

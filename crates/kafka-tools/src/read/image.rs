@@ -1,6 +1,8 @@
 //! Infers the Kafka version, and which environment variables an image reads, from the image's name. Whether a container
 //! is a broker is decided from its configuration (`container`).
 
+use crate::remark::{self, Remark};
+
 /// Repository without registry and tag, and the tag without a digest.
 fn parts(image: &str) -> (&str, &str) {
     let image = image.split('@').next().unwrap_or(image);
@@ -54,42 +56,81 @@ pub(super) fn is_zookeeper(image: &str) -> bool {
         && !["exporter", "kafka", "ui"].iter().any(|word| name(image).contains(word))
 }
 
-/// The Kafka version, for images whose tags are known to contain it.
+/// The Kafka version, for images whose names or tags are known to contain it.
 pub(super) fn release(image: &str) -> Option<String> {
     let (repository, tag) = parts(image);
-    let is_version = |part: &&str| part.starts_with(|c: char| c.is_ascii_digit());
+    if let Some(version) = labelled_release(tag).or_else(|| of_red_hat(image)) {
+        return Some(version);
+    }
     let mut pieces = tag.trim_start_matches('v').split(['-', '_']);
     let version = if repository.ends_with("wurstmeister/kafka") {
         // `2.13-2.8.1` starts with Scala's version; `0.10.2.1-1` does not.
-        pieces.take(2).filter(|part| part.contains('.')).last()
-    } else if repository.contains("strimzi") || tag.contains("kafka-") {
-        tag.split_once("kafka-").and_then(|(_, rest)| rest.split('-').next())
+        pieces.take(2).filter(|part| part.contains('.')).last()?
     } else if reads_plain_variables(image) || is_bitnami(image) || repository.ends_with("ubuntu/kafka") {
-        pieces.next()
+        pieces.next()?
     } else {
-        None
+        return None;
     };
-    let version = version.filter(is_version)?;
-    if is_confluent(image) { of_confluent(version) } else { Some(version.to_owned()) }
+    if is_confluent(image) {
+        return of_confluent(version);
+    }
+    // A larger number is the version of Bitnami's chart, or a date.
+    let major: u32 = version.split('.').next()?.parse().ok()?;
+    (major < 10).then(|| version.to_owned())
+}
+
+/// The version after `kafka` in a tag. In Strimzi's `0.45.0-kafka-3.9.0`, the first version is the operator's.
+fn labelled_release(tag: &str) -> Option<String> {
+    let (_, rest) = tag.rsplit_once("kafka")?;
+    let mut pieces = rest.trim_start_matches(['-', '_']).split(['-', '_']);
+    // Scala's version may come first.
+    let version = pieces.find(|piece| !["2.11", "2.12", "2.13"].contains(piece))?;
+    (version.starts_with(|c: char| c.is_ascii_digit()) && version.contains('.')).then(|| version.to_owned())
+}
+
+/// Red Hat's `kafka-36-rhel8:2.6.0` is Kafka 3.6; the tag is the version of the product.
+fn of_red_hat(image: &str) -> Option<String> {
+    let (_, rest) = name(image).split_once("kafka-")?;
+    let (digits, _) = rest.split_once("-rhel")?;
+    let (major, minor) = digits.split_at_checked(1)?;
+    Some(format!("{major}.{minor}")).filter(|version| is_release(version))
+}
+
+/// Whether the text starts with the major and minor version of a Kafka release.
+pub(super) fn is_release(text: &str) -> bool {
+    let mut numbers = text.split('.').map_while(|part| part.parse::<u32>().ok());
+    matches!(numbers.next().zip(numbers.next()), Some((0, 8..=11) | (1, 0 | 1) | (2, 0..=8) | (3 | 4, 0..=9)))
+}
+
+/// The Kafka version of a server's image. A guess from the tag of an unknown image is reported.
+pub(super) fn server_release(image: &str, is_kraft: bool, remarks: &mut Vec<Remark>) -> Option<String> {
+    release(image)
+        .or_else(|| tagged_release(image, is_kraft).inspect(|_| remarks.push(remark::tagged_release(image))))
 }
 
 /// The version in the tag of any other image that is named after Kafka or one of Confluent's images, if Kafka has that
-/// version in this mode. Debezium has its own versions.
-pub(super) fn tagged_release(image: &str, is_kraft: bool) -> Option<String> {
+/// version in this mode. Debezium and Strimzi have their own versions.
+fn tagged_release(image: &str, is_kraft: bool) -> Option<String> {
     let (repository, tag) = parts(image);
-    // Scala's version may come first, as in `2.13-2.8.1`.
-    let mut pieces = tag.trim_start_matches('v').split(['-', '_']).take(2);
-    let tagged = pieces.find(|piece| piece.split('.').count() >= 3)?;
     let is_derived = CONFLUENT.iter().any(|base| name(image).contains(base));
-    let tagged = if is_derived { of_confluent(tagged)? } else { tagged.to_owned() };
-    let exists = match crate::known::version(&tagged) {
+    let is_kafka = is_derived || name(image).split(['-', '_']).any(|word| word == "kafka");
+    if !is_kafka || ["debezium", "strimzi"].iter().any(|owner| repository.contains(owner)) {
+        return None;
+    }
+    let exists = |tagged: &String| match crate::known::version(tagged) {
         (0, 10 | 11) | (1, 1) | (2, 0..=8) => !is_kraft,
         (3, 0..=9) => true,
         (4, 0..=9) => is_kraft,
         _ => false,
     };
-    let is_kafka = is_derived || name(image).split(['-', '_']).any(|word| word == "kafka");
-    (exists && is_kafka && !repository.contains("debezium")).then_some(tagged)
+    // Two numbers could be any version, except in the tags of Confluent and Bitnami (`3.9-debian-12`).
+    let numbers = if is_derived || tag.contains("-debian-") { 2 } else { 3 };
+    // The version of Scala or of an operator may come first, as in `2.13-2.8.1`.
+    let pieces = tag.trim_start_matches('v').split(['-', '_']).take(2);
+    pieces
+        .filter(|piece| piece.split('.').count() >= numbers)
+        .filter_map(|piece| if is_derived { of_confluent(piece) } else { Some(piece.to_owned()) })
+        .find(exists)
 }
 
 /// Source: "Supported Versions and Interoperability" in Confluent's documentation.
@@ -124,6 +165,13 @@ mod tests {
             ("confluentinc/cp-server:8.0.0", "4.0"),
             ("confluentinc/cp-kafka:6.2.0", "2.8"),
             ("confluentinc/cp-kafka:4.1.2", "1.1"),
+            ("mirror/brokers:0.46.1-kafka-oauth-kafka-4.0.0-arm64", "4.0.0"),
+            ("mirror/brokers:kafka_2.13-3.5.1", "3.5.1"),
+            ("registry.redhat.io/amq-streams/kafka-42-rhel9:3.2.0", "4.2"),
+            ("bitnamilegacy/kafka:4.0.0-debian-12-r10", "4.0.0"),
+            ("confluentinc/cp-kafka:7.6.1.arm64", "3.6"),
+            ("bitnamicharts/kafka:32.1.0", ""),
+            ("quay.io/strimzi/kafka:0.45.0", ""),
             ("apache/kafka:latest", ""),
             ("debezium/kafka:2.5", ""),
         ] {

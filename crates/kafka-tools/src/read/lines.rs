@@ -8,7 +8,7 @@ use super::moves::Plans;
 use super::quorum::{self, Replication};
 use super::settings::excerpt;
 use super::topics::{self, Topics};
-use super::{Input, properties, racks, shell};
+use super::{Input, installation, properties, racks, shell};
 use crate::known::{ClusterDescription, is_name_char};
 use crate::remark;
 
@@ -20,6 +20,7 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         (Groups::default(), Replication::default(), Kcat::default());
     let (mut plans, mut sections) = (Plans::default(), Sections::new(name, place));
     let (mut log, mut topics, mut commands) = (Log::default(), Topics::default(), 0);
+    input.clues.installations.extend(installation::versions(name));
     let mut lines = (1..).zip(text.lines().map(without_prefix)).peekable();
     while let Some((number, first)) = lines.next() {
         // Output pasted into notes is often commented out.
@@ -47,7 +48,11 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         let mut line = joined.trim_end();
         // A web page may have joined a command and its output.
         let (before, output) = line.split_at(topics::start(line).unwrap_or(line.len()));
+        let versions = Vec::from_iter(installation::versions(before));
+        let is_path = !versions.is_empty() && !line.contains([' ', '=']);
+        input.clues.installations.extend(versions);
         if !plans.is_open() && command(before, &mut groups, &mut sections, input) {
+            topics.command(before);
             commands += 1;
             line = output;
         } else if !output.is_empty()
@@ -57,12 +62,13 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         }
         let known = &mut input.known;
         let is_read = plans.line(number, line, known)
+            || is_path
             || sections.heading(line)
             || log.line(number, line, known)
-            || topics.line(number, line, known)
+            || topics.line(number, line, &mut input.clues, known)
             || kcat.line(line, known)
             || racks::line(line, known)
-            || quorum::line(line, known)
+            || quorum::line(line, &mut input.clues, known)
             || replication.line(line, known)
             || groups.line(line, known)
             || sections.line(line)

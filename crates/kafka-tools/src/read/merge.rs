@@ -4,7 +4,7 @@
 use super::readers::{self, MIN_ISR, Readers};
 use super::server::{Config, SHAPE, Server};
 use super::settings::{self, is_placeholder};
-use crate::known::ClusterDescription;
+use crate::known::{Clues, ClusterDescription};
 use crate::remark::{self, Remark};
 use kraftscope_core::config::{self, Group, Setting, Settings};
 use kraftscope_core::release::Release;
@@ -76,18 +76,25 @@ fn topic_default<'a>(
 }
 
 /// Adds the servers' settings to the description, whose mode and release must be known by now.
-pub(super) fn server_settings(servers: &[Server], shared: &Config, known: &mut ClusterDescription) {
+pub(super) fn server_settings(
+    servers: &[Server],
+    shared: &Config,
+    clues: &Clues,
+    known: &mut ClusterDescription,
+) {
     let configs: Vec<Config> = servers.iter().map(|server| simulated(server, known)).collect();
     let keys: BTreeSet<&String> = configs.iter().flat_map(Config::keys).collect();
     let mut defaults = Settings::of(known.simulated_release());
     // With any record size, the size limits have Kafka's defaults.
     defaults.set_record_bytes(1);
+    let shown = crate::elr::evidence(&known.topics, None).map(|evidence| evidence.is_enabled);
+    let has_elr = clues.elr.or(shown).unwrap_or(defaults.features.elr);
     for setting in keys.into_iter().filter_map(|key| config::find(key)) {
         let is_shared = shared.contains_key(setting.key);
         let values = Values { setting, is_shared, servers, configs: &configs, defaults: &defaults };
         let readers = match known.is_zookeeper_mode() {
             true => readers::with_zookeeper(setting),
-            false => readers::with_kraft(setting, defaults.release),
+            false => readers::with_kraft(setting, has_elr),
         };
         if let Some(value) = values.choose(readers, &mut known.remarks) {
             known.settings.insert(setting.key.to_owned(), value.to_owned());

@@ -5,7 +5,8 @@
 //! remove the fields that they use and report the rest (`yaml`). Settings in places where no reader looks are found by
 //! searching the text (`ledger`).
 //!
-//! The text may include shell prompts, Markdown fences and wrapped lines. In compose files, StatefulSets, Deployments
+//! The text may include shell prompts, Markdown fences, wrapped lines and full-width punctuation.
+//! In compose files, StatefulSets, Deployments
 //! and Pods, servers are recognized by their environment, command and mounted properties, and topics come from
 //! `KAFKA_CREATE_TOPICS` and `kafka-topics --create`. A `broker.rack` line from `kafka-configs` needs its heading, or
 //! the command with `--entity-name`.
@@ -40,7 +41,9 @@ mod files;
 mod groups;
 mod helm;
 mod image;
+mod installation;
 mod kcat;
+mod keyboard;
 mod kubernetes;
 mod ledger;
 mod limits;
@@ -60,7 +63,7 @@ mod unsupported;
 mod variables;
 mod yaml;
 
-use crate::known::{ClusterDescription, Origins};
+use crate::known::{Clues, ClusterDescription};
 use crate::remark::{self, Remark};
 use files::Files;
 use kraftscope_core::scenario::decode;
@@ -75,6 +78,7 @@ pub(crate) use topics::{list, show};
 #[derive(Debug, Default)]
 struct Input {
     known: ClusterDescription,
+    clues: Clues,
     files: Files,
     /// Compose services by name; a later file overrides an earlier one.
     services: serde_json::Map<String, serde_json::Value>,
@@ -134,28 +138,28 @@ pub fn read_all<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>, known:
 pub(crate) fn read_within_limits<'a>(
     files: impl IntoIterator<Item = (&'a str, &'a [u8])>,
     known: &mut ClusterDescription,
-) -> Result<Origins, Remark> {
+) -> Result<Clues, Remark> {
     let files = Vec::from_iter(files);
     limits::check_size(&files)?;
     let mut texts = Vec::new();
     for (name, bytes) in files {
         match decode(bytes).ok().or_else(|| latin1(bytes)) {
-            Some(text) => texts.push((name.to_owned(), clean(&text))),
+            Some(text) => texts.push((name.to_owned(), keyboard::fold_text(&clean(&text)))),
             None => known.remarks.push(remark::no_text(name)),
         }
     }
     let files = Files::new(texts);
     let first = pass(files.clone(), known.clone())?;
     // Large ids can be renumbered only once all ids are known.
-    let (description, origins) = match first.0.renumbering() {
+    let (description, clues) = match first.0.renumbering() {
         Some(large_ids) => pass(files, ClusterDescription { large_ids, ..known.clone() })?,
         None => first,
     };
     *known = description;
-    Ok(origins)
+    Ok(clues)
 }
 
-fn pass(files: Files, known: ClusterDescription) -> Result<(ClusterDescription, Origins), Remark> {
+fn pass(files: Files, known: ClusterDescription) -> Result<(ClusterDescription, Clues), Remark> {
     let mut input = Input { known, files, ..Input::default() };
     // A file that another one refers to is read on its own only if nothing has used it.
     for attachments in [false, true] {

@@ -1,6 +1,6 @@
 //! `kafka-metadata-quorum describe` with `--status` or `--replication`, and `kafka-features describe`.
 
-use crate::known::ClusterDescription;
+use crate::known::{Clues, ClusterDescription};
 use crate::remark;
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 const MAX_FETCH_AGE_MS: u64 = 5_000;
 
 /// Reads a line of `--status` or of `kafka-features`; returns whether it was one.
-pub(super) fn line(line: &str, known: &mut ClusterDescription) -> bool {
+pub(super) fn line(line: &str, clues: &mut Clues, known: &mut ClusterDescription) -> bool {
     let Some((label, value)) = line.trim().split_once(':') else { return false };
     let value = value.trim();
     match label {
@@ -45,6 +45,10 @@ pub(super) fn line(line: &str, known: &mut ClusterDescription) -> bool {
                     known.release =
                         level.trim().split('-').next().filter(|part| part.contains('.')).map(str::to_owned);
                     known.has_broker_settings = true;
+                }
+                "eligible.leader.replicas.version" => {
+                    let level = level.split_whitespace().next().and_then(|level| level.parse::<u16>().ok());
+                    clues.elr = level.map(|level| level > 0);
                 }
                 feature => known.remarks.push(remark::features(feature)),
             }

@@ -13,7 +13,6 @@
 
 use crate::tiering::SYSTEM_ENABLE;
 use kraftscope_core::config::{Group, Setting};
-use kraftscope_core::release::Release;
 
 pub(super) const MIN_ISR: &str = "min.insync.replicas";
 
@@ -30,11 +29,11 @@ pub(super) enum Readers {
     Nobody,
 }
 
-pub(super) fn with_kraft(setting: &Setting, release: Release) -> Readers {
+pub(super) fn with_kraft(setting: &Setting, has_elr: bool) -> Readers {
     match setting.key {
         // `ActivationRecordsGenerator` stores the controller's value as the cluster default, which outranks the
         // brokers' files.
-        MIN_ISR if release.features().elr => Readers::Controllers,
+        MIN_ISR if has_elr => Readers::Controllers,
         // `ControllerConfigurationValidator` accepts a tiered topic, and `RemoteLogManager` uploads it.
         SYSTEM_ENABLE => Readers::BothKinds,
         // Brokers only observe the metadata log: they are never elected, and never append to it.

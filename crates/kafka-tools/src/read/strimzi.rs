@@ -6,7 +6,7 @@ use super::kubernetes::text;
 use super::limits::MAX_SERVERS;
 use super::server::{Config, Server, UNRESOLVED_RACK};
 use super::yaml::{self, items, plain, take, take_pairs, take_text};
-use super::{Input, shell};
+use super::{Input, image, shell};
 use crate::remark;
 use crate::tiering::SYSTEM_ENABLE;
 use serde_json::Value;
@@ -84,13 +84,27 @@ fn settings(kafka: &mut Value, input: &mut Input) -> Config {
     config
 }
 
+/// The stated version, or else the image's. The metadata version is the last resort, because it can lag
+/// behind after an upgrade.
+fn release(kafka: &mut Value, is_kraft: bool, input: &mut Input) -> Option<String> {
+    let is_version = |version: &String| version.starts_with(|c: char| c.is_ascii_digit());
+    let stated = ["spec/kafka/version", "status/kafkaVersion"]
+        .iter()
+        .find_map(|path| take_text(kafka, path).filter(is_version));
+    if stated.is_some() {
+        return stated;
+    }
+    let tagged = image::server_release(&text(kafka, "/spec/kafka/image"), is_kraft, &mut input.known.remarks);
+    if tagged.is_some() {
+        take(kafka, "spec/kafka/image");
+        return tagged;
+    }
+    let metadata = take_text(kafka, "spec/kafka/metadataVersion").filter(is_version)?;
+    metadata.split('-').next().map(str::to_owned)
+}
+
 fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Input) {
     let config = settings(&mut kafka, input);
-    let version =
-        take_text(&mut kafka, "spec/kafka/version").or_else(|| take_text(&mut kafka, "status/kafkaVersion"));
-    input.known.release = version
-        .filter(|version| version.starts_with(|c: char| c.is_ascii_digit()))
-        .or(input.known.release.take());
     let has_role = |pool: &Value, role: &str| text(pool, "/spec/roles").contains(role);
     if annotation(&kafka, "node-pools") == "disabled" {
         input
@@ -101,6 +115,7 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
     let uses_zookeeper = kafka.pointer("/spec/zookeeper").is_some()
         && annotation(&kafka, "kraft") != "enabled"
         && !pools.iter().any(|pool| has_role(pool, "controller"));
+    input.known.release = release(&mut kafka, !uses_zookeeper, input).or(input.known.release.take());
     if uses_zookeeper {
         input.known.zookeepers =
             input.known.zookeepers.max(replicas(&mut kafka, "spec/zookeeper/replicas", input));

@@ -4,7 +4,7 @@
 
 use super::lines::unread;
 use super::settings::{self, excerpt};
-use crate::known::{ClusterDescription, Partition};
+use crate::known::{Clues, ClusterDescription, Partition};
 use crate::remark;
 
 /// The labels and values of one topic or partition. A reader removes the columns that it uses.
@@ -88,62 +88,94 @@ pub(super) fn continues(line: &str, next: &str) -> bool {
     !is_row && (is_value || labels.iter().any(|label| first.starts_with(label) && !line.contains(label)))
 }
 
-/// Remembers the last topic, for abbreviated output whose rows do not repeat it.
+/// The context that earlier lines give to a row.
 #[derive(Debug, Default)]
 pub(super) struct Topics {
+    /// The last topic, for shortened output whose rows do not repeat it.
     last: Option<String>,
+    /// Whether the rows are the output of `--under-min-isr-partitions`.
+    is_below_min: bool,
 }
 
 impl Topics {
+    /// Notes the command whose output follows.
+    pub(super) fn command(&mut self, line: &str) {
+        self.is_below_min = line.contains("--under-min-isr-partitions");
+    }
+
     /// Reads a line; returns whether it described a topic or a partition.
-    pub(super) fn line(&mut self, number: usize, line: &str, known: &mut ClusterDescription) -> bool {
+    pub(super) fn line(
+        &mut self,
+        number: usize,
+        line: &str,
+        clues: &mut Clues,
+        known: &mut ClusterDescription,
+    ) -> bool {
         let words: Vec<&str> = line.split_whitespace().take(2).collect();
         let whole = match (words.as_slice(), &self.last) {
             ([name, "PartitionCount:" | "TopicId:"], _) if !name.contains(':') => format!("Topic: {line}"),
             (["Partition:", _], Some(topic)) => format!("Topic: {topic} {line}"),
             _ => line.to_owned(),
         };
-        let last = records(number, &whole, known);
+        let last = self.records(number, &whole, clues, known);
         let is_read = last.is_some();
+        clues.is_shortened |= is_read && whole != line;
         self.last = last.or(self.last.take());
         is_read
     }
-}
 
-/// Reads the topics and partitions in a line; returns the last topic.
-fn records(number: usize, line: &str, known: &mut ClusterDescription) -> Option<String> {
-    let mut last = None;
-    for mut columns in Columns::of(line) {
-        let is_topic = columns.has("PartitionCount");
-        let is_partition = columns.has("Partition") && (columns.has("Leader") || columns.0.len() == 2);
-        let name = columns.take("Topic").unwrap_or_default();
-        if name.is_empty() || !(is_topic || is_partition) {
-            continue;
-        }
+    /// Reads the topics and partitions in a line; returns the last topic.
+    fn records(
+        &mut self,
+        number: usize,
+        line: &str,
+        clues: &mut Clues,
+        known: &mut ClusterDescription,
+    ) -> Option<String> {
+        let mut last = None;
+        for mut columns in Columns::of(line) {
+            let is_topic = columns.has("PartitionCount");
+            let is_partition = columns.has("Partition") && (columns.has("Leader") || columns.0.len() == 2);
+            let name = columns.take("Topic").unwrap_or_default();
+            if name.is_empty() || !(is_topic || is_partition) {
+                continue;
+            }
 
-        let name = known.legal_name(name.trim_end_matches(','));
-        let is_whole = match is_topic {
-            true => topic(&name, line, &mut columns, known),
-            false => partition(&name, number, &mut columns, known),
-        };
-        match is_whole {
-            Some(()) => known.remarks.extend(columns.0.iter().map(|(label, _)| remark::columns(label))),
-            None => known.remarks.push(remark::cut_off(number, excerpt(line, 120))),
+            let name = known.legal_name(name.trim_end_matches(','));
+            // Filtered output has no line for the topic.
+            self.is_below_min &= !is_topic;
+            let is_whole = match is_topic {
+                true => topic(&name, line, &mut columns, known),
+                false => partition(&name, number, &mut columns, known).map(|(index, described)| {
+                    self.note_isr(&name, &described, clues);
+                    check(&name, index, described, known);
+                }),
+            };
+            match is_whole {
+                Some(()) => known.remarks.extend(columns.0.iter().map(|(label, _)| remark::columns(label))),
+                None => known.remarks.push(remark::cut_off(number, excerpt(line, 120))),
+            }
+            last = Some(name);
         }
-        last = Some(name);
+        last
     }
-    last
+
+    fn note_isr(&self, topic: &str, partition: &Partition, clues: &mut Clues) {
+        // The filter also lists every partition without a leader.
+        if self.is_below_min && partition.leader.is_some() && partition.isr.len() < partition.replicas.len() {
+            let largest = clues.isr_below_min.entry(topic.to_owned()).or_default();
+            *largest = partition.isr.len().max(*largest);
+        }
+    }
 }
 
 fn topic(name: &str, line: &str, columns: &mut Columns, known: &mut ClusterDescription) -> Option<()> {
-    // The space after a label was added in 2.4, and topic ids in 2.8.
-    if !line.contains("PartitionCount: ") {
-        known.layout = Some("2.3");
-    } else if !columns.has("TopicId") {
-        known.layout = Some("2.6");
-    }
     let count = columns.take("PartitionCount")?.trim_end_matches(',').parse().ok()?;
     let factor = columns.take("ReplicationFactor")?.trim_end_matches(',').parse().ok()?;
+    // The space after a label was added in 2.4, and topic ids in 2.8.
+    if !columns.has("TopicId") {
+        known.layout = Some(if line.contains("PartitionCount: ") { "2.6" } else { "2.3" });
+    }
     settings::of_topic(name, settings::pairs(&columns.take("Configs").unwrap_or_default()), known);
     let topic = known.topics.entry(name.to_owned()).or_default();
     (topic.count, topic.factor) = (Some(count), Some(factor));
@@ -162,7 +194,12 @@ fn ids(number: usize, value: &str, known: &mut ClusterDescription) -> Vec<u16> {
     ids.unwrap_or_default()
 }
 
-fn partition(topic: &str, line: usize, columns: &mut Columns, known: &mut ClusterDescription) -> Option<()> {
+fn partition(
+    topic: &str,
+    line: usize,
+    columns: &mut Columns,
+    known: &mut ClusterDescription,
+) -> Option<(u32, Partition)> {
     let number = columns.take("Partition")?.trim_end_matches(',').parse().ok()?;
     let isr = columns.take("Isr").filter(|isr| !(isr.ends_with(',') && columns.0.len() <= 2))?;
     let isr = ids(line, &isr, known);
@@ -173,7 +210,7 @@ fn partition(topic: &str, line: usize, columns: &mut Columns, known: &mut Cluste
         known.layout = if is_old { Some("2.3") } else { known.layout.or(Some("3.7")) };
     }
     if elr.as_deref() == Some("N/A") {
-        known.layout = known.layout.or(Some("3.9"));
+        known.layout = Some("3.9");
     }
     let elr = elr.filter(|elr| elr != "N/A").map(|elr| ids(line, &elr, known));
     let labels = ["Leader", "Replicas", "Adding Replicas", "Removing Replicas", "Offline", "Observers"];
@@ -196,8 +233,7 @@ fn partition(topic: &str, line: usize, columns: &mut Columns, known: &mut Cluste
         known.moves.insert((topic.to_owned(), number), target);
         replicas.retain(|broker| !adding.contains(broker) || isr.contains(broker));
     }
-    check(topic, number, Partition { replicas, leader: leader.first().copied(), isr, elr }, known);
-    Some(())
+    Some((number, Partition { replicas, leader: leader.first().copied(), isr, elr }))
 }
 
 /// Records a partition, correcting and reporting any inconsistencies.

@@ -3,12 +3,15 @@
 
 mod accounting;
 mod deployments;
+mod elr;
 mod limits;
 mod output;
 mod readers;
+mod releases;
 mod settings;
 mod sites;
 mod tiering;
+mod waiting;
 
 use kraftscope_core::history::History;
 use kraftscope_core::view::ClusterView;

@@ -257,3 +257,27 @@ fn the_last_description_of_the_quorum_decides_its_voters() {
     let has = |key| imported.remarks.iter().any(|remark| remark.key == key);
     assert!(has("two_voter_lists") && !has("lagging_voter"), "{:?}", imported.remarks);
 }
+
+#[test]
+fn full_width_digits_and_punctuation_read_like_ascii() {
+    let yaml = "kind: Kafka\nmetadata:\n  name: a\nspec:\n  kafka:\n    version: 3.6.1\n    replicas: 2\n";
+    let old = "Topic: t PartitionCount: 1 ReplicationFactor: 2\nTopic: t Partition: 0 Leader: 2 Replicas: 2,1 Isr: 2,1";
+    for plain in [ONE_DOWN, yaml, old, "broker.id=2\n# 副本\nmin.insync.replicas=2\n"] {
+        let signs = [(",", "、"), ("=", "＝"), (".", "。"), ("2", "２"), ("#", "＃")];
+        let wide = signs.iter().fold(plain.to_owned(), |text, (ascii, wide)| text.replace(ascii, wide));
+        let expected = read(plain);
+        assert_eq!(read(&wide.replace(':', "：")), expected);
+        assert_eq!(read(&wide.replace(": ", "：")), expected);
+    }
+}
+
+#[test]
+fn prose_and_free_text_are_not_folded_into_syntax() {
+    let explained = read(&format!("{ONE_DOWN}Topic：名称\nPartitionCount：共 3 个分区\n"));
+    assert_eq!(trouble(&explained), [""; 0]);
+    let annotated = read(
+        "kind: KafkaTopic\nmetadata:\n  name: t\n  annotations:\n    a: \"the “new” one\"\n    b: ＊＊＊\n    \
+         c: 注意： 勿删\n    d: “new” topic\nspec: {partitions: ２, replicas: 1}\n",
+    );
+    assert_eq!(end(&annotated).partitions.len(), 2);
+}
