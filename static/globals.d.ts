@@ -4,7 +4,9 @@ type Beat = { kind: string; event: number; time: number; text: string; why: stri
 /** Globals defined by the loader, the page and the single-file build. */
 declare global {
   /** The folder with the page's texts, or the texts themselves. */
-  var kraftscopeTexts: string | Record<string, string> | undefined;
+  var kraftscopeTexts: string | Record<string, string>;
+  /** Downloads files, with retries. */
+  var kraftscopeDownloads: typeof import('./boot.js').downloads;
   /** Whether that folder has the lists that the worker would otherwise make. */
   var kraftscopeHasCatalogs: boolean | undefined;
   /** The URL of the worker of this build. */
@@ -21,10 +23,11 @@ declare global {
     say: (key: string) => string;
     /**
      * Reports an event. `warning` has the key of a course system's problem, `banner` the key of why it does not grade and
-     * its score, and `student` the name, the id and the stored work.
+     * its score, and `student` the name, the id, the stored work and any unsent work.
+     * `offline` has the state of the offline copy and its percentage.
      */
     tell: (
-      event: 'dragging' | 'newer' | 'building' | 'built' | 'warning' | 'banner' | 'student',
+      event: 'dragging' | 'newer' | 'uncached' | 'offline' | 'building' | 'built' | 'warning' | 'banner' | 'student',
       given?: string[],
     ) => void;
   };

@@ -2,30 +2,33 @@
  * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`scorm.js`) calls
  * `start` before the app loads.
  *
- * The course system is the only place where work is stored: the page leaves the browser's storage alone, so the next
- * student on this computer finds nothing. Without a course system, the page is ordinary homework.
+ * Work is stored in the course system. The browser keeps it only until a commit is confirmed (`journal.js`), and never
+ * shows it to another student. Without a course system, the page is ordinary homework.
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
 import { commit } from './commit.js';
 import { revealFrame } from './frame.js';
-import { drawn } from './page.js';
+import { Journal } from './journal.js';
+import { drawn, page } from './page.js';
 
 /** @typedef {import('./commit.js').Api} Api */
 /** @typedef {import('./commit.js').Player} Player */
 /**
  * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
  * @typedef {{ points: number, max: number, done: number, total: number, data: string, isStarted: boolean,
- *   isWhole: boolean, isRestored: boolean }} Report
+ *   isWhole: boolean, isRestored: boolean, isTyping: boolean }} Report
  */
 
-/** How long typing must pause before it is committed. A result is committed at once. */
+/** How long typing must pause before it is committed. Any other change is committed at once. */
 const TYPING_PAUSE_MS = 1000;
 /** The wait before an unconfirmed commit is repeated. */
 const RETRY_MS = 15_000;
 /** A property of the API that records an unconfirmed commit. Like Moodle's record of what it has sent, it survives a reload. */
 const IN_DOUBT = 'kraftscopeCommitInDoubt';
-const [STATUS, SCORE] = ['cmi.core.lesson_status', 'cmi.core.score.raw'];
+/** Properties of the API that record when it got its copy of the attempt, and that the copy is outdated. */
+const [LOAD_TIME, OUTDATED] = ['kraftscopeLoadTime', 'kraftscopeOutdated'];
+const [STATUS, SCORE, DATA] = ['cmi.core.lesson_status', 'cmi.core.score.raw', 'cmi.suspend_data'];
 
 /** The nearest frame that has an API, above this window or above the one that opened it. @returns {Player | null} */
 function findPlayer() {
@@ -64,9 +67,17 @@ function announce(key, score = 0) {
   kraftscopeHost.tell('banner', [key, String(score)]);
 }
 
-/** Tells `homework.css` what to show, and the page not to use storage. @param {'loading' | 'saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished'} state */
+/** Tells `homework.css` what to show, and the page not to use storage. @param {'loading' | 'saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished' | 'outdated'} state */
 function setState(state) {
   document.documentElement.dataset.lms = state;
+}
+
+/** Replaces the page with a request to reload. */
+async function showOutdated() {
+  setState('outdated');
+  // A running page must not draw another frame, which could have the verdict of an answer that is not saved.
+  if (!page()?.ready) await drawn();
+  announce('outdated');
 }
 
 /** The share of the points, to two decimals. @param {Report} report */
@@ -85,8 +96,6 @@ class Session {
   isOpen = true;
   /** Whether the work last passed to the API was complete; `null` before the first change. @type {boolean | null} */
   isWhole = null;
-  /** The score and progress that were last reported. */
-  reported = '';
   /** The values that the course system is known to have. @type {Record<string, string>} */
   confirmed = {};
   /** The values that have changed since the last confirmed commit. @type {Record<string, string>} */
@@ -94,11 +103,31 @@ class Session {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   timer;
 
-  /** @param {Player} player */
-  constructor(player) {
+  /** @param {Player} player Its API is initialized. @param {string} task The homework's fragment. */
+  constructor(player, task) {
     this.player = player;
     this.api = player.API;
     this.isInDoubt = Reflect.get(this.api, IN_DOUBT) === true;
+    this.isNew = ['', 'not attempted'].includes(this.get(STATUS));
+    if (!Reflect.has(this.api, LOAD_TIME)) Reflect.set(this.api, LOAD_TIME, Date.now() - player.performance.now());
+    this.journal = new Journal({
+      student: this.get('cmi.core.student_id'),
+      activity: location.pathname + task,
+      data: this.get(DATA),
+      time: Reflect.get(this.api, LOAD_TIME),
+      isNew: this.isNew,
+      isInDoubt: this.isInDoubt,
+    });
+  }
+
+  /** Whether this visit may still commit. An outdated one ends without `LMSFinish`, which would send its old values. */
+  mayCommit() {
+    if (this.isOpen && this.journal.isOutdated()) {
+      this.isOpen = false;
+      Reflect.set(this.api, OUTDATED, true);
+      void showOutdated();
+    }
+    return this.isOpen;
   }
 
   /** Calls the API. A course system that throws has failed. @param {(api: Api) => unknown} work */
@@ -158,11 +187,12 @@ class Session {
     if (this.isInDoubt) return;
     Object.assign(this.confirmed, this.pending);
     this.pending = {};
+    this.journal.confirm(this.get(DATA));
   }
 
   /** Commits, shows the result, and retries until it is confirmed. */
   save() {
-    if (!this.isOpen) return;
+    if (!this.mayCommit()) return;
     clearTimeout(this.timer);
     this.send();
     const isSaved = !this.isInDoubt;
@@ -201,19 +231,19 @@ class Session {
 
   /** @param {Report} report */
   report(report) {
+    if (!this.mayCommit()) return;
+    this.journal.record(report.data);
     if (!this.isInDoubt) setState('saving');
     this.setResult(report);
-    this.set({ 'cmi.suspend_data': report.data });
-    const progress = `${report.points} ${report.done}`;
-    const isTyping = progress === this.reported;
-    [this.isWhole, this.reported] = [report.isWhole, progress];
+    this.set({ [DATA]: report.data });
+    this.isWhole = report.isWhole;
     clearTimeout(this.timer);
-    if (isTyping) this.timer = setTimeout(() => this.save(), TYPING_PAUSE_MS);
+    if (report.isTyping) this.timer = setTimeout(() => this.save(), TYPING_PAUSE_MS);
     else this.save();
   }
 
   finish() {
-    if (!this.isOpen) return;
+    if (!this.mayCommit()) return;
     clearTimeout(this.timer);
     this.send();
     this.call((api) => api.LMSFinish(''));
@@ -241,20 +271,20 @@ async function restore(session) {
   await drawn();
   return new Promise((done) => {
     onReport(done, true);
-    const names = ['cmi.core.student_name', 'cmi.core.student_id', 'cmi.suspend_data'];
-    kraftscopeHost.tell(
-      'student',
-      names.map((name) => session.get(name)),
-    );
+    const { unsent, isAhead } = session.journal;
+    const student = [session.get('cmi.core.student_name'), session.get('cmi.core.student_id')];
+    kraftscopeHost.tell('student', [...student, isAhead ? unsent : session.get(DATA), unsent]);
   });
 }
 
 /** Restores the work, and reports every change if the visit is graded. @param {Session} session */
 async function connect(session) {
+  if (!session.mayCommit()) return;
+  addEventListener('storage', () => session.mayCommit());
   const reason = whyUngraded(session);
   // This cannot wait for the homework to load. When a session ends as `not attempted`, Moodle marks the attempt as
   // completed and grades no later visit.
-  if (['', 'not attempted'].includes(session.get(STATUS))) session.set({ [STATUS]: reason ? 'browsed' : 'incomplete' });
+  if (session.isNew) session.set({ [STATUS]: reason ? 'browsed' : 'incomplete' });
   // Otherwise the course system may start a new attempt next time.
   if (!reason) session.set({ 'cmi.core.exit': 'suspend' });
   addEventListener('pagehide', () => session.finish());
@@ -264,8 +294,11 @@ async function connect(session) {
   });
   const progress = await restore(session);
   revealFrame();
+  if (!session.mayCommit()) return;
   if (!progress.isRestored) warn('lost');
   if (reason) {
+    // The last visit's closing beacon may have completed the attempt.
+    session.journal.confirm(session.get(DATA));
     const isFinished = reason === 'closed' && progress.done === progress.total && session.score >= percentOf(progress);
     setState(isFinished ? 'finished' : 'ungraded');
     announce(isFinished ? 'finished' : reason, session.score);
@@ -280,8 +313,17 @@ async function connect(session) {
   addEventListener('online', () => session.retryAfter(0));
   onReport((report) => session.report(report));
   // An earlier visit may have saved the work but not its score.
-  if (progress.isStarted) session.report(progress);
+  if (progress.isStarted || session.journal.unsent) session.report(progress);
   else session.save();
+}
+
+/** Returns whether the course system has started a session. @param {Api} api */
+function initialize(api) {
+  try {
+    return String(api.LMSInitialize('')) === 'true';
+  } catch {
+    return false;
+  }
 }
 
 /** Opens the package's homework, and connects it to the course system if there is one. The app loads once this returns. */
@@ -289,10 +331,11 @@ export function start() {
   const [, fragment] = JSON.parse(document.querySelector('meta[name=kraftscope-task]')?.getAttribute('content') ?? '');
   const player = findPlayer();
   if (player || !location.hash) history.replaceState(null, '', fragment);
-  const session = player && new Session(player);
-  if (session?.call((found) => found.LMSInitialize('')) === 'true') {
+  if (player && Reflect.has(player.API, OUTDATED)) {
+    void showOutdated();
+  } else if (player && initialize(player.API)) {
     setState('loading');
-    void connect(session);
+    void connect(new Session(player, fragment));
   } else if (player || window.parent !== window || window.opener) {
     void drawn().then(() => announce('absent'));
   }

@@ -52,7 +52,7 @@ use store::Store;
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
     let lang = Lang::of_tag(&dom::language());
-    let is_welcome = files::fragment().is_empty() && storage::load(store::startup::SESSION).is_none();
+    let is_welcome = files::fragment().is_empty() && storage::load(storage::run::SESSION).is_none();
     if is_welcome && welcome::words().is_some_and(|words| i18n::learn_part(lang, &words).is_ok()) {
         return open(lang, None);
     }

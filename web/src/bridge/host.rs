@@ -5,7 +5,7 @@ use crate::i18n::tr;
 use crate::platform::js::{define, set};
 use crate::platform::window;
 use crate::screens::AppMsg;
-use crate::screens::alerts::Alert;
+use crate::screens::alerts::{Alert, OfflineCopy};
 use crate::screens::files::FilesMsg;
 use crate::screens::homework::{HomeworkMsg, Student};
 use crate::store::Store;
@@ -20,7 +20,7 @@ pub(super) fn install(store: &Rc<Store>) {
     let own = Rc::clone(store);
     define(&host, "tell", move |event, given| {
         let given = if given.is_array() { Array::from(&given) } else { Array::new() };
-        let given = [0, 1, 2].map(|index| given.get(index).as_string().unwrap_or_default());
+        let given = [0, 1, 2, 3].map(|index| given.get(index).as_string().unwrap_or_default());
         if let Some(msg) = message(&event.as_string().unwrap_or_default(), given) {
             own.dispatch(msg);
         }
@@ -29,15 +29,23 @@ pub(super) fn install(store: &Rc<Store>) {
     window().inspect(|window| set(window, "kraftscopeHost", &host));
 }
 
-fn message(event: &str, [first, second, third]: [String; 3]) -> Option<AppMsg> {
+fn message(event: &str, [first, second, third, fourth]: [String; 4]) -> Option<AppMsg> {
     Some(match event {
         "dragging" => FilesMsg::Dragging.into(),
         "newer" => Alert::Newer(true).into(),
+        "uncached" => Alert::Uncached.into(),
+        "offline" => Alert::Offline(OfflineCopy { state: first, percent: second.parse().ok()? }).into(),
         "building" => Alert::Building.into(),
         "built" => Alert::Built.into(),
         "warning" => Alert::Course(first).into(),
         "banner" => HomeworkMsg::Banner(first, second).into(),
-        "student" => HomeworkMsg::Connect(Student { name: first, id: second, suspend_data: third }).into(),
+        "student" => HomeworkMsg::Connect(Student {
+            name: first,
+            id: second,
+            suspend_data: third,
+            unsent_data: fourth,
+        })
+        .into(),
         _ => return None,
     })
 }

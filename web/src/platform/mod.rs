@@ -43,8 +43,18 @@ pub fn time_of_day(date: f64) -> String {
     date.map(|date| format!("{}:{:02}", date.get_hours(), date.get_minutes())).unwrap_or_default()
 }
 
+#[cfg(test)]
+thread_local! {
+    /// The source of [`random`] in a native test. Without one, every number is 0.
+    pub(crate) static TEST_RNG: std::cell::RefCell<Option<kraftscope_core::rng::Rng>> = Default::default();
+}
+
 /// A random number below `limit`.
 pub fn random(limit: u32) -> u32 {
+    #[cfg(test)]
+    if let Some(number) = TEST_RNG.with_borrow_mut(|rng| Some(rng.as_mut()?.below(limit))) {
+        return number;
+    }
     window().map_or(0, |_| (js_sys::Math::random() * f64::from(limit)) as u32)
 }
 

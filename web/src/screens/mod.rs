@@ -26,6 +26,9 @@ pub mod lesson_search;
 mod link;
 pub mod plan;
 pub mod practice;
+pub mod records;
+#[cfg(test)]
+mod saving_tests;
 pub mod search;
 pub mod setup;
 pub mod teach;
@@ -37,8 +40,10 @@ pub mod what_if;
 pub use context::{Client, Command, Context, Requests};
 pub use link::Link;
 
+use crate::activities::challenge::task::TaskMsg;
 use crate::activities::present::PresentMsg;
 use crate::model::{Handover, Model, Msg};
+use crate::platform::storage;
 use context::Forwarded;
 use kraftscope_messages::{Envelope, Response};
 
@@ -111,6 +116,7 @@ pub struct Screens {
     pub learn: learn::Learn,
     pub lesson_search: lesson_search::LessonSearch,
     pub plan: plan::Plans,
+    pub records: records::Records,
     pub search: search::Search,
     pub setup: setup::Setup,
     pub tools: tools::Tools,
@@ -127,6 +133,8 @@ pub enum Input {
     Response(Client, Envelope<Response>),
     /// A frame, at this many milliseconds since the page was opened.
     Frame(f64),
+    /// Another tab has written to storage.
+    Storage,
 }
 
 impl Screens {
@@ -135,11 +143,21 @@ impl Screens {
         let mut requests = std::mem::take(&mut self.requests);
         let cx = &mut Context::new(model, &mut requests);
         match input {
-            Input::Message(msg) => self.handle(msg, cx),
+            Input::Message(msg) => {
+                self.handle(msg, cx);
+                // A tab that the browser had frozen has missed its storage events.
+                self.homework.reload();
+            }
             Input::Response(client, Envelope { id, body }) if cx.is_awaited(client, id) => {
                 self.receive(client, body, cx)
             }
             Input::Response(..) => {}
+            Input::Storage => {
+                storage::flush();
+                self.records.load(cx.model);
+                self.homework.reload();
+                self.drill.reload();
+            }
             Input::Frame(wall) => {
                 self.tools.tick(wall, cx);
                 self.plan.tick(cx);
@@ -164,6 +182,8 @@ impl Screens {
             {
                 self.handle(answer, cx)
             }
+            AppMsg::Model(Msg::Task(TaskMsg::Restart)) => homework::restart_challenge(cx),
+            AppMsg::Model(Msg::Present(PresentMsg::Vote(digit))) if self.plan.type_vote(digit, cx.model) => {}
             AppMsg::Model(msg) => cx.send(msg),
             AppMsg::Alert(alert) => self.alerts.update(alert),
             AppMsg::Assign(msg) => self.assign.update(msg, cx),
@@ -250,5 +270,7 @@ impl Screens {
         self.setup.sync(cx);
         self.what_if.sync(cx);
         practice::sync(cx);
+        self.records.sync(cx);
+        backup::warn_if_unsaved(cx);
     }
 }

@@ -22,6 +22,7 @@ impl TestPage {
         let model = Model::opening(Lang::English, Theme::Auto);
         let mut page =
             TestPage { model, screens: Screens::default(), commands: Vec::new(), worker: Worker::default() };
+        page.screens.records.load(&mut page.model);
         page.go(fragment);
         page
     }
@@ -45,7 +46,6 @@ impl TestPage {
                 match command {
                     Command::Ask(client, request) => inputs.extend(self.work(client, &request.encode())),
                     Command::After(_, msg) => inputs.push_back(Input::Message(msg)),
-                    Command::Effect(Effect::Progress(record)) => drop(self.model.add_record(record)),
                     Command::Effect(Effect::Fetch(file)) => {
                         let path = format!("{}/../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
                         let text = std::fs::read_to_string(path).expect("an asset");

@@ -19,6 +19,7 @@ impl Store {
         let takes_focus = || self.model().overlay.is_some() || self.model().message_card().is_some();
         let took_focus = takes_focus();
         let commands = self.screens.borrow_mut().update(&mut self.model.borrow_mut(), input);
+        self.router.set_loading(self.model().assets.is_waiting());
         match (took_focus, takes_focus()) {
             (false, true) => focus::remember(),
             (true, false) => keyboard::after_render(focus::restore),
@@ -89,7 +90,6 @@ impl Store {
                 let store = Rc::clone(self);
                 files::pick(move |chosen| store.open_files(&chosen));
             }
-            Effect::Progress(record) => self.save_record(record),
             Effect::Link(address) => {
                 let link = files::public_link(&address.to_string());
                 self.dispatch(PageMsg::Open(Overlay::Share(link.clone())).into());
@@ -119,7 +119,7 @@ impl Store {
             Effect::OpenNotes => self.open_notes(),
             Effect::CloseNotes => drop(self.speaker.take()),
             // The screens have taken it.
-            Effect::Handover(_) => {}
+            Effect::Handover(_) | Effect::Progress(_) => {}
         }
     }
 }

@@ -14,7 +14,6 @@ mod words;
 mod workers;
 
 use crate::activities::compare::MAX_PANES;
-use crate::activities::coursework::PROGRESS;
 use crate::activities::present::PresentMsg;
 use crate::address::{Address, Place};
 use crate::i18n::{Lang, tr};
@@ -26,7 +25,6 @@ use crate::platform::speaker::SpeakerWindow;
 use crate::platform::{self, clock, dom, files, frame_loop, keyboard, storage};
 use crate::run::announcer::Announcer;
 use crate::screens::editor::{self, EditorMsg};
-use crate::screens::homework::HomeworkMsg;
 use crate::screens::{AppMsg, Input, Screens, audience};
 use gloo_timers::callback::Timeout;
 use router::Router;
@@ -85,6 +83,7 @@ pub struct Store {
     next_save_time: Cell<f64>,
     workers: RefCell<Vec<workers::Running>>,
     router: Router,
+    run_slot: RefCell<storage::RunSlot>,
     speaker: RefCell<Option<SpeakerWindow>>,
     lecture_began: Cell<f64>,
     message_before_mount: RefCell<Option<Msg>>,
@@ -136,6 +135,7 @@ impl Store {
             next_save_time: Cell::new(0.0),
             workers: RefCell::default(),
             router: Router::default(),
+            run_slot: RefCell::new(storage::RunSlot::open()),
             speaker: RefCell::new(None),
             lecture_began: Cell::new(0.0),
             message_before_mount: RefCell::new(message_before_mount),
@@ -157,7 +157,7 @@ impl Store {
         if let Some(playback) = platform::welcome::playback() {
             store.model.borrow_mut().continue_welcome(playback);
         }
-        store.merge_records();
+        store.screens.borrow_mut().records.load(&mut store.model.borrow_mut());
         store.restore_homework();
         store.model.borrow_mut().panels.width = width_class();
         store.apply_appearance();
@@ -216,17 +216,6 @@ impl Store {
         self.with(|model| model.work(|| true));
     }
 
-    /// Loads the progress in lessons and challenges, including progress made in other tabs.
-    fn merge_records(&self) {
-        self.model.borrow_mut().merge_records(&storage::load(PROGRESS).unwrap_or_default());
-    }
-
-    /// Stores the progress in a lesson or challenge, merged with the records of other tabs.
-    fn save_record(&self, record: String) {
-        self.merge_records();
-        storage::save_work(PROGRESS, &self.model.borrow_mut().add_record(record));
-    }
-
     fn open_notes(self: &Rc<Self>) {
         let keys = Rc::clone(self);
         let title = tr(self.model().lang, "notes.title");
@@ -254,6 +243,7 @@ impl Store {
         let is_page = self.model().page.is_some() || (is_question && !is_presenting);
         let msg = if is_page { keys::message_on_page(*press) } else { keys::message(*press, is_presenting) };
         let msg = audience::key_message(*press, &self.model()).or(msg.map(AppMsg::from));
+        let msg = msg.or_else(|| self.screens().plan.key_message(*press, &self.model()));
         let taken = msg.is_some();
         if let Some(msg) = msg {
             self.dispatch(msg);
@@ -326,8 +316,8 @@ impl Store {
         files::on_leave(move || store.save_on_leave());
         let store = Rc::clone(self);
         storage::on_change(move || {
-            store.merge_records();
-            store.dispatch(HomeworkMsg::Reload.into());
+            store.feed(Input::Storage);
+            store.redraw();
         });
         let store = Rc::clone(self);
         self.on_change(Callback::from(move |()| {
@@ -392,7 +382,7 @@ impl Store {
         let solved = self.model.borrow_mut().check_level();
         let is_solved = was_open && !self.model.borrow().has_open_level();
         if let Some(Effect::Progress(record)) = solved {
-            self.save_record(record);
+            self.screens.borrow_mut().records.save(record, &mut self.model.borrow_mut());
         }
         let is_deferred = self.has_deferred_render.take();
         let (changed, layout) = {

@@ -1,10 +1,11 @@
 //! Saves the page's state to browser storage and the URL.
 
 use super::Store;
-use super::startup::{HOMEWORK, LESSON, OWN, SCENE, SCENE_FORMAT, SESSION, is_fresh};
+use super::startup::{SCENE_FORMAT, is_fresh};
 use crate::activities::coursework::homework::Homework;
 use crate::model::Model;
 use crate::platform::storage;
+use crate::platform::storage::run::{HOMEWORK, Outcome};
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
@@ -29,43 +30,36 @@ impl Store {
         }
         let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
         self.next_save_time.set(wall + pause);
-        let (text, (_, later)) = self.save_state();
+        let (text, outcome) = self.save_state();
         self.router.keep(&text, self.model().scene_name());
         let is_at_stake =
             |model: &Model| model.activity().is_guided() || !model.session.interventions().is_empty();
-        if !later && is_at_stake(&self.model()) && storage::is_news() {
+        if outcome.is_refused && is_at_stake(&self.model()) && storage::is_news() {
             self.with(Model::warn_not_stored);
         }
     }
 
-    /// Saves the run, the open lesson and the user's suspended run. Returns the run's text and the result of
-    /// [`storage::save_together`].
-    fn save_state(&self) -> (String, (bool, bool)) {
+    /// Saves the run, the open lesson and the user's suspended run. Returns the run's text too.
+    fn save_state(&self) -> (String, Outcome) {
         self.has_unsaved_changes.set(false);
         let model = self.model.borrow();
         let text = model.stored_text();
-        let own = model.own_text();
+        let own = model.own_text().map(|text| text.to_string());
         let lesson = model.bookmark();
-        let homework = model.coursework.homework.as_ref().map(|homework| &*homework.text);
+        let homework = model.coursework.homework.as_ref().map(|homework| homework.text.to_string());
         let scene = format!("{SCENE_FORMAT}{}", model.scene_name().as_deref().unwrap_or("cluster"));
-        let texts = [
-            (SESSION, Some(&*text)),
-            (SCENE, Some(&*scene)),
-            (OWN, own.as_deref()),
-            (LESSON, lesson.as_deref()),
-            (HOMEWORK, homework),
-        ];
-        let kept = storage::save_together(&texts);
-        (text, kept)
+        let texts = [Some(text.clone()), Some(scene), own, lesson, homework];
+        (text, self.run_slot.borrow_mut().save(&texts))
     }
 
     /// Saves any unsaved state when the page unloads.
     pub(super) fn save_on_leave(&self) {
+        storage::flush();
         if !self.keeps_run() {
             return drop(self.speaker.take());
         }
-        let (_, (here, _)) = self.save_state();
-        self.router.leave(here);
+        let (_, outcome) = self.save_state();
+        self.router.leave(outcome.survives_reload);
         // The browser may restore this same page later.
         self.has_unsaved_changes.set(true);
         drop(self.speaker.take());

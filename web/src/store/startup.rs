@@ -7,27 +7,16 @@ use crate::activities::live::LiveMsg;
 use crate::address::{Address, Place};
 use crate::i18n::Lang;
 use crate::model::{Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
+use crate::platform::storage::run::{LESSON, OWN, SCENE, SESSION};
 use crate::platform::{dom, files, storage};
 use kraftscope_core::compare::Dimension;
 use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::{Lesson, Level};
 
-/// The storage key of the displayed run.
-pub const SESSION: &str = "session";
-/// The storage key of its scene: [`SCENE_FORMAT`], and then the scene as a link names it.
-pub const SCENE: &str = "scene";
-/// The version of a stored scene.
+/// The version of a stored scene. The scene follows, as a link names it.
 pub const SCENE_FORMAT: &str = "v1 ";
-/// The storage key of the open lesson.
-pub const LESSON: &str = "lesson";
 /// The storage key of the stage's level of detail.
 pub const DEPTH: &str = "depth";
-/// The storage key of the user's own run while a lesson, claim or challenge is shown.
-pub const OWN: &str = "own";
-
-/// The storage key of the homework that the student is working on.
-pub const HOMEWORK: &str = "homework";
-
 /// The storage key of the draft of a challenge based on the user's own run.
 pub const MAKING: &str = "making";
 

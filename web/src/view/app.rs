@@ -107,6 +107,9 @@ impl Component for App {
         let model = &*store.model();
         let screens = &*store.screens();
         let send = &self.send;
+        if screens.homework.is_outdated() {
+            return screens::homework::banner(&screens.homework, model.lang, send);
+        }
         html! {
             <>
                 { screens::homework::banner(&screens.homework, model.lang, send) }

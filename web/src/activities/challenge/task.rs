@@ -72,7 +72,7 @@ pub struct TaskState {
     /// The 0-based index of the current question. The challenge follows the last question.
     pub step: usize,
     /// The answer as it was when the challenge was solved.
-    solved: Option<Answer>,
+    pub(crate) solved: Option<Answer>,
     /// The student's name or number, as typed so far.
     pub who: String,
     /// The link of the last submission.
@@ -229,7 +229,7 @@ impl Model {
         effects
     }
 
-    fn task_state(&mut self) -> Option<&mut TaskState> {
+    pub(crate) fn task_state(&mut self) -> Option<&mut TaskState> {
         self.activity.challenge_mut()?.homework.as_mut()
     }
 

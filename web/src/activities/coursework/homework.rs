@@ -68,6 +68,22 @@ impl Work {
         self.chose.iter().find(|(of, _)| *of == card).map(|(_, option)| *option)
     }
 
+    /// Adds what a copy has beyond this work. First answers stay, and so does a success.
+    pub fn merge(&mut self, mut copy: Work) {
+        if copy.solved > self.solved || (self.decided.is_empty() && !copy.decided.is_empty()) {
+            *self = copy;
+            return;
+        }
+        copy.chose.retain(|(card, _)| self.choice(*card).is_none());
+        copy.goals.retain(|(card, _)| !self.has_reached(*card));
+        self.chose.extend(copy.chose);
+        self.goals.extend(copy.goals);
+        self.seed = self.seed.or(copy.seed);
+        if self.seed == copy.seed {
+            self.decided.extend(copy.decided.into_iter().skip(self.decided.len()));
+        }
+    }
+
     /// Whether this card's goal was reached.
     pub fn has_reached(&self, card: usize) -> bool {
         self.goals.iter().any(|(of, _)| *of == card)
@@ -98,12 +114,20 @@ impl Model {
         let kind = words.next().unwrap_or_default();
         let name = words.next().unwrap_or_default();
         let record = words.next().map(|progress| lesson::record_of(name, progress));
-        record.iter().for_each(|record| drop(self.add_record(record.clone())));
+        record.iter().for_each(|record| self.add_record(record.clone()));
         let opened = match Item::read(&format!("{kind} {name}")) {
             Ok(item) => self.update(Place::from(item).open()),
             Err(_) => self.report_unknown(item),
         };
         record.map(Effect::Progress).into_iter().chain(opened).collect()
+    }
+
+    /// Makes the open lesson show only the options that count, whatever was chosen in this tab or outside the homework.
+    pub(crate) fn show_first_choices(&mut self, work: Option<&Work>) {
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        for (card, progress) in lesson_state.steps.iter_mut().enumerate() {
+            progress.answer = work.and_then(|work| work.choice(card));
+        }
     }
 
     /// Reports the option chosen on the open card.

@@ -3,6 +3,7 @@
 pub mod catalog;
 pub mod homework;
 
+use crate::activities::lesson;
 use crate::i18n::Lang;
 use crate::model::Model;
 use kraftscope_tutorials::{Chapter, Group, course, read_challenges};
@@ -15,6 +16,24 @@ pub const DONE: &str = " done";
 /// The asset path of the challenges' text in this language.
 pub fn challenges_file(lang: Lang) -> String {
     format!("levels/{}.md", lang.of_lessons().tag())
+}
+
+/// The name of a record's lesson or challenge.
+pub(crate) fn name_of(record: &str) -> &str {
+    record.split(' ').next().unwrap_or_default()
+}
+
+/// What replaces the `stored` record when a tab that last read `known` saves `record`. It keeps the answers and goals
+/// that the tab has not seen, and once completed, it stays completed.
+pub(crate) fn updated_record(record: &str, stored: Option<&str>, known: Option<&str>) -> String {
+    let Some(stored) = stored else { return record.to_owned() };
+    let was_done = stored.ends_with(DONE) || record.ends_with(DONE);
+    let record = if Chapter::named(name_of(record)).is_some() && Some(stored) != known {
+        lesson::merged_record(record, stored, known)
+    } else {
+        record.to_owned()
+    };
+    if was_done && !record.ends_with(DONE) { format!("{record} again{DONE}") } else { record }
 }
 
 /// The built-in material, and what the user has done of it.
@@ -90,14 +109,11 @@ impl Model {
         self.coursework.records.extend(kept.lines().map(str::to_owned));
     }
 
-    /// Updates the progress record of a lesson or challenge. Once completed, it stays completed. Returns all records.
-    pub fn add_record(&mut self, mut record: String) -> String {
-        let name = record.split(' ').next().unwrap_or_default();
-        if self.state_of(name) == State::Done && !record.ends_with(DONE) {
-            record = format!("{record} again{DONE}");
-        }
-        self.merge_records(&record);
-        self.coursework.records.join("\n")
+    /// Updates the model's progress record of a lesson or challenge. Once completed, it stays completed.
+    pub fn add_record(&mut self, record: String) {
+        let old =
+            self.coursework.records.iter().map(String::as_str).find(|old| name_of(old) == name_of(&record));
+        self.merge_records(&updated_record(&record, old, old));
     }
 }
 
@@ -116,24 +132,5 @@ mod tests {
         assert_eq!(suggested(""), Some("01-partition"));
         assert_eq!(suggested("01-partition 1 0,1 done"), Some("03-leader-dies"));
         assert_eq!(suggested("24-consumer-lag 1 0,-"), Some("24-consumer-lag"));
-    }
-
-    #[test]
-    fn two_tabs_keep_each_others_progress() {
-        let mut tabs = [(); 2].map(|()| Model::opening(Lang::English, Theme::Auto));
-        let mut kept = String::new();
-        let mut add = |tab: &mut Model, record: &str| {
-            tab.merge_records(&kept);
-            kept = tab.add_record(record.into());
-        };
-        add(&mut tabs[0], "01-partition 1 0,-");
-        add(&mut tabs[1], "02-another-leader 1 done");
-        add(&mut tabs[0], "01-partition 1 0,1 done");
-        // The other tab was on its first card, and continues.
-        add(&mut tabs[1], "01-partition 0 0,-");
-        assert_eq!(kept, "02-another-leader 1 done\n01-partition 0 0,- again done");
-        let states =
-            ["01-partition", "02-another-leader", "03-leader-dies"].map(|name| tabs[1].state_of(name));
-        assert_eq!(states, [State::Done, State::Done, State::New]);
     }
 }

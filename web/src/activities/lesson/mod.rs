@@ -28,7 +28,7 @@ pub mod view;
 
 pub use buttons::{Button, Buttons};
 pub use context::LessonContext;
-pub(super) use record::record_of;
+pub(super) use record::{merged_record, record_of};
 pub use state::{Attempt, LessonState, PartProgress, Progress};
 
 use crate::i18n::Lang;
@@ -293,8 +293,10 @@ impl Model {
     /// Opens the current card, paused. The run is at the card's beginning.
     fn begin_card(&mut self) {
         let Some(lesson_state) = self.activity.lesson_mut() else { return };
-        let Progress { answer, solved, .. } = *lesson_state.progress();
-        *lesson_state.progress_mut() = Progress { answer, solved, ..Progress::default() };
+        let Progress { answer, is_waived, solved, .. } = *lesson_state.progress();
+        // Outside a presentation, a card that starts again asks its unanswered question.
+        let is_waived = is_waived && self.presentation.is_on;
+        *lesson_state.progress_mut() = Progress { answer, is_waived, solved, ..Progress::default() };
         lesson_state.payoff_until = None;
         lesson_state.start = Position::of(self.session.history());
         lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &self.session);

@@ -1,14 +1,19 @@
 //! The stored form of a student's progress in one lesson.
 //!
-//! Format 2 is one line: `NAME v2 CARD ANSWERS[ skipped=CARDS][ done]`. `CARD` counts from 0, and `ANSWERS` has the chosen option of each card
-//! (from 0, or `-`), separated by commas. Every goal before `CARD` counts as reached unless `skipped` lists its card.
+//! Format 2 is one line: `NAME v2 CARD ANSWERS[ skipped=CARDS][ reached=CARDS][ done]`. `CARD` counts from 0, and
+//! `ANSWERS` has the chosen option of each card (from 0, or `-`), separated by commas. A goal before `CARD` counts as
+//! reached unless `skipped` lists its card, and any other goal if `reached` does.
 //! Format 1 has no `v2` and refers to the cards and options of the earlier lessons.
+
+use crate::activities::coursework::name_of;
 
 /// Marks format 2.
 const FORMAT: &str = "v2";
 
 /// Precedes the cards whose goals were skipped.
 const SKIPPED: &str = "skipped=";
+/// Precedes the cards, from the open one on, whose goals were reached.
+const REACHED: &str = "reached=";
 
 /// The 0-based cards whose first two options were swapped in format 2.
 const SWAPPED: [(&str, usize); 11] = [
@@ -37,6 +42,13 @@ pub(crate) fn record_of(name: &str, progress: &str) -> String {
     format!("{name} {FORMAT} {progress}")
 }
 
+/// The line with the answers and goals that the `stored` line has gained since it was `known`.
+pub(crate) fn merged_record(line: &str, stored: &str, known: Option<&str>) -> String {
+    let mut record = Record::read(line);
+    record.catch_up(stored, known);
+    record.write(name_of(line))
+}
+
 /// Progress in one lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Record {
@@ -46,6 +58,8 @@ pub(super) struct Record {
     pub answers: Vec<Option<usize>>,
     /// The cards before `card` whose goals have not been reached.
     pub skipped: Vec<usize>,
+    /// The cards from `card` on whose goals have been reached.
+    pub reached: Vec<usize>,
     /// The student reached the end and has not started again.
     pub done: bool,
 }
@@ -56,9 +70,13 @@ impl Record {
         let answer = |answer: &Option<usize>| answer.map_or_else(|| "-".to_owned(), |a| a.to_string());
         let answers: Vec<String> = self.answers.iter().map(answer).collect();
         let mut line = format!("{name} {FORMAT} {} {}", self.card, answers.join(","));
-        if !self.skipped.is_empty() {
-            let cards: Vec<String> = self.skipped.iter().map(usize::to_string).collect();
-            line.extend([" ", SKIPPED, &cards.join(",")]);
+        // Earlier releases would not find `done` after `reached`.
+        let reached = if self.done { &[] } else { &self.reached[..] };
+        for (label, cards) in [(SKIPPED, &self.skipped[..]), (REACHED, reached)] {
+            if !cards.is_empty() {
+                let cards: Vec<String> = cards.iter().map(usize::to_string).collect();
+                line.extend([" ", label, &cards.join(",")]);
+            }
         }
         line + if self.done { " done" } else { "" }
     }
@@ -68,15 +86,15 @@ impl Record {
         let mut fields = line.split(' ').peekable();
         let name = fields.next().unwrap_or_default();
         let current = fields.next_if_eq(&FORMAT).is_some();
-        let mut record = Record {
-            card: fields.next().and_then(|card| card.parse().ok()).unwrap_or(0),
-            answers: fields.next().unwrap_or_default().split(',').map(|answer| answer.parse().ok()).collect(),
-            skipped: fields
-                .next_if(|field| field.starts_with(SKIPPED))
-                .map(|field| field[SKIPPED.len()..].split(',').filter_map(|card| card.parse().ok()).collect())
-                .unwrap_or_default(),
-            done: fields.next() == Some("done"),
-        };
+        let card = fields.next().and_then(|card| card.parse().ok()).unwrap_or(0);
+        let answers =
+            fields.next().unwrap_or_default().split(',').map(|answer| answer.parse().ok()).collect();
+        let [skipped, reached] = [SKIPPED, REACHED].map(|label| {
+            let cards =
+                fields.next_if(|field| field.starts_with(label)).map_or("", |field| &field[label.len()..]);
+            cards.split(',').filter_map(|card| card.parse().ok()).collect()
+        });
+        let mut record = Record { card, answers, skipped, reached, done: fields.next() == Some("done") };
         if !current {
             record.migrate(name);
         }
@@ -84,6 +102,29 @@ impl Record {
             record.insert_cards(ADDED.1, 1);
         }
         record
+    }
+
+    /// Whether the goal of this card, if it has one, has been reached.
+    pub(super) fn has_reached(&self, card: usize) -> bool {
+        if card < self.card { !self.skipped.contains(&card) } else { self.reached.contains(&card) }
+    }
+
+    /// Takes the answers and goals that the `stored` line has gained since it was `known`. Those answers came first.
+    pub(super) fn catch_up(&mut self, stored: &str, known: Option<&str>) {
+        let stored = Record::read(stored);
+        let known = Record::read(known.unwrap_or_default());
+        if stored.answers.len() != self.answers.len() {
+            return;
+        }
+        for (card, answer) in stored.answers.iter().enumerate() {
+            if answer.is_some() && known.answers.get(card) != Some(answer) {
+                self.answers[card] = *answer;
+            }
+            if stored.has_reached(card) && !known.has_reached(card) && !self.has_reached(card) {
+                self.skipped.retain(|skipped| *skipped != card);
+                self.reached.extend((card >= self.card).then_some(card));
+            }
+        }
     }
 
     /// Converts format 1 to format 2.
@@ -119,6 +160,7 @@ mod tests {
             card: 5,
             answers: vec![None, Some(2), None, None, None, Some(0)],
             skipped: Vec::new(),
+            reached: Vec::new(),
             done: true,
         };
         assert_eq!(record.write("15-acks"), "15-acks v2 5 -,2,-,-,-,0 done");

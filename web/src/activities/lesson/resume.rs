@@ -1,7 +1,9 @@
 //! Bookmarks a lesson, and resumes it after a reload.
 
 use super::goal::parts;
+use super::record::Record;
 use super::{LessonMsg, LessonState};
+use crate::activities::coursework::name_of;
 use crate::model::opening::OpenError;
 use crate::model::{Activity, Model};
 use kraftscope_core::beats::Position;
@@ -19,6 +21,20 @@ impl Model {
         };
         let own = lesson_state.own.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         Some(format!("{} {state}{own}", lesson_state.chapter.name))
+    }
+
+    /// Gives the open lesson the answers and goals that its `stored` record has gained since it was `known`.
+    pub(crate) fn catch_up_lesson(&mut self, stored: &str, known: Option<&str>) {
+        // Homework and a class ask every question again.
+        if self.presentation.is_on || self.homework_item().is_some() {
+            return;
+        }
+        let Some(lesson_state) = self.activity.lesson_mut() else { return };
+        if lesson_state.own.is_none() && lesson_state.chapter.name == name_of(stored) {
+            let mut record = Record::read(&lesson_state.record());
+            record.catch_up(stored, known);
+            lesson_state.take_results(&record);
+        }
     }
 
     /// Resumes a lesson that was open on the displayed run.

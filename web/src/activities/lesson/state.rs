@@ -17,6 +17,8 @@ use std::rc::Rc;
 pub struct Progress {
     /// The chosen answer.
     pub answer: Option<usize>,
+    /// A presentation has passed the question without a vote. This is not stored.
+    pub is_waived: bool,
     /// The script was started.
     pub ran: bool,
     /// The goal was reached.
@@ -29,6 +31,14 @@ pub struct Progress {
     pub solved: bool,
     /// How the student is doing on the goal.
     pub attempt: Attempt,
+}
+
+impl Progress {
+    /// Makes the card ask its question again.
+    pub(crate) const fn reopen(&mut self) {
+        self.answer = None;
+        self.is_waived = false;
+    }
 }
 
 /// How the student is doing on a goal.
@@ -147,7 +157,8 @@ impl LessonState {
 
     /// The card's question, if it is still unanswered.
     pub fn open_question(&self) -> Option<&Predict> {
-        if self.progress().answer.is_none() { self.now().predict.as_ref() } else { None }
+        let progress = self.progress();
+        if progress.answer.is_none() && !progress.is_waived { self.now().predict.as_ref() } else { None }
     }
 
     /// Whether nothing remains to be done on the card.
@@ -211,7 +222,10 @@ impl LessonState {
     pub fn record(&self) -> String {
         let answers = self.steps.iter().map(|progress| progress.answer).collect();
         let skipped = self.skipped_goals().collect();
-        Record { card: self.step, answers, skipped, done: self.is_finished() }.write(self.chapter.name)
+        let is_reached = |&card: &usize| self.lesson.steps[card].goal.is_some() && self.steps[card].solved;
+        let reached = (self.step..self.steps.len()).filter(is_reached).collect();
+        let done = self.is_finished();
+        Record { card: self.step, answers, skipped, reached, done }.write(self.chapter.name)
     }
 
     /// Restores stored progress, if it fits the lesson. A finished lesson starts at its first card.
@@ -221,9 +235,14 @@ impl LessonState {
             return;
         }
         self.step = record.card.min(self.steps.len().saturating_sub(1));
-        for (card, (progress, answer)) in self.steps.iter_mut().zip(record.answers).enumerate() {
-            progress.answer = answer;
-            progress.solved = card < record.card && !record.skipped.contains(&card);
+        self.take_results(&record);
+    }
+
+    /// Takes a record's answers and reached goals.
+    pub(super) fn take_results(&mut self, record: &Record) {
+        for (card, (progress, answer)) in self.steps.iter_mut().zip(&record.answers).enumerate() {
+            progress.answer = *answer;
+            progress.solved |= record.has_reached(card);
         }
     }
 

@@ -1,28 +1,25 @@
 //! Setting homework: the form, and then the task's link and QR code.
 
 mod draft;
+mod tasks;
 #[cfg(test)]
 mod tests;
 mod view;
 
 pub(super) use draft::KEY as DRAFT;
+pub(super) use tasks::{remember, remembered};
 pub use view::view;
 
-use super::{Client, Context, json};
+use super::{Client, Context};
 use crate::activities::challenge::task::Start;
 use crate::address::Page;
 use crate::i18n::tr;
 use crate::model::Model;
-use crate::platform::{files, storage};
+use crate::platform::files;
 use draft::{Draft, DraftQuestion};
 use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::task::{Category, Enter, Item, Task};
-use serde_json::Value;
-
-/// The storage key of the tasks that were set in this browser.
-pub(super) const TASKS: &str = "tasks";
-const MAX_REMEMBERED_TASKS: usize = 40;
 
 /// Messages for the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,18 +75,6 @@ pub struct Assign {
 
 fn enter_named(name: &str) -> Enter {
     Enter::ALL.into_iter().find(|enter| enter.name() == name).unwrap_or(Enter::Name)
-}
-
-/// The tasks that were set in this browser, newest first.
-pub(super) fn remembered() -> Vec<String> {
-    json::texts(&json::parse(storage::load(TASKS))).unwrap_or_default()
-}
-
-/// Stores a task, so that its answers can be graded without its link.
-pub(super) fn remember(task: &str) {
-    let others = remembered().into_iter().filter(|other| other != task);
-    let all = [task.to_owned()].into_iter().chain(others).take(MAX_REMEMBERED_TASKS);
-    storage::save_work(TASKS, &all.map(Value::from).collect::<Value>().to_string());
 }
 
 impl Assign {

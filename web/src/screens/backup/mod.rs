@@ -1,7 +1,7 @@
 //! Saves all of a user's work to one file, and loads it again.
 //!
-//! Loading adds the pieces that this browser lacks. If a piece differs, nothing is loaded until the user has chosen which
-//! version to keep.
+//! Loading adds the pieces that this browser lacks. If a piece differs, nothing is loaded until the user has chosen
+//! whether to take it. Stored work is then merged; only runs and drafts are replaced.
 //!
 //! Left out: preferences, and the submissions and gradebook that a teacher is grading.
 
@@ -15,9 +15,9 @@ mod work;
 pub use file::is_backup;
 pub use view::{reminder, view};
 
-use super::{Command, Context, Screens, files};
+use super::{Command, Context, Screens, drill, files, homework};
 use crate::activities::coursework::{DONE, PROGRESS};
-use crate::model::{Model, Overlay, PageMsg};
+use crate::model::{Model, Notice, Overlay, PageMsg};
 use crate::platform::{dom, storage};
 use file::FileError;
 use kraftscope_messages::files::File;
@@ -63,7 +63,7 @@ enum Stage {
 struct Choice {
     /// The file's pieces that are new or differ.
     pieces: Work,
-    /// The names of those that differ, and whether each is selected to replace the browser's.
+    /// The names of those that differ, and whether each is selected for loading.
     conflicts: BTreeMap<String, bool>,
 }
 
@@ -74,17 +74,34 @@ pub fn is_available(model: &Model) -> bool {
 
 /// Whether the browser has stored all work so far, and accepts more.
 pub(super) fn is_stored() -> bool {
-    storage::has_space() && !storage::has_refused(work::is_work)
+    storage::has_space() && unsaved_work().is_empty()
+}
+
+fn unsaved_work() -> Vec<String> {
+    let drafts = storage::refused_names().into_iter().filter(|name| work::is_entry(name));
+    drafts.chain(storage::unsaved_names()).collect()
+}
+
+/// Warns, once in each tab, in the same update in which work could not be stored.
+pub(super) fn warn_if_unsaved(cx: &mut Context<'_>) {
+    // Drills have their own warning about results that cannot be read.
+    let needs_warning = |name: &String| name != drill::STORAGE_KEY || !storage::is_blocked(name);
+    let Some(name) = unsaved_work().into_iter().find(needs_warning) else { return };
+    if !storage::is_news() {
+        return;
+    }
+    if storage::is_blocked(&name) {
+        cx.model.notify(Notice { bad: true, ..Notice::good("notice.newer-work", Vec::new()) });
+    } else {
+        cx.model.warn_not_stored();
+    }
+    cx.run(Command::Render);
 }
 
 impl Backup {
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         if cx.model.overlay != Some(Overlay::Backup) {
             self.stage = Stage::Start;
-        }
-        if storage::has_refused(work::is_work) && storage::is_news() {
-            cx.model.warn_not_stored();
-            cx.run(Command::Render);
         }
         self.restore.take_if(|restore| restore.advance(cx));
     }
@@ -139,8 +156,12 @@ fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Sta
     let mut conflicts = BTreeMap::new();
     for (name, text) in &pieces {
         if let Some(own) = here.get(name) {
-            let is_behind = work::split(name).0 == PROGRESS && own.ends_with(DONE) && !text.ends_with(DONE);
-            conflicts.insert(name.clone(), !is_behind);
+            let is_selected = match work::split(name).0 {
+                PROGRESS => !own.ends_with(DONE) || text.ends_with(DONE),
+                "homework" => !homework::names_differ([own, text]),
+                _ => true,
+            };
+            conflicts.insert(name.clone(), is_selected);
         }
     }
     if conflicts.is_empty() {

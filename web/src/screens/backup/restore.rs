@@ -8,8 +8,11 @@ use crate::address::{Page, Place};
 use crate::model::{Model, Msg, Notice, PageMsg, RunMsg};
 use crate::platform::storage;
 use crate::screens::editor::{self, EditorMsg};
-use crate::screens::homework::HomeworkMsg;
-use crate::screens::{Command, Context, Screens, assign, drill, json};
+use crate::screens::grading::Decisions;
+use crate::screens::incident::Logbook;
+use crate::screens::lab::Notebook;
+use crate::screens::records::Records;
+use crate::screens::{Command, Context, Screens, assign, drill, homework, json};
 use std::collections::VecDeque;
 
 /// The part of loading that takes several frames, because runs are replayed.
@@ -28,7 +31,7 @@ enum Step {
 }
 
 impl Restore {
-    /// Stores the pieces in `loaded`, replacing those of the same name.
+    /// Stores the pieces in `loaded`.
     pub(super) fn begin(screens: &mut Screens, loaded: &Work, cx: &mut Context<'_>) -> Restore {
         let mut all = work::collect(screens, cx.model);
         all.extend(loaded.clone());
@@ -70,25 +73,37 @@ impl Restore {
     }
 }
 
-/// Stores a piece, and makes its screen read it again. The screen would otherwise overwrite it with its own copy.
+/// Stores a piece, and makes its screen read it again.
 fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) {
-    if work::is_entry(name) {
-        storage::save_work(name, text);
-    }
     match work::split(name).0 {
         PROGRESS => {
-            cx.model.merge_records(text);
-            storage::save_work(PROGRESS, &cx.model.coursework.records.join("\n"));
+            storage::import::<Records>(PROGRESS, text);
+            screens.records.load(cx.model);
         }
         TASK => assign::remember(text),
         OPEN_HOMEWORK => cx.model.coursework.homework = Homework::read(text),
-        assign::DRAFT => screens.assign = assign::Assign::default(),
-        editor::DRAFT => cx.forward(EditorMsg::Restore),
-        "homework" => cx.forward(HomeworkMsg::Reload),
-        drill::STORAGE_KEY => screens.drill = drill::Drills::default(),
-        "lab" => screens.lab = None,
-        "oncall" => screens.incident = None,
-        "grades" => screens.grading.reload_decisions(cx),
+        assign::DRAFT => {
+            storage::save(name, text);
+            screens.assign = assign::Assign::default();
+        }
+        editor::DRAFT => {
+            storage::save(name, text);
+            cx.forward(EditorMsg::Restore);
+        }
+        "homework" => homework::import(name, text),
+        drill::STORAGE_KEY => screens.drill.import(text),
+        "lab" => {
+            storage::import::<Notebook>(name, text);
+            screens.lab = None;
+        }
+        "oncall" => {
+            storage::import::<Logbook>(name, text);
+            screens.incident = None;
+        }
+        "grades" => {
+            storage::import::<Decisions>(name, text);
+            screens.grading.reload_decisions(cx);
+        }
         _ => {}
     }
 }

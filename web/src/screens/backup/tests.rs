@@ -14,7 +14,7 @@ const HOMEWORK: &str = "task 3\ntitle Replication\nenter name\nitem lesson 04-is
 const FORMAT_1: &str = "kraftscope work 1\n{\"checksum\": \"c0af01cc\",\n\"pieces\": {\"progress.04-isr\": \"04-isr v2 2 0,1,-\"}}\n";
 
 fn other_browser(fragment: &str) -> TestPage {
-    storage::names().iter().for_each(|name| storage::forget(name));
+    storage::testing::clear();
     TestPage::open(fragment)
 }
 
@@ -48,8 +48,9 @@ fn a_students_work_moves_to_another_browser() {
     page.go("lesson=04-isr&card=2");
     page.go("lab=high-watermark");
     page.send(LabMsg::Edit("1 +\n2".into(), None));
-    storage::update_entry("oncall.09-flapping", 1, Vec::new());
-    storage::save(crate::screens::drill::STORAGE_KEY, "drills 1\nrule vote 4 0\n");
+    let logbook = r#"{"format":1,"progress":{"seed":7,"commands":["changes"]}}"#;
+    storage::import::<crate::screens::incident::Logbook>("oncall.09-flapping", logbook);
+    storage::testing::plant(crate::screens::drill::STORAGE_KEY, "drills 1\nrule vote 4 0\n");
     page.send(Place::Task(HOMEWORK.into()).open());
     page.send(HomeworkMsg::Form(FormMsg::Name("张伟".into())));
     let work = work_of(&page);
@@ -70,7 +71,7 @@ fn a_teachers_drafts_move_to_another_browser() {
     page.send(AssignMsg::Title("Week 2".into()));
     page.send(EditorMsg::Type("# Half a lesson".into()));
     assign::remember(HOMEWORK);
-    storage::update_entry("grades.00000000", 1, Vec::new());
+    crate::screens::grading::Decisions::decide("grades.00000000", "a reply", 50.into());
     let work = work_of(&page);
     assert_eq!(kinds(&work), "editing grades plan setting task");
     let text = saved(&mut page);

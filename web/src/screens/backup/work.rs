@@ -37,11 +37,6 @@ pub(super) fn is_entry(name: &str) -> bool {
         || [assign::DRAFT, editor::DRAFT, drill::STORAGE_KEY].contains(&name)
 }
 
-/// Whether the value with this storage key is work, rather than a preference.
-pub(super) fn is_work(key: &str) -> bool {
-    is_entry(key) || [PROGRESS, assign::TASKS].contains(&key)
-}
-
 /// Whether this release can load the piece.
 pub(super) fn is_known(name: &str) -> bool {
     is_entry(name)

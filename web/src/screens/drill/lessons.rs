@@ -74,7 +74,8 @@ fn unrecorded(
 fn record(lesson: &Lesson, id: CardId, answer: Option<usize>, store: &mut ProgressStore) {
     let predict = lesson.steps.get(id.card).and_then(|step| step.predict.as_ref());
     if let Some(chosen) = predict.and_then(|predict| predict.answers.get(answer?)) {
-        store.change(|progress| progress.record_card(id, chosen.right));
+        let is_right = chosen.right;
+        store.change(move |progress| progress.record_card(id, is_right));
     }
 }
 

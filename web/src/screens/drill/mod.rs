@@ -1,11 +1,13 @@
 //! Rounds of questions in which the student decides for a node: drills, revision and stories.
 
+pub mod digits;
 pub mod exercise;
 pub mod figure;
 mod lessons;
 mod listed;
 mod overview;
 mod progress;
+mod recorded;
 mod revision;
 mod round;
 mod sitting;
@@ -104,8 +106,8 @@ impl Drills {
         Some(OpenQuestion { place, question: Rc::clone(question), is_answered: round.answer().is_some() })
     }
 
-    /// `assigned` is asked once whenever a round opens.
-    pub(super) fn sync(&mut self, assigned: impl FnOnce(&Model) -> Option<Assignment>, cx: &mut Context<'_>) {
+    /// `assigned` gives the homework's round, if it sets the open drill.
+    pub(super) fn sync(&mut self, assigned: impl Fn(&Model) -> Option<Assignment>, cx: &mut Context<'_>) {
         self.lessons.follow(cx.model, &mut self.store);
         if let Some(page) = &cx.model.page {
             if matches!(page, Page::Drills | Page::Challenges | Page::Labs | Page::Incidents) {
@@ -123,6 +125,7 @@ impl Drills {
         {
             self.open(kind, *seed, assigned(cx.model), cx.model);
         }
+        self.show_recorded_answers(assigned(cx.model));
         if let Some(sitting) = &mut self.sitting {
             sitting.sync(cx);
         }
@@ -187,22 +190,23 @@ impl Drills {
             DrillMsg::Next => sitting.next(),
             DrillMsg::Skip => {
                 if let (Source::Card(id), Content::Failed(_)) = (source, &sitting.content) {
-                    self.store.change(|progress| progress.forget_card(id));
+                    self.store.change(move |progress| progress.forget_card(id));
                 }
                 sitting.skip();
             }
             DrillMsg::Overwrite => return None,
         }
-        self.store.change(|progress| {
+        let is_kept = sitting.is_kept();
+        let round = sitting.round.clone();
+        self.store.change(move |progress| {
             match (source, answer) {
                 (Source::Drill(drill, _), Some(answer)) => progress.record_rule(drill, answer.is_right),
                 (Source::Card(id), Some(answer)) => progress.record_card(id, answer.is_right),
                 // A story has the same questions every time, so it says little about a rule.
                 (Source::Story, _) | (_, None) => {}
             }
-            // A class may vote on a single question again.
-            if !sitting.is_homework && !matches!(sitting.round.kind, RoundKind::Single(..)) {
-                progress.keep_round(&sitting.round);
+            if is_kept {
+                progress.keep_round(&round);
             }
         });
         match (source, &sitting.content, answer?.reply) {

@@ -5,7 +5,8 @@
 
 use super::round::{CardId, Round, parse_result, result_name};
 use crate::activities::exercise::round::{Role, RoundKind};
-use crate::platform::storage;
+pub(super) use crate::platform::storage::ReadError;
+use crate::platform::storage::{self, Work};
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use std::fmt;
 
@@ -46,13 +47,6 @@ pub(super) struct Progress {
     stories: [Option<(usize, usize)>; Role::ALL.len()],
     /// Oldest first.
     rounds: Vec<Round>,
-}
-
-/// Why the stored text cannot be used.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ReadError {
-    Damaged,
-    Newer,
 }
 
 impl Progress {
@@ -102,7 +96,14 @@ impl Progress {
         self.rounds.iter().rfind(|round| round.kind == kind).filter(|round| !round.is_complete())
     }
 
+    /// Stores a round, unless that would undo an answer to the same questions.
     pub(super) fn keep_round(&mut self, round: &Round) {
+        if let Some(stored) = self.round(round.kind, round.seed)
+            && stored.sources == round.sources
+            && !round.answers.starts_with(&stored.answers)
+        {
+            return;
+        }
         self.rounds.retain(|other| other.kind != round.kind || other.seed != round.seed);
         self.rounds.push(round.clone());
         if self.rounds.len() > MAX_ROUNDS {
@@ -167,6 +168,41 @@ impl fmt::Display for Progress {
     }
 }
 
+impl Work for Progress {
+    fn read(text: &str) -> Result<Progress, ReadError> {
+        Progress::parse(text)
+    }
+
+    fn write(&self) -> String {
+        self.to_string()
+    }
+
+    fn merge(&mut self, copy: Progress) {
+        // The browser's results go on top of the copy's, so that they count as the latest.
+        let own = std::mem::replace(self, copy);
+        for (skill, own) in self.skills.iter_mut().zip(own.skills) {
+            if own != Skill::default() && own.points >= skill.points {
+                *skill = own;
+            }
+        }
+        for (id, is_right) in own.cards {
+            self.record_card(id, is_right);
+        }
+        for (best, own) in self.stories.iter_mut().zip(own.stories) {
+            *best = own.max(*best);
+        }
+        for round in own.rounds {
+            let index =
+                self.rounds.iter().position(|other| other.kind == round.kind && other.seed == round.seed);
+            let continued = index.map(|index| self.rounds.remove(index)).filter(|other| {
+                other.answers.len() > round.answers.len() && other.answers.starts_with(&round.answers)
+            });
+            self.rounds.push(continued.unwrap_or(round));
+        }
+        self.rounds.drain(..self.rounds.len().saturating_sub(MAX_ROUNDS));
+    }
+}
+
 /// The progress, and its copy in the browser.
 #[derive(Debug, Default)]
 pub(super) struct ProgressStore {
@@ -178,24 +214,18 @@ pub(super) struct ProgressStore {
 impl ProgressStore {
     /// Reads the stored text, which another tab may have changed.
     pub(super) fn load(&mut self) {
-        self.error = None;
-        match storage::load(STORAGE_KEY).map(|text| Progress::parse(&text)) {
-            Some(Ok(progress)) => self.progress = progress,
-            Some(Err(error)) => self.error = Some(error),
-            None => {}
-        }
+        self.progress = storage::read(STORAGE_KEY);
+        self.error = storage::read_error::<Progress>(STORAGE_KEY);
     }
 
-    pub(super) fn change(&mut self, change: impl FnOnce(&mut Progress)) {
+    pub(super) fn change(&mut self, change: impl Fn(&mut Progress) + 'static) {
+        storage::update(STORAGE_KEY, change);
         self.load();
-        change(&mut self.progress);
-        if self.error.is_none() {
-            self.overwrite();
-        }
     }
 
+    /// Replaces a stored text that cannot be read with this visit's work.
     pub(super) fn overwrite(&mut self) {
-        storage::save_work(STORAGE_KEY, &self.progress.to_string());
-        self.error = None;
+        storage::discard_unreadable::<Progress>(STORAGE_KEY);
+        self.load();
     }
 }

@@ -77,6 +77,16 @@ fn a_round_stays_at_its_answer_after_a_reload_or_another_activity() {
 }
 
 #[test]
+fn an_answer_to_another_releases_question_keeps_its_point_and_is_not_judged_again() {
+    let round = "round acknowledgement-3 9 0 acknowledgement-3:0=fail=right acknowledgement-3:1";
+    storage::testing::plant(STORAGE_KEY, &format!("drills 1\nrule acknowledgement 1 0\n{round}\n"));
+    let mut page = TestPage::open("drill=acknowledgement-3");
+    assert_eq!((sitting(&page).round.position, sitting(&page).round.score()), (1, 1));
+    answer(&mut page, true);
+    assert_eq!((sitting(&page).round.score(), page.screens.drill.store.error), (2, None));
+}
+
+#[test]
 fn an_unknown_drill_opens_the_list_with_a_notice() {
     for name in ["vote-0", "vote-4", "nothing"] {
         let page = TestPage::open(&format!("drill={name}"));
@@ -170,7 +180,7 @@ fn the_last_question_of_every_lesson_is_staged_as_on_its_card() {
 
 #[test]
 fn a_question_that_no_longer_exists_can_be_skipped() {
-    storage::save(STORAGE_KEY, "drills 1\ncard 04-isr:99 wrong\n");
+    storage::testing::plant(STORAGE_KEY, "drills 1\ncard 04-isr:99 wrong\n");
     let mut page = TestPage::open("drill=04-isr");
     assert!(matches!(sitting(&page).content, Content::Failed(_)));
     page.send(DrillMsg::Skip);
@@ -196,13 +206,15 @@ fn unreadable_progress_is_kept_until_the_student_discards_it() {
         ("drills 1\nround vote-1 7 5 vote-1:0", ReadError::Damaged),
         ("{", ReadError::Damaged),
     ] {
-        storage::save(STORAGE_KEY, text);
+        storage::testing::plant(STORAGE_KEY, text);
         let mut page = TestPage::open("drill=vote-1");
         answer(&mut page, true);
         assert_eq!(page.screens.drill.store.error, Some(error));
-        assert_eq!(storage::load(STORAGE_KEY).as_deref(), Some(text));
+        assert_eq!(storage::testing::stored(STORAGE_KEY).as_deref(), Some(text));
         page.send(DrillMsg::Overwrite);
-        assert!(storage::load(STORAGE_KEY).expect("progress").starts_with("drills 1\nrule vote 1 0\n"));
+        assert!(
+            storage::testing::stored(STORAGE_KEY).expect("progress").starts_with("drills 1\nrule vote 1 0\n")
+        );
     }
 }
 
@@ -210,7 +222,9 @@ fn unreadable_progress_is_kept_until_the_student_discards_it() {
 fn two_tabs_keep_each_others_results() {
     let mut tabs = ["drill=vote-1", "drill=isr-1"].map(TestPage::open);
     tabs.iter_mut().for_each(|tab| answer(tab, true));
-    assert!(storage::load(STORAGE_KEY).expect("progress").contains("rule vote 1 0\nrule isr 1 0\n"));
+    assert!(
+        storage::testing::stored(STORAGE_KEY).expect("progress").contains("rule vote 1 0\nrule isr 1 0\n")
+    );
 }
 
 /// Plays a story frame by frame with the right answers, and returns what the node decided at each stop.

@@ -2,6 +2,7 @@
 //!
 //! Scores for free-text replies and names assigned by hand are stored in this browser under the task's id.
 
+mod decisions;
 mod gradebook;
 mod inputs;
 mod results;
@@ -9,23 +10,24 @@ mod results;
 mod tests;
 mod view;
 
+pub(super) use decisions::Decisions;
 pub use view::{back_button, view};
 
+use super::files::refuse;
 use super::{Client, Command, Context, assign, json};
 use crate::address::Page;
-use crate::i18n::tr;
+use crate::i18n::{t, tr};
 use crate::model::RunMsg;
-use crate::platform::storage;
+use crate::platform::files::ReadError;
 use crate::widgets::share;
 use inputs::{Gradebook, Inputs};
+use kraftscope_core::keyboard::fold;
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, Report, ReportQuery, SheetQuery};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{Mark, Target, Task, Verdict};
+use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict};
 use serde_json::Value;
-
-/// The format of the stored decisions.
-const FORMAT: u64 = 1;
+use std::rc::Rc;
 
 /// Messages for grading.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,6 +38,8 @@ pub enum GradingMsg {
     Check,
     /// Grade these files too.
     Add(Vec<File>),
+    /// Show why some files were not added.
+    Refused(String),
     /// Use the first of these files as the gradebook.
     Gradebook(Vec<File>),
     /// Forget the answers, but not the task.
@@ -68,6 +72,8 @@ struct Marks {
     text: String,
     task: Task,
     all: Vec<Mark>,
+    /// The text of each answer.
+    answers: Vec<String>,
     /// The instructor's scores and assigned names.
     decisions: Value,
     report: Option<Box<Report>>,
@@ -80,6 +86,8 @@ pub struct Grading {
     is_loaded: bool,
     pasted: String,
     status: String,
+    /// Why the latest files were not added.
+    refusal: String,
     marks: Option<Marks>,
     /// A newer report is on its way.
     is_stale: bool,
@@ -123,7 +131,7 @@ impl Marks {
     }
 
     fn load_decisions(&mut self) {
-        self.decisions = storage::load_entry(&self.key(), FORMAT)["decisions"].take();
+        self.decisions = Decisions::load(&self.key());
         for mark in &mut self.all {
             for question in 0..mark.replies.len() {
                 let percent = json::index(&self.decisions[Marks::reply_key(mark, question)]);
@@ -133,10 +141,7 @@ impl Marks {
     }
 
     fn decide(&mut self, key: &str, value: Value) {
-        self.load_decisions();
-        let others = self.decisions.as_object().into_iter().flatten().filter(|(other, _)| *other != key);
-        let all = others.map(|(key, value)| (key.as_str(), value.clone())).chain([(key, value)]);
-        storage::update_entry(&self.key(), FORMAT, vec![("decisions", json::object(all.collect()))]);
+        Decisions::decide(&self.key(), key, value);
         self.load_decisions();
     }
 }
@@ -187,11 +192,13 @@ impl Grading {
                 self.add(files, cx);
             }
             GradingMsg::Add(files) => self.add(files, cx),
+            GradingMsg::Refused(why) => self.refusal = why,
             GradingMsg::Gradebook(files) => {
                 files.into_iter().take(1).for_each(|file| self.use_gradebook(file, cx))
             }
             GradingMsg::Clear => {
-                let files: Vec<File> = self.inputs.files.iter().filter_map(inputs::task_in).collect();
+                let files: Vec<_> =
+                    self.inputs.files.iter().filter_map(|file| inputs::task_in(file)).map(Rc::new).collect();
                 let status =
                     if files.is_empty() { String::new() } else { tr(cx.model.lang, "answers.known") };
                 let inputs = Inputs { files, task: self.inputs.task.clone(), ..Inputs::default() };
@@ -252,6 +259,7 @@ impl Grading {
     fn use_gradebook(&mut self, file: File, cx: &mut Context<'_>) {
         self.inputs.gradebook = Some(Gradebook { file: file.clone(), ..Gradebook::default() });
         self.inputs.is_chosen = true;
+        self.refusal.clear();
         if inputs::has_answer(&file) {
             return self.add(vec![file], cx);
         }
@@ -261,8 +269,14 @@ impl Grading {
         }
     }
 
-    fn add(&mut self, mut files: Vec<File>, cx: &mut Context<'_>) {
-        files.retain(|file| !self.inputs.files.contains(file));
+    fn add(&mut self, files: Vec<File>, cx: &mut Context<'_>) {
+        let files: Vec<_> =
+            files.into_iter().map(Rc::new).filter(|file| !self.inputs.files.contains(file)).collect();
+        let total: usize = self.inputs.files.iter().chain(&files).map(|file| file.bytes.len()).sum();
+        if total > MAX_ARCHIVE_BYTES {
+            return refuse(ReadError::TotalTooLarge(total as u64), cx);
+        }
+        self.refusal.clear();
         self.inputs.files.extend(files);
         self.inputs.save();
         if self.inputs.files.is_empty() {
@@ -286,7 +300,7 @@ impl Grading {
             bytes: book.file.bytes.clone(),
             target: book.target.clone(),
             // `str::parse::<f64>` would add 11 kB to the first load.
-            out_of: serde_json::from_str(book.out_of.trim()).ok(),
+            out_of: serde_json::from_str(&fold(book.out_of.trim())).ok(),
             assigned: marks.all.iter().map(|mark| marks.assigned(mark)).collect(),
         });
         let mut brief = marks.all.clone();
@@ -301,6 +315,7 @@ impl Grading {
             Request::Report(Box::new(ReportQuery {
                 task: marks.text.clone(),
                 marks: brief,
+                answers: marks.answers.clone(),
                 sheet,
                 texts: cx.texts(),
             })),
@@ -314,8 +329,15 @@ impl Grading {
         }
         match response {
             Ok(Reply::Replayed(done, of)) => self.status = share(lang, "answers.played", done, of),
-            Ok(Reply::Graded(Graded::Marks { task, marks, gradebook })) => {
-                self.show(task, marks, gradebook, cx)
+            Ok(Reply::Graded(Graded::Marks { task, marks, answers, gradebook })) => {
+                self.show(task, marks, answers, gradebook, cx)
+            }
+            Ok(Reply::Graded(Graded::TooLarge(name))) => {
+                self.status.clear();
+                refuse(ReadError::FileTooLarge(name), cx);
+            }
+            Ok(Reply::Graded(Graded::Damaged(name))) => {
+                self.status = t(lang, "answers.damaged", &[("name", name)])
             }
             Ok(Reply::Graded(Graded::UnknownTask)) => self.status = tr(lang, "answers.unknown"),
             Ok(Reply::Graded(Graded::NoAnswers)) => {
@@ -333,16 +355,24 @@ impl Grading {
         }
     }
 
-    fn show(&mut self, text: String, all: Vec<Mark>, gradebook: Option<usize>, cx: &mut Context<'_>) {
+    fn show(
+        &mut self,
+        text: String,
+        all: Vec<Mark>,
+        answers: Vec<String>,
+        gradebook: Option<usize>,
+        cx: &mut Context<'_>,
+    ) {
         let inputs = &mut self.inputs;
         if !inputs.is_chosen
             && let Some(file) = gradebook.and_then(|index| inputs.files.get(index))
             && inputs.gradebook.as_ref().is_none_or(|book| book.file.bytes != file.bytes)
         {
-            inputs.gradebook = Some(Gradebook { file: file.clone(), ..Gradebook::default() });
+            inputs.gradebook = Some(Gradebook { file: File::clone(file), ..Gradebook::default() });
         }
         let task = Task::read(&text).unwrap_or_default();
-        let marks = self.marks.insert(Marks { text, task, all, decisions: Value::Null, report: None });
+        let marks =
+            self.marks.insert(Marks { text, task, all, answers, decisions: Value::Null, report: None });
         marks.load_decisions();
         let solved = share(cx.model.lang, "answers.solved", marks.solved(), marks.all.len());
         self.status =

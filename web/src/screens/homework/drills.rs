@@ -16,18 +16,18 @@ impl Homework {
             && self.seed(&item).is_none()
         {
             let seed = Some(seed_without_repeats(drill, platform::random(DRILL_SEEDS)));
-            self.change(cx, |state| state.record(&item, Work { seed, ..Work::default() }));
+            self.change(cx, move |state| state.record(&item, Work { seed, ..Work::default() }));
         }
     }
 
     fn seed(&self, item: &Item) -> Option<u64> {
-        self.state.work_on(item)?.seed
+        self.attempt.state.work_on(item)?.seed
     }
 
     /// The student's round, if the open drill is an item of the homework.
     pub(in crate::screens) fn assignment(&self, model: &Model) -> Option<Assignment> {
         let item = model.homework_item()?;
-        let work = self.state.work_on(item)?;
+        let work = self.attempt.state.work_on(item)?;
         Some(Assignment {
             drill: item.drill()?,
             seed: work.seed?,
@@ -39,11 +39,12 @@ impl Homework {
     pub(in crate::screens) fn record_answer(&mut self, first: &FirstAnswer, cx: &mut Context<'_>) {
         let Some(item) = cx.model.homework_item().cloned() else { return };
         let Some(seed) = self.seed(&item) else { return };
+        let index = first.index;
         let answer = DrillAnswer {
             choice: first.choice,
             is_right: first.choice == first.question.key,
             situation: first.question.situation.to_string(),
         };
-        self.change(cx, |state| state.decide(&item, seed, first.index, answer));
+        self.change(cx, move |state| state.decide(&item, seed, index, answer.clone()));
     }
 }

@@ -54,10 +54,43 @@ impl Form {
         self.replies[question] = reply;
     }
 
+    /// Applies the edits that turned `known` into `edited`. Where this form has changed since it was `known`, its option
+    /// stays, and both texts are kept.
+    pub(in crate::screens) fn apply(&mut self, known: &Form, edited: &Form) {
+        if edited.who != known.who && (self.who == known.who || self.who.is_empty()) {
+            self.who.clone_from(&edited.who);
+        }
+        for (question, (option, words)) in edited.replies.iter().enumerate() {
+            if edited.reply(question) == known.reply(question) {
+                continue;
+            }
+            let reply = match self.reply(question) {
+                own if own == known.reply(question) => (*option, words.clone()),
+                (chosen, written) => (chosen.or(*option), both_texts(written, words)),
+            };
+            self.replies.resize(self.replies.len().max(edited.replies.len()), Default::default());
+            self.replies[question] = reply;
+        }
+    }
+
+    /// Adds a copy of unknown age.
+    pub(in crate::screens) fn merge(&mut self, copy: &Form) {
+        self.apply(&Form::default(), copy);
+    }
+
     /// The command that saves the link to an answer.
     pub(in crate::screens) fn file(&self, link: &str) -> Command {
         Command::Download(file_of(&self.who), format!("{link}\n").into_bytes())
     }
+}
+
+/// A text that contains two versions of a reply.
+fn both_texts(first: &str, second: &str) -> String {
+    if second.contains(first) {
+        return second.to_owned();
+    }
+    let new_lines = second.lines().filter(|line| !first.contains(line));
+    [first].into_iter().chain(new_lines).collect::<Vec<_>>().join("\n")
 }
 
 pub(in crate::screens) fn read_form(value: &Value) -> Option<Form> {

@@ -2,6 +2,8 @@
 //!
 //! The points shown here and reported to a course system trust the student's browser. Grading replays the work instead.
 
+mod attempt;
+mod challenge;
 #[cfg(test)]
 mod drill_tests;
 mod drills;
@@ -11,6 +13,8 @@ mod state;
 mod tests;
 mod view;
 
+pub(super) use attempt::{import, names_differ};
+pub(super) use challenge::restart as restart_challenge;
 pub use form::{Form, FormMsg};
 pub(super) use form::{hand_in_form, read_form, to_replies, write_form};
 pub use state::Progress;
@@ -24,6 +28,8 @@ use crate::address::Place;
 use crate::model::Model;
 use crate::platform::files;
 use crate::widgets::HEADING;
+use attempt::Attempt;
+use challenge::ChallengeTask;
 use kraftscope_tutorials::task::{Category, Enter, Item, ItemKind, Rubric, Task};
 use state::State;
 use std::rc::Rc;
@@ -39,8 +45,6 @@ pub enum HomeworkMsg {
     SaveAnswer,
     /// Ask whether to erase the work, or stop asking.
     Confirm(bool),
-    /// Another tab has changed the stored work.
-    Reload,
     /// The page runs in a course system, which has this student.
     Connect(Student),
     /// The key of the banner that explains why work is not graded, and the stored score. An empty key removes it.
@@ -56,6 +60,8 @@ pub struct Student {
     pub id: String,
     /// The work of earlier visits.
     pub suspend_data: String,
+    /// Work from this browser that the course system may have missed, in the same format.
+    pub unsent_data: String,
 }
 
 /// What a course system is told after every change.
@@ -71,6 +77,8 @@ pub struct CourseReport {
     pub is_whole: bool,
     /// Whether the work of earlier visits could be read.
     pub is_restored: bool,
+    /// Whether the change is a keystroke, whose commit can wait for a pause.
+    pub is_typing: bool,
 }
 
 impl CourseReport {
@@ -78,8 +86,12 @@ impl CourseReport {
     pub fn json(self) -> String {
         let Progress { points, max, done, total } = self.progress;
         let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];
-        let flags =
-            [("isStarted", self.is_started), ("isWhole", self.is_whole), ("isRestored", self.is_restored)];
+        let flags = [
+            ("isStarted", self.is_started),
+            ("isWhole", self.is_whole),
+            ("isRestored", self.is_restored),
+            ("isTyping", self.is_typing),
+        ];
         let fields = numbers
             .map(|(name, it)| (name, it.into()))
             .into_iter()
@@ -92,7 +104,10 @@ impl CourseReport {
 #[derive(Debug, Default)]
 pub struct Homework {
     task: Option<Rc<Task>>,
-    state: State,
+    attempt: Attempt,
+    challenge: ChallengeTask,
+    /// The stored attempt has to be read again.
+    is_stale: bool,
     answer_link: Option<String>,
     is_confirming: bool,
     is_listed: bool,
@@ -111,7 +126,7 @@ pub(super) fn attempt_key(task: &Task, incident: &str) -> String {
 }
 
 fn link_to_answer(task: &Task) -> String {
-    files::link(&Place::Answer(State::load(task).answer(task).text()).to_string())
+    files::link(&Place::Answer(Attempt::load(task).state.answer(task).text()).to_string())
 }
 
 fn item_id(item: &Item) -> String {
@@ -119,7 +134,14 @@ fn item_id(item: &Item) -> String {
 }
 
 impl Homework {
+    /// Whether the homework has been continued in another tab of the course system, so this tab can no longer save.
+    pub fn is_outdated(&self) -> bool {
+        self.banner.as_ref().is_some_and(|(key, _)| key == "outdated")
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        let is_stale = std::mem::take(&mut self.is_stale);
+        self.challenge.sync(is_stale, cx);
         let Some(homework) = &mut cx.model.coursework.homework else {
             self.task = None;
             return;
@@ -127,40 +149,38 @@ impl Homework {
         let task = Rc::clone(&homework.task);
         let reports = std::mem::take(&mut homework.reports);
         if !self.task.as_ref().is_some_and(|open| Rc::ptr_eq(open, &task)) {
-            self.state = State::load(&task);
+            self.attempt = Attempt::load(&task);
             self.answer_link = None;
             self.task = Some(Rc::clone(&task));
         }
         cx.load_catalog();
+        if is_stale || !reports.is_empty() {
+            self.change(cx, move |state| {
+                reports.iter().for_each(|(item, work)| state.record(item, work.clone()))
+            });
+        }
         self.draw_seed(cx);
+        if let Some(work) = cx.model.homework_item().map(|item| self.attempt.state.work_on(item)) {
+            cx.model.show_first_choices(work);
+        }
         if cx.model.coursework.catalog.entries.is_empty() {
-            return self.record(reports, cx);
+            return;
         }
         if let Some(student) = self.connecting.take() {
             self.connect(&task, &student, cx);
         }
-        self.record(reports, cx);
         if cx.model.shows_checklist() && !self.is_listed {
             cx.focus(&self.last_item.as_ref().map_or(HEADING.to_owned(), item_id));
         }
         self.is_listed = cx.model.shows_checklist();
     }
 
-    fn record(
-        &mut self,
-        reports: Vec<(Item, crate::activities::coursework::homework::Work)>,
-        cx: &mut Context<'_>,
-    ) {
-        for (item, work) in reports {
-            self.change(cx, |state| state.record(&item, work));
-        }
-    }
-
     fn connect(&mut self, task: &Task, student: &Student, cx: &mut Context<'_>) {
         let data = student.suspend_data.trim();
         let restored = if data.is_empty() { Some(State::default()) } else { State::resume(data, task) };
         self.course = Some(restored.is_some());
-        self.state = restored.unwrap_or_default();
+        let mut restored = restored.unwrap_or_default();
+        restored.merge(State::resume(&student.unsent_data, task).unwrap_or_default());
         let who = match (task.enter, student.name.split_once(',')) {
             (Enter::Number, _) => student.id.clone(),
             (Enter::Nothing, _) => String::new(),
@@ -172,45 +192,66 @@ impl Homework {
             (_, None) => student.name.clone(),
         };
         if !who.trim().is_empty() {
-            self.state.form.who = who.trim().to_owned();
+            restored.form.who = who.trim().to_owned();
         }
-        self.state.save(task);
-        self.report(task, cx);
+        self.attempt = self.attempt.change(task, move |state| {
+            let early = std::mem::replace(state, restored.clone());
+            state.merge(early);
+        });
+        self.report(task, false, cx);
     }
 
-    /// Changes the stored state, which another tab may have changed too.
-    fn change(&mut self, cx: &mut Context<'_>, change: impl FnOnce(&mut State)) {
+    /// Makes the next `sync` read the stored work, which another tab or a backup may have changed.
+    pub(super) const fn reload(&mut self) {
+        self.is_stale = true;
+    }
+
+    fn change(&mut self, cx: &mut Context<'_>, change: impl Fn(&mut State) + 'static) {
         let Some(task) = self.task.clone() else { return };
-        let mut state = State::load(&task);
-        change(&mut state);
-        if state != self.state {
-            state.save(&task);
-            // The link no longer contains the latest work.
-            self.state = state;
-            self.answer_link = None;
-            self.report(&task, cx);
-        }
+        self.show(&task, self.attempt.change(&task, change), cx);
     }
 
-    fn report(&self, task: &Task, cx: &mut Context<'_>) {
+    /// Shows and reports the stored attempt.
+    fn show(&mut self, task: &Task, attempt: Attempt, cx: &mut Context<'_>) {
+        if attempt == self.attempt {
+            return;
+        }
+        // The open item still shows the previous student's work.
+        if attempt.restarts != self.attempt.restarts && cx.model.homework_item().is_some() {
+            cx.send(TaskMsg::List);
+        }
+        let is_typing = attempt.state.work == self.attempt.state.work
+            && attempt.state.first_answers() == self.attempt.state.first_answers();
+        self.attempt = attempt;
+        // The link no longer contains the latest work.
+        self.answer_link = None;
+        self.report(task, is_typing, cx);
+    }
+
+    fn report(&self, task: &Task, is_typing: bool, cx: &mut Context<'_>) {
         cx.run(Command::Render);
         let Some(is_restored) = self.course else { return };
         let progress = self.progress(cx.model);
-        let (suspend_data, is_whole) = self.state.suspend(task);
-        let is_started = progress.done > 0 || !self.state.work.is_empty();
+        let (suspend_data, is_whole) = self.attempt.state.suspend(task);
+        let is_started = progress.done > 0 || !self.attempt.state.work.is_empty();
         cx.run(Command::ReportToCourse(CourseReport {
             progress,
             is_started,
             suspend_data,
             is_whole,
             is_restored,
+            is_typing,
         }));
+    }
+
+    pub(super) const fn form(&self) -> &Form {
+        &self.attempt.state.form
     }
 
     fn progress(&self, model: &Model) -> Progress {
         self.task
             .as_ref()
-            .map(|task| self.state.progress(task, &model.coursework.catalog.entries))
+            .map(|task| self.attempt.state.progress(task, &model.coursework.catalog.entries))
             .unwrap_or_default()
     }
 
@@ -223,13 +264,12 @@ impl Homework {
             }
             HomeworkMsg::Form(msg) => self.fill_in(msg, cx),
             HomeworkMsg::SaveAnswer => {
-                cx.commands.extend(self.task.iter().map(|task| self.state.form.file(&link_to_answer(task))))
+                cx.commands.extend(self.task.iter().map(|task| self.form().file(&link_to_answer(task))))
             }
             HomeworkMsg::Confirm(is_open) => {
                 self.is_confirming = is_open;
                 cx.focus(if is_open { "homework-keep" } else { "task-erase" });
             }
-            HomeworkMsg::Reload => self.change(cx, |_| ()),
             HomeworkMsg::Connect(student) => self.connecting = Some(student),
             HomeworkMsg::Banner(key, score) => self.banner = (!key.is_empty()).then_some((key, score)),
         }
@@ -243,23 +283,26 @@ impl Homework {
                 cx.copy(self.answer_link.insert(link).clone());
                 cx.run(Command::Scroll("homework", true));
             }
-            FormMsg::Save => {
-                cx.commands.extend(self.answer_link.iter().map(|link| self.state.form.file(link)))
-            }
+            FormMsg::Save => cx.commands.extend(self.answer_link.iter().map(|link| self.form().file(link))),
             FormMsg::Erase => {
                 for item in &task.items {
                     match item.category() {
-                        Category::Incident => Logbook::default().save(&attempt_key(&task, &item.name)),
-                        Category::Lab => Notebook::default().save(&item.name),
+                        Category::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
+                        Category::Lab => Notebook::erase(&item.name),
                         _ => {}
                     }
                 }
-                self.change(cx, |state| *state = State::default());
+                self.show(&task, Attempt::start_over(&task), cx);
                 self.update(HomeworkMsg::Confirm(false), cx);
             }
             // A chosen option is final.
-            FormMsg::Choose(question, _) if State::load(&task).form.reply(question).0.is_some() => {}
-            edit => self.change(cx, |state| state.form.edit(edit, task.questions.len())),
+            FormMsg::Choose(question, _) if self.form().reply(question).0.is_some() => {}
+            edit => {
+                let known = self.form().clone();
+                let mut edited = known.clone();
+                edited.edit(edit, task.questions.len());
+                self.change(cx, move |state| state.form.apply(&known, &edited));
+            }
         }
     }
 
@@ -270,7 +313,7 @@ impl Homework {
         else {
             return Vec::new();
         };
-        let work = self.state.work_on(item).cloned().unwrap_or_default();
+        let work = self.attempt.state.work_on(item).cloned().unwrap_or_default();
         let questions = questions.iter().map(|(card, _)| (*card, work.choice(*card).is_some()));
         questions.chain(goals.iter().map(|card| (*card, work.has_reached(*card)))).collect()
     }
@@ -291,7 +334,8 @@ impl Homework {
             .filter(|next| first_open.is_some_and(|open| *next <= open))
             .max();
         let choice = |card| {
-            self.state
+            self.attempt
+                .state
                 .work_on(item)
                 .and_then(|work| work.choice(card))
                 .map_or("-".to_owned(), |it| it.to_string())

@@ -2,7 +2,6 @@
 
 use super::form::{Form, read_form, to_replies, write_form};
 use crate::activities::coursework::homework::{DrillAnswer, Work};
-use crate::platform::storage;
 use crate::screens::json::{self, object};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -10,6 +9,8 @@ use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::task::{self, Answer, Item, Rubric, Score, Task};
 use serde_json::Value;
 
+/// The highest result of [`format`].
+pub(super) const NEWEST_FORMAT: u64 = 2;
 /// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
 /// The most that suspend data may expand to.
@@ -33,12 +34,8 @@ pub struct Progress {
     pub total: usize,
 }
 
-pub(super) fn key(task: &Task) -> String {
-    format!("homework.{}", task.id())
-}
-
 /// The format of the state, in both places. Format 2 adds drills.
-fn format(task: &Task) -> u64 {
+pub(super) fn format(task: &Task) -> u64 {
     if task.items.iter().any(|item| item.drill().is_some()) { 2 } else { 1 }
 }
 
@@ -106,13 +103,13 @@ fn write_work(work: &Work) -> Value {
 }
 
 impl State {
-    fn read(value: &Value) -> Option<State> {
+    pub(super) fn read(value: &Value) -> Option<State> {
         let work =
             value["work"].as_object()?.iter().map(|(item, work)| (item.clone(), read_work(work))).collect();
         Some(State { form: read_form(value)?, work })
     }
 
-    fn write(&self) -> Value {
+    pub(super) fn write(&self) -> Value {
         let mut fields = write_form(&self.form);
         fields.push((
             "work",
@@ -121,18 +118,38 @@ impl State {
         object(fields)
     }
 
-    /// The stored state, which another tab may have changed. A damaged one reads as empty.
-    pub(super) fn load(task: &Task) -> State {
-        State::read(&storage::load_entry(&key(task), format(task))["state"]).unwrap_or_default()
-    }
-
-    pub(super) fn save(&self, task: &Task) {
-        storage::update_entry(&key(task), format(task), vec![("state", self.write())]);
-    }
-
     pub(super) fn work_on(&self, item: &Item) -> Option<&Work> {
-        let name = item.to_string();
-        self.work.iter().find(|(known, _)| *known == name).map(|(_, work)| work)
+        self.work_named(&item.to_string())
+    }
+
+    pub(super) fn work_named(&self, name: &str) -> Option<&Work> {
+        self.work.iter().find(|(known, _)| known == name).map(|(_, work)| work)
+    }
+
+    /// Adds what a copy of unknown age has beyond this state.
+    pub(super) fn merge(&mut self, copy: State) {
+        self.form.merge(&copy.form);
+        for (name, work) in copy.work {
+            match self.work.iter_mut().find(|(known, _)| *known == name) {
+                Some((_, own)) => own.merge(work),
+                None => self.work.push((name, work)),
+            }
+        }
+    }
+
+    /// Only the answers that cannot be given again.
+    pub(super) fn first_answers(&self) -> State {
+        let mut first = State::default();
+        if self.form.replies.iter().any(|(chosen, _)| chosen.is_some()) {
+            first.form.replies =
+                self.form.replies.iter().map(|(chosen, _)| (*chosen, String::new())).collect();
+        }
+        for (name, work) in &self.work {
+            if !work.chose.is_empty() || !work.decided.is_empty() {
+                first.work.push((name.clone(), Work { goals: Vec::new(), ..work.clone() }));
+            }
+        }
+        first
     }
 
     /// Adds work on an item. An earlier choice in a lesson is kept, and a failure never replaces a success.

@@ -29,7 +29,7 @@ fn points(page: &TestPage) -> u32 {
     let handed = Submission {
         from: String::new(),
         who: String::new(),
-        text: Ok(homework.state.answer(&task()).text()),
+        text: Ok(homework.attempt.state.answer(&task()).text()),
     };
     let mark = Grader::new(task()).expect("known items").with_labs(|_, _| Ok(false)).grade(&handed);
     assert_eq!(f64::from(homework.progress(&page.model).points), mark.points());
@@ -76,7 +76,7 @@ fn first_choices_are_final_and_a_shown_solution_or_a_refuted_rule_earns_nothing(
     open(&mut page, 1);
     page.send(ChallengeMsg::Solve);
     page.send(LessonMsg::Skip);
-    assert_eq!((points(&page), page.screens.homework.state.work.len()), (1, 1));
+    assert_eq!((points(&page), page.screens.homework.attempt.state.work.len()), (1, 1));
     page.send(ChallengeMsg::Again);
     page.send(ActMsg::Line("crash broker-1".into()));
     page.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
@@ -90,10 +90,8 @@ fn work_stored_by_earlier_releases_is_read_whole() {
     let old = r#"{"format":1,"state":{"who":"Anna","replies":[[1,""],[null,"So."]],"work":{
         "lesson 04-isr":{"chose":{"1":0},"goals":{"7":"crash broker-2"}},"lab vote":{"rule":"a\nb","solved":false},
         "incident 01-missing-copies":{"shift":[7,["changes"]],"solved":true}}}}"#;
-    storage::save(&state::key(&task()), old);
-    let state = State::load(&task());
-    state.save(&task());
-    let stored = storage::load(&state::key(&task())).expect("an entry");
+    storage::testing::plant(&attempt::key(&task()), old);
+    let stored = storage::Work::write(&Attempt::load(&task()));
     let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).expect("JSON");
     assert_eq!(json(&stored), json(old));
 }
@@ -113,6 +111,7 @@ fn a_course_system_restores_the_work_and_gets_the_score_even_if_a_text_does_not_
             name: name.into(),
             id: "7".into(),
             suspend_data: suspend_data.clone(),
+            ..Student::default()
         }));
         let report = page
             .commands
@@ -122,6 +121,6 @@ fn a_course_system_restores_the_work_and_gets_the_score_even_if_a_text_does_not_
             report.map(|it| (it.progress.points, it.progress.max, it.is_restored)),
             Some((5, 16, true))
         );
-        assert_eq!(page.screens.homework.state.form.who, who);
+        assert_eq!(page.screens.homework.attempt.state.form.who, who);
     }
 }

@@ -31,7 +31,8 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
     } else {
         ("homework.incomplete", "")
     };
-    let form = hand_in(lang, task, &homework.state.form, homework.answer_link.as_deref(), look, link, wrap);
+    let form =
+        hand_in(lang, task, &homework.attempt.state.form, homework.answer_link.as_deref(), look, link, wrap);
     let parts = vec![
         parent("div", "group", vec![tagged("div", "", "task-title", widgets::heading(title)), words]),
         summary(homework, task, model, link),
@@ -79,8 +80,9 @@ fn summary(homework: &Homework, task: &Task, model: &Model, link: &Link) -> Html
 fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let entry = model.coursework.catalog.entry(item);
-    let score = homework.state.score(item, entry);
-    let state = if score.is_done { "done" } else { homework.state.work_on(item).map_or("new", |_| "begun") };
+    let score = homework.attempt.state.score(item, entry);
+    let state =
+        if score.is_done { "done" } else { homework.attempt.state.work_on(item).map_or("new", |_| "begun") };
     let open: Vec<_> = homework
         .cards(item, model)
         .into_iter()
@@ -92,7 +94,7 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
         (_, None) => tr(lang, "homework.unknown"),
         ("done", _) => tr(lang, "course.done"),
         _ if item.drill().is_some() => {
-            let answered = homework.state.work_on(item).map_or(0, |work| work.decided.len());
+            let answered = homework.attempt.state.work_on(item).map_or(0, |work| work.decided.len());
             share(lang, "homework.answered", answered, DRILL_QUESTIONS as usize)
         }
         ("begun", Some((Rubric::Whole, _))) => tr(lang, "homework.unsolved"),
@@ -122,7 +124,7 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
 
 fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &Link) -> Html {
     let Question { text: asked, choices } = &task.questions[number];
-    let (chosen, written) = homework.state.form.reply(number);
+    let (chosen, written) = homework.attempt.state.form.reply(number);
     let option = |at: usize| {
         let verdict = if chosen.is_some() && choices[at].right {
             "right"
@@ -207,7 +209,7 @@ pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
-            if key != "unsaved" { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
+            if key != "unsaved" && !homework.is_outdated() { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
             { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
             if key == "unsaved" { { " " }{ button("lms-file", "small", tr(lang, "scorm.file"), link.on_click(HomeworkMsg::SaveAnswer)) } }
         </p>

@@ -1,7 +1,7 @@
-//! Stores the attempts at each incident, or at each task that sets one. Parts that are damaged, or in an unknown format,
-//! are ignored.
+//! Stores the attempts at each incident, or at each task that sets one. Damaged parts are ignored.
 
-use crate::platform::{self, storage};
+use crate::platform;
+use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::homework::{Form, read_form, write_form};
 use crate::screens::json::{self, object};
 use kraftscope_messages::incident::{Damage, Debrief, Outcome};
@@ -95,27 +95,25 @@ pub struct Logbook {
     pub(super) form: Form,
 }
 
-impl Logbook {
-    /// The logbook stored under an incident's name or a task's key.
-    pub fn load(key: &str) -> Logbook {
-        let entry = storage::load_entry(&format!("oncall.{key}"), FORMAT);
+impl Work for Logbook {
+    fn read(text: &str) -> Result<Logbook, ReadError> {
+        let entry = storage::json_entry(text, FORMAT)?;
         let progress = |it: &Value| {
             let seed = json::index(&it["seed"])? as u32;
             let commands = json::texts(&it["commands"])?;
             Some(Progress { seed, commands, branched: it["branched"] == true, ended: it["ended"] == true })
         };
         let [best, last, earlier] = ["best", "last", "earlier"].map(|name| Summary::read(&entry[name]));
-        Logbook {
+        Ok(Logbook {
             progress: progress(&entry["progress"]),
             best,
             last,
             earlier,
             form: read_form(&entry["form"]).unwrap_or_default(),
-        }
+        })
     }
 
-    /// Replaces the stored logbook.
-    pub fn save(&self, key: &str) {
+    fn write(&self) -> String {
         let progress = self.progress.clone().map(|Progress { seed, commands, branched, ended }| {
             object(vec![
                 ("seed", seed.into()),
@@ -125,9 +123,60 @@ impl Logbook {
             ])
         });
         let summaries = [("best", &self.best), ("last", &self.last), ("earlier", &self.earlier)];
-        let mut fields = vec![("progress", progress.into()), ("form", object(write_form(&self.form)))];
+        let mut fields = vec![
+            ("format", FORMAT.into()),
+            ("progress", progress.into()),
+            ("form", object(write_form(&self.form))),
+        ];
         fields.extend(summaries.map(|(name, summary)| (name, summary.as_ref().map(Summary::write).into())));
-        storage::update_entry(&format!("oncall.{key}"), FORMAT, fields);
+        object(fields).to_string()
+    }
+
+    fn merge(&mut self, copy: Logbook) {
+        let own = self.progress.clone().unwrap_or_default();
+        let continues =
+            |other: &Progress| other.seed == own.seed && other.commands.starts_with(&own.commands);
+        if copy.progress.as_ref().is_some_and(|other| own.commands.is_empty() || continues(other)) {
+            self.take_attempt(&copy);
+        }
+        self.keep_best(copy.best);
+        self.form.merge(&copy.form);
+    }
+}
+
+impl Logbook {
+    /// The logbook stored under an incident's name or a task's key.
+    pub fn load(key: &str) -> Logbook {
+        storage::read(&format!("oncall.{key}"))
+    }
+
+    /// Discards everything that is stored under this key.
+    pub fn erase(key: &str) {
+        storage::discard(&format!("oncall.{key}"), Logbook::default());
+    }
+
+    /// Stores what has changed since the logbook was `known`, and returns the stored logbook. Two lists of commands
+    /// cannot be merged, so an attempt that another tab has changed stays as it is.
+    pub(super) fn save_changes(self, known: Logbook, key: &str) -> Logbook {
+        storage::update(&format!("oncall.{key}"), move |stored: &mut Logbook| {
+            if stored.progress == known.progress {
+                stored.take_attempt(&self);
+            }
+            if self.best != known.best {
+                stored.keep_best(self.best.clone());
+            }
+            stored.form.apply(&known.form, &self.form);
+        })
+    }
+
+    fn take_attempt(&mut self, other: &Logbook) {
+        self.progress.clone_from(&other.progress);
+        self.last.clone_from(&other.last);
+        self.earlier.clone_from(&other.earlier);
+    }
+
+    fn keep_best(&mut self, other: Option<Summary>) {
+        self.best = self.best.take().into_iter().chain(other).min_by_key(Summary::rank);
     }
 
     /// Starts another attempt or a branch.
@@ -142,6 +191,6 @@ impl Logbook {
         if summary.result == "solved" && self.progress.as_ref().is_some_and(|progress| progress.branched) {
             summary.result = "replayed";
         }
-        self.best = self.best.take().filter(|best| best.rank() <= summary.rank()).or(Some(summary));
+        self.keep_best(Some(summary));
     }
 }

@@ -22,6 +22,7 @@ use crate::activities::coursework::homework::Work;
 use crate::activities::exercise::{ExerciseMsg, Moment};
 use crate::address::Place;
 use crate::i18n::Lang;
+use crate::model::Notice;
 use crate::platform::{dom, files};
 use crate::run::same::Same;
 use crate::widgets::HEADING;
@@ -89,6 +90,8 @@ pub struct Incident {
     /// The task that sets it.
     task: Option<Task>,
     logbook: Logbook,
+    /// The logbook as this tab last read it from storage.
+    known: Logbook,
     /// `None` while it is loading.
     screen: Option<Result<Same<Screen>, String>>,
     debrief: Option<Box<Debrief>>,
@@ -108,6 +111,8 @@ struct Desk {
     sample: Option<usize>,
     expanded: Vec<String>,
     is_confirming: bool,
+    /// The attempt is another tab's, which is announced once it has loaded.
+    has_switched: bool,
     /// The moment on the stage.
     moment: Option<incident::Moment>,
     branch_seconds: u64,
@@ -117,10 +122,11 @@ struct Desk {
 pub(super) fn update(open: &mut Option<Incident>, msg: IncidentMsg, cx: &mut Context<'_>) {
     match (msg, open) {
         (IncidentMsg::Open(name), open) => {
-            let mut logbook = Logbook::load(&name);
-            if logbook.progress.as_ref().is_some_and(|progress| progress.ended) {
+            let known = Logbook::load(&name);
+            if known.progress.as_ref().is_some_and(|progress| progress.ended) {
+                let mut logbook = known.clone();
                 logbook.begin(Progress::new(None));
-                logbook.save(&name);
+                logbook.save_changes(known, &name);
             }
             *open = None;
             cx.send(Place::Incident(name, None).open());
@@ -171,7 +177,8 @@ impl Incident {
             (None, Some(homework)) => attempt_key(&homework.task, &name),
             (None, None) => name.clone(),
         };
-        let mut logbook = Logbook::load(&key);
+        let known = Logbook::load(&key);
+        let mut logbook = known.clone();
         if logbook.progress.as_ref().is_none_or(|progress| seed.is_some_and(|seed| seed != progress.seed)) {
             logbook.begin(Progress::new(seed));
         }
@@ -181,6 +188,7 @@ impl Incident {
             key,
             task,
             logbook,
+            known,
             screen: None,
             debrief: None,
             desk: Desk::default(),
@@ -207,14 +215,32 @@ impl Incident {
         cx.run(Command::Render);
     }
 
+    /// Stores the logbook. If another tab has changed the attempt, this switches to that attempt and returns false.
+    fn save(&mut self, cx: &mut Context<'_>) -> bool {
+        self.known = self.logbook.clone().save_changes(self.known.clone(), &self.key);
+        let own = std::mem::replace(&mut self.logbook, self.known.clone());
+        if own.progress == self.known.progress {
+            return true;
+        }
+        self.logbook.progress.get_or_insert_with(|| Progress::new(None));
+        self.replay(cx);
+        self.desk.has_switched = true;
+        false
+    }
+
     fn restart(&mut self, progress: Progress, cx: &mut Context<'_>) {
+        self.logbook.begin(progress);
+        if self.save(cx) {
+            self.replay(cx);
+        }
+    }
+
+    fn replay(&mut self, cx: &mut Context<'_>) {
         // The address must not keep a seed that is no longer played.
-        if matches!(self.opened.0, Place::Incident(_, Some(seed)) if seed != progress.seed) {
+        if matches!(self.opened.0, Place::Incident(_, Some(seed)) if seed != self.progress().seed) {
             self.opened.0 = Place::Incident(self.name.clone(), None);
             cx.send(self.opened.0.clone().open());
         }
-        self.logbook.begin(progress);
-        self.logbook.save(&self.key);
         cx.send(ExerciseMsg::Cover);
         self.load(cx);
     }
@@ -293,13 +319,15 @@ impl Incident {
             }
             FormMsg::Save => cx.commands.extend(self.desk.answer_link.iter().map(|link| form.file(link))),
             FormMsg::Erase => {
+                Logbook::erase(&self.key);
+                self.known = Logbook::default();
                 self.logbook = Logbook::default();
                 self.restart(Progress::new(None), cx);
             }
             edit => {
                 form.edit(edit, task.questions.len());
                 self.desk.answer_link = None;
-                self.logbook.save(&self.key);
+                self.save(cx);
             }
         }
     }
@@ -346,11 +374,16 @@ impl Incident {
             // On a touch screen, focusing the prompt would open the keyboard over the alert.
             cx.focus(if dom::media("(pointer: coarse)") { HEADING } else { INPUT });
         }
-        self.logbook.save(&self.key);
+        if !self.save(cx) {
+            return;
+        }
         self.screen = Some(Ok(Same::new(screen)));
         self.debrief = debrief;
         cx.run(Command::Scroll(TRANSCRIPT, true));
         self.reveal(cx);
+        if std::mem::take(&mut self.desk.has_switched) {
+            cx.model.notify(Notice::good("notice.other-tab", Vec::new()));
+        }
     }
 
     /// Whether the debrief explains the cause. Homework withholds that until the incident is solved.

@@ -39,7 +39,7 @@ fn a_replay_is_shown_beside_the_earlier_attempt_also_after_a_reload() {
 fn a_stored_attempt_continues_and_damaged_parts_are_ignored() {
     let old = r#"{"format":1,"progress":{"seed":7,"commands":["changes"],"branched":false,"ended":false},
         "best":{"result":"costly","elapsed":310},"form":3}"#;
-    storage::save(&format!("oncall.{NAME}"), old);
+    storage::testing::plant(&format!("oncall.{NAME}"), old);
     let page = TestPage::open("incident=1");
     let open = incident(&page);
     let best = Logbook::load(NAME).best.expect("the best result");
@@ -54,7 +54,7 @@ fn a_stored_attempt_continues_and_damaged_parts_are_ignored() {
         *overview[0] == screen.alert_metric && overview.iter().any(|name| *name == "TotalTimeMs"),
         "{overview:?}"
     );
-    storage::save("oncall.other", r#"{"format":1,"progress":{"seed":7,"commands":[1]},"best":3}"#);
+    storage::testing::plant("oncall.other", r#"{"format":1,"progress":{"seed":7,"commands":[1]},"best":3}"#);
     assert_eq!(Logbook::load("other"), Logbook::default());
 }
 

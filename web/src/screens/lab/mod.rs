@@ -137,7 +137,9 @@ impl Lab {
             }
             LabMsg::Turn(sheet) => self.turn(sheet, cx),
             LabMsg::Edit(rule, caret) => {
-                self.write(|notebook| notebook.rule = Some(rule.clone()));
+                let known = self.rule.clone();
+                let edited = rule.clone();
+                self.write(move |notebook| notebook.edit(&known, &edited));
                 self.set_rule(rule, cx);
                 let before = caret.and_then(|caret| self.rule.get(..caret)).unwrap_or_default();
                 let word = last_word(before);
@@ -214,6 +216,11 @@ impl Lab {
         }
     }
 
+    #[cfg(test)]
+    pub(super) fn rule(&self) -> &str {
+        &self.rule
+    }
+
     fn brief(&self) -> Option<&Brief> {
         self.brief.as_ref()?.as_deref().ok()
     }
@@ -238,11 +245,8 @@ impl Lab {
         Rule { lab: self.name.clone(), text: text.to_owned(), lang: self.lang }
     }
 
-    /// Changes the stored notebook, which another tab may have changed too.
-    fn write(&mut self, change: impl FnOnce(&mut Notebook)) {
-        self.notebook = Notebook::load(&self.name);
-        change(&mut self.notebook);
-        self.notebook.save(&self.name);
+    fn write(&mut self, change: impl Fn(&mut Notebook) + 'static) {
+        self.notebook = Notebook::change(&self.name, change);
     }
 
     fn set_rule(&mut self, rule: String, cx: &mut Context<'_>) {
@@ -252,7 +256,8 @@ impl Lab {
     }
 
     fn use_rule(&mut self, rule: &str, cx: &mut Context<'_>) {
-        self.write(|notebook| notebook.replace_rule(rule));
+        let used = rule.to_owned();
+        self.write(move |notebook| notebook.replace_rule(&used));
         self.set_rule(rule.to_owned(), cx);
         self.update(LabMsg::Dismiss, cx);
     }
@@ -285,7 +290,8 @@ impl Lab {
         match verdict {
             Ok(verdict) => {
                 let passed = verdict.passed;
-                self.write(|notebook| notebook.record(&rule, Some(passed)));
+                let checked = rule.clone();
+                self.write(move |notebook| notebook.record(&checked, Some(passed)));
                 cx.model.report_work(Work {
                     rule: Some(rule.clone()),
                     solved: Some(passed),

@@ -65,8 +65,8 @@ fn the_editor_suggests_names_and_underlines_errors_after_any_letter() {
 #[test]
 fn damaged_storage_and_an_unknown_lab_do_no_harm() {
     let damaged = r#"{"format":1,"rule":7,"attempts":[null,{"rule":"<b>","passed":false}],"hints":99}"#;
-    storage::save("lab.high-watermark", damaged);
-    storage::save("lab.isr", r#"{"format":9,"passed":true}"#);
+    storage::testing::plant("lab.high-watermark", damaged);
+    storage::testing::plant("lab.isr", r#"{"format":9,"passed":true}"#);
     let mut page = TestPage::open("lab=nothing");
     assert!(
         page.model.refusal().is_some()

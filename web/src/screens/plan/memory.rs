@@ -11,8 +11,12 @@ use serde_json::Value;
 const KEY: &str = "plans";
 const FORMAT: u64 = 1;
 
+fn load() -> Value {
+    storage::json_entry(&storage::load(KEY).unwrap_or_default(), FORMAT).unwrap_or_default()
+}
+
 fn store(field: &str, value: Value) {
-    let mut entry = storage::load_entry(KEY, FORMAT);
+    let mut entry = load();
     entry["format"] = FORMAT.into();
     entry[field] = value;
     storage::save(KEY, &entry.to_string());
@@ -25,7 +29,7 @@ pub(super) fn save_address(plan: &str, address: &str) {
 
 /// That address, or else the plan's name.
 pub(super) fn address(plan: &str) -> String {
-    storage::load_entry(KEY, FORMAT)[&format!("plan {plan}")].as_str().unwrap_or(plan).to_owned()
+    load()[&format!("plan {plan}")].as_str().unwrap_or(plan).to_owned()
 }
 
 pub(super) fn save_place(step: &str, place: CuePlace) {
@@ -46,7 +50,7 @@ pub(super) fn save_place(step: &str, place: CuePlace) {
 
 /// The place at which the last class stopped, if that was in this step.
 pub(super) fn place(step: &str) -> Option<CuePlace> {
-    let stored = &storage::load_entry(KEY, FORMAT)["place"];
+    let stored = &load()["place"];
     if stored["step"] != step {
         return None;
     }

@@ -1,6 +1,9 @@
 // A course system for the SCORM cases. The runtime `scorm-again` validates every call, and this file adds the behaviours
 // of Moodle that decide whether a student gets a grade.
 //
+// An API has its own copy of the attempt, taken at its launch, and sends only what differs from that copy. The top window
+// is the server, so this page can be opened in several frames as a student's tabs.
+//
 // Source: Moodle's `mod/scorm/datamodels/scorm_12.js` (`CollectData`, `StoreData`), `request.js` (`DoRequest`),
 // `lib.php` (`scorm_check_mode`) and `locallib.php` (`scorm_insert_track`).
 // Left out: several attempts, mastery scores and the total time.
@@ -12,24 +15,27 @@ const STORED = [STATUS, 'core.lesson_location', SCORE, 'core.score.min', 'core.s
 /** The names of all calls, and the calls that the runtime rejected. */
 const [calls, errors] = [[], []];
 /** The student's attempt on the server, by element. */
-let stored = {};
+var stored = {};
 /** The number of requests that the server accepts before it fails. */
-let accepts = Infinity;
+var accepts = Infinity;
 /** Requests end in a network error, although the browser believes that it is online. */
-let isCut = false;
+var isCut = false;
 /** The package's page is closing, so the browser forbids synchronous requests. */
 let isClosing = false;
 /** The beacons on their way, and the number of all beacons so far. */
 const beacons = [];
 let beaconCount = 0;
+/** The tab gets no storage events, as if the browser had frozen it. */
+var missesEvents = false;
 /** The setting *Force completed*. */
 let forceCompleted = false;
 /** The package's window, and the runtime of its latest session. */
-let page, runtime;
+var page, runtime;
 
 const read = (name) => name.split('.').reduce((value, key) => value[key], runtime.renderCMIToJSONObject().cmi);
 
 function store(changes) {
+  if (top !== window) return top.store(changes);
   if (accepts <= 0) return false;
   accepts -= 1;
   Object.assign(stored, changes);
@@ -37,7 +43,7 @@ function store(changes) {
   return true;
 }
 
-const isConnected = () => navigator.onLine && !isCut;
+const isConnected = () => navigator.onLine && !top.isCut;
 
 /** Beacons that are sent together arrive in the worst order: the first one last. */
 function deliverBeacons() {
@@ -46,7 +52,7 @@ function deliverBeacons() {
 
 navigator.sendBeacon = (_url, data) => {
   beaconCount += 1;
-  if (isConnected() && accepts > 0) beacons.push(JSON.parse(data));
+  if (isConnected() && top.accepts > 0) beacons.push(JSON.parse(data));
   setTimeout(deliverBeacons);
   return true;
 };
@@ -59,9 +65,12 @@ function request(changes) {
 
 /** Opens the package with *Enter* or *Preview*. A completed attempt can only be reviewed. */
 function launch(student, button = 'Enter') {
-  const mode = button === 'Preview' ? 'browse' : stored[STATUS] === 'completed' ? 'review' : 'normal';
+  // In Moodle, each launch loads a new page.
+  const loadTime = Date.now();
+  performance.now = () => Date.now() - loadTime;
+  const mode = button === 'Preview' ? 'browse' : top.stored[STATUS] === 'completed' ? 'review' : 'normal';
   // A value counts as sent before its request, so a failed one is not repeated. This outlives a reload of the frame.
-  const sent = { ...Object.fromEntries(STORED.map((name) => [name, ''])), ...stored };
+  const sent = { ...Object.fromEntries(STORED.map((name) => [name, ''])), ...top.stored };
   // The runtime has defaults that Moodle does not have, so other elements count only once they are set.
   const written = new Set([`cmi.${STATUS}`]);
   const send = (isLast) => {
@@ -72,6 +81,7 @@ function launch(student, button = 'Enter') {
     return request(changes);
   };
   const initialize = () => {
+    page.addEventListener('storage', (event) => missesEvents && event.stopImmediatePropagation());
     runtime = new Scorm12API({ logLevel: 5 });
     const core = { ...student, lesson_mode: mode, credit: mode === 'normal' ? 'credit' : 'no-credit', score: {} };
     const cmi = { core };
@@ -103,10 +113,14 @@ function leaveWhileLoading() {
   };
 }
 
-function leave() {
+function closeFrame() {
   isClosing = true;
   page.frameElement.remove();
   isClosing = false;
+}
+
+function leave() {
+  closeFrame();
   deliverBeacons();
 }
 

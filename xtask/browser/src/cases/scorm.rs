@@ -20,6 +20,7 @@ pub(super) const CASES: &[Case] = &[
         name: "a drill resumes at its next question and reports a point for each right answer",
         run: drills,
     },
+    Case { name: "a grade survives sequences of two tabs, reloads, outages and exits", run: survives },
     Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
@@ -188,6 +189,41 @@ fn drills(page: &mut Page) -> Result<()> {
         leave(page)?;
     }
     page.wait_until(&format!("stored[SCORE] === '{}' && stored[STATUS] === 'completed'", right * 20))
+}
+
+/// An older tab that has missed the other's work, a reload during an outage, and unsent work on a shared computer.
+const HARD_SEQUENCE: &str =
+    "reload 0,freeze 0,drill 1,exit 1,drill 0,networkFails 0,drill 0,reload 0,choose 0,otherStudent 1";
+
+fn survives(page: &mut Page) -> Result<()> {
+    let questions = "? Which?\n- [x] This\n- [ ] That\n".repeat(3);
+    let task = format!(
+        "task 4\ntitle Replication & <ISR>\nenter name\n{questions}? Why?\nitem drill vote-1\nitem drill vote-2\n"
+    );
+    let Some(files) = package(page, &task)? else { return Ok(()) };
+    let host = course(page, &files)?;
+    host.add("sequences.js", include_str!("course_sequences.js"));
+    host.add("tabs.html", &format!(r#"{COURSE}<script src="sequences.js"></script>"#));
+    page.visit_url(&format!("{}tabs.html", host.url()))?;
+    play_sequence(page, &format!("start('{HARD_SEQUENCE}'.split(','), 0)"))?;
+    for seed in launch::sample_seeds(0..20, 1) {
+        play_sequence(page, &format!("start(randomEvents({seed}, 16), {seed})"))?;
+    }
+    Ok(())
+}
+
+/// Runs a call of `course_sequences.js`. Each of its events has its own timeout.
+fn play_sequence(page: &Page, call: &str) -> Result<()> {
+    page.run(call, &[])?;
+    loop {
+        let state = page.js("[outcome, trace.length, trace.join()]")?;
+        if let Some(outcome) = state[0].as_str() {
+            ensure!(outcome == "passed", "{call}: {outcome} after {}", state[2]);
+            return Ok(());
+        }
+        page.wait_long_until(&format!("outcome || trace.length > {}", state[1]))
+            .with_context(|| format!("{call} stopped after {}", state[2]))?;
+    }
 }
 
 fn warns(page: &mut Page) -> Result<()> {

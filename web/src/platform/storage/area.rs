@@ -1,0 +1,75 @@
+//! The browser's two storage areas. Nothing outside `storage` can write to them directly.
+
+use crate::platform::{dom, window};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use web_sys::Storage;
+
+const PREFIX: &str = "kraftscope.";
+
+thread_local! {
+    /// Replaces each area in a private page and in native tests.
+    pub(super) static MEMORY: RefCell<[BTreeMap<String, String>; 2]> = RefCell::default();
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Area {
+    /// Session storage.
+    Tab,
+    /// Local storage.
+    Shared,
+}
+
+/// Whether nothing may be read from or written to the browser's storage.
+pub(super) fn is_private() -> bool {
+    window().is_some() && (dom::is_embedded() || dom::root_value("data-lms").is_some())
+}
+
+fn uses_memory() -> bool {
+    window().is_none() || is_private()
+}
+
+impl Area {
+    pub(super) fn get(self, name: &str) -> Option<String> {
+        if uses_memory() {
+            return MEMORY.with_borrow(|areas| areas[self as usize].get(name).cloned());
+        }
+        self.storage()?.get_item(&format!("{PREFIX}{name}")).ok()?
+    }
+
+    /// Stores or removes a value. Returns whether the browser accepted that.
+    pub(super) fn set(self, name: &str, text: Option<&str>) -> bool {
+        #[cfg(test)]
+        if super::testing::refuses(self, name, text) {
+            return false;
+        }
+        if uses_memory() {
+            MEMORY.with_borrow_mut(|areas| match text {
+                Some(text) => areas[self as usize].insert(name.to_owned(), text.to_owned()),
+                None => areas[self as usize].remove(name),
+            });
+            return true;
+        }
+        let key = format!("{PREFIX}{name}");
+        self.storage().is_some_and(|storage| match text {
+            Some(text) => storage.set_item(&key, text).is_ok(),
+            None => storage.remove_item(&key).is_ok(),
+        })
+    }
+
+    pub(super) fn names(self) -> Vec<String> {
+        if uses_memory() {
+            return MEMORY.with_borrow(|areas| areas[self as usize].keys().cloned().collect());
+        }
+        let Some(storage) = self.storage() else { return Vec::new() };
+        let keys = (0..storage.length().unwrap_or(0)).filter_map(|index| storage.key(index).ok().flatten());
+        keys.filter_map(|key| Some(key.strip_prefix(PREFIX)?.to_owned())).collect()
+    }
+
+    fn storage(self) -> Option<Storage> {
+        match self {
+            Area::Tab => window()?.session_storage().ok()?,
+            Area::Shared => window()?.local_storage().ok()?,
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! Browser storage, divided by who can change a value.
+//!
+//! - [`Work`] is shared by all tabs. [`update`] is the only way to write it.
+//! - A tab's run is copied for the next tab, unless that would replace a newer run: see [`RunSlot`].
+//! - [`save`] writes a preference, or else a value that no other tab can see, such as a draft.
+//!
+//! A page that is embedded or runs in a course system starts with empty storage and keeps its values only in memory.
+
+mod area;
+pub mod run;
+#[cfg(test)]
+pub(crate) mod testing;
+mod work;
+
+pub use run::RunSlot;
+pub use work::{
+    ReadError, Work, discard, discard_unreadable, flush, import, is_blocked, json_entry, read, read_error,
+    unsaved_names, update,
+};
+
+use super::window;
+use area::Area;
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
+
+/// The only shared values that [`save`] writes. The latest choice in any tab wins.
+const PREFERENCES: [&str; 5] = ["lang", "theme", "depth", "dock", "hosted-address"];
+/// The window name that records that the user was warned about missing storage. It survives even without storage.
+const WARNED_NAME: &str = "kraftscope-told";
+/// The size of the value that tests whether the browser has room.
+const PROBE_BYTES: usize = 1000;
+
+thread_local! {
+    /// The values that [`save`] could not store.
+    static REFUSED: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
+    /// Whether the browser accepted the latest run, or before that a probe.
+    static HAS_SPACE: Cell<Option<bool>> = const { Cell::new(None) };
+}
+
+fn area_of(name: &str) -> Area {
+    if PREFERENCES.contains(&name) { Area::Shared } else { Area::Tab }
+}
+
+/// The text of any value, including changes that the browser has refused.
+pub fn load(name: &str) -> Option<String> {
+    if run::KEYS.contains(&name) {
+        return run::area().get(name);
+    }
+    let refused = REFUSED.with_borrow(|refused| refused.get(name).cloned());
+    refused.or_else(|| Area::Tab.get(name)).or_else(|| work::text(name))
+}
+
+/// The names of all values.
+pub fn names() -> BTreeSet<String> {
+    [refused_names(), unsaved_names(), Area::Tab.names(), Area::Shared.names()]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Stores a preference or a value of this tab. If the browser refuses, the value lasts until a reload.
+pub fn save(name: &str, text: &str) {
+    if area_of(name).set(name, Some(text)) {
+        REFUSED.with_borrow_mut(|refused| refused.remove(name));
+    } else {
+        REFUSED.with_borrow_mut(|refused| refused.insert(name.to_owned(), text.to_owned()));
+    }
+}
+
+/// Removes a value that [`save`] has stored.
+pub fn forget(name: &str) {
+    REFUSED.with_borrow_mut(|refused| refused.remove(name));
+    area_of(name).set(name, None);
+}
+
+/// The names of the values that [`save`] could not store.
+pub fn refused_names() -> Vec<String> {
+    REFUSED.with_borrow(|refused| refused.keys().cloned().collect())
+}
+
+/// Whether the browser accepts new values.
+pub fn has_space() -> bool {
+    if area::is_private() {
+        return false;
+    }
+    // Only one probe is made, because each makes the other tabs render.
+    let has_space = HAS_SPACE.get().unwrap_or_else(|| {
+        Area::Shared.set("probe", Some(&" ".repeat(PROBE_BYTES))) && Area::Shared.set("probe", None)
+    });
+    HAS_SPACE.set(Some(has_space));
+    has_space
+}
+
+/// Calls `changed` when another tab writes to storage.
+pub fn on_change(changed: impl Fn() + 'static) {
+    let Some(window) = window() else { return };
+    let listen = Closure::<dyn Fn()>::new(changed);
+    let _ = window.add_event_listener_with_callback("storage", listen.as_ref().unchecked_ref());
+    listen.forget();
+}
+
+/// Whether this tab still has to warn that storage is unavailable. Records that it has, so later calls return false.
+pub fn is_news() -> bool {
+    window().is_some_and(|window| {
+        let is_news = window.name().is_ok_and(|name| name != WARNED_NAME);
+        let _ = window.set_name(WARNED_NAME);
+        is_news
+    })
+}

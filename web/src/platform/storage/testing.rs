@@ -1,0 +1,55 @@
+//! A browser for native tests, with several tabs and storage that can fill up.
+
+use super::area::{Area, MEMORY};
+use super::work::{UNSAVED, Unsaved};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::mem::swap;
+
+thread_local! {
+    /// While this is set, no shared value can grow.
+    pub(crate) static IS_FULL: Cell<bool> = const { Cell::new(false) };
+}
+
+/// What a tab does not share with the others.
+#[derive(Default)]
+pub(crate) struct Tab {
+    values: BTreeMap<String, String>,
+    unsaved: BTreeMap<String, Unsaved>,
+}
+
+impl Tab {
+    /// Runs `work` in this tab.
+    pub(crate) fn enter<T>(&mut self, work: impl FnOnce() -> T) -> T {
+        self.switch();
+        let result = work();
+        self.switch();
+        result
+    }
+
+    fn switch(&mut self) {
+        MEMORY.with_borrow_mut(|areas| swap(&mut areas[Area::Tab as usize], &mut self.values));
+        UNSAVED.with_borrow_mut(|unsaved| swap(unsaved, &mut self.unsaved));
+    }
+}
+
+/// Stores work as another release would have.
+pub(crate) fn plant(name: &str, text: &str) {
+    Area::Shared.set(name, Some(text));
+}
+
+/// The work that a new tab would find.
+pub(crate) fn stored(name: &str) -> Option<String> {
+    Area::Shared.get(name)
+}
+
+/// Switches to a new browser.
+pub(crate) fn clear() {
+    MEMORY.take();
+    UNSAVED.take();
+    IS_FULL.set(false);
+}
+
+pub(super) fn refuses(area: Area, name: &str, text: Option<&str>) -> bool {
+    IS_FULL.get() && area == Area::Shared && text.map(str::len) > area.get(name).map(|old| old.len())
+}

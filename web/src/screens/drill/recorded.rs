@@ -1,0 +1,56 @@
+//! Keeps the open round equal to the stored one, which another tab or a backup may have continued.
+
+use super::progress::{Progress, STORAGE_KEY};
+use super::sitting::Sitting;
+use super::{Assignment, Drills};
+use crate::activities::exercise::round::RoundKind;
+use crate::platform::storage;
+
+impl Drills {
+    /// Reads the stored progress again.
+    pub(in crate::screens) fn reload(&mut self) {
+        self.store.load();
+    }
+
+    /// Merges the progress from a backup.
+    pub(in crate::screens) fn import(&mut self, text: &str) {
+        storage::import::<Progress>(STORAGE_KEY, text);
+        *self = Drills::default();
+    }
+
+    /// Shows the answer that counts on a question that was first answered elsewhere.
+    pub(super) fn show_recorded_answers(&mut self, assignment: Option<Assignment>) {
+        let Some(sitting) = &mut self.sitting else { return };
+        let open = &sitting.round;
+        let recorded = if sitting.is_kept() {
+            self.store.progress.round(open.kind, open.seed).filter(|it| it.sources == open.sources).cloned()
+        } else {
+            assignment.filter(|_| sitting.is_homework).map(|assignment| assignment.round())
+        };
+        let Some(mut recorded) = recorded else { return };
+        if recorded.seed == open.seed {
+            recorded.position = open.position.min(recorded.answers.len());
+            recorded.answers.truncate(recorded.position + 1);
+        }
+        if recorded != *open {
+            *sitting = Sitting::new(recorded, sitting.is_homework);
+        }
+    }
+}
+
+impl Sitting {
+    /// Whether the student's progress stores this round. A class may vote on a single question again.
+    pub(super) const fn is_kept(&self) -> bool {
+        !self.is_homework && !matches!(self.round.kind, RoundKind::Single(..))
+    }
+}
+
+#[cfg(test)]
+impl Drills {
+    /// The round's seed, the question's position and the choice whose verdict is on the screen.
+    pub(in crate::screens) fn shown_choice(&self) -> Option<(u64, usize, super::Choice)> {
+        let round = &self.opened.and(self.sitting.as_ref())?.round;
+        let super::Reply::Choice(choice) = round.answer()?.reply else { return None };
+        Some((round.seed, round.position, choice))
+    }
+}

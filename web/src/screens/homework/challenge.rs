@@ -1,0 +1,93 @@
+//! Stores the work on a task that sets a single challenge, as an [`Attempt`] like any other homework.
+
+use super::attempt::Attempt;
+use super::form::Form;
+use super::state::State;
+use crate::activities::challenge::task::{TaskMsg, TaskState};
+use crate::activities::coursework::homework::Work;
+use crate::model::Model;
+use crate::screens::{Command, Context};
+use kraftscope_tutorials::task::{Answer, Reply};
+use std::rc::Rc;
+
+/// The name of the work whose script is the text of the answer that solved the challenge.
+const SOLUTION: &str = "solution";
+
+/// Keeps the model's open task and its stored attempt equal.
+#[derive(Debug, Default)]
+pub(super) struct ChallengeTask {
+    /// The task as it was after the last update.
+    shown: Option<TaskState>,
+    attempt: Attempt,
+}
+
+fn open_task(model: &Model) -> Option<&TaskState> {
+    model.activity().challenge()?.homework.as_ref()
+}
+
+/// Erases the work on the open task, and starts it again.
+pub(in crate::screens) fn restart(cx: &mut Context<'_>) {
+    if let Some(open) = open_task(cx.model) {
+        Attempt::start_over(&open.task);
+    }
+    cx.send(TaskMsg::Restart);
+}
+
+impl ChallengeTask {
+    /// `is_stale` says that another tab or a backup may have changed the stored attempt.
+    pub(super) fn sync(&mut self, is_stale: bool, cx: &mut Context<'_>) {
+        let Some(open) = open_task(cx.model) else { return };
+        let known = match self.shown.as_ref().filter(|shown| Rc::ptr_eq(&shown.task, &open.task)) {
+            Some(shown) if shown == open && !is_stale => return,
+            Some(shown) => state_of(shown),
+            None => {
+                self.attempt = Attempt::load(&open.task);
+                // Earlier releases kept the work only in the tab's bookmark.
+                if self.attempt == Attempt::default() { State::default() } else { state_of(open) }
+            }
+        };
+        let edited = state_of(open);
+        let attempt = self.attempt.change(&open.task, move |state| {
+            state.form.apply(&known.form, &edited.form);
+            if edited.work != known.work && !edited.work.is_empty() {
+                state.work.clone_from(&edited.work);
+            }
+        });
+        if attempt.restarts != self.attempt.restarts {
+            cx.send(TaskMsg::Restart);
+        }
+        self.attempt = attempt;
+        if let Some(open) = cx.model.task_state() {
+            show(&self.attempt.state, open);
+            self.shown = Some(open.clone());
+        }
+        cx.run(Command::Render);
+    }
+}
+
+fn state_of(open: &TaskState) -> State {
+    let reply = |reply: &Reply| match reply {
+        Reply::Nothing => (None, String::new()),
+        Reply::Chose(option) => (Some(*option), String::new()),
+        Reply::Wrote(words) => (None, words.clone()),
+    };
+    let solution = |answer: &Answer| {
+        (SOLUTION.to_owned(), Work { script: Some(answer.text()), solved: Some(true), ..Work::default() })
+    };
+    State {
+        form: Form { who: open.who.clone(), replies: open.replies.iter().map(reply).collect() },
+        work: open.solved.iter().map(solution).collect(),
+    }
+}
+
+fn show(state: &State, open: &mut TaskState) {
+    open.who.clone_from(&state.form.who);
+    for (question, reply) in open.replies.iter_mut().enumerate() {
+        *reply = match state.form.reply(question) {
+            (Some(option), _) => Reply::Chose(option),
+            (None, "") => Reply::Nothing,
+            (None, words) => Reply::Wrote(words.to_owned()),
+        };
+    }
+    open.solved = state.work_named(SOLUTION).and_then(|work| Answer::read(work.script.as_ref()?).ok());
+}
