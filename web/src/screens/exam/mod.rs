@@ -3,6 +3,7 @@
 //! Each message generates one question, so the page stays responsive. Nothing is stored: the key lists the settings.
 
 mod paper;
+mod reprint;
 mod sheets;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use crate::address::Page;
 use crate::i18n::{Lang, t, tr};
 use crate::platform;
 use crate::widgets::count;
+use kraftscope_core::keyboard::fold;
 use kraftscope_tutorials::drill::{LEVELS, Rule};
 use paper::{Paper, PaperError, Settings};
 
@@ -29,6 +31,8 @@ pub enum ExamMsg {
     Title(String),
     /// Include or exclude a rule.
     Toggle(Rule),
+    /// Switch between a new exam and a reprint of one without a check code.
+    ToggleReprint,
     /// A field's text so far.
     Type(Field, String),
     /// Check the form, and start generating questions.
@@ -83,6 +87,7 @@ pub struct Exam {
     rules: Vec<Rule>,
     /// The text of each [`Field`].
     fields: [String; 4],
+    is_reprint: bool,
     error: String,
     /// The exam for the form's current contents.
     paper: Option<Paper>,
@@ -97,6 +102,7 @@ impl Default for Exam {
             title: String::new(),
             rules: Rule::ALL.into(),
             fields: [1, 12, 2, 1 + platform::random(MAX_SEED)].map(|number| number.to_string()),
+            is_reprint: false,
             error: String::new(),
             paper: None,
             shown: String::new(),
@@ -116,7 +122,7 @@ impl Exam {
     }
 
     pub(super) fn update(&mut self, msg: ExamMsg, cx: &mut Context<'_>) {
-        if matches!(msg, ExamMsg::Toggle(_) | ExamMsg::Type(..) | ExamMsg::Create) {
+        if matches!(msg, ExamMsg::Toggle(_) | ExamMsg::ToggleReprint | ExamMsg::Type(..) | ExamMsg::Create) {
             self.paper = None;
             self.error.clear();
             self.shown.clear();
@@ -125,9 +131,10 @@ impl Exam {
             ExamMsg::Title(title) => self.title = title,
             ExamMsg::Toggle(rule) if self.rules.contains(&rule) => self.rules.retain(|it| *it != rule),
             ExamMsg::Toggle(rule) => self.rules.insert(self.rules.partition_point(|it| *it < rule), rule),
+            ExamMsg::ToggleReprint => self.is_reprint = !self.is_reprint,
             ExamMsg::Type(field, text) => self.fields[field as usize] = text,
-            ExamMsg::Create => match self.settings(cx.model.lang) {
-                Ok(settings) => self.paper = Some(Paper::new(settings)),
+            ExamMsg::Create => match self.settings(cx.model.lang).and_then(Paper::new) {
+                Ok(paper) => self.paper = Some(paper),
                 Err(error) => self.error = error,
             },
             ExamMsg::Advance => self.advance(cx.model.lang),
@@ -137,7 +144,7 @@ impl Exam {
     }
 
     fn settings(&self, lang: Lang) -> Result<Settings, String> {
-        let number = |field: Field| match self.fields[field as usize].trim().parse::<u32>() {
+        let number = |field: Field| match fold(self.fields[field as usize].trim()).parse::<u32>() {
             Ok(number) if (1..=field.max()).contains(&number) => Ok(number),
             _ => Err(t(
                 lang,
@@ -158,6 +165,7 @@ impl Exam {
             questions,
             versions: number(Field::Versions)? as usize,
             seed: number(Field::Seed)?,
+            is_reprint: self.is_reprint,
         })
     }
 

@@ -1,22 +1,22 @@
 //! The questions of an exam. They depend only on its settings.
 
-use kraftscope_tutorials::drill::{Drill, Question, Rule};
-
-/// The number of repeats in a row after which a question may also appear in another version.
-const MAX_REPEATS_ACROSS_VERSIONS: u32 = 5;
-/// The number of repeats in a row after which a rule has run out of questions.
-const MAX_REPEATS: u32 = 100;
+use super::reprint::Reprint;
+use kraftscope_core::digest::Digest;
+use kraftscope_tutorials::drill::{Blueprint, Question, Rule};
+use std::hash::Hasher;
 
 /// The checked contents of the form.
 #[derive(Debug, PartialEq)]
 pub(super) struct Settings {
-    /// At least one. They take turns, so every version has the same number of questions on a rule.
+    /// At least one.
     pub(super) rules: Vec<Rule>,
     pub(super) level: u8,
     /// The number of questions in each version.
     pub(super) questions: usize,
     pub(super) versions: usize,
     pub(super) seed: u32,
+    /// Whether the seed is that of an exam without a check code.
+    pub(super) is_reprint: bool,
 }
 
 /// Why an exam cannot be completed.
@@ -26,20 +26,33 @@ pub(super) enum PaperError {
     Simulation(String),
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Debug)]
+enum Source {
+    Blueprint(Blueprint),
+    Reprint(Reprint),
+}
+
+#[derive(Debug)]
 pub(super) struct Paper {
     pub(super) settings: Settings,
     /// The questions so far, version after version.
     pub(super) questions: Vec<Question>,
-    /// The index of each rule's next question in the seed's series.
-    next: Vec<u32>,
-    /// The number of questions skipped since the last one was added.
-    repeats: u32,
+    source: Source,
 }
 
 impl Paper {
-    pub(super) fn new(settings: Settings) -> Paper {
-        Paper { next: vec![0; settings.rules.len()], settings, questions: Vec::new(), repeats: 0 }
+    pub(super) fn new(settings: Settings) -> Result<Paper, String> {
+        let source = if settings.is_reprint {
+            Source::Reprint(Reprint::new(&settings))
+        } else {
+            Source::Blueprint(Blueprint::new(
+                &settings.rules,
+                settings.level,
+                settings.questions,
+                settings.seed.into(),
+            )?)
+        };
+        Ok(Paper { settings, questions: Vec::new(), source })
     }
 
     /// The number of questions in all versions.
@@ -51,22 +64,24 @@ impl Paper {
         self.questions.len() == self.total()
     }
 
-    /// Generates one question, and adds it unless it is a repeat.
+    /// Adds one question.
     pub(super) fn advance(&mut self) -> Result<(), PaperError> {
-        let position = self.questions.len() % self.settings.questions;
-        let turn = position % self.settings.rules.len();
-        let drill = Drill { rule: self.settings.rules[turn], level: self.settings.level };
-        let question = Question::generate(drill, self.settings.seed.into(), self.next[turn])
-            .map_err(PaperError::Simulation)?;
-        self.next[turn] += 1;
-        let first =
-            if self.repeats < MAX_REPEATS_ACROSS_VERSIONS { 0 } else { self.questions.len() - position };
-        if self.questions[first..].iter().any(|earlier| earlier.situation == question.situation) {
-            self.repeats += 1;
-        } else {
-            self.repeats = 0;
-            self.questions.push(question);
-        }
-        if self.repeats < MAX_REPEATS { Ok(()) } else { Err(PaperError::TooFewQuestions) }
+        let question = match &mut self.source {
+            Source::Blueprint(blueprint) => {
+                blueprint.question_after(&self.questions).ok_or(PaperError::TooFewQuestions)
+            }
+            Source::Reprint(reprint) => reprint.question_after(&self.questions, &self.settings),
+        };
+        self.questions.push(question?);
+        Ok(())
     }
+}
+
+/// Identifies a version's questions, so that a key from other settings or another release is noticed.
+pub(super) fn check_code(questions: &[Question]) -> String {
+    let mut digest = Digest::default();
+    for question in questions {
+        digest.write(question.situation.to_string().as_bytes());
+    }
+    format!("{:06X}", digest.finish() & 0xFF_FFFF)
 }

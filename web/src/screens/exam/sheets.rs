@@ -1,14 +1,14 @@
 //! What is printed: each version, and then the key to each.
 
 use super::Exam;
-use super::paper::{Paper, Settings};
+use super::paper::{Paper, Settings, check_code};
 use crate::activities::exercise::round::rule_title;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, decision, drill, t, tr};
+use crate::i18n::{Lang, drill, t, tr};
 use crate::screens::drill::figure::Figure;
 use crate::widgets::{self, count, note, parent, tagged, text};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::Question;
+use kraftscope_tutorials::drill::{Question, Rule};
 use yew::prelude::*;
 
 /// The name of the key's sheets. A version's sheet is named after its letter.
@@ -26,18 +26,23 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
     let mut keys = Vec::new();
     for (letter, questions) in versions(paper) {
         let version = count(lang, "exam.version", letter);
+        let (label, caution) = if paper.settings.is_reprint {
+            (version.clone(), tr(lang, "exam.reprint.what"))
+        } else {
+            let code = check_code(questions);
+            (format!("{version} · {}", count(lang, "exam.code", &code)), count(lang, "exam.code.what", &code))
+        };
         // The letter in each label identifies a loose page.
         let labelled = || (1_u32..).map(|number| format!("{letter}{number}")).zip(questions);
         if exam.shown.is_empty() || exam.shown.starts_with(letter) {
             let blanks =
                 ["grade.name", "exam.student-id", "grade.points"].map(|key| text("p", "", tr(lang, key)));
-            let mut parts = vec![
-                heading(version.clone()),
-                parent("div", "exam-blanks", blanks.into()),
-                note(tr(lang, "exam.how")),
-            ];
+            let mut parts =
+                vec![heading(label), parent("div", "exam-blanks", blanks.into()), note(tr(lang, "exam.how"))];
             parts.extend(labelled().map(|(label, it)| question(&label, it, lang)));
-            sheets.push(tagged("section", "exam-sheet", "exam-version", parts.into_iter().collect()));
+            sheets.push(html! {
+                <section class="exam-sheet" data-testid="exam-version" style={format!("page:exam-{letter}")}>{ for parts }</section>
+            });
         }
         if exam.shown.is_empty() || exam.shown == KEY {
             let head =
@@ -46,6 +51,7 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
             let parts = [
                 heading(format!("{} · {version}", tr(lang, "exam.key"))),
                 note(describe(&paper.settings, lang)),
+                text("b", "", caution),
                 widgets::table("", head.into(), rows.collect()),
             ];
             keys.push(tagged("section", "exam-sheet plain", "exam-key", parts.into_iter().collect()));
@@ -58,11 +64,17 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
 fn question(label: &str, question: &Question, lang: Lang) -> Html {
     let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
     let prompt = drill::prompt(&words, &question.situation);
+    // At level 1, this figure marks the high watermark, which would show how to answer the questions about it.
+    let level = if question.situation.rule() == Rule::Acknowledgement {
+        question.level.max(2)
+    } else {
+        question.level
+    };
     let parts = vec![
         text("h4", "", format!("{label}. {}", prompt.title)),
         text("p", "", prompt.context),
         parent("p", "", vec![text("b", "", prompt.question), " ".into(), prompt.hint.into()]),
-        html! { <Figure {lang} situation={question.situation.clone()} level={question.level} /> },
+        html! { <Figure {lang} situation={question.situation.clone()} {level} /> },
     ];
     parent("div", "exam-question", parts)
 }
@@ -72,7 +84,7 @@ fn solution(label: &str, question: &Question, lang: Lang) -> Html {
     let cells = vec![
         text("td", "", label),
         text("td", "exam-answer", drill::choice(&words, &question.situation, question.key)),
-        text("td", "", decision::card(&words, &question.decision).conclusion),
+        text("td", "", drill::reason(&words, question)),
     ];
     parent("tr", "", cells)
 }

@@ -16,9 +16,11 @@ fn typed(field: Field, text: &str) -> [ExamMsg; 1] {
 #[test]
 fn versions_ask_different_questions_on_the_same_rules() {
     let questions = create([]).paper.expect("an exam").questions;
-    let rules: Vec<_> = questions.iter().map(|it| it.situation.rule()).collect();
+    let mut rules: Vec<_> = questions.iter().map(|it| it.situation.rule()).collect();
+    rules.chunks_mut(12).for_each(<[Rule]>::sort);
     let distinct: BTreeSet<_> = questions.iter().map(|it| it.situation.to_string()).collect();
-    assert_eq!((rules, distinct.len()), (Rule::ALL.repeat(4), 24));
+    assert_eq!((rules, distinct.len()), (Rule::ALL.map(|rule| [rule; 2]).concat().repeat(2), 24));
+    assert_ne!(paper::check_code(&questions[..12]), paper::check_code(&questions[12..]));
 }
 
 #[test]
@@ -31,6 +33,13 @@ fn the_seed_determines_the_exam_and_another_version_keeps_the_earlier_ones() {
 }
 
 #[test]
+fn a_reprint_has_the_key_that_was_printed_before_check_codes() {
+    let exam = create([ExamMsg::Type(Field::Seed, "791200790".into()), ExamMsg::ToggleReprint]);
+    let key: Vec<_> = exam.paper.expect("an exam").questions.iter().map(|it| it.key.to_string()).collect();
+    assert_eq!(key[12..].join(" "), "no nobody 5 yes yes 12 yes nobody 2 no yes 7");
+}
+
+#[test]
 fn an_error_names_the_field_and_its_limits() {
     for (field, text, error) in [
         (Field::Questions, "41", "Questions per version: enter a whole number from 1 to 40."),
@@ -39,7 +48,7 @@ fn an_error_names_the_field_and_its_limits() {
         (Field::Seed, "1.5", "Seed: enter a whole number from 1 to 999999999."),
     ] {
         let exam = create(typed(field, text));
-        assert_eq!((exam.error.as_str(), exam.paper), (error, None));
+        assert_eq!((exam.error.as_str(), exam.paper.is_none()), (error, true));
     }
     assert_eq!(create(Rule::ALL.map(ExamMsg::Toggle)).error, "Choose at least one rule.");
 }

@@ -44,6 +44,7 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
     let rules = vec![
         text("legend", "", tr(lang, "exam.rules")),
         parent("div", "hw-options", Rule::ALL.map(rule).into()),
+        note(tr(lang, "exam.rules.what")),
     ];
     let level = widgets::select(
         "exam-level",
@@ -57,6 +58,12 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
         let label = format!("{} (1–{})", field.label(lang), field.max());
         labelled(label, input(field.name(), "numeric", &exam.fields[field as usize], oninput))
     };
+    let reprint = widgets::checkbox(
+        "exam-reprint".to_owned(),
+        tr(lang, "exam.reprint"),
+        exam.is_reprint,
+        link.on(ExamMsg::ToggleReprint.into()),
+    );
     let progress = exam.paper.as_ref().map(|it| share(lang, "exam.progress", it.questions.len(), it.total()));
     let parts = vec![
         text("p", "lead", tr(lang, "exam.what")),
@@ -72,6 +79,7 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
             [Field::Questions, Field::Versions, Field::Seed].map(number).into(),
         ),
         note(tr(lang, "exam.seed.what")),
+        parent("div", "hw-options exam-reprint", vec![reprint]),
         row(vec![
             widgets::submit(
                 "exam-create",

@@ -36,7 +36,8 @@ fn prints(page: &mut Page) -> Result<()> {
     let text = page.js_text("document.querySelector('main').innerText")?;
     page.print_media(false)?;
     ensure!(text.contains("Student ID") && text.contains("B12."), "version B is incomplete: {text}");
-    for hidden in ["A1.", "Answer key", "Seed", "seed", "Print"] {
+    ensure!(text.contains("Check code"), "nothing ties the sheet to its key");
+    for hidden in ["ELR", "lesson", "A1.", "Answer key", "Seed", "seed", "Print"] {
         ensure!(!text.contains(hidden), "the student's sheet has '{hidden}'");
     }
     Ok(())
