@@ -54,7 +54,7 @@ pub const HELP: &[(&str, &str)] = &[
 pub const LECTURE: &[(&str, &str)] = &[
     ("PgDn PgUp → ←", "keys.lecture"),
     ("Home", "keys.lecture-begin"),
-    ("1 … 4", "keys.vote"),
+    ("0 … 9", "keys.vote"),
     ("H", "keys.hands"),
     ("Q", "keys.code"),
     ("B .", "keys.black"),
@@ -79,7 +79,7 @@ pub fn message_on_page(press: Press<'_>) -> Option<Msg> {
 /// Maps the remote's keys and other presentation shortcuts. Remotes send F5 to start, which otherwise reloads the page.
 fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
     // The remote also works while an incident's terminal has the focus.
-    let typing = press.typing && !press.key.starts_with("Page");
+    let typing = press.typing && !press.key.starts_with("Page") && press.key != "F5";
     if press.control || press.alt || typing || (press.on_button && matches!(press.key, " " | "Enter")) {
         return None;
     }
@@ -91,7 +91,7 @@ fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
         ("b" | "B" | ".", _) => PresentMsg::Black,
         ("F5", _) => PresentMsg::Light,
         ("n" | "N", _) => PresentMsg::Notes,
-        (digit, _) => PresentMsg::Vote(digit.parse().ok().filter(|number| (1..=9).contains(number))?),
+        (digit, _) => PresentMsg::Vote(digit.parse().ok().filter(|number| *number <= 9)?),
     })
 }
 

@@ -82,8 +82,10 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
     }
 }
 
-const fn fit(model: &Model) -> Fit {
-    if model.presentation.is_on {
+fn fit(model: &Model) -> Fit {
+    if model.presentation.is_on && model.activity().what_if().is_some() {
+        Fit::Whole
+    } else if model.presentation.is_on {
         Fit::Projected
     } else if model.welcome {
         Fit::Placeholder

@@ -249,6 +249,7 @@ fn key_code(key: &str) -> Result<String> {
         "Meta" => '\u{E03D}',
         "Escape" => '\u{E00C}',
         "Space" => ' ',
+        "F5" => '\u{E035}',
         "PageUp" => '\u{E00E}',
         "PageDown" => '\u{E00F}',
         "End" => '\u{E010}',

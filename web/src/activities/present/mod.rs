@@ -15,6 +15,7 @@ mod tests;
 pub mod view;
 
 use crate::activities::lesson::{LessonMsg, LessonState};
+use crate::address::Place;
 use crate::model::{Effect, Model, Notice, PageMsg, Sheet, Tab, TimeMsg};
 use kraftscope_core::beats::{self, Beat, Position};
 
@@ -86,6 +87,8 @@ pub struct Presentation {
     pub lecture: Lecture,
     /// The teaching plan that is being presented.
     pub plan: Option<plan::PlanState>,
+    /// Where the last presentation ended.
+    ended_at: Option<Place>,
 }
 
 /// The state of a presentation.
@@ -161,6 +164,12 @@ impl Model {
         Some(lesson_state.stop(self.player.stop_at.is_some(), &self.presentation.lecture))
     }
 
+    /// Whether the page is still at the address at which a presentation ended.
+    pub fn is_interrupted(&self) -> bool {
+        let Presentation { is_on, ended_at, .. } = &self.presentation;
+        !is_on && ended_at.is_some() && *ended_at == self.place()
+    }
+
     pub(crate) fn update_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
         // Any other command ends the black screen.
         if !matches!(msg, PresentMsg::Black | PresentMsg::Notes | PresentMsg::NotesClosed)
@@ -216,7 +225,7 @@ impl Model {
         if let Some(lesson_state) =
             self.activity.lesson_mut().filter(|lesson_state| !lesson_state.progress().ran)
         {
-            lesson_state.progress_mut().answer = None;
+            lesson_state.progress_mut().reopen();
         }
         self.presentation.is_on = true;
         self.welcome = false;
@@ -230,6 +239,7 @@ impl Model {
         let lecture = std::mem::take(&mut self.presentation.lecture);
         self.presentation.is_on = false;
         self.end_class();
+        self.presentation.ended_at = self.place();
         if let Some(before) = lecture.before {
             // Keep the card of a challenge or claim visible if one was opened during the presentation.
             self.panels.left_open =
@@ -358,7 +368,7 @@ impl Model {
     fn open_card(&mut self, msg: LessonMsg) -> Vec<Effect> {
         let effects = self.update_lesson(msg);
         if let Some(lesson_state) = self.activity.lesson_mut() {
-            lesson_state.progress_mut().answer = None;
+            lesson_state.progress_mut().reopen();
         }
         effects
     }
@@ -376,14 +386,13 @@ impl Model {
         effects
     }
 
-    /// Closes the vote, which is recorded as the chosen answer, or the correct answer if there was no
-    /// vote.
+    /// Closes the vote. Without one, the card continues and no answer is recorded.
     fn reveal(&mut self) -> Vec<Effect> {
         let vote = self.presentation.lecture.vote;
         let Some(lesson_state) = self.activity.lesson_mut() else { return Vec::new() };
-        let right =
-            lesson_state.open_question().and_then(|predict| predict.answers.iter().position(|it| it.right));
-        lesson_state.progress_mut().answer = vote.or(right);
+        let progress = lesson_state.progress_mut();
+        progress.answer = vote;
+        progress.is_waived = vote.is_none();
         vec![Effect::Progress(lesson_state.record()), Effect::Save]
     }
 
@@ -398,6 +407,7 @@ impl Model {
                 Vec::new()
             }
             Some(_) => Vec::new(),
+            None if number == 0 => Vec::new(),
             None => self.update_page(PageMsg::SelectBroker(number)),
         }
     }

@@ -67,6 +67,7 @@ impl Model {
         self.update_lesson(LessonMsg::Card(place.card));
         if let Some(lesson) = self.activity.lesson_mut() {
             lesson.progress_mut().answer = place.answer;
+            lesson.progress_mut().is_waived = place.has_run && place.answer.is_none();
         }
         if place.shows_solution {
             self.update_lesson(LessonMsg::Solve);

@@ -71,6 +71,17 @@ fn the_class_votes_before_the_cluster_acts() {
 }
 
 #[test]
+fn a_question_without_a_vote_is_not_recorded_as_answered() {
+    let mut model = lecture("03-leader-dies");
+    assert!((0..20).any(|_| on(&mut model) == Some(Stop::Answered)));
+    model.send(PresentMsg::Toggle);
+    let lesson_state = model.activity.lesson().expect("a lesson");
+    assert!(lesson_state.is_done() && lesson_state.steps.iter().all(|card| card.answer.is_none()));
+    model.send(LessonMsg::Again);
+    assert!(model.activity.lesson().and_then(LessonState::open_question).is_some());
+}
+
+#[test]
 fn a_lecture_can_begin_at_the_first_card() {
     let mut model = lecture("03-leader-dies");
     while model.activity.lesson().is_some_and(|lesson_state| lesson_state.step < 2) {

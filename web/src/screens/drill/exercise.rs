@@ -17,6 +17,11 @@ pub struct ExerciseProps {
     pub lang: Lang,
     pub question: Rc<Question>,
     pub chosen: Option<Choice>,
+    /// Whether Kafka's answer is shown. A class can see it without having chosen.
+    pub is_revealed: bool,
+    /// Whether the choices show their number keys.
+    #[prop_or_default]
+    pub has_digits: bool,
     pub on_choose: Callback<Choice>,
     /// Shown beside the heading.
     #[prop_or_default]
@@ -32,10 +37,10 @@ pub struct ExerciseProps {
 /// A question that is answered in its figure.
 #[function_component]
 pub fn Exercise(props: &ExerciseProps) -> Html {
-    let ExerciseProps { lang, question, chosen, .. } = props;
+    let ExerciseProps { lang, question, chosen, is_revealed, .. } = props;
     let response = use_node_ref();
-    use_effect_with((chosen.is_some(), response.clone()), |(is_answered, response)| {
-        if *is_answered {
+    use_effect_with((*is_revealed, response.clone()), |(is_revealed, response)| {
+        if *is_revealed {
             dom::focus_first(response, ".primary");
         }
     });
@@ -47,11 +52,11 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
             { parent("div", "drill-head", head) }
             { parent("div", "drill-ask", vec![text("h3", "", prompt.question), text("p", "", prompt.hint)]) }
             <Figure lang={*lang} situation={question.situation.clone()} level={question.level} chosen={*chosen}
-                key_shown={chosen.is_some()} on_choose={Some(props.on_choose.clone())} />
+                key_shown={*is_revealed} has_digits={props.has_digits} on_choose={Some(props.on_choose.clone())} />
             <div class="drill-side">
                 <div class="drill-response" ref={response}>
-                    <div role="status">{ for chosen.map(|chosen| feedback(&words, question, chosen)) }</div>
-                    if chosen.is_some() { { explanation(&words, question) } }
+                    <div role="status">{ for is_revealed.then(|| feedback(&words, question, *chosen)) }</div>
+                    if *is_revealed { { explanation(&words, question) } }
                     { parent("div", "drill-actions", vec![props.actions.clone()]) }
                 </div>
                 { props.aside.clone() }
@@ -60,13 +65,18 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
     }
 }
 
-fn feedback(words: &Words<'_>, question: &Question, chosen: Choice) -> Html {
-    let feedback = drill::feedback(words, &question.situation, chosen);
-    let result = if chosen == question.key { "right" } else { "wrong" };
+fn feedback(words: &Words<'_>, question: &Question, chosen: Option<Choice>) -> Html {
+    let (result, title, detail) = if let Some(chosen) = chosen {
+        let feedback = drill::feedback(words, &question.situation, chosen);
+        (if chosen == question.key { "right" } else { "wrong" }, feedback.heading, feedback.text)
+    } else {
+        let answer = drill::choice(words, &question.situation, question.key);
+        ("unanswered", words.tell("drill.figure.key", &[("answer", answer)]), String::new())
+    };
     html! {
         <div class="drill-feedback" data-testid="drill-feedback" data-result={result}>
-            { text("h4", "", feedback.heading) }
-            { text("p", "", feedback.text) }
+            { text("h4", "", title) }
+            { text("p", "", detail) }
         </div>
     }
 }
@@ -81,9 +91,18 @@ fn explanation(words: &Words<'_>, question: &Question) -> Html {
         }
     }
     card.rows.retain(|row| !row.routine && row.status != Status::NotReached);
+    // With an empty ISR, the checks are about the ELR, which the first level leaves out.
+    if question.level == 1 && question.key == Choice::Nobody {
+        card.rows.clear();
+    }
     let rows = card.rows.iter().map(|row| check(words.lang, row, Vec::new()));
     let mut parts = vec![parent("div", "why-checks", rows.collect())];
     parts.extend(card.formula.map(|formula| text("p", "why-formula", formula)));
-    parts.push(text("p", "", card.conclusion));
+    parts.push(text("p", "", drill::reason(words, question)));
+    let rule = vec![
+        text("summary", "", words.tell("drill.show-rule", &[])),
+        text("p", "", drill::stated_rule(words, &question.situation)),
+    ];
+    parts.push(parent("details", "drill-rule", rule));
     parent("div", "drill-why", parts)
 }

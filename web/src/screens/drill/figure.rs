@@ -1,5 +1,6 @@
 //! The picture of a question, in which the student answers. It is HTML, so that it wraps, prints and has real buttons.
 
+use super::digits::digit;
 use crate::i18n::Lang;
 use crate::i18n::drill::{self, Lane, Mark, Message, Record, Tag};
 use crate::i18n::words::Words;
@@ -26,6 +27,9 @@ pub struct FigureProps {
     /// Whether Kafka's answer is marked.
     #[prop_or_default]
     pub key_shown: bool,
+    /// Whether the buttons show their number keys.
+    #[prop_or_default]
+    pub has_digits: bool,
     /// Without it, the figure is for paper.
     #[prop_or_default]
     pub on_choose: Option<Callback<Choice>>,
@@ -38,6 +42,7 @@ pub fn Figure(props: &FigureProps) -> Html {
     let mut contents = drill::figure(&words, &props.situation, props.level);
     let key = props.key_shown.then(|| props.situation.solution());
     if let Some(Choice::Offset(offset)) = props.chosen
+        && props.key_shown
         && props.chosen != key
     {
         contents.marks.push(Mark::new(&words, "chosen", offset));
@@ -96,7 +101,8 @@ impl FigureView<'_> {
     }
 
     fn log(&self, records: &[Record], is_own: bool) -> Html {
-        let mut strip: Vec<Html> = records.iter().map(record).collect();
+        let watermark = self.watermark();
+        let mut strip: Vec<Html> = records.iter().map(|it| record(it, watermark)).collect();
         let mut labels = Vec::new();
         for mark in &self.contents.marks {
             let style = self.position(mark.offset);
@@ -114,10 +120,20 @@ impl FigureView<'_> {
         parent("div", "drill-log", parts)
     }
 
+    /// The high watermark, if the figure shows it.
+    fn watermark(&self) -> Option<u64> {
+        if let (Situation::HighWatermark(_), Some(Choice::Offset(offset))) = (&self.props.situation, self.key)
+        {
+            return Some(offset);
+        }
+        self.contents.marks.iter().find(|mark| matches!(mark.kind, "hw" | "old-hw")).map(|mark| mark.offset)
+    }
+
     fn button(&self, choice: Choice, class: &'static str, content: Html) -> Html {
         let (state, caption) = match self.key {
             Some(key) if key == choice => ("key", "drill.figure.key"),
-            _ if self.props.chosen == Some(choice) => ("chosen", "drill.figure.chosen"),
+            None if self.props.chosen == Some(choice) => ("selected", "drill.figure.chosen"),
+            Some(_) if self.props.chosen == Some(choice) => ("chosen", "drill.figure.chosen"),
             _ => ("open", ""),
         };
         let mut label = drill::choice(self.words, &self.props.situation, choice);
@@ -126,10 +142,12 @@ impl FigureView<'_> {
         }
         let onclick =
             self.props.on_choose.as_ref().map(|on_choose| on_choose.reform(move |_: MouseEvent| choice));
-        let disabled = onclick.is_none() || self.props.chosen.is_some();
+        let disabled = onclick.is_none() || self.props.key_shown;
+        let has_digit = self.props.has_digits && !disabled && !matches!(choice, Choice::Offset(_));
+        let digit = has_digit.then(|| text("kbd", "", digit(choice).to_string()));
         html! {
             <button type="button" {class} data-testid={format!("drill-choice-{choice}")} data-state={state}
-                aria-label={label} {disabled} {onclick}>{ content }</button>
+                aria-label={label} {disabled} {onclick}>{ for digit }{ content }</button>
         }
     }
 
@@ -148,12 +166,18 @@ fn tag(tag: &Tag) -> Html {
     html! { <span class="drill-tag" data-kind={tag.kind}>{ for crown }{ &tag.text }</span> }
 }
 
-fn record(record: &Record) -> Html {
+/// As in the scenes, only a committed record is solid. Without a high watermark, every record is an outline.
+fn record(record: &Record, watermark: Option<u64>) -> Html {
+    let commit = match watermark {
+        Some(watermark) if record.offset < watermark => "committed",
+        Some(_) => "uncommitted",
+        None => "unknown",
+    };
     let colour = record.epoch.map(|epoch| epoch % EPOCH_COLOURS);
     let style = colour.map(|n| format!("--record:var(--record-{n})"));
     let epoch = record.epoch.map(|epoch| text("b", "", format!("e{epoch}")));
     html! {
-        <span class="drill-record" data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
+        <span class="drill-record" data-commit={commit} data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::activities::exercise::round::RoundKind;
 use kraftscope_tutorials::Chapter;
-use kraftscope_tutorials::drill::{Choice, Drill};
+use kraftscope_tutorials::drill::{Choice, Drill, Question};
 use std::fmt;
 
 /// The number of questions in a drill or a revision.
@@ -121,6 +121,14 @@ impl fmt::Display for Round {
             write!(f, "={}", result_name(answer.is_right))?;
         }
         Ok(())
+    }
+}
+
+impl Answer {
+    /// Whether this question offers the reply, and gives it the same result.
+    pub(super) fn fits(self, question: &Question) -> bool {
+        let Reply::Choice(choice) = self.reply else { return false };
+        question.situation.choices().contains(&choice) && (choice == question.key) == self.is_right
     }
 }
 

@@ -8,7 +8,7 @@ use crate::activities::exercise::round::RoundKind;
 use crate::i18n::tr;
 use crate::model::{Effect, TimeMsg};
 use crate::screens::{Command, Context};
-use kraftscope_tutorials::drill::Question;
+use kraftscope_tutorials::drill::{Drill, Question, Series};
 use std::rc::Rc;
 
 /// The id of the button that continues the round.
@@ -35,14 +35,22 @@ pub(super) struct Sitting {
     pub is_homework: bool,
     pub content: Content,
     pub story: Option<Story>,
+    series: Series,
     /// A story plays by itself after an answer, but not when it opens.
     has_continued: bool,
 }
 
 impl Sitting {
     pub(super) fn new(round: Round, is_homework: bool) -> Sitting {
-        let mut sitting =
-            Sitting { round, is_homework, content: Content::Pending, story: None, has_continued: false };
+        let series = if is_homework { Series::of_homework(round.seed) } else { Series::new(round.seed) };
+        let mut sitting = Sitting {
+            round,
+            is_homework,
+            content: Content::Pending,
+            story: None,
+            series,
+            has_continued: false,
+        };
         let Round { kind, seed, .. } = sitting.round;
         if let RoundKind::Story(role) = kind {
             match Story::run(role) {
@@ -71,7 +79,7 @@ impl Sitting {
         }
     }
 
-    fn prepare(&self, cx: &mut Context<'_>) -> Result<Content, String> {
+    fn prepare(&mut self, cx: &mut Context<'_>) -> Result<Content, String> {
         if let Some(story) = &self.story {
             story.stage(self.round.position, cx.model);
             if self.has_continued && !has_arrived(cx) {
@@ -83,7 +91,13 @@ impl Sitting {
         }
         Ok(match self.round.source() {
             Some(Source::Drill(drill, index)) => {
-                Content::Figure(Rc::new(Question::generate(drill, self.round.seed, index)?))
+                let question = self.question(drill, index)?;
+                // Another release may have asked another question. Its result counts, but is no verdict on this one.
+                if self.round.answer().is_some_and(|answer| !answer.fits(&question)) {
+                    self.next();
+                    return self.prepare(cx);
+                }
+                Content::Figure(Rc::new(question))
             }
             Some(Source::Card(id)) => {
                 let Some(text) = cx.text(&id.chapter.file(cx.model.lang)) else {
@@ -99,6 +113,16 @@ impl Sitting {
             Some(Source::Story) => return Err(tr(cx.model.lang, "round.gone")),
             None => Content::Summary,
         })
+    }
+
+    /// A question avoids the logs of the earlier ones, so after a reload those are generated first.
+    fn question(&mut self, drill: Drill, index: u32) -> Result<Question, String> {
+        for source in &self.round.sources[..self.round.position] {
+            if let Source::Drill(drill, index) = *source {
+                self.series.question(drill, index)?;
+            }
+        }
+        self.series.question(drill, index)
     }
 
     /// What the story's playback leads to.

@@ -17,15 +17,17 @@ pub use editor::{list, view};
 pub use picker::{PickerMsg, Source};
 pub use slides::{notes, slide, takeaway};
 
-use super::{Client, Command, Context, assign};
+use super::{AppMsg, Client, Command, Context, assign};
 use crate::activities::present::PresentMsg;
 use crate::activities::present::place::CuePlace;
 use crate::activities::present::plan::PlanMsg;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
-use crate::model::{PageMsg, TimeMsg};
+use crate::input::keys::Press;
+use crate::model::{Model, PageMsg, TimeMsg};
 use crate::platform::{self, files};
 use class::{Bookmark, Class, Part};
+use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};
@@ -124,6 +126,26 @@ impl Plans {
         (*address != self.opened()?.plan.name).then_some(address.as_str())
     }
 
+    /// Lets F5 continue an interrupted class or presentation, because a remote's start button alternates it with Escape.
+    pub fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
+        if press.key != "F5" || press.control || press.alt {
+            return None;
+        }
+        if let Some(Page::Plan(_)) = model.page {
+            let entry = match Bookmark::load(&self.opened()?.plan) {
+                _ if model.is_interrupted()
+                    && self.class.as_ref().is_some_and(|class| class.began.is_none()) =>
+                {
+                    Entry::Title(self.had_notes)
+                }
+                Some(_) => Entry::Bookmark,
+                None => return None,
+            };
+            return Some(PlanEditorMsg::Present(entry).into());
+        }
+        (model.page.is_none() && model.is_interrupted()).then(|| PresentMsg::Toggle.into())
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let lang = cx.model.lang;
         let needs_list = cx.model.page == Some(Page::Teach) || matches!(self.open, Some(Err(_)));
@@ -187,7 +209,7 @@ impl Plans {
         match msg {
             PlanEditorMsg::Toggle(index) => edit(index, &|step| step.skipped = !step.skipped),
             PlanEditorMsg::Minutes(index, text) => {
-                let whole = text.trim().split('.').next().and_then(|it| it.parse::<i64>().ok());
+                let whole = fold(text.trim()).split('.').next().and_then(|it| it.parse::<i64>().ok());
                 if let Some(minutes) = whole.filter(|minutes| *minutes != 0) {
                     edit(index, &|step| step.minutes = minutes.clamp(1, MAX_STEP_MINUTES.into()) as u32);
                 }
@@ -260,7 +282,8 @@ impl Plans {
 
     fn check_topic(&mut self, cx: &mut Context<'_>) {
         let Some(OpenPlan { plan, .. }) = self.opened() else { return };
-        let topic = Some(self.topic.trim().to_owned()).filter(|name| !name.is_empty() && name != TOPIC);
+        let topic =
+            Some(fold(self.topic.trim()).into_owned()).filter(|name| !name.is_empty() && name != TOPIC);
         let is_new = topic != plan.topic;
         let is_valid = topic.as_deref().is_none_or(is_topic);
         let address = Edits { topic, ..Edits::of(plan) }.text();

@@ -7,7 +7,7 @@ use crate::activities::exercise::round::RoundKind;
 use crate::address::{Page, Place};
 use crate::model::{Model, RunMsg};
 use crate::screens::AppMsg;
-use crate::screens::drill::OpenQuestion;
+use crate::screens::drill::{OpenQuestion, digits};
 use crate::screens::what_if::Attempt;
 use kraftscope_tutorials::drill::Choice;
 use kraftscope_tutorials::plan::StepKind;
@@ -48,6 +48,19 @@ impl Plans {
         if let Some(poll) = self.class.as_mut().and_then(|class| class.poll.as_mut()) {
             poll.chosen = choice;
         }
+    }
+
+    /// Selects the class's answer with a number key. Returns whether a drill's question is on the screen.
+    pub(in crate::screens) fn type_vote(&mut self, digit: u8, model: &Model) -> bool {
+        let Some(open) = self.open_question(model).filter(|_| !model.presentation.lecture.black) else {
+            return false;
+        };
+        if let Some(poll) = self.class.as_mut().and_then(|class| class.poll.as_mut())
+            && !open.is_answered
+        {
+            poll.chosen = digits::select(&open.question.situation, poll.chosen, digit);
+        }
+        true
     }
 
     /// The message that carries out the class's answer on the slide, unless that has been done already.

@@ -4,7 +4,7 @@
 use super::PlanEditorMsg;
 use crate::activities::exercise::round::RoundKind;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, decision, drill, t, tr};
+use crate::i18n::{Lang, drill, t, tr};
 use crate::screens::Link;
 use crate::screens::drill::exercise::Exercise;
 use crate::screens::what_if::WhatIf;
@@ -66,13 +66,15 @@ impl Poll {
                 );
             }
         };
-        let chosen = is_revealed.then(|| self.chosen.unwrap_or(question.key));
+        let chosen = self.chosen;
         let on_choose = link.0.reform(|choice| PlanEditorMsg::Choose(choice).into());
         let number = self.position.1 as usize + 1;
         let progress = text("p", "note", share(lang, "task.question", number, question_count(step) as usize));
-        let actions =
-            chosen.and_then(|choice| what_if.offer(lang, &question, choice, link)).unwrap_or_default();
-        html! { <Exercise {lang} {question} {chosen} {on_choose} {progress} {actions} /> }
+        let actions = chosen
+            .filter(|_| is_revealed)
+            .and_then(|choice| what_if.offer(lang, &question, choice, link))
+            .unwrap_or_default();
+        html! { <Exercise {lang} {question} {chosen} {is_revealed} has_digits=true {on_choose} {progress} {actions} /> }
     }
 
     /// The answer, for the speaker.
@@ -81,7 +83,7 @@ impl Poll {
         let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
         let parts = [
             text("b", "", drill::choice(&words, &question.situation, question.key)),
-            text("p", "", decision::card(&words, &question.decision).conclusion),
+            text("p", "", drill::reason(&words, question)),
         ];
         tagged("div", "", "plan-drill-key", parts.into_iter().collect())
     }

@@ -95,6 +95,49 @@ fn a_class_continues_where_it_stopped_with_its_speaker_window() {
 }
 
 #[test]
+fn f5_continues_what_escape_has_interrupted_and_otherwise_reloads() {
+    let f5 =
+        |page: &TestPage| page.screens.plan.key_message(Press { key: "F5", ..Press::default() }, &page.model);
+    let starts: [(&str, AppMsg); 2] = [
+        ("plan=replication", PlanEditorMsg::Present(Entry::Title(false)).into()),
+        ("lesson=04-isr", PresentMsg::Toggle.into()),
+    ];
+    for (link, start) in starts {
+        let mut page = TestPage::open(link);
+        assert_eq!(f5(&page), None);
+        page.send(start);
+        for _ in 0..4 {
+            let shown = (true, page.model.cue_index(), page.model.place());
+            page.send(PresentMsg::Toggle);
+            page.send(f5(&page).expect("a shortcut"));
+            assert_eq!((page.model.presentation.is_on, page.model.cue_index(), page.model.place()), shown);
+            page.send(PresentMsg::Advance(TimeMsg::Forward));
+        }
+        page.send(PresentMsg::Toggle);
+        page.go("lesson=02-election");
+        assert_eq!(f5(&page), None);
+    }
+}
+
+#[test]
+fn a_number_key_selects_the_answer_to_a_drill_until_it_is_revealed() {
+    let mut page = TestPage::open("plan=replication");
+    page.send(PlanEditorMsg::AddDrill("vote-1".parse().expect("a drill")));
+    page.send(PlanEditorMsg::Present(Entry::Step(7)));
+    let presses = [
+        PresentMsg::Vote(1),
+        PresentMsg::Vote(2),
+        PresentMsg::Advance(TimeMsg::Forward),
+        PresentMsg::Vote(1),
+    ];
+    let chosen = presses.map(|msg| {
+        page.send(msg);
+        page.screens.plan.class.as_ref()?.poll.as_ref()?.chosen
+    });
+    assert_eq!(chosen, [Choice::Yes, Choice::No, Choice::No, Choice::No].map(Some));
+}
+
+#[test]
 fn an_added_drill_is_in_the_address_and_the_remote_steps_through_its_questions() {
     let mut editor = TestPage::open("plan=replication");
     (0..2).for_each(|_| editor.send(PlanEditorMsg::AddDrill("vote-2".parse().expect("a drill"))));

@@ -193,7 +193,8 @@ impl Projector {
             self.scrolled_for = None;
         }
         self.picture = self.compose(&stage, &inputs, tick);
-        self.picture.scale *= factor;
+        self.picture.scale *=
+            props.fit.factor_for(factor, self.picture.height * self.picture.scale, self.viewport.1);
         self.picture.targets.retain(|target| props.opens(target.hit));
         self.landmarks.take();
         if let Some(decision) = &props.decision {
@@ -467,7 +468,7 @@ pub fn Scene(props: &SceneProps) -> Html {
     };
     let shown_tip = if is_cluster { (*tip).clone() } else { None };
     html! {
-        <div class={classes!("sc", (props.fit == Fit::Placeholder).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
+        <div class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Whole).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
             {onclick} {onmousemove} data-asks={is_over_query.then_some("")}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={move |event: MouseEvent| if is_cluster { focus::decline(&event) }}

@@ -43,6 +43,8 @@ pub enum Fit {
     Exact,
     /// Its text is large enough for a projector.
     Projected,
+    /// Like `Projected`, but a picture that is too tall is scaled down, because a remote cannot scroll.
+    Whole,
     /// It matches the placeholder, so that nothing moves when the page starts.
     Placeholder,
 }
@@ -56,12 +58,20 @@ pub(super) struct Viewport {
 }
 
 impl Fit {
+    /// The factor for a picture of this height, given the factor of its room.
+    pub(super) fn factor_for(self, factor: f64, picture_height: f64, stage_height: f64) -> f64 {
+        match self {
+            Fit::Whole => factor.min((stage_height / picture_height).max(SMALLEST_TEXT / CLOSE_UP_TEXT)),
+            Fit::Exact | Fit::Projected | Fit::Placeholder => factor,
+        }
+    }
+
     /// The room of a scene on a stage of this size.
     pub(super) fn viewport(self, subject: Subject, (width, height): (f64, f64)) -> Viewport {
         let enlarged = |factor: f64| Viewport { size: (width / factor, height / factor), factor };
         match self {
             Fit::Exact => enlarged(1.0),
-            Fit::Projected => enlarged(projection(subject, width)),
+            Fit::Projected | Fit::Whole => enlarged(projection(subject, width)),
             Fit::Placeholder => preset(width, height).unwrap_or_else(|| enlarged(1.0)),
         }
     }

@@ -8,6 +8,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a class continues after Escape and after a reload, and keeps its clock", run: continues },
     Case { name: "the remote and the speaker window keep working in an incident", run: passes_an_incident },
     Case { name: "an added drill is put to the room, and only the speaker has its answer", run: drills },
+    Case { name: "a typed answer to a drill is judged, and played with every broker in view", run: types },
     Case { name: "a wrong plan or topic name is reported", run: rejects },
     Case { name: "axe finds nothing in a plan and its slides", run: is_accessible },
 ];
@@ -134,6 +135,10 @@ fn continues(page: &mut Page) -> Result<()> {
     appears(page, "plan-continue")?;
     page.click("plan-continue")?;
     notes_have(page, "3 min behind")?;
+    page.press(&["Escape"])?;
+    appears(page, "plan-continue")?;
+    page.press(&["F5"])?;
+    appears(page, "strip")?;
     page.reload()?;
     appears(page, "plan-continue")?;
     page.click("plan-continue")?;
@@ -176,10 +181,32 @@ fn drills(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
     page.press(&["PageDown"; 4])?;
     page.wait_until(&format!(
-        "{SLIDE}.innerText.includes('3 of 3') && {SLIDE}.querySelector('[data-result=right]')"
+        "{SLIDE}.innerText.includes('3 of 3') && {SLIDE}.querySelector('[data-result=unanswered]')"
     ))?;
     page.press(&["PageDown"])?;
     shows(page, "summary")
+}
+
+fn types(page: &mut Page) -> Result<()> {
+    open_plan(page, "replication")?;
+    page.select("plan-drill", "high-watermark-3")?;
+    page.click("plan-add-drill")?;
+    page.run("Math.random = () => 0", &[])?;
+    present_from(page, "drill-high-watermark-3")?;
+    shows(page, "drill")?;
+    ensure!(page.count("[data-commit=uncommitted]")? > 0, "every record is drawn as committed");
+    let lowest = page.js_text("document.querySelector('.drill-gap').textContent")?;
+    page.press(&[&lowest])?;
+    page.wait_until("document.querySelector('.drill-gap').dataset.state === 'selected'")?;
+    ensure!(!page.sees("drill-feedback")?, "the key has revealed the answer");
+    page.press(&["PageDown"])?;
+    page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result=wrong]')")?;
+    page.press(&["PageDown"])?;
+    appears(page, "what-if-mark")?;
+    let scene = "document.querySelector('[data-testid=scene]')";
+    page.wait_until(&format!(
+        "{scene}.textContent.includes('Broker') && {scene}.scrollHeight <= {scene}.clientHeight + 1"
+    ))
 }
 
 fn rejects(page: &mut Page) -> Result<()> {

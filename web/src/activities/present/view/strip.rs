@@ -122,7 +122,7 @@ fn card(
     let key_caption = if card.beat_lines().is_empty() { None } else { narration.caption.as_ref() };
     let conclusion = html! {
         <>
-            { for card.predict.as_ref().map(|asked| judged_prediction(asked, done.answer)) }
+            { for card.predict.as_ref().map(|asked| judged_prediction(lang, asked, done.answer)) }
             if let Some(caption) = key_caption { <p class="strip-key">{ crate::view::caption::sentence(caption) }</p> }
             { text(&card.after, &lesson_state.figures_after) }
         </>
@@ -185,12 +185,16 @@ fn prediction(lang: Lang, asked: &Predict, vote: Option<usize>) -> Html {
 }
 
 /// The question beside the conclusion, with the class's answer and whether it was correct.
-fn judged_prediction(asked: &Predict, given: Option<usize>) -> Html {
+fn judged_prediction(lang: Lang, asked: &Predict, given: Option<usize>) -> Html {
     let chosen = given.and_then(|number| asked.answers.get(number));
     html! {
         <p class="strip-prediction">
             { runs(&asked.question) }{ " " }
-            if let Some(chosen) = chosen { <b>{ if chosen.right { "✓ " } else { "✗ " } }{ runs(&chosen.text) }</b> }
+            if let Some(chosen) = chosen {
+                <b>{ if chosen.right { "✓ " } else { "✗ " } }{ runs(&chosen.text) }</b>
+            } else if let Some(right) = asked.answers.iter().find(|answer| answer.right) {
+                <b>{ tr(lang, "lesson.answer") }{ " " }{ runs(&right.text) }</b>
+            }
         </p>
     }
 }
