@@ -1,6 +1,7 @@
 //! `kraftscope advise`: is it safe to restart the next broker, and what does the loss of a site do?
 
 use crate::import::{SiteOptions, cluster};
+use crate::progress;
 use crate::work::{parallel_for, processors};
 use kraftscope_tools::advice::{Advisor, Impact, Outlook, SiteAdvisor, SiteFault, SiteOutlook};
 use std::collections::BTreeMap;
@@ -25,12 +26,13 @@ pub(crate) struct Options {
     sites: SiteOptions,
 }
 
-/// Progress is shown for clusters with at least this many brokers or partitions.
+/// Progress is shown from the start for clusters with at least this many brokers or partitions.
 const LARGE_BROKERS: usize = 10;
 const LARGE_PARTITIONS: usize = 100;
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = cluster(&options.files, &options.sites)?;
+    progress::begin("simulating the cluster");
     let advisor = Advisor::new(&text)?;
     let found = outlooks(&advisor)?;
     if found.is_empty() {
@@ -38,10 +40,15 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
             "no broker is running at the end of the scenario: add 'until ready', or start a broker".into()
         );
     }
+    let outage = advisor.existing_outage();
+    let no_impact = if outage.is_nothing() { "no impact" } else { "no further impact" };
+    if !outage.is_nothing() {
+        outln!("The cluster already has an outage: {}\n", summary(&outage, no_impact));
+    }
     for Outlook { broker, restart, death } in &found {
         outln!("broker {broker}");
-        outln!("  graceful restart: {}", summary(restart));
-        outln!("  crash:            {}", summary(death));
+        outln!("  graceful restart: {}", summary(restart, no_impact));
+        outln!("  crash:            {}", summary(death, no_impact));
         let successors: Vec<String> =
             death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
         if !successors.is_empty() {
@@ -54,14 +61,19 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     match (safe.as_slice(), advisor.unavailable().as_slice()) {
         ([], []) => outln!("\n{none}, although all servers are running."),
         ([], unavailable) => outln!("\n{none}. Unavailable now: {}.", unavailable.join(", ")),
+        (safe, _) if !outage.is_nothing() => outln!(
+            "\nFix the outage first. If a restart cannot wait, restarting one of these brokers causes no further outage: {}",
+            safe.join(", ")
+        ),
         (safe, _) => outln!("\nSafe to restart now, one at a time: {}", safe.join(", ")),
     }
-    SiteAdvisor::new(&text)?.as_ref().map_or(Ok(()), report_sites)
+    progress::begin("simulating the sites");
+    SiteAdvisor::new(&text)?.as_ref().map_or(Ok(()), |sites| report_sites(sites, no_impact))
 }
 
-fn report_sites(advisor: &SiteAdvisor) -> Result<(), String> {
+fn report_sites(advisor: &SiteAdvisor, no_impact: &str) -> Result<(), String> {
     let (faults, found) = (advisor.faults(), Mutex::new(BTreeMap::new()));
-    parallel_for(processors(), faults.len() as u64, |index| {
+    parallel_for("simulating site faults", processors(), faults.len() as u64, |index| {
         let outlook = advisor.outlook(&faults[index as usize]);
         found.lock().unwrap_or_else(PoisonError::into_inner).insert(index, outlook);
     });
@@ -87,12 +99,12 @@ fn report_sites(advisor: &SiteAdvisor) -> Result<(), String> {
             SiteFault::Power(site) => outln!("site {site} loses power"),
             SiteFault::Link(one, other) => outln!("the link between {one} and {other} fails"),
         }
-        site_summary(&outlook?).iter().for_each(|line| outln!("  {line}"));
+        site_summary(&outlook?, no_impact).iter().for_each(|line| outln!("  {line}"));
     }
     Ok(())
 }
 
-fn site_summary(outlook: &SiteOutlook) -> Vec<String> {
+fn site_summary(outlook: &SiteOutlook, no_impact: &str) -> Vec<String> {
     let lists = [
         ("no reads or writes on", &outlook.leaders),
         ("acks=all times out or is rejected on", &outlook.writes),
@@ -102,7 +114,7 @@ fn site_summary(outlook: &SiteOutlook) -> Vec<String> {
     let mut lines: Vec<String> =
         affected.map(|(what, names)| format!("{what} {}", names.join(", "))).collect();
     if lines.is_empty() {
-        lines.push("no impact on partitions".into());
+        lines.push(format!("{no_impact} on partitions"));
     }
     lines.push(match &outlook.controller {
         Some((node, site)) => format!("active controller: {node} in site {site}"),
@@ -116,21 +128,23 @@ fn outlooks(advisor: &Advisor) -> Result<Vec<Outlook>, String> {
     let (brokers, partitions) = (advisor.brokers(), advisor.partition_count());
     let is_large = brokers.len() >= LARGE_BROKERS || partitions >= LARGE_PARTITIONS;
     if is_large {
-        errln!("Simulating a restart and a crash of each broker ({partitions} partitions)");
+        progress::announce(&format!(
+            "Simulating a restart and a crash of each broker ({partitions} partitions)"
+        ));
     }
     let found = Mutex::new(BTreeMap::new());
-    parallel_for(processors(), brokers.len() as u64, |index| {
+    parallel_for("simulating broker faults", processors(), brokers.len() as u64, |index| {
         let outlook = advisor.outlook(brokers[index as usize]);
         let mut found = found.lock().unwrap_or_else(PoisonError::into_inner);
         found.insert(index, outlook);
         if is_large {
-            errln!("{} of {} brokers done", found.len(), brokers.len());
+            progress::announce(&format!("{} of {} brokers done", found.len(), brokers.len()));
         }
     });
     found.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
 }
 
-fn summary(loses: &Impact) -> String {
+fn summary(loses: &Impact, no_impact: &str) -> String {
     let mut parts = Vec::new();
     if !loses.leaders.is_empty() {
         parts.push(format!("no reads or writes on {}", loses.leaders.join(", ")));
@@ -143,5 +157,5 @@ fn summary(loses: &Impact) -> String {
     if loses.controller {
         parts.push("no active controller: no leader elections or metadata changes".into());
     }
-    if parts.is_empty() { "no impact".into() } else { parts.join("; ") }
+    if parts.is_empty() { no_impact.into() } else { parts.join("; ") }
 }

@@ -1,5 +1,6 @@
 //! `kraftscope import`: turns a description of a real cluster into a scenario.
 
+use crate::progress;
 use kraftscope_core::scenario::{Scenario, decode};
 use kraftscope_tools::read::MAX_INPUT_BYTES;
 use kraftscope_tools::remark::{Kind, Remark};
@@ -59,12 +60,13 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 /// Returns the scenario if the input already is one; otherwise imports the files.
 pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, String> {
     let (sites, files) = (sites.plan()?, files(paths)?);
-    if let [(_, bytes)] = files.as_slice()
+    if let [(name, bytes)] = files.as_slice()
         && bytes.len() <= MAX_INPUT_BYTES
         && let Ok(text) = decode(bytes)
         && !kraftscope_core::scenario::is_empty(&text)
         && Scenario::parse(&text).is_ok()
     {
+        crate::arguments::warn_about_stand_ins(Path::new(name), &text);
         return match sites {
             Some(_) => {
                 Err("--sites and --site apply only to an import; in a scenario, write 'site' lines".into())
@@ -73,10 +75,15 @@ pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, 
         };
     }
     let imported = import(&files, sites.as_ref())?;
-    // The advice depends on these guesses and cuts, and on any problem in the input.
+    // The advice depends on these guesses, differences and cuts, and on any problem in the input.
     let caveats = [
         "assumed_sites",
         "assumed_readers",
+        "assumed_min_isr",
+        "inferred_min_isr",
+        "elr_off",
+        "other_leader",
+        "other_isr",
         "placed_by_rack",
         "placed_without_racks",
         "rackless",
@@ -93,6 +100,7 @@ pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, 
 }
 
 fn import(files: &[(String, Vec<u8>)], sites: Option<&SitePlan>) -> Result<Imported, String> {
+    progress::begin("importing the cluster and simulating its state");
     let given = files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()));
     kraftscope_tools::import_with_sites(given, sites).map_err(|why| why.to_string())
 }
@@ -110,7 +118,7 @@ fn read(file: &Path, max_bytes: u64) -> Result<(String, Vec<u8>), String> {
     let name = file.display().to_string();
     let mut bytes = Vec::new();
     let read = if name == "-" {
-        std::io::stdin().take(max_bytes).read_to_end(&mut bytes)
+        progress::wait_for_input(|| std::io::stdin().take(max_bytes).read_to_end(&mut bytes))
     } else {
         std::fs::File::open(file).and_then(|file| file.take(max_bytes).read_to_end(&mut bytes))
     };

@@ -1,14 +1,12 @@
 //! Tests the conclusion and progress output of `kraftscope advise`.
 
 use std::path::Path;
-use std::process::Command;
 
 /// Runs the command and returns its standard output and standard error.
 fn advise(name: &str, genesis: &str, script: &str) -> [String; 2] {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, format!("{genesis}\n----\nuntil ready\n{script}\n")).expect("a file");
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_kraftscope")).arg("advise").arg(path).output().expect("it starts");
+    let output = crate::kraftscope().arg("advise").arg(path).output().expect("it starts");
     assert!(output.status.success(), "{output:?}");
     [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("text"))
 }
@@ -61,9 +59,19 @@ fn advice_on_imported_files_reports_a_setting_on_the_wrong_kind_of_node() {
     let nodes =
         "node.id=1\nprocess.roles=broker\nmin.insync.replicas=2\nnode.id=9\nprocess.roles=controller\n";
     std::fs::write(&path, nodes).expect("a file");
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_kraftscope")).arg("advise").arg(path).output().expect("it starts");
+    let output = crate::kraftscope().arg("advise").arg(path).output().expect("it starts");
     let warnings = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{warnings}");
     assert!(warnings.starts_with("min.insync.replicas=2 on the brokers has no effect"), "{warnings}");
+}
+
+#[test]
+fn an_existing_outage_is_reported_and_no_restart_is_called_safe() {
+    let genesis = "controllers 1\nbrokers 3\ntopic carts replicas 3 min.insync.replicas 3\n\
+        topic mails replicas 1 first-broker 3";
+    let [advice, _] = advise("advise-outage.txt", genesis, "run 2s\ncrash broker-3\nrun 15s");
+    let outage =
+        "The cluster already has an outage: no reads or writes on mails-0; acks=all is rejected on carts-0\n";
+    assert!(advice.starts_with(outage) && advice.ends_with("no further outage: 1, 2\n"), "{advice}");
+    assert!(!advice.contains("no impact") && !advice.contains("Safe"), "{advice}");
 }

@@ -1,6 +1,7 @@
 //! Files that the user opens or saves, and the output of Kafka's tools.
 
 use crate::Texts;
+use kraftscope_tutorials::task::{MAX_FILE_BYTES, is_archive};
 use serde::{Deserialize, Serialize};
 
 /// A chosen or dropped file, or pasted text.
@@ -9,6 +10,13 @@ pub struct File {
     pub name: String,
     #[serde(with = "serde_bytes")]
     pub bytes: Vec<u8>,
+}
+
+impl File {
+    /// Whether the page has read only the start of the file, because it is too large and not an archive.
+    pub fn is_partial(&self) -> bool {
+        self.bytes.len() > MAX_FILE_BYTES && !is_archive(&self.bytes)
+    }
 }
 
 /// What some files contain.
@@ -37,6 +45,8 @@ pub struct Advice {
     pub brokers: Vec<(u16, [Impact; 2])>,
     /// The servers that are already unavailable.
     pub unavailable: Vec<String>,
+    /// The outage that persists without another fault.
+    pub outage: Impact,
     /// Only for a cluster with sites.
     pub sites: Option<SiteAdvice>,
 }

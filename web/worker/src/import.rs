@@ -1,5 +1,6 @@
 //! Recognises files, converts a real cluster's description to a run, and simulates what stops if one more broker fails.
 
+use kraftscope_core::keyboard::fold;
 use kraftscope_messages::files::{Advice, Contents, File, Impact, Imported, SiteAdvice};
 use kraftscope_tools::SitePlan;
 use kraftscope_tools::advice::{self, Advisor, SiteAdvisor, SiteFault};
@@ -24,12 +25,8 @@ pub(crate) fn classify(files: &[File]) -> Contents {
     let description = Regex::new(DESCRIPTION).expect("the pattern is valid");
     // Without its NUL bytes, UTF-16 reads like ASCII.
     let text = |file: &File| -> String {
-        file.bytes
-            .iter()
-            .take(MAX_SEARCHED_BYTES)
-            .filter(|byte| (1..0x80).contains(*byte))
-            .map(|byte| char::from(*byte))
-            .collect()
+        let start = String::from_utf8_lossy(&file.bytes[..file.bytes.len().min(MAX_SEARCHED_BYTES)]);
+        fold(&start).chars().filter(|c| c.is_ascii() && *c != '\0').collect()
     };
     if files.iter().any(|file| description.is_match(&text(file))) {
         Contents::Cluster
@@ -57,7 +54,12 @@ pub(crate) fn advise(run: &str) -> Result<Advice, String> {
         .into_iter()
         .map(|outlook| (outlook.broker, [outlook.restart, outlook.death].map(impact)));
     let sites = SiteAdvisor::new(run)?.as_ref().map(advise_on_sites).transpose()?;
-    Ok(Advice { brokers: brokers.collect(), unavailable: advisor.unavailable(), sites })
+    Ok(Advice {
+        brokers: brokers.collect(),
+        unavailable: advisor.unavailable(),
+        outage: impact(advisor.existing_outage()),
+        sites,
+    })
 }
 
 fn advise_on_sites(advisor: &SiteAdvisor) -> Result<SiteAdvice, String> {

@@ -143,12 +143,14 @@ fn is_safe(impact: &Impact) -> bool {
     impact.leaders.is_empty() && impact.writes.is_empty() && !impact.controller
 }
 
-fn table(Advice { brokers, unavailable, sites }: &Advice, lang: Lang) -> Html {
+fn table(Advice { brokers, unavailable, outage, sites }: &Advice, lang: Lang) -> Html {
+    let has_outage = !is_safe(outage);
     let listing =
         |key: &str, list: &[String]| (!list.is_empty()).then(|| t(lang, key, &[("list", list.join(", "))]));
     let stops = |impact: &Impact| {
         let controller = impact.controller.then(|| tr(lang, "own.controller"));
-        let nothing = is_safe(impact).then(|| tr(lang, "own.nothing"));
+        let nothing =
+            is_safe(impact).then(|| tr(lang, if has_outage { "own.nothing.more" } else { "own.nothing" }));
         let parts = [
             listing("own.leaders", &impact.leaders),
             listing("own.writes", &impact.writes),
@@ -166,7 +168,8 @@ fn table(Advice { brokers, unavailable, sites }: &Advice, lang: Lang) -> Html {
     };
     let safe: Vec<_> =
         brokers.iter().filter(|(_, [restart, _])| is_safe(restart)).map(|(id, _)| id.to_string()).collect();
-    let verdict = listing("own.safe", &safe).or_else(|| listing("own.unsafe", unavailable));
+    let verdict = listing(if has_outage { "own.safe.degraded" } else { "own.safe" }, &safe)
+        .or_else(|| listing("own.unsafe", unavailable));
     let head = ["broker", "restart", "death", "heirs"]
         .map(|column| text("th", "", tr(lang, &format!("own.{column}"))));
     let site_table = |SiteAdvice { controller, one_site, faults }: &SiteAdvice| {
@@ -184,7 +187,11 @@ fn table(Advice { brokers, unavailable, sites }: &Advice, lang: Lang) -> Html {
         let facts = facts.into_iter().flatten().map(|fact| text("p", "", fact));
         facts.chain([parent("div", "scroll plain", vec![table])]).collect::<Html>()
     };
+    let warning = has_outage.then(|| {
+        tagged("p", "", "own-outage", format!("{} {}", tr(lang, "own.already"), stops(outage)).into())
+    });
     let parts = [
+        warning.unwrap_or_default(),
         tagged("p", "", "own-safe", verdict.unwrap_or_else(|| tr(lang, "own.fragile")).into()),
         parent(
             "div",

@@ -6,6 +6,7 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "typed tool output becomes a cluster with restart advice", run: brings },
     Case { name: "pasted text becomes a cluster without exposing its secrets", run: pastes },
+    Case { name: "a pasted full-width row shows the outage that the cluster already has", run: warns },
     Case { name: "Kafka's own tools follow the run, and time out if no broker can respond", run: describes },
     Case { name: "actions are listed as commands with the tools' output", run: commands },
 ];
@@ -36,12 +37,23 @@ fn brings(page: &mut Page) -> Result<()> {
     page.wait_until("!document.querySelector('[data-testid=own]')")
 }
 
+const PASTE: &str = "const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', arguments[0]); \
+    document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }))";
+
+fn warns(page: &mut Page) -> Result<()> {
+    page.run(PASTE, &[json!("Topic：carts Partition：0 Leader：1 Replicas：1，2，3 Isr：1，2 Elr：3")])?;
+    page.wait_long_until(
+        "document.querySelector('[data-testid=own-outage]')?.innerText.includes('acks=all fails: carts-0')",
+    )?;
+    page.wait_until(
+        "document.querySelector('[data-testid=own-safe]').innerText.includes('no further outage: 1, 2')",
+    )
+}
+
 fn pastes(page: &mut Page) -> Result<()> {
-    let paste = "const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', arguments[0]); \
-        document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }))";
     let settings =
         "node.id=4\nprocess.roles=broker\nssl.key.password=hunter2\ncontroller.quorum.voters=1@a:9093\n";
-    page.run(paste, &[json!(settings)])?;
+    page.run(PASTE, &[json!(settings)])?;
     page.wait_long_until(
         "document.querySelector('[data-testid=own-left]')?.textContent.includes('ssl.key.password')",
     )?;
