@@ -1,11 +1,13 @@
 //! Argument parsers and file helpers shared by the commands.
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Arg, Command};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::release::Release;
-use kraftscope_core::scenario::decode;
+use kraftscope_core::release::{Release, StandIn};
+use kraftscope_core::scenario::{decode, stand_ins};
 use kraftscope_search::zoo::{BUGS, Bug};
 use serde::Serialize;
+use std::ffi::OsStr;
 use std::path::Path;
 
 /// Parses one of these values by name. The names are listed in the help, in completions and in the error for an invalid
@@ -26,9 +28,28 @@ pub(crate) fn mode() -> impl TypedValueParser<Value = Mode> {
     one_of(Mode::ALL, |mode| mode.name().into())
 }
 
-/// Parses a Kafka release, such as `4.1`.
+/// Parses a Kafka release, such as `4.1` or `3.8.1`, and warns if a neighbour stands in for it.
 pub(crate) fn release() -> impl TypedValueParser<Value = Release> {
-    one_of(Release::ALL, |release| release.name().into())
+    ReleaseParser
+}
+
+/// Accepts every Kafka version, but lists only the simulated releases in the help and in completions.
+#[derive(Clone, Copy, Debug)]
+struct ReleaseParser;
+
+impl TypedValueParser for ReleaseParser {
+    type Value = Release;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<Release, clap::Error> {
+        if let Some(stand_in) = value.to_str().and_then(StandIn::of) {
+            errln!("kraftscope: warning: {stand_in}");
+        }
+        Release::of_version.parse_ref(command, arg, value)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(Release::ALL.into_iter().map(|release| release.name().into())))
+    }
 }
 
 /// Parses a bug name, such as `b06`.
@@ -42,7 +63,7 @@ pub(crate) fn pair(text: &str) -> Result<(String, String), &'static str> {
     Ok((name.into(), value.into()))
 }
 
-/// Reads a scenario file, which must not be empty.
+/// Reads a scenario file, which must not be empty, and reports its stand-in releases.
 ///
 /// # Errors
 /// The error names the file and suggests a fix.
@@ -59,7 +80,15 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
             path.display()
         ));
     }
+    warn_about_stand_ins(path, &text);
     Ok(text)
+}
+
+/// Reports the releases in a file that a neighbour stands in for.
+pub(crate) fn warn_about_stand_ins(path: &Path, text: &str) {
+    for stand_in in stand_ins(text) {
+        errln!("{}: warning: {stand_in}", path.display());
+    }
 }
 
 /// Writes a file.

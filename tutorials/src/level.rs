@@ -19,6 +19,8 @@
 
 use crate::parse::LessonError;
 use kraftscope_core::history::{History, seal};
+use kraftscope_core::keyboard::{fold, split_once};
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Condition, Scenario};
 
 /// A challenge.
@@ -50,7 +52,7 @@ const WAITING: [&str; 5] = ["run", "until", "step", "expect", "seek"];
 impl Level {
     /// Whether this text starts like a level.
     pub fn is_level(text: &str) -> bool {
-        text.trim_start().starts_with("level ")
+        text.trim_start().lines().next().is_some_and(|line| fold(line).starts_with("level "))
     }
 
     /// Parses a level. Errors include the line number.
@@ -62,10 +64,10 @@ impl Level {
             let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
             number += 1;
             let line = line.trim();
-            let (key, value) = line.split_once(' ').unwrap_or((line, ""));
+            let (key, value) = split_once(line, " ").unwrap_or((line, ""));
             let wrong = |message: String| LessonError { line: number, message };
-            match key {
-                "level" if value == FORMAT_VERSION => {}
+            match &*fold(key) {
+                "level" if fold(value) == FORMAT_VERSION => {}
                 "level" => {
                     return Err(wrong(format!(
                         "level format '{value}' needs a newer kraftscope: this version supports format {FORMAT_VERSION}"
@@ -74,10 +76,14 @@ impl Level {
                 "title" => level.title = value.to_owned(),
                 "task" => level.task = value.to_owned(),
                 "hint" => level.hints.push(value.to_owned()),
-                "goal" => level.goals.push(value.to_owned()),
+                // A goal that is valid as typed keeps its spacing, because it is part of a task's text.
+                "goal" if fold_line(value).split_whitespace().eq(value.split_whitespace()) => {
+                    level.goals.push(value.to_owned())
+                }
+                "goal" => level.goals.push(fold_line(value).into()),
                 "without" => level.without.extend(value.split_whitespace().map(str::to_owned)),
                 "par" => {
-                    level.par = value.parse().map_err(|_| {
+                    level.par = fold(value).parse().map_err(|_| {
                         wrong(format!("'{value}' is not a number: write, for example, 'par 2'"))
                     })?;
                 }
@@ -87,7 +93,7 @@ impl Level {
                     None => level.solutions.push(vec![value.to_owned()]),
                 },
                 "" => {}
-                _ if line.starts_with('#') => {}
+                _ if line.starts_with(['#', '＃']) => {}
                 _ => break,
             }
             rest = after;

@@ -36,6 +36,7 @@ mod glossary;
 mod goal;
 mod html;
 pub mod incidents;
+pub mod keyboard;
 pub mod labs;
 mod language;
 mod lesson;

@@ -1,11 +1,13 @@
 //! Extracts the executable parts of a lesson as scenario texts. The lines keep their distances from the lesson file, so
 //! that errors point to the right line.
 
+use crate::keyboard::{entry, split_label};
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
 use crate::parse::{self, LessonError};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, ScriptRunner};
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Condition, Scenario, ScenarioError, words::Names};
 
 /// The separator between a scenario's setup and its script.
@@ -56,17 +58,18 @@ impl Script {
             self.end_setup(fence.line);
         }
         for Line { number, text, .. } in fence.entries() {
-            match (fence.kind(), text.split_once(": ")) {
+            let folded = fold_line(text.trim());
+            match (fence.kind(), entry(text).as_ref().map(|(key, rest)| (key.as_str(), *rest))) {
                 ("genesis", _) => {
-                    self.has_separator |= text.trim() == SEPARATOR;
-                    self.put(number, text.trim());
+                    self.has_separator |= folded == SEPARATOR;
+                    self.put(number, &folded);
                 }
-                ("scenario", _) => self.put(number, text.trim()),
-                ("scene", _) => self.scenes.push((number, text.trim().to_owned())),
+                ("scenario", _) => self.put(number, &folded),
+                ("scene", _) => self.scenes.push((number, folded.into_owned())),
                 ("holds", _) => self.put(number, &format!("expect {}", text.trim())),
                 ("goal", Some(("solution", action))) => self.put(number, action.trim()),
                 ("goal", Some(("reached" | "wrong", goal))) => {
-                    let condition = goal.split_once(" :: ").map_or(goal, |(_, condition)| condition);
+                    let condition = split_label(goal).map_or(goal, |(_, condition)| condition);
                     self.goals.push((number, condition.trim().to_owned()));
                 }
                 _ => {}

@@ -1,5 +1,6 @@
 //! Reads commands from standard input. Every line yields a command or an error, so every line can be answered.
 
+use kraftscope_core::scenario::words::fold_line;
 use std::io::{self, BufRead, Read};
 
 /// The maximum length of a line, without its line break. Longer lines are skipped without being stored.
@@ -29,5 +30,5 @@ pub(super) fn read_line(input: &mut impl BufRead) -> io::Result<Option<Result<St
 
 /// Whether this line ends the session.
 pub(super) fn is_end(line: &str) -> bool {
-    line.split('#').next().is_some_and(|command| command.trim() == "end")
+    line.split('#').next().is_some_and(|command| fold_line(command.trim()) == "end")
 }

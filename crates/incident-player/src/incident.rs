@@ -3,10 +3,12 @@
 use crate::damage::Harm;
 use crate::metrics::Metric;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::keyboard::fold;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::words;
 use kraftscope_core::time::Span;
 use kraftscope_tutorials::LessonError;
+use kraftscope_tutorials::keyboard::fold_shell;
 use kraftscope_tutorials::markdown::{self, Element, Fence, Syntax};
 
 /// The longest shift, in minutes.
@@ -186,9 +188,9 @@ impl Incident {
             "changes" => self.changes.push(numbered),
             "genesis" => self.genesis.push(numbered),
             "scenario" => self.scenario.push(numbered),
-            "solution" => self.solution.push(numbered),
-            "mistake" => self.mistake.push(numbered),
-            "healthy" => self.goals.push(goal(line)?),
+            "solution" => self.solution.push((number, fold_shell(line))),
+            "mistake" => self.mistake.push((number, fold_shell(line))),
+            "healthy" => self.goals.push(goal(&words::fold_line(line))?),
             "moment" if let Some(names) = line.strip_prefix("cause:") => {
                 let passage = self.story.last_mut().filter(|passage| passage.moment.is_some());
                 let passage = passage.ok_or("'cause:' needs a mark and a scene on the line before it")?;
@@ -211,6 +213,11 @@ impl Incident {
     /// Parses a line of the `incident` block.
     fn read_setting(&mut self, line: &str) -> Result<(), String> {
         let (head, text) = line.split_once(" :: ").unwrap_or((line, ""));
+        // The other settings contain names, or script lines that are folded when they run.
+        let folded = words::fold_line(head);
+        let is_plain =
+            matches!(folded.split(' ').next(), Some("level" | "minutes" | "budget" | "unreachable"));
+        let head = if is_plain { &folded } else { head };
         match head.split_whitespace().collect::<Vec<_>>()[..] {
             ["choose", ..] => {}
             ["level", level @ ("1" | "2" | "3")] => self.level = words::number(level)?,
@@ -219,7 +226,7 @@ impl Incident {
                 _ => return Err(format!("minutes {count}: expected a number from 1 to {MAX_MINUTES}")),
             },
             ["app", name, ref nodes @ ..] if !nodes.is_empty() => {
-                let nodes = nodes.iter().map(|node| NodeId::parse(node)).collect::<Result<_, _>>()?;
+                let nodes = nodes.iter().map(|node| NodeId::parse(&fold(node))).collect::<Result<_, _>>()?;
                 self.apps.push(App { name: name.to_owned(), nodes });
             }
             ["budget", harm, topic, records] => {
@@ -240,7 +247,7 @@ impl Incident {
                 }
             }
             ["job", name, "every", every, ref flag @ ..] if matches!(flag, [] | ["needed"]) => {
-                let (every, is_needed) = (words::span(every)?.max(Span::secs(10)), !flag.is_empty());
+                let (every, is_needed) = (words::span(&fold(every))?.max(Span::secs(10)), !flag.is_empty());
                 self.jobs.push(Job { name: name.to_owned(), every, is_needed, steps: Vec::new() });
             }
             ["step", ref script @ ..] => {
@@ -248,7 +255,7 @@ impl Incident {
                     self.jobs.last_mut().ok_or("a 'step' needs a 'job NAME every SPAN' line before it")?;
                 job.steps.push((script.join(" "), text.to_owned()));
             }
-            ["at", time, ref script @ ..] => self.later.push((words::span(time)?, script.join(" "))),
+            ["at", time, ref script @ ..] => self.later.push((words::span(&fold(time))?, script.join(" "))),
             ["harms", what] => what.clone_into(&mut self.harms),
             _ => {
                 return Err(format!(

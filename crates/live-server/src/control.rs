@@ -51,9 +51,13 @@ pub(crate) struct ControlState {
     failed_expectations: usize,
 }
 
+fn uncomment(line: &str) -> &str {
+    line.split('#').next().unwrap_or_default().trim()
+}
+
 /// Parses a control command.
 fn read(line: &str) -> Result<ControlCommand<'_>, String> {
-    let line = line.split('#').next().unwrap_or_default().trim();
+    let line = uncomment(line);
     let (verb, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     Ok(match (verb, rest.trim()) {
         ("", _) => ControlCommand::Nothing,
@@ -92,7 +96,13 @@ fn read(line: &str) -> Result<ControlCommand<'_>, String> {
 
 /// Executes one line. Only `wait` and `run` block, and they do not hold the cluster's lock meanwhile.
 pub(crate) fn execute(cluster: &Cluster, line: &str) -> Result<Reply, Failure> {
-    let command = read(line)?;
+    let typed = uncomment(line);
+    let folded = words::fold_line(typed);
+    let command = match read(&folded)? {
+        // An action may name a client by its bare ID, which must not be folded.
+        ControlCommand::Do(_) => ControlCommand::Do(typed),
+        command => command,
+    };
     let reply = cluster.with(|state| state.execute(&command))?;
     match command {
         ControlCommand::Wait(condition, timeout) => wait::for_condition(cluster, condition, timeout),

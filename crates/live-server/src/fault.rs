@@ -11,6 +11,7 @@ use kraftscope_core::history;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::target::{CLIENT_PREFIX, can_name_clients, with_clients};
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Line, actions};
 use kraftscope_core::world::action::Action;
 use std::fmt::Write;
@@ -45,7 +46,7 @@ impl State {
     /// Resolves a line to actions. Slots are reserved only if the line is valid.
     fn read_actions(&mut self, line: &str, warnings: &mut Vec<String>) -> Result<Vec<Action>, String> {
         let (mut slots, mut named) = (self.client_slots.clone(), Vec::new());
-        let line = with_clients(&self.with_prefixes(line), |id| {
+        let line = with_clients(&fold_line(&self.with_prefixes(line)), |id| {
             let id = decode(id)?;
             let is_taken = |node| named.contains(&node) || has_fault(self.history.sim(), node);
             let (node, is_used) = slots.reserve(&id, is_taken)?;
@@ -64,7 +65,7 @@ impl State {
 
     /// Adds `client:` to the bare IDs of known clients, if the line is invalid without it.
     fn with_prefixes(&self, line: &str) -> String {
-        if !can_name_clients(line) || Line::parse(line, &self.history.names()).is_ok() {
+        if !can_name_clients(&fold_line(line)) || Line::parse(line, &self.history.names()).is_ok() {
             return line.into();
         }
         let is_client =

@@ -15,7 +15,8 @@ use kraftscope_core::config::{Racks, Settings};
 use kraftscope_core::history::Gap;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::release::Release;
+use kraftscope_core::release::{Release, StandIn};
+use kraftscope_core::scenario::stand_ins;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_tutorials::consequence::Consequence;
@@ -81,10 +82,16 @@ impl Model {
             RunMsg::PlayDecision(run) => return self.open_what_if(run, None),
             RunMsg::Load(text) if is_comparison(&text) => return self.update_compare(CompareMsg::Load(text)),
             RunMsg::Load(text) if Level::is_level(&text) => {
-                return self.update_challenge(ChallengeMsg::Play(text));
+                let stand_ins = stand_ins(&text);
+                let effects = self.update_challenge(ChallengeMsg::Play(text));
+                self.report_stand_in(stand_ins.first());
+                return effects;
             }
             RunMsg::Load(text) if Lesson::is_lesson(&text) => {
-                return self.update_lesson(LessonMsg::Read(text));
+                let stand_ins = stand_ins(&text);
+                let effects = self.update_lesson(LessonMsg::Read(text));
+                self.report_stand_in(stand_ins.first());
+                return effects;
             }
             RunMsg::Load(text) if Task::is_task(&text) => return self.update_task(TaskMsg::Open(text)),
             RunMsg::Load(text) if Edits::is_edits(&text) => return self.show_page(Page::Plan(text)),
@@ -170,6 +177,10 @@ impl Model {
                 "gap.setting",
                 vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
             ),
+            Some(Gap::Release(stand_in)) => {
+                self.report_gap(known + 1);
+                return self.report_stand_in(Some(&stand_in));
+            }
             Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
             Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
             Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
@@ -180,6 +191,25 @@ impl Model {
         };
         let back = self.notice.take().and_then(|notice| notice.back);
         self.notify(Notice { back, ..Notice::good(key, args) });
+    }
+
+    /// Adds to the current notice that a neighbouring release is simulated. An error is left as it is.
+    pub(crate) fn report_stand_in(&mut self, stand_in: Option<&StandIn>) {
+        let Some(StandIn { stated, release, .. }) = stand_in else { return };
+        if self.notice.as_ref().is_some_and(|notice| notice.bad) {
+            return;
+        }
+        let current = self.notice.take();
+        let before = current.as_ref().map(|notice| crate::i18n::t(self.lang, notice.key, &notice.args));
+        let args = vec![
+            ("before", before.unwrap_or_default()),
+            ("stated", stated.clone()),
+            ("release", release.to_string()),
+        ];
+        self.notify(Notice {
+            back: current.and_then(|notice| notice.back),
+            ..Notice::good("gap.release", args)
+        });
     }
 
     /// Whether there is a previous run.

@@ -5,6 +5,7 @@ use super::shell::{WRAPPERS, tool_named};
 use super::{TOOLS, configs, ssh};
 use crate::metrics::Metric;
 use crate::shift::Shift;
+use kraftscope_tutorials::keyboard::fold_shell;
 
 fn strings<T: ToString>(all: impl IntoIterator<Item = T>) -> Vec<String> {
     all.into_iter().map(|one| one.to_string()).collect()
@@ -13,6 +14,7 @@ fn strings<T: ToString>(all: impl IntoIterator<Item = T>) -> Vec<String> {
 impl Shift {
     /// The words that could replace the last, possibly empty, word of this line.
     pub fn complete(&self, line: &str) -> Vec<String> {
+        let line = &*fold_shell(line);
         let command = line.rsplit(['|', ';', '&', '\n']).next().unwrap_or(line);
         let (before, start) = command.rsplit_once(' ').unwrap_or(("", command));
         let before: Vec<&str> = before.split_whitespace().collect();

@@ -21,6 +21,13 @@ pub(crate) fn output(shift: &mut Shift, command: &str) -> String {
     entry.output
 }
 
+/// Only the prompt folds commands, so that a stored answer keeps its score.
+#[test]
+fn a_stored_command_in_full_width_is_rejected_again() {
+    let entry = start("1").enter("wait ５m");
+    assert_eq!((entry.failed, entry.took), (true, 0));
+}
+
 /// Source: the output of the same commands on Kafka 4.2.0.
 #[test]
 fn tool_output_matches_kafkas() {

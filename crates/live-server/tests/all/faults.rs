@@ -69,6 +69,17 @@ fn a_bare_id_names_a_known_client_unless_it_is_a_node_name() {
 }
 
 #[test]
+fn a_command_in_full_width_is_folded_except_for_the_client_id() {
+    let (live, addresses) = start(ORDERS);
+    execute(&live, "wait leader orders－０ exists within ３０s ＃ 等待");
+    produce(addresses[0], "店（一）").expect("the record is acknowledged");
+    for line in ["slow 店（一） １ms", "ｓｌｏｗ　client：店（一）　1ms"] {
+        assert_eq!(execute(&live, line).output, actions(&["slow producer-1 1ms"]));
+    }
+    assert_replays(&live.stop());
+}
+
+#[test]
 fn one_slot_remains_for_the_clients_without_faults() {
     let (live, addresses) = start(&format!("{ORDERS}producer from outside\nproducer from outside\n"));
     execute(&live, "isolate client:a");

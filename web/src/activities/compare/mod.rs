@@ -29,8 +29,10 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::config::{ConfigError, Settings, Value, find};
 use kraftscope_core::id::TopicPartition;
+use kraftscope_core::keyboard::fold;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
+use kraftscope_core::scenario::stand_ins;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use staging::ViewOptions;
@@ -352,6 +354,7 @@ impl Model {
                     difference,
                     ViewOptions { at: link::cursor(text), ..ViewOptions::default() },
                 );
+                self.report_stand_in(stand_ins(text).first());
             }
             Err(what) => self.notify(Notice::refusal(what)),
         }
@@ -463,7 +466,7 @@ fn changed(difference: &Dimension, msg: CompareMsg, settings: &Settings) -> Opti
         }
         (Dimension::Setting(key, values), CompareMsg::Value(place, text)) => {
             let mut values = values.clone();
-            *values.get_mut(place)? = text.trim().to_owned();
+            *values.get_mut(place)? = fold(text.trim()).into_owned();
             Dimension::Setting(key.clone(), values)
         }
         _ => return None,

@@ -88,6 +88,27 @@ fn the_other_panes_follow_the_clock_of_the_focused_pane() {
 }
 
 #[test]
+fn a_stand_in_release_is_reported_for_any_file_without_hiding_another_warning() {
+    let notice = |text: &str| {
+        let mut model = Model::opening(Lang::English, Theme::Auto);
+        model.update(RunMsg::Load(text.to_owned()).into());
+        model.work(|| true);
+        let notice = model.notice.expect("a notice");
+        crate::i18n::t(Lang::English, notice.key, &notice.args)
+    };
+    let run = "release 3.2.1\nset retry.backoff.max.ms 2000\n----\n";
+    for text in [
+        run,
+        "# compare releases 3.2.1 4.0\ntopic t\n----\n",
+        "level 1\ngoal down broker-1\nrelease 3.2.1\n----\nuntil ready\n",
+        "# A\n```genesis\nrelease 3.2.1\n----\nuntil ready\n```\n## B\nC\n",
+    ] {
+        assert!(notice(text).contains("Kafka 3.2.1 is simulated as 3.1"), "{text}");
+    }
+    assert!(notice(run).contains("retry.backoff.max.ms"));
+}
+
+#[test]
 fn every_built_in_script_parses_and_declares_its_comparison() {
     for (name, text) in SCRIPTS {
         assert!(Script::of_text(text).is_ok(), "{name}");

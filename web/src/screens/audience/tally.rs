@@ -1,5 +1,7 @@
 //! The counts for one question: a first vote, and a second one after discussion.
 
+use kraftscope_core::keyboard::fold;
+
 const MAX_COUNT: u32 = 999;
 
 /// One count.
@@ -64,7 +66,7 @@ impl Tally {
             TallyMsg::Digit(digit) => self.set(digit.into()),
             TallyMsg::Erase => self.set(count / 10),
             TallyMsg::Text(text) if text.is_empty() => self.set(0),
-            TallyMsg::Text(text) => self.set(text.trim().parse().unwrap_or(count)),
+            TallyMsg::Text(text) => self.set(fold(text.trim()).parse().unwrap_or(count)),
             TallyMsg::VoteAgain => {
                 self.rounds.resize(2, vec![0; options]);
                 self.move_to(Field { round: 1 - round, option: 0 });

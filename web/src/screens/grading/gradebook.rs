@@ -66,7 +66,7 @@ fn controls(sheet: &Sheet, marks: &Marks, points: u32, typed: &str, lang: Lang, 
             .any(|(index, _, has_max)| *has_max && sheet.target == Some(Target::Column(*index)));
     let grade = sheet.out_of.map(|grade| grade.to_string());
     let scale = html! {
-        <input class="field" type="number" min="0.01" step="any" required=true data-testid="gradebook-max" disabled={is_fixed}
+        <input class="field" inputmode="decimal" required=true data-testid="gradebook-max" disabled={is_fixed}
             value={if is_fixed { grade.clone().unwrap_or_default() } else { typed.to_owned() }} oninput={link.on_input(GradingMsg::OutOf)} />
     };
     let count = grade.clone().map(|grade| {

@@ -1,5 +1,8 @@
 //! The terminal's command line, with its history and completion.
 
+use kraftscope_core::keyboard::fold_char;
+use kraftscope_tutorials::keyboard::fold_shell;
+
 /// The line that is being typed.
 #[derive(Debug, Default)]
 pub(super) struct Prompt {
@@ -25,7 +28,7 @@ impl Prompt {
 
     /// Takes the command, unless the line is blank.
     pub(super) fn submit(&mut self) -> Option<String> {
-        let command = Some(self.line.trim().to_owned()).filter(|command| !command.is_empty())?;
+        let command = Some(fold_shell(self.line.trim())).filter(|command| !command.is_empty())?;
         if self.history.last() != Some(&command) {
             self.history.push(command.clone());
         }
@@ -50,8 +53,9 @@ impl Prompt {
     /// Replaces the word before the caret with what all these words start with. Returns the new caret.
     pub(super) fn complete(&mut self, words: Vec<String>) -> usize {
         let end = self.line.floor_char_boundary(self.caret);
-        let start =
-            self.line[..end].trim_end_matches(|it: char| !it.is_whitespace() && !"|;&".contains(it)).len();
+        let start = self.line[..end]
+            .trim_end_matches(|it: char| !it.is_whitespace() && !"|;&".contains(fold_char(it)))
+            .len();
         if let Some(mut common) = words.first().cloned() {
             while !words.iter().all(|word| word.starts_with(&common)) {
                 common.pop();
@@ -69,10 +73,24 @@ impl Prompt {
 
 /// Whether a shell would ask for another line: after a backslash, or inside a here-document.
 pub(super) fn is_unfinished(text: &str) -> bool {
+    let text = fold_shell(text);
     let is_open = |rest: &str| {
         let rest = rest.trim_start_matches(['-', ' ', '\'', '"']);
         let word = rest.split(|it: char| !it.is_alphanumeric() && it != '_').next().unwrap_or_default();
         !word.is_empty() && !text.lines().any(|line| line.trim() == word)
     };
     text.ends_with('\\') || text.split("<<").skip(1).any(is_open)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_in_full_width_is_submitted_as_ascii() {
+        let mut prompt = Prompt::default();
+        prompt.edit("wait　５m；status".into());
+        assert_eq!(prompt.submit().as_deref(), Some("wait 5m;status"));
+        assert!(is_unfinished("cat 》 f 《《EOF"));
+    }
 }

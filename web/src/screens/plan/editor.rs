@@ -10,7 +10,7 @@ use crate::screens::{Link, Screens, teach};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{self, button, count, message, note, parent, row, sign_button, tagged, text};
 use kraftscope_messages::plan::OpenPlan;
-use kraftscope_tutorials::plan::{MAX_STEP_MINUTES, Plan, StepKind};
+use kraftscope_tutorials::plan::{Plan, StepKind};
 use yew::prelude::*;
 
 /// The built-in plans.
@@ -183,7 +183,7 @@ fn step(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
                 { parent("div", "plan-prose", vec![slides::introduction(open, step, lang), cards.collect(), slides::questions(step, None, lang), buttons]) }
             </details>
             <span class="plan-controls">
-                <input type="number" class="field" data-testid={id("minutes")} min="1" max={MAX_STEP_MINUTES.to_string()} aria-label={label("plan.duration")}
+                <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
                     value={step.minutes.to_string()} onchange={link.on_change(move |text| PlanEditorMsg::Minutes(index, text))} />
                 { text("span", "note", count(lang, "course.minutes", "")) }{ mover("up", "↑", index.wrapping_sub(1)) }{ mover("down", "↓", index + 1) }
             </span>

@@ -7,6 +7,7 @@ use super::presets;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
 use kraftscope_core::config::{self, Acks, Warning};
 use kraftscope_core::id::Text;
+use kraftscope_core::keyboard::fold;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::genesis::read_brokers;
 use kraftscope_core::scenario::print_genesis;
@@ -137,7 +138,7 @@ impl Draft {
     /// Enters text into a field.
     pub(super) fn set(&mut self, field: Field, text: &str) {
         let racks = self.next.settings.broker_rack;
-        let result = self.apply_text(field, text.trim());
+        let result = self.apply_text(field, &fold(text.trim()));
         presets::fit_sites(&mut self.next, matches!(field, Field::Producers | Field::Consumers));
         if racks != self.next.settings.broker_rack {
             self.follow_racks();
@@ -320,7 +321,7 @@ impl Draft {
     /// The settings whose keys contain every search word, in table order.
     pub(super) fn found(&self) -> impl Iterator<Item = &'static config::Setting> + '_ {
         let words: Vec<String> =
-            self.search.to_ascii_lowercase().split_whitespace().map(str::to_owned).collect();
+            fold(&self.search).to_ascii_lowercase().split_whitespace().map(str::to_owned).collect();
         config::settings().iter().filter(move |setting| words.iter().all(|word| setting.key.contains(word)))
     }
 }
@@ -369,6 +370,16 @@ mod tests {
         assert!(draft.ignores_racks() && draft.rack_count() == 2);
         draft.choose(Choice::PlaceByRack);
         assert!(!draft.ignores_racks() && draft.is_changed());
+    }
+
+    #[test]
+    fn fields_accept_full_width_digits_and_commas() {
+        let mut draft = Draft::of(&Genesis::default());
+        draft.set(Field::Brokers, "４，５、６");
+        draft.set(Field::Setting("min.insync.replicas"), "３");
+        let genesis = draft.genesis().expect("both fields are valid");
+        assert_eq!(genesis.node_ids, [4, 5, 6]);
+        assert_eq!(genesis.settings.min_insync_replicas, 3);
     }
 
     #[test]

@@ -18,6 +18,7 @@ use crate::run::conditions;
 use crate::run::select::Selection;
 use crate::screens::lesson_search::{LessonSearch, Sentence};
 use crate::view::props::Dispatcher;
+use kraftscope_core::keyboard::fold;
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::{Run, incidents, labs, read_claims, read_glossary};
@@ -204,9 +205,9 @@ fn actions(model: &Model, words: &Words<'_>) -> Vec<Entry> {
 
 /// The entries that contain every word of the query.
 fn found(all: &[Entry], query: &str) -> Vec<Entry> {
-    let words: Vec<String> = lower(query).split_whitespace().map(str::to_owned).collect();
+    let words: Vec<String> = lower(&fold(query)).split_whitespace().map(str::to_owned).collect();
     let holds = |entry: &&Entry| {
-        let text = lower(&entry.text);
+        let text = lower(&fold(&entry.text));
         let meant = |word: &str| {
             let also = SYNONYMS.iter().filter(|(typed, _)| *typed == word).flat_map(|(_, meant)| *meant);
             text.contains(word) || also.into_iter().any(|meant| text.contains(meant))
