@@ -119,12 +119,14 @@ pub fn announce(name: &str, detail: &str) {
         .map(|event| window.dispatch_event(&event));
 }
 
-/// Clears a canvas, and fills these pixels.
+/// Draws these pixels in black on white, whatever the theme: scanners need that, also in a copy of the picture.
 pub fn plot(canvas: &NodeRef, pixels: impl Iterator<Item = (usize, usize)>) {
     let Some(canvas) = canvas.cast::<web_sys::HtmlCanvasElement>() else { return };
-    canvas.set_width(canvas.width());
     let Ok(Some(pen)) = canvas.get_context("2d") else { return };
     let pen: web_sys::CanvasRenderingContext2d = pen.unchecked_into();
+    pen.set_fill_style_str("white");
+    pen.fill_rect(0.0, 0.0, canvas.width().into(), canvas.height().into());
+    pen.set_fill_style_str("black");
     pixels.for_each(|(x, y)| pen.fill_rect(x as f64, y as f64, 1.0, 1.0));
 }
 

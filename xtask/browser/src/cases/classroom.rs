@@ -22,6 +22,11 @@ fn shows_a_code(page: &mut Page) -> Result<()> {
     appears(page, "code-picture")?;
     let link = page.js_text("document.querySelector('[data-testid=code-picture]').dataset.link")?;
     ensure!(link == "https://kafka.example/#lesson=02-election&card=1&lang=en", "the code opens {link}");
+    // The margin is white, and the corner of the first finder pattern is black.
+    for (offset, colour) in [(0, "255,255,255,255"), (4, "0,0,0,255")] {
+        let pen = "document.querySelector('[data-testid=code-picture] canvas').getContext('2d')";
+        page.wait_until(&format!("{pen}.getImageData({offset}, {offset}, 1, 1).data.join() === '{colour}'"))?;
+    }
     page.press(&["PageDown"])?;
     ensure!(!page.sees("code")?, "the remote does not close the code");
     shows(page, "02-election:1")
