@@ -1,8 +1,27 @@
 /**
- * Loading callbacks in the format of Trunk's `data-initializer`, which `cargo xtask` also uses.
+ * The loader: it chooses the language, downloads what the page starts with, and runs the placeholder until then.
  * The app replaces the whole body once it starts, so there is nothing to clean up.
  */
-export default function initializer() {
+import { fetchText, withTimeout } from './download/attempt.js';
+import { script, singleFile, style, text, wasm } from './download/files.js';
+import { retrying } from './download/retry.js';
+
+/** What the page and the modules in `later` download with, so that they share one notice. */
+export const downloads = { fetchText, retrying, singleFile, text, wasm, withTimeout };
+
+/**
+ * The files of a build that is a folder.
+ * @typedef {object} Build
+ * @property {string} bindings
+ * @property {string} module
+ * @property {number} size the module's length in bytes, before compression
+ * @property {string} sheet the style sheet
+ * @property {string | null} keyframes the folder of the first screen's keyframes
+ * @property {boolean} isHosted whether it has a service worker
+ */
+
+export function initializer() {
+  globalThis.kraftscopeDownloads = downloads;
   const oldBrowser = typeof WebAssembly === 'undefined' || typeof WebAssembly.instantiateStreaming === 'undefined';
   const root = document.documentElement;
   /** The supported languages; the first is the fallback. */
@@ -47,20 +66,21 @@ export default function initializer() {
     boot.setAttribute('role', 'alert');
   };
 
+  const absolute = (/** @type {string} */ file) => new URL(file, document.baseURI).href;
+
   /** URLs of the modules bundled in the single-file build. @type {Record<string, string>} */
   const own = {};
-  /** The URL of a module in `later`. @param {string} name @returns {string} */
-  const place = (name) => {
-    const texts = globalThis.kraftscopeTexts ?? './texts';
-    if (typeof texts === 'string') return new URL(`${texts}/later/${name}`, document.baseURI).href;
-    const text = () => texts[`later/${name}`].replace(/'\.\/(\w+\.js)'/g, (_, other) => `'${place(other)}'`);
-    own[name] ??= URL.createObjectURL(new Blob([text()], { type: 'text/javascript' }));
-    return own[name];
+  /** Imports a module in `later`. @param {string} name */
+  const importLater = (name) => {
+    const texts = globalThis.kraftscopeTexts;
+    if (typeof texts === 'string') return script(absolute(`${texts}/later/${name}`));
+    own[name] ??= URL.createObjectURL(new Blob([texts[`later/${name}`]], { type: 'text/javascript' }));
+    return import(own[name]);
   };
   // Loads a rarely needed module and calls one of its functions, such as `picture.png`.
   globalThis.kraftscopeLater = async (work, ...given) => {
     const [name, call] = work.split('.');
-    return (await import(place(`${name}.js`)))[call](...given);
+    return (await importLater(`${name}.js`))[call](...given);
   };
 
   // Open dropped files like files from the picker, and stop the browser from navigating to them.
@@ -78,9 +98,9 @@ export default function initializer() {
 
   // The output of Kafka's tools, or a scenario, can be pasted anywhere.
   addEventListener('paste', (event) => {
-    const text = event.clipboardData?.getData('text') ?? '';
+    const pasted = event.clipboardData?.getData('text') ?? '';
     const isTyped = /** @type {Element} */ (event.target).closest?.('input, textarea, select');
-    if (!isTyped && text.trim().includes('\n')) globalThis.kraftscope?.open([new File([text], '')]);
+    if (!isTyped && pasted.trim().includes('\n')) globalThis.kraftscope?.open([new File([pasted], '')]);
   });
 
   /** The last click on the placeholder: a control, or a point in the picture. @type {Element | number[] | null} */
@@ -121,9 +141,8 @@ export default function initializer() {
     }
   };
 
-  /** Writes the placeholder's labels, and returns the file that has them. @param {string} file */
-  const label = async (file) => {
-    const json = await (await fetch(file)).text();
+  /** Writes the placeholder's labels, and returns the file that has them. @param {string} json */
+  const label = (json) => {
     const words = JSON.parse(json);
     for (const part of document.querySelectorAll('.still [data-text]')) {
       part.textContent ||= words[part.getAttribute('data-text') ?? ''];
@@ -133,27 +152,33 @@ export default function initializer() {
 
   /** Makes the first screen move. If that fails, it stays still until the page starts. @param {string} folder */
   const welcome = async (folder) => {
-    const words = label(`${folder}/words-${root.lang}.json`).catch(() => undefined);
-    const { Welcome } = await import(new URL(`${folder}/welcome.js`, document.baseURI).href);
+    const words = fetchText(`${folder}/words-${root.lang}.json`, false)
+      .then(label)
+      .catch(() => undefined);
+    const { Welcome } = await import(absolute(`${folder}/welcome.js`));
     if (!document.getElementById('boot')) return;
     const player = new Welcome(root.lang);
     globalThis.kraftscopeWelcome = player;
     player.words = await words;
   };
 
-  /** Shows how much of a response has arrived. @param {Response} response @param {number} size its decoded length */
-  const showProgress = async (response, size) => {
-    const bar = /** @type {HTMLProgressElement | null} */ (document.getElementById('boot-progress'));
-    const reader = response.body?.getReader();
-    for (let part = await reader?.read(); bar && part?.value; part = await reader?.read()) {
-      bar.value += part.value.length / size;
-    }
+  /**
+   * The Wasm module. Frames on the same page share one compiled module, provided by the embedding element.
+   * @param {Build} build
+   */
+  const loadModule = async ({ module, size }) => {
+    const frame = /** @type {{ kraftscopeModule?: (url: string) => Promise<WebAssembly.Module> } | null} */ (
+      /** @type {unknown} */ (globalThis.frameElement)
+    );
+    const shared = await frame?.kraftscopeModule?.(absolute(module)).catch(() => null);
+    const bar = document.getElementById('boot-progress');
+    return shared ?? wasm(module, size, (bytes) => bar?.setAttribute('value', String(bytes / size)));
   };
 
   return {
     /**
      * Chooses the language and theme before any text is shown, and fetches the translations while the module loads.
-     * @param {string} [keyframes] the folder of the first screen's keyframes, if this build has them
+     * @param {string | null} [keyframes] the folder of the first screen's keyframes, if this build has them
      */
     onStart(keyframes) {
       // An embedding page can set the appearance, and a link can set the language.
@@ -167,16 +192,13 @@ export default function initializer() {
       // Only a first visit without a link begins with the first screen.
       root.dataset.boot = location.hash || kept('session') || root.dataset.embed ? '' : 'welcome';
       // The single-file build bundles its texts; other builds serve them from a folder.
-      const texts = globalThis.kraftscopeTexts ?? './texts';
+      const texts = globalThis.kraftscopeTexts;
       // In the full view, the page opens with the sandbox.
       const isWelcome = root.dataset.boot && kept('depth') !== 'full' && !asked.has('live');
-      // The page reports a language file that does not load.
       if (keyframes && isWelcome) welcome(keyframes).catch(() => {});
-      else if (typeof texts === 'string') label(`${texts}/i18n/${lang}.json`).catch(() => {});
+      else if (typeof texts === 'string') text(`${texts}/i18n/${lang}.json`).then(label);
       globalThis.kraftscopeFailed = fail;
     },
-    onProgress() {},
-    onComplete() {},
     onSuccess() {
       // Once the user has picked an option, Firefox ignores changes to the `selected` attribute.
       new MutationObserver((marked) => {
@@ -187,24 +209,23 @@ export default function initializer() {
       if (root.dataset.embed) globalThis.kraftscopeLater('embed.live');
       else repeatClick();
     },
-    /**
-     * The Wasm module's source. Frames on the same page share one compiled module, provided by the embedding element.
-     * @param {URL} url
-     * @param {number} size its length in bytes, before compression
-     */
-    async module(url, size) {
-      const frame = /** @type {{ kraftscopeModule?: (url: string) => Promise<WebAssembly.Module> } | null} */ (
-        /** @type {unknown} */ (globalThis.frameElement)
-      );
-      const shared = await frame?.kraftscopeModule?.(url.href).catch(() => null);
-      if (shared) return shared;
-      const response = await fetch(url);
-      showProgress(response.clone(), size).catch(() => {});
-      return response;
-    },
-    /** Caches a hosted page for offline use. */
-    onHosted() {
-      if (!root.dataset.embed) globalThis.kraftscopeLater('offline.keep');
+    /** Downloads and starts the page. @param {Build} build */
+    async load(build) {
+      this.onStart(build.keyframes);
+      try {
+        if (oldBrowser) throw new Error('WebAssembly is not available');
+        const [bindings, module] = await Promise.all([
+          script(absolute(build.bindings)),
+          loadModule(build),
+          style(build.sheet),
+        ]);
+        await bindings.default({ module_or_path: module });
+        this.onSuccess();
+        const loader = /boot-\w+\.js/.exec(import.meta.url)?.[0];
+        if (build.isHosted && !root.dataset.embed) globalThis.kraftscopeLater('offline.keep', loader);
+      } catch (error) {
+        fail(error);
+      }
     },
     onFailure: fail,
   };

@@ -1,4 +1,6 @@
 /** A figure of an article. It steps through the frames that the build has drawn, and plays the keyframes between them. */
+import { fetchText } from '../download/attempt.js';
+import { retrying } from '../download/retry.js';
 import { frameAt, paint } from '../keyframes.js';
 
 /** A `viewBox`, and the numbers of the items that are drawn. @typedef {[string, number[]]} Frame */
@@ -14,7 +16,7 @@ import { frameAt, paint } from '../keyframes.js';
 /** A figure's motions, by variant and beat. @typedef {{ items: string[], variants: import('../keyframes.js').Motion[][] }} Keyframes */
 /** @typedef {'wide' | 'narrow'} Layout */
 
-/** How long a click waits for the keyframes, in milliseconds. */
+/** How long a click waits for a download, in milliseconds. */
 const PATIENCE_MS = 350;
 /** How long a step stays while a figure plays by itself, with and without motion, in milliseconds. */
 const HOLD_MS = { moving: 1200, still: 2400 };
@@ -49,26 +51,25 @@ function complete(frames, name) {
 /** @type {Map<string, Promise<any>>} */
 const files = new Map();
 /**
- * A file of this page. A failed download is tried again at the next call.
+ * A file of this page, once it has arrived.
  * @template T
  * @param {string} ending its name after that of the page
+ * @param {boolean} isRequired whether the reader is told of a failure
  * @param {(json: any) => T} read
- * @returns {Promise<T | undefined> | undefined}
+ * @returns {Promise<T>}
  */
-function download(ending, read) {
+function download(ending, isRequired, read) {
   // A host may shorten the address, so the page's file name comes from the link to its translation.
   const page = /** @type {HTMLAnchorElement} */ (document.querySelector('a[hreflang]')).href.split('/').pop();
-  const request = () =>
-    fetch(`${page}`.replace(/html$/, ending))
-      .then((response) => response.json())
-      .then(read)
-      .catch(() => void files.delete(ending));
-  if (!files.has(ending)) files.set(ending, request());
-  return files.get(ending);
+  const url = `${page}`.replace(/html$/, ending);
+  const attempt = async (/** @type {boolean} */ isRetry) => read(JSON.parse(await fetchText(url, isRetry)));
+  const file = files.get(url) ?? retrying(isRequired ? url : null, attempt);
+  files.set(url, file);
+  return file;
 }
 
 /** The frames of this page's figures. @param {Layout} name */
-const load = (name) => download(`${name}.json`, (frames) => complete(frames, name));
+const load = (name) => download(`${name}.json`, true, (frames) => complete(frames, name));
 
 export class Figure {
   /** @param {HTMLElement} element @param {number} number its place among the page's figures */
@@ -94,7 +95,7 @@ export class Figure {
     new IntersectionObserver((changes) => {
       this.isVisible = changes[changes.length - 1].isIntersecting;
       if (!this.isVisible) return;
-      load(layout())?.then((frames) => frames && this.link(frames.figures[number][this.variant]));
+      load(layout()).then((frames) => this.link(frames.figures[number][this.variant]));
       this.keyframes(layout());
     }).observe(element);
     narrow.addEventListener('change', () => this.turn > 0 && this.show(this.step));
@@ -107,7 +108,7 @@ export class Figure {
   /** This figure's keyframes, unless motion is paused. @param {Layout} name */
   keyframes(name) {
     if (motion.isPaused) return undefined;
-    return download(`${this.number + 1}.${name}.json`, (json) => /** @type {Keyframes} */ (json));
+    return download(`${this.number + 1}.${name}.json`, false, (json) => /** @type {Keyframes} */ (json));
   }
 
   /** Paper gets the key beat of the first run, which is what the text describes. */
@@ -123,14 +124,14 @@ export class Figure {
     });
   }
 
-  /** Shows the key beat of the selected option's run. If the frames cannot be loaded, the selection is undone. */
+  /** Shows the key beat of the selected option's run. While the frames are late, the old option stays selected. */
   async choose() {
-    const frames = await load(layout());
-    if (!frames) {
-      this.options[this.variant].checked = true;
-      return;
-    }
-    this.variant = this.options.findIndex((option) => option.checked);
+    const chosen = this.options.findIndex((option) => option.checked);
+    const request = load(layout());
+    if (!(await Promise.race([request, sleep(PATIENCE_MS)]))) this.options[this.variant].checked = true;
+    const frames = await request;
+    this.variant = chosen;
+    this.options[chosen].checked = true;
     this.captionList.innerHTML = frames.figures[this.number][this.variant].captions;
     this.captions = [...this.captionList.children];
     this.last = this.captions.length - 1;
@@ -163,7 +164,7 @@ export class Figure {
     this.step = step;
     const request = mayMove ? this.keyframes(name) : undefined;
     const frames = await load(name);
-    if (!frames || turn !== this.turn) return;
+    if (turn !== this.turn) return;
     const strip = frames.figures[this.number][this.variant];
     const svg = /** @type {Element} */ (this.element.querySelector(`.picture .is-${name}`));
     this.mark();

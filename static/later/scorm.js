@@ -5,14 +5,13 @@
 
 const HEAD = '<meta charset="utf-8">';
 /** Only the single-file build contains this. It is split so that this module's own text never matches. */
-const SINGLE = ['globalThis.kraftscope', 'Worker = '].join('');
+const SINGLE = ['const boot', 'Files = '].join('');
 
 /** The single-file build: this page if it is one, and otherwise the file next to it. @returns {Promise<string>} */
 async function singleFile() {
   if (typeof globalThis.kraftscopeTexts !== 'object') {
     if (globalThis.kraftscopeIsDeferred) await kraftscopeLater('deferred.built', 'single');
-    const response = await fetch(new URL('kraftscope.html', document.baseURI)).catch(() => null);
-    return response?.ok ? response.text() : '';
+    return kraftscopeDownloads.singleFile('kraftscope.html', SINGLE);
   }
   // A page on disk cannot fetch itself, but its head has everything. The app has replaced the placeholder in the body.
   const head = /** @type {HTMLElement} */ (document.head.cloneNode(true));

@@ -2,106 +2,56 @@
  * The service worker of a hosted page. The page works offline from the second visit, and each visit uses files of a
  * single version.
  *
- * `cargo xtask dist` prepends `KEPT`, the list of a version's files. Files with a hash in their name never change and
- * are served from the cache. Everything else comes from the network when it is available, so a reload always gets the
- * newest version.
+ * A first installation caches what the page starts with, and the page then asks for the rest. An update takes over only
+ * when it has cached everything; until then, visits get the cached version.
  *
- * When the page is idle it sends `rest`, which also caches the files that a first visit does not need. An update caches
- * them before it takes over, so a complete version is never replaced by a partial one.
+ * Open pages of earlier releases talk to this worker too: they send `rest` without a port, and read `version`.
  */
-/** @typedef {{ version: string, first: string[], rest: string[] }} Kept */
+import { ALL, fill, prune, unpin, worker } from './copy.js';
+import { respond } from './responses.js';
 
-const worker = /** @type {ServiceWorkerGlobalScope & { KEPT: Kept }} */ (/** @type {unknown} */ (self));
-const { version, first, rest } = worker.KEPT;
-const { scope } = worker.registration;
-/** The cache name prefix, which differs from that of other pages on this host. */
-const OURS = `kraftscope ${scope} `;
-const NAME = OURS + version;
-/** Keep this version and the previous one, whose pages may still be open and request lessons. */
-const VERSIONS = 2;
-/** The network timeout in milliseconds. */
-const NETWORK_TIMEOUT_MS = 5000;
+const { first } = worker.KEPT;
+const VERSION_MESSAGE = { kraftscope: 'version', files: first };
 
-/** Whether the name of a file carries a hash, so that it never changes. @param {URL} url */
-const isHashed = (url) => /-[0-9a-f]{16}[./]/.test(url.pathname);
+/** The files that are cached without the user asking. */
+const wanted = () => (/** @type {any} */ (navigator).connection?.saveData ? first : ALL);
 
-/** A page that asks for this loader is of another version, so only that version's cache has it. */
-const UNVERSIONED_LOADER = `${scope}kraftscope-worker_loader.js`;
+/** The end of the last download. Those of several tabs take turns. @type {Promise<unknown>} */
+let lastFill = Promise.resolve();
 
-/** The addresses of the page itself, relative to the scope. */
-const PAGES = ['', 'index.html', 'kraftscope.html'];
-
-/** The files that are cached without being needed, unless the user wants to save data. */
-const spare = () => (/** @type {any} */ (navigator).connection?.saveData ? [] : rest);
-
-/** Stores all the files that this version's cache lacks, or none. @param {string[]} files */
-async function keep(files) {
-  const cache = await caches.open(NAME);
-  const there = await Promise.all(files.map((file) => cache.match(file)));
-  const missing = files.filter((_, at) => !there[at]).map((file) => new URL(file, scope));
-  // Under a name without a hash, the HTTP cache may still hold the previous version's file.
-  await cache.addAll(missing.map((url) => new Request(url, { cache: isHashed(url) ? 'default' : 'reload' })));
+async function install() {
+  const isUpdate = (await prune(Infinity)) && worker.registration.active;
+  const files = isUpdate ? wanted() : first;
+  const { state } = await fill(files, files);
+  if (isUpdate && (state === 'incomplete' || state === 'full')) throw new Error(`the new cache is ${state}`);
+  await worker.skipWaiting();
 }
 
-/** The stored copy of a file without a hash, from this version if it has one. @param {Request} request */
-async function stored(request) {
-  const isPage = PAGES.some((page) => scope + page === request.url.split(/[?#]/)[0]);
-  const key = isPage ? './' : request;
-  // Without a cache name the oldest cache is searched first.
-  return (
-    (await caches.match(key, { ignoreSearch: true, cacheName: NAME })) ?? caches.match(key, { ignoreSearch: true })
-  );
+async function activate() {
+  // Pages of the previous version may still be open and request lessons.
+  await prune(1);
+  await worker.clients.claim();
+  for (const page of await worker.clients.matchAll()) page.postMessage(VERSION_MESSAGE);
 }
 
-/**
- * The host's response, including redirects and 404s. The stored copy is used only if the host is unreachable, too slow
- * or reports a server error.
- * @param {Request} request
- */
-async function newest(request) {
-  const known = await stored(request);
-  if (!known) return fetch(request);
-  const asked = fetch(request, { cache: 'no-cache' }).catch(() => null);
-  const late = new Promise((late) => setTimeout(late, NETWORK_TIMEOUT_MS));
-  const answer = /** @type {Response | null | undefined} */ (await Promise.race([asked, late]));
-  return answer && answer.status < 500 ? answer : known;
+/** Carries out a command of `later/offline.js`. @param {ExtendableMessageEvent} event */
+async function handle({ data, source, ports }) {
+  const reply = (/** @type {unknown} */ status) => ports[0]?.postMessage(status);
+  if (data === 'version') {
+    source?.postMessage(VERSION_MESSAGE);
+  } else if (data === 'unpin') {
+    await unpin();
+    reply(await fill([], first));
+  } else if (data === 'rest' || data === 'all') {
+    lastFill = lastFill.then(() => fill(data === 'all' ? ALL : wanted(), first, reply));
+    reply(await lastFill);
+  }
 }
 
-/** Serves an immutable file. @param {Request} request */
-async function kept(request) {
-  const known = await caches.match(request);
-  if (known) return known;
-  const answer = await fetch(request);
-  if (answer.ok) await (await caches.open(NAME)).put(request, answer.clone());
-  return answer;
-}
-
-worker.addEventListener('install', (event) => {
-  const files = worker.registration.active ? [...first, ...spare()] : first;
-  event.waitUntil(keep(files).then(() => worker.skipWaiting()));
-});
-
-worker.addEventListener('activate', (event) => {
-  const begin = async () => {
-    // After a rollback, this version's cache is not the newest.
-    const others = (await caches.keys()).filter((name) => name.startsWith(OURS) && name !== NAME);
-    // An interrupted update leaves an empty cache, which must not count as the previous version.
-    const pages = await Promise.all(others.map((cacheName) => caches.match('./', { cacheName })));
-    const previous = others.filter((_, at) => pages[at]).slice(1 - VERSIONS);
-    await Promise.all(others.filter((name) => !previous.includes(name)).map((name) => caches.delete(name)));
-    await worker.clients.claim();
-    for (const page of await worker.clients.matchAll()) page.postMessage({ kraftscope: 'version', files: first });
-  };
-  event.waitUntil(begin());
-});
-
-worker.addEventListener('message', (event) => {
-  if (event.data === 'rest') event.waitUntil(keep(spare()));
-});
-
+worker.addEventListener('install', (event) => event.waitUntil(install()));
+worker.addEventListener('activate', (event) => event.waitUntil(activate()));
+worker.addEventListener('message', (event) => event.waitUntil(handle(event)));
 worker.addEventListener('fetch', (event) => {
-  const { request } = event;
-  const url = new URL(request.url);
-  if (request.method !== 'GET' || !request.url.startsWith(scope)) return;
-  event.respondWith(isHashed(url) || url.href === UNVERSIONED_LOADER ? kept(request) : newest(request));
+  const { method, url } = event.request;
+  if (method === 'GET' && url.startsWith(worker.registration.scope)) event.respondWith(respond(event));
 });

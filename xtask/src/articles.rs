@@ -1,5 +1,6 @@
 //! Adds the articles to a site. `kraftscope-articles` generates the pages; their style sheet and scripts are in
 //! `static/articles`.
+use crate::page::linker::link;
 use crate::shell;
 use anyhow::{Context, Result};
 use page_server::{Server, Site};
@@ -82,9 +83,7 @@ pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
     let mut files =
         BTreeMap::from([("articles/style.css".to_owned(), shared? + &read("articles/article.css")?)]);
     files.insert("articles/icon.svg".into(), read("icons/icon.svg")?);
-    for path in ["articles/article.js", "articles/figure.js", "keyframes.js"] {
-        files.insert(path.into(), read(path)?);
-    }
+    files.insert("articles/article.js".into(), link("articles/article.js")?.compact().script);
     let index = read("../tutorials/recordings/index.txt")?;
     for path in index.lines().filter_map(|line| line.rsplit(' ').next()).filter(|path| !is_solution(path)) {
         files.insert(format!("articles/{path}"), read(&format!("../tutorials/{path}"))?);

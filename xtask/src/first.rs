@@ -6,26 +6,19 @@ use crate::page::welcome;
 
 /// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, the
 /// files for embedding, and the articles.
-const LATER: [&str; 7] = [
-    "kraftscope-worker",
-    "icons/icon-",
-    "kraft-scope.js",
-    "embed.html",
-    "articles/",
-    "keyframes.js",
-    "sitemap.xml",
-];
+const LATER: [&str; 6] =
+    ["kraftscope-worker", "icons/icon-", "kraft-scope.js", "embed.html", "articles/", "sitemap.xml"];
 /// Directories of texts that load when their list is opened, and of rarely needed modules.
 const LATER_TEXTS: [&str; 7] =
     ["/catalog/", "/chapters/", "/claims/", "/glossary/", "/later/", "/levels/", "/recordings/"];
-/// The lazy modules that a hosted page always loads.
-const EARLY: [&str; 2] = ["/later/offline.js", "/later/page.js"];
+/// The lazy module that a hosted page always loads.
+const EARLY: &str = "/later/offline.js";
 /// The directory of language files. A visit loads one of them.
 const WORDS: &str = "/i18n/";
 
 /// Whether a first visit may load this file.
 pub fn is_first(name: &str) -> bool {
-    EARLY.iter().any(|early| name.ends_with(early))
+    name.ends_with(EARLY)
         || !LATER.iter().any(|later| name.starts_with(later))
             && !LATER_TEXTS.iter().any(|folder| name.contains(folder))
 }

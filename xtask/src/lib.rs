@@ -17,6 +17,7 @@ mod page;
 pub mod shell;
 
 pub use first::{first_load, is_first, is_keyframes};
+pub use page::hosted::fingerprint;
 
 use anyhow::Result;
 use page::Folder;

@@ -48,9 +48,6 @@ fn metadata(site: &Site<'_>, page: &Page) -> Markup {
         link rel="icon" href="../icon.svg";
         link rel="stylesheet" href="../style.css";
         script type="module" src="../article.js" {}
-        // Each import would take a round trip of its own.
-        link rel="modulepreload" href="../figure.js";
-        link rel="modulepreload" href="../../keyframes.js";
         // Search engines accept only absolute URLs in these tags.
         @if site.address.is_some() {
             @for lang in Lang::WRITTEN {

@@ -249,7 +249,9 @@ fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
     let read = |path: PathBuf| std::fs::read_to_string(root().join("static").join(path)).expect("an asset");
     let own = root().join("static/articles").read_dir().expect("the folder").flatten().map(|it| it.path());
     let shared = ["font", "tokens", "base", "header", "scene"].map(|name| format!("css/{name}.css").into());
-    let assets: usize = own.chain(shared).chain(["keyframes.js".into()]).map(|path| size(&read(path))).sum();
+    let imports = ["keyframes.js", "download/attempt.js", "download/notice.js", "download/retry.js"];
+    let assets: usize =
+        own.chain(shared).chain(imports.map(PathBuf::from)).map(|path| size(&read(path))).sum();
     let frames = |name: &str| ["wide.json", "narrow.json"].map(|it| size(&SITE[&name.replace("html", it)]));
     let sizes = pages_with_figures()
         .map(|(name, html)| (assets + size(html) + frames(name)[0].max(frames(name)[1]), name));
@@ -349,7 +351,6 @@ fn every_link_leads_somewhere_and_every_page_can_be_reached() {
                 "" => check_link_to_the_simulator(fragment),
                 // The bundler adds these.
                 "articles/style.css" | "articles/article.js" | "articles/icon.svg" => {}
-                "articles/figure.js" | "keyframes.js" => {}
                 path if path.starts_with("articles/recordings/") => {
                     assert!(root().join(path.replace("articles", "tutorials")).is_file(), "{page}: {link}");
                 }

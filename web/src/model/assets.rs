@@ -1,8 +1,8 @@
 //! Text assets that are loaded on demand: translations, lessons, claims and their runs.
 //!
 //! A message that needs a missing asset requests it ([`Effect::Fetch`]) and is dispatched again when the asset arrives.
-//! Only the latest such message is kept. The page shows that it is loading, and if the fetch fails it explains what to
-//! do and offers a retry.
+//! Only the latest such message is kept. The page shows that it is loading while the loader retries a download. Only
+//! the synchronous fetch of an API call can fail, and the page then offers to repeat the message.
 
 use super::{Effect, Model, Msg, Notice};
 use crate::activities::lesson::LessonMsg;

@@ -1,7 +1,9 @@
 //! Helpers for building objects that are passed to JavaScript.
 
 use super::window;
-use js_sys::{Object, Reflect};
+use js_sys::{Object, Promise, Reflect};
+use std::cell::Cell;
+use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
@@ -18,6 +20,25 @@ pub fn set(object: &JsValue, name: &str, value: &JsValue) {
 /// Adds a method with up to two arguments.
 pub fn define(object: &Object, name: &str, call: impl Fn(JsValue, JsValue) -> JsValue + 'static) {
     set(object, name, &Closure::<dyn Fn(JsValue, JsValue) -> JsValue>::new(call).into_js_value());
+}
+
+/// Passes a promise's value, or the message of its error, to `on_done`.
+pub fn on_settled(promise: &Promise, on_done: impl FnOnce(Result<JsValue, String>) + 'static) {
+    let on_done = Rc::new(Cell::new(Some(on_done)));
+    let settle = move |result: Result<JsValue, String>| {
+        if let Some(on_done) = on_done.take() {
+            on_done(result);
+        }
+    };
+    let on_success = settle.clone();
+    let done = Closure::once(move |value: JsValue| on_success(Ok(value)));
+    let failed = Closure::once(move |error: JsValue| {
+        let message = Reflect::get(&error, &"message".into()).ok().and_then(|message| message.as_string());
+        settle(Err(message.unwrap_or_default()));
+    });
+    let _ = promise.then2(&done, &failed);
+    done.forget();
+    failed.forget();
 }
 
 /// Sets `window.kraftscope.ready`. Called once the first frame is drawn.

@@ -1,10 +1,8 @@
 //! Calls into rarely needed JavaScript modules (`static/later`), which the loader fetches on demand.
 
-use super::js::global;
+use super::js::{global, on_settled};
 use super::window;
-use js_sys::{Function, Promise, Reflect};
-use std::rc::Rc;
-use wasm_bindgen::closure::Closure;
+use js_sys::{Function, Promise};
 use wasm_bindgen::{JsCast, JsValue};
 
 /// A target for canvas drawing calls: a real canvas, or a recorder that turns the calls into shapes.
@@ -17,14 +15,10 @@ pub fn call(work: &str, given: &JsValue, on_done: impl Fn(Result<JsValue, String
         .and_then(|load| load.call2(&JsValue::NULL, &work.into(), given).ok())
         .and_then(|promise| promise.dyn_into::<Promise>().ok());
     let Some(promise) = promise else { return on_done(Err(work.to_owned())) };
-    let on_done = Rc::new(on_done);
-    let on_success = Rc::clone(&on_done);
-    let done = Closure::once(move |answer: JsValue| on_success(Ok(answer)));
-    let failed = Closure::once(move |error: JsValue| {
-        let message = Reflect::get(&error, &"message".into()).ok().and_then(|message| message.as_string());
-        on_done(Err(message.unwrap_or_default()));
-    });
-    let _ = promise.then2(&done, &failed);
-    done.forget();
-    failed.forget();
+    on_settled(&promise, on_done);
+}
+
+/// Calls a function that has no argument and no result.
+pub fn start(work: &str) {
+    call(work, &JsValue::NULL, drop);
 }

@@ -1,37 +1,26 @@
 //! Fetches the page's text assets: translations, lessons and claims. The single-file build embeds them.
 
-use super::js::global;
-use js_sys::{Function, Reflect};
-use wasm_bindgen::closure::Closure;
+use super::js::{global, on_settled};
+use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::XmlHttpRequest;
 
-/// The asset folder, unless the loader specifies another.
-const FOLDER: &str = "./texts";
-
-/// Fetches a file and passes its text or an error to `on_done`. With `is_sync` the request is synchronous.
+/// Fetches a file and passes its text to `on_done`. The loader reports failures, and retries until the file arrives.
+/// With `is_sync` there is a single synchronous attempt, which can end in an error.
 pub fn fetch(file: &str, is_sync: bool, on_done: impl FnOnce(Result<String, String>) + 'static) {
     if let Some(text) = embedded(file) {
         return on_done(Ok(text));
     }
-    let request = XmlHttpRequest::new()
-        .and_then(|request| request.open_with_async("GET", &address(file), !is_sync).map(|()| request));
-    let Ok(request) = request else { return on_done(Err(file.to_owned())) };
     if is_sync {
-        // A failed request throws and has no response.
-        let _ = request.send();
-        return on_done(answer(&request, file));
+        return on_done(fetch_now(file).ok_or_else(|| file.to_owned()));
     }
-    let done = request.clone();
-    let file = file.to_owned();
-    let on_end = Closure::once_into_js(move || on_done(answer(&done, &file)));
-    request.set_onloadend(Some(on_end.unchecked_ref()));
-    let _ = request.send();
+    let Some(text) = download(file) else { return on_done(Err(file.to_owned())) };
+    on_settled(&text, |text| on_done(text.map(|text| text.as_string().unwrap_or_default())));
 }
 
 /// The URL of a file, unless it is [`embedded`].
 pub fn address(file: &str) -> String {
-    format!("{}/{file}", global("kraftscopeTexts").as_string().as_deref().unwrap_or(FOLDER))
+    format!("{}/{file}", global("kraftscopeTexts").as_string().unwrap_or_default())
 }
 
 /// Whether this build has the catalogues as files.
@@ -44,11 +33,19 @@ pub fn embedded(file: &str) -> Option<String> {
     Reflect::get(&global("kraftscopeTexts"), &file.into()).ok()?.as_string()
 }
 
-fn answer(request: &XmlHttpRequest, file: &str) -> Result<String, String> {
-    match (request.status(), request.response_text()) {
-        (Ok(200), Ok(Some(text))) => Ok(text),
-        (status, _) => Err(format!("{file}: {}", status.unwrap_or_default())),
-    }
+fn download(file: &str) -> Option<Promise> {
+    // The single file has no folder to download from.
+    let folder = global("kraftscopeTexts").as_string()?;
+    let text: Function =
+        Reflect::get(&global("kraftscopeDownloads"), &"text".into()).ok()?.dyn_into().ok()?;
+    text.call1(&JsValue::NULL, &format!("{folder}/{file}").into()).ok()?.dyn_into().ok()
+}
+
+fn fetch_now(file: &str) -> Option<String> {
+    let request = XmlHttpRequest::new().ok()?;
+    request.open_with_async("GET", &address(file), false).ok()?;
+    request.send().ok()?;
+    if request.status() == Ok(200) { request.response_text().ok()? } else { None }
 }
 
 /// Reports to the loader that the page cannot start. The loader displays the error.

@@ -25,6 +25,8 @@ pub struct Router {
     has_history_entry: Cell<bool>,
     /// The fragment that the page last wrote or handled.
     last_fragment: RefCell<Option<String>>,
+    /// The model is waiting for a download.
+    is_loading: Cell<bool>,
 }
 
 /// Whether this tab's stored state is at least as recent as this fragment.
@@ -49,6 +51,11 @@ impl Router {
     /// Records that the page starts at a link's target instead of the user's own run.
     pub fn begin(&self) {
         self.has_history_entry.set(true);
+    }
+
+    /// Records whether the model is waiting for a download. A link stays in the URL until its target has loaded.
+    pub fn set_loading(&self, is_loading: bool) {
+        self.is_loading.set(is_loading);
     }
 
     /// Handles a change of the URL by the user, and returns the message to dispatch.
@@ -87,6 +94,9 @@ impl Router {
 
     /// Updates the URL with the run's current text and scene.
     pub fn keep(&self, text: &str, scene: Option<String>) {
+        if self.is_loading.get() && self.has_history_entry.get() {
+            return;
+        }
         let before = files::fragment();
         // The browser changes the URL before it reports the change. Writing now would overwrite the entry that the user
         // is going to.

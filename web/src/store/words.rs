@@ -7,6 +7,7 @@ use crate::i18n;
 use crate::model::{ActMsg, Msg, Notice, TextMsg, TimeMsg};
 use crate::platform::texts;
 use crate::screens::AppMsg;
+use crate::screens::alerts::Alert;
 use std::rc::Rc;
 
 /// The state of a page that has only the first screen's texts.
@@ -19,6 +20,10 @@ pub(super) struct MissingWords {
 impl Store {
     /// Keeps a message that has to wait for the language file, and returns any other.
     pub(super) fn defer_for_words(self: &Rc<Self>, msg: AppMsg) -> Option<AppMsg> {
+        // Only *Teach* shows this report, and it must not hold up the messages after it.
+        if matches!(msg, AppMsg::Alert(Alert::Offline(_))) {
+            return Some(msg);
+        }
         let stays_on_first_screen =
             matches!(msg, AppMsg::Model(Msg::Act(ActMsg::Do(_)) | Msg::Time(TimeMsg::Toggle)));
         match &mut *self.missing_words.borrow_mut() {

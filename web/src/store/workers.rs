@@ -24,13 +24,10 @@ impl Store {
         }
         let owner = client.worker();
         let store = Rc::clone(self);
-        let start = || Worker::start(move |message| store.hear(owner, message));
-        let mut running = match self.stop_worker(owner).ok_or(()).or_else(|()| {
-            start().map(|worker| Running { owner, worker, queue: Some(Vec::new()), pending: Vec::new() })
-        }) {
-            Ok(running) => running,
-            Err(why) => return self.respond(client, Envelope { id: request.id, body: Err(why) }),
-        };
+        let mut running = self.stop_worker(owner).unwrap_or_else(|| {
+            let worker = Worker::start(move |message| store.hear(owner, message));
+            Running { owner, worker, queue: Some(Vec::new()), pending: Vec::new() }
+        });
         running.pending.push((client, request.id));
         match &mut running.queue {
             Some(queue) => queue.push(request.encode()),

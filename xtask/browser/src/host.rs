@@ -1,7 +1,7 @@
 //! A static host for the tests of the service worker. Unlike the project's own server it can fail, redirect, and let
 //! browsers cache pages, as public hosts do.
 use crate::link::Link;
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use page_server::{File, Site};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
@@ -33,8 +33,22 @@ pub(crate) enum Health {
     Failing,
 }
 
+/// What goes wrong with a single file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// The connection closes without a response.
+    Dropped,
+    Status(u16),
+    /// A successful response has the first half of the file, as during an upload.
+    Truncated,
+    /// A successful response has a network's sign-in page.
+    SignIn,
+}
+
 #[derive(Debug, Default)]
 struct State {
+    /// By the end of a file's name without its hash.
+    faults: Vec<(&'static str, Fault)>,
     files: BTreeMap<String, File>,
     health: Health,
     max_age_seconds: u32,
@@ -89,6 +103,16 @@ impl Host {
         lock(&self.state).stalled = parts;
     }
 
+    /// Breaks the files whose names, without their hash, end in these texts, and repairs all others.
+    pub(crate) fn damage(&self, faults: &[(&'static str, Fault)]) {
+        lock(&self.state).faults = faults.to_vec();
+    }
+
+    /// Changes the text of a file until the next deployment.
+    pub(crate) fn rewrite(&self, name: &str, change: impl FnOnce(&str) -> String) -> Result<()> {
+        rewrite(&mut lock(&self.state).files, name, change)
+    }
+
     /// Replaces all files with a version of the site, in which every hash is the version's number.
     pub(crate) fn deploy(&self, version: u32) -> Result<()> {
         let hashes: BTreeSet<&str> = self.site.iter().filter_map(|(name, _)| hash_in(name)).collect();
@@ -97,15 +121,20 @@ impl Host {
             hashes.iter().fold(text.to_owned(), |text, old| text.replace(old, &Self::hash(version)))
         };
         let mut files = BTreeMap::new();
+        let mut fingerprints = Vec::new();
         for (name, file) in self.site.iter() {
             let mut file = file.clone();
             // Only these files name hashed ones.
             if !name.contains('/') && (name.ends_with(".html") || name.ends_with(".js")) {
                 let text = rename(&String::from_utf8_lossy(&file.bytes));
+                fingerprints.push([&file.bytes[..], text.as_bytes()].map(xtask::fingerprint));
                 file.bytes = text.replacen("\"version\":\"", &format!("\"version\":\"{version}-"), 1).into();
             }
             files.insert(rename(name), file);
         }
+        rewrite(&mut files, "offline.js", |script| {
+            fingerprints.iter().fold(script.to_owned(), |script, [old, new]| script.replace(old, new))
+        })?;
         lock(&self.state).files = files;
         Ok(())
     }
@@ -152,6 +181,16 @@ impl Drop for Host {
     }
 }
 
+fn rewrite(
+    files: &mut BTreeMap<String, File>,
+    name: &str,
+    change: impl FnOnce(&str) -> String,
+) -> Result<()> {
+    let file = files.get_mut(name).with_context(|| format!("the host has no {name}"))?;
+    file.bytes = change(&String::from_utf8_lossy(&file.bytes)).into();
+    Ok(())
+}
+
 fn hash_in(name: &str) -> Option<&str> {
     name.split(['-', '.', '/'])
         .find(|part| part.len() == 16 && part.bytes().all(|byte| byte.is_ascii_hexdigit()))
@@ -190,6 +229,15 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
             (301, format!("Location: {path}/\r\n"), "moved".into())
         }
         (Health::Up, None) => (404, String::new(), "not found".into()),
+    };
+    let plain_name = hash_in(&name).map_or(name.clone(), |hash| name.replace(&format!("-{hash}"), ""));
+    let fault = state.faults.iter().find(|(end, _)| plain_name.ends_with(end)).map(|(_, fault)| *fault);
+    let (status, headers, body) = match fault {
+        None => (status, headers, body),
+        Some(Fault::Dropped) => return Ok(()),
+        Some(Fault::Status(status)) => (status, String::new(), "failed".into()),
+        Some(Fault::Truncated) => (status, headers, body.slice(..body.len() / 2)),
+        Some(Fault::SignIn) => (200, "Content-Type: text/html\r\n".into(), "<!DOCTYPE html>Sign in".into()),
     };
     let link = state.link.clone();
     drop(state);

@@ -60,11 +60,7 @@ pub(crate) fn measure(page: &mut Page) -> Result<Value> {
         "picture_ms": page.js_number(FIRST_PAINT)?.round(),
         "layout_shift": page.run(LAYOUT_SHIFT, &[])?,
     });
-    // The service worker stores the other files at once, when the last has arrived.
-    page.wait_long_until("navigator.serviceWorker.controller")?;
-    page.wait_long_until(
-        "(caches.match(kraftscopeWorker()).then((it) => (window.stored = it)), window.stored)",
-    )?;
+    crate::cases::wait_until_cached(page)?;
     let second_visit = json!({ "runs": visit(page, &host, "?newcomer", "runs")? });
     let host = slow_host(page)?;
     let crash = visit(page, &host, "?newcomer&crash", "crashes")?;

@@ -1,10 +1,12 @@
 //! Extras for a hosted page: a slim version for embedding, and a service worker for offline use.
 use super::Site;
+use super::linker::link;
 use crate::first::is_welcome_data;
-use crate::{is_first, shell};
+use crate::is_first;
 use anyhow::{Result, bail};
 use serde_json::json;
 use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
 
 /// Derives the slim version of the page from `index.html`. The frames on one page share the module, so the slim version
 /// does not preload it. It is also not installable as an app, and has no first screen.
@@ -22,21 +24,40 @@ pub(crate) fn slim(html: &str) -> Result<String> {
     Ok(lines.collect::<String>().replacen(root, "<html lang=\"en\" data-embed=\"transport\">", 1))
 }
 
-/// Adds the service worker, prefixed with the names of the site's current files.
-pub(crate) fn add_worker(site: &mut Site) -> Result<()> {
+/// The length and the start of the digest of a file, by which `static/offline/copy.js` detects accidental damage.
+pub fn fingerprint(bytes: &[u8]) -> String {
+    let digest = Sha256::digest(bytes);
+    format!("{}:{:x}", bytes.len(), u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]))
+}
+
+/// Adds the service worker, prefixed with a list of the site's current files. `loader` is the name of the boot script.
+pub(crate) fn add_worker(site: &mut Site, loader: &str) -> Result<()> {
     let mut hash = Sha256::new();
+    let mut fingerprints = BTreeMap::new();
     for (name, file) in site.iter() {
+        let fingerprint = fingerprint(&file.bytes);
         hash.update(name);
-        hash.update(&file.bytes);
+        hash.update(&fingerprint);
+        // Some hosts optimise pictures.
+        if file.hashed && !name.starts_with("icon") && !is_welcome_data(name) {
+            fingerprints.insert(name, fingerprint);
+        }
     }
     // A cached page starts before its keyframes could.
     let names = site.iter().map(|(name, _)| name).filter(|name| !is_welcome_data(name));
     let (first, rest): (Vec<&str>, Vec<&str>) = names.partition(|name| is_first(name));
     let first: Vec<&str> =
         first.into_iter().map(|name| if name == "index.html" { "./" } else { name }).collect();
-    let kept = json!({ "version": format!("{:x}", hash.finalize()), "first": first, "rest": rest });
-    let worker = shell::read(&shell::root().join("static/offline/worker.js"))?;
-    site.add("offline.js", format!("self.KEPT = {kept};\n{worker}"));
+    let kept = json!({
+        "fingerprints": fingerprints,
+        "first": first,
+        "loader": loader,
+        "rest": rest,
+        "version": format!("{:x}", hash.finalize()),
+    });
+    let worker = link("offline/worker.js")?.compact().script;
+    // The braces make a file that is cut short a syntax error, so it cannot replace a working service worker.
+    site.add("offline.js", format!("{{ self.KEPT = {kept};\n{worker}}}\n"));
     Ok(())
 }
 
@@ -56,9 +77,12 @@ mod tests {
         let mut site = Site::default();
         site.add("index.html", "page");
         let lessons = site.add_hashed_folder("texts", &[("chapters/a.md".into(), "a".into())].into());
-        add_worker(&mut site).unwrap();
+        add_worker(&mut site, "boot.js").unwrap();
         let worker = String::from_utf8(site.get("offline.js").unwrap().bytes.to_vec()).unwrap();
-        let kept = format!("\"first\":[\"./\"],\"rest\":[\"{lessons}/chapters/a.md\"],\"version\":\"");
+        let lesson = format!("{lessons}/chapters/a.md");
+        let kept = format!(
+            r#"{{"{lesson}":"1:ca978112"}},"first":["./"],"loader":"boot.js","rest":["{lesson}"],"version":""#
+        );
         assert!(worker.contains(&kept), "{}", &worker[..200]);
     }
 }

@@ -40,7 +40,7 @@ const TEXTS: &str = "texts/";
 pub(crate) struct Rust {
     /// The binary target.
     pub(crate) bin: String,
-    /// The script that receives loading progress.
+    /// The loader's source, in `static`.
     pub(crate) initializer: String,
 }
 

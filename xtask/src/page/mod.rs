@@ -4,9 +4,10 @@
 //! hashed file name always identifies exactly the same bytes, and every URL is relative, so the site works from any
 //! directory of any static host.
 pub(crate) mod deferred;
-mod hosted;
+pub(crate) mod hosted;
 mod imports;
 mod index;
+pub(crate) mod linker;
 mod order;
 mod single;
 mod site;
@@ -20,14 +21,17 @@ pub(crate) use wasm::Profile;
 use crate::articles::Generator;
 use crate::shell;
 use anyhow::{Context, Result, bail};
+use base64::Engine;
 use index::{Index, Link, Rust};
+use serde_json::json;
+use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::OnceLock;
 use wasm::Form;
 
 /// Allows requests only to the page's own origin, and no inline content except the style attributes that components
-/// set.
+/// set. [`assemble`] adds the hash of one inline script.
 const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
      img-src 'self' data: blob:; font-src 'self' data:; worker-src 'self' blob:; connect-src 'self'; object-src 'none'; \
      base-uri 'none'; form-action 'none'";
@@ -36,6 +40,8 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; 
 const WORKER: &str = "kraftscope-worker";
 /// The folder of the texts in the bundle.
 const TEXTS: &str = "texts";
+/// Ends the style sheet, so that `static/download/files.js` can tell whether all of it has loaded.
+const STYLE_END: &str = ":root { --style-end: 1; }\n";
 
 /// The page's assets before they get file names: the input for both the directory and the single-file build.
 #[derive(Debug)]
@@ -110,7 +116,7 @@ fn read_parts(index: Index, profile: Profile) -> Result<Parts> {
     let root = shell::root();
     let rust = index.rust()?;
     let bindings = wasm::bound(&rust.bin, "kraftscope", Form::Module, profile)?;
-    let initializer = shell::read(&root.join(&rust.initializer))?;
+    let initializer = linker::link(rust.initializer.trim_start_matches("static/"))?.compact().script;
     let mut css = String::new();
     for path in index.css() {
         let text = shell::read(&root.join(path))?;
@@ -138,7 +144,10 @@ fn texts(index: &Index) -> Result<BTreeMap<String, String>> {
     for (from, to) in index.texts() {
         let folder = shell::root().join(from);
         for path in shell::files_below(&folder) {
-            texts.insert(format!("{to}/{}", inside(&path, &folder)), shell::read(&path)?);
+            let name = format!("{to}/{}", inside(&path, &folder));
+            let text =
+                if name.starts_with("later/") { linker::link(&name)?.module() } else { shell::read(&path)? };
+            texts.insert(name, text);
         }
     }
     texts.retain(|path, _| !crate::articles::is_solution(path));
@@ -159,7 +168,7 @@ pub(crate) enum Folder {
 /// The hashed names of the files and folders that the page starts with.
 struct Names {
     bindings: String,
-    initializer: String,
+    css: String,
     wasm: String,
     texts: String,
     /// `None` if it is [`deferred`].
@@ -177,7 +186,6 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     for (name, text) in &parts.bindings.snippets {
         site.add(&format!("snippets/{name}"), text.clone().into_bytes());
     }
-    let initializer = site.add_hashed("initializer", "js", parts.initializer.clone().into_bytes());
     let prepared = parts.prepared.as_ref().filter(|_| folder == Folder::Hosted);
     let mut texts = parts.texts.clone();
     texts.extend(prepared.into_iter().flat_map(|prepared| prepared.catalogs.clone()));
@@ -187,14 +195,14 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
         Folder::Reloading => None,
     };
     let welcome = prepared.map(|prepared| site.add_hashed_folder(welcome::FOLDER, &prepared.welcome));
-    let names = Names { bindings, initializer, wasm, texts, worker, welcome };
-    let boot =
-        site.add_hashed("boot", "js", boot_script(&names, parts.bindings.wasm.len(), folder).into_bytes());
-    let css = site.add_hashed("style", "css", parts.css.clone().into_bytes());
+    let css = site.add_hashed("style", "css", parts.css.clone() + STYLE_END);
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
+    let names = Names { bindings, css, wasm, texts, worker, welcome };
+    let boot = site.add_hashed("boot", "js", boot_script(parts, &names, folder));
+    let rescue = linker::link("download/rescue.js")?.compact().script;
     let html = parts.index.replace(|link| {
         Ok(match link {
-            Link::Rust(Rust { .. }) => start_tags(&names, &boot, folder),
+            Link::Rust(Rust { .. }) => start_tags(&names, &boot, &rescue, folder),
             Link::Worker(_) | Link::Texts(..) => String::new(),
             Link::Css(_) => style.take().unwrap_or_default(),
             Link::Inline(path) => shell::read(&root.join(path))?,
@@ -209,7 +217,8 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
             }
         })
     })?;
-    let html = with_head(&html, POLICY, parts.published.as_deref())?;
+    let policy = POLICY.replace("script-src", &format!("script-src 'sha256-{}'", script_hash(&rescue)));
+    let html = with_head(&html, &policy, parts.published.as_deref())?;
     site.add("embed.html", hosted::slim(&html)?);
     site.add("index.html", html);
     match folder {
@@ -218,65 +227,70 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
             site.add("reload.js", include_str!("reload.js"));
             site.add(deferred::STATUS, "{}");
         }
-        Folder::Hosted => hosted::add_worker(&mut site)?,
+        Folder::Hosted => hosted::add_worker(&mut site, &boot)?,
     }
     Ok(site)
 }
 
-/// Adds the worker with a loader like Trunk's, and returns the loader's name. That name is hashed, because a page only
-/// understands the worker of its own build. The worker fetches lessons from the folder `texts`.
+/// Adds the worker, and returns the name of its script. That name is hashed, because a page only understands the worker
+/// of its own build. The script asks `static/later/worker.js` for its module, and fetches lessons from the folder `texts`.
 fn add_web_worker(site: &mut Site, worker: &wasm::Bindings, texts: &str) -> String {
-    let script = site.add_hashed(WORKER, "js", worker.js.clone().into_bytes());
     let module = site.add_hashed(WORKER, "wasm", worker.wasm.clone());
-    let loader = format!(
-        "self.kraftscopeTexts = './{texts}';\nimportScripts('./{script}');\nwasm_bindgen({{ module_or_path: './{module}' }});\n"
+    let request = json!({ "module": module, "size": worker.wasm.len() });
+    let bindings = &worker.js;
+    // The braces make a file that is cut short a syntax error.
+    let script = format!(
+        "{{\nconst moduleRequest = {request};\n\
+         self.kraftscopeTexts = './{texts}';\n\
+         {bindings}\n\
+         onmessage = ({{ data }}) => wasm_bindgen({{ module_or_path: data }}).catch(reportError);\n\
+         postMessage(moduleRequest);\n}}\n"
     );
-    site.add_hashed(&format!("{WORKER}_loader"), "js", loader)
+    site.add_hashed(&format!("{WORKER}_loader"), "js", script)
 }
 
-/// The boot script, equivalent to Trunk's: loads the bindings and reports the result to the initializer. It also sets
-/// the directory of this build's texts, and its worker.
-fn boot_script(names: &Names, size: usize, folder: Folder) -> String {
-    let Names { bindings, initializer, wasm, texts, worker, welcome } = names;
+/// The loader, with the names of this build's files. Its own hashed name therefore identifies the build.
+fn boot_script(parts: &Parts, names: &Names, folder: Folder) -> String {
+    let Names { bindings, css, wasm, texts, worker, welcome } = names;
     let has_catalogs = welcome.is_some();
-    let welcome = welcome.as_ref().map(|folder| format!("'./{folder}'")).unwrap_or_default();
     let worker = match worker {
         Some(name) => format!("globalThis.kraftscopeWorker = () => './{name}';"),
         None => "globalThis.kraftscopeIsDeferred = true;".to_owned(),
     };
-    let hosted = if folder == Folder::Hosted { "  hooks.onHosted();\n" } else { "" };
+    let build = json!({
+        "bindings": bindings,
+        "module": wasm,
+        "size": parts.bindings.wasm.len(),
+        "sheet": css,
+        "keyframes": welcome,
+        "isHosted": folder == Folder::Hosted,
+    });
     format!(
-        "import initializer from './{initializer}';\n\
-         globalThis.kraftscopeTexts = './{texts}';\n\
+        "{}globalThis.kraftscopeTexts = './{texts}';\n\
          globalThis.kraftscopeHasCatalogs = {has_catalogs};\n\
          {worker}\n\
-         const hooks = initializer();\n\
-         hooks.onStart({welcome});\n\
-         try {{\n  \
-           const module = hooks.module(new URL('./{wasm}', import.meta.url), {size});\n  \
-           const [{{ default: init }}, source] = await Promise.all([import('./{bindings}'), module]);\n  \
-           const wasm = await init({{ module_or_path: source }});\n  \
-           hooks.onComplete();\n  \
-           hooks.onSuccess(wasm);\n\
-         {hosted}}} catch (error) {{\n  \
-           hooks.onComplete();\n  \
-           hooks.onFailure(error);\n\
-         }}\n"
+         export const loading = initializer().load({build});\n",
+        parts.initializer
     )
+}
+
+/// The hash by which a content security policy allows an inline script.
+fn script_hash(script: &str) -> String {
+    base64::engine::general_purpose::STANDARD.encode(Sha256::digest(script))
 }
 
 /// Requests all scripts at once, because each import would take a round trip of its own. The module has a low priority,
 /// so that a server sends the small files of the first screen before it.
-fn start_tags(names: &Names, boot: &str, folder: Folder) -> String {
-    let players =
-        names.welcome.iter().flat_map(|folder| welcome::SCRIPTS.map(|name| format!("{folder}/{name}")));
+fn start_tags(names: &Names, boot: &str, rescue: &str, folder: Folder) -> String {
+    let player = names.welcome.as_ref().map(|folder| format!("{folder}/{}", welcome::SCRIPT));
     let mut tags = String::new();
-    for script in [names.bindings.clone(), names.initializer.clone()].into_iter().chain(players) {
+    for script in std::iter::once(&names.bindings).chain(&player) {
         tags.push_str(&format!("<link rel=\"modulepreload\" href=\"{script}\">\n    "));
     }
     tags.push_str(&format!(
         "<link rel=\"preload\" href=\"{}\" as=\"fetch\" type=\"application/wasm\" fetchpriority=\"low\" crossorigin>\n    \
-         <script type=\"module\" src=\"{boot}\"></script>",
+         <script type=\"module\" id=\"loader\" src=\"{boot}\"></script>\n    \
+         <script type=\"module\">{rescue}</script>",
         names.wasm
     ));
     if folder == Folder::Reloading {
@@ -349,7 +363,7 @@ fn file_name(path: &str) -> Result<&str> {
         .with_context(|| format!("`{path}` has no file name"))
 }
 
-/// A style sheet without its comments, which every first visit would download.
+/// A style sheet or a script without its block comments, which every first visit would download.
 fn without_comments(css: &str) -> String {
     let mut kept = String::new();
     let mut rest = css;

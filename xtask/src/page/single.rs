@@ -6,12 +6,11 @@
 //!
 //! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.js`.
 use super::index::Link;
-use super::{Parts, Profile, root_of, site, with_head};
+use super::{Parts, Profile, root_of, script_hash, site, with_head};
 use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use sha2::{Digest, Sha256};
 
 /// Detects before the first paint whether the page is embedded. The directory bundle has a separate file for embedding.
 const MARK: &str =
@@ -23,7 +22,7 @@ pub(crate) fn single_file(parts: &Parts) -> Result<String> {
         bail!("a crate includes the script `{name}`, which the single-file build cannot import");
     }
     let script = script(parts)?;
-    let [hash, mark] = [script.as_str(), MARK].map(|script| STANDARD.encode(Sha256::digest(script)));
+    let [hash, mark] = [script.as_str(), MARK].map(script_hash);
     let policy = format!(
         "default-src 'none'; script-src 'sha256-{hash}' 'sha256-{mark}' 'wasm-unsafe-eval' blob:; style-src 'unsafe-inline'; \
          img-src data: blob:; font-src data:; worker-src blob:; connect-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'"
@@ -57,7 +56,7 @@ fn script(parts: &Parts) -> Result<String> {
         .split(',')
         .find_map(|name| name.trim().trim_end_matches([' ', '}', ';', '\n']).strip_suffix(" as default"));
     let init = init.context("the wasm-bindgen bindings have no default export")?.trim();
-    let hooks = parts.initializer.replacen("export default function", "function", 1);
+    let hooks = &parts.initializer;
     // A development build is large and rebuilt often.
     let compression = match parts.profile {
         Profile::Dev => flate2::Compression::fast(),
@@ -87,11 +86,9 @@ fn script(parts: &Parts) -> Result<String> {
          try {{\n  \
            globalThis.kraftscopeTexts = await bootUnpack('{texts}').json();\n  \
            if (document.querySelector('meta[name=kraftscope-task]')) await kraftscopeLater('lms.start');\n  \
-           const wasm = await {init}({{ module_or_path: await bootUnpack('{module}').arrayBuffer() }});\n  \
-           bootHooks.onComplete();\n  \
-           bootHooks.onSuccess(wasm);\n\
+           await {init}({{ module_or_path: await bootUnpack('{module}').arrayBuffer() }});\n  \
+           bootHooks.onSuccess();\n\
          }} catch (error) {{\n  \
-           bootHooks.onComplete();\n  \
            bootHooks.onFailure(error);\n\
          }}\n"
     );
@@ -104,7 +101,7 @@ fn worker_script(bindings: &str, module: &str) -> String {
         "{bindings}\n\
          const packed = Uint8Array.from(atob('{module}'), (c) => c.charCodeAt(0));\n\
          const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream('gzip'));\n\
-         new Response(stream).arrayBuffer().then((bytes) => wasm_bindgen({{ module_or_path: bytes }}));\n"
+         new Response(stream).arrayBuffer().then((bytes) => wasm_bindgen({{ module_or_path: bytes }})).catch(reportError);\n"
     )
 }
 

@@ -2,6 +2,7 @@
 //! the texts with which the page can start.
 //!
 //! Only a site for a static host has it. The single file and a local server load too quickly to need it.
+use super::linker::link;
 use crate::articles::Generator;
 use crate::shell;
 use anyhow::Result;
@@ -9,8 +10,8 @@ use std::collections::BTreeMap;
 
 /// The name of the folder, before its hash.
 pub(crate) const FOLDER: &str = "welcome";
-/// The player and its import.
-pub(super) const SCRIPTS: [&str; 2] = ["welcome.js", "keyframes.js"];
+/// The player.
+pub(super) const SCRIPT: &str = "welcome.js";
 /// The start of the name of a file with the first screen's texts in one language.
 pub(crate) const WORDS: &str = "words-";
 /// The first words of the keys of those texts. A browser case fails if the first screen needs any other.
@@ -37,9 +38,7 @@ pub(super) fn files(
 ) -> Result<BTreeMap<String, String>> {
     let read = |name: &str| shell::read(&shell::root().join("static").join(name));
     let mut files = generator.welcome(&sizes(&read("opening.html")?))?;
-    for name in SCRIPTS {
-        files.insert(name.into(), read(name)?);
-    }
+    files.insert(SCRIPT.into(), link(SCRIPT)?.compact().module());
     for (name, language) in texts.iter().filter_map(|(path, text)| Some((path.strip_prefix("i18n/")?, text)))
     {
         files.insert(format!("{WORDS}{name}"), first_words(language)?);

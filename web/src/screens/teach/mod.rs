@@ -1,5 +1,7 @@
 //! The page for teachers: homework, grading, exams, Present and the teaching plans.
 
+mod offline;
+
 use super::{Link, Screens, backup, plan};
 use crate::activities::present::PresentMsg;
 use crate::address::{Page, Place};
@@ -47,6 +49,7 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
         ),
         section("stack", tr(lang, "teach.assess"), vec![parent("div", "tiles", homework)]),
         section("stack", tr(lang, "teach.own"), vec![parent("div", "tiles", own)]),
+        screens.alerts.offline.as_ref().map(|copy| offline::view(copy, lang)).unwrap_or_default(),
         backup::reminder(model, link),
     ];
     page("teach", "", parts)

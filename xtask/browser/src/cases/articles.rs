@@ -1,5 +1,6 @@
 //! The articles. Their text and links are checked natively, in `crates/articles/tests`.
-use super::{Case, Page, View};
+use super::{Case, Page, View, downloads};
+use crate::host::Fault;
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -157,8 +158,9 @@ fn keeps_the_option(page: &mut Page) -> Result<()> {
     page.click_css(SECOND_OPTION)?;
     page.wait_until(&format!("{FIGURE}.querySelector('input').checked"))?;
     wait_for_copies(page, 3)?;
+    downloads::expect_notice(page, "wide.json", Fault::Dropped)?;
     page.block(&[])?;
-    page.click_css(SECOND_OPTION)?;
+    downloads::retry(page)?;
     wait_for_copies(page, 1)
 }
 

@@ -83,7 +83,7 @@ fn stock_nginx(page: &mut Page) -> Result<()> {
     let (name, picture) = export::take(page, &[("width", "960")], "picture.png")?;
     ensure!(picture.starts_with(b"\x89PNG"), "{name} is not a PNG");
     offline::use_worker(page)?;
-    page.run(offline::ALL_STORED, &[])?;
+    offline::wait_until_cached(page)?;
     page.fail_on_console_errors()?;
     // Every failed request is logged.
     page.expect_console_errors();

@@ -33,10 +33,12 @@ mod classroom;
 mod compare;
 mod controls;
 mod dock;
+mod downloads;
 mod embed;
 mod engines;
 mod exam;
 mod export;
+mod grading;
 mod groups;
 mod harness;
 mod homework;
@@ -78,6 +80,7 @@ mod welcome;
 mod what_if;
 mod why;
 
+pub(crate) use offline::wait_until_cached;
 pub(crate) use runner::run;
 pub(crate) use script_api::compare_with_native;
 
@@ -120,6 +123,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("backup", backup::CASES),
     ("embed", embed::CASES),
     ("offline", offline::CASES),
+    ("downloads", downloads::CASES),
     ("hosts", hosts::CASES),
     ("keyboard", keyboard::CASES),
     ("busy", busy::CASES),
@@ -139,6 +143,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("learning", learning::CASES),
     ("tasks", tasks::CASES),
     ("homework", homework::CASES),
+    ("grading", grading::CASES),
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),

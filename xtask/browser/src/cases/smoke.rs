@@ -1,5 +1,6 @@
 //! Checks that the page starts, both from a server and from disk.
 use super::{Case, Page};
+use crate::host::Host;
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
@@ -10,10 +11,7 @@ pub(super) const CASES: &[Case] = &[
         name: "a first visit loads only files that count towards the size limit",
         run: loads_what_is_weighed,
     },
-    Case {
-        name: "a module that fails to load is reported in both languages",
-        run: tells_of_a_missing_module,
-    },
+    Case { name: "a module that cannot start is reported in both languages", run: tells_of_a_broken_module },
 ];
 
 /// The loading message disappears once the page is running.
@@ -55,10 +53,12 @@ fn loads_what_is_weighed(page: &mut Page) -> Result<()> {
     Ok(())
 }
 
-fn tells_of_a_missing_module(page: &mut Page) -> Result<()> {
+fn tells_of_a_broken_module(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
-    page.block(&["*.wasm"])?;
-    page.open_without_waiting()?;
+    let host = page.host(0)?;
+    let bindings = format!("kraftscope-{}.js", Host::hash(1));
+    host.add(&bindings, "export default () => WebAssembly.instantiate(new Uint8Array(8))");
+    page.visit_url(&host.url())?;
     page.wait_until("document.querySelector('#boot[role=alert] .boot-error')?.innerText")?;
     let text = page.js_text("document.getElementById('boot').innerText")?;
     ensure!(text.contains("could not start") && text.contains("无法启动"), "the page says: {text}");

@@ -1,5 +1,6 @@
 //! Texts load on demand: one language at startup, and each lesson when it is opened.
-use super::{Case, Page, View};
+use super::{Case, Page, View, downloads};
+use crate::host::Fault;
 use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
@@ -7,9 +8,12 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "the first load has one language file and no lesson", run: loads_little },
     Case { name: "a Chinese browser reads Chinese and fetches no English", run: speaks_chinese },
-    Case { name: "a lesson that fails to load is reported, and a retry loads it", run: tries_again },
     Case {
-        name: "a language file that fails to load is reported in both languages",
+        name: "a lesson that an API call fails to load is reported, and a retry loads it",
+        run: tries_again,
+    },
+    Case {
+        name: "a language file that fails to load is reported in the visitor's language",
         run: tells_without_words,
     },
     Case { name: "the single file includes the lessons, claims and languages", run: single_file_has_all },
@@ -75,9 +79,7 @@ fn worker_fetches_lessons(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
     host.clear();
     page.run("location.hash = 'plan=operations'", &[])?;
-    page.wait_until(
-        "document.querySelector('[data-testid=plan-wrong]')?.innerText.includes('could not be loaded')",
-    )
+    downloads::expect_notice(page, "chapters/", Fault::Status(404))
 }
 
 fn speaks_chinese(page: &mut Page) -> Result<()> {
@@ -93,7 +95,8 @@ const OPEN_LESSON: &str = "location.hash = 'lesson=03-leader-dies'";
 fn tries_again(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
     page.block(&["*chapters*"])?;
-    page.run(OPEN_LESSON, &[])?;
+    let error = page.js_text("kraftscope.lesson('03-leader-dies')")?;
+    ensure!(error.contains("Could not load"), "the call returns: {error}");
     page.wait_until("document.querySelector('[data-testid=notice][role=alert]')")?;
     ensure!(!page.sees("lesson")?, "a lesson is open that has not come");
     page.block(&[])?;
@@ -104,11 +107,9 @@ fn tries_again(page: &mut Page) -> Result<()> {
 fn tells_without_words(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
     page.block(&["*i18n*"])?;
+    page.look(View { language: "zh-CN", ..View::default() })?;
     page.open_without_waiting()?;
-    page.wait_until("document.querySelector('#boot[role=alert] .boot-error')?.innerText")?;
-    let text = page.js_text("document.getElementById('boot').innerText")?;
-    ensure!(text.contains("could not start") && text.contains("无法启动"), "the page says: {text}");
-    Ok(())
+    page.wait_until("document.getElementById('download-failed').innerText.includes('请检查网络连接')")
 }
 
 fn single_file_has_all(page: &mut Page) -> Result<()> {

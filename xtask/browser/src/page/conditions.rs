@@ -27,6 +27,15 @@ impl Page {
         self.session.devtools("Network.emulateNetworkConditions", conditions).map(drop)
     }
 
+    /// Limits the storage of this URL's origin to so many bytes, or removes the limit.
+    pub(crate) fn set_quota(&self, url: &str, bytes: Option<u32>) -> Result<()> {
+        let mut quota = json!({ "origin": url.trim_end_matches('/') });
+        if let Some(bytes) = bytes {
+            quota["quotaSize"] = json!(bytes);
+        }
+        self.session.devtools("Storage.overrideQuotaForOrigin", quota).map(drop)
+    }
+
     /// Runs a script in every further document, before its own scripts.
     pub(crate) fn run_in_every_document(&self, source: &str) -> Result<()> {
         let source = format!("{{ {source} }}");
