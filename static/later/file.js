@@ -1,26 +1,14 @@
 /** Reads the files that the user has chosen or dropped. */
 
-/** Larger files cannot be runs, answers or gradebooks. */
-const MAX_FILE_BYTES = 20_000_000;
+/** @typedef {[string, Blob]} NamedFile a file's path and contents */
 
-/** @typedef {[string, Uint8Array]} Contents a file's path and bytes */
-
-/**
- * Of a larger table, enough is read for the page to report its size.
- * @param {string} name @param {File} file @returns {Promise<Contents>}
- */
-async function contents(name, file) {
-  const isRead = file.size <= MAX_FILE_BYTES || /\.(csv|tsv|xls|txt)$/i.test(name);
-  return [name, new Uint8Array(await file.slice(0, isRead ? MAX_FILE_BYTES + 1 : 0).arrayBuffer())];
-}
-
-/** Reads a file, or all files in a folder. @param {File | FileSystemEntry} entry @returns {Promise<Contents[]>} */
+/** Lists a file, or all files in a folder. @param {File | FileSystemEntry} entry @returns {Promise<NamedFile[]>} */
 async function within(entry) {
-  if (entry instanceof File) return [await contents(entry.webkitRelativePath || entry.name, entry)];
+  if (entry instanceof File) return [[entry.webkitRelativePath || entry.name, entry]];
   if (entry.isFile) {
     /** @type {File} */
     const file = await new Promise((done, fail) => /** @type {FileSystemFileEntry} */ (entry).file(done, fail));
-    return [await contents(entry.fullPath.slice(1), file)];
+    return [[entry.fullPath.slice(1), file]];
   }
   const reader = /** @type {FileSystemDirectoryEntry} */ (entry).createReader();
   const found = [];
@@ -32,5 +20,25 @@ async function within(entry) {
   }
 }
 
-/** @param {(File | FileSystemEntry)[]} entries */
-export const read = async (entries) => (await Promise.all(entries.map(within))).flat();
+/**
+ * The part of a file to read: all of a ZIP archive, and of any other file enough for the page to see that it is too
+ * large. One student's video then does not stop a folder from being graded.
+ * @param {NamedFile} file @param {number} maxBytes @returns {Promise<NamedFile>}
+ */
+async function partToRead([name, blob], maxBytes) {
+  const isWhole = blob.size <= maxBytes || (await blob.slice(0, 4).text()) === 'PK\x03\x04';
+  return [name, isWhole ? blob : blob.slice(0, maxBytes + 1)];
+}
+
+/**
+ * @param {[(File | FileSystemEntry)[], number, number]} request the entries, and the limits in bytes
+ * @returns {Promise<(string | ArrayBuffer)[][] | number>} each path with its bytes, or the total size if it is too large
+ */
+export async function read([entries, maxFileBytes, maxTotalBytes]) {
+  const files = (await Promise.all(entries.map(within))).flat();
+  const parts = await Promise.all(files.map((file) => partToRead(file, maxFileBytes)));
+  /** @param {NamedFile[]} all */
+  const size = (all) => all.reduce((sum, [, blob]) => sum + blob.size, 0);
+  if (size(parts) > maxTotalBytes) return size(files);
+  return Promise.all(parts.map(async ([name, blob]) => [name, await blob.arrayBuffer()]));
+}

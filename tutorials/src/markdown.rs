@@ -33,10 +33,7 @@ impl Syntax {
 
     /// The level and the title, if the line is a heading.
     fn heading<'a>(&self, line: Line<'a>) -> Option<(usize, &'a str)> {
-        let rest = line.raw.trim_start_matches('#');
-        let level = line.raw.len() - rest.len();
-        let title = rest.strip_prefix(' ').filter(|_| self.levels.contains(&level))?;
-        Some((level, title.trim()))
+        line.heading().filter(|(level, _)| self.levels.contains(level))
     }
 
     /// The text after the backticks, if the line opens a block.
@@ -54,6 +51,16 @@ pub struct Line<'a> {
     pub text: &'a str,
     /// The line with its trailing whitespace, for formats in which a separator such as `" :: "` may end a line.
     pub raw: &'a str,
+}
+
+impl<'a> Line<'a> {
+    /// The number of leading `#` signs and the text after them, if a space separates the two. Any kind of space counts,
+    /// because some keyboards and editors insert a no-break space there.
+    pub(crate) fn heading(self) -> Option<(usize, &'a str)> {
+        let rest = self.raw.trim_start_matches('#');
+        let title = rest.strip_prefix(char::is_whitespace)?;
+        Some((self.raw.len() - rest.len(), title.trim()))
+    }
 }
 
 /// A fenced block.
@@ -188,6 +195,20 @@ mod tests {
             outline("# A\n## B\n### C\n##D\n``` x\n## E\n  ```\n## F", Syntax::headings(2..=2)),
             "0:h0 |1:# A|2:h2 B|3:### C|4:##D|5-Some(7):x[## E\n]|8:h2 F"
         );
+    }
+
+    #[test]
+    fn any_kind_of_space_may_follow_the_signs_of_a_heading() {
+        let source = crate::CHAPTERS[0].source(crate::Language::English);
+        for space in ['\u{a0}', '\u{202f}', '\u{3000}'] {
+            let typed =
+                source.replacen("# ", &format!("#{space}"), 1).replace("\n## ", &format!("\n##{space}"));
+            assert!(crate::Lesson::is_lesson(&typed));
+            assert_eq!(
+                crate::Lesson::read(&typed).expect("a lesson"),
+                crate::Lesson::read(source).expect("a lesson")
+            );
+        }
     }
 
     #[test]

@@ -15,10 +15,12 @@
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
 //! between `<details>` and `</details>` is optional further reading.
 
+use crate::keyboard::{entry, split_label};
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Section, Syntax};
 use crate::storyboard::{Direction, is_direction};
 use crate::{prose, script};
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::fmt;
 
@@ -91,13 +93,16 @@ fn flush<'a>(prose: &mut String, pieces: &mut Vec<Piece<'a>>) {
     prose.clear();
 }
 
+fn title(source: &str) -> Option<&str> {
+    let (level, title) = markdown::lines(source).next()?.heading()?;
+    (level == 1).then_some(title)
+}
+
 fn lesson(source: &str) -> Result<Lesson, LessonError> {
     let error = |line: u32, message: &str| LessonError { line, message: message.to_string() };
     let sections = sections(source)?;
-    let title = markdown::lines(source).next().and_then(|line| line.raw.strip_prefix("# "));
-    let title = title
+    let title = title(source)
         .ok_or_else(|| error(1, "the first line must be '# ' followed by the title"))?
-        .trim()
         .to_string();
     let mut lesson = Lesson { title, summary: Vec::new(), genesis: String::new(), steps: Vec::new() };
     for section in &sections {
@@ -133,14 +138,15 @@ fn scene(step: &mut Step) -> &mut Scene {
 }
 
 fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
-    let lines = || fence.entries().map(|line| line.text.trim_start());
+    let lines =
+        || fence.entries().map(|line| fold_line(line.text.trim_start())).filter(|line| !line.is_empty());
     match fence.kind() {
         "genesis" => step.genesis = text(fence),
         "scene" => step.staging = [scene_lines(fence)?.as_slice(), step.beat_lines()].concat(),
         "beats" => step.staging.extend(beat_lines(fence)?),
         "focus" => scene(step).focus = lines().collect::<Vec<_>>().join(" "),
-        "holds" => scene(step).holds.extend(lines().map(str::to_string)),
-        "scenario" => step.script.extend(lines().map(str::to_string)),
+        "holds" => scene(step).holds.extend(lines().map(String::from)),
+        "scenario" => step.script.extend(lines().map(String::from)),
         "predict" => step.predict = Some(predict(fence)?),
         "goal" => step.goal = Some(goal(fence)?),
         other => {
@@ -157,7 +163,7 @@ fn scene_lines(fence: &Fence<'_>) -> Result<Vec<String>, LessonError> {
     if let Some(line) = fence.entries().find(|line| is_direction(line.text.trim_start())) {
         return Err(LessonError { line: line.number, message: "move this line to a 'beats' block".into() });
     }
-    Ok(fence.entries().map(|line| line.text.trim_start().to_owned()).collect())
+    Ok(fence.entries().map(|line| fold_line(line.text.trim_start()).into_owned()).collect())
 }
 
 fn beat_lines(fence: &Fence<'_>) -> Result<Vec<String>, LessonError> {
@@ -192,7 +198,7 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
             (None, Some(rest)) => (false, rest),
             (None, None) => return Err(wrong),
         };
-        let (text, explanation) = rest.split_once(" :: ").ok_or(wrong)?;
+        let (text, explanation) = split_label(rest).ok_or(wrong)?;
         predict.answers.push(Answer {
             text: prose::line(text),
             right,
@@ -210,23 +216,22 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
 
 fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
     let mut goal = Goal::default();
-    let list = |text: &str| text.split(", ").map(|part| part.trim().to_owned()).collect::<Vec<_>>();
     for line in fence.entries() {
-        match line.raw.split_once(": ") {
+        match entry(line.raw).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
             Some(("text", rest)) => goal.text = prose::line(rest.trim_end()),
             Some(("reached", rest)) => {
-                let (text, condition) = rest.split_once(" :: ").unwrap_or(("", rest));
-                goal.parts.push(Part { text: prose::line(text), condition: condition.trim().to_string() });
+                let (text, condition) = split_label(rest).unwrap_or(("", rest));
+                goal.parts
+                    .push(Part { text: prose::line(text), condition: fold_line(condition.trim()).into() });
             }
             Some(("hint", rest)) => goal.hints.push(prose::line(rest.trim_end())),
-            Some(("solution", rest)) => goal.solution.push(rest.trim().to_string()),
-            Some(("also", rest)) => goal.alternatives.extend(list(rest)),
-            Some((key @ ("avoid" | "wrong"), rest)) if rest.contains(" :: ") => {
-                let (text, when) = rest.split_once(" :: ").unwrap_or_default();
+            Some(("solution", rest)) => goal.solution.push(fold_line(rest.trim()).into()),
+            Some(("also", rest)) => goal.alternatives.extend(action_list(rest)),
+            Some((key @ ("avoid" | "wrong"), rest)) if let Some((text, when)) = split_label(rest) => {
                 let trigger = if key == "avoid" {
-                    Trigger::Actions(list(when))
+                    Trigger::Actions(action_list(when))
                 } else {
-                    Trigger::State(when.trim().into())
+                    Trigger::State(fold_line(when.trim()).into())
                 };
                 goal.mistakes.push(Mistake { text: prose::line(text), trigger });
             }
@@ -240,11 +245,31 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
     Ok(goal)
 }
 
+/// Splits a list of actions. A full-width comma needs no space after it, unless it is part of a record.
+fn action_list(text: &str) -> Vec<String> {
+    let mut actions = Vec::new();
+    for part in text.split(", ") {
+        let folded = fold_line(part.trim());
+        // Commas also separate brokers and cleanup policies.
+        if part.contains(',')
+            || folded.contains("reassign ")
+            || folded.contains("config ")
+            || folded.contains(" on ")
+        {
+            actions.push(folded.into_owned());
+        } else {
+            actions.extend(folded.split(',').map(|action| action.trim().to_owned()));
+        }
+    }
+    actions
+}
+
 impl Lesson {
     /// Whether this text starts like a lesson. A title alone is not enough, since a scenario comment looks the same.
     pub fn is_lesson(text: &str) -> bool {
-        text.trim_start_matches('\u{feff}').starts_with("# ")
-            && (text.contains("\n## ") || text.contains("\n```"))
+        title(text).is_some()
+            && markdown::lines(text)
+                .any(|line| matches!(line.heading(), Some((2, _))) || line.text.starts_with("```"))
     }
 
     /// Parses a chapter of at most [`MAX_LESSON_BYTES`]. Errors include the line number.

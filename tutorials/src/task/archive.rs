@@ -1,74 +1,112 @@
 //! Reads ZIP archives: bulk submission downloads from a learning management system, and office documents, which are
 //! archives of XML.
 //!
+//! Files are unpacked one at a time, so reading an archive takes little more memory than the archive itself.
+//!
 //! Left out: encryption, and methods other than stored and DEFLATE.
 
+use super::file_names;
 use std::io::{Cursor, Read};
 use zip::read::{ArchiveOffset, Config, ZipFileEntry, ZipReadOptions};
 use zip::unstable::read::ZipIterable;
 
+/// The size of the largest archive that is graded.
+#[doc(hidden)]
+pub const MAX_ARCHIVE_BYTES: usize = 500_000_000;
+/// The size of the largest other file that is unpacked from an archive, or opened in the page.
+#[doc(hidden)]
+pub const MAX_FILE_BYTES: usize = 20_000_000;
+
 /// A part that every office document has: in Office Open XML (`.docx`), and in OpenDocument (`.odt`).
 const DOCUMENT_PARTS: [&str; 2] = ["[Content_Types].xml", "META-INF/manifest.xml"];
-/// The maximum number of bytes extracted from one file.
-const MAX_FILE_BYTES: usize = 5_000_000;
-/// The maximum number of bytes extracted from one archive.
-const MAX_TOTAL_BYTES: usize = 200_000_000;
+/// The number of bytes that identify an archive, a photo or a video.
+const SIGNATURE_BYTES: u64 = 8;
 
-/// The contents of an archive.
-#[derive(Debug)]
-pub(super) enum Contents {
-    /// Files with their names. A file that cannot be unpacked is empty.
-    Files(Vec<(String, Vec<u8>)>),
-    /// The XML parts of one office document.
-    Document(Vec<String>),
+/// The central directory of an archive.
+pub(super) struct Archive<'a> {
+    pub(super) files: Vec<PackedFile<'a>>,
 }
 
-impl Contents {
-    /// `None` if this is not an archive.
-    pub(super) fn of(bytes: &[u8]) -> Option<Contents> {
-        if !bytes.starts_with(b"PK\x03\x04") {
+/// A file in an archive.
+pub(super) struct PackedFile<'a> {
+    pub(super) name: String,
+    archive: &'a [u8],
+    entry: ZipFileEntry<'static>,
+}
+
+/// Why a file was not unpacked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SkipReason {
+    TooLarge,
+    /// A photo or a video, of any size.
+    Media,
+    /// The file is encrypted, damaged, or compressed with another method.
+    Unreadable,
+}
+
+/// Whether a file starts like a ZIP archive.
+#[doc(hidden)]
+pub fn is_archive(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"PK\x03\x04")
+}
+
+/// Whether a file starts like JPEG, PNG, or the container of HEIC, MP4 and QuickTime.
+pub(super) const fn is_media(bytes: &[u8]) -> bool {
+    matches!(
+        bytes,
+        [0xff, 0xd8, 0xff, ..] | [0x89, b'P', b'N', b'G', ..] | [0, _, _, _, b'f', b't', b'y', b'p', ..]
+    )
+}
+
+impl Archive<'_> {
+    /// `None` if this is not a complete archive.
+    pub(super) fn open(bytes: &[u8]) -> Option<Archive<'_>> {
+        if !is_archive(bytes) {
             return None;
         }
-        let files = files(bytes)?;
-        if !files.iter().any(|(name, _)| DOCUMENT_PARTS.contains(&name.as_str())) {
-            return Some(Contents::Files(files));
-        }
-        let parts = files.iter().filter(|(name, _)| name.ends_with(".xml") || name.ends_with(".rels"));
-        Some(Contents::Document(parts.map(|(_, xml)| String::from_utf8_lossy(xml).into_owned()).collect()))
+        // With a detected offset, a truncated download could be mistaken for the last document in it.
+        let config = Config { archive_offset: ArchiveOffset::Known(0) };
+        // `ZipArchive` keeps only one file of each name, which would lose an answer.
+        let mut directory = ZipIterable::try_new(Cursor::new(bytes), config).ok()?;
+        let entries = directory.files().ok()?.collect::<Result<Vec<_>, _>>().ok()?;
+        let names = file_names::decode(&entries.iter().map(ZipFileEntry::name_raw).collect::<Vec<_>>());
+        let files =
+            names.into_iter().zip(entries).map(|(name, entry)| PackedFile { name, archive: bytes, entry });
+        Some(Archive { files: files.filter(|file| !file.name.ends_with(['/', '\\'])).collect() })
+    }
+
+    /// Whether this is one office document.
+    pub(super) fn is_document(&self) -> bool {
+        self.files.iter().any(|file| DOCUMENT_PARTS.contains(&file.name.as_str()))
     }
 }
 
-/// The files listed in the central directory.
-fn files(bytes: &[u8]) -> Option<Vec<(String, Vec<u8>)>> {
-    // With a detected offset, a truncated download could be mistaken for the last document in it.
-    let config = Config { archive_offset: ArchiveOffset::Known(0) };
-    // `ZipArchive` keeps only one file of each name, which would lose an answer.
-    let mut archive = ZipIterable::try_new(Cursor::new(bytes), config).ok()?;
-    let mut files = Vec::new();
-    let mut remaining = MAX_TOTAL_BYTES;
-    for entry in archive.files().ok()? {
-        let entry = entry.ok()?;
-        // Many writers use UTF-8 without setting its flag.
-        let name = String::from_utf8_lossy(entry.name_raw()).into_owned();
-        if name.ends_with('/') {
-            continue;
+impl PackedFile<'_> {
+    /// The file's contents. `budget` is the number of bytes that may still be unpacked; a failed attempt uses it up too.
+    pub(super) fn unpack(self, budget: &mut usize) -> Result<Vec<u8>, SkipReason> {
+        let mut reader = Cursor::new(self.archive);
+        // Each answer has its own checksum, and a damaged file may still contain intact answers.
+        let options = ZipReadOptions::new().ignore_crc32(true);
+        let mut file = self.entry.with_reader(&mut reader, options).map_err(|_| SkipReason::Unreadable)?;
+        let mut contents = Vec::new();
+        file.by_ref().take(SIGNATURE_BYTES).read_to_end(&mut contents).map_err(|_| SkipReason::Unreadable)?;
+        if is_media(&contents) {
+            return Err(SkipReason::Media);
         }
-        let contents = extract(bytes, entry, remaining.min(MAX_FILE_BYTES)).unwrap_or_default();
-        remaining -= contents.len();
-        files.push((name, contents));
+        let limit = if is_archive(&contents) { MAX_ARCHIVE_BYTES } else { MAX_FILE_BYTES };
+        let limit = limit.min(*budget);
+        if file.size() > limit as u64 {
+            return Err(SkipReason::TooLarge);
+        }
+        // The declared size may be false.
+        let read = file.take(limit as u64).read_to_end(&mut contents);
+        *budget = budget.saturating_sub(contents.len());
+        match read {
+            _ if contents.len() > limit => Err(SkipReason::TooLarge),
+            Ok(_) => Ok(contents),
+            Err(_) => Err(SkipReason::Unreadable),
+        }
     }
-    Some(files)
-}
-
-/// The contents of an entry, unless they are longer than `limit` bytes. The declared size is not trusted.
-fn extract(archive: &[u8], entry: ZipFileEntry<'_>, limit: usize) -> Option<Vec<u8>> {
-    let mut reader = Cursor::new(archive);
-    // Each answer has its own checksum, and a damaged file may still contain intact answers.
-    let options = ZipReadOptions::new().ignore_crc32(true);
-    let file = entry.with_reader(&mut reader, options).ok()?;
-    let mut contents = Vec::new();
-    file.take(limit as u64 + 1).read_to_end(&mut contents).ok()?;
-    (contents.len() <= limit).then_some(contents)
 }
 
 #[cfg(test)]
@@ -101,54 +139,68 @@ pub(super) mod tests {
         all
     }
 
+    fn names(bytes: &[u8]) -> Vec<String> {
+        Archive::open(bytes).expect("an archive").files.into_iter().map(|file| file.name).collect()
+    }
+
+    fn contents(bytes: &[u8], mut budget: usize) -> Vec<Result<Vec<u8>, SkipReason>> {
+        let files = Archive::open(bytes).expect("an archive").files;
+        files.into_iter().map(|file| file.unpack(&mut budget)).collect()
+    }
+
+    fn sizes(bytes: &[u8], budget: usize) -> Vec<Result<usize, SkipReason>> {
+        contents(bytes, budget).into_iter().map(|file| Ok(file?.len())).collect()
+    }
+
     #[test]
     fn files_come_out_as_they_went_in() {
         let all = archive(&[("a/b.txt", b"one"), ("c.txt", b"two"), ("d/", b"")]);
-        let Some(Contents::Files(files)) = Contents::of(&all) else { panic!("it is an archive") };
-        assert_eq!(files, [("a/b.txt".to_owned(), b"one".to_vec()), ("c.txt".to_owned(), b"two".to_vec())]);
+        assert_eq!(names(&all), ["a/b.txt", "c.txt"]);
+        assert_eq!(contents(&all, 6), [Ok(b"one".to_vec()), Ok(b"two".to_vec())]);
     }
 
     #[test]
     fn files_with_the_same_name_in_unflagged_utf8_are_all_kept() {
         let all = archive(&[("王芳.txt", b"one"), ("王芳.txt", b"two")]);
-        let expected = [b"one", b"two"].map(|text| ("王芳.txt".to_owned(), text.to_vec()));
-        assert_eq!(files(&all).expect("an archive"), expected);
+        assert_eq!(names(&all), ["王芳.txt"; 2]);
+        assert_eq!(contents(&all, 6), [Ok(b"one".to_vec()), Ok(b"two".to_vec())]);
     }
 
     #[test]
     fn a_truncated_download_is_not_mistaken_for_a_document_in_it() {
         let document = archive(&[("[Content_Types].xml", b"<Types/>")]);
         let all = archive(&[("a.txt", b"one"), ("b.docx", &document)]);
-        assert_eq!(files(&all[..all.len() - 30]), None);
+        assert!(Archive::open(&all[..all.len() - 30]).is_none());
     }
 
     #[test]
     fn extraction_stops_at_the_limits_for_a_file_and_for_the_archive() {
         let large = vec![b'a'; MAX_FILE_BYTES + 1];
-        let fitting = MAX_TOTAL_BYTES / MAX_FILE_BYTES;
-        let mut entries = vec![("too-large", large.as_slice()); 2];
-        entries.extend(vec![("fits", &large[1..]); fitting]);
-        entries.push(("late", b"a"));
-        let files = files(&archive(&entries)).expect("an archive");
-        let sizes: Vec<usize> = files.iter().map(|(_, contents)| contents.len()).collect();
-        assert_eq!(sizes, [vec![0; 2], vec![MAX_FILE_BYTES; fitting], vec![0]].concat());
+        let all = archive(&[("too-large", &large), ("fits", &large[1..]), ("last", b"a"), ("late", b"a")]);
+        let too_large = Err(SkipReason::TooLarge);
+        assert_eq!(sizes(&all, MAX_FILE_BYTES + 1), [too_large, Ok(MAX_FILE_BYTES), Ok(1), too_large]);
+    }
+
+    #[test]
+    fn photos_do_not_count_towards_the_limits() {
+        let all = archive(&[("a.jpg", b"\xff\xd8\xff\xe0 and pixels"), ("b.txt", b"two")]);
+        assert_eq!(sizes(&all, 3), [Err(SkipReason::Media), Ok(3)]);
     }
 
     #[test]
     fn a_bomb_that_declares_a_small_size_stays_packed() {
-        let mut all = archive(&[("a.txt", &vec![b'a'; 2 * MAX_FILE_BYTES])]);
+        let mut all = archive(&[("a.txt", &vec![b'a'; MAX_FILE_BYTES + 1])]);
         let directory = all.windows(4).rposition(|mark| mark == b"PK\x01\x02").expect("a directory");
         for size_field in [22, directory + 24] {
             all[size_field..][..4].copy_from_slice(&100_u32.to_le_bytes());
         }
-        assert_eq!(files(&all).expect("an archive"), [("a.txt".to_owned(), Vec::new())]);
+        assert!(matches!(sizes(&all, usize::MAX)[..], [Err(_)]));
     }
 
     #[test]
     fn half_an_archive_is_none_and_a_bomb_stays_packed() {
-        let all = archive(&[("a.txt", &[b'a'; 50_000_000])]);
-        let Some(Contents::Files(files)) = Contents::of(&all) else { panic!("it is an archive") };
-        assert_eq!(files, [("a.txt".to_owned(), Vec::new())]);
-        assert!(Contents::of(&all[..all.len() - 30]).is_none() && Contents::of(b"PK\x03\x04").is_none());
+        let all = archive(&[("a.txt", &vec![b'a'; 50_000_000])]);
+        assert_eq!(sizes(&all, usize::MAX), [Err(SkipReason::TooLarge)]);
+        assert!(Archive::open(&all[..all.len() - 30]).is_none() && Archive::open(b"PK\x03\x04").is_none());
     }
 }

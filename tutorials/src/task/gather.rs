@@ -8,7 +8,7 @@
 //! take precedence over typed names. Duplicate names get the participant number appended. A student who appears in
 //! both Moodle's download and its worksheet is listed once.
 
-use super::archive::Contents;
+use super::archive::{Archive, MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, SkipReason, is_archive, is_media};
 use super::{Answer, Task, moodle, plain_spaces};
 use crate::packed::{Broken, unpack};
 use csv_core::ReadFieldResult;
@@ -23,8 +23,16 @@ pub struct Submission {
     /// The student's name according to the LMS.
     pub who: String,
     /// The text of the answer. The error is `None` if no link was found, and otherwise explains why the link is
-    /// invalid.
+    /// invalid. [`Broken::Bomb`] also marks a file that is too large to search.
     pub text: Result<String, Option<Broken>>,
+}
+
+impl Submission {
+    /// Whether the file or its link was too large to read.
+    #[doc(hidden)]
+    pub const fn is_too_large(&self) -> bool {
+        matches!(self.text, Err(Some(Broken::Bomb)))
+    }
 }
 
 /// The tasks and submissions found so far.
@@ -39,7 +47,20 @@ pub struct Found {
 impl Found {
     /// Searches one of many files, like [`gather`]. Call [`Found::finish`] after the last one.
     pub fn search(&mut self, name: &str, bytes: &[u8]) {
-        search_nested(name, bytes, MAX_ARCHIVE_DEPTH, self);
+        let mut budget = MAX_UNPACKED_BYTES;
+        search_nested(name, bytes, MAX_ARCHIVE_DEPTH, &mut budget, self);
+    }
+
+    /// Lists a file that is too large to search, so that it is not mistaken for one without an answer.
+    #[doc(hidden)]
+    pub fn add_too_large(&mut self, name: &str) {
+        self.add_unread(name, Some(Broken::Bomb));
+    }
+
+    fn add_unread(&mut self, name: &str, why: Option<Broken>) {
+        if !is_system_file(name) {
+            self.answers.push(Submission { from: name.to_owned(), who: String::new(), text: Err(why) });
+        }
     }
 
     /// Takes the students' names from Moodle's folders, and removes the submissions that Moodle lists twice.
@@ -74,29 +95,64 @@ pub fn gather(name: &str, bytes: &[u8], found: &mut Found) {
 
 /// The maximum nesting depth of archives: a bulk download that contains office documents.
 const MAX_ARCHIVE_DEPTH: u32 = 2;
+/// The maximum number of bytes unpacked from an archive and the archives in it. Photos and videos are never unpacked.
+const MAX_UNPACKED_BYTES: usize = 2 * MAX_ARCHIVE_BYTES;
+/// The share of that for one inner archive, so that a student's file cannot use up the budget of the class.
+const MAX_INNER_UNPACKED_BYTES: usize = 200_000_000;
 
-fn search_nested(name: &str, bytes: &[u8], depth: u32, found: &mut Found) {
+/// `budget` is the number of bytes that may still be unpacked.
+fn search_nested(name: &str, bytes: &[u8], depth: u32, budget: &mut usize, found: &mut Found) {
     if is_system_file(name) {
         return;
     }
-    match Contents::of(bytes).filter(|_| depth > 0) {
-        None => search_file(name, bytes, found),
-        Some(Contents::Files(files)) => {
-            for (inner, bytes) in files {
-                search_nested(&format!("{name}/{inner}"), &bytes, depth - 1, found);
+    let is_large = bytes.len() > MAX_FILE_BYTES;
+    match Archive::open(bytes) {
+        Some(archive) if depth > 0 && archive.is_document() => look_in_document(name, archive, budget, found),
+        Some(archive) if depth > 0 => search_archive(name, archive, depth - 1, budget, found),
+        Some(_) if is_large => found.add_too_large(name),
+        // An interrupted download. A small one is searched, because its uncompressed links are still intact.
+        None if is_archive(bytes) && is_large => found.add_unread(name, Some(Broken::Cut)),
+        _ if is_media(bytes) => found.add_unread(name, None),
+        _ => search_file(name, bytes, found),
+    }
+}
+
+fn search_archive(name: &str, archive: Archive<'_>, depth: u32, budget: &mut usize, found: &mut Found) {
+    for file in archive.files {
+        let path = format!("{name}/{}", file.name);
+        match file.unpack(budget) {
+            Ok(bytes) => {
+                let mut share = MAX_INNER_UNPACKED_BYTES.min(*budget);
+                *budget -= share;
+                search_nested(&path, &bytes, depth, &mut share, found);
+                *budget += share;
             }
+            Err(SkipReason::TooLarge) => found.add_too_large(&path),
+            Err(SkipReason::Media | SkipReason::Unreadable) => found.add_unread(&path, None),
         }
-        Some(Contents::Document(parts)) => look_in_document(name, &parts, found),
     }
 }
 
 /// An office document stores a link twice: as the target, and as visible text that formatting may have split or
 /// shortened.
-fn look_in_document(name: &str, parts: &[String], found: &mut Found) {
-    let (mut texts, mut tasks) = (Vec::new(), Vec::new());
-    for text in parts.iter().flat_map(|xml| [visible_text(xml), xml.clone()]) {
-        texts.extend(links(&text, "answer").into_iter().map(|link| link.map_err(Some)));
-        tasks.extend(links(&text, "task").into_iter().flatten());
+fn look_in_document(name: &str, document: Archive<'_>, budget: &mut usize, found: &mut Found) {
+    let mut texts = Vec::new();
+    let mut tasks = Vec::new();
+    let parts =
+        document.files.into_iter().filter(|part| part.name.ends_with(".xml") || part.name.ends_with(".rels"));
+    for part in parts {
+        let xml = match part.unpack(budget) {
+            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            Err(SkipReason::TooLarge) => {
+                texts.push(Err(Some(Broken::Bomb)));
+                continue;
+            }
+            Err(SkipReason::Media | SkipReason::Unreadable) => continue,
+        };
+        for text in [visible_text(&xml), xml] {
+            texts.extend(links(&text, "answer").into_iter().map(|link| link.map_err(Some)));
+            tasks.extend(links(&text, "task").into_iter().flatten());
+        }
     }
     if texts.iter().any(Result::is_ok) {
         texts.retain(Result::is_ok);
@@ -152,8 +208,13 @@ fn numbered(name: &str, texts: Vec<Result<String, Option<Broken>>>) -> impl Iter
 
 /// Searches one file.
 fn search_file(name: &str, bytes: &[u8], found: &mut Found) {
-    // Links are found even in files that are not valid text.
-    let text = &decode(bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned());
+    let contains = |word: &str| memchr::memmem::find(bytes, word.as_bytes()).is_some();
+    let text = &match decode(bytes) {
+        Ok(text) => text,
+        // Links are found even in files that are not valid text, such as PDFs, but converting those is slow.
+        Err(_) if contains("answer") || contains("task") => String::from_utf8_lossy(bytes).into_owned(),
+        Err(_) => return found.add_unread(name, None),
+    };
     let clean = text.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
     if Task::is_task(&clean) {
         found.tasks.push(clean);
@@ -177,7 +238,7 @@ fn search_file(name: &str, bytes: &[u8], found: &mut Found) {
         }
     }
     if found.answers.len() == before && tasks.is_empty() {
-        found.answers.push(Submission { from: name.to_owned(), who: String::new(), text: Err(None) });
+        found.add_unread(name, None);
     }
     found.tasks.extend(tasks.into_iter().filter_map(Result::ok));
 }

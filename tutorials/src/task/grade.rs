@@ -4,6 +4,9 @@ use super::replay::{Exercise, Labs};
 use super::{Answer, Item, ItemKind, Reply, Submission, Task, Work, abridge};
 use serde::{Deserialize, Serialize};
 
+/// The detail of [`Verdict::Unreadable`] for a submission that exceeds a size limit.
+pub(super) const TOO_LARGE: &str = "too large to read";
+
 /// The result of grading an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
@@ -25,7 +28,7 @@ pub enum Verdict {
     Other,
     /// The answer was truncated or altered in transit.
     Cut,
-    /// The answer cannot be parsed. The detail is the line and the reason.
+    /// The answer cannot be parsed, or is too large. The detail is the reason, with the line if there is one.
     Unreadable,
     /// The submission contains no answer.
     Missing,
@@ -254,6 +257,7 @@ impl Grader {
         let text = match &handed.text {
             Ok(text) => text,
             Err(None) => return Mark::of(handed, Verdict::Missing, ""),
+            Err(_) if handed.is_too_large() => return Mark::of(handed, Verdict::Unreadable, TOO_LARGE),
             Err(Some(broken)) => return Mark::of(handed, Verdict::Cut, broken.to_string()),
         };
         let answer = match Answer::read(text) {

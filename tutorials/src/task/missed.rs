@@ -3,7 +3,7 @@
 //! Free text counts as wrong if it got less than the full point, and a lab if its rule has a counterexample.
 
 use super::round::Round;
-use super::{Category, Item, ItemMark, Mark, Say, Task, Verdict};
+use super::{Answer, Category, Item, ItemMark, Mark, Say, Task, Verdict, Work};
 use crate::drill::Drill;
 use crate::{Chapter, Language, Run};
 use std::cmp::Reverse;
@@ -15,20 +15,36 @@ struct Topic {
     title: String,
     /// Whether each answer was right. Unanswered questions are left out.
     results: Vec<bool>,
-    /// The wrong option or the misconception of each wrong answer, where it is known.
+    /// The option, misconception or rule of each wrong answer, where it is known.
     mistakes: Vec<String>,
 }
 
 /// Builds a header row, then a row for each question or rule with a wrong answer, the highest share first. A student who
 /// submitted several answers counts once, with the best one.
 pub fn missed(task: &Task, marks: &[Mark], language: Language, translate: &Say<'_>) -> Vec<Vec<String>> {
-    let marks = best_marks(marks);
+    missed_with_answers(task, marks, &[], language, translate)
+}
+
+/// Like [`missed`], but also names the wrong options in lessons, which marks do not record. `answers` has the text of
+/// each mark's submission.
+#[doc(hidden)]
+pub fn missed_with_answers(
+    task: &Task,
+    marks: &[Mark],
+    answers: &[String],
+    language: Language,
+    translate: &Say<'_>,
+) -> Vec<Vec<String>> {
+    let best = best_submissions(marks);
+    let marks: Vec<&Mark> = best.iter().map(|index| &marks[*index]).collect();
+    let answers: Vec<Answer> =
+        best.iter().filter_map(|index| Answer::read(answers.get(*index)?).ok()).collect();
     let mut topics: Vec<Topic> =
         (0..task.questions.len()).map(|index| own_question(task, index, &marks, translate)).collect();
     for (index, item) in task.items.iter().enumerate() {
         let marks: Vec<&ItemMark> = marks.iter().filter_map(|mark| mark.items.get(index)).collect();
         match item.category() {
-            Category::Lesson => topics.extend(lesson_questions(item, &marks, language, translate)),
+            Category::Lesson => topics.extend(lesson_questions(item, &marks, &answers, language, translate)),
             Category::Drill => topics.extend(item.drill().map(|drill| drill_rule(drill, &marks, translate))),
             Category::Lab => topics.push(lab_rule(item, &marks, translate)),
             Category::Challenge | Category::Incident => {}
@@ -40,11 +56,12 @@ pub fn missed(task: &Task, marks: &[Mark], language: Language, translate: &Say<'
     [head.into()].into_iter().chain(topics.into_iter().map(|topic| topic.row(translate))).collect()
 }
 
-fn best_marks(marks: &[Mark]) -> Vec<&Mark> {
-    let mut best: Vec<&Mark> = marks.iter().filter(|mark| mark.is_graded()).collect();
-    best.sort_by(|one, other| other.points().total_cmp(&one.points()));
+/// The index of each student's best mark.
+fn best_submissions(marks: &[Mark]) -> Vec<usize> {
+    let mut best: Vec<usize> = (0..marks.len()).filter(|index| marks[*index].is_graded()).collect();
+    best.sort_by(|one, other| marks[*other].points().total_cmp(&marks[*one].points()));
     let mut students = BTreeSet::new();
-    best.retain(|mark| mark.who.is_empty() || students.insert(&mark.who));
+    best.retain(|index| marks[*index].who.is_empty() || students.insert(&marks[*index].who));
     best
 }
 
@@ -66,9 +83,21 @@ fn own_question(task: &Task, index: usize, marks: &[&Mark], translate: &Say<'_>)
     }
 }
 
-fn lesson_questions(item: &Item, marks: &[&ItemMark], language: Language, translate: &Say<'_>) -> Vec<Topic> {
+fn lesson_questions(
+    item: &Item,
+    marks: &[&ItemMark],
+    answers: &[Answer],
+    language: Language,
+    translate: &Say<'_>,
+) -> Vec<Topic> {
     let Some(Ok(lesson)) = Chapter::named(&item.name).map(|chapter| chapter.lesson(language)) else {
         return Vec::new();
+    };
+    let work: Vec<&Work> =
+        answers.iter().filter_map(|answer| answer.work.iter().find(|work| work.item == *item)).collect();
+    let wrong_option = |work: &Work, card: usize| -> Option<String> {
+        let option = lesson.steps[card].predict.as_ref()?.answers.get(work.choice(card)?)?;
+        (!option.right).then(|| option.text.iter().map(Run::text).collect())
     };
     let topic = |(index, (card, _)): (usize, (usize, usize))| Topic {
         source: translate("missed.card", &[("title", lesson.title.clone()), ("n", (card + 1).to_string())]),
@@ -79,7 +108,7 @@ fn lesson_questions(item: &Item, marks: &[&ItemMark], language: Language, transl
             .map(Run::text)
             .collect(),
         results: marks.iter().filter_map(|mark| *mark.choices.get(index)?).collect(),
-        mistakes: Vec::new(),
+        mistakes: work.iter().filter_map(|work| wrong_option(work, card)).collect(),
     };
     lesson.correct_options().into_iter().enumerate().map(topic).collect()
 }
@@ -90,23 +119,31 @@ fn drill_rule(drill: Drill, marks: &[&ItemMark], translate: &Say<'_>) -> Topic {
     let misconceptions = answers.filter_map(|(choice, situation)| situation?.misconception(choice));
     let rule = translate(&format!("drill.rule.{}", drill.rule.name()), &[]);
     let level = translate(&format!("drill.level.{}", drill.level), &[]);
-    Topic {
+    let mut topic = Topic {
         source: translate("homework.kind.drill", &[]),
         title: translate("round.drill", &[("rule", rule), ("level", level)]),
         results: marks.iter().flat_map(|mark| &mark.choices).flatten().copied().collect(),
         mistakes: misconceptions
             .map(|misconception| translate(&format!("drill.misconception.{}", misconception.name()), &[]))
             .collect(),
-    }
+    };
+    let unexplained = topic.wrong().saturating_sub(topic.mistakes.len());
+    topic.mistakes.extend(std::iter::repeat_n(translate("missed.other", &[]), unexplained));
+    topic
 }
 
+/// Rules are free text, so only those that several students wrote are listed.
 fn lab_rule(item: &Item, marks: &[&ItemMark], translate: &Say<'_>) -> Topic {
     let judged = marks.iter().filter(|mark| matches!(mark.verdict, Verdict::Solved | Verdict::Open));
+    let refuted = marks.iter().filter(|mark| mark.verdict == Verdict::Open);
+    let rules: Vec<String> =
+        refuted.map(|mark| mark.rule.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+    let is_shared = |rule: &&String| rules.iter().filter(|other| other == rule).nth(1).is_some();
     Topic {
         source: translate("homework.kind.lab", &[]),
         title: translate(&format!("lab.title.{}", item.name), &[]),
         results: judged.map(|mark| mark.verdict == Verdict::Solved).collect(),
-        mistakes: Vec::new(),
+        mistakes: rules.iter().filter(is_shared).cloned().collect(),
     }
 }
 
@@ -130,5 +167,30 @@ impl Topic {
         let share = [("percent", self.percent_wrong()), ("n", self.wrong()), ("of", self.results.len())];
         let share = translate("missed.share", &share.map(|(name, number)| (name, number.to_string())));
         vec![share, self.source, self.title, mistakes.join("; ")]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn key(key: &str, _: &[(&str, String)]) -> String {
+        key.to_owned()
+    }
+
+    #[test]
+    fn a_refuted_rule_is_a_common_mistake_if_several_students_wrote_it() {
+        let refuted = |rule: &str| ItemMark { rule: rule.into(), ..ItemMark::of(Verdict::Open, "") };
+        let marks = ["a + 1", "0", "a +\n  1"].map(refuted);
+        let lab = Item::read("lab high-watermark").expect("a lab");
+        assert_eq!(lab_rule(&lab, &marks.each_ref(), &key).row(&key)[3], "2 × a + 1");
+    }
+
+    #[test]
+    fn wrong_answers_to_a_drill_are_counted_even_without_a_misconception() {
+        let choices = vec![Some(false), Some(true), Some(false), None];
+        let mark = ItemMark { choices, ..ItemMark::of(Verdict::Open, "") };
+        let drill = "vote-1".parse().expect("a drill");
+        assert_eq!(drill_rule(drill, &[&mark], &key).row(&key)[3], "2 × missed.other");
     }
 }

@@ -32,6 +32,7 @@ mod answer;
 mod archive;
 #[cfg(test)]
 mod drill_tests;
+mod file_names;
 mod gather;
 mod grade;
 mod gradebook;
@@ -53,6 +54,7 @@ mod tests;
 
 pub use crate::prose::line;
 pub use answer::{Answer, Reply};
+pub use archive::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, is_archive};
 pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
 pub use gradebook::{
@@ -60,10 +62,10 @@ pub use gradebook::{
     UnknownMaximum,
 };
 pub use item::{Category, Item, ItemKind, Work};
-pub use missed::missed;
+pub use missed::{missed, missed_with_answers};
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
-pub use sheet::{Say, cell, csv, max_points, table};
+pub use sheet::{Say, cell, csv, csv_with_maximum, max_points, table};
 pub use similarity::{Sign, resembles};
 
 use crate::level::Level;

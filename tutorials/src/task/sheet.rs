@@ -1,5 +1,6 @@
 //! Exports graded answers as a table for a spreadsheet or a learning management system.
 
+use super::grade::TOO_LARGE;
 use super::name::is_same_name;
 use super::{Mark, Sign, Task, Verdict, resembles};
 
@@ -58,6 +59,7 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, translate: &Say<'_>) -> Stri
         Verdict::Open if !mark.items.is_empty() => {
             translate("grade.unfinished", &[("detail", mark.detail.clone())])
         }
+        Verdict::Unreadable if mark.detail == TOO_LARGE => translate("grade.too-large", &[]),
         verdict => translate(&format!("grade.{}", verdict.name()), &[("detail", mark.detail.clone())]),
     };
     let like = like.map(|(other, sign)| {
@@ -105,6 +107,16 @@ pub fn csv<'a>(rows: impl IntoIterator<Item = &'a Vec<String>>) -> String {
         text += "\r\n";
     }
     text
+}
+
+/// Writes the result of [`table`] as CSV, with the points available in a last column.
+#[doc(hidden)]
+pub fn csv_with_maximum(table: &[Vec<String>], max_points: u32, translate: &Say<'_>) -> String {
+    let mut rows = table.to_vec();
+    for (index, row) in rows.iter_mut().enumerate() {
+        row.push(if index == 0 { translate("grade.max", &[]) } else { max_points.to_string() });
+    }
+    csv(&rows)
 }
 
 /// Escapes text as a CSV cell that no spreadsheet evaluates as a formula.

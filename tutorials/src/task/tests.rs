@@ -192,6 +192,29 @@ fn files_come_as_editors_save_them_and_among_others() {
     assert_eq!(Task::read(&found.tasks[0]), Task::read(TEXT));
 }
 
+#[test]
+fn a_document_with_large_photos_is_graded_and_a_file_that_is_too_large_is_reported() {
+    let anna = link(&answer("Anna", &SOLUTION));
+    let large = vec![0; MAX_FILE_BYTES + 1];
+    let with_photo = archive(&[("[Content_Types].xml", anna.as_bytes()), ("word/media/1.bmp", &large)]);
+    let endless = archive(&[("[Content_Types].xml", b""), ("word/document.xml", &large)]);
+    let pdf = [b"%PDF\xe2\xe3 /URI (", anna.as_bytes(), b")"].concat();
+    let mut found = Found::default();
+    found.search(
+        "a.zip",
+        &archive(&[("a.pdf", &pdf), ("a.docx", &with_photo), ("b/", b""), ("b.txt", &large)]),
+    );
+    found.search("c.docx", &endless);
+    found.search("d.zip", &with_photo[..with_photo.len() - 30]);
+    let grader = grader();
+    let marks: Vec<Mark> = found.answers.iter().map(|handed| grader.grade(handed)).collect();
+    let rows = table(grader.task(), &marks, &|key, _| key.to_owned());
+    let remarks: Vec<&str> = rows[3..].iter().map(|row| row[row.len() - 2].as_str()).collect();
+    assert_eq!([marks[0].verdict, marks[1].verdict], [Verdict::Solved; 2]);
+    assert_eq!(remarks, ["grade.too-large", "grade.too-large", "grade.cut"]);
+    assert!(!marks[2..].iter().any(Mark::is_graded));
+}
+
 /// Moodle exports all submissions as one archive, and some students submit word processor documents.
 #[test]
 fn an_archive_of_the_course_system_is_looked_through() {

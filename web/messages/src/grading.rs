@@ -19,13 +19,18 @@ pub struct Published {
 /// The result of grading.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Graded {
-    /// The task's text, a mark for each answer, and the index of the file that is a gradebook.
+    /// The task's text, the mark and the text of each answer, and the index of the file that is a gradebook.
     Marks {
         task: String,
         marks: Vec<Mark>,
+        answers: Vec<String>,
         gradebook: Option<usize>,
     },
     NoAnswers,
+    /// No answer is readable, and the file with this name is too large.
+    TooLarge(String),
+    /// No answer is readable, and the file with this name was truncated or altered.
+    Damaged(String),
     UnknownTask,
 }
 
@@ -34,6 +39,8 @@ pub struct ReportQuery {
     pub task: String,
     /// The graded answers, with the instructor's scores.
     pub marks: Vec<Mark>,
+    /// The text of each answer.
+    pub answers: Vec<String>,
     pub sheet: Option<SheetQuery>,
     pub texts: Texts,
 }

@@ -12,6 +12,7 @@
 //! ```
 #![allow(missing_docs, reason = "most fields repeat documented fields of the crates that the worker calls")]
 
+mod buffer;
 pub mod catalog;
 pub mod files;
 pub mod grading;
@@ -22,6 +23,7 @@ pub mod search;
 
 use kraftscope_tutorials::Language;
 use serde::{Deserialize, Serialize};
+use std::rc::Rc;
 
 /// A request or a response, with the number that ties them together.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -65,7 +67,7 @@ pub enum Request {
     /// Check a task, and create its link, which starts with this URL.
     Publish { task: String, base: String },
     /// Grade the answers in these files. They identify which of the tasks they belong to.
-    Grade { tasks: Vec<String>, files: Vec<files::File> },
+    Grade { tasks: Vec<String>, files: Vec<Rc<files::File>> },
     /// Build the table of grades, and fill in the gradebook.
     Report(Box<grading::ReportQuery>),
     /// List the built-in teaching plans.
@@ -174,7 +176,7 @@ pub struct Texts {
 impl<Body: Serialize> Envelope<Body> {
     /// The bytes to post.
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::serialize_with_flavor(self, buffer::Buffer::default()).unwrap_or_default()
     }
 
     /// The same bytes as one character each, so that they can be served and cached like the page's other texts.

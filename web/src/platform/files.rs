@@ -2,6 +2,7 @@
 
 use super::{dom, storage, window};
 use kraftscope_messages::files::File;
+use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -41,8 +42,20 @@ pub fn chosen(event: &web_sys::Event) -> JsValue {
     files.into()
 }
 
-/// Reads an array of files and dropped folders. `done` gets each file's name and contents.
-pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, String>) + 'static) {
+/// Why files were not opened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReadError {
+    /// The file with this name exceeds [`MAX_FILE_BYTES`].
+    FileTooLarge(String),
+    /// The files have this many bytes together, which exceeds [`MAX_ARCHIVE_BYTES`].
+    TotalTooLarge(u64),
+    /// The browser's message.
+    Failed(String),
+}
+
+/// Reads an array of files and dropped folders. `done` gets each file's name and contents, which may be
+/// [partial](File::is_partial).
+pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) + 'static) {
     let file = |pair: JsValue| {
         let pair: js_sys::Array = pair.unchecked_into();
         File {
@@ -50,8 +63,12 @@ pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, String>) + 'static)
             bytes: js_sys::Uint8Array::new(&pair.get(1)).to_vec(),
         }
     };
-    super::later::call("file.read", files, move |read| {
-        done(read.map(|all| js_sys::Array::from(&all).iter().map(file).collect()))
+    let request = js_sys::Array::of3(files, &MAX_FILE_BYTES.into(), &MAX_ARCHIVE_BYTES.into());
+    super::later::call("file.read", &request, move |read| {
+        done(read.map_err(ReadError::Failed).and_then(|all| match all.as_f64() {
+            Some(bytes) => Err(ReadError::TotalTooLarge(bytes as u64)),
+            None => Ok(js_sys::Array::from(&all).iter().map(file).collect()),
+        }))
     });
 }
 

@@ -8,6 +8,7 @@ use kraftscope_tutorials::task::{
     Found, Gradebook, GradebookError, Grader, ItemKind, Mark, Submission, Task,
 };
 use kraftscope_tutorials::{Level, level, pack};
+use std::rc::Rc;
 
 pub(crate) fn read(text: &str) -> Result<Task, String> {
     Task::read(text).map_err(|error| error.to_string())
@@ -42,29 +43,33 @@ fn oldest_format(mut task: Task) -> Result<Task, String> {
 }
 
 pub(crate) fn has_answers(files: &[File]) -> bool {
-    found(files).0.answers.iter().any(|handed| handed.text != Err(None))
+    found(files.iter()).0.answers.iter().any(|handed| handed.text != Err(None))
 }
 
 /// Extracts the contents of these files, and finds the last gradebook among them. One without answers is preferred,
 /// because a table of answers also has names. A gradebook that cannot be filled in counts too, so that the report can
 /// explain why.
-fn found(files: &[File]) -> (Found, Option<usize>) {
+fn found<'a>(files: impl Iterator<Item = &'a File>) -> (Found, Option<usize>) {
     let mut found = Found::default();
     let mut roster = None;
     let mut worksheet = None;
-    for (index, File { name, bytes }) in files.iter().enumerate() {
+    for (index, file @ File { name, bytes }) in files.enumerate() {
         let before = found.answers.len();
         let is_table = [".csv", ".tsv", ".xls", ".txt"].iter().any(|end| name.to_lowercase().ends_with(end));
         let book =
             (is_table && !name.contains("_assignsubmission_")).then(|| Gradebook::read(bytes).map(drop));
-        // The page passes only the start of a larger file.
-        if bytes.len() <= Gradebook::MAX_BYTES {
+        if file.is_partial() {
+            found.add_too_large(name);
+        } else {
             found.search(name, bytes);
         }
         if matches!(book, None | Some(Err(GradebookError::NotText | GradebookError::NoStudents))) {
             continue;
         }
-        if found.answers[before..].iter().all(|handed| handed.text == Err(None)) {
+        if file.is_partial() {
+            // It may be a table of answers, so it also stays in the list.
+            worksheet = worksheet.or(Some(index));
+        } else if found.answers[before..].iter().all(|handed| handed.text == Err(None)) {
             found.answers.truncate(before);
             roster = Some(index);
         } else {
@@ -87,10 +92,14 @@ pub(crate) struct Grading {
 
 impl Grading {
     /// Finds the answers and their task. The inner error says why there is nothing to grade.
-    pub(crate) fn begin(tasks: &[String], files: &[File]) -> Result<Result<Grading, Graded>, String> {
-        let (found, gradebook) = found(files);
-        if found.answers.is_empty() {
-            return Ok(Err(Graded::NoAnswers));
+    pub(crate) fn begin(tasks: &[String], files: &[Rc<File>]) -> Result<Result<Grading, Graded>, String> {
+        let (found, gradebook) = found(files.iter().map(Rc::as_ref));
+        if found.answers.iter().all(|handed| handed.text.is_err()) {
+            return Ok(Err(match found.answers.into_iter().rfind(|handed| handed.text != Err(None)) {
+                Some(handed) if handed.is_too_large() => Graded::TooLarge(handed.from),
+                Some(handed) => Graded::Damaged(handed.from),
+                None => Graded::NoAnswers,
+            }));
         }
         let Some(task) = found.task(tasks) else { return Ok(Err(Graded::UnknownTask)) };
         Ok(Ok(Grading { grader: grader(task)?, answers: found.answers, marks: Vec::new(), gradebook }))
@@ -101,7 +110,8 @@ impl Grading {
         let Some(handed) = self.answers.get(self.marks.len()) else {
             let task = self.grader.task().text();
             let marks = std::mem::take(&mut self.marks);
-            return Reply::Graded(Graded::Marks { task, marks, gradebook: self.gradebook });
+            let answers = self.answers.drain(..).map(|handed| handed.text.unwrap_or_default()).collect();
+            return Reply::Graded(Graded::Marks { task, marks, answers, gradebook: self.gradebook });
         };
         self.marks.push(self.grader.grade(handed));
         Reply::Replayed(self.marks.len(), self.answers.len())

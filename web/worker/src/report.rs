@@ -2,17 +2,23 @@
 //! whenever the instructor scores a reply or chooses a column.
 
 use kraftscope_messages::grading::{Report, ReportQuery, Sheet, SheetQuery};
-use kraftscope_tutorials::task::{Gradebook, Mark, Say, Target, Task, csv, max_points, missed, table};
+use kraftscope_tutorials::task::{
+    Gradebook, Mark, Say, Target, Task, csv_with_maximum, max_points, missed_with_answers, table,
+};
 use std::collections::{HashMap, HashSet};
 
-pub(crate) fn report(ReportQuery { task, mut marks, sheet, texts }: ReportQuery) -> Result<Report, String> {
+pub(crate) fn report(
+    ReportQuery { task, mut marks, answers, sheet, texts }: ReportQuery,
+) -> Result<Report, String> {
     let lang = crate::learn(&texts)?;
     let task = &crate::grading::read(&task)?;
     let translate = |key: &str, args: &[(&str, String)]| kraftscope_words::t(lang, key, args);
     let max = max_points(task, &marks);
     let sheet = sheet.map(|sheet| fill(task, &mut marks, sheet, &translate));
     let table = table(task, &marks, &translate);
-    Ok(Report { csv: csv(&table), table, missed: missed(task, &marks, lang, &translate), max, sheet })
+    let csv = csv_with_maximum(&table, max, &translate);
+    let missed = missed_with_answers(task, &marks, &answers, lang, &translate);
+    Ok(Report { csv, table, missed, max, sheet })
 }
 
 fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, translate: &Say<'_>) -> Result<Sheet, String> {

@@ -7,13 +7,15 @@ use super::import::ImportMsg;
 use super::plan::{PickerMsg, Source};
 use super::{AppMsg, Client, Command, Context, Link};
 use crate::address::{Page, Place};
-use crate::i18n::{Lang, tr};
-use crate::model::{Overlay, RunMsg};
-use crate::platform::files;
+use crate::i18n::{Lang, t, tr};
+use crate::model::{Notice, Overlay, RunMsg};
+use crate::platform::files::{self, ReadError};
 use crate::widgets::{button, text};
+use kraftscope_core::keyboard::fold;
 use kraftscope_core::scenario::{Scenario, decode};
 use kraftscope_messages::files::{Contents, File};
 use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_tutorials::{Lesson, Level};
 use yew::prelude::*;
 
@@ -28,7 +30,7 @@ pub enum FilesMsg {
     /// The drag event with this number was a while ago.
     Dragged(u32),
     /// Files were read, or could not be.
-    Read(Result<Vec<File>, String>),
+    Read(Result<Vec<File>, ReadError>),
 }
 
 /// The files on their way into the page.
@@ -47,6 +49,39 @@ pub(super) fn text_of(files: &[File]) -> Option<String> {
     (!text.trim().is_empty() && !file.bytes.starts_with(b"PK")).then_some(text)
 }
 
+/// Reports files that were not opened. The grading page keeps a size error in view, because its table is then incomplete.
+pub(super) fn refuse(error: ReadError, cx: &mut Context<'_>) {
+    let megabytes = |bytes: u64| bytes.div_ceil(1_000_000).to_string();
+    let (key, args) = match error {
+        ReadError::Failed(why) => return cx.send(RunMsg::Refused(why)),
+        ReadError::FileTooLarge(name) => {
+            ("files.too-large", [("name", name), ("max", megabytes(MAX_FILE_BYTES as u64))])
+        }
+        ReadError::TotalTooLarge(bytes) => (
+            "files.total-too-large",
+            [("size", megabytes(bytes)), ("max", megabytes(MAX_ARCHIVE_BYTES as u64))],
+        ),
+    };
+    if cx.model.page == Some(Page::Grading) && cx.model.overlay.is_none() {
+        cx.forward(GradingMsg::Refused(t(cx.model.lang, key, &args)));
+    } else {
+        cx.model.notify(Notice { bad: true, ..Notice::good(key, args.into()) });
+    }
+}
+
+/// Accepts files for a screen that reads no archives.
+fn within_limit(files: Vec<File>) -> Result<Vec<File>, ReadError> {
+    match files.iter().find(|file| file.bytes.len() > MAX_FILE_BYTES) {
+        Some(file) => Err(ReadError::FileTooLarge(file.name.clone())),
+        None => Ok(files),
+    }
+}
+
+fn open_answers(files: Vec<File>, cx: &mut Context<'_>) {
+    cx.send(Place::Answer(String::new()).open());
+    cx.forward(GradingMsg::Add(files));
+}
+
 impl Files {
     pub(super) fn update(&mut self, msg: FilesMsg, cx: &mut Context<'_>) {
         match msg {
@@ -60,7 +95,7 @@ impl Files {
                 self.drag_events = 0;
                 match read {
                     Ok(files) => self.open(files, cx),
-                    Err(why) => cx.send(RunMsg::Refused(why)),
+                    Err(error) => refuse(error, cx),
                 }
             }
         }
@@ -70,14 +105,24 @@ impl Files {
         let is_run = |text: &String| {
             Lesson::is_lesson(text)
                 || Level::is_level(text)
-                || (text.contains("----") && Scenario::parse(text).is_ok())
+                || (fold(text).contains("----") && Scenario::parse(text).is_ok())
         };
         if cx.model.overlay == Some(Overlay::Import) {
             cx.forward(ImportMsg::Read(files));
         } else if cx.model.overlay == Some(Overlay::Backup) {
-            cx.forward(BackupMsg::Read(files));
+            match within_limit(files) {
+                Ok(files) => cx.forward(BackupMsg::Read(files)),
+                Err(error) => refuse(error, cx),
+            }
+        } else if let [file] = &files[..]
+            && file.is_partial()
+        {
+            refuse(ReadError::FileTooLarge(file.name.clone()), cx);
         } else if cx.model.page == Some(Page::Grading) {
             cx.forward(GradingMsg::Add(files));
+        } else if files.iter().map(|file| file.bytes.len()).sum::<usize>() > MAX_FILE_BYTES {
+            // Only answers may be this large, so they are not copied to a worker to be recognised.
+            open_answers(files, cx);
         } else if text_of(&files).is_some_and(|text| backup::is_backup(&text)) {
             cx.forward(BackupMsg::Read(files));
         } else if matches!(cx.model.page, Some(Page::Plan(_)))
@@ -100,10 +145,7 @@ impl Files {
                 cx.send(RunMsg::ImportCluster);
                 cx.forward(ImportMsg::Read(files));
             }
-            Ok(Reply::Classified(Contents::Answers)) => {
-                cx.send(Place::Answer(String::new()).open());
-                cx.forward(GradingMsg::Add(files));
-            }
+            Ok(Reply::Classified(Contents::Answers)) => open_answers(files, cx),
             _ => cx.send(text_of(&files).map_or(RunMsg::Foreign, RunMsg::Load)),
         }
     }
@@ -135,7 +177,8 @@ pub(super) fn chooser(
     let onchange = move |event: Event| {
         let link = link.clone();
         files::read(&files::chosen(&event), move |read| {
-            link.now(read.map_or_else(|why| RunMsg::Refused(why).into(), make))
+            let read = if accept == Accept::One { read.and_then(within_limit) } else { read };
+            link.now(read.map_or_else(|error| FilesMsg::Read(Err(error)).into(), make))
         });
     };
     html! {
@@ -155,6 +198,12 @@ mod tests {
         let mut page = TestPage::open("sandbox");
         page.send(FilesMsg::Read(Ok(vec![File { name: "a.txt".into(), bytes: bytes.into() }])));
         page
+    }
+
+    #[test]
+    fn the_start_of_a_file_that_is_too_large_is_not_opened() {
+        let page = drop_file(&vec![b' '; MAX_FILE_BYTES + 1]);
+        assert_eq!(page.model.notice.map(|it| it.key), Some("files.too-large"));
     }
 
     #[test]

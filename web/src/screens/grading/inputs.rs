@@ -3,8 +3,9 @@
 use crate::platform::storage;
 use crate::screens::json::{self, object};
 use kraftscope_messages::files::File;
-use kraftscope_tutorials::task::{Target, Task};
+use kraftscope_tutorials::task::{Target, Task, is_archive};
 use serde_json::Value;
+use std::rc::Rc;
 
 const KEY: &str = "grading";
 /// The tab's storage also has to hold the run.
@@ -21,7 +22,8 @@ pub(super) struct Gradebook {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Inputs {
-    pub(super) files: Vec<File>,
+    /// Shared with the request to the worker, because an archive may have hundreds of megabytes.
+    pub(super) files: Vec<Rc<File>>,
     /// The task that was open when grading began.
     pub(super) task: String,
     pub(super) gradebook: Option<Gradebook>,
@@ -53,6 +55,9 @@ pub(super) fn has_answer(file: &File) -> bool {
 
 /// The part of a file that defines a task: all of a task's file, or its link without the answers after it.
 pub(super) fn task_in(file: &File) -> Option<File> {
+    if is_archive(&file.bytes) || file.is_partial() {
+        return None;
+    }
     let text = letters(file);
     if Task::is_task(text.trim_start_matches(|it: char| !it.is_ascii_alphanumeric())) {
         return Some(file.clone());
@@ -71,7 +76,7 @@ impl Inputs {
         let out_of =
             if book["outOf"].is_number() { book["outOf"].to_string() } else { json::text(&book["outOf"]) };
         Inputs {
-            files: json::items(&stored["pieces"]).iter().map(file).collect(),
+            files: json::items(&stored["pieces"]).iter().map(file).map(Rc::new).collect(),
             task: json::text(&stored["opened"]),
             gradebook: book.is_object().then(|| Gradebook { file: file(&book["file"]), target, out_of }),
             is_chosen: stored["isChosen"] == true,
@@ -79,7 +84,7 @@ impl Inputs {
     }
 
     pub(super) fn save(&self) {
-        let all = self.files.iter().chain(self.gradebook.iter().map(|book| &book.file));
+        let all = self.files.iter().map(Rc::as_ref).chain(self.gradebook.iter().map(|book| &book.file));
         if all.map(|file| file.bytes.len()).sum::<usize>() > MAX_KEPT_BYTES {
             return storage::forget(KEY);
         }
@@ -96,7 +101,7 @@ impl Inputs {
             ])
         };
         let fields = vec![
-            ("pieces", self.files.iter().map(file).collect()),
+            ("pieces", self.files.iter().map(Rc::as_ref).map(file).collect()),
             ("opened", self.task.clone().into()),
             ("gradebook", self.gradebook.as_ref().map(book).into()),
             ("isChosen", self.is_chosen.into()),

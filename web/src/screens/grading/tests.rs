@@ -1,7 +1,7 @@
 use super::*;
 use crate::address::Place;
 use crate::screens::test_page::TestPage;
-use kraftscope_tutorials::task::{Answer, Item, Reply as Written, Work};
+use kraftscope_tutorials::task::{Answer, Item, MAX_FILE_BYTES, Reply as Written, Work};
 
 fn task() -> Task {
     Task::read("task 3\ntitle Week 1\nenter name\n? Why?\nitem challenge 02-another-leader\n")
@@ -53,4 +53,52 @@ fn answers_without_their_task_say_what_is_missing() {
     let mut page = TestPage::open("grade");
     page.send(GradingMsg::Add(vec![answer("Anna")]));
     assert_eq!(page.screens.grading.status, tr(page.model.lang, "answers.unknown"));
+}
+
+#[test]
+fn unreadable_files_are_not_blamed_on_a_missing_task() {
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(vec![file("notes.md", "Sorry, I was ill.")]));
+    assert_eq!(page.screens.grading.status, "No answers were found.");
+    let mut cut = answer("Anna");
+    cut.bytes.truncate(60);
+    page.send(GradingMsg::Add(vec![cut]));
+    assert!(page.screens.grading.status.contains("“Anna.txt” is incomplete"));
+    page.send(GradingMsg::Add(vec![File { name: "Ben.pdf".into(), bytes: vec![0; MAX_FILE_BYTES + 1] }]));
+    assert_eq!(page.screens.grading.refusal, "“Ben.pdf” is too large to open. The limit is 20 MB.");
+}
+
+#[test]
+fn files_above_the_limits_are_reported_and_the_other_answers_keep_their_grades() {
+    let mut page = graded();
+    let zeros = |name: &str, size| GradingMsg::Add(vec![File { name: name.into(), bytes: vec![0; size] }]);
+    page.send(zeros("Chen.pdf", MAX_FILE_BYTES + 1));
+    page.send(zeros("more.zip", MAX_ARCHIVE_BYTES - MAX_FILE_BYTES));
+    assert!(page.screens.grading.refusal.contains("501 MB in total, and the limit is 500 MB"));
+    page.send(GradingMsg::Save(false));
+    let (_, csv) = page.download();
+    let rows: Vec<&str> = csv.lines().collect();
+    assert!(rows.len() == 4 && rows[3].contains("too large to read"), "{csv}");
+    assert!(rows[0].ends_with(",Remark,From,Maximum points") && rows[1].ends_with(",Anna.txt,5"), "{csv}");
+}
+
+#[test]
+fn a_wrong_option_in_a_lesson_is_a_common_mistake_and_only_the_best_answer_counts() {
+    let task = Task::read("task 3\nitem lesson 01-partition\n").expect("a task");
+    let lesson = task.items[0].lesson().expect("a lesson");
+    let (card, right) = lesson.correct_options()[0];
+    let wrong = usize::from(right == 0);
+    let answer = |(who, option): (&str, usize)| {
+        let mut work = Work::new(task.items[0].clone());
+        work.choose(card, option);
+        file(who, &Answer::of_work(&task, who, Vec::new(), vec![work]).text())
+    };
+    let mut files = vec![file("task.txt", &task.text())];
+    files.extend([("Anna", wrong), ("Anna", right), ("Ben", wrong), ("Chen", wrong)].map(answer));
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(files));
+    let option = &lesson.steps[card].predict.as_ref().expect("a question").answers[wrong];
+    let option: String = option.text.iter().map(|run| run.text()).collect();
+    let report = page.screens.grading.marks.and_then(|marks| marks.report).expect("a report");
+    assert_eq!(report.missed[1][3], format!("2 × {option}"));
 }

@@ -49,6 +49,7 @@ pub fn view(grading: &Grading, model: &Model, link: &Link) -> Html {
             Some(link.on_input(GradingMsg::Type)),
         ),
         row(buttons),
+        message("alert", "error", "answers-refused", grading.refusal.clone()),
         message("status", "note", "answers-news", grading.status.clone()),
         grading.marks.iter().map(|marks| outcome(grading, marks, model, link)).collect(),
     ];
