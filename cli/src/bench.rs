@@ -2,6 +2,7 @@
 //!
 //! Rates are per CPU-second of this process. Every figure except the half hour is the median of five rounds.
 
+use crate::progress;
 use cpu_time::ProcessTime;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec};
 use kraftscope_core::history::History;
@@ -104,6 +105,7 @@ fn round(text: &str) -> Result<Duration, &'static str> {
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
+    progress::begin("benchmarking");
     let report = match options.once {
         Some(Workload::Quorum) => quorum(Length::Fixed(100), false)?,
         Some(Workload::Cluster) => cluster(Length::Fixed(20), true)?,
@@ -174,6 +176,7 @@ fn quorum_leader(sim: &Sim) -> Option<(NodeId, Offset)> {
 /// Benchmarks a quorum of five voters. Each record is appended only after the previous one is committed and no other
 /// event is due at that instant, so followers fetch one record at a time.
 fn quorum(length: Length, checks: bool) -> Result<Value, String> {
+    progress::detail("a quorum of five voters".into());
     let mut rounds = Vec::new();
     for _ in 0..length.rounds() {
         let mut sim = Sim::new(genesis(5, checks)).map_err(|error| error.to_string())?;
@@ -241,6 +244,7 @@ fn committed(sim: &Sim) -> u64 {
 }
 
 fn cluster(length: Length, checks: bool) -> Result<Value, String> {
+    progress::detail("a cluster of three brokers".into());
     let mut rounds = Vec::new();
     for _ in 0..length.rounds() {
         let mut sim = Sim::new(busy_cluster(checks)?).map_err(|error| error.to_string())?;
@@ -263,6 +267,7 @@ fn cluster(length: Length, checks: bool) -> Result<Value, String> {
 /// Writes 100 MB/s to the busy cluster, with checks, in batches of about 500 kB.
 fn bulk(round: Duration, value_bytes: u32) -> Result<Value, String> {
     const BURST_BYTES: u32 = 500_000;
+    progress::detail(format!("100 MB/s in records of {value_bytes} bytes"));
     let mut genesis = busy_cluster(true)?;
     genesis.settings.set_record_bytes(value_bytes);
     genesis.settings.batch_records = 2 * BURST_BYTES;
@@ -301,6 +306,7 @@ fn tiered() -> Result<Value, String> {
 
 /// Records a run as the page does: with checks, in a history of bounded size.
 fn record(scenario: &str, length: Span) -> Result<Value, String> {
+    progress::detail(format!("recording a run of {length}"));
     let start = ProcessTime::now();
     let mut history = History::from_text(scenario).map_err(|error| error.to_string())?;
     history.stay_small();
@@ -317,6 +323,7 @@ fn record(scenario: &str, length: Span) -> Result<Value, String> {
 /// Returns the time of one snapshot and the 99th percentile of random seeks in 100,000 events, in microseconds.
 fn history_figures() -> Result<(f64, f64), String> {
     const EVENTS: u64 = 100_000;
+    progress::detail("snapshots and seeks".into());
     let mut history = History::new(Genesis::default()).map_err(|error| error.to_string())?;
     history.seek(StepId(EVENTS));
     let micros = |start: ProcessTime| start.elapsed().as_secs_f64() * 1e6;

@@ -1,5 +1,6 @@
 //! `kraftscope check`: runs case files and shows mismatches. With `--bless`, it updates the expected output.
 
+use crate::progress;
 use kraftscope_core::scenario::parts::{COMPONENTS, SHOWS};
 use kraftscope_core::scenario::{Report, ScenarioError, check};
 use std::fs;
@@ -40,7 +41,8 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
     if files.is_empty() {
         return Err(format!("no *.{EXTENSION} files found in the given paths"));
     }
-    let failed = files.iter().filter(|file| !run(file, options.bless)).count();
+    let failed =
+        progress::track("checking files", files.iter()).filter(|file| !run(file, options.bless)).count();
     outln!("{} passed, {failed} failed", files.len() - failed);
     Ok(failed == 0)
 }
@@ -77,6 +79,7 @@ fn collect(folder: &Path, depth: u32, files: &mut Vec<PathBuf>) -> Result<(), St
 /// Checks one file and reports any problems. Returns whether it passed or was blessed.
 fn run(file: &Path, bless: bool) -> bool {
     let name = file.display();
+    progress::detail(name.to_string());
     let text = match crate::arguments::read(file) {
         Ok(text) => text,
         Err(error) => {

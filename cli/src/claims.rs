@@ -1,5 +1,6 @@
 //! `kraftscope claims`: replays the runs for each claim and checks that they support its verdict.
 
+use crate::progress;
 use kraftscope_tutorials::{Claim, ClaimRun, Language, Run, claims};
 
 /// Replays the runs behind common claims about Kafka and checks each verdict
@@ -41,7 +42,7 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
     if all.is_empty() {
         return Err(format!("no such claim: choose a number from 1 to {last}"));
     }
-    let checked: Vec<ClaimResult> = all.iter().map(play).collect();
+    let checked: Vec<ClaimResult> = progress::track("checking claims", all.iter()).map(play).collect();
     let failed = checked.iter().filter(|claim| !claim.passed).count();
     if options.json {
         let list: Vec<serde_json::Value> = checked.iter().map(data).collect();

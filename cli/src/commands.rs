@@ -1,7 +1,6 @@
 //! `kraftscope commands`: translates a run into commands for Kafka's own tools.
 
 use crate::arguments::read;
-use kraftscope_core::history::History;
 use std::path::PathBuf;
 
 /// Prints the actions of a run as a shell script that calls Kafka's own tools
@@ -17,7 +16,7 @@ pub(crate) struct Options {
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let (text, file) = (read(&options.file)?, options.file.display());
-    let history = History::from_text(&text).map_err(|error| format!("{file}: {error}"))?;
+    let history = crate::work::simulate(&text).map_err(|error| format!("{file}: {error}"))?;
     crate::run::warn(&options.file, &history);
     for error in history.unplayed() {
         errln!("{file}: {error}; this action is omitted from the script");

@@ -1,5 +1,6 @@
 //! `kraftscope describe`: prints a cluster in the format of Kafka's own tools, at any point in a run.
 
+use crate::progress;
 use crate::{arguments, output};
 use clap::ValueEnum;
 use kraftscope_core::history::History;
@@ -71,11 +72,12 @@ enum Quorum {
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = arguments::read(&options.file)?;
     let named = |error: &dyn std::fmt::Display| format!("{}: {error}", options.file.display());
-    let mut history = History::from_text(&text).map_err(|error| named(&error))?;
+    let mut history = crate::work::simulate(&text).map_err(|error| named(&error))?;
     crate::run::warn(&options.file, &history);
     for error in history.unplayed() {
         errln!("{}; continuing with the remaining actions", named(error));
     }
+    progress::begin("running to the requested point");
     go(&mut history, options)?;
     let (sim, question) = (history.sim(), question(options));
     let answer = print::ask(sim, &question).map_err(|untold| named(&untold))?;

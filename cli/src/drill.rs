@@ -1,6 +1,7 @@
 //! `kraftscope drill`: prints questions about one rule, and their key.
 
 use crate::decisions::json;
+use crate::progress;
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule, Series};
 use kraftscope_words::Lang;
@@ -60,7 +61,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let drill = Drill { rule: options.rule, level: options.level };
     let mut series = Series::new(options.seed);
     let mut key = Vec::new();
-    for index in 0..options.count {
+    for index in progress::track("generating questions", 0..options.count) {
         let question = series.question(drill, index)?;
         let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &question.topics };
         if options.json {

@@ -4,6 +4,7 @@
 //! outcome does not depend on the number of threads.
 
 use crate::arguments::{bug, one_of, pair};
+use crate::progress;
 use crate::work::{parallel_for, processors};
 use clap::ArgMatches;
 use clap::builder::PossibleValue;
@@ -120,7 +121,7 @@ fn search(options: &Options, seeds: u64) -> Result<(Tally, Findings), String> {
     let swarms: Vec<(&'static str, Swarm)> =
         options.presets.iter().map(|&preset| (preset.name, swarm(options, preset))).collect();
     let is_enough = AtomicBool::new(false);
-    parallel_for(options.jobs, seeds, |number| {
+    parallel_for("running seeds", options.jobs, seeds, |number| {
         if is_enough.load(Ordering::Relaxed) {
             return;
         }
@@ -146,10 +147,7 @@ fn search(options: &Options, seeds: u64) -> Result<(Tally, Findings), String> {
                     }
                     all.1.insert(seed, (preset, found));
                 }
-                if all.0.seeds.is_multiple_of(1000) {
-                    let (done, found) = (all.0.seeds, all.1.len());
-                    errln!("{done} of {seeds} seeds, {found} violations");
-                }
+                progress::detail(format!("{} violations", all.1.len()));
             }
             Err(error) => all.2 = Some(format!("seed {seed}: {error}")),
         }
@@ -213,10 +211,12 @@ fn report(options: &Options, tally: &Tally, found: &Findings, cpu_seconds: f64) 
 }
 
 fn shrunk(found: &Found) -> String {
+    progress::begin(&format!("shrinking seed {}", found.seed));
     let mut shrink = Shrink::new(found);
     let mut events = 0;
     while events < SHRINK_EVENTS && !shrink.advance(1_000_000) {
         events += 1_000_000;
+        progress::detail(format!("{events} of at most {SHRINK_EVENTS} events"));
     }
     let finding = shrink.finding();
     errln!("shrunk to {} steps, {} candidates tried", finding.steps, finding.tried);

@@ -1,10 +1,12 @@
 //! `kraftscope grade`: replays the answers to a task and reports who solved it.
 
 use crate::arguments::write;
+use crate::progress;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
-    Found, Gradebook, Grader, Mark, Target, Task, Verdict, csv, max_points, missed, table,
+    Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict, csv_with_maximum, max_points,
+    missed_with_answers, table,
 };
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -15,7 +17,7 @@ use std::sync::Mutex;
 ///
 /// Tasks and answers are created in the page; see docs/homework.md. Each answer is replayed from the start of the task,
 /// and any result it claims is ignored. Answers are extracted from files of any type, including emails and tables
-/// exported from a learning management system.
+/// exported from a learning management system. A file or ZIP archive can have at most 500 MB.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// The task's link, or a file containing its link or text
@@ -70,15 +72,14 @@ fn english(key: &str, args: &[(&str, String)]) -> String {
     kraftscope_words::t(kraftscope_words::Lang::English, key, args)
 }
 
-/// Files larger than this many bytes are not searched for answers.
-const MAX_FILE_BYTES: u64 = 50_000_000;
-
 pub(crate) fn command(options: &Options) -> Result<(), String> {
+    progress::begin("preparing the task");
     let source = if is_link(&options.task) { "the task's link" } else { &options.task };
     let prepare =
         |task| Grader::with_incidents(task, Shift::grade).map_err(|error| format!("{source}: {error}"));
     let mut grader = prepare(task(&options.task, source)?)?;
     let mut found = Found::default();
+    progress::begin("looking for answers");
     for path in &options.answers {
         // Keep the name of a student's Moodle directory, as in `kraftscope grade TASK submissions/*`.
         let is_student =
@@ -108,7 +109,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     let table = table(grader.task(), &marks, &english);
     if let Some(path) = &options.csv {
-        write(path, &csv(&table))?;
+        write(path, &csv_with_maximum(&table, max_points(grader.task(), &marks), &english))?;
     }
     if !options.json {
         print(&table);
@@ -117,7 +118,11 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     if options.missed {
         outln!("");
-        match &missed(grader.task(), &marks, kraftscope_words::Lang::English, &english)[..] {
+        let answers: Vec<String> =
+            found.answers.into_iter().map(|handed| handed.text.unwrap_or_default()).collect();
+        match &missed_with_answers(grader.task(), &marks, &answers, kraftscope_words::Lang::English, &english)
+            [..]
+        {
             [_header] => outln!("{}", english("missed.none", &[])),
             rows => print(rows),
         }
@@ -202,13 +207,18 @@ fn task(given: &str, source: &str) -> Result<Task, String> {
     Task::read(text).map_err(|error| format!("{source}: {error}"))
 }
 
-/// Searches a file or directory for answers. Each answer is labelled with its path relative to `named`.
+/// Searches a file or directory for answers. Each answer is labelled with its path relative to `named`. A file that is
+/// too large is an error if the user named it, and otherwise gets a row in the table.
 fn look(path: &Path, named: &Path, found: &mut Found) -> Result<(), String> {
     let place =
         |error: std::io::Error| format!("{}: {error}: specify a readable file or directory", path.display());
     if path.as_os_str() == "-" {
         let mut bytes = Vec::new();
-        std::io::stdin().read_to_end(&mut bytes).map_err(place)?;
+        let mut input = std::io::stdin().take(MAX_ARCHIVE_BYTES as u64 + 1);
+        progress::wait_for_input(|| input.read_to_end(&mut bytes)).map_err(place)?;
+        if bytes.len() > MAX_ARCHIVE_BYTES {
+            return Err(too_large("standard input"));
+        }
         found.search("-", &bytes);
         return Ok(());
     }
@@ -219,16 +229,30 @@ fn look(path: &Path, named: &Path, found: &mut Found) -> Result<(), String> {
         return inner.iter().try_for_each(|path| look(path, named, found));
     }
     let size = std::fs::metadata(path).map_err(place)?.len();
-    let bytes = if size > MAX_FILE_BYTES { Vec::new() } else { std::fs::read(path).map_err(place)? };
     let name = path.strip_prefix(named).ok().filter(|name| !name.as_os_str().is_empty()).unwrap_or(path);
-    found.search(&name.to_string_lossy(), &bytes);
+    let name = name.to_string_lossy();
+    progress::detail(name.to_string());
+    if size <= MAX_ARCHIVE_BYTES as u64 {
+        found.search(&name, &std::fs::read(path).map_err(place)?);
+    } else if path == named {
+        return Err(too_large(&format!("{name} ({} MB)", size.div_ceil(1_000_000))));
+    } else {
+        found.add_too_large(&name);
+    }
     Ok(())
+}
+
+fn too_large(what: &str) -> String {
+    let max = MAX_ARCHIVE_BYTES / 1_000_000;
+    format!(
+        "{what} is too large: the limit is {max} MB; if it is an archive, unpack it and specify the directory"
+    )
 }
 
 /// Grades the answers in parallel.
 fn grade(grader: &Grader, found: &Found) -> Vec<Mark> {
     let marks = Mutex::new(BTreeMap::new());
-    parallel_for(processors(), found.answers.len() as u64, |number| {
+    parallel_for("grading answers", processors(), found.answers.len() as u64, |number| {
         let mark = grader.grade(&found.answers[number as usize]);
         marks.lock().unwrap_or_else(std::sync::PoisonError::into_inner).insert(number, mark);
     });

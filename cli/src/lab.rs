@@ -1,5 +1,6 @@
 //! `kraftscope lab`: judges a rule that replaces one of Kafka's.
 
+use crate::progress;
 use kraftscope_labs::{Brief, NAMES, Problem, Verdict, brief, judge};
 use kraftscope_tutorials::Language;
 use std::process::ExitCode;
@@ -39,6 +40,7 @@ pub(crate) fn command(options: &Options) -> ExitCode {
         describe(&lab);
         return ExitCode::SUCCESS;
     };
+    progress::begin("searching for a counterexample");
     match judge(name, rule, lang) {
         Ok(verdict) => {
             if options.json {

@@ -1,6 +1,7 @@
 //! `kraftscope lesson`: checks lessons, challenges and incidents for problems, or exports the questions of lessons.
 
 use crate::arguments::{one_of, read};
+use crate::progress;
 use kraftscope_oncall::Incident;
 use kraftscope_tutorials::storyboard::BeatName;
 use kraftscope_tutorials::{
@@ -42,7 +43,8 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
         return questions(format, &options.files);
     }
     let mut good = true;
-    for file in &options.files {
+    for file in progress::track("checking files", options.files.iter()) {
+        progress::detail(file.display().to_string());
         let found = review(file, options)?;
         good &= found.is_empty();
         found.iter().for_each(|line| outln!("{}: {line}", file.display()));
@@ -60,7 +62,8 @@ fn questions(format: Format, files: &[PathBuf]) -> Result<bool, String> {
         let lesson = Lesson::read(&read(file)?).map_err(|error| place(error.to_string()))?;
         lesson.quiz().map_err(place)
     };
-    let quizzes: Vec<_> = files.iter().map(quiz).collect::<Result<_, String>>()?;
+    let quizzes: Vec<_> =
+        progress::track("running lessons", files.iter()).map(quiz).collect::<Result<_, String>>()?;
     crate::output::write(&format.write(&quizzes));
     Ok(true)
 }
@@ -69,8 +72,10 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
     let place = |error: &dyn std::fmt::Display| format!("{}: {error}", file.display());
     let text = std::fs::read(file).map_err(|error| place(&error))?;
     let text = kraftscope_core::scenario::decode(&text).map_err(|error| place(&error))?;
+    crate::arguments::warn_about_stand_ins(file, &text);
     if Incident::is_incident(&text) {
         let of_seed = |seed| {
+            progress::detail(format!("{}, seed {seed} of {}", file.display(), options.seeds));
             kraftscope_oncall::review(&text, seed)
                 .into_iter()
                 .map(move |finding| format!("seed {seed}: {finding}"))
@@ -84,10 +89,14 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         Ok(lesson) => lesson,
         Err(error) => return Ok(vec![error.to_string()]),
     };
-    let terms = glossary(language(file)).map_err(|error| error.to_string())?;
-    let mut found = lesson.review(chapter(file), &terms);
-    found.extend(review_captions(&lesson, chapter(file), &terms, language(file)));
-    found.extend(lesson.review_other_actions(chapter(file)));
+    let (chapter, language) = match original(&lesson) {
+        Some((chapter, language)) => (Some(chapter), language),
+        None => (chapter(file), language(file)),
+    };
+    let terms = glossary(language).map_err(|error| error.to_string())?;
+    let mut found = lesson.review(chapter, &terms);
+    found.extend(review_captions(&lesson, chapter, &terms, language));
+    found.extend(lesson.review_other_actions(chapter));
     let count = lesson.steps.len();
     outln!("{}: '{}', {count} cards, about {} minutes", file.display(), lesson.title, lesson.minutes());
     if options.beats {
@@ -95,7 +104,7 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         let _ = lesson.for_each_card_run(|card, run| {
             let step = &lesson.steps[card];
             outln!("card {} '{}'", card + 1, step.title);
-            list_beats(step, run, &lesson.syllabus(card, chapter(file), &terms), language(file));
+            list_beats(step, run, &lesson.syllabus(card, chapter, &terms), language);
         });
     }
     Ok(found)
@@ -123,8 +132,22 @@ fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Languag
     }
 }
 
+/// The built-in lesson that this one is a copy of, and its language. A copy has the same title, and keeps the headings of
+/// most cards.
+fn original(lesson: &Lesson) -> Option<(&'static Chapter, Language)> {
+    let is_kept = |card: &&Step| lesson.steps.iter().any(|own| own.title == card.title);
+    let keeps_most_cards =
+        |original: Lesson| 2 * original.steps.iter().filter(is_kept).count() > original.steps.len();
+    CHAPTERS
+        .iter()
+        .flat_map(|chapter| Language::WRITTEN.map(|language| (chapter, language)))
+        .filter(|(chapter, language)| chapter.title(*language) == lesson.title)
+        .find(|(chapter, language)| chapter.lesson(*language).is_ok_and(keeps_most_cards))
+}
+
 /// The chapter whose directory contains the file.
 fn chapter(file: &Path) -> Option<&'static Chapter> {
+    let file = file.canonicalize().ok()?;
     let folder = file.parent()?.file_name()?;
     CHAPTERS.iter().find(|chapter| folder == chapter.name)
 }

@@ -17,6 +17,7 @@ mod explore;
 mod fuzz;
 mod grade;
 mod import;
+mod keyboard;
 mod lab;
 mod lesson;
 mod live;
@@ -25,6 +26,7 @@ mod models;
 mod oncall;
 mod open;
 mod page;
+mod progress;
 mod run;
 mod work;
 mod zoo;
@@ -82,7 +84,8 @@ enum CliCommand {
 
 fn main() -> ExitCode {
     // cmd and PowerShell leave wildcards to the program.
-    let given = command_line().try_get_matches_from(wild::args_os());
+    let arguments = keyboard::fold_arguments(command_line(), wild::args_os().collect());
+    let given = command_line().try_get_matches_from(arguments);
     let call = given.and_then(|given| Ok((Cli::from_arg_matches(&given)?, given)));
     match call {
         Ok((call, given)) => dispatch(call.verb, &given).unwrap_or_else(|message| {
@@ -117,6 +120,7 @@ fn answer(mut error: clap::Error) -> bool {
 /// Runs the subcommand and returns the exit status.
 fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
     let given = given.subcommand().map_or(given, |(_, given)| given);
+    progress::start()?;
     let succeeded = match verb {
         CliCommand::Lab(options) => return Ok(lab::command(&options)),
         CliCommand::Drill(options) => drill::command(&options).map(|()| true),
@@ -146,5 +150,6 @@ fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
             Ok(true)
         }
     };
+    progress::stop();
     succeeded.map(status)
 }

@@ -1,10 +1,13 @@
 //! `kraftscope oncall`: plays an incident in the terminal.
 
 use crate::arguments::read;
+use crate::progress;
+use kraftscope_core::keyboard::fold;
 use kraftscope_oncall::{
     Breakdown, Damage, Debrief, INCIDENTS, Incident, Outcome, Shift, builtin, is_complete,
 };
 use kraftscope_tutorials::Language;
+use kraftscope_tutorials::keyboard::fold_shell;
 use std::io::{BufRead, stdin};
 use std::path::Path;
 
@@ -31,23 +34,25 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
         }
         return Ok(true);
     };
-    let source = match builtin(name, Language::English) {
+    let source = match builtin(&fold(name), Language::English) {
         Some(source) => source.to_owned(),
         None => read(Path::new(name))
             .map_err(|error| format!("{error}; run 'kraftscope oncall' to list the incidents"))?,
     };
+    progress::begin("simulating the incident");
     let mut shift = Incident::read(&source, options.seed)
         .and_then(Shift::start)
         .map_err(|error| format!("{name}: {error}"))?;
     let incident = shift.incident();
     outln!("{}\n\n{}\n\n{}\n{}", incident.title, incident.brief.trim(), incident.alert, shift.status());
     let mut command = String::new();
-    for line in stdin().lock().lines() {
+    let mut lines = stdin().lock().lines();
+    while let Some(line) = progress::wait_for_input(|| lines.next()) {
         command += &(line.map_err(|error| format!("standard input: {error}"))? + "\n");
-        if !is_complete(&command) {
+        if !is_complete(&fold_shell(&command)) {
             continue;
         }
-        let entry = shift.enter(&std::mem::take(&mut command));
+        let entry = shift.enter(&fold_shell(&std::mem::take(&mut command)));
         outln!("[+{}] $ {}\n{}", minutes(entry.at), entry.command, entry.output);
         if let Some(debrief) = shift.debrief() {
             print(&debrief);

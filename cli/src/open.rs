@@ -5,8 +5,8 @@
 
 use crate::arguments::{json, read};
 use crate::page::page;
+use crate::progress;
 use kraftscope_core::compare::Dimension;
-use kraftscope_core::history::History;
 use kraftscope_tutorials::{Level, pack};
 use page_server::{Server, Site, open_browser};
 use std::collections::BTreeMap;
@@ -41,6 +41,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         site.add(RUN, redirect_page(&fragment(what)?)?);
         name = RUN;
     }
+    // If the page has to be built, Cargo shows its own progress.
+    progress::stop();
     add_page(&mut site, &page()?);
     let server = Server::start(site, options.port).map_err(|error| error.to_string())?;
     server.generate("articles/", kraftscope_articles::files_for);
@@ -79,7 +81,7 @@ fn fragment(what: &str) -> Result<String, String> {
     } else if Dimension::of_text(&text).is_some() {
         None
     } else {
-        History::from_text(&text).err().map(|error| error.to_string())
+        crate::work::simulate(&text).err().map(|error| error.to_string())
     };
     match wrong {
         Some(error) => Err(format!("{what}: {error}")),

@@ -1,5 +1,6 @@
 //! Output that tolerates a closed pipe, as in `kraftscope run FILE | head`.
 
+use crate::progress;
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write, stderr, stdout};
 
@@ -17,12 +18,12 @@ macro_rules! errln {
 }
 
 pub(crate) fn print_line(text: Arguments<'_>) {
-    exit_on_write_error(writeln!(stdout().lock(), "{text}"));
+    exit_on_write_error(progress::suspend(|| writeln!(stdout().lock(), "{text}")));
 }
 
 /// Writes raw bytes to standard output.
 pub(crate) fn write(bytes: &[u8]) {
-    exit_on_write_error(stdout().lock().write_all(bytes));
+    exit_on_write_error(progress::suspend(|| stdout().lock().write_all(bytes)));
 }
 
 fn exit_on_write_error(written: std::io::Result<()>) {

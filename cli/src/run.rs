@@ -2,10 +2,12 @@
 
 use crate::arguments::read;
 use crate::decisions;
+use crate::progress;
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::decision::RuleKind;
-use kraftscope_core::history::{History, ScriptRunner};
+use kraftscope_core::history::{Gap, History, ScriptRunner};
 use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption};
@@ -62,14 +64,14 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let named = |error: ScenarioError| format!("{}: {error}", options.file.display());
     let asks_for_notes =
         !(options.trace || options.json || options.digest || options.beats || options.decisions);
-    let (mut history, mut script) = match ScriptRunner::begin(&text) {
+    let (mut history, script) = match ScriptRunner::begin(&text) {
         Err(error) if asks_for_notes && error.message.starts_with(UNANSWERED) => {
             warn_about_cluster(&options.file, &text);
             return print_shown_until_failure(&text).map_err(named);
         }
         begun => begun.map_err(named)?,
     };
-    let played = script.go_on(&mut history, u64::MAX).map(drop);
+    let played = crate::work::finish_script(script, &mut history);
     warn(&options.file, &history);
     let needs_final_state = options.digest || (options.json && !options.decisions);
     if played.as_ref().is_err_and(|error| needs_final_state || !is_expectation(&text, error)) {
@@ -78,6 +80,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     for error in history.unplayed() {
         errln!("{}: {error}; continuing with the remaining actions", options.file.display());
     }
+    progress::begin("writing the output");
     if options.decisions {
         decisions::print(&history, &options.node, &options.rule, options.json)?;
     } else if options.beats {
@@ -97,14 +100,15 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 
 /// Reports the settings and limits of a run that a real cluster would treat differently.
 pub(crate) fn warn(file: &Path, history: &History) {
-    for caveat in history.caveats() {
+    // A stand-in release was reported when the file was read.
+    for caveat in history.gaps().iter().filter(|gap| !matches!(gap, Gap::Release(_))) {
         errln!("{}: warning: {caveat}", file.display());
     }
 }
 
 /// Like [`warn`], for the cluster description alone.
 pub(crate) fn warn_about_cluster(file: &Path, text: &str) {
-    let cluster: Vec<&str> = text.lines().take_while(|line| line.trim() != "----").collect();
+    let cluster: Vec<&str> = text.lines().take_while(|line| fold_line(line.trim()) != "----").collect();
     if let Ok(history) = History::from_text(&cluster.join("\n")) {
         warn(file, &history);
     }
@@ -142,6 +146,7 @@ fn print_shown(text: &str) -> Result<(), ScenarioError> {
         case.push_str(line);
         case.push('\n');
     }
+    progress::begin("simulating");
     let report = check(&case).map_err(|error| {
         let before = (1..).zip(&added).filter(|(nth, at)| *at + nth <= error.line).count() as u32;
         ScenarioError { line: error.line - before, ..error }
@@ -162,6 +167,7 @@ fn print_beats(history: &History, scene: &str) -> Result<(), String> {
     }
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
     let end = Position::of(history);
+    progress::begin("finding the beats");
     for beat in beats::between(history, subject, (Position::default(), end), false) {
         let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
         let caption = caption.unwrap_or_else(|| caption::of(&words, &beat));
@@ -187,7 +193,9 @@ fn print_notes(history: &History) {
 
 fn print_trace(history: &History) {
     let names: Names = history.names();
+    progress::begin_counted("printing events", history.event().0);
     for (event, step) in history.steps(StepId(1)..history.event().next()) {
+        progress::advance();
         let what = match step.delivered {
             Some(message) => {
                 let kind = if message.request { "request" } else { "response" };

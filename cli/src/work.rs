@@ -1,12 +1,15 @@
-//! Helpers for long computations: parallel execution and progress reports.
+//! Helpers for long computations: parallel work, searches and scenarios that report their progress.
 
+use crate::progress;
+use kraftscope_core::history::{History, ScriptRunner};
+use kraftscope_core::scenario::ScenarioError;
 use kraftscope_models::explore::{Cut, Limits};
-use std::io::{IsTerminal, stderr};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
 
 /// The maximum number of threads.
 const MAX_JOBS: usize = 256;
+/// The number of events between updates of a scenario's progress.
+const SLICE_EVENTS: u64 = 20_000;
 
 /// The number of threads this machine can run in parallel.
 pub(crate) fn processors() -> usize {
@@ -14,8 +17,9 @@ pub(crate) fn processors() -> usize {
 }
 
 /// Calls `work` for each index in `0..pieces` on `jobs` threads. Each thread takes the next index as soon as it is
-/// free.
-pub(crate) fn parallel_for(jobs: usize, pieces: u64, work: impl Fn(u64) + Sync) {
+/// free. `stage` names the work in progress reports.
+pub(crate) fn parallel_for(stage: &str, jobs: usize, pieces: u64, work: impl Fn(u64) + Sync) {
+    progress::begin_counted(stage, pieces);
     let next = AtomicU64::new(0);
     let each = || {
         loop {
@@ -24,6 +28,7 @@ pub(crate) fn parallel_for(jobs: usize, pieces: u64, work: impl Fn(u64) + Sync) 
                 return;
             }
             work(piece);
+            progress::advance();
         }
     };
     std::thread::scope(|scope| {
@@ -34,16 +39,28 @@ pub(crate) fn parallel_for(jobs: usize, pieces: u64, work: impl Fn(u64) + Sync) 
     });
 }
 
-/// Runs a search to completion, printing periodic progress if standard error is a terminal.
-pub(crate) fn finish<S>(search: &mut S, advance: fn(&mut S) -> bool, word: fn(&S) -> String) {
-    let talk = stderr().is_terminal();
-    let mut spoken = Instant::now();
+/// Runs a search to completion. `position` describes it for progress reports.
+pub(crate) fn finish<S>(search: &mut S, advance: fn(&mut S) -> bool, position: fn(&S) -> String) {
+    progress::begin("exploring");
     while advance(search) {
-        if talk && spoken.elapsed() > Duration::from_secs(2) {
-            spoken = Instant::now();
-            errln!("{}", word(search));
-        }
+        progress::detail(position(search));
     }
+}
+
+/// Like [`History::from_text`], with progress reports.
+pub(crate) fn simulate(text: &str) -> Result<History, ScenarioError> {
+    let (mut history, script) = ScriptRunner::begin(text)?;
+    finish_script(script, &mut history)?;
+    Ok(history)
+}
+
+/// Runs a script to its end or its first error.
+pub(crate) fn finish_script(mut script: ScriptRunner, history: &mut History) -> Result<(), ScenarioError> {
+    progress::begin("simulating");
+    while !script.go_on(history, SLICE_EVENTS)? {
+        progress::detail(format!("event {}, at {}", history.event(), history.now()));
+    }
+    Ok(())
 }
 
 /// Explains why a search is incomplete and how many states it visited.

@@ -3,6 +3,7 @@
 //! Each search starts at seed 0 and runs on a single thread, so the results are the same on every machine.
 
 use crate::arguments::bug;
+use crate::progress;
 use crate::work::{parallel_for, processors};
 use cpu_time::ThreadTime;
 use kraftscope_search::zoo::{BUGS, Bug, Reach};
@@ -45,7 +46,7 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
     }
     let bugs: Vec<&Bug> = if options.bugs.is_empty() { BUGS.iter().collect() } else { options.bugs.clone() };
     let all = Mutex::new(Ok(true));
-    parallel_for(options.jobs, bugs.len() as u64, |place| {
+    parallel_for("searching for bugs", options.jobs, bugs.len() as u64, |place| {
         let bug = bugs[place as usize];
         let outcome = search(bug, options);
         let Ok(mut all) = all.lock() else { return };
@@ -69,6 +70,7 @@ fn search(bug: &Bug, options: &Options) -> Result<BugSearch, String> {
     });
     let (mut caught, mut other) = (None, BTreeMap::new());
     for seed in 0..max {
+        progress::detail(format!("{}, seed {} of at most {max}", bug.name, seed + 1));
         let run = bug.play(seed)?;
         let Some(violation) = run.violation() else { continue };
         if bug.shows_in(&run) {

@@ -3,6 +3,7 @@
 pub(crate) mod markdown;
 
 use crate::arguments::{mode, pair, read, release};
+use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::compare::{Dimension, Figure, Outcome, Unit, Variant, play};
 use kraftscope_core::mode::Mode;
@@ -52,7 +53,10 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     for file in &options.files {
         let (path, text) = (file.display().to_string(), read(file)?);
         let scenario = Scenario::parse(&text).map_err(|error| format!("{path}: {error}"))?;
-        let columns = run(&scenario, &variants(&text, options), options)?;
+        let variants = variants(&text, options);
+        let runs = options.seeds.max(1).saturating_mul(variants.len() as u64);
+        progress::begin_counted(&format!("comparing runs of {path}"), runs);
+        let columns = run(&scenario, &variants, options)?;
         if options.json {
             all.push(as_json(&path, options, &columns));
         } else if options.markdown {
@@ -95,7 +99,7 @@ fn run(scenario: &Scenario, variants: &[Variant], options: &Options) -> Result<V
             scenario.genesis.seed = seed;
             play(&scenario, variant, MAX_RUN_EVENTS)
         });
-        (name, outcomes.collect())
+        (name, outcomes.inspect(|_| progress::advance()).collect())
     });
     Ok(columns.collect())
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod json;
 
+use crate::progress;
 use kraftscope_core::decision::{Decision, RuleKind, Status};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
@@ -26,8 +27,10 @@ pub(crate) fn print(
     let nodes = nodes.iter().map(|name| parse_node(history, name)).collect::<Result<Vec<_>, _>>()?;
     let names = history.names();
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
+    progress::begin("finding the decisions");
     let mut selected = history
         .decisions(StepId(1)..history.event().next())
+        .inspect(|decision| progress::detail(format!("event {} of {}", decision.event, history.event())))
         .filter(|decision| nodes.is_empty() || nodes.contains(&decision.node))
         .filter(|decision| rules.is_empty() || rules.contains(&decision.rule))
         .peekable();

@@ -7,6 +7,7 @@ mod report;
 use crate::arguments::{read, write};
 use crate::open::PORT;
 use crate::page::ready_page;
+use crate::progress;
 use kraftscope_core::scenario::MAX_TEXT_BYTES;
 use kraftscope_live::{Handle, Live, Notification, Session};
 use page_server::{Server, Site, open_browser};
@@ -125,7 +126,9 @@ fn start(options: &Options, format: Format, end: Sender<End>) -> Result<Live, St
     // Sending fails only if the session has already ended.
     ctrlc::set_handler(move || end.send(None).unwrap_or_default())
         .map_err(|error| format!("cannot install the Ctrl-C handler: {error}"))?;
+    progress::begin("starting the cluster");
     let live = Live::start_at(host, text.as_deref().unwrap_or(CLUSTER), options.port, listener)?;
+    progress::stop();
     let wants_page = options.page || !(options.no_page || options.json);
     let url = if wants_page { serve_page(&live)? } else { None };
     format.start(&live, url.as_deref());

@@ -7,6 +7,7 @@ use super::cluster::Cluster;
 use super::{Output, figure};
 use crate::arguments::write;
 use crate::compare::show;
+use crate::progress;
 use kraftscope_core::compare::{Unit, Variant};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
@@ -103,6 +104,7 @@ pub(super) struct ExperimentResult {
 }
 
 pub(super) fn command(options: &Options) -> Result<(), String> {
+    progress::begin_counted("measuring", EXPERIMENTS.len() as u64);
     // `--json` takes precedence over `--markdown`.
     let output = Output { markdown: options.output.markdown && !options.output.json, ..options.output };
     let all =
@@ -156,6 +158,7 @@ fn line(measured: &ExperimentResult) -> String {
 fn measure(known: &Experiment, seeds: u64) -> Result<ExperimentResult, String> {
     let mut runs = Vec::new();
     for seed in 1..=seeds {
+        progress::detail(format!("{}, seed {seed} of {seeds}", known.0));
         runs.extend(take(&mut begin(known, seed)?, known.3)?.map(|span| span.0));
     }
     let never = seeds - runs.len() as u64;

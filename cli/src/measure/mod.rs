@@ -10,6 +10,7 @@ mod scale;
 mod survive;
 
 use crate::arguments::json;
+use crate::progress;
 use serde::Serialize;
 
 /// The measurement to run.
@@ -50,6 +51,7 @@ impl Output {
         let mut all = Vec::new();
         for result in results {
             let result = result?;
+            progress::advance();
             if !self.json && !self.markdown {
                 outln!("{}", line(&result));
             }

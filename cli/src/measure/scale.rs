@@ -8,6 +8,7 @@ use super::{Output, figure};
 use crate::arguments::{mode, read, release, write};
 use crate::compare::markdown::grouped;
 use crate::compare::show;
+use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::compare::{Unit, Variant};
 use kraftscope_core::id::{NodeId, Text};
@@ -84,6 +85,8 @@ pub(super) fn command(options: &Options) -> Result<(), String> {
         earlier.extend(points);
     }
     let modes = options.modes.iter().filter(|_| options.files.is_empty());
+    let points = earlier.len() + modes.clone().count() * options.partitions.len();
+    progress::begin_counted("measuring", points as u64);
     let measured = modes.flat_map(|&mode| {
         let variant = Variant { mode: Some(mode), release: options.release, ..Variant::default() };
         options.partitions.iter().map(move |&partitions| measure(&variant, partitions, options))
@@ -150,6 +153,7 @@ fn measure(variant: &Variant, partitions: u32, options: &Options) -> Result<Poin
     let (mut led, mut events, seeds) = (0, 0, options.seeds.max(1));
     for seed in 1..=seeds {
         let genesis = genesis(variant, partitions, options.brokers, seed)?;
+        progress::detail(format!("{}, {partitions} partitions, seed {seed} of {seeds}", genesis.mode));
         let mut cluster = Cluster::set_up(genesis, partitions, &format!("{partitions} partitions"))?;
         // Vary the phase of pings and heartbeats.
         cluster.pass(Span::millis(20_000 + seed.wrapping_mul(2_361) % 6_000));

@@ -9,6 +9,7 @@
 use super::Output;
 use super::cluster::Cluster;
 use crate::arguments::mode;
+use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::compare::Summary;
 use kraftscope_core::id::{NodeId, Offset, TopicId, TopicPartition};
@@ -68,6 +69,7 @@ struct Survival {
 }
 
 pub(super) fn command(options: &Options) -> Result<(), String> {
+    progress::begin_counted("measuring", (options.replicas.len() * options.modes.len()) as u64);
     let kinds = options.replicas.iter().flat_map(|size| options.modes.iter().map(move |mode| (*mode, *size)));
     let results = kinds.map(|(mode, replicas)| survival(mode, replicas, options.seeds.max(1)));
     options.output.print(results, line, table).map(drop)
@@ -132,6 +134,7 @@ fn survival(mode: Mode, replicas: u8, seeds: u64) -> Result<Survival, String> {
 
 /// Creates a cluster with one partition and a running producer.
 fn begin(mode: Mode, replicas: u8, seed: u64) -> Result<Cluster, String> {
+    progress::detail(format!("{mode}, {replicas} replicas, seed {seed}"));
     let text = format!(
         "seed {seed}\nbrokers {replicas}\ntopic orders partitions 1 replicas {replicas} \
          min.insync.replicas 2\nproducer topics orders interval 100ms acks all\nchecks off\n----\n"

@@ -13,11 +13,11 @@ const SCENARIO: &str =
     "seed 7\ncontrollers 1\nbrokers 2\ntopic orders replicas 2\n----\nuntil ready\ncrash broker-1\nrun 2s\n";
 
 /// The arguments are separated by whitespace, except that the folder of temporary files may have some in its path.
-fn command(line: &str) -> Command {
+pub(crate) fn command(line: &str) -> Command {
     let folder = env!("CARGO_TARGET_TMPDIR");
     let line = line.replace(folder, "$TMP");
     let arguments = line.split_whitespace().map(|word| word.replace("$TMP", folder));
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).args(arguments);
     command
 }

@@ -3,12 +3,11 @@
 //! The files in `tests/tasks` were saved from the page when their format was the latest. Never regenerate them.
 
 use kraftscope_tutorials::task::{Answer, Found, Mark, Task, Work};
-use std::process::Command;
 
 /// Grades the stored answer in this format. Returns whether that succeeded, the output, and the standard error.
 fn grade(format: u8, options: &[&str]) -> (bool, String, String) {
     let files = ["task", "answer"].map(|kind| format!("tests/tasks/{kind}-{format}.txt"));
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     let output = command.arg("grade").args(files).args(options).output().expect("it starts");
     let [out, error] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("text"));
     (output.status.success(), out, error)
@@ -69,7 +68,7 @@ fn a_gradebook_is_filled_in_only_where_the_column_and_the_student_are_certain() 
 fn moodle(sheet: &str, arguments: &[&str]) -> (String, Option<String>, String, String) {
     let out = format!("{}/moodle-{sheet}", env!("CARGO_TARGET_TMPDIR"));
     std::fs::remove_file(&out).ok();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     command.current_dir("tests/moodle").args(["grade", "task.txt", "--sheet", sheet, "--out", &out]);
     let output = command.args(arguments).output().expect("it starts");
     let filled = std::fs::read_to_string(&out).ok();
@@ -125,7 +124,28 @@ fn an_answer_from_the_package_of_a_single_item_is_graded_with_the_tasks_link() {
     let answer = format!("{}/packaged.txt", env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(&answer, Answer::of_work(&packaged, "Anna", Vec::new(), work).text())
         .expect("it can be written");
-    let output = Command::new(env!("CARGO_BIN_EXE_kraftscope")).args(["grade", path, &answer]).output();
+    let output = crate::kraftscope().args(["grade", path, &answer]).output();
     let table = String::from_utf8(output.expect("it starts").stdout).expect("text");
     assert!(table.contains("unfinished: incident"), "{table}");
+}
+
+#[test]
+fn a_file_above_the_limit_is_refused_for_its_size_or_listed_if_it_is_in_a_folder() {
+    let folder = format!("{}/oversized", env!("CARGO_TARGET_TMPDIR"));
+    let path = format!("{folder}/class.zip");
+    std::fs::create_dir_all(&folder).expect("a folder");
+    std::fs::File::create(&path).and_then(|file| file.set_len(500_000_001)).expect("a sparse file");
+    let (is_done, _, error) = grade(1, &[&path]);
+    let (_, table, _) = grade(1, &[&folder]);
+    std::fs::remove_file(&path).expect("it can be removed");
+    assert!(!is_done && error.contains("class.zip (501 MB) is too large: the limit is 500 MB"), "{error}");
+    assert!(table.contains("too large to read") && table.ends_with("1 of 2 solved\n"), "{table}");
+}
+
+#[test]
+fn the_csv_ends_with_the_maximum() {
+    let path = format!("{}/maximum.csv", env!("CARGO_TARGET_TMPDIR"));
+    grade(4, &["--csv", &path]);
+    let csv = std::fs::read_to_string(path).expect("it is written");
+    assert!(csv.contains(",Remark,From,Maximum points\r\n") && csv.ends_with("answer-4.txt,30\r\n"), "{csv}");
 }

@@ -1,12 +1,10 @@
 //! Tests the exit statuses and the output of `kraftscope lab`.
 
 use kraftscope_core::history::History;
-use std::process::Command;
 
 /// Returns the exit status, the standard output and the standard error.
 fn lab(arguments: &[&str]) -> (Option<i32>, String, String) {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_kraftscope")).arg("lab").args(arguments).output().expect("it runs");
+    let output = crate::kraftscope().arg("lab").args(arguments).output().expect("it runs");
     let text = |bytes| String::from_utf8(bytes).expect("text");
     (output.status.code(), text(output.stdout), text(output.stderr))
 }
@@ -34,7 +32,7 @@ fn the_beats_of_a_counterexample_do_not_give_kafkas_reason_for_the_rules_decisio
     let file = format!("{}/counterexample.txt", env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(&file, lab(&["duplicate", "--rule", "recent.length > 0"]).1).expect("it can be written");
     let arguments = ["run", "--beats", "--scene", "partition orders-0", &file];
-    let output = Command::new(env!("CARGO_BIN_EXE_kraftscope")).args(arguments).output().expect("it runs");
+    let output = crate::kraftscope().args(arguments).output().expect("it runs");
     let beats = String::from_utf8(output.stdout).expect("text");
     assert!(beats.contains("Your rule calls the batch a duplicate") && !beats.contains("You "), "{beats}");
 }

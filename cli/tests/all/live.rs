@@ -20,7 +20,7 @@ impl Process {
         let (file, session) = (path("txt"), path("session"));
         std::fs::write(&file, scenario).expect("it can be written");
         let _ = std::fs::remove_file(&session);
-        let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+        let mut command = crate::kraftscope();
         command
             .args(["live", &file, "--save", &session])
             .args(flags.split(' '))
@@ -86,7 +86,7 @@ impl Process {
     }
 
     fn assert_replays(&self, end: &Value) {
-        let mut run = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+        let mut run = crate::kraftscope();
         let output = run.args(["run", "--digest", &self.session]).output().expect("it runs");
         assert_eq!(end["digest"], String::from_utf8_lossy(&output.stdout).trim());
     }

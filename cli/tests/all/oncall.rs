@@ -1,11 +1,11 @@
 //! Tests `kraftscope oncall`, and `kraftscope lesson` on an incident.
 
 use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// Runs the program with this input, and returns whether it succeeded and its output.
 fn run(arguments: &[&str], input: &str) -> (bool, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     let mut child =
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
     child.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("it reads its input");
@@ -21,6 +21,12 @@ fn the_exit_status_says_whether_the_incident_was_solved() {
     let (solved, printed) = run(&["oncall", "09-flapping", "--seed", "2"], "give-up\n");
     assert!(!solved && printed.contains("Not solved"), "{printed}");
     assert_eq!(run(&["oncall"], "").1.lines().count(), 14);
+}
+
+#[test]
+fn commands_can_be_typed_with_a_chinese_input_method() {
+    let (_, printed) = run(&["oncall", "１"], "kafka－topics。sh 、\n ——list ｜ grep ‘consumer——’\n");
+    assert!(printed.contains("\n__consumer_offsets\n"), "{printed}");
 }
 
 #[test]

@@ -3,7 +3,6 @@
 //! `UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test all reference::` rewrites the page.
 
 use expect_test::expect_file;
-use std::process::Command;
 
 const INTRODUCTION: &str = "\
 # Command line
@@ -13,10 +12,14 @@ const INTRODUCTION: &str = "\
 This page contains the `--help` output of every command. The exit status is 0 on success and 1 on an error or a failed
 check; only [`lab`](#lab) also uses 2. Scenario files are described in [Scenario language](scenario-language.md).
 
+A command that works for more than 3 seconds reports its progress on standard error, even if that is redirected:
+`[6 s] grading answers: 75 of 2000 done`. Reports slow down to one a minute in a long run. Set `KRAFTSCOPE_PROGRESS` to
+another number of seconds, or to `off`.
+
 ";
 
 fn help(path: &[&str]) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let mut command = crate::kraftscope();
     let output = command.args(path).arg("--help").output().expect("the program starts");
     assert!(output.status.success(), "{path:?} has no help");
     // On Windows the usage line includes the file extension.
