@@ -12,7 +12,7 @@
 /**
  * @typedef {object} Entry
  * @property {number} format
- * @property {number} writer A random number that identifies the visit.
+ * @property {number} revision A random number that is drawn for each change of the work.
  * @property {number} time When it was written, in milliseconds since 1970.
  * @property {string} latest The digest of the latest work.
  * @property {string} confirmed The digest of the work that the course system is known to have.
@@ -67,8 +67,6 @@ function sweep(isObsolete) {
 
 /** One visit's access to the entry. */
 export class Journal {
-  id = Math.random();
-
   /** @param {Launch} launch */
   constructor(launch) {
     const student = `${PREFIX}${digest(launch.student)}.`;
@@ -82,8 +80,8 @@ export class Journal {
       return isOldAttempt || Date.now() - entry.time > MAX_AGE_MS || (!key.startsWith(student) && !entry.unsent);
     });
     const entry = read(this.key);
-    /** The author of the entry that this visit builds on. */
-    this.writer = entry?.writer;
+    /** The revision that this visit builds on. */
+    this.revision = entry?.revision;
     this.confirmed = entry && launch.isInDoubt ? entry.confirmed : digest(launch.data);
     this.hasAttempt = entry?.hasAttempt || !(launch.isNew || launch.isInDoubt);
     /** The work that an earlier visit could not deliver. */
@@ -96,7 +94,7 @@ export class Journal {
 
   /** Whether another tab has newer work. */
   isOutdated() {
-    return this.isLate || read(this.key)?.writer !== this.writer;
+    return this.isLate || read(this.key)?.revision !== this.revision;
   }
 
   /** Records work that is about to be committed. @param {string} data */
@@ -104,8 +102,9 @@ export class Journal {
     const entry = read(this.key);
     const latest = digest(data);
     if (entry?.latest === latest && !entry.unsent) return;
+    const revision = Math.random();
     // Full storage may still have room to tell the other tabs.
-    if (!(this.mayKeepWork && this.write(latest, data))) this.write(latest, '');
+    if (!(this.mayKeepWork && this.write(revision, latest, data))) this.write(revision, latest, '');
   }
 
   /** Records that the course system has this work. @param {string} data */
@@ -114,20 +113,22 @@ export class Journal {
     this.confirmed = digest(data);
     const entry = read(this.key);
     const isSettled = entry?.confirmed === this.confirmed && !entry.unsent;
-    if (entry?.latest === this.confirmed && !isSettled && !this.isOutdated()) this.write(this.confirmed, '');
+    if (entry?.latest === this.confirmed && !isSettled && !this.isOutdated()) {
+      this.write(entry.revision, this.confirmed, '');
+    }
   }
 
-  /** Returns whether the browser stored the entry. @param {string} latest @param {string} unsent */
-  write(latest, unsent) {
-    const { id: writer, confirmed, hasAttempt } = this;
+  /** Returns whether the browser stored the entry. @param {number} revision @param {string} latest @param {string} unsent */
+  write(revision, latest, unsent) {
+    const { confirmed, hasAttempt } = this;
     /** @type {Entry} */
-    const entry = { format: FORMAT, writer, time: Date.now(), latest, confirmed, hasAttempt, unsent };
+    const entry = { format: FORMAT, revision, time: Date.now(), latest, confirmed, hasAttempt, unsent };
     try {
       localStorage.setItem(this.key, JSON.stringify(entry));
     } catch {
       return false;
     }
-    this.writer = writer;
+    this.revision = revision;
     return true;
   }
 }

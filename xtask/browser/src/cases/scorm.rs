@@ -192,8 +192,7 @@ fn drills(page: &mut Page) -> Result<()> {
 }
 
 /// An older tab that has missed the other's work, a reload during an outage, and unsent work on a shared computer.
-const HARD_SEQUENCE: &str =
-    "reload 0,freeze 0,drill 1,exit 1,drill 0,networkFails 0,drill 0,reload 0,choose 0,otherStudent 1";
+const HARD_SEQUENCE: &str = "choose 1,reload 0,freeze 0,drill 1,exit 1,drill 0,networkFails 0,drill 0,reload 0,choose 0,otherStudent 1";
 
 fn survives(page: &mut Page) -> Result<()> {
     let questions = "? Which?\n- [x] This\n- [ ] That\n".repeat(3);
