@@ -41,7 +41,7 @@ const PASTE: &str = "const clipboardData = new DataTransfer(); clipboardData.set
     document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }))";
 
 fn warns(page: &mut Page) -> Result<()> {
-    page.run(PASTE, &[json!("Topic：carts Partition：0 Leader：1 Replicas：1，2，3 Isr：1，2 Elr：3")])?;
+    page.run(PASTE, &[json!("$ kafka-topics --describe\nTopic：carts Partition：0 Leader：1 Replicas：1，2，3 Isr：1，2 Elr：3")])?;
     page.wait_long_until(
         "document.querySelector('[data-testid=own-outage]')?.innerText.includes('acks=all fails: carts-0')",
     )?;
