@@ -4,7 +4,6 @@
 use super::tasks::appears;
 use super::{Case, Page, export};
 use crate::host::{Fault, Host};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -17,6 +16,9 @@ pub(super) const CASES: &[Case] = &[
 const NOTICE: &str = "document.getElementById('download-failed')";
 /// The browser keeps a damaged file for this many seconds, unless the page bypasses its cache.
 const CACHED: u32 = 600;
+/// The parts that the export checks. Packing the real file is slow, and the cases of [`super::scorm`] do that.
+const SINGLE_FILE: &str = r#"<meta charset="utf-8"><script>const bootFiles = {};</script>
+    <p>A half-uploaded copy ends before this button.</p><button id="boot-end"></button>"#;
 
 /// Waits for the notice about a file.
 pub(super) fn expect_notice(page: &Page, file: &str, fault: Fault) -> Result<()> {
@@ -144,7 +146,7 @@ fn exports(page: &mut Page) -> Result<()> {
     interrupt(page, &host, ("later/picture.js", Fault::Truncated), || page.click("picture.png"))?;
     ensure!(export::caught(page)?.1.starts_with(b"\x89PNG"), "the picture is not a PNG");
 
-    host.add("kraftscope.html", &shell::read(page.single_file())?);
+    host.add("kraftscope.html", SINGLE_FILE);
     page.run("location.hash = 'plan=replication'", &[])?;
     appears(page, "scorm-export")?;
     interrupt(page, &host, ("kraftscope.html", Fault::Truncated), || page.click("scorm-export"))?;
