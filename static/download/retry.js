@@ -29,6 +29,12 @@ function delay(millis) {
   });
 }
 
+/** The service worker of an earlier release keeps serving a damaged file until it is replaced. */
+async function updateServiceWorker() {
+  const registration = await navigator.serviceWorker?.getRegistration();
+  if (!registration?.installing) await registration?.update();
+}
+
 function updateNotice() {
   const latest = [...failures.values()].pop();
   if (latest) showNotice(latest, retryNow);
@@ -51,6 +57,7 @@ export async function retrying(url, attempt) {
     } catch (error) {
       if (retries === 0) continue;
       const { problem = error instanceof SyntaxError ? 'damaged' : 'network', status } = Object(error);
+      if (url && problem === 'damaged') updateServiceWorker().catch(() => {});
       if (url) failures.set(attempt, { url, problem, status });
       updateNotice();
       await delay(Math.min(500 * 2 ** retries, url ? MAX_DELAY_MS.foreground : MAX_DELAY_MS.background));

@@ -254,8 +254,6 @@ fn upgrades(page: &mut Page) -> Result<()> {
     page.visit_url(&format!("{}#teach", host.url()))?;
     downloads::expect_notice(page, "kraftscope_bg.wasm", Fault::Truncated)?;
     host.damage(&[]);
-    update(page, &host, 2)?;
-    downloads::retry(page)?;
     expect_status(page, "Ready for offline use")?;
     host.set_health(Health::Unreachable);
     page.open_url(&host.url())?;
