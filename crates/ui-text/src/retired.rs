@@ -13,7 +13,7 @@ static TEXTS: LazyLock<BTreeMap<String, Vec<String>>> = LazyLock::new(|| {
 /// The text of a key that was removed, or the wording that a key had before it gained a placeholder.
 pub(crate) fn template(lang: Lang, key: &str) -> Option<&'static str> {
     // The page uses only current keys, and should not download the others.
-    if cfg!(all(target_family = "wasm", not(feature = "embedded"))) {
+    if cfg!(target_arch = "wasm32") && !cfg!(feature = "embedded") {
         return None;
     }
     let texts = TEXTS.get(key)?;
