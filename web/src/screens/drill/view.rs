@@ -108,10 +108,7 @@ impl RoundView<'_> {
     fn loading(&self) -> Html {
         let Some(Source::Card(id)) = self.sitting.round.source() else { return Html::default() };
         let file = id.chapter.file(self.lang);
-        let mut parts = vec![practice::waiting_for(&file, self.model, self.link)];
-        if self.model.assets.is_lost(&file) {
-            parts.push(row(self.exit_links()));
-        }
+        let parts = vec![practice::waiting_for(&file, self.model, self.link), row(self.exit_links())];
         parent("div", "oc-message", parts)
     }
 
