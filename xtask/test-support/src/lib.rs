@@ -1,2 +1,2 @@
 //! A development dependency of every crate that uses the core. Its manifest says why.
-pub use launch::{Prerequisite, find_program, is_ci, is_full, is_quick, python_in, sample, sample_seeds};
+pub use launch::{Prerequisite, find_program, is_ci, python_in, sample, sample_seeds};
