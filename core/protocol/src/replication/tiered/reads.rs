@@ -4,6 +4,9 @@
 //! offset in that epoch. A fetch that needs the remote tier waits for the object store, at most
 //! `remote.fetch.max.wait.ms` (before 3.8, `fetch.max.wait.ms`), and then returns its other partitions too.
 //! Source: `RemoteLogManager.read`, `findOffsetByTimestamp`, `DelayedRemoteFetch`.
+//!
+//! Left out: the transaction indexes of remote segments. Kafka looks up aborted transactions in them; here a
+//! `read_committed` fetch stops at the first transaction whose marker this replica lacks.
 
 use super::store::{RemoteSegment, StoreCondition};
 use crate::id::{NodeId, Offset, TopicPartition};
@@ -76,7 +79,15 @@ impl ReplicaManager {
         if condition == StoreCondition::Down {
             return Err(ErrorCode::UnknownServerError);
         }
-        let records = segment.files.read(from, segment.offsets().end, max_bytes);
+        let mut end = segment.offsets().end;
+        if request.fetcher == Fetcher::ReadCommitted {
+            // A lagging follower cannot list a transaction as aborted before it has the marker.
+            end = end.min(replica.last_stable_offset(replica.leo()));
+        }
+        if from >= end {
+            return Ok(Vec::new());
+        }
+        let records = segment.files.read(from, end, max_bytes);
         let to = from.plus(u64::from(Record::count_of(records.iter().map(|entry| &entry.body))));
         if let Some(first) = records.first() {
             out.note(Note::RemoteSegmentRead { partition, consumer, from, to, epoch: first.epoch });
