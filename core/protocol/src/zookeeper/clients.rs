@@ -54,6 +54,10 @@ impl ZooKeeperServer {
         out: &mut Out,
     ) {
         let Some(mut stream) = Stream::opened_by(correlation) else { return };
+        // As in TCP, a duplicate does not reopen a closed connection. The two ends would disagree about its session.
+        if self.last_opened.get(&client) == Some(&stream.number()) {
+            return stream.close(client, out);
+        }
         stream.arrived(correlation, message);
         let Some(ZooKeeperMessage::ConnectRequest { session, timeout, last_zxid }) = stream.take() else {
             return;
@@ -64,6 +68,7 @@ impl ZooKeeperServer {
             out.note(Note::ClientDeclined { client, behind: self.is_serving() });
             return stream.close(client, out);
         }
+        self.last_opened.insert(client, stream.number());
         self.clients.insert(client, Connection::new(stream, session));
         if session == SessionId(0) {
             let timeout = negotiated(timeout);
