@@ -7,7 +7,9 @@
 //! O5 BootstrapComplete: a bootstrapped follower knows the epochs and producers that it skipped. Source:
 //! `TierStateMachine.buildRemoteLogAuxState`.
 //!
-//! Records below a log start offset that any replica has had are exempt, because retention has given them up.
+//! Records below a log start offset that any replica has had are exempt, because retention has given them up. So are
+//! the segments that a deposed leader deletes: nothing fences it from the remote tier, and it takes a segment of an epoch
+//! before its own first one for obsolete (`RemoteLogManager.deleteLogSegmentsDueToLeaderEpochCacheTruncation`).
 
 use super::findings::{Findings, Subject};
 use super::seen::partition::{ListedSegment, PartitionGhost, Partitions};
@@ -69,6 +71,11 @@ pub(super) fn observe(
                 findings.check(InvariantId::O1, to <= replica.last_stable_offset(state.hw), subject.at(to));
             }
             Note::SegmentUploaded { from, .. } => ghost.note_uploaded(tier, from),
+            Note::RemoteSegmentsDeleted { to, .. }
+                if ghost.leaders.last().is_some_and(|&(epoch, _)| epoch > state.leader_epoch) =>
+            {
+                ghost.tiered_start = ghost.tiered_start.max(Some(to));
+            }
             Note::LocalSegmentsDeleted { from, to, .. } => {
                 findings.compare(InvariantId::O2, ghost.never_uploaded(replica, from, to), subject);
             }
