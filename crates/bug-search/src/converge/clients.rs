@@ -8,7 +8,8 @@
 //!   advance without another write;
 //! - a group whose static member restarted between the two rounds of a cooperative rebalance;
 //! - a read_committed consumer behind a transaction that hangs because committed records were lost;
-//! - a consumer that requests its starting offset from a leader whose high watermark cannot reach the current epoch.
+//! - a consumer that requests its starting offset from a leader whose high watermark cannot reach the current epoch;
+//! - a consumer of a leader whose high watermark cannot reach the first record that the remote tier still has.
 
 use super::{Goal, UnmetGoal, broker, leader_for_clients, takes_writes};
 use crate::deadlines::LivenessDeadlines;
@@ -30,6 +31,7 @@ use kraftscope_core::record::PartitionRegistration;
 use kraftscope_core::replication::Partition;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::world::World;
+use kraftscope_core::transaction::TransactionState;
 use kraftscope_core::view::Health;
 
 /// The first client goal that has not been reached.
@@ -176,16 +178,27 @@ fn reads(sim: &Sim, core: &Core, image: &Image, consumer: &Consumer, answered: b
             |position: &Position| position.awaits_reset() && position.reset_to == Some(OffsetReset::Latest);
         let asks_in_vain = position.is_some_and(asks_for_end)
             && withholds_latest_offset(world, core, image, (id, found), leader);
-        if wants && !asks_in_vain {
+        let is_unreadable = || {
+            is_deleted_past(world, id, replicas.partition(id)) && !takes_writes(world, core, image, id, found)
+        };
+        if wants && !asks_in_vain && !is_unreadable() {
             return Some(UnmetGoal { goal: Goal::C14, partition: Some(id), node: Some(consumer.id) });
         }
     }
     None
 }
 
-/// Whether no coordinator knows the partition's first open transaction, after the transaction log may have lost its state
-/// or the partition its marker. A coordinator aborts only the transactions that it has as ongoing
-/// (`TransactionStateManager.timedOutTransactions`), so this one needs an operator.
+/// Whether an earlier leader has deleted remote segments beyond this leader's high watermark. The log start offset cannot
+/// pass the watermark (`UnifiedLog.maybeIncrementLogStartOffset`), so consumers keep being reset to a deleted offset.
+fn is_deleted_past(world: &World, id: TopicPartition, leader: Option<&Partition>) -> bool {
+    let first = world.remote.as_ref().and_then(|tier| tier.segments(id).first());
+    first.zip(leader).is_some_and(|(segment, leader)| segment.offsets().start > leader.hw)
+}
+
+/// Whether no coordinator can end the partition's first open transaction, after the transaction log may have lost its
+/// state or the partition its marker. A coordinator aborts only the transactions that it has as ongoing
+/// (`TransactionStateManager.timedOutTransactions`), and gives up on a marker whose epoch is refused
+/// (`TransactionMarkerRequestCompletionHandler`), so this one needs an operator.
 fn hangs_after_loss(sim: &Sim, image: &Image, id: TopicPartition, leader: NodeId) -> bool {
     let is_log =
         |other: TopicPartition| image.topics.get(&other.topic).is_some_and(TopicImage::is_transaction_log);
@@ -203,7 +216,11 @@ fn hangs_after_loss(sim: &Sim, image: &Image, id: TopicPartition, leader: NodeId
         .iter()
         .filter_map(|(shard, found)| broker(world, found.leader?)?.transactions.shards.get(shard));
     let mut states = shards.flat_map(|shard| shard.transactions.values()).map(|known| &known.metadata);
-    !states.any(|state| state.producer.producer_id == producer && state.partitions.contains(&id))
+    let epoch = replica.producers.producers().get(&producer).map(|known| known.epoch);
+    !states.any(|state| {
+        let can_end = state.state == TransactionState::Ongoing || Some(state.producer.epoch) > epoch;
+        state.producer.producer_id == producer && state.partitions.contains(&id) && can_end
+    })
 }
 
 /// Whether this leader will always answer requests for the latest offset with `OFFSET_NOT_AVAILABLE`: it has committed

@@ -364,3 +364,22 @@ fn a_consumer_may_stay_behind_an_open_transaction_only_if_its_state_was_lost() {
     assert_eq!(after("crash broker-1"), Some(Goal::C14));
     assert_eq!(after("crash broker-1 unflushed"), None);
 }
+
+/// Source: `UnifiedLog.maybeIncrementLogStartOffset`.
+#[test]
+fn a_consumer_may_read_nothing_if_retention_has_passed_a_stalled_high_watermark() {
+    let history = History::from_text(include_str!("../runs/deleted-past-the-watermark.txt")).expect("a run");
+    let is_reset_in_vain = |note: &Note| matches!(note, Note::PositionReset { from, to, .. } if from == to);
+    assert!(history.notes(0..u64::MAX).any(|logged| is_reset_in_vain(&logged.note)));
+    let mut core = Core::whole(history.sim());
+    core.dead = vec![NodeId::broker(1), NodeId::broker(2)];
+    core.members.retain(|id| !core.dead.contains(id) && *id != NodeId::zookeeper(2));
+    assert_eq!(missing(history.sim(), &core, &LivenessDeadlines::default()), None);
+}
+
+/// Source: `TransactionMarkerRequestCompletionHandler` does not retry after `INVALID_PRODUCER_EPOCH`.
+#[test]
+fn a_consumer_may_stay_behind_a_transaction_whose_epoch_the_coordinator_lost() {
+    let history = History::from_text(include_str!("../runs/marker-with-a-lost-epoch.txt")).expect("a run");
+    assert_eq!(goal(history.sim(), &[NodeId::broker(1)]), None);
+}
