@@ -44,6 +44,17 @@ function findPlayer() {
   return null;
 }
 
+/**
+ * When the player got its copy of the attempt. A page that *Back* took from the HTTP cache may be of any age, so its
+ * time is 0.
+ * @param {Player} player
+ */
+function loadTime({ performance }) {
+  const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+  const isCached = visit?.type === 'back_forward' && visit.transferSize === 0;
+  return isCached ? 0 : Date.now() - performance.now();
+}
+
 /** Milliseconds as a `CMITimespan`: `HHHH:MM:SS`. @param {number} ms */
 function timespan(ms) {
   const seconds = Math.min(Math.round(ms / 1000), 9999 * 3600);
@@ -109,7 +120,7 @@ class Session {
     this.api = player.API;
     this.isInDoubt = Reflect.get(this.api, IN_DOUBT) === true;
     this.isNew = ['', 'not attempted'].includes(this.get(STATUS));
-    if (!Reflect.has(this.api, LOAD_TIME)) Reflect.set(this.api, LOAD_TIME, Date.now() - player.performance.now());
+    if (!Reflect.has(this.api, LOAD_TIME)) Reflect.set(this.api, LOAD_TIME, loadTime(player));
     this.journal = new Journal({
       student: this.get('cmi.core.student_id'),
       activity: location.pathname + task,
