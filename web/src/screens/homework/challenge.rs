@@ -42,8 +42,13 @@ impl ChallengeTask {
             Some(shown) => state_of(shown),
             None => {
                 self.attempt = Attempt::load(&open.task);
-                // Earlier releases kept the work only in the tab's bookmark.
-                if self.attempt == Attempt::default() { State::default() } else { state_of(open) }
+                // The bookmark has the only copy if an earlier release wrote it, or if storage was full. After a
+                // restart, it may be the previous student's.
+                if self.attempt.restarts == 0 {
+                    let bookmark = state_of(open);
+                    self.attempt.change(&open.task, move |state| fill_gaps(state, &bookmark));
+                }
+                state_of(open)
             }
         };
         let edited = state_of(open);
@@ -62,6 +67,21 @@ impl ChallengeTask {
             self.shown = Some(open.clone());
         }
         cx.run(Command::Render);
+    }
+}
+
+/// Adds the parts of a bookmark that the stored work lacks. A stored text is never merged with the bookmark's copy,
+/// which may be older and has lost its line breaks.
+fn fill_gaps(state: &mut State, bookmark: &State) {
+    let mut missing = bookmark.form.clone();
+    for (question, reply) in missing.replies.iter_mut().enumerate() {
+        if state.form.reply(question) != (None, "") {
+            *reply = (None, String::new());
+        }
+    }
+    state.form.merge(&missing);
+    if state.work.is_empty() {
+        state.work.clone_from(&bookmark.work);
     }
 }
 
@@ -90,4 +110,26 @@ fn show(state: &State, open: &mut TaskState) {
         };
     }
     open.solved = state.work_named(SOLUTION).and_then(|work| Answer::read(work.script.as_ref()?).ok());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn state(who: &str, texts: [&str; 2], solution: Option<&str>) -> State {
+        let replies = texts.map(|text| (None, text.to_owned())).to_vec();
+        let work =
+            |script: &str| (SOLUTION.to_owned(), Work { script: Some(script.to_owned()), ..Work::default() });
+        State { form: Form { who: who.to_owned(), replies }, work: solution.map(work).into_iter().collect() }
+    }
+
+    #[test]
+    fn a_bookmark_adds_missing_work_and_replaces_nothing() {
+        let mut stored = state("", ["Two\nlines", ""], None);
+        let expected = state("Anna", ["Two\nlines", "Yes"], Some("first"));
+        fill_gaps(&mut stored, &state("Anna", ["Two lines", "Yes"], Some("first")));
+        assert_eq!(stored, expected);
+        fill_gaps(&mut stored, &state("An", ["", "Yes or no"], Some("second")));
+        assert_eq!(stored, expected);
+    }
 }
