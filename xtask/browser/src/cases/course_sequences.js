@@ -137,10 +137,11 @@ const EVENTS = {
   freeze: (tab) => (tab.missesEvents = !tab.missesEvents),
   serverFails: () => (accepts = 0),
   networkFails: () => (isCut = true),
-  recover() {
+  async recover() {
     accepts = Infinity;
     isCut = false;
     for (const tab of tabs.filter(isOpen)) tab.page.dispatchEvent(new Event('online'));
+    await until(() => tabs.filter(isOpen).every((tab) => stateOf(tab) !== 'unsaved'));
   },
   /** Ben uses this computer in between. */
   async otherStudent(tab) {
