@@ -60,6 +60,7 @@ export async function retrying(url, attempt) {
       if (url && problem === 'damaged') updateServiceWorker().catch(() => {});
       if (url) failures.set(attempt, { url, problem, status });
       updateNotice();
+      if (url) dispatchEvent(new Event('kraftscope-download-failed'));
       await delay(Math.min(500 * 2 ** retries, url ? MAX_DELAY_MS.foreground : MAX_DELAY_MS.background));
     }
   }

@@ -200,6 +200,15 @@ pub fn on_fragment(changed: impl Fn(String) + 'static) {
     listen.forget();
 }
 
+/// Calls `failed` whenever `static/download/retry.js` reports a download that it has to retry.
+pub fn on_failed_download(failed: impl Fn() + 'static) {
+    let Some(window) = window() else { return };
+    let listen = Closure::<dyn Fn()>::new(failed);
+    let _ = window
+        .add_event_listener_with_callback("kraftscope-download-failed", listen.as_ref().unchecked_ref());
+    listen.forget();
+}
+
 /// Calls `leaving` when the page is reloaded, navigated away from or closed.
 pub fn on_leave(leaving: impl Fn() + 'static) {
     let Some(window) = window() else { return };

@@ -89,6 +89,8 @@ pub struct Store {
     message_before_mount: RefCell<Option<Msg>>,
     /// Dispatched once the initial content has loaded.
     message_at_mount: RefCell<Option<Msg>>,
+    /// A download has failed, so the page mounts without waiting for its initial content.
+    has_failed_download: Cell<bool>,
     /// Assets are fetched synchronously.
     fetch_sync: Cell<bool>,
     announcer: RefCell<Announcer>,
@@ -140,6 +142,7 @@ impl Store {
             lecture_began: Cell::new(0.0),
             message_before_mount: RefCell::new(message_before_mount),
             message_at_mount: RefCell::new(message_at_mount),
+            has_failed_download: Cell::new(false),
             fetch_sync: Cell::new(false),
             announcer: RefCell::default(),
             announcement: RefCell::default(),
@@ -283,7 +286,8 @@ impl Store {
         }
     }
 
-    /// Starts the frame loop, listens for keys and URL changes, and calls `mount` once the initial content has loaded.
+    /// Starts the frame loop, listens for keys and URL changes, and calls `mount` once the initial content has loaded
+    /// or a download has failed.
     pub fn run(self: &Rc<Self>, mount: fn(Rc<Store>)) {
         let store = Rc::clone(self);
         frame_loop::run(move |wall, has_slept| {
@@ -320,8 +324,13 @@ impl Store {
             store.redraw();
         });
         let store = Rc::clone(self);
+        files::on_failed_download(move || {
+            store.has_failed_download.set(true);
+            store.redraw();
+        });
+        let store = Rc::clone(self);
         self.on_change(Callback::from(move |()| {
-            if !store.model().assets.is_waiting() {
+            if store.has_failed_download.get() || !store.model().assets.is_waiting() {
                 store.on_change(Callback::noop());
                 if let Some(msg) = store.message_at_mount.take() {
                     // A page from the URL already has its history entry.

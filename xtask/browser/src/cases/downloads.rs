@@ -84,6 +84,10 @@ fn starts(page: &mut Page) -> Result<()> {
         page.visit_url(&(host.insecure_url() + link))?;
         page.run("window.isSamePage = true", &[])?;
         expect_notice(page, file, fault)?;
+        if file == "03-leader-dies/en.md" {
+            // The rest of the page works without the lesson.
+            page.wait_long_until("window.kraftscope?.ready")?;
+        }
         expect_link(page, link).context(file)?;
         host.damage(&[]);
         retry(page)?;
