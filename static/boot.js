@@ -3,11 +3,11 @@
  * The app replaces the whole body once it starts, so there is nothing to clean up.
  */
 import { fetchText, withTimeout } from './download/attempt.js';
-import { script, singleFile, style, text, wasm } from './download/files.js';
+import { discard, script, singleFile, style, text, wasm } from './download/files.js';
 import { retrying } from './download/retry.js';
 
 /** What the page and the modules in `later` download with, so that they share one notice. */
-export const downloads = { fetchText, retrying, singleFile, text, wasm, withTimeout };
+export const downloads = { discard, fetchText, retrying, singleFile, text, wasm, withTimeout };
 
 /**
  * The files of a build that is a folder.

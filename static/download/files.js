@@ -15,8 +15,17 @@ function download(url, attempt) {
   return result;
 }
 
+/** The texts that the page could not read. The HTTP cache may have the same copy. @type {Set<string>} */
+const damaged = new Set();
+
 /** @param {string} url */
-export const text = (url) => download(url, (isRetry) => fetchText(url, isRetry));
+export const text = (url) => download(url, (isRetry) => fetchText(url, isRetry || damaged.has(url)));
+
+/** Makes the next request for a text go to the host. @param {string} url */
+export function discard(url) {
+  downloads.delete(url);
+  damaged.add(url);
+}
 
 /** Imports a module that has no imports of its own. @param {string} url absolute @returns {Promise<any>} */
 export function script(url) {

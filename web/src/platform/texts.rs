@@ -33,12 +33,22 @@ pub fn embedded(file: &str) -> Option<String> {
     Reflect::get(&global("kraftscopeTexts"), &file.into()).ok()?.as_string()
 }
 
+/// Discards a download that has turned out to be damaged, so that the next [`fetch`] asks the host again.
+pub fn discard(file: &str) {
+    call_loader("discard", file);
+}
+
 fn download(file: &str) -> Option<Promise> {
+    call_loader("text", file)?.dyn_into().ok()
+}
+
+/// Calls a function of `static/download/files.js` with a file's URL.
+fn call_loader(name: &str, file: &str) -> Option<JsValue> {
     // The single file has no folder to download from.
     let folder = global("kraftscopeTexts").as_string()?;
-    let text: Function =
-        Reflect::get(&global("kraftscopeDownloads"), &"text".into()).ok()?.dyn_into().ok()?;
-    text.call1(&JsValue::NULL, &format!("{folder}/{file}").into()).ok()?.dyn_into().ok()
+    let function: Function =
+        Reflect::get(&global("kraftscopeDownloads"), &name.into()).ok()?.dyn_into().ok()?;
+    function.call1(&JsValue::NULL, &format!("{folder}/{file}").into()).ok()
 }
 
 fn fetch_now(file: &str) -> Option<String> {

@@ -39,10 +39,15 @@ impl Store {
     /// Responds with a reply that the build has written.
     fn fetch_reply(self: &Rc<Self>, client: Client, id: u32, file: &str) {
         let store = Rc::clone(self);
+        let name = file.to_owned();
         texts::fetch(file, false, move |text| {
             let read =
                 |text: String| Envelope::<Response>::from_text(&text).map_err(|error| error.body)?.body;
-            store.respond(client, Envelope { id, body: text.and_then(read) });
+            let body = text.and_then(read);
+            if body.is_err() {
+                texts::discard(&name);
+            }
+            store.respond(client, Envelope { id, body });
         });
     }
 
