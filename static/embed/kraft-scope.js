@@ -14,11 +14,37 @@
   const isDisk = location.protocol === 'file:';
   const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
 
+  /** The same limit as in `download/attempt.js`, which this standalone script cannot import. */
+  const STALL_TIMEOUT_MS = 15_000;
+
+  /**
+   * Downloads and compiles a module. If this fails or stalls, each frame downloads it, with a notice and retries.
+   * @param {string} url
+   */
+  const download = async (url) => {
+    const request = new AbortController();
+    /** @template T @param {Promise<T>} step */
+    const withTimeout = (step) => {
+      const timer = setTimeout(() => request.abort(), STALL_TIMEOUT_MS);
+      return step.finally(() => clearTimeout(timer));
+    };
+    const response = await withTimeout(fetch(url, { signal: request.signal }));
+    const reader = response.clone().body?.getReader();
+    const watch = async () => {
+      while (reader) {
+        const { done } = await withTimeout(reader.read());
+        if (done) break;
+      }
+    };
+    const [module] = await Promise.all([WebAssembly.compileStreaming(response), watch()]);
+    return module;
+  };
+
   /** Compiled modules by URL, shared by all frames. @type {Map<string, Promise<WebAssembly.Module>>} */
   const modules = new Map();
   /** @param {string} url */
   const compile = (url) => {
-    const module = modules.get(url) ?? WebAssembly.compileStreaming(fetch(url));
+    const module = modules.get(url) ?? download(url);
     modules.set(url, module);
     return module;
   };
