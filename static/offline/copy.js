@@ -51,6 +51,14 @@ async function isIntact(file, bytes) {
   return fingerprints[file] === `${bytes.length}:${digest.getUint32(0).toString(16)}`;
 }
 
+/** Another version's copy of a file, if it is the same as this version's. @param {string} file */
+export async function inherited(file) {
+  const response = fingerprints[file] ? await find(file) : undefined;
+  if (!response) return undefined;
+  const bytes = new Uint8Array(await response.clone().arrayBuffer());
+  return (await isIntact(file, bytes)) ? response : undefined;
+}
+
 /** Stores a response if it is intact, and returns whether it was. @param {string} file @param {Response} response */
 export async function store(file, response) {
   const bytes = new Uint8Array(await response.clone().arrayBuffer());

@@ -1,5 +1,5 @@
 /** Chooses between the offline copy and the host for each request. A failure to cache never fails a request. */
-import { ALL, find, isPage, isWholePage, PAGE, PIN, store, stored, worker } from './copy.js';
+import { ALL, find, inherited, isPage, isWholePage, PAGE, PIN, store, stored, worker } from './copy.js';
 
 const { loader, fingerprints } = worker.KEPT;
 /** How long the host may take for a file that is also cached, in milliseconds. */
@@ -25,7 +25,7 @@ async function immutable(file, event) {
   }
   const cached = await stored(file);
   if (cached) return cached;
-  const response = await fetch(request);
+  const response = (await inherited(file).catch(() => undefined)) ?? (await fetch(request));
   if (!response.ok) return response;
   event.waitUntil(store(file, response.clone()).catch(() => {}));
   // The page notices by itself if any other type of file is cut short.
