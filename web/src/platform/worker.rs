@@ -1,7 +1,7 @@
 //! Starts, messages and terminates the page's web worker.
 
 use super::later;
-use js_sys::{Reflect, Uint8Array};
+use js_sys::{Array, Reflect, Uint8Array};
 use std::cell::OnceCell;
 use std::rc::Rc;
 use wasm_bindgen::closure::Closure;
@@ -42,7 +42,8 @@ impl Worker {
     /// Posts a message to a worker that has reported that it is ready.
     pub fn post(&self, bytes: &[u8]) {
         if let Some(thread) = self.0.get() {
-            let _ = thread.inner.post_message(&Uint8Array::from(bytes));
+            let copy = Uint8Array::from(bytes);
+            let _ = thread.inner.post_message_with_transfer(&copy, &Array::of1(&copy.buffer()));
         }
     }
 }
