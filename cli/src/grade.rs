@@ -5,8 +5,8 @@ use crate::progress;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
-    Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict, csv_with_maximum, max_points,
-    missed_with_answers, table,
+    Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict, csv, csv_with_maximum,
+    max_points, missed_with_answers, table,
 };
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -28,6 +28,9 @@ pub(crate) struct Options {
     /// Writes the results as CSV, for a spreadsheet or learning management system
     #[arg(long, value_name = "FILE")]
     csv: Option<PathBuf>,
+    /// Adds the maximum points to the CSV file, as its last column
+    #[arg(long, requires = "csv")]
+    with_maximum: bool,
     /// Prints JSON
     #[arg(long)]
     json: bool,
@@ -109,7 +112,12 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     let table = table(grader.task(), &marks, &english);
     if let Some(path) = &options.csv {
-        write(path, &csv_with_maximum(&table, max_points(grader.task(), &marks), &english))?;
+        let text = if options.with_maximum {
+            csv_with_maximum(&table, max_points(grader.task(), &marks), &english)
+        } else {
+            csv(&table)
+        };
+        write(path, &text)?;
     }
     if !options.json {
         print(&table);
@@ -234,7 +242,7 @@ fn look(path: &Path, named: &Path, found: &mut Found) -> Result<(), String> {
     progress::detail(name.to_string());
     if size <= MAX_ARCHIVE_BYTES as u64 {
         found.search(&name, &std::fs::read(path).map_err(place)?);
-    } else if path == named {
+    } else if path == named && path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip")) {
         return Err(too_large(&format!("{name} ({} MB)", size.div_ceil(1_000_000))));
     } else {
         found.add_too_large(&name);

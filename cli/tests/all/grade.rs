@@ -143,9 +143,11 @@ fn a_file_above_the_limit_is_refused_for_its_size_or_listed_if_it_is_in_a_folder
 }
 
 #[test]
-fn the_csv_ends_with_the_maximum() {
+fn the_csv_ends_with_the_maximum_only_on_request() {
     let path = format!("{}/maximum.csv", env!("CARGO_TARGET_TMPDIR"));
     grade(4, &["--csv", &path]);
+    assert!(std::fs::read_to_string(&path).expect("it is written").contains(",Remark,From\r\n"));
+    grade(4, &["--csv", &path, "--with-maximum"]);
     let csv = std::fs::read_to_string(path).expect("it is written");
     assert!(csv.contains(",Remark,From,Maximum points\r\n") && csv.ends_with("answer-4.txt,30\r\n"), "{csv}");
 }
