@@ -117,7 +117,7 @@ pub(crate) fn warn_about_cluster(file: &Path, text: &str) {
 /// Whether the error is about an `expect` line. The run up to that line is then worth printing.
 fn is_expectation(text: &str, error: &ScenarioError) -> bool {
     let line = (1..).zip(text.lines()).find(|(number, _)| *number == error.line);
-    line.is_some_and(|(_, line)| line.trim_start().starts_with("expect "))
+    line.is_some_and(|(_, line)| fold_line(line.trim()).starts_with("expect "))
 }
 
 /// Like [`print_shown`], but if a line fails, it still prints the output of the lines before it.
@@ -139,8 +139,8 @@ fn print_shown(text: &str) -> Result<(), ScenarioError> {
             case.push_str("----\n");
             added.push(number);
         }
-        open = begun && !line.trim().is_empty() && (open || !line.trim_start().starts_with('#'));
-        if line.trim() == "----" {
+        open = begun && !line.trim().is_empty() && (open || !line.trim_start().starts_with(['#', '＃']));
+        if fold_line(line.trim()) == "----" {
             (begun, open) = (true, false);
         }
         case.push_str(line);

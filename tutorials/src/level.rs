@@ -160,7 +160,8 @@ impl Level {
 
     /// Whether this script line is an action that the level forbids.
     pub fn forbids(&self, line: &str) -> bool {
-        self.without.iter().any(|word| Some(word.as_str()) == verb(line))
+        let line = fold_line(line);
+        self.without.iter().any(|word| Some(&*fold(word)) == verb(&line))
     }
 
     /// Lists the level's problems, such as goals that are already met, a solution that fails, or a par that no solution
@@ -209,7 +210,7 @@ impl Level {
 
 /// Whether this line only advances time.
 pub(crate) fn is_waiting(line: &str) -> bool {
-    verb(line).is_none_or(|verb| WAITING.contains(&verb))
+    verb(&fold_line(line)).is_none_or(|verb| WAITING.contains(&verb))
 }
 
 /// The verb of a script line. A click is recorded as a request to a node: `call controller-1 fence broker-1`.

@@ -17,6 +17,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::net::Link;
 use kraftscope_core::note::Note;
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Scenario, actions, target};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
@@ -175,7 +176,7 @@ impl Probe {
                 added += &format!("set {key} {attempt}\n");
             }
         }
-        let genesis = text.split_inclusive('\n').take_while(|line| line.trim() != "----");
+        let genesis = text.split_inclusive('\n').take_while(|line| fold_line(line.trim()) != "----");
         let (genesis, script) = text.split_at(genesis.map(str::len).sum());
         let sim = History::from_text(&format!("{genesis}{added}{script}")).ok()?.sim().clone();
         let is_same = original.world().active_controller() == sim.world().active_controller()

@@ -29,7 +29,15 @@ fn prose_start(line: &str) -> usize {
     let start = line.find(is_prose).unwrap_or(line.len());
     let data = fold(&line[..start]);
     let is_data = start == line.len() || data.contains(|c: char| c.is_ascii_digit() || c == '#');
-    if is_data && !has_yaml_indicator(&data) { start } else { 0 }
+    if is_data && !has_yaml_indicator(&data) && !is_yaml_prose(line, start) { start } else { 0 }
+}
+
+/// Whether a plain YAML key has a value with prose at `start`, as in `description: 【v2】订单`. Its punctuation must not
+/// become YAML syntax.
+fn is_yaml_prose(line: &str, start: usize) -> bool {
+    let Some((key, value)) = line[..start].split_once(": ") else { return false };
+    let is_key = |c: char| is_name_char(c) || c == '/';
+    start < line.len() && key.trim_start_matches([' ', '-']).chars().all(is_key) && !fold(value).contains('#')
 }
 
 /// Whether YAML would misread the start of the value, as in a password that is masked with `＊＊＊`.
@@ -51,5 +59,18 @@ fn with_spaces(line: &str) -> String {
     match line.split_once('：') {
         Some((key, value)) if key.trim_start().chars().all(is_name_char) => format!("{key}: {value}"),
         _ => line,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn prose_in_a_yaml_value_keeps_its_punctuation() {
+        for line in ["  description: 【v2】订单\n", "  description: Kafka 3： 生产\n"] {
+            assert_eq!(fold_text(line), line);
+        }
+        assert_eq!(fold_text("replicas: ３ ＃ 副本\n"), "replicas: 3 # 副本\n");
     }
 }

@@ -10,6 +10,7 @@ use crate::activities::lesson::LessonState;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{self, Condition};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
@@ -48,7 +49,7 @@ impl Script {
         let genesis = restart.map_or(&state.lesson.genesis, |card| &cards[card].genesis);
         let mut history = History::new(shown.genesis().clone()).map_err(|error| error.to_string())?;
         let mut script = Script::default();
-        for line in genesis.lines().skip_while(|line| line.trim() != "----").skip(1) {
+        for line in genesis.lines().skip_while(|line| fold_line(line.trim()) != "----").skip(1) {
             script.play(&mut history, line, false);
         }
         for (index, card) in cards.iter().enumerate().skip(restart.unwrap_or(0)) {
