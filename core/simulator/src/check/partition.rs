@@ -82,7 +82,6 @@ impl PartitionGhost {
             Err(at) => self.isrs.insert(at, (after.leader_epoch, after.isr)),
         }
         self.note_dropped(world, change, event);
-        self.note_joined(world, change);
         if let Some(leader) = after.leader
             && let Some(copy) = self.copies.get(world.place(leader))
             && copy.summary.leader_epoch == after.leader_epoch
@@ -108,16 +107,6 @@ impl PartitionGhost {
                 self.void.get_or_insert(VoidReason::LeaderLostRecords { event, leader });
             } else if self.came_back(world, incarnations, leader) && self.void.is_none() {
                 findings.check(InvariantId::S9, false, Subject::copy(self.id, leader));
-            }
-        }
-    }
-
-    /// Handles replicas that lost records after they were proposed for the ISR. They may have caught up again since,
-    /// because a leader makes no second proposal while the first is pending.
-    fn note_joined(&mut self, world: &World, change: &PartitionDelta) {
-        for broker in change.joining().iter() {
-            if self.lost_records(world, broker) {
-                self.note_caught_up(world, broker);
             }
         }
     }
