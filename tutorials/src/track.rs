@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(course().position(Chapter::ends_core_course), Some(6));
         let lessons = core.iter().map(|chapter| chapter.lesson(crate::Language::English).expect("a lesson"));
         let minutes: u32 = lessons.map(|lesson| lesson.minutes()).sum();
-        assert!((50..=70).contains(&minutes), "{minutes} minutes");
+        assert!((50..=65).contains(&minutes), "{minutes} minutes");
     }
 
     #[test]
