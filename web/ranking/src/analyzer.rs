@@ -85,7 +85,7 @@ impl Analyzer {
     /// Reads a question, and corrects its typos.
     pub fn query(&self, text: &str) -> Query {
         let Words { words, identifiers } = Words::of(text);
-        let number = |(index, word): (usize, &Word)| match word {
+        let number = |(index, word): (usize, &Word<'_>)| match word {
             Word::Latin(word) => self.recognise(word, index + 1 == words.len()).unwrap_or(UNKNOWN),
             Word::Chinese(letter) => u32::from(*letter),
             Word::Break => BREAK,
@@ -116,7 +116,7 @@ impl Analyzer {
         let Words { words, identifiers } = Words::of(text);
         let words = self.learn_all(words);
         let mut terms = self.replace_synonyms(&words);
-        terms.extend(identifiers.into_iter().map(|name| self.learn(name)));
+        terms.extend(identifiers.iter().map(|name| self.learn(name)));
         terms
     }
 
@@ -126,22 +126,24 @@ impl Analyzer {
         self.spellings.insert(word.to_owned(), Spelling { stem, count: 0 });
     }
 
-    fn learn_all(&mut self, words: Vec<Word>) -> Vec<u32> {
+    fn learn_all(&mut self, words: Vec<Word<'_>>) -> Vec<u32> {
         let number = |word| match word {
-            Word::Latin(word) => self.learn(word),
+            Word::Latin(word) => self.learn(&word),
             Word::Chinese(letter) => u32::from(letter),
             Word::Break => BREAK,
         };
         words.into_iter().map(number).collect()
     }
 
-    fn learn(&mut self, word: String) -> u32 {
-        let spelling = self.spellings.entry(word).or_insert_with_key(|word| {
-            let next = FIRST_STEM + self.stems.len() as u32;
-            Spelling { stem: *self.stems.entry(stem(word)).or_insert(next), count: 0 }
-        });
-        spelling.count += 1;
-        spelling.stem
+    fn learn(&mut self, word: &str) -> u32 {
+        if let Some(spelling) = self.spellings.get_mut(word) {
+            spelling.count += 1;
+            return spelling.stem;
+        }
+        let next = FIRST_STEM + self.stems.len() as u32;
+        let stem = *self.stems.entry(stem(word)).or_insert(next);
+        self.spellings.insert(word.to_owned(), Spelling { stem, count: 1 });
+        stem
     }
 
     fn recognise(&self, word: &str, is_last: bool) -> Option<u32> {

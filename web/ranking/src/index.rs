@@ -64,7 +64,8 @@ pub struct Index {
 
 #[derive(Debug)]
 struct Entry {
-    source: String,
+    /// The index of the first document from the same source.
+    source: usize,
     paragraphs: Vec<Paragraph>,
     is_definition: bool,
     weight: f32,
@@ -103,7 +104,7 @@ impl Index {
                 _ => 1.0,
             };
             entries.push(Entry {
-                source: document.source.to_owned(),
+                source: documents.iter().position(|other| other.source == document.source).unwrap_or(index),
                 paragraphs,
                 is_definition: document.is_definition,
                 weight,

@@ -1,19 +1,21 @@
 //! Splits text into words. Chinese has no spaces, so each of its characters counts as one.
 
+use std::borrow::Cow;
+
 /// The characters between the parts of `acks=all`, `linger.ms` or `NOT_ENOUGH_REPLICAS`.
 const JOINERS: [char; 3] = ['.', '_', '='];
 
 /// The words of a text, in lower case.
 #[derive(Debug, Default)]
-pub(crate) struct Words {
-    pub(crate) words: Vec<Word>,
+pub(crate) struct Words<'a> {
+    pub(crate) words: Vec<Word<'a>>,
     /// Each setting, metric or error as a whole. An error code and its Java exception have the same form.
     pub(crate) identifiers: Vec<String>,
 }
 
 #[derive(Debug)]
-pub(crate) enum Word {
-    Latin(String),
+pub(crate) enum Word<'a> {
+    Latin(Cow<'a, str>),
     Chinese(char),
     /// Punctuation, which no phrase crosses.
     Break,
@@ -23,8 +25,8 @@ pub(crate) fn is_chinese(letter: char) -> bool {
     ('\u{3400}'..='\u{9fff}').contains(&letter)
 }
 
-impl Words {
-    pub(crate) fn of(text: &str) -> Words {
+impl<'a> Words<'a> {
+    pub(crate) fn of(text: &'a str) -> Words<'a> {
         let mut all = Words::default();
         let mut start = 0;
         for (at, letter) in text.char_indices() {
@@ -44,12 +46,12 @@ impl Words {
         all
     }
 
-    fn add_compound(&mut self, compound: &str) {
+    fn add_compound(&mut self, compound: &'a str) {
         if compound.is_empty() {
             return;
         }
-        if compound.bytes().all(|letter| letter.is_ascii_lowercase()) {
-            return self.words.push(Word::Latin(compound.to_owned()));
+        if compound.bytes().all(|letter| letter.is_ascii_lowercase() || letter.is_ascii_digit()) {
+            return self.words.push(Word::Latin(compound.into()));
         }
         let name = without_package(compound.trim_matches(JOINERS));
         let parts: Vec<String> = name.split(JOINERS).flat_map(camel_case_parts).collect();
@@ -61,7 +63,7 @@ impl Words {
             self.identifiers
                 .push(bare.trim_end_matches(|it: char| has_value && it.is_ascii_digit()).to_owned());
         }
-        self.words.extend(parts.into_iter().map(Word::Latin));
+        self.words.extend(parts.into_iter().map(|part| Word::Latin(part.into())));
         if compound.ends_with('.') {
             self.words.push(Word::Break);
         }
