@@ -13,7 +13,7 @@ const CATALOG_GENERATOR: &str = "kraftscope-catalog";
 /// The page's style sheets that the articles share.
 const STYLES: [&str; 5] = ["font", "tokens", "base", "header", "scene"];
 
-/// The program that generates the pages. The one for the catalogues is built with it.
+/// The program that generates the pages.
 #[derive(Debug)]
 pub struct Generator(PathBuf);
 
@@ -23,17 +23,7 @@ impl Generator {
     /// # Errors
     /// Fails if compilation fails.
     pub fn build() -> Result<Self> {
-        // With the whole workspace selected, it shares its compiled dependencies with the tests.
-        shell::run(shell::cargo().args([
-            "build",
-            "--quiet",
-            "--workspace",
-            "--bin",
-            GENERATOR,
-            "--bin",
-            CATALOG_GENERATOR,
-        ]))?;
-        Ok(Self(shell::target_dir()?.join("debug").join(GENERATOR)))
+        compile(GENERATOR).map(Self)
     }
 
     /// Every page for a static host, with its preview as SVG. `address` is the public URL of the site.
@@ -41,7 +31,7 @@ impl Generator {
     /// # Errors
     /// Fails if a text cannot be parsed or run.
     pub fn all(&self, address: Option<&str>) -> Result<BTreeMap<String, String>> {
-        self.files(Command::new(&self.0).arg("all").args(address))
+        printed_files(Command::new(&self.0).arg("all").args(address))
     }
 
     /// The file at this path, and those that are generated with it.
@@ -49,23 +39,30 @@ impl Generator {
     /// # Errors
     /// Fails if its text cannot be parsed or run.
     pub fn file(&self, path: &str) -> Result<BTreeMap<String, String>> {
-        self.files(Command::new(&self.0).args(["file", path]))
+        printed_files(Command::new(&self.0).args(["file", path]))
     }
 
     /// The keyframes of the first screen in each language and each of these sizes.
     pub(crate) fn welcome(&self, sizes: &[String]) -> Result<BTreeMap<String, String>> {
-        self.files(Command::new(&self.0).arg("welcome").args(sizes))
+        printed_files(Command::new(&self.0).arg("welcome").args(sizes))
     }
+}
 
-    /// The lists of the built-in material, by their path among the page's texts.
-    pub(crate) fn catalogs(&self) -> Result<BTreeMap<String, String>> {
-        self.files(&mut Command::new(self.0.with_file_name(CATALOG_GENERATOR)))
-    }
+/// The lists of the built-in material, by their path among the page's texts.
+pub(crate) fn catalogs() -> Result<BTreeMap<String, String>> {
+    printed_files(&mut Command::new(compile(CATALOG_GENERATOR)?))
+}
 
-    fn files(&self, command: &mut Command) -> Result<BTreeMap<String, String>> {
-        serde_json::from_str(&shell::output(command)?)
-            .with_context(|| format!("{} printed invalid JSON", command.get_program().display()))
-    }
+/// Compiles a generator, and returns its path.
+fn compile(program: &str) -> Result<PathBuf> {
+    // With the whole workspace selected, it shares its compiled dependencies with the tests.
+    shell::run(shell::cargo().args(["build", "--quiet", "--workspace", "--bin", program]))?;
+    Ok(shell::target_dir()?.join("debug").join(program))
+}
+
+fn printed_files(command: &mut Command) -> Result<BTreeMap<String, String>> {
+    serde_json::from_str(&shell::output(command)?)
+        .with_context(|| format!("{} printed invalid JSON", command.get_program().display()))
 }
 
 /// Makes a server generate each page when it is first requested, so that it starts without waiting for them.

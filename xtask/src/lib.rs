@@ -69,7 +69,16 @@ impl Parts {
     /// # Errors
     /// Fails if they cannot be generated.
     pub fn prepare(&mut self, generator: &articles::Generator) -> Result<()> {
-        self.0.prepared = Some(page::Prepared::generate(&self.0, generator)?);
+        self.0.add_welcome(generator)?;
+        self.add_catalogs()
+    }
+
+    /// Adds only the catalogues. Of these, [`Parts::single_file`] embeds the passages for search.
+    ///
+    /// # Errors
+    /// Fails if their generator cannot be compiled or run.
+    pub fn add_catalogs(&mut self) -> Result<()> {
+        self.0.catalogs = articles::catalogs()?;
         Ok(())
     }
 

@@ -28,7 +28,9 @@ fn run() -> Result<()> {
         Some("page") => {
             let file = args.word().context("`page` needs an output file: `cargo xtask page FILE`")?;
             args.finish()?;
-            shell::write(Path::new(&file), Parts::build(Profile::Release)?.single_file()?)
+            let mut parts = Parts::build(Profile::Release)?;
+            parts.add_catalogs()?;
+            shell::write(Path::new(&file), parts.single_file()?)
         }
         Some("mutants") => mutants::run(args),
         Some("docs") => docs::run(args),

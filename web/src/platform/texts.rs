@@ -23,9 +23,10 @@ pub fn address(file: &str) -> String {
     format!("{}/{file}", global("kraftscopeTexts").as_string().unwrap_or_default())
 }
 
-/// Whether this build has the catalogues as files.
-pub fn has_catalogs() -> bool {
+/// Whether this build has this catalogue as a file, on its host or embedded.
+pub fn has_catalog(file: &str) -> bool {
     global("kraftscopeHasCatalogs").is_truthy()
+        || Reflect::get(&global("kraftscopeTexts"), &file.into()).is_ok_and(|text| text.is_truthy())
 }
 
 /// The text of a file in the single-file build.

@@ -19,7 +19,7 @@ pub(super) struct Running {
 
 impl Store {
     pub(super) fn ask(self: &Rc<Self>, client: Client, request: &Envelope<Request>) {
-        if let Some(file) = request.body.file().filter(|_| texts::has_catalogs()) {
+        if let Some(file) = request.body.file().filter(|file| texts::has_catalog(file)) {
             return self.fetch_reply(client, request.id, &file);
         }
         let owner = client.worker();

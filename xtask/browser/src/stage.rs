@@ -51,7 +51,7 @@ impl Stage {
         Self::build(profile, false)
     }
 
-    /// The same, where a static host also has the keyframes and the catalogues, which take some seconds to generate.
+    /// The same with the keyframes and the catalogues, which take some seconds to generate.
     pub(crate) fn prepared(profile: Profile) -> Result<Self> {
         Self::build(profile, true)
     }
@@ -59,14 +59,15 @@ impl Stage {
     fn build(profile: Profile, is_prepared: bool) -> Result<Self> {
         let driver = Driver::start()?;
         let mut parts = Parts::build(profile)?;
+        let generator = Generator::build()?;
+        if is_prepared {
+            parts.prepare(&generator)?;
+        }
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
         let (html, mut site) = (parts.single_file()?, with_example(articles::add_to(parts.folder()?)?)?);
         shell::write(&single, &html)?;
         site.add("kraftscope.html", html);
-        let (server, generator) = (Server::start(site, 0)?, Generator::build()?);
-        if is_prepared {
-            parts.prepare(&generator)?;
-        }
+        let server = Server::start(site, 0)?;
         articles::serve(&server, move |path| generator.file(path));
         let bundles = Bundles { single, hosted: Arc::new(parts.hosted_folder()?), parts: Some(parts) };
         Ok(Self { driver, server, bundles: Arc::new(bundles) })

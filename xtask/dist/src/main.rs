@@ -39,6 +39,7 @@ fn run() -> Result<()> {
         parts.publish_at(address).context("KRAFTSCOPE_URL")?;
     }
     if command.as_deref() == Some("package") {
+        parts.add_catalogs()?;
         let folder = package::run(&parts)?;
         return if verifies { verify::run(&folder) } else { Ok(()) };
     }

@@ -58,26 +58,18 @@ pub(crate) struct Parts {
     profile: Profile,
     /// The page's public URL.
     pub(crate) published: Option<String>,
-    /// The files that only a site for a static host has.
-    pub(crate) prepared: Option<Prepared>,
-}
-
-/// Results that the page could compute itself, but only after a long download.
-#[derive(Debug)]
-pub(crate) struct Prepared {
-    /// The files of the [`welcome`] folder.
-    welcome: BTreeMap<String, String>,
-    /// The lists of the built-in material, by their path among the texts.
-    catalogs: BTreeMap<String, String>,
-}
-
-impl Prepared {
-    pub(crate) fn generate(parts: &Parts, generator: &Generator) -> Result<Self> {
-        Ok(Self { welcome: welcome::files(generator, &parts.texts)?, catalogs: generator.catalogs()? })
-    }
+    /// The files of the [`welcome`] folder, which only a site for a static host has.
+    welcome: Option<BTreeMap<String, String>>,
+    /// The lists of the built-in material, by their path among the texts. Without them, the page asks its worker.
+    pub(crate) catalogs: BTreeMap<String, String>,
 }
 
 impl Parts {
+    pub(crate) fn add_welcome(&mut self, generator: &Generator) -> Result<()> {
+        self.welcome = Some(welcome::files(generator, &self.texts)?);
+        Ok(())
+    }
+
     fn worker(&self) -> Result<&wasm::Bindings> {
         if let Some(worker) = self.worker.get() {
             return Ok(worker);
@@ -135,7 +127,8 @@ fn read_parts(index: Index, profile: Profile) -> Result<Parts> {
         texts,
         profile,
         published: None,
-        prepared: None,
+        welcome: None,
+        catalogs: BTreeMap::new(),
     })
 }
 
@@ -175,7 +168,7 @@ struct Names {
     texts: String,
     /// `None` if it is [`deferred`].
     worker: Option<String>,
-    /// Set if the site has the [`Prepared`] files.
+    /// Set if the site has the keyframes of the first screen.
     welcome: Option<String>,
 }
 
@@ -188,15 +181,17 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     for (name, text) in &parts.bindings.snippets {
         site.add(&format!("snippets/{name}"), text.clone().into_bytes());
     }
-    let prepared = parts.prepared.as_ref().filter(|_| folder == Folder::Hosted);
     let mut texts = parts.texts.clone();
-    texts.extend(prepared.into_iter().flat_map(|prepared| prepared.catalogs.clone()));
+    if folder == Folder::Hosted {
+        texts.extend(parts.catalogs.clone());
+    }
     let texts = site.add_hashed_folder(TEXTS, &texts);
     let worker = match folder {
         Folder::Plain | Folder::Hosted => Some(add_web_worker(&mut site, parts.worker()?, &texts)),
         Folder::Reloading => None,
     };
-    let welcome = prepared.map(|prepared| site.add_hashed_folder(welcome::FOLDER, &prepared.welcome));
+    let welcome = parts.welcome.as_ref().filter(|_| folder == Folder::Hosted);
+    let welcome = welcome.map(|files| site.add_hashed_folder(welcome::FOLDER, files));
     let css = site.add_hashed("style", "css", parts.css.clone() + STYLE_END);
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
     let names = Names { bindings, css, wasm, texts, worker, welcome };
@@ -254,7 +249,7 @@ fn add_web_worker(site: &mut Site, worker: &wasm::Bindings, texts: &str) -> Stri
 /// The loader, with the names of this build's files. Its own hashed name therefore identifies the build.
 fn boot_script(parts: &Parts, names: &Names, folder: Folder) -> String {
     let Names { bindings, css, wasm, texts, worker, welcome } = names;
-    let has_catalogs = welcome.is_some();
+    let has_catalogs = folder == Folder::Hosted && !parts.catalogs.is_empty();
     let worker = match worker {
         Some(name) => format!("globalThis.kraftscopeWorker = () => './{name}';"),
         None => "globalThis.kraftscopeIsDeferred = true;".to_owned(),

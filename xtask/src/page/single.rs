@@ -11,6 +11,10 @@ use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use std::collections::BTreeMap;
+
+/// The prefix of the catalogues that are worth embedding, because the worker needs simulations to compute them.
+const PASSAGES: &str = "catalog/passages-";
 
 /// Detects before the first paint whether the page is embedded. The directory bundle has a separate file for embedding.
 const MARK: &str =
@@ -64,7 +68,9 @@ fn script(parts: &Parts) -> Result<String> {
     };
     let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, compression));
     let module = packed(&parts.bindings.wasm);
-    let texts = packed(&serde_json::to_vec(&parts.texts)?);
+    let passages = parts.catalogs.iter().filter(|(name, _)| name.starts_with(PASSAGES));
+    let texts: BTreeMap<_, _> = parts.texts.iter().chain(passages).collect();
+    let texts = packed(&serde_json::to_vec(&texts)?);
     let worker = parts.worker()?;
     let worker = serde_json::to_string(&worker_script(&worker.js, &packed(&worker.wasm)))?;
     // `kraftscope open` reads this line, and serves its files beside the articles.

@@ -11,6 +11,16 @@ const PICTURE: &str = "document.querySelector('[data-testid=search-picture] svg'
 const PASSAGE: &str =
     "location.hash.startsWith('#passage=questions') && document.querySelector('[data-testid=key-caption]')";
 
+/// Asks a question in the dialog, and opens the run of its answer.
+pub(super) fn open_answer(page: &Page) -> Result<()> {
+    page.press(&["/"])?;
+    page.wait_until("document.activeElement.id === 'palette-input'")?;
+    page.fill("palette-input", "after append")?;
+    page.wait_long_until(PICTURE)?;
+    page.click("search-result")?;
+    page.wait_until(PASSAGE)
+}
+
 fn answers(page: &mut Page) -> Result<()> {
     page.visit("articles/en/index.html")?;
     page.wait_until("document.querySelector('form[role=search]:not([hidden])')")?;
@@ -27,11 +37,25 @@ fn answers(page: &mut Page) -> Result<()> {
     page.type_into("search-input", "set up TLS")?;
     page.wait_until(
         "location.hash === '#search=set+up+TLS' && document.querySelector('[data-testid=search-uncovered]')",
+    )?;
+    // The history keeps the words even if their result is opened before the typing pauses.
+    page.fill("search-input", "OSR")?;
+    page.press(&["ArrowDown", "Enter"])?;
+    page.wait_until(PASSAGE)?;
+    page.js("history.back()")?;
+    page.wait_until("document.querySelector('#search-input')?.value === 'OSR'")?;
+    page.fill("search-input", "pause broker-3")?;
+    page.wait_until(
+        "document.querySelector('[data-testid=search-result]')?.hash === '#search=pause+broker%2D3'",
     )
 }
 
 fn answers_from_disk(page: &mut Page) -> Result<()> {
     page.open_single_file_with("#search=%3Cs%3EOSR&lang=zh")?;
+    ensure!(
+        page.js("'catalog/passages-zh.txt' in kraftscopeTexts")? == true,
+        "the passages are not embedded"
+    );
     page.wait_long_until(PICTURE)?;
     ensure!(page.js_text("document.querySelector('#search-input').value")? == "<s>OSR");
     ensure!(page.count(".ask s")? == 0 && page.text_of("search-result")?.contains("副本"));
