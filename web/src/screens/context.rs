@@ -78,6 +78,8 @@ pub enum Command {
     Stop(Client),
     /// Dispatch a message after this many milliseconds.
     After(u32, AppMsg),
+    /// Like `After`, but cancels the previous command of this kind.
+    Debounce(u32, AppMsg),
     /// Render the page, although no message has arrived.
     Render,
     /// Move the focus to the element with this id.

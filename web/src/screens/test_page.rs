@@ -46,7 +46,9 @@ impl TestPage {
             for command in self.screens.update(&mut self.model, input) {
                 match command {
                     Command::Ask(client, request) => inputs.extend(self.work(client, &request.encode())),
-                    Command::After(_, msg) => inputs.push_back(Input::Message(msg)),
+                    Command::After(_, msg) | Command::Debounce(_, msg) => {
+                        inputs.push_back(Input::Message(msg))
+                    }
                     Command::Effect(Effect::Fetch(file)) => {
                         let path = format!("{}/../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
                         let text = std::fs::read_to_string(path).expect("an asset");

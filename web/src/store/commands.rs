@@ -5,13 +5,16 @@ use super::{MAX_SAVE_DELAY_MS, Store};
 use crate::activities::challenge::task::TaskMsg;
 use crate::model::{Effect, Overlay, PageMsg, TextMsg};
 use crate::platform::live::{self, Signal};
-use crate::platform::{clipboard, dom, field, files, focus, keyboard, later, storage, texts};
+use crate::platform::{clipboard, clock, dom, field, files, focus, keyboard, later, storage, texts};
 use crate::screens::export::ExportMsg;
 use crate::screens::files::FilesMsg;
 use crate::screens::{Command, Input};
 use gloo_timers::callback::Timeout;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
+
+/// How long after the last key the words of a search are saved.
+const TYPING_PAUSE_MS: f64 = 200.0;
 
 impl Store {
     /// Updates the model and the screens. Returns whether they had anything to do.
@@ -45,6 +48,9 @@ impl Store {
             Command::Ask(client, request) => self.ask(client, &request),
             Command::Stop(client) => drop(self.stop_worker(client)),
             Command::After(millis, msg) => drop(Timeout::new(millis, move || store.dispatch(msg)).forget()),
+            Command::Debounce(millis, msg) => {
+                self.debounce_timer.replace(Some(Timeout::new(millis, move || store.dispatch(msg))));
+            }
             Command::Render => {}
             Command::Focus(id) => keyboard::after_render(move || dom::focus(&id)),
             Command::Select(id, from, to) => keyboard::after_render(move || field::select(id, from, to)),
@@ -80,10 +86,14 @@ impl Store {
                 storage::save(DEPTH, if model.plain { "plain" } else { "full" });
             }
             Effect::Save => {
+                self.is_save_deferred.set(true);
                 self.has_unsaved_changes.set(true);
                 self.next_save_time
                     .set(self.next_save_time.get().min(self.frame_time.get() + MAX_SAVE_DELAY_MS));
                 self.router.turn(&self.model.borrow());
+                if self.router.is_behind() {
+                    self.next_save_time.set(clock() + TYPING_PAUSE_MS);
+                }
             }
             Effect::Copy(text) => self.copy(text),
             Effect::Download(name, text) => files::download(&name, text.as_bytes()),

@@ -58,6 +58,8 @@ pub struct Store {
     draw_progress: RefCell<Callback<()>>,
     /// Continues a job between two frames.
     job_timer: RefCell<Option<Timeout>>,
+    /// Sends the message of the latest `Command::Debounce`.
+    debounce_timer: RefCell<Option<Timeout>>,
     /// The page has been rendered since a job last ran.
     is_rendered: Cell<bool>,
     beliefs: RefCell<viewpoint::BeliefCache>,
@@ -81,6 +83,8 @@ pub struct Store {
     layout_age: Cell<u32>,
     /// The time at which the run is next saved.
     next_save_time: Cell<f64>,
+    /// The next frame paints the result of a user action, and leaves saving to the frame after it.
+    is_save_deferred: Cell<bool>,
     workers: RefCell<Vec<workers::Running>>,
     router: Router,
     run_slot: RefCell<storage::RunSlot>,
@@ -122,6 +126,7 @@ impl Store {
             draw: RefCell::new(Callback::noop()),
             draw_progress: RefCell::default(),
             job_timer: RefCell::default(),
+            debounce_timer: RefCell::default(),
             beliefs: RefCell::default(),
             is_rendered: Cell::new(false),
             frames: Frames::default(),
@@ -135,6 +140,7 @@ impl Store {
             has_deferred_render: Cell::new(false),
             layout_age: Cell::new(0),
             next_save_time: Cell::new(0.0),
+            is_save_deferred: Cell::new(false),
             workers: RefCell::default(),
             router: Router::default(),
             run_slot: RefCell::new(storage::RunSlot::open()),
@@ -295,6 +301,10 @@ impl Store {
                 store.frame_time.set(wall);
                 store.frame_began.set(0.0);
             }
+            // Until a pending render has removed the picture, the frame would still draw it.
+            if store.model().shows_sequence() {
+                keyboard::catch_up();
+            }
             store.frame(wall);
             if store.needs_frames() {
                 frame_loop::wake();
@@ -355,6 +365,7 @@ impl Store {
     fn needs_frames(&self) -> bool {
         self.model().is_in_motion()
             || self.should_reopen_draft.get()
+            || self.router.is_behind()
             || self.speaker.borrow().is_some()
             || self.announcer.borrow().has_more()
             || (self.has_unsaved_changes.get() && self.keeps_run())
@@ -430,10 +441,10 @@ impl Store {
     /// Updates the screen reader announcement. Returns whether there is a new one.
     fn speak(&self, wall: f64) -> bool {
         let model = self.model.borrow();
-        if let Some(caption) = model.row_caption() {
-            let sentence = AttrValue::from(caption.sentence());
+        if model.shows_sequence() && model.sequence_options().current.is_some() {
             self.announcer.take();
-            return self.announcement.replace(sentence.clone()) != sentence;
+            self.announcement.take();
+            return false;
         }
         let mut announcer = self.announcer.borrow_mut();
         let session = &model.session;
@@ -445,8 +456,9 @@ impl Store {
         text.map(|text| self.announcement.replace(text.into())).is_some()
     }
 
-    /// The current screen reader announcement.
+    /// The current screen reader announcement. A row of the sequence is announced by the render that shows it.
     pub fn announcement(&self) -> AttrValue {
-        self.announcement.borrow().clone()
+        let row = self.model().row_caption();
+        row.map_or_else(|| self.announcement.borrow().clone(), |caption| caption.sentence().into())
     }
 }

@@ -28,6 +28,8 @@ pub struct Router {
     last_fragment: RefCell<Option<String>>,
     /// The model is waiting for a download.
     is_loading: Cell<bool>,
+    /// The URL lacks the latest words of a search. Writing it for each key is slow, and browsers limit the rate.
+    is_behind: Cell<bool>,
 }
 
 /// Whether this tab's stored state is at least as recent as this fragment.
@@ -62,6 +64,7 @@ impl Router {
     /// Handles a change of the URL by the user, and returns the message to dispatch.
     pub fn follow(&self, fragment: &str, model: &Model) -> Option<Msg> {
         self.has_history_entry.set(true);
+        self.is_behind.set(false);
         self.last_fragment.replace(Some(files::fragment()));
         // The user's suspended run is more recent than the copy in the URL.
         let is_own = files::is_marked(OWN);
@@ -82,19 +85,37 @@ impl Router {
         if !has_history_entry && *self.current_place.borrow() == place {
             return;
         }
+        let is_search = |place: Option<&Place>| matches!(place, Some(Place::Page(Page::Search(_))));
+        if !has_history_entry && is_search(place.as_ref()) && is_search(self.current_place.borrow().as_ref())
+        {
+            self.current_place.replace(place);
+            self.is_behind.set(true);
+            return;
+        }
+        self.catch_up();
         let (fragment, mark) = entry(place.as_ref(), || model.text(), model.view_name());
         let previous = self.current_place.replace(place);
         // The whiteboard has its own undo, so its edits share one history entry.
         let is_edit = model.shows_whiteboard() && matches!(previous, Some(Place::Page(Page::Whiteboard(_))));
-        let is_typing =
-            matches!((&model.page, &previous), (Some(Page::Search(_)), Some(Place::Page(Page::Search(_)))));
-        if has_history_entry || is_edit || is_typing {
+        if has_history_entry || is_edit {
             files::set_fragment(&fragment, mark);
         } else {
             files::push_fragment(&fragment, mark);
         }
         self.last_fragment.replace(Some(files::fragment()));
         know(&fragment);
+    }
+
+    /// Whether the words of a search are waiting for [`Router::catch_up`].
+    pub fn is_behind(&self) -> bool {
+        self.is_behind.get()
+    }
+
+    /// Writes those words to the URL.
+    pub fn catch_up(&self) {
+        if self.is_behind.take() {
+            self.keep("", None);
+        }
     }
 
     /// Updates the URL with the run's current text and scene.

@@ -25,7 +25,11 @@ impl Store {
 
     /// Saves the run to storage and the URL. Saves are rate-limited, and less frequent during playback.
     pub(super) fn save_if_due(&self, wall: f64) {
-        if !self.has_unsaved_changes.get() || wall < self.next_save_time.get() || !self.keeps_run() {
+        if self.is_save_deferred.take() || wall < self.next_save_time.get() {
+            return;
+        }
+        self.router.catch_up();
+        if !self.has_unsaved_changes.get() || !self.keeps_run() {
             return;
         }
         let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };

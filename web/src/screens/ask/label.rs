@@ -65,13 +65,13 @@ impl Pattern {
     }
 
     pub(super) fn fit(&self, Label(label): &Label) -> Option<Fit> {
-        let has_word = |forms: &Vec<Label>| forms.iter().any(|form| label.contains(&form.0));
-        if !self.0.iter().all(|forms| has_word(forms) || label.contains(forms[0].0.trim_end())) {
+        let has_word = |forms: &[Label]| forms.iter().any(|form| label.contains(&form.0));
+        if !self.0.iter().all(|forms| label.contains(forms[0].0.trim_end()) || has_word(&forms[1..])) {
             return None;
         }
         Some(if self.0.first()?.iter().any(|form| label.starts_with(&form.0)) {
             Fit::Start
-        } else if self.0.iter().all(has_word) {
+        } else if self.0.iter().all(|forms| has_word(forms)) {
             Fit::WholeWords
         } else {
             Fit::Beginnings

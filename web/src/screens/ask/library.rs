@@ -42,7 +42,7 @@ impl Loader {
     pub(super) fn request(&mut self, cx: &mut Context<'_>) {
         let lang = cx.model.lang;
         if self.lang != Some(lang) {
-            *self = Loader { lang: Some(lang), material: material::all(cx.model), ..Loader::default() };
+            *self = Loader { lang: Some(lang), material: material::built_in(lang), ..Loader::default() };
             cx.ask(Client::Passages, Request::Passages(lang.of_lessons()));
             files(cx);
         }
@@ -70,7 +70,7 @@ impl Loader {
             return false;
         }
         let [Some(vocabulary), Some(uncovered), Some(questions), Some(_)] = files(cx) else { return false };
-        self.material = material::all(cx.model);
+        self.material.extend(material::challenges(cx.model));
         let index = |passages| {
             Library::new(passages, &self.material, Analyzer::new(&vocabulary, &uncovered), &questions)
         };

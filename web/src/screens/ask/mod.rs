@@ -17,14 +17,16 @@ pub use view::{dialog, on_page};
 
 use super::{Command, Context};
 use crate::address::Page;
+use crate::i18n::Lang;
 use crate::model::{Effect, Model, Msg, Overlay, PageMsg};
 use kraftscope_messages::Response;
+use kraftscope_messages::catalog::PassageRun;
 use library::Loader;
 use picture::Pictures;
 use results::{Results, Row, Sources};
 use std::rc::Rc;
 
-/// A picture needs a simulation, so it waits for a pause in the typing.
+/// A picture needs a simulation, so it waits for a pause between the keys.
 const PICTURE_DELAY_MS: u32 = 300;
 
 /// Messages for search.
@@ -40,8 +42,8 @@ pub enum AskMsg {
     Enter,
     /// Close the dialog, and send this message.
     Open(Msg),
-    /// Draw the answer's picture, unless another search has followed the one with this number.
-    Draw(u32),
+    /// The keys have paused, so draw the answer's picture.
+    Draw,
 }
 
 /// The state of search.
@@ -51,7 +53,6 @@ pub struct Ask {
     pictures: Pictures,
     page: Option<SearchBox>,
     dialog: Option<SearchBox>,
-    searches: u32,
     is_typing: bool,
 }
 
@@ -61,18 +62,30 @@ struct SearchBox {
     text: String,
     /// The commands that were available when it opened.
     commands: Rc<[Row]>,
+    /// The language of those commands. `None` until they are listed.
+    lang: Option<Lang>,
     /// `None` while they are out of date.
     results: Option<Rc<Results>>,
     selected: Option<usize>,
+    /// The row that is shown with its picture: the best answer, or the passage that was selected last.
+    expanded: Option<usize>,
 }
 
 impl SearchBox {
-    fn open(model: &Model) -> SearchBox {
-        SearchBox { commands: commands::all(model).into(), ..SearchBox::default() }
-    }
-
     fn rows(&self) -> &[Row] {
         self.results.as_ref().map_or(&[], |results| &results.rows)
+    }
+
+    fn expanded_run(&self) -> Option<&PassageRun> {
+        self.rows().get(self.expanded?)?.run.as_ref()
+    }
+
+    fn move_selection(&mut self, by: isize) {
+        let next = self.selected.map_or(0, |row| row.saturating_add_signed(by));
+        self.selected = self.rows().len().checked_sub(1).map(|last| next.min(last));
+        if self.selected.is_some_and(|row| self.rows()[row].run.is_some()) {
+            self.expanded = self.selected;
+        }
     }
 
     fn set_text(&mut self, text: &str) {
@@ -102,9 +115,9 @@ impl Ask {
                 }
             }
             (AskMsg::Move(by), Some(open)) => {
-                let next = open.selected.map_or(0, |row| row.saturating_add_signed(by));
-                open.selected = open.rows().len().checked_sub(1).map(|last| next.min(last));
-                cx.run(Command::Reveal(row_id(is_dialog, next)));
+                open.move_selection(by);
+                cx.run(Command::Reveal(row_id(is_dialog, open.selected.unwrap_or_default())));
+                self.delay_picture(cx);
             }
             (AskMsg::Enter, Some(open)) => {
                 if let Some(row) = open.selected.and_then(|index| open.rows().get(index)) {
@@ -118,7 +131,7 @@ impl Ask {
                 }
                 cx.forward(msg);
             }
-            (AskMsg::Draw(search), _) => self.is_typing &= search != self.searches,
+            (AskMsg::Draw, _) => self.is_typing = false,
         }
     }
 
@@ -133,13 +146,13 @@ impl Ask {
         }
         if self.loader.sync(cx) {
             for open in self.page.iter_mut().chain(&mut self.dialog) {
-                open.commands = commands::all(cx.model).into();
                 open.results = None;
             }
         }
-        self.search(cx);
-        let answer =
-            self.dialog.as_ref().or(self.page.as_ref()).and_then(|open| open.results.as_ref()?.answer_run());
+        if self.search(cx.model) {
+            self.delay_picture(cx);
+        }
+        let answer = self.dialog.as_ref().or(self.page.as_ref()).and_then(SearchBox::expanded_run);
         if let Some(run) = answer.filter(|_| !self.is_typing) {
             self.pictures.draw(run, cx);
         }
@@ -148,33 +161,40 @@ impl Ask {
     /// Opens and closes the boxes as the model does.
     fn follow(&mut self, model: &Model) {
         match &model.page {
-            Some(Page::Search(text)) => {
-                self.page.get_or_insert_with(|| SearchBox::open(model)).set_text(text)
-            }
+            Some(Page::Search(text)) => self.page.get_or_insert_default().set_text(text),
             _ => self.page = None,
         }
         if model.overlay != Some(Overlay::Palette) {
             self.dialog = None;
         } else if self.dialog.is_none() {
-            self.dialog = Some(SearchBox::open(model));
+            self.dialog = Some(SearchBox::default());
         }
     }
 
-    /// Updates the results that are out of date.
-    fn search(&mut self, cx: &mut Context<'_>) {
+    /// Updates the results that are out of date. Returns whether there were any.
+    fn search(&mut self, model: &Model) -> bool {
+        let mut has_searched = false;
         for (open, is_dialog) in [(&mut self.page, false), (&mut self.dialog, true)] {
             let Some(open) = open.as_mut().filter(|open| open.results.is_none()) else { continue };
-            let sources =
-                Sources { model: cx.model, loader: &self.loader, commands: &open.commands, is_dialog };
+            if open.lang != Some(model.lang) {
+                open.lang = Some(model.lang);
+                open.commands = commands::all(model).into();
+            }
+            let sources = Sources { model, loader: &self.loader, commands: &open.commands, is_dialog };
             let results = sources.search(&open.text);
             // On the page, the Enter that ends a question leaves its answer in view.
             let opens_first = results.rows.first().is_some_and(|first| is_dialog || first.place().is_none());
             open.selected =
                 open.selected.filter(|row| *row < results.rows.len()).or(opens_first.then_some(0));
+            open.expanded = results.answer;
             open.results = Some(Rc::new(results));
-            self.searches += 1;
-            self.is_typing = true;
-            cx.run(Command::After(PICTURE_DELAY_MS, AskMsg::Draw(self.searches).into()));
+            has_searched = true;
         }
+        has_searched
+    }
+
+    fn delay_picture(&mut self, cx: &mut Context<'_>) {
+        self.is_typing = true;
+        cx.run(Command::Debounce(PICTURE_DELAY_MS, AskMsg::Draw.into()));
     }
 }

@@ -32,7 +32,7 @@ const EXCERPT_COLUMNS: usize = 380;
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct Results {
     pub(super) rows: Vec<Row>,
-    /// The row that is shown in full, with its picture.
+    /// The row of the best passage, if it answers the question.
     pub(super) answer: Option<usize>,
     /// The test id and the text of each remark above the rows.
     pub(super) remarks: Vec<(&'static str, String)>,
@@ -86,6 +86,15 @@ impl Row {
         if let Target::Link(place) = &self.target { Some(place) } else { None }
     }
 
+    /// Where its link leads. A link must not change a run, so a command's link only searches for the command.
+    pub(super) fn address(&self) -> Place {
+        match &self.target {
+            Target::Link(place) => place.clone(),
+            Target::Command(Msg::Act(ActMsg::Line(line))) => Place::Page(Page::search(line)),
+            Target::Command(_) => Place::Page(Page::search(&self.title)),
+        }
+    }
+
     pub(super) fn msg(&self) -> Msg {
         match &self.target {
             Target::Link(place) => place.clone().open(),
@@ -95,10 +104,6 @@ impl Row {
 }
 
 impl Results {
-    pub(super) fn answer_run(&self) -> Option<&PassageRun> {
-        self.rows[self.answer?].run.as_ref()
-    }
-
     fn add<'a>(&mut self, rows: impl IntoIterator<Item = &'a Row>) {
         for row in rows {
             let is_new = |known: &Row| known.title != row.title || known.target != row.target;

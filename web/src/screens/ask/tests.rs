@@ -20,6 +20,12 @@ fn links(results: &Results) -> Vec<String> {
     results.rows.iter().filter_map(|row| row.place().map(ToString::to_string)).collect()
 }
 
+fn row_with_picture(page: &TestPage) -> Option<usize> {
+    let open = page.screens.ask.page.as_ref()?;
+    let picture = page.screens.ask.pictures.get(open.expanded_run()?, Lang::English)?;
+    open.expanded.filter(|_| picture.contains("<text"))
+}
+
 fn remarks(results: &Results) -> Vec<&'static str> {
     results.remarks.iter().map(|(id, _)| *id).collect()
 }
@@ -148,14 +154,47 @@ fn an_answer_has_a_picture_and_enter_opens_it_only_once_it_is_selected() {
     let mut page = TestPage::open("learn");
     for words in ["are brokers stateless", "after append"] {
         page.send(AskMsg::Type(words.into()));
-        let run = ask(&mut page, words).answer_run().cloned().expect("an answer");
-        assert!(page.screens.ask.pictures.get(&run, Lang::English).is_some_and(|svg| svg.contains("<text")));
+        assert_eq!(row_with_picture(&page), Some(0), "{words}");
     }
     page.send(AskMsg::Enter);
     assert_eq!(page.model.page, Some(Page::search("after append")));
     page.send(AskMsg::Move(1));
     page.send(AskMsg::Enter);
     assert_eq!(page.model.place(), Some(Place::Passage("questions".into(), 7)));
+}
+
+#[test]
+fn the_picture_follows_the_selection_from_passage_to_passage() {
+    let mut page = TestPage::open("search=how is the new leader chosen?");
+    // The fourth row is an exercise.
+    for expected in [0, 1, 2, 2] {
+        page.send(AskMsg::Move(1));
+        assert_eq!(row_with_picture(&page), Some(expected));
+    }
+    page.send(AskMsg::Type("after append".into()));
+    assert_eq!(row_with_picture(&page), Some(0));
+}
+
+#[test]
+fn the_link_of_a_command_offers_it_without_running_it() {
+    let page = &mut TestPage::open("sandbox");
+    for words in ["kill broker 2", "pause broker-3", "heal", "follow", "dark"] {
+        page.send(PageMsg::Open(Overlay::Palette));
+        let command = ask(page, words).rows[0].clone();
+        page.send(PageMsg::Close);
+        let run = page.model.text();
+        page.go(&command.address().to_string());
+        let offered = page.screens.ask.page.as_ref().expect("the box on Learn").rows();
+        assert!(command.place().is_none() && offered.contains(&command), "{words}: {offered:#?}");
+        assert_eq!(page.model.text(), run, "{words}");
+    }
+}
+
+#[test]
+fn the_commands_of_an_open_box_follow_the_language() {
+    let page = &mut TestPage::open("search=describe");
+    page.send(PageMsg::SetLang(Lang::Chinese));
+    assert!(ask(page, "describe").rows.iter().any(|row| row.title == tr(Lang::Chinese, "own")));
 }
 
 #[test]

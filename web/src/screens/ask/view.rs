@@ -45,7 +45,7 @@ fn contents(ask: &Ask, is_dialog: bool, lang: Lang, link: &Link) -> Html {
     let open = if is_dialog { &ask.dialog } else { &ask.page };
     // Comparing the commands of a large cluster would slow every render.
     let state = SearchBox { commands: Rc::default(), ..open.clone().unwrap_or_default() };
-    let picture = state.results.as_ref().and_then(|results| ask.pictures.get(results.answer_run()?, lang));
+    let picture = state.expanded_run().and_then(|run| ask.pictures.get(run, lang));
     memo(search_box, BoxProps { lang, is_dialog, state, picture, link: link.clone() })
 }
 
@@ -89,7 +89,7 @@ fn on_key(link: &Link) -> Callback<KeyboardEvent> {
 }
 
 fn row(props: &BoxProps, index: usize, row: &Row) -> Html {
-    let is_answer = props.state.results.as_ref().is_some_and(|results| results.answer == Some(index));
+    let is_answer = props.state.expanded == Some(index);
     let is_selected = props.state.selected == Some(index);
     html! {
         <div key={index} role="row" class={if is_answer { "ask-answer" } else { "ask-row" }} data-testid="palette-item" aria-selected={is_selected.to_string()}>
@@ -106,12 +106,9 @@ fn row(props: &BoxProps, index: usize, row: &Row) -> Html {
     }
 }
 
-/// A link, or a button for a command, which has no address.
+/// A link. A plain click opens the result or runs the command; any other click is left to the browser.
 fn result((row, link): &(Row, Link)) -> Html {
     let open = link.on_click(AskMsg::Open(row.msg()));
-    let Some(place) = row.place() else {
-        return html! { <button class="ask-result" tabindex="-1" onclick={open}>{ row.title.clone() }</button> };
-    };
     let onclick = move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();
@@ -119,7 +116,7 @@ fn result((row, link): &(Row, Link)) -> Html {
         }
     };
     html! {
-        <a class="ask-result" href={format!("#{place}")} data-testid="search-result" {onclick}>
+        <a class="ask-result" href={format!("#{}", row.address())} tabindex={row.place().is_none().then_some("-1")} data-testid="search-result" {onclick}>
             if row.kind.is_empty() {
                 { row.title.clone() }
             } else {
