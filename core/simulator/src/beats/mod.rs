@@ -14,6 +14,7 @@
 mod background;
 mod classify;
 mod countdown;
+mod finder;
 mod kind;
 mod past;
 mod pulse;
@@ -24,9 +25,10 @@ mod watermarks;
 
 pub use background::Tally;
 pub use countdown::{Countdown, Timeout, countdowns};
+pub use finder::Finder;
 pub use kind::Kind;
 pub use past::{before, between};
-pub use search::{Finder, Progress, Search, Stretch};
+pub use search::{Progress, Search, Stretch};
 pub use subject::Subject;
 
 use crate::history::History;

@@ -1,11 +1,9 @@
 //! Finds the next beat by running a copy of the cluster ahead. The history and its cursor stay unchanged.
 
 use super::classify::Classifier;
+use super::pulse::PulseSampler;
 use super::watermarks::Watermarks;
-use super::{
-    Beat, Cargo, Countdown, Fact, Kind, Part, Position, Pulse, Subject, Timeout, background, countdowns,
-    sites,
-};
+use super::{Beat, Countdown, Fact, Kind, Part, Position, Subject, Timeout, background, countdowns, sites};
 use crate::history::{History, NoteLog, Replay};
 use crate::sim::Sim;
 use crate::view::{ClusterView, Detail, Health};
@@ -36,7 +34,6 @@ const REFRESH: Span = Span::millis(400);
 const MAX_PARTS: usize = 96;
 /// The sides of a split network are recognised from all of its links, and each has an action and a note.
 const MAX_CUT_PARTS: usize = 1024;
-const MAX_PULSES: usize = 512;
 /// The number of recent notes to search for what led to a beat.
 const RECENT_NOTES: usize = 400;
 
@@ -48,47 +45,6 @@ pub struct Stretch {
     /// Whether the records of a steady workload form beats while the cluster is healthy. Records sent individually
     /// always do.
     pub workload: bool,
-}
-
-/// Which beats to look for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Finder {
-    subject: Subject,
-    has_follower_watermarks: bool,
-}
-
-impl Finder {
-    /// Finds the usual beats of a subject.
-    pub const fn new(subject: Subject) -> Finder {
-        Finder { subject, has_follower_watermarks: false }
-    }
-
-    /// Also finds a beat when a partition's followers learn the high watermark from a message without records, unless
-    /// a producer writes so often that the next records follow without a wait.
-    #[must_use]
-    pub const fn with_follower_watermarks(self) -> Finder {
-        Finder { has_follower_watermarks: true, ..self }
-    }
-
-    /// The subject of its beats.
-    pub const fn subject(self) -> Subject {
-        self.subject
-    }
-
-    /// See [`Search::new`].
-    pub fn search(self, sim: Sim, time: Time, stretch: Stretch) -> Search {
-        let mut search = Search::new(sim, time, self.subject, stretch);
-        let view = &search.classifier.view;
-        let is_busy = view.producers.iter().any(|producer| {
-            producer.health == Health::Up
-                && Span::ZERO < producer.interval
-                && producer.interval < MIN_IDLE_SPAN
-        });
-        if self.has_follower_watermarks && !is_busy {
-            search.watermarks = Watermarks::of(self.subject, view);
-        }
-        search
-    }
 }
 
 /// The result of [`Search::advance`].
@@ -125,8 +81,7 @@ pub struct Search {
     refresh_at: Time,
     /// Whether the workload's records count as routine traffic.
     workload_is_routine: bool,
-    /// Pulses on one route are kept at least this far apart.
-    pulse_gap: Span,
+    sampler: PulseSampler,
     /// `None` unless a follower's high watermark can form a beat.
     watermarks: Option<Watermarks>,
 }
@@ -153,9 +108,14 @@ impl Search {
             running,
             refresh_at: from.time + REFRESH,
             workload_is_routine,
-            pulse_gap: Span::millis(20),
+            sampler: PulseSampler::new(),
             watermarks: None,
         }
+    }
+
+    pub(super) fn with_follower_watermarks(mut self) -> Search {
+        self.watermarks = Watermarks::of(self.classifier.subject, &self.classifier.view);
+        self
     }
 
     /// Examines up to `budget` more events.
@@ -227,7 +187,9 @@ impl Search {
                 return Some(self.lapse(Position { event: previous, time: limit }, countdown, None));
             }
             self.resent = parts.iter().copied().find(Part::is_resend).or(self.resent);
-            self.note_pulse(&parts);
+            if let Some(pulse) = self.classifier.pulse(self.replay.step(), &parts) {
+                self.sampler.add(&mut self.beat, pulse);
+            }
             self.refresh();
             return None;
         };
@@ -291,8 +253,8 @@ impl Search {
     /// The kind of the beat after adding these facts, or `None` if they start the next beat. A pre-vote and its
     /// responses form one beat.
     fn merged(&self, next: Kind, parts: &[Part]) -> Option<Kind> {
-        if self.beat.parts.first().is_some_and(Part::is_follower_watermark) {
-            return parts.iter().all(Part::is_follower_watermark).then_some(next);
+        if let Some(learned) = self.beat.parts.first().and_then(Part::follower_watermark) {
+            return parts.iter().all(|part| part.follower_watermark() == Some(learned)).then_some(next);
         }
         match (self.beat.kind, next) {
             (Kind::PreVote, Kind::Ballot) if parts.iter().any(answers_pre_vote) => Some(Kind::PreVote),
@@ -460,35 +422,6 @@ impl Search {
             .retain(|old| self.running.iter().all(|new| (new.timeout, new.node) != (old.timeout, old.node)));
         self.seen.splice(0..0, self.running.iter().copied());
         self.workload_is_routine = folds(&view, &self.running, self.stretch);
-    }
-
-    fn note_pulse(&mut self, parts: &[Part]) {
-        let carries_records = |part: &&Part| {
-            matches!(part.kind, Some(Kind::Append | Kind::Replicate | Kind::Read))
-                && !part.is_follower_watermark()
-        };
-        let records = parts.iter().find(carries_records).and_then(|part| {
-            let Delivered { from, api, .. } = part.via?;
-            Some(Pulse { time: part.at.time, from, to: part.node?, cargo: Cargo::Records, api })
-        });
-        let Some(pulse) = records.or_else(|| self.classifier.pulse(self.replay.step())) else { return };
-        if self.beat.pulses.len() >= MAX_PULSES {
-            self.pulse_gap =
-                Span(self.pulse_gap.0 * 2).max(Span(pulse.time.since(self.beat.from.time).0 / 16));
-            let all = core::mem::take(&mut self.beat.pulses);
-            all.into_iter().for_each(|pulse| self.keep_pulse(pulse));
-        }
-        self.keep_pulse(pulse);
-    }
-
-    fn keep_pulse(&mut self, pulse: Pulse) {
-        let mut recent =
-            self.beat.pulses.iter().rev().take_while(|other| pulse.time.since(other.time) < self.pulse_gap);
-        let is_new =
-            !recent.any(|other| (other.from, other.to, other.cargo) == (pulse.from, pulse.to, pulse.cargo));
-        if is_new && self.beat.pulses.len() < MAX_PULSES {
-            self.beat.pulses.push(pulse);
-        }
     }
 }
 

@@ -11,7 +11,13 @@ use kraftscope_protocol::wire::Api;
 impl Part {
     /// Whether a follower raises its own high watermark. The note has an empty ISR, and is not among the run's notes.
     pub fn is_follower_watermark(&self) -> bool {
-        self.kind == Some(Kind::Replicate) && matches!(self.note(), Some(Note::HighWatermarkAdvanced { .. }))
+        self.follower_watermark().is_some()
+    }
+
+    /// The high watermark that a follower learns.
+    pub(super) fn follower_watermark(&self) -> Option<Offset> {
+        let Note::HighWatermarkAdvanced { to, .. } = self.note()? else { return None };
+        (self.kind == Some(Kind::Replicate)).then_some(to)
     }
 }
 

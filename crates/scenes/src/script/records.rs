@@ -193,8 +193,11 @@ impl Writer<'_> {
         let follower = self.place(follower);
         let message = Message::new(self.place(via.from), follower, Phase::Incoming, Paint::Blue, via.api)
             .with(Badge::number(watermark.0));
-        let message = if via.request { message } else { message.responding() };
-        self.announce(message, self.stage.count("hw", watermark));
+        if via.request {
+            self.announce(message, via.api.to_owned());
+        } else {
+            self.announce(message.responding(), self.stage.count("cluster.response", via.api));
+        }
         self.label(follower, self.stage.count("own-hw.brief", watermark), Paint::Blue);
     }
 

@@ -27,6 +27,20 @@ fn the_followers_learn_the_high_watermark_in_one_more_beat() {
 }
 
 #[test]
+fn a_steady_workload_does_not_hide_the_followers_high_watermark() {
+    for mode in Mode::ALL {
+        let mut history = cluster(mode, 1, &SMALL.replace("interval 0ms", "interval 1000ms"));
+        let subject = Subject::parse("partition orders-0", &history.names()).unwrap();
+        play(&mut history, "run 3s");
+        let stretch = play(&mut history, "run 4s");
+        let all = Finder::new(subject).with_follower_watermarks().between(&history, stretch, true);
+        let updates = all.iter().flat_map(|beat| beat.main()).filter(|part| part.is_follower_watermark());
+        // At least three whole writes reach two followers.
+        assert!(updates.count() >= 6, "{mode:?}: {}", told(&history, &all));
+    }
+}
+
+#[test]
 fn a_trailing_high_watermark_is_one_of_the_details() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
     play(&mut history, "send producer-1 orders-0 - 1; until acked >= 1");

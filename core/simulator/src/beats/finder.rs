@@ -1,0 +1,36 @@
+//! The options of a search for beats.
+
+use super::{Search, Stretch, Subject};
+use crate::sim::Sim;
+use kraftscope_protocol::time::Time;
+
+/// Which beats to look for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Finder {
+    subject: Subject,
+    has_follower_watermarks: bool,
+}
+
+impl Finder {
+    /// Finds the usual beats of a subject.
+    pub const fn new(subject: Subject) -> Finder {
+        Finder { subject, has_follower_watermarks: false }
+    }
+
+    /// Also finds a beat when a partition's followers learn the high watermark from a message without records.
+    #[must_use]
+    pub const fn with_follower_watermarks(self) -> Finder {
+        Finder { has_follower_watermarks: true, ..self }
+    }
+
+    /// The subject of its beats.
+    pub const fn subject(self) -> Subject {
+        self.subject
+    }
+
+    /// See [`Search::new`].
+    pub fn search(self, sim: Sim, time: Time, stretch: Stretch) -> Search {
+        let search = Search::new(sim, time, self.subject, stretch);
+        if self.has_follower_watermarks { search.with_follower_watermarks() } else { search }
+    }
+}
