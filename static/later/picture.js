@@ -17,7 +17,8 @@ import { begin, save } from './save.js';
  *   show: (host: Element, place?: [card: number, beats: number]) => boolean,
  *   paint: () => void,
  *   end: () => void,
- *   sequence: (width: number, height: number) => [title: string, markup: string] | undefined,
+ *   sequence: (width: number, height: number) => string | undefined,
+ *   sequenceTitle: () => string | undefined,
  * }} Studio
  * @typedef {import('./save.js').Page & { studio: Studio, showsSequence: boolean }} Page
  */
@@ -175,13 +176,13 @@ function ownSize(caption) {
 
 /** The current episode, captioned with its title. @param {Page} page @param {Record<string, string>} chosen */
 function sequence(page, { size, theme = '', ground, caption: wanted }) {
-  const [title] = page.studio.sequence(0, 0) ?? [];
+  const title = page.studio.sequenceTitle();
   if (!title) throw new Error(page.say('sequence.empty'));
   const caption = wanted === 'without' ? [] : [{ text: title, isMinor: false }];
   // Only a slide and a square have a shape to keep. On a phone, the page has a list instead of a diagram.
   const isElastic = size !== 'slide' && size !== 'square';
   const request = { size: SIZES[size] ?? SIZES.slide, theme, ground, title, caption, isElastic };
-  return diagram(page.studio.sequence(...roomOf(request))?.[1] ?? '', request);
+  return diagram(page.studio.sequence(...roomOf(request)) ?? '', request);
 }
 
 /** Renders the picture with the selected options. @param {Page} page @param {Record<string, string>} chosen */

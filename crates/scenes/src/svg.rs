@@ -20,7 +20,7 @@ pub fn document(picture: &Picture) -> String {
         view_box(picture)
     );
     for item in picture.painted() {
-        let _ = write!(text, "<g>{}</g>", markup(item));
+        text += &markup(item);
     }
     text + "</svg>"
 }

@@ -129,11 +129,14 @@ fn studio(store: &Rc<Store>) -> Object {
         JsValue::UNDEFINED
     });
     let page = Rc::clone(store);
+    define(&studio, "sequenceTitle", move |_, _| {
+        page.model().sequence().map_or(JsValue::UNDEFINED, |sequence| sequence.title.as_str().into())
+    });
+    let page = Rc::clone(store);
     define(&studio, "sequence", move |width, height| {
         let Some(sequence) = page.model().sequence() else { return JsValue::UNDEFINED };
         let room = (width.as_f64().unwrap_or_default(), height.as_f64().unwrap_or_default());
-        let markup = svg::document(&sequence.draw(room, Options::default()).picture);
-        Array::of2(&sequence.title.as_str().into(), &markup.into()).into()
+        svg::document(&sequence.draw(room, Options::default()).picture).into()
     });
     studio
 }

@@ -98,16 +98,28 @@ impl Replay {
 
     /// Like [`Replay::advance_or_simulate`], and returns the event's messages and decisions.
     pub fn advance_reporting(&mut self, history: &History) -> Option<EventReport> {
+        let (report, decisions) = collect(|| self.advance_with_message(history));
+        let mut report = report?;
+        report.sent = self.sent().map(|(id, packet)| (id, packet.clone())).collect();
+        report.decisions = self.sim.attribute(decisions, self.step.node);
+        Some(report)
+    }
+
+    /// A faster [`Replay::advance_reporting`], which leaves the sent messages and the decisions empty.
+    #[doc(hidden)]
+    pub fn advance_with_message(&mut self, history: &History) -> Option<EventReport> {
         let upcoming = self.upcoming_message(history);
         let handled = self.sim.handled();
-        let decisions = self.next_decisions(history)?;
+        if !self.advance_or_simulate(history) {
+            return None;
+        }
         let target = self.step.action.and_then(|action| action.message());
         let message = upcoming.filter(|(id, _)| Some(*id) == target);
         Some(EventReport {
             is_received: message.is_some() && self.sim.handled() > handled,
             message,
-            sent: self.sent().map(|(id, packet)| (id, packet.clone())).collect(),
-            decisions,
+            sent: Vec::new(),
+            decisions: Vec::new(),
         })
     }
 

@@ -72,6 +72,12 @@ impl Diagram {
 }
 
 impl Sequence {
+    /// The width and the height of the picture that [`Sequence::draw`] would make.
+    pub fn measure(&self, room: (f64, f64)) -> (f64, f64) {
+        let plan = Plan::new(self, room);
+        (plan.width, plan.height)
+    }
+
     /// The picture for a stage of this width and height.
     pub fn draw(&self, room: (f64, f64), options: Options) -> Diagram {
         let plan = &Plan::new(self, room);

@@ -148,10 +148,6 @@ pub fn episodes(history: &History, scene: Subject) -> Vec<Episode> {
     splitter.finish(history.event())
 }
 
-pub(super) fn is_scripted(history: &History, event: StepId) -> bool {
-    history.interventions().binary_search_by_key(&event, |done| done.event).is_ok()
-}
-
 /// An episode that later events can still join.
 #[derive(Debug)]
 struct Draft {
@@ -196,11 +192,26 @@ impl Splitter {
     }
 
     fn read(&mut self, history: &History, first: StepId, last: StepId) {
-        let mut notes = history.notes(history.first_note(first)..u64::MAX).peekable();
+        let mut notes = history.notes(history.first_note(first)..u64::MAX);
+        let mut next_note = notes.next();
+        let mut script = history.interventions();
         for (event, step) in history.steps(first..last.next()) {
-            self.on_event(Position { event, time: step.time }, &step.action, is_scripted(history, event));
-            while let Some(log) = notes.next_if(|log| log.event <= event) {
+            let mut is_scripted = false;
+            while let [done, later @ ..] = script
+                && done.event.0 <= event.0
+            {
+                is_scripted = done.event == event;
+                script = later;
+            }
+            // Nearly every event is a scheduled message or timer, which matters only through its notes.
+            if is_scripted || event.0 == 1 || !matches!(step.action, Action::Deliver(_) | Action::Fire(..)) {
+                self.on_event(Position { event, time: step.time }, &step.action, is_scripted);
+            }
+            while let Some(log) = next_note
+                && log.event.0 <= event.0
+            {
                 self.on_note(log, step.delivered);
+                next_note = notes.next();
             }
         }
         self.reached = last;

@@ -1,7 +1,7 @@
 //! Replays an episode, and keeps each event with its message, its notes and the values that it changed.
 
-use super::episodes::is_scripted;
 use super::scope::Scope;
+use super::values::ValueTracker;
 use super::{Episode, Quantity, Transfer, Value, Values, Variable};
 use crate::packet::{Fate, Packet};
 use kraftscope_core::beats::{Position, Subject};
@@ -67,9 +67,9 @@ impl Recording {
             events.push(event);
         }
         let first = events.len();
-        let mut values = Values::default();
-        values.update(&scope, replay.sim().world(), None);
-        let initial = values.clone();
+        let mut tracker = ValueTracker::default();
+        tracker.update(&scope, replay.sim().world(), None);
+        let initial = tracker.values.clone();
         let cuts =
             replay.sim().net().links.iter().filter(|(_, state)| state.cut).map(|(link, _)| *link).collect();
         let controller = replay.sim().world().active_controller();
@@ -79,14 +79,24 @@ impl Recording {
             && event.at.time <= episode.limit.time
         {
             let only = event.node.filter(|_| matches!(event.action, Action::Deliver(_) | Action::Fire(..)));
-            event.changes = values.update(&scope, replay.sim().world(), only);
+            event.changes = tracker.update(&scope, replay.sim().world(), only);
             // A real client's group is known only from its requests.
             let member = event.member_of(scope.subject).filter(|member| !scope.members.contains(member));
             scope.members.extend(member);
             events.push(event);
         }
         let sim = replay.into_sim();
-        Recording { episode: *episode, scope, events, first, initial, last: values, cuts, controller, sim }
+        Recording {
+            episode: *episode,
+            scope,
+            events,
+            first,
+            initial,
+            last: tracker.values,
+            cuts,
+            controller,
+            sim,
+        }
     }
 
     /// The events of the episode itself.
@@ -147,7 +157,7 @@ impl Event {
     /// Applies the next event, which gets this index.
     fn next(history: &History, replay: &mut Replay, scope: &Scope, index: usize) -> Option<Event> {
         let lost_before = lost_records(replay.sim(), scope);
-        let EventReport { message, is_received, .. } = replay.advance_reporting(history)?;
+        let EventReport { message, is_received, .. } = replay.advance_with_message(history)?;
         let step = replay.step();
         let action = step.action?;
         let at = Position { event: step.event, time: step.time };
@@ -160,7 +170,7 @@ impl Event {
         let is_kept = |note: &Note| {
             matches!(note, Note::MetadataCommitted { .. }) || scope.weigh(step.node, note).is_some()
         };
-        let is_scripted = is_scripted(history, at.event);
+        let is_scripted = history.interventions().binary_search_by_key(&at.event, |done| done.event).is_ok();
         let quorum = step.node.and_then(|node| replay.sim().world().process(node)?.quorum());
         Some(Event {
             at,

@@ -84,6 +84,14 @@ pub struct Role {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Values(Vec<(Variable, Value)>);
 
+/// Follows the values through a replay.
+#[derive(Debug, Default)]
+pub(super) struct ValueTracker {
+    pub(super) values: Values,
+    /// Each node's last readings. Most events change nothing, which one comparison with these shows.
+    latest: Vec<(Option<NodeId>, Readings)>,
+}
+
 type Readings = Vec<(Quantity, Value)>;
 
 impl Variable {
@@ -142,7 +150,9 @@ impl Values {
             }
         }
     }
+}
 
+impl ValueTracker {
     /// Reads the authority and one node again, or every node, and returns the changes.
     pub(super) fn update(
         &mut self,
@@ -156,21 +166,25 @@ impl Values {
         for slot in slots {
             self.compare(Some(slot.id), of_node(scope, slot), &mut changes);
         }
-        self.apply(&changes);
+        self.values.apply(&changes);
         changes
     }
 
-    fn compare(&self, node: Option<NodeId>, readings: Readings, changes: &mut Vec<(Variable, Value)>) {
-        let rest = &self.0[self.0.partition_point(|entry| entry.0.node < node)..];
-        let known = &rest[..rest.partition_point(|entry| entry.0.node == node)];
-        for (variable, _) in known {
+    fn compare(&mut self, node: Option<NodeId>, readings: Readings, changes: &mut Vec<(Variable, Value)>) {
+        match self.latest.iter_mut().find(|latest| latest.0 == node) {
+            Some((_, latest)) if *latest == readings => return,
+            Some((_, latest)) => latest.clone_from(&readings),
+            None => self.latest.push((node, readings.clone())),
+        }
+        for (variable, _) in self.values.iter().filter(|entry| entry.0.node == node) {
             if readings.iter().all(|(quantity, _)| *quantity != variable.quantity) {
                 changes.push((*variable, Value::Absent));
             }
         }
         for (quantity, value) in readings {
-            if !known.iter().any(|entry| entry.0.quantity == quantity && entry.1 == value) {
-                changes.push((Variable { node, quantity }, value));
+            let variable = Variable { node, quantity };
+            if *self.values.get(variable) != value {
+                changes.push((variable, value));
             }
         }
     }

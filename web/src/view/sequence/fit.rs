@@ -41,11 +41,11 @@ impl Fit {
             if is_projected && scale < 1.0 && scrolling.is_some() {
                 break;
             }
-            let picture = draw(sequence, size, scale, Options::default()).picture;
-            if picture.width * scale > width {
+            let (needed_width, needed_height) = sequence.measure(unscaled(size, scale));
+            if needed_width * scale > width {
                 continue;
             }
-            if picture.height * scale <= height {
+            if needed_height * scale <= height {
                 return Fit::Diagram { scale };
             }
             scrolling = scrolling.or((scale <= usual).then_some(scale));
@@ -54,14 +54,14 @@ impl Fit {
     }
 }
 
-/// The diagram for a room of this size. The browser rounds that size, so one pixel stays free.
-pub(super) fn draw(
-    sequence: &Sequence,
-    (width, height): (f64, f64),
-    scale: f64,
-    options: Options,
-) -> Diagram {
-    let mut diagram = sequence.draw(((width - 1.0) / scale, (height - 1.0) / scale), options);
+/// A room's size in the units of the diagram. The browser rounds that size, so one pixel stays free.
+fn unscaled((width, height): (f64, f64), scale: f64) -> (f64, f64) {
+    ((width - 1.0) / scale, (height - 1.0) / scale)
+}
+
+/// The diagram for a room of this size.
+pub(super) fn draw(sequence: &Sequence, size: (f64, f64), scale: f64, options: Options) -> Diagram {
+    let mut diagram = sequence.draw(unscaled(size, scale), options);
     diagram.picture.scale = scale;
     diagram
 }
