@@ -1,6 +1,6 @@
 //! Exports: pictures, tables and questions.
 
-use super::{Model, Notice};
+use super::{Effect, Handover, Model, Notice};
 use crate::address::Place;
 use crate::run::reel::Shot;
 use kraftscope_core::beats::Subject;
@@ -96,6 +96,19 @@ impl Model {
             ("lesson", _) => !is_graded,
             _ => true,
         }
+    }
+
+    /// Starts an export, unless its answer key covers the open question. Such an export is still offered, so that a
+    /// teacher finds it on any card and learns how to get it.
+    pub(super) fn start_export(&mut self, format: &'static str) -> Vec<Effect> {
+        let has_answer_key = format == "print.lesson" || format.starts_with("questions.");
+        if has_answer_key && !self.may_explain() {
+            self.overlay = None;
+            self.notify(Notice::good("export.unanswered", Vec::new()));
+            return Vec::new();
+        }
+        self.notify(Notice::good("export.busy", Vec::new()));
+        vec![Effect::Handover(Handover::Export(format))]
     }
 
     /// A short description of the page's content, used as a picture's title.

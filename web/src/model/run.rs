@@ -3,7 +3,7 @@
 use super::job::{Job, PlanReport};
 use super::mode::genesis_in;
 use super::navigation::sandbox_genesis;
-use super::{ActMsg, Effect, Handover, Model, Notice, Overlay, PageMsg};
+use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
@@ -101,10 +101,7 @@ impl Model {
             RunMsg::Export => return vec![Effect::Download("kraftscope.txt".into(), self.text())],
             RunMsg::Import => return vec![Effect::PickFile],
             RunMsg::ImportCluster => return self.update_page(PageMsg::Open(Overlay::Import)),
-            RunMsg::ExportAs(what) => {
-                self.notify(Notice::good("export.busy", Vec::new()));
-                return vec![Effect::Handover(Handover::Export(what))];
-            }
+            RunMsg::ExportAs(format) => return self.start_export(format),
         }
         vec![Effect::Save]
     }

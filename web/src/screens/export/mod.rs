@@ -231,6 +231,22 @@ mod tests {
     }
 
     #[test]
+    fn an_answer_key_is_exported_only_once_the_open_question_is_answered() {
+        let mut page = TestPage::open("lesson=03-leader-dies&card=4");
+        let export = |page: &mut TestPage| {
+            ["print.lesson", "questions.markdown"].map(|format| {
+                page.commands.clear();
+                page.send(RunMsg::ExportAs(format));
+                page.commands.iter().any(|it| matches!(it, Command::Download(..) | Command::Draw(..)))
+            })
+        };
+        assert_eq!(export(&mut page), [false; 2]);
+        assert_eq!(page.model.notice.as_ref().map(|notice| notice.key), Some("export.unanswered"));
+        page.send(lesson::LessonMsg::Answer(0));
+        assert_eq!(export(&mut page), [true; 2]);
+    }
+
+    #[test]
     fn a_lesson_that_is_homework_does_not_export_its_answers() {
         let task = Place::Task("task 3\ntitle Week 1\nitem lesson 04-isr\n".into());
         let mut page = TestPage::open(&Address::from(task).to_string());

@@ -228,6 +228,8 @@ mod tests {
                 }
             }
             assert_eq!(text.matches("<section>").count(), text.matches("</section>").count());
+            let pictures = text.matches("<figure").count();
+            assert!(pictures <= 45, "{}: {pictures} pictures", chapter.name);
         }
     }
 
