@@ -12,6 +12,8 @@ pub(super) struct Density {
     pub(super) frame: f64,
     /// The least height of a lane without its notes and gauges. Lanes share the height that is left over.
     pub(super) lane_height: f64,
+    /// Whether a compact layout shows fewer records, so that its lanes can be lower.
+    pub(super) is_flat: bool,
     /// The heights of optional lines, which are zero for a line that is omitted.
     pub(super) ruler: f64,
     pub(super) notes: f64,
@@ -31,6 +33,7 @@ const SPACIOUS: Density = Density {
     gap: space::LOOSE,
     frame: 10.0,
     lane_height: 90.0,
+    is_flat: false,
     ruler: 24.0,
     notes: 18.0,
     outside_heading: 26.0,
@@ -51,8 +54,9 @@ const REGULAR: Density = Density {
     ..SPACIOUS
 };
 const COMPACT: Density = Density { gap: space::TIGHT, lane_height: 48.0, key: 0.0, pill: 26.0, ..REGULAR };
+const FLAT: Density = Density { is_flat: true, ..COMPACT };
 
-pub(super) const WIDE: &[Density] = &[SPACIOUS, REGULAR, COMPACT];
+pub(super) const WIDE: &[Density] = &[SPACIOUS, REGULAR, COMPACT, FLAT];
 
 const COLUMN: Density = Density {
     gap: space::TIGHT,

@@ -23,6 +23,8 @@ use kraftscope_core::view::Health;
 const SPREAD_FROM: f64 = 730.0;
 /// The same with narrow records. A point of view prefers this form, because the slot shows an age.
 const TIGHT_SPREAD_FROM: f64 = 680.0;
+/// The same with five narrow records.
+const FLAT_SPREAD_FROM: f64 = 608.0;
 /// From this width, the longest log of a drawing fits there. Below it, only this many of its records are sure to.
 const DRAWN_SPREAD_FROM: f64 = 930.0;
 const MAX_SPREAD_RECORDS: u64 = 10;
@@ -96,13 +98,15 @@ pub(super) struct HeadAreas {
 }
 
 impl LaneForm {
-    pub(super) fn for_width(scene: &Scene<'_, '_>, width: f64) -> LaneForm {
+    pub(super) fn for_width(scene: &Scene<'_, '_>, width: f64, density: Density) -> LaneForm {
+        let is_flat = density.is_flat && Viewport::of(scene.stage).is_compact && !scene.is_drawn();
+        let spread_from = if is_flat && scene.view.sites.is_empty() { FLAT_SPREAD_FROM } else { SPREAD_FROM };
         // No line runs through the lanes of the Logs scene, and without a head in its path a record stays in sight.
         if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
         } else if width < DRAWN_SPREAD_FROM && has_long_drawn_log(scene) {
             LaneForm::Stacked
-        } else if width >= SPREAD_FROM || (scene.belief.is_some() && width >= TIGHT_SPREAD_FROM) {
+        } else if width >= spread_from || (scene.belief.is_some() && width >= TIGHT_SPREAD_FROM) {
             LaneForm::Spread
         } else {
             LaneForm::Stacked

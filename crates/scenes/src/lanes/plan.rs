@@ -7,7 +7,7 @@ use super::{heading, marks, names_epochs, shows_isr};
 use crate::canvas::Scene;
 use crate::card::TALL_WIDTH;
 use crate::geometry::Rect;
-use crate::layout::{Viewport, extent, space};
+use crate::layout::{THREE_COLUMNS, Viewport, extent, space};
 use crate::tracks::Gutter;
 use crate::{gauges, tier};
 use kraftscope_core::view::PartitionView;
@@ -81,7 +81,7 @@ impl<'v> Plan<'v> {
         }
         let writers = Stack::writers(scene, partition, density);
         let readers = Stack::readers(scene, density);
-        let form = LaneForm::for_width(scene, lane_width(viewport, &writers, &readers));
+        let form = LaneForm::for_width(scene, lane_width(viewport, density, &writers, &readers), density);
         let has_gauges = rows.iter().flat_map(|row| &row.copies).any(|copy| scene.has_gauges(copy.broker));
         let gauges = if has_gauges { gauges::height(viewport.fonts) + space::HAIR } else { 0.0 };
         let lane_count = partition.map_or(rows.len(), |row| row.copies.len());
@@ -132,10 +132,10 @@ impl<'v> Plan<'v> {
             return Areas { writers, left_gutter, lanes: area, right_gutter: None, readers };
         }
         let gutter = gutter_width(self.viewport);
-        let width = lane_width(self.viewport, &self.writers, &self.readers);
+        let width = lane_width(self.viewport, self.density, &self.writers, &self.readers);
         area = Rect::around(
             area.middle(),
-            width + sides_width(self.viewport, &self.writers, &self.readers),
+            width + sides_width(self.viewport, self.density, &self.writers, &self.readers),
             area.h,
         );
         let writers = area.cut_left(if self.writers.is_empty() { 0.0 } else { TALL_WIDTH });
@@ -159,13 +159,14 @@ fn gutter_width(viewport: Viewport) -> f64 {
 }
 
 /// The width of the cards and gutters on both sides of the lanes.
-fn sides_width(viewport: Viewport, writers: &Stack<'_>, readers: &Stack<'_>) -> f64 {
+fn sides_width(viewport: Viewport, density: Density, writers: &Stack<'_>, readers: &Stack<'_>) -> f64 {
     let gutter = gutter_width(viewport);
     let left = if writers.is_empty() { gutter } else { TALL_WIDTH + gutter };
-    let right = if readers.is_empty() { space::LOOSE } else { TALL_WIDTH + gutter };
+    let margin = if density.is_flat && viewport.width < THREE_COLUMNS { 0.0 } else { space::LOOSE };
+    let right = if readers.is_empty() { margin } else { TALL_WIDTH + gutter };
     left + right
 }
 
-fn lane_width(viewport: Viewport, writers: &Stack<'_>, readers: &Stack<'_>) -> f64 {
-    (viewport.content_width() - sides_width(viewport, writers, readers)).min(MAX_LANE_WIDTH)
+fn lane_width(viewport: Viewport, density: Density, writers: &Stack<'_>, readers: &Stack<'_>) -> f64 {
+    (viewport.content_width() - sides_width(viewport, density, writers, readers)).min(MAX_LANE_WIDTH)
 }

@@ -35,6 +35,8 @@ const STACKED_ROW_NARROW: Limits = Limits { min: 55.0, max: 84.0 };
 const INLINE_TABLE: Limits = Limits { min: 600.0, max: 760.0 };
 /// The height of the phase strip and the tally beside a table.
 const RING_TRIM: f64 = 100.0;
+/// The part that the phase strip takes of a line that it shares with the tally.
+const PHASES_SHARE: f64 = 0.46;
 
 pub(super) struct Plan {
     pub(super) phases: Option<Rect>,
@@ -119,7 +121,11 @@ pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize, split: Option<usi
     if !scene.shows(Sign::MetadataLog) && has_room && scene.view.sites.is_empty() {
         let limits = if viewport.is_narrow { NARROW_RING_HEIGHT } else { WIDE_HEIGHT };
         let canvas = Canvas::new(scene, limits.clamp(viewport.content_height()));
-        let plan = ring_column(viewport, canvas.area, count);
+        let plan = if viewport.is_compact {
+            ring_below_header(viewport, canvas.area)
+        } else {
+            ring_column(viewport, canvas.area, count)
+        };
         (canvas, plan)
     } else if viewport.is_narrow {
         table_only(scene, viewport, count, split)
@@ -133,6 +139,13 @@ fn ring_column(viewport: Viewport, mut area: Rect, count: usize) -> Plan {
     let phases = area.cut_top(viewport.fonts.label_height(1) + padding);
     let tally = area.cut_bottom(tally::height(viewport, count));
     Plan { phases: Some(phases), ring: Some(area.inset(0.0, padding)), table: None, tally }
+}
+
+/// The phase strip and the tally share a line, which leaves more height for the ring.
+fn ring_below_header(viewport: Viewport, mut area: Rect) -> Plan {
+    let mut header = area.cut_top(viewport.fonts.label_height(1) + space::TIGHT);
+    let phases = header.cut_left(header.w * PHASES_SHARE);
+    Plan { phases: Some(phases), ring: Some(area), table: None, tally: header }
 }
 
 fn side_by_side<'a>(

@@ -21,6 +21,8 @@ const MAX_RADIUS: f64 = 84.0;
 const MIN_RADIUS: f64 = 23.0;
 /// The least distance between two circles: a sign and an arrowhead.
 const MIN_GAP: f64 = 48.0;
+/// Larger circles are a radius apart, but a compact ring needs no more than this.
+const COMPACT_GAP: f64 = 58.0;
 /// The room around a circle for a highlight.
 const HALO: f64 = 11.0;
 /// How much wider than high the ring may be.
@@ -102,9 +104,11 @@ pub(super) fn draw(
     } else if has_slots {
         inner = inner.inset(SLOT_WIDTH.min(area.w * SLOT_SHARE), 0.0);
     }
+    let is_compact = has_slots && Viewport::of(scene.stage).is_compact;
+    let ample_gap = if is_compact { COMPACT_GAP } else { MAX_RADIUS };
     let max_stretch = match voters.len() {
         ROUND_FROM.. => 1.0,
-        _ if has_slots && Viewport::of(scene.stage).is_compact => MAX_STRETCH_COMPACT,
+        _ if is_compact => MAX_STRETCH_COMPACT,
         _ if has_slots => MAX_STRETCH_ALONE,
         _ => MAX_STRETCH,
     };
@@ -112,7 +116,7 @@ pub(super) fn draw(
     if split.is_some() {
         inner.cut_top(sides::title_height(canvas.fonts));
     }
-    let mut circles = arrange(inner, voters.len(), split, max_stretch);
+    let mut circles = arrange(inner, voters.len(), split, max_stretch, ample_gap);
     // Both sides read from the top.
     circles[..split.unwrap_or(0)].reverse();
     // The first voter of each side is next to the tear.
@@ -163,14 +167,14 @@ fn split_ring(count: usize, smaller: usize) -> Vec<Point> {
 }
 
 /// The largest circles that leave room for messages, and for a tear after the first `split` of them.
-fn arrange(area: Rect, count: usize, split: Option<usize>, max_stretch: f64) -> Vec<Rect> {
+fn arrange(area: Rect, count: usize, split: Option<usize>, max_stretch: f64, ample_gap: f64) -> Vec<Rect> {
     let units = split.map_or_else(|| whole_ring(count), |smaller| split_ring(count, smaller));
     let mut radius = MAX_RADIUS.min(area.h / 2.0).floor();
     loop {
         let centres = spread(&units, area.grow(-radius), max_stretch);
         let has_gap =
             split.is_none_or(|next| centres[next].x - centres[0].x >= 2.0 * (radius + HALO) + sides::GAP);
-        if radius <= MIN_RADIUS || (has_gap && leaves_tracks_free(&centres, radius)) {
+        if radius <= MIN_RADIUS || (has_gap && leaves_tracks_free(&centres, radius, ample_gap)) {
             return centres
                 .into_iter()
                 .map(|centre| Rect::around(centre, 2.0 * radius, 2.0 * radius))
@@ -194,12 +198,12 @@ fn spread(units: &[Point], area: Rect, max_stretch: f64) -> Vec<Point> {
 }
 
 /// Whether a message fits between neighbours, and the chord that skips a circle misses it.
-fn leaves_tracks_free(centres: &[Point], radius: f64) -> bool {
+fn leaves_tracks_free(centres: &[Point], radius: f64, ample_gap: f64) -> bool {
     let count = centres.len();
     (0..count).all(|index| {
         let [a, b, c] = [0, 1, 2].map(|step| centres[(index + step) % count]);
         let clearance = ((c.x - a.x) * (b.y - a.y) - (c.y - a.y) * (b.x - a.x)).abs() / a.distance(c);
-        let is_apart = count < 2 || a.distance(b) - 2.0 * radius >= MIN_GAP.max(radius);
+        let is_apart = count < 2 || a.distance(b) - 2.0 * radius >= radius.clamp(MIN_GAP, ample_gap);
         is_apart && (count < 3 || clearance >= radius + space::NORMAL)
     })
 }
@@ -237,8 +241,10 @@ fn draw_voter(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>,
     let mut shapes = voter.dial(scene, circle, radius * RIM);
     if radius >= FULL_FACE * small {
         let epoch_size = (radius * EPOCH_SIZE).round();
+        let is_large = Viewport::of(scene.stage).is_compact && radius >= FULL_FACE * canvas.fonts.name;
+        let name_size = if is_large { canvas.fonts.name } else { small };
         shapes.extend([
-            Shape::text(below(-radius * NAME_RISE), canvas.name(voter.id), small, voter.ink())
+            Shape::text(below(-radius * NAME_RISE), canvas.name(voter.id), name_size, voter.ink())
                 .bold()
                 .centred(),
             Shape::text(below(radius * EPOCH_DROP), voter.epoch_text(scene), epoch_size, voter.ink())

@@ -119,6 +119,11 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, ar
     let name = canvas.name(voter.id);
     let name_area = title.cut_left(bold_width_of(&name, fonts.text) + space::TIGHT);
     let (status, paint) = voter.status(scene, canvas);
+    if is_one_line {
+        // A long status starts nearer to the name, so that it ends before the slot.
+        let excess = (width_of(&status, fonts.small) - rest.w).min(title.w).max(0.0);
+        rest.x = title.cut_right(excess).x;
+    }
     let shapes = vec![
         Shape::text(name_area.at(0.0, 0.5), name, fonts.text, voter.ink()).bold(),
         Shape::text(rest.at(0.0, 0.5), status, fonts.small, paint),
