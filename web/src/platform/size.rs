@@ -32,12 +32,15 @@ impl SizeWatch {
     }
 }
 
-/// The width that an open card has taken from the stage around `element`. A point of view's card does not count,
-/// because it comes with another picture.
-pub fn width_of_cards(element: &NodeRef) -> Option<f64> {
+/// The width and the height that an open card has taken from the stage around `element`. A point of view's card does
+/// not count, because it comes with another picture.
+pub fn taken_by_cards(element: &NodeRef) -> Option<(f64, f64)> {
     let row = element.cast::<web_sys::Element>()?.closest(".stage-row").ok()??;
     row.query_selector(".explainer:not(#belief)").ok()??;
-    Some(f64::from(row.client_width() - row.first_element_child()?.client_width()))
+    let stage = row.first_element_child()?;
+    let width = row.client_width() - stage.client_width();
+    let height = row.client_height() - stage.client_height();
+    Some((f64::from(width), f64::from(height)))
 }
 
 impl Drop for SizeWatch {

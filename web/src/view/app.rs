@@ -227,11 +227,11 @@ impl App {
         };
         let footer = html! {
             <>
+                if model.shows_dock() { <Dock {lang} state={dock::of(model, tab())} send={send.clone()} /> }
                 { live::view::status(model, send) }
                 { journey(model, send) }
                 { lesson::view::card(model, &self.send) }
                 { transport(model, narration, send) }
-                if model.shows_dock() { <Dock {lang} state={dock::of(model, tab())} send={send.clone()} /> }
             </>
         };
         let main = html! { <>{ sidebar(model, &screens.setup, send) }{ stage }{ self.inspector(model, &reasons) }</> };

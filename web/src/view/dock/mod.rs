@@ -1,4 +1,4 @@
-//! The dock below the playback controls: tabs, the active tab's tools, and its panel.
+//! The dock above the playback controls: tabs, the active tab's tools, and its panel.
 //!
 //! The user can resize the panel by its top edge, and the height is stored in the browser. Only `state` depends on the
 //! model; anything else that a tab needs from a long run (sentences, marks) is read from the store at draw time.

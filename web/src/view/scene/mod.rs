@@ -8,7 +8,7 @@ pub use viewport::Fit;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use crate::platform::frame::{Frames, Layout, Tick};
-use crate::platform::size::{SizeWatch, width_of_cards};
+use crate::platform::size::{SizeWatch, taken_by_cards};
 use crate::platform::svg::Screen;
 use crate::platform::{focus, scroll};
 use crate::run::reel::Shot;
@@ -25,7 +25,7 @@ use kraftscope_scenes::{Hit, Item, Landmarks, Layer, Picture, Reply, Snapshot, S
 use kraftscope_tutorials::{Query, Sign};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
-use viewport::Viewport;
+use viewport::{StageSize, Viewport};
 use yew::prelude::*;
 
 /// How long a zoom from one scene to another takes, in milliseconds.
@@ -147,9 +147,7 @@ impl Inputs {
 #[derive(Debug, Default)]
 struct Projector {
     screen: Option<Screen>,
-    viewport: (f64, f64),
-    /// How much wider the stage is without its cards.
-    cards_width: f64,
+    size: StageSize,
     shown: Option<Inputs>,
     picture: Picture,
     /// The landmarks of a picture that is not from `take`. They cost a second layout, so they are found on demand.
@@ -183,14 +181,13 @@ impl Projector {
         // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
         let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
         let is_shown = self.shown.as_ref().is_some_and(|shown| shown.is(&inputs));
-        if self.viewport.0 <= 0.0
-            || self.viewport.1 <= 0.0
+        if self.size.width <= 0.0
+            || self.size.height <= 0.0
             || (is_shown && self.zoom.is_none() && !is_renewing)
         {
             return;
         }
-        let Viewport { size, factor } =
-            props.fit.beside_cards(props.subject, self.viewport, self.cards_width);
+        let Viewport { size, factor } = props.fit.with_cards(props.subject, self.size);
         let selected = props.selected.map(Selection::hit);
         let stage = props.stage(size, &inputs);
         if self.subject.replace(props.subject).is_some_and(|before| before != props.subject) {
@@ -200,7 +197,7 @@ impl Projector {
         }
         self.picture = self.compose(&stage, &inputs, tick);
         self.picture.scale *=
-            props.fit.factor_for(factor, self.picture.height * self.picture.scale, self.viewport.1);
+            props.fit.factor_for(props.subject, factor, self.picture.height * self.picture.scale, self.size);
         self.picture.targets.retain(|target| props.opens(target.hit));
         self.landmarks.take();
         if let Some(decision) = &props.decision {
@@ -230,7 +227,7 @@ impl Projector {
     /// Lets a picture that is taller than the stage scroll, and brings each new beat or selection into view.
     fn scroll(&mut self, shot: Option<&Shot>, selected: Option<Hit>, element: &NodeRef) {
         let scale = self.picture.scale;
-        let is_tall = self.picture.height * scale > self.viewport.1 + 1.0;
+        let is_tall = self.picture.height * scale > self.size.height + 1.0;
         scroll::allow(element, is_tall);
         if !is_tall {
             return;
@@ -239,7 +236,12 @@ impl Projector {
         if self.scrolled_for.replace(shown) == Some(shown) {
             return;
         }
-        let mut areas = shot.map(|shot| self.areas_of(shot)).unwrap_or_default();
+        let mut areas = Vec::new();
+        if self.size.is_shortened() {
+            // A card is usually about the logs, and on a phone they are below the clients.
+            areas.extend(lowest_record(&self.picture));
+        }
+        areas.extend(shot.map(|shot| self.areas_of(shot)).unwrap_or_default());
         areas.extend(area_of(&self.picture, selected));
         for area in areas {
             scroll::reveal(element, area.y * scale, area.bottom() * scale);
@@ -288,10 +290,7 @@ impl Projector {
         match &self.animation {
             Some((_, animation)) if shot.is_some_and(|shot| shot.ends.is_some()) => animation.landmarks(),
             _ => self.landmarks.get_or_init(|| {
-                let stage = props.stage(
-                    props.fit.beside_cards(props.subject, self.viewport, self.cards_width).size,
-                    inputs,
-                );
+                let stage = props.stage(props.fit.with_cards(props.subject, self.size).size, inputs);
                 stage.landmarks(shot.map(|shot| &*shot.beat), &inputs.now, inputs.time)
             }),
         }
@@ -338,7 +337,7 @@ impl Projector {
         let (target, _) = self.aim(event, pointer)?;
         let (x, y) = self.screen.as_ref()?.corner();
         let scale = self.picture.scale;
-        let left = (target.area.x * scale).min(self.viewport.0 - TIP_WIDTH).max(0.0);
+        let left = (target.area.x * scale).min(self.size.width - TIP_WIDTH).max(0.0);
         let style = format!("left:{:.0}px;top:{:.0}px", x + left, y + target.area.bottom() * scale + 6.0);
         (!target.label.is_empty()).then(|| Tip { text: target.label.clone(), style })
     }
@@ -346,6 +345,12 @@ impl Projector {
 
 fn area_of(picture: &Picture, hit: Option<Hit>) -> Option<Rect> {
     picture.targets.iter().find(|it| Some(it.hit) == hit).map(|it| it.area)
+}
+
+/// The lowest record of a picture, with the edge of its lane.
+fn lowest_record(picture: &Picture) -> Option<Rect> {
+    let records = picture.targets.iter().filter(|it| matches!(it.hit, Hit::Record(..)));
+    records.map(|it| it.area.grow(it.area.h / 3.0)).max_by(|a, b| a.y.total_cmp(&b.y))
 }
 
 /// The greatest width of a tooltip, as in the style sheet.
@@ -376,8 +381,7 @@ fn use_projector(props: &SceneProps, frame: &NodeRef, picture: &NodeRef) -> Rc<R
             let measured = frame.clone();
             let watch = SizeWatch::of(&frame, move |width, height| {
                 let mut projector = projector.borrow_mut();
-                projector.viewport = (width, height);
-                projector.cards_width = width_of_cards(&measured).unwrap_or_default();
+                projector.size.resize((width, height), taken_by_cards(&measured).unwrap_or_default());
                 projector.scrolled_for = None;
                 projector.forget();
             });

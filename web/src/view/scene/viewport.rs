@@ -50,7 +50,7 @@ pub enum Fit {
     /// It is laid out for the stage's own size.
     #[default]
     Exact,
-    /// It has the wide layout, enlarged. A picture that is too tall is scaled down, because a remote cannot scroll.
+    /// It has the wide layout, enlarged. A picture that is too tall shrinks as far as its labels allow.
     Projected,
     /// It is one of several on a projector.
     ProjectedPane,
@@ -66,21 +66,43 @@ pub(super) struct Viewport {
     pub(super) factor: f64,
 }
 
+/// The size of a stage, and what open cards have taken from it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct StageSize {
+    pub(super) width: f64,
+    pub(super) height: f64,
+    cards_width: f64,
+    /// The height before a card opened below the stage. The card may also replace a caption, so it cannot be measured.
+    full_height: f64,
+}
+
+impl StageSize {
+    /// Takes a new measurement of the stage, and of the width and height of its cards.
+    pub(super) fn resize(&mut self, (width, height): (f64, f64), (cards_width, cards_height): (f64, f64)) {
+        let keeps_layout = cards_height > 0.0 && (width - self.width).abs() < 1.0;
+        let full_height = if keeps_layout { self.full_height.max(height) } else { height };
+        *self = StageSize { width, height, cards_width, full_height };
+    }
+
+    /// Whether a card has taken a part of the height that the scene is laid out for.
+    pub(super) fn is_shortened(self) -> bool {
+        self.height < self.full_height
+    }
+}
+
 impl Fit {
     /// The factor for a picture of this height, given the factor of its room.
-    pub(super) fn factor_for(self, factor: f64, picture_height: f64, stage_height: f64) -> f64 {
+    pub(super) fn factor_for(self, subject: Subject, factor: f64, height: f64, stage: StageSize) -> f64 {
         match self {
-            Fit::Projected => factor.min((stage_height / picture_height).max(SMALLEST_TEXT / CLOSE_UP_TEXT)),
+            Fit::Projected => factor.min((stage.height / height).max(PROJECTED_TEXT / label_size(subject))),
             Fit::Exact | Fit::ProjectedPane | Fit::Placeholder => factor,
         }
     }
 
-    /// Like [`Fit::viewport`], for a stage that cards have narrowed. A wide close-up shrinks, and keeps its layout.
-    pub(super) fn beside_cards(self, subject: Subject, (width, height): (f64, f64), cards: f64) -> Viewport {
-        if self == Fit::Projected && cards > 0.0 {
-            let whole = self.viewport(subject, (width + cards, height));
-            return Viewport { factor: whole.factor * width / (width + cards), ..whole };
-        }
+    /// Like [`Fit::viewport`], but the scene keeps the layout that it had without cards. A wide close-up shrinks beside
+    /// them, and a scene above them scrolls.
+    pub(super) fn with_cards(self, subject: Subject, stage: StageSize) -> Viewport {
+        let StageSize { width, full_height: height, cards_width: cards, .. } = stage;
         let room = (width + cards).min(THREE_COLUMNS);
         let factor = width / room;
         let was_wide = self == Fit::Exact && subject != Subject::Cluster && room >= SIDE_BY_SIDE;
@@ -102,18 +124,19 @@ impl Fit {
     }
 }
 
+/// The smallest text of a scene's wide layout, before the page enlarges it.
+fn label_size(subject: Subject) -> f64 {
+    if subject == Subject::Cluster { SMALLEST_TEXT } else { CLOSE_UP_TEXT }
+}
+
 fn projection(subject: Subject, width: f64, height: f64) -> f64 {
     if width < MIN_PROJECTOR_WIDTH {
         return 1.0;
     }
     let text = PROJECTED_TEXT * (width / PROJECTOR_STAGE.0).min(height / PROJECTOR_STAGE.1).max(1.0);
-    let (own_text, wide_from) = if subject == Subject::Cluster {
-        (SMALLEST_TEXT, NARROW_BELOW)
-    } else {
-        (CLOSE_UP_TEXT, SIDE_BY_SIDE)
-    };
+    let wide_from = if subject == Subject::Cluster { NARROW_BELOW } else { SIDE_BY_SIDE };
     // The extra pixel keeps a rounding error from choosing the narrow layout.
-    (text / own_text).min(width / (wide_from + 1.0))
+    (text / label_size(subject)).min(width / (wide_from + 1.0))
 }
 
 fn pane_projection(subject: Subject, width: f64) -> f64 {

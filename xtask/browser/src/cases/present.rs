@@ -1,5 +1,6 @@
 //! Presentation mode: readable from the back row, and usable with a two-button remote.
-use super::plans::NOTES;
+use super::plans::{NOTES, open_plan, present_from, shows};
+use super::stages::SMALLEST_TEXT;
 use super::{Case, Page, View};
 use anyhow::{Context, Result, ensure};
 
@@ -10,10 +11,12 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a challenge keeps its task, and a blocked window is reported", run: keeps_the_task },
     Case { name: "every broker of a large cluster is on the projector", run: shows_every_broker },
     Case { name: "a detour is stepped with the remote, and returns to the same beat", run: takes_detours },
+    Case { name: "labels keep their size with many nodes, with a card and in a drill", run: keeps_labels },
 ];
 
-/// The smallest font sizes in the scene, in the strip and of the strip's main text, in pixels.
-const SMALLEST: &str = "[['.sc text'], ['.strip-words :is(p, span, li)'], ['.strip-words']].map(([css]) => Math.min(99,
+/// The smallest font sizes in pixels: of the scene, of the strip, of a question's premise, and of the main text.
+const SMALLEST: &str = "['.sc text', '.strip-words :is(p, span, li)', '[data-stop=asked] .strip-words p',
+    '.strip-words, .strip :is(.question, .strip-answer, .strip-moment, .strip-key, .strip-result)'].map((css) => Math.min(99,
     ...[...document.querySelectorAll(css)].filter((e) => e.checkVisibility() && e.textContent.trim() && !e.closest('kbd'))
       .map((e) => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1))))";
 const STOP: &str = "document.querySelector('[data-testid=strip]')?.dataset.stop";
@@ -31,8 +34,11 @@ fn is_readable(page: &Page) -> Result<()> {
     let sizes = page.js(SMALLEST)?;
     // The browser rounds an SVG's box, which changes its scale by a few parts in 100,000.
     let size = |place: usize| (sizes[place].as_f64().unwrap_or_default() * 100.0).round() / 100.0;
-    let [scene, minor, words] = [0, 1, 2].map(size);
-    ensure!(scene >= 18.0 && minor >= 18.0 && words >= 22.0, "the text is too small: {sizes}");
+    let [scene, minor, premise, words] = [0, 1, 2, 3].map(size);
+    ensure!(
+        scene >= 18.0 && minor >= 18.0 && premise >= 22.0 && words >= 28.0,
+        "the text is too small: {sizes}"
+    );
     let cut = "const s = document.querySelector('.strip-words'), t = document.querySelector('.sc'); \
         return s.getBoundingClientRect().bottom > innerHeight + 1 || s.scrollWidth > s.clientWidth + 1 \
         || s.scrollHeight > s.clientHeight || t.scrollHeight > t.clientHeight + 1";
@@ -200,6 +206,41 @@ fn shows_a_run(page: &mut Page) -> Result<()> {
     page.wait_until("document.querySelector('[data-testid=more-open]')")?;
     let after = page.js_text(panels)?;
     ensure!(before == after, "the panels were {before} and are {after}");
+    Ok(())
+}
+
+fn keeps_labels(page: &mut Page) -> Result<()> {
+    open_plan(page, "replication")?;
+    page.select("plan-drill", "high-watermark-3")?;
+    page.click("plan-add-drill")?;
+    present_from(page, "drill-high-watermark-3")?;
+    shows(page, "drill")?;
+    page.wait_until("document.querySelector('.drill-figure')")?;
+    let smallest = page.js_number(
+        "Math.min(...[...document.querySelectorAll('.drill-exercise *')].filter((it) => it.textContent.trim())
+            .map((it) => parseFloat(getComputedStyle(it).fontSize)))",
+    )?;
+    ensure!(smallest >= 18.0, "a drill has text of {smallest} px");
+
+    page.reset()?;
+    projector(page, (1024, 768))?;
+    let run = "controllers 9\nbrokers 7\ntopic orders partitions 1 replicas 7\nproducer topics orders\n----\nuntil ready\n";
+    page.run(
+        "const k = kraftscope; k.load(arguments[0]); k.pause(); k.scene('partition orders-0')",
+        &[run.into()],
+    )?;
+    page.press(&["f"])?;
+    page.wait_until("document.querySelector('.lecture .sc-target[data-node=broker-7]')")?;
+    is_readable(page)?;
+    for (script, sign) in [
+        ("kraftscope.why('high-watermark')", "#why-card"),
+        ("kraftscope.scene('quorum')", "[data-scene=quorum][data-tall]"),
+    ] {
+        page.run(script, &[])?;
+        page.wait_until(&format!("document.querySelector('{sign}')"))?;
+        page.wait_for_paint()?;
+        page.wait_until(&format!("{SMALLEST_TEXT} > 17.99")).context(script)?;
+    }
     Ok(())
 }
 

@@ -34,6 +34,11 @@ const CHANGES: [(&str, &str, &str); 5] = [
     ),
 ];
 
+const DOCK_CHANGES: [(&str, &str, &str); 2] = [
+    ("Inspect", "document.querySelector('[data-testid=inspect]').click()", ".dock"),
+    ("no dock", "document.querySelector('[data-testid=dock-toggle]').click()", ".app:not(:has(.dock))"),
+];
+
 fn holds_still(page: &mut Page) -> Result<()> {
     let mut moved = Vec::new();
     for name in ["laptop", "phone"] {
@@ -48,7 +53,11 @@ fn holds_still(page: &mut Page) -> Result<()> {
             } else {
                 page.run("kraftscope.scene('partition orders-0'); kraftscope.act('crash broker-3')", &[])?;
             }
-            moved.extend(movements(page)?.into_iter().map(|line| format!("{name}, {screen}: {line}")));
+            let mut lines = movements(page, &CHANGES)?;
+            if screen == "sandbox" {
+                lines.extend(movements(page, &DOCK_CHANGES)?);
+            }
+            moved.extend(lines.into_iter().map(|line| format!("{name}, {screen}: {line}")));
         }
     }
     ensure!(moved.is_empty(), "{moved:#?}");
@@ -56,7 +65,7 @@ fn holds_still(page: &mut Page) -> Result<()> {
 }
 
 /// Makes each change, and describes what has moved.
-fn movements(page: &Page) -> Result<Vec<String>> {
+fn movements(page: &Page, changes: &[(&str, &str, &str)]) -> Result<Vec<String>> {
     let positions = || {
         page.wait_for_paint()?;
         page.wait_until("document.querySelector('.sc-target[data-node=broker-2]')")?;
@@ -64,7 +73,7 @@ fn movements(page: &Page) -> Result<Vec<String>> {
     };
     let mut moved = Vec::new();
     let mut before = positions()?;
-    for (change, script, sign) in CHANGES {
+    for (change, script, sign) in changes {
         page.run(script, &[])?;
         page.wait_until(&format!("document.querySelector('{sign}')"))?;
         let after = positions()?;

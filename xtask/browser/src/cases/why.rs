@@ -110,6 +110,8 @@ fn keeps_the_page(page: &mut Page) -> Result<()> {
         load(page)?;
         page.wait_for_paint()?;
         let before = page.js(controls)?;
+        let room = "document.querySelector('.sc-svg').getAttribute('viewBox')";
+        let room_before = page.js(room)?;
         page.click("why-button")?;
         page.wait_until(
             "document.querySelector('#why-card') \
@@ -117,6 +119,8 @@ fn keeps_the_page(page: &mut Page) -> Result<()> {
         )?;
         page.wait_until(&format!("{is_wide} === {expected}"))?;
         ensure!(page.js(controls)? == before, "a control has moved");
+        page.wait_for_paint()?;
+        ensure!(expected || page.js(room)? == room_before, "the phone's scene has another layout");
         page.click("why-card-close")?;
     }
     Ok(())

@@ -4,8 +4,8 @@ use crate::platform::size::{SizeWatch, shrink_to_fit};
 use yew::html::ChildrenProps;
 use yew::prelude::*;
 
-/// The style sheet takes 1 px from a font of 28 px for each step.
-const MAX_SHRINK_STEPS: u32 = 10;
+/// The style sheet takes 1 px from a font of 28 px for each step. Before that, a question's premise takes four.
+const MAX_SHRINK_STEPS: u32 = 14;
 
 /// Its children, in the largest font at which they fit.
 #[component]
