@@ -22,9 +22,9 @@ pub(crate) fn among(view: &ClusterView, nodes: &[NodeId]) -> Option<Sides> {
     (!is_isolated(&sides.smaller) && !is_isolated(&sides.larger)).then_some(sides)
 }
 
-/// The sides among all servers. Sites have their own picture of a cut.
+/// The sides among all servers.
 pub(crate) fn of_cluster(view: &ClusterView) -> Option<Sides> {
-    if view.links.is_empty() || !view.sites.is_empty() {
+    if view.links.is_empty() {
         return None;
     }
     among(view, &links::servers(view).collect::<Vec<_>>())
@@ -32,10 +32,19 @@ pub(crate) fn of_cluster(view: &ClusterView) -> Option<Sides> {
 
 /// Draws a zigzag line that swings this far to either side.
 pub(crate) fn tear(canvas: &mut Canvas<'_>, from: Point, to: Point, swing: f64) {
-    let length = from.distance(to);
-    if length < swing {
-        return;
+    if from.distance(to) >= swing {
+        add_tear(canvas, from, Layer::Marker, zigzag(from, to, swing, stroke::MEDIUM));
     }
+}
+
+/// Adds the strokes of a tear. With its start in its key, it fades instead of sliding over a process.
+pub(crate) fn add_tear(canvas: &mut Canvas<'_>, start: Point, layer: Layer, strokes: Vec<Shape>) {
+    canvas.add(format!("tear {:.0} {:.0} {}", start.x, start.y, strokes.len()), layer, None, strokes);
+}
+
+/// The strokes of a tear between two different points.
+pub(crate) fn zigzag(from: Point, to: Point, swing: f64, width: f64) -> Vec<Shape> {
+    let length = from.distance(to);
     let strokes = (length / (swing * STROKE_LENGTH)).ceil() as usize;
     let corner = |index: usize| {
         let side = match index {
@@ -47,13 +56,7 @@ pub(crate) fn tear(canvas: &mut Canvas<'_>, from: Point, to: Point, swing: f64) 
     };
     let corners: Vec<Point> = (0..=strokes).map(corner).collect();
     // The bends of a single curve would be rounded.
-    let shapes = corners
-        .windows(2)
-        .map(Curve::bends)
-        .map(|curve| Shape::curve(curve, Paint::Bad, stroke::MEDIUM))
-        .collect();
-    // With its position in its key, it fades instead of sliding over a process.
-    canvas.add(format!("tear {:.0} {:.0}", from.x, from.y), Layer::Marker, None, shapes);
+    corners.windows(2).map(|ends| Shape::curve(Curve::bends(ends), Paint::Bad, width)).collect()
 }
 
 /// Whether the picture has a tear.

@@ -36,7 +36,7 @@ impl Band {
     pub(super) fn measure(state: &State<'_>, frame: Frame, area: Rect, title: Rect, sites: &[Rect]) -> Band {
         let mut servers = Vec::new();
         let mut spread = |mut nodes: Vec<NodeId>, span: Rect| {
-            if let Some(sides) = &state.sides {
+            if let Some(sides) = state.sorted_sides() {
                 kraftscope_core::sort::by_key(&mut nodes, |node| (sides.larger.contains(node), *node));
             }
             let width = extent(nodes.len(), MAX_SERVER_WIDTH, PADDING).min(span.w);
@@ -51,7 +51,7 @@ impl Band {
             area.inset(PADDING, 0.0),
         );
         let tear = servers.windows(2).position(|pair| state.is_torn(pair[0].0, pair[1].0));
-        if let Some(left) = tear.filter(|_| !frame.is_narrow) {
+        if let Some(left) = tear.filter(|_| !frame.is_narrow && state.sorted_sides().is_some()) {
             servers[left].1.cut_right(space::SNUG);
             servers[left + 1].1.cut_left(space::SNUG);
         }
@@ -121,7 +121,7 @@ fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
     let majority = match running {
         _ if running == count || state.scene.belief.is_some() => Phrase::new([], Paint::Ok),
         // The title is next to the smaller side of a split.
-        _ if 2 * running > count && state.sides.is_some() => Phrase::new([], Paint::Ok),
+        _ if 2 * running > count && state.sorted_sides().is_some() => Phrase::new([], Paint::Ok),
         _ if 2 * running > count => Phrase::new([canvas.stage.fill("cluster.majority", &args)], Paint::Ok),
         _ => Phrase::new(
             [canvas.stage.fill("row.no-majority", &args), canvas.stage.text("no-majority")],

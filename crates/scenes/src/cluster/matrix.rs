@@ -192,7 +192,7 @@ impl Matrix {
         self.band.draw(state, &mut drawing, band.y);
         self.draw_columns(state, &mut drawing, table);
         self.draw_rows(state, &mut drawing, table, stretch);
-        if let Some(sides) = &state.sides {
+        if let Some(sides) = state.sorted_sides() {
             let columns = self
                 .columns
                 .brokers

@@ -41,7 +41,7 @@ use crate::geometry::Rect;
 use crate::layout::Fonts;
 use crate::picture::{Hit, Picture};
 use crate::place::Place;
-use crate::tier;
+use crate::{split, tier};
 use frame::{Frame, Slots};
 use grid::Grid;
 use legend::{Entry, Legend};
@@ -68,17 +68,14 @@ struct Drawing<'a> {
 
 /// Draws the scene at the first density that fits.
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
-    let mut state = State::of(scene);
+    let state = State::of(scene);
     let drawing = if let Some(matrix) = Matrix::fitting(&state, &[Slots::Replicas, Slots::Processes]) {
         matrix.draw(scene, &state)
     } else if let Some(tiles) = Tiles::with_slots(&state) {
-        // Tiles wrap, so no line divides them. Each names its cut links instead.
-        state.sides = None;
         tiles.draw(scene, &state)
     } else if let Some(matrix) = Matrix::fitting(&state, &[Slots::None]) {
         matrix.draw(scene, &state)
     } else {
-        state.sides = None;
         Tiles::small(&state).draw(scene, &state)
     };
     drawing.finish(state)
@@ -106,6 +103,9 @@ impl<'a> Drawing<'a> {
     }
 
     fn finish(mut self, state: State<'_>) -> Canvas<'a> {
+        if let Some(sides) = state.sides.as_ref().filter(|_| !split::is_drawn(&self.canvas)) {
+            tear::draw_around(&mut self, &sides.smaller);
+        }
         links::draw(&state, &mut self);
         if let Some((key, paint)) = tier::problem(state.view) {
             self.legend.note(Entry::Icon(tier::CLOUD, paint, key));

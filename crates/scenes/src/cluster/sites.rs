@@ -11,6 +11,7 @@ use crate::layout::{line_height, space, stroke};
 use crate::links::cut_sign;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::sites::{names, only_here, other_rack, short};
+use crate::split::{self, NARROW_SWING};
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, ReplicaView, SiteView};
@@ -131,11 +132,24 @@ fn remark(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
     Phrase { texts, paint: if site.powered { Paint::Lead } else { Paint::Bad } }
 }
 
-/// Draws a panel around the columns of each site, and a wall between neighbours whose link is cut.
+/// For each site, whether it is on the smaller side of a split network. `None` unless the split runs between sites.
+fn sides_of_sites(state: &State<'_>) -> Option<Vec<bool>> {
+    let sides = state.sides.as_ref()?;
+    let side = |site: &SiteView| {
+        let [is_smaller, is_larger] =
+            [&sides.smaller, &sides.larger].map(|side| site.nodes.iter().any(|node| side.contains(node)));
+        (is_smaller != is_larger).then_some(is_smaller)
+    };
+    state.view.sites.iter().map(side).collect()
+}
+
+/// Draws a panel around the columns of each site. A cut between neighbours is a tear if it splits the network, and
+/// otherwise a wall.
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect], levels: Levels) {
     let sites = &state.view.sites;
     let frame = drawing.frame;
     let top = levels.band.y - TITLE;
+    let sides = sides_of_sites(state).unwrap_or_default();
     for (index, (site, column)) in sites.iter().zip(columns).enumerate() {
         let mut area = Rect { y: top, h: levels.bottom - top, ..*column };
         let mut remark = Rect { y: levels.brokers.bottom() - TITLE, h: TITLE, ..area };
@@ -144,8 +158,13 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect
             area.h = remark.bottom() - top;
         }
         draw_panel(state, drawing, site, area, remark);
-        if sites.get(index + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
-            let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
+        let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
+        if sides.get(index + 1).is_some_and(|next| *next != sides[index]) {
+            let strokes =
+                split::zigzag(start, Point::new(start.x, levels.bottom), NARROW_SWING, stroke::MEDIUM);
+            // It passes behind the headings that lie across the sites.
+            split::add_tear(&mut drawing.canvas, start, Layer::Ground, strokes);
+        } else if sites.get(index + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
             // Heartbeats to a third site pass between the servers and the brokers, but do not use this link.
             let active = state.view.controllers.iter().find(|server| server.active);
             let active_site = active.and_then(|active| state.view.site_of(active.id));

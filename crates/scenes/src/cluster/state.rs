@@ -73,7 +73,7 @@ pub(super) struct State<'v> {
     pub(super) stale_leaders: Vec<NodeId>,
     /// The processes that are cut off from every server that they talk to.
     pub(super) isolated: Vec<NodeId>,
-    /// The sides of a split network, if they are drawn. The smaller one is on the left.
+    /// The sides of a split network.
     pub(super) sides: Option<Sides>,
 }
 
@@ -96,8 +96,8 @@ impl<'v> State<'v> {
             racks
                 .push((None, view.brokers.iter().filter(|broker| site.nodes.contains(&broker.id)).collect()));
         }
-        let sides = split::of_cluster(view).filter(|_| racks.len() == 1);
-        if let Some(sides) = &sides {
+        let sides = split::of_cluster(view);
+        if let Some(sides) = sides.as_ref().filter(|_| racks.len() == 1) {
             sort::by_key(&mut racks[0].1, |broker| (sides.larger.contains(&broker.id), broker.id));
         }
         let mut state = State {
@@ -158,6 +158,11 @@ impl<'v> State<'v> {
     /// Whether the link between the two is cut in either direction.
     pub(super) fn is_cut(&self, a: NodeId, b: NodeId) -> bool {
         self.cuts.binary_search(&(a, b)).is_ok() || self.cuts.binary_search(&(b, a)).is_ok()
+    }
+
+    /// The sides of a split network if the smaller one is on the left. Servers do not leave their racks or sites.
+    pub(super) fn sorted_sides(&self) -> Option<&Sides> {
+        self.sides.as_ref().filter(|_| self.racks.len() == 1 && !self.has_sites())
     }
 
     /// Whether the tear of a split network runs between the two.

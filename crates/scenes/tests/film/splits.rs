@@ -60,6 +60,33 @@ fn five_controllers_split_into_named_sides_until_a_link_joins_them() {
 }
 
 #[test]
+fn racks_sites_and_tiles_are_torn_too() {
+    let sites = "brokers 4; site east b1 b2 c1 c2; site west b3 b4 c3";
+    let layouts: [(&str, &[u16], usize); 5] = [
+        (sites, &[3, 4], 1),
+        (sites, &[1], 2),
+        ("brokers 4; set broker.rack a,a,b,b", &[1, 2], 2),
+        ("brokers 3; set broker.rack a,b,c", &[2], 2),
+        ("brokers 12", &[4, 9], 2),
+    ];
+    let mut findings = Findings::default();
+    for (layout, brokers, tears) in layouts {
+        let mut history =
+            cluster(Mode::KRaft, 1, &format!("{layout}; topic orders replicas 3 first-broker 1"));
+        let side: Vec<NodeId> =
+            brokers.iter().copied().map(NodeId::broker).chain([NodeId::controller(3)]).collect();
+        let script = split(&history, &side);
+        let stretch = play(&mut history, &script);
+        let picture = still(&history, Subject::Cluster, &[]);
+        assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (tears, 0), "{layout} {brokers:?}");
+        let lanes = still(&history, Subject::Partition(TopicPartition::default()), &[]);
+        assert_eq!(count(&lanes, "tear") > 0, brokers[0] <= 3, "{layout} {brokers:?}");
+        findings.film(layout, &mut history, Subject::Cluster, &[], stretch);
+    }
+    findings.assert_none();
+}
+
+#[test]
 fn split_quorums_render_valid_beats() {
     let mut findings = Findings::default();
     for (voters, smaller) in test_support::sample([(5, 2), (3, 1), (4, 2), (5, 1), (7, 3), (9, 4)], 2) {

@@ -110,9 +110,8 @@ impl Draft<'_> {
                 let key = self.outcome(ballot, tally);
                 if tally.is_won() { "pre-vote.won" } else { key }
             }
-            // A partition's Raft group does not report a granted pre-vote, so the outcome is not known yet.
-            Some(&(ballot, None)) if self.refusal(ballot).is_some() => "pre-vote.refused",
-            _ => {
+            Some(_) => "pre-vote",
+            None => {
                 let is_quorum =
                     self.beat.notes().any(|(_, note)| matches!(note, Note::BecameProspective { .. }));
                 if is_quorum && asking.len() == 1 { "pre-vote.unanswered" } else { "pre-vote" }
@@ -198,8 +197,7 @@ impl Draft<'_> {
             ballots().filter(|ballot| ballot.candidate == shown.candidate && ballot.refusal == shown.refusal);
         self.who(alike.map(|ballot| ballot.voter));
         self.node("candidate", shown.candidate);
-        self.reason(shown.refusal);
-        if is_late { Some("ballot.late") } else { shown.refusal.map(|_| "ballot.no") }
+        is_late.then_some("ballot.late")
     }
 }
 

@@ -33,6 +33,9 @@ impl Draft<'_> {
                 self.args.push(("percent", actions::percent(parts)));
                 "site.link.lossy"
             }
+            // The link can still have another fault.
+            (_, Fact::Action(Action::Configure(Change::LinkDelay(..))), _) => "site.link.undelayed",
+            (_, Fact::Action(Action::Configure(Change::LinkLoss(..))), _) => "site.link.lossless",
             _ => "site.link.heal",
         };
         self.args.extend([("sites", self.words.join(&names)), ("n", names.len().to_string())]);
