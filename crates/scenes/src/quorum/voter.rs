@@ -35,6 +35,8 @@ pub(crate) struct Voter<'v> {
     pub(crate) is_active: bool,
     /// Another voter that is not down has a later epoch.
     pub(super) is_outdated: bool,
+    /// The leader that it knows of is running, still leads, and can reach it.
+    has_working_leader: bool,
     timer: Option<Range<Time>>,
     pub(super) log: &'v LogView,
 }
@@ -58,7 +60,15 @@ pub(crate) fn all(view: &ClusterView, partition: Option<TopicPartition>) -> Vec<
     };
     kraftscope_core::sort::by_key(&mut voters, |voter| (voter.id.kind() == NodeKind::Broker, voter.id));
     let newest = voters.iter().filter(|voter| voter.health != Health::Down).map(|voter| voter.epoch).max();
+    let leaders = voters.iter().filter(|voter| voter.role == QuorumRole::Leader);
+    let leader = leaders
+        .max_by_key(|voter| voter.epoch)
+        .filter(|voter| voter.health == Health::Up)
+        .map(|voter| voter.id);
     for voter in &mut voters {
+        let is_linked =
+            |other| !links::is_cut(view, voter.id, other) && !links::is_cut(view, other, voter.id);
+        voter.has_working_leader = voter.leader == leader && leader.is_some_and(is_linked);
         voter.is_outdated = Some(voter.epoch) < newest;
     }
     voters
@@ -80,6 +90,7 @@ impl<'v> Voter<'v> {
             is_observer: !node.voter,
             is_active: node.active,
             is_outdated: false,
+            has_working_leader: false,
             timer: timer.map(|timer| timer.armed_at..timer.due),
             log: &node.log,
         }
@@ -107,6 +118,7 @@ impl<'v> Voter<'v> {
             is_observer: false,
             is_active: role == QuorumRole::Leader && copy.log.hw > copy.epoch_start,
             is_outdated: false,
+            has_working_leader: false,
             timer: raft.map(|raft| Time(raft.deadline.0.saturating_sub(raft.wait_max.0))..raft.deadline),
             log: &copy.log,
         }
@@ -178,7 +190,13 @@ impl<'v> Voter<'v> {
             (QuorumRole::Resigned, ..) => ("resigned", Paint::Bad),
             (QuorumRole::Halted, ..) => ("halted", Paint::Bad),
             (QuorumRole::Follower, Some(leader), _) => {
-                return (canvas.stage.count("follows", leader.number()), Paint::Quiet);
+                // A point of view shows nothing but beliefs.
+                let key = if self.has_working_leader || scene.belief.is_some() {
+                    "follows"
+                } else {
+                    "follows.believed"
+                };
+                return (canvas.stage.count(key, leader.number()), Paint::Quiet);
             }
             (_, _, Some(voted)) => return (canvas.stage.count("voted", voted.number()), Paint::Ok),
             _ => ("no-leader", Paint::Quiet),

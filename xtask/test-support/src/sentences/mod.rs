@@ -10,7 +10,9 @@ pub use runs::random_run;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::net::Link;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::words;
 use std::collections::BTreeMap;
 
 /// How many counterexamples are reported for each sentence.
@@ -27,6 +29,17 @@ pub struct Sentence {
 }
 
 impl Sentence {
+    /// Whether it has this argument.
+    pub fn has(&self, name: &str) -> bool {
+        self.args.iter().any(|(known, _)| known == name)
+    }
+
+    /// A duration such as "1.5 s".
+    pub fn span(&self, name: &str) -> Span {
+        let text = self.text(name).replace(' ', "").replace("min", "m").replace('µ', "u");
+        words::span(&text).unwrap_or_else(|error| panic!("{error} in {self:?}"))
+    }
+
     /// An argument as the reader sees it. Like the other accessors, this panics if there is no such argument.
     pub fn text(&self, name: &str) -> &str {
         let found = self.args.iter().find(|(known, _)| known == name);
@@ -116,6 +129,12 @@ impl Audit {
                 None => tally.lacks_condition = true,
             }
         }
+    }
+
+    /// Leaves out the sentences that were never produced, for a sample of the runs. Returns how many remain.
+    pub fn retain_produced(&mut self) -> usize {
+        self.tallies.retain(|_, tally| tally.uses > 0);
+        self.tallies.len()
     }
 
     /// Fails if any sentence was false, has no condition, or was never produced.

@@ -1,36 +1,49 @@
-//! The condition of each caption.
+//! The conditions of the captions about waits, replication and leadership.
 
-use super::{Moment, Truth};
+use super::{Moment, Truth, clients, elections, everyone, faults, storage};
+use kraftscope_core::config;
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_core::view::{BrokerPhase, Health};
+use kraftscope_core::view::Health;
 use test_support::sentences::Sentence;
 
+/// A caption rounds a duration to this many milliseconds.
+const ROUNDING: u64 = 100;
+
 pub(super) fn holds(key: &str, sentence: &Sentence, moment: &Moment) -> Option<bool> {
-    let families = [faults, waits, records, membership, leadership, elections];
+    let families = [
+        waits,
+        timeouts,
+        records,
+        elections::holds,
+        faults::processes,
+        faults::links,
+        faults::sites,
+        faults::machines,
+        clients::writes,
+        clients::groups,
+        clients::transactions,
+        storage::retention,
+        storage::tiers,
+        // These need the partition, which does not exist during the first election.
+        membership,
+        leadership,
+    ];
     families.into_iter().find_map(|family| family(key, sentence, moment))
 }
 
-fn everyone(sentence: &Sentence, holds: impl Fn(NodeId) -> bool) -> bool {
-    let nodes = sentence.nodes("who");
-    !nodes.is_empty() && nodes.into_iter().all(holds)
-}
-
-fn faults(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment) -> Option<bool> {
-    let node = || sentence.node("node");
-    Some(match key {
-        "crash" | "crash.power" => everyone(sentence, |it| after.health[&it] == Health::Down),
-        "crash.why" => everyone(sentence, |it| after.log(it).end >= before.log(it).end),
-        // A broker that is shutting down can exit and start within one beat.
-        "start" => everyone(sentence, |it| {
-            before.health[&it] == Health::Down || before.broker(it).phase != BrokerPhase::Running
-        }),
-        "pause" => everyone(sentence, |it| after.health[&it] == Health::Paused),
-        "resume" => everyone(sentence, |it| before.health[&it] == Health::Paused && after.is_up(it)),
-        "isolate" => everyone(sentence, |it| after.is_isolated(it)),
-        "cut" => everyone(sentence, |it| after.is_cut(node(), it) && after.is_cut(it, node())),
-        "cut.one-way" => everyone(sentence, |it| after.is_cut(node(), it)),
-        "heal.all" => after.view.links.is_empty(),
-        _ => return None,
+/// The limit of a wait is the value of the setting that its caption names.
+fn timeouts(key: &str, sentence: &Sentence, Moment { after, .. }: &Moment) -> Option<bool> {
+    let timeout = key.strip_prefix("wait.")?.strip_suffix(".why")?;
+    if timeout == "retention" {
+        return Some(sentence.span("limit") == after.config().retention);
+    }
+    let name = sentence.text("setting");
+    let setting: u64 = config::find(name)?.show(after.settings().get(name)?).parse().ok()?;
+    let limit = sentence.span("limit").0 / 1000;
+    Some(match timeout {
+        "election" => limit <= 2 * setting,
+        "check-quorum" => limit.abs_diff(setting * 3 / 2) <= ROUNDING,
+        _ => limit.abs_diff(setting) <= ROUNDING,
     })
 }
 
@@ -46,6 +59,9 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
         "idle.blocked" => before.view.links.iter().any(|link| link.cut),
         "idle.heartbeats" => after.view.brokers.iter().any(|it| it.health == Health::Up),
         "idle.fetches" => before.view.controllers.iter().any(|it| before.is(it.id, "Leader")),
+        "idle.raft" => {
+            [before, after].iter().any(|truth| truth.row().replicas.iter().any(|it| truth.is(it, "Leader")))
+        }
         "idle.records" => {
             after.row().copies.iter().any(|it| it.log.end > before.log(it.broker).end)
                 || after.view.consumers[0].consumed > before.view.consumers[0].consumed
@@ -64,7 +80,7 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
         "wait.replica-lag" => after.row().copies.iter().any(|leader| {
             leader.followers.iter().any(|it| it.broker == node() && it.leo != Some(leader.log.end))
         }),
-        "wait.request" => !after.view.producers[0].in_flight.is_empty(),
+        "wait.request" => !after.producer(node()).in_flight.is_empty(),
         _ => return None,
     })
 }
@@ -76,7 +92,10 @@ fn records(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment
     let is_committed = || after.log(at()).hw > Some(last());
     // A follower can lose power after it has confirmed a record.
     let isr_has_last = || after.copy(at()).isr.iter().all(|it| has_last(it) || !after.is_up(it));
-    let [producer_before, producer] = [before, after].map(|truth| &truth.view.producers[0]);
+    let growth = |count: fn(&Truth, NodeId) -> u64| -> u64 {
+        sentence.nodes("who").into_iter().map(|it| count(after, it) - count(before, it)).sum()
+    };
+    let leader_log = || after.leader_of(at()).map(|leader| after.log(leader));
     Some(match key {
         "append" | "append.again" | "append.of" | "append.to" => has_last(at()) && after.is(at(), "Leader"),
         "append.alone" => is_committed(),
@@ -85,17 +104,47 @@ fn records(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment
         "commit" | "commit.fetch.why" => is_committed() && isr_has_last(),
         "commit.fetch" => is_committed() && has_last(sentence.node("follower")),
         "commit.majority" => is_committed() && after.peers(at()).filter(|it| has_last(*it)).count() >= 2,
-        "acknowledge" => {
-            u64::from(producer.acknowledged - producer_before.acknowledged) >= sentence.number("count")
+        "append.plain" | "replicate.several" | "replicate.pushed.several" => {
+            everyone(sentence, |it| after.length(it) > before.length(it))
         }
-        "read.from" | "read.of" => after.view.consumers[0].positions.iter().any(|it| it.1 > last()),
+        "append.several" => {
+            after.peers(at()).map(|it| after.length(it) - before.length(it)).sum::<u64>()
+                >= sentence.number("count")
+        }
+        "append.tombstone" => after.cell(at(), last().0)?.tombstone,
+        "commit.alone" => is_committed() && after.copy(at()).isr.len() == 1,
+        "commit.several" => {
+            let committed = |truth: &Truth| -> u64 {
+                let rows = truth.view.partitions.iter().filter(|row| row.topic == truth.row().topic);
+                rows.filter_map(|row| row.copies.iter().filter_map(|it| it.log.hw).max()).map(|hw| hw.0).sum()
+            };
+            committed(after) - committed(before) == sentence.number("count")
+        }
+        "acknowledge" => {
+            growth(|truth, it| truth.producer(it).acknowledged.into()) >= sentence.number("count")
+        }
+        "read" | "read.from" | "read.of" => everyone(sentence, |it| {
+            after
+                .consumer(it)
+                .positions
+                .iter()
+                .any(|(partition, next)| *partition == after.partition && *next > last())
+        }),
+        "read.several" => everyone(sentence, |it| after.consumer(it).consumed > before.consumer(it).consumed),
+        "sent-earlier" => before.health[&sentence.node("node")] == Health::Down,
+        "duplicate.why" => {
+            let stamp = after.cell(at(), sentence.number("offsets"))?.record?.stamp;
+            stamp.producer_id.to_string() == sentence.text("producer_id")
+                && stamp.sequence.to_string() == sentence.text("sequence")
+        }
         "own-watermark" => {
             everyone(sentence, |it| after.log(it).hw > before.log(it).hw && !after.is(it, "Leader"))
         }
         "duplicate" => has_last(at()),
-        "give-up" => u64::from(producer.failed - producer_before.failed) == sentence.number("count"),
+        "give-up" => growth(|truth, it| truth.producer(it).failed.into()) == sentence.number("count"),
         "frozen" | "frozen.why" => after.copy(at()).isr.len() < after.row().min_isr,
-        "truncate.hw" | "truncate.epoch" | "truncate.epoch-end" | "truncate.metadata" => {
+        "truncate" | "truncate.diverged" | "truncate.hw" | "truncate.epoch" | "truncate.epoch-end"
+        | "truncate.metadata" => {
             let epochs = |truth: &Truth| {
                 truth
                     .log(at())
@@ -106,9 +155,12 @@ fn records(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment
             };
             after.log(at()).end.0 == sentence.number("to") || epochs(before) != epochs(after)
         }
-        "truncate.metadata.why" => {
+        "truncate.epoch-end.why" => leader_log()?.cells.iter().all(|it| {
+            it.offset.0 < sentence.number("to") || u64::from(it.epoch.0) > sentence.number("epoch")
+        }),
+        "truncate.metadata.why" | "truncate.epoch.why" | "truncate.diverged.why" => {
             let removed = before.log(at()).cells.last()?;
-            let leader = after.log(after.leader_of(at())?);
+            let leader = leader_log()?;
             leader.end <= removed.offset
                 || leader.epochs.iter().rfind(|it| it.start <= removed.offset)?.epoch != removed.epoch
         }
@@ -161,6 +213,20 @@ fn leadership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Mom
             row.leader == Some(leader())
                 && (!before.row().isr.contains(leader()) || before.row().leader == row.leader)
         }
+        "leader" => after.is(leader(), "Leader"),
+        "leader.moved" => row.leader == Some(leader()) && row.adding.is_empty() && row.removing.is_empty(),
+        "leader.moved.why" => before.row().leader.is_some_and(|old| !row.replicas.contains(old)),
+        "leader.last-known.why" => {
+            // The controller can have chosen it in the previous beat.
+            before.row().isr.iter().chain(before.row().elr.iter()).all(|it| it == leader())
+        }
+        "leader.several" => {
+            let leaders = sentence.nodes("who");
+            let led =
+                after.view.partitions.iter().filter_map(|it| it.leader).filter(|it| leaders.contains(it));
+            led.clone().count() > 1 && everyone(sentence, |it| led.clone().any(|leader| leader == it))
+        }
+        "race.open" => before.view.ensemble.as_ref()?.controller().is_none(),
         "leaderless" => row.leader.is_none(),
         "leaderless.why" => {
             !row.isr.iter().chain(row.elr.iter()).any(|it| is_available(&it) && after.is_up(it))
@@ -168,48 +234,8 @@ fn leadership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Mom
         "resign" | "resign.deposed" => !after.is(sentence.node("at"), "Leader"),
         "resign.plain" if after.view.zookeepers.is_empty() => !after.is(sentence.node("at"), "Leader"),
         "resign.plain" => after.broker(sentence.node("at")).controller_epoch.is_none(),
-        "activate" => after.controller(sentence.node("at"))?.active,
-        "activate.why" => after.controller(sentence.node("at")).is_some_and(|it| it.log.hw > it.epoch_start),
         "activate.loaded" => after.broker(sentence.node("at")).controller_epoch.is_some(),
-        "race" => after.view.ensemble.as_ref()?.controller() == Some(sentence.node("winner")),
-        _ => return None,
-    })
-}
-
-fn elections(key: &str, sentence: &Sentence, Moment { after, .. }: &Moment) -> Option<bool> {
-    let candidate = || sentence.node("candidate");
-    let vote =
-        |voter| after.controller(voter).map_or_else(|| after.copy(voter).raft.as_ref()?.voted, |it| it.voted);
-    let rank = |voter| after.log(voter).cells.last().map(|it| (it.epoch, it.offset));
-    let is_majority = || 2 * sentence.number("granted") > after.peers(candidate()).count() as u64;
-    let is_in_epoch = |node| u64::from(after.epoch(node)) == sentence.number("epoch");
-    Some(match key {
-        "pre-vote" | "pre-vote.unanswered" => everyone(sentence, |it| !after.is(it, "Leader")),
-        "pre-vote.won" | "tally.pre-vote" => {
-            is_majority()
-                && after.peers(candidate()).filter(|it| rank(*it) <= rank(candidate())).count() as u64
-                    >= sentence.number("granted")
-        }
-        "tally.won" => {
-            is_majority()
-                && after.peers(candidate()).filter(|it| vote(*it) == Some(candidate())).count() as u64
-                    >= sentence.number("granted")
-        }
-        "tally.open" | "tally.refused" | "tally.behind" => !is_majority() && !after.is(candidate(), "Leader"),
-        "tally.behind.why" => after.peers(candidate()).any(|it| rank(it) > rank(candidate())),
-        "candidate" | "candidate.timeout" => everyone(sentence, |it| is_in_epoch(it) && vote(it) == Some(it)),
-        "candidate.several" => everyone(sentence, |it| vote(it) == Some(it)),
-        "ballot.late" => {
-            !after.is(candidate(), "Candidate")
-                || !is_in_epoch(candidate())
-                || after.controller(candidate()).is_some() && sentence.flag("pre_vote")
-        }
-        "elected" => after.is(sentence.node("at"), "Leader") && is_in_epoch(sentence.node("at")),
-        "follow" => {
-            everyone(sentence, |it| after.leader_of(it) == Some(sentence.node("leader")) && is_in_epoch(it))
-        }
-        "follow.briefly" => everyone(sentence, |it| u64::from(after.epoch(it)) > sentence.number("epoch")),
-        "follow.gave-up" => everyone(sentence, |it| after.is(it, "Follower") || after.is(it, "Unattached")),
+        "race" | "race.lost" => after.view.ensemble.as_ref()?.controller() == Some(sentence.node("winner")),
         _ => return None,
     })
 }

@@ -4,28 +4,32 @@
 //! also produce each of these texts.
 
 mod captions;
+mod clients;
+mod elections;
+mod faults;
 mod remarks;
+mod runs;
+mod storage;
+mod truth;
 
 use crate::checks::DESKTOP;
 use kraftscope_core::beats::{Beat, Finder, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::{Note, VoteRefusal};
-use kraftscope_core::process::Process;
-use kraftscope_core::sim::Sim;
-use kraftscope_core::view::{
-    BrokerView, ClusterView, ControllerView, Health, LogView, PartitionView, ReplicaView,
-};
 use kraftscope_scenes::{Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::transcript::{self, Entry};
 use kraftscope_words::words::Words;
+use runs::Run;
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 use std::sync::LazyLock;
-use test_support::sentences::{Audit, random_run};
+use test_support::sentences::{Audit, Sentence, random_run};
+use truth::Truth;
 
 const SEEDS: u64 = 32;
+/// How many random variants of each scenario in `runs.txt` are checked.
+const VARIANTS: u64 = 4;
 
 /// The keys of the texts that are checked.
 static STATEMENTS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
@@ -37,111 +41,39 @@ static STATEMENTS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     keys.filter(|key| !unchecked.contains(key)).collect()
 });
 
-/// The true state of a cluster with one partition.
-struct Truth {
-    view: Rc<ClusterView>,
-    health: BTreeMap<NodeId, Health>,
-    /// The owner of each session, once for each ZooKeeper server that stores it.
-    sessions: Vec<NodeId>,
-}
-
-/// A beat, and what the page says during it.
+/// A beat, and the cluster before and after it.
 struct Moment {
-    seed: u64,
     beat: Beat,
     before: Truth,
     after: Truth,
-    said: Vec<Entry>,
 }
 
-impl Truth {
-    fn of(sim: &Sim, snapshot: &Snapshot) -> Truth {
-        let health = sim.world().slots.iter().map(|slot| (slot.id, sim.world().health(slot.id))).collect();
-        let mut sessions = Vec::new();
-        for slot in sim.world().slots.iter() {
-            if let Some(Process::ZooKeeper(server)) = &slot.process {
-                sessions.extend(server.database().sessions().iter().map(|(_, session)| session.client));
+impl Moment {
+    /// A sentence is about the partition that it or its scene names, or else about any partition.
+    fn holds(&mut self, sentence: &Sentence, scene: Subject) -> Option<bool> {
+        let subject = if sentence.key.starts_with("beat.") { self.beat.subject } else { scene };
+        let rows = subject.partitions(&self.after.view);
+        let mut partitions: Vec<TopicPartition> = rows.map(|row| row.partition).collect();
+        if sentence.has("partition") {
+            partitions = vec![self.after.sim.world().names().partition(sentence.text("partition")).ok()?];
+        } else if partitions.is_empty() {
+            partitions.push(TopicPartition::default());
+        }
+        let verdicts = partitions.into_iter().map(|partition| {
+            self.before.partition = partition;
+            self.after.partition = partition;
+            match sentence.key.split_once('.')? {
+                ("beat", key) => captions::holds(key, sentence, self),
+                (_, key) => remarks::holds(key, sentence, &self.after),
             }
-        }
-        Truth { view: Rc::clone(&snapshot.view), health, sessions }
+        });
+        verdicts.max().flatten()
     }
+}
 
-    fn zookeeper_sessions(&self, broker: NodeId) -> usize {
-        self.sessions.iter().filter(|owner| **owner == broker).count()
-    }
-
-    fn row(&self) -> &PartitionView {
-        &self.view.partitions[0]
-    }
-
-    fn copy(&self, broker: NodeId) -> &ReplicaView {
-        self.row().copies.iter().find(|copy| copy.broker == broker).expect("every broker has a replica")
-    }
-
-    fn broker(&self, id: NodeId) -> &BrokerView {
-        self.view.brokers.iter().find(|broker| broker.id == id).expect("a broker")
-    }
-
-    fn controller(&self, id: NodeId) -> Option<&ControllerView> {
-        self.view.controllers.iter().find(|controller| controller.id == id)
-    }
-
-    fn log(&self, node: NodeId) -> &LogView {
-        self.view.log_of(node).unwrap_or_else(|| &self.copy(node).log)
-    }
-
-    /// The role and the epoch of a server in the log that it holds. The roles of all kinds of server share their names.
-    fn office(&self, node: NodeId) -> (String, u32) {
-        if let Some(controller) = self.controller(node) {
-            return (format!("{:?}", controller.role), controller.epoch.0);
-        }
-        if let Some(server) = self.view.zookeepers.iter().find(|server| server.id == node) {
-            return (format!("{:?}", server.role), server.epoch.0);
-        }
-        let copy = self.copy(node);
-        match &copy.raft {
-            Some(raft) => (format!("{:?}", raft.role), raft.epoch.0),
-            None => (format!("{:?}", copy.role), copy.leader_epoch.0),
-        }
-    }
-
-    fn is(&self, node: NodeId, role: &str) -> bool {
-        self.office(node).0 == role
-    }
-
-    fn epoch(&self, node: NodeId) -> u32 {
-        self.office(node).1
-    }
-
-    /// The leader that a controller or a replica follows.
-    fn leader_of(&self, node: NodeId) -> Option<NodeId> {
-        self.controller(node).map_or_else(|| self.copy(node).leader, |controller| controller.leader)
-    }
-
-    /// The processes of the same kind, including this one.
-    fn peers(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
-        self.health.keys().copied().filter(move |other| other.kind() == node.kind())
-    }
-
-    fn is_up(&self, node: NodeId) -> bool {
-        self.health[&node] == Health::Up
-    }
-
-    fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        self.view.links.iter().any(|link| link.cut && (link.from, link.to) == (from, to))
-    }
-
-    fn talks(&self, a: NodeId, b: NodeId) -> bool {
-        self.is_up(a) && self.is_up(b) && !self.is_cut(a, b) && !self.is_cut(b, a)
-    }
-
-    fn has_majority(&self, node: NodeId) -> bool {
-        2 * self.peers(node).filter(|peer| self.talks(node, *peer)).count() > self.peers(node).count()
-    }
-
-    fn is_isolated(&self, node: NodeId) -> bool {
-        self.health.keys().all(|other| *other == node || other.is_client() || !self.talks(node, *other))
-    }
+fn everyone(sentence: &Sentence, holds: impl Fn(NodeId) -> bool) -> bool {
+    let nodes = sentence.nodes("who");
+    !nodes.is_empty() && nodes.into_iter().all(holds)
 }
 
 /// The texts that are visible in a picture, each with the process that it belongs to as the argument `owner`.
@@ -162,60 +94,74 @@ fn shown(draw: impl FnOnce() -> Picture) -> Vec<Entry> {
     found
 }
 
-fn moment(history: &mut History, subject: Subject, beat: Beat) -> Moment {
-    let [(before, first), (after, last)] = [beat.from, beat.to].map(|position| {
-        history.seek(position.event);
-        let snapshot = Snapshot::of(history.sim(), subject);
-        (Truth::of(history.sim(), &snapshot), snapshot)
-    });
-    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    let stage = Stage::new(words, subject, DESKTOP);
-    let (caption, mut said) = transcript::record(|| stage.caption(&beat));
+/// The texts that are visible in a beat's caption.
+fn captioned(stage: &Stage<'_>, beat: &Beat) -> Vec<Entry> {
+    let (caption, mut said) = transcript::record(|| stage.caption(beat));
     let is_shown = |text: &str| {
         !text.is_empty() && (text == caption.sentence() || text.eq_ignore_ascii_case(&caption.why))
     };
     said.retain(|(key, _, text)| STATEMENTS.contains(key.as_str()) && is_shown(text));
-    said.extend(shown(|| {
+    said
+}
+
+/// A beat's moment, and the texts of its last frame.
+fn moment(history: &mut History, stage: &Stage<'_>, beat: Beat) -> (Moment, Vec<Entry>) {
+    let [(before, first), (after, last)] = [beat.from, beat.to].map(|position| {
+        history.seek(position.event);
+        let snapshot = Snapshot::of(history.sim(), stage.subject);
+        (Truth::of(history.sim(), &snapshot), snapshot)
+    });
+    let remarks = shown(|| {
         if beat.is_lapse() {
             stage.lapse(&beat, &last, 1.0)
         } else {
             stage.take(&beat, &first, &last).frame(1.0)
         }
-    }));
-    Moment { seed: history.genesis().seed, beat, before, after, said }
+    });
+    (Moment { beat, before, after }, remarks)
 }
 
-fn moments(seed: u64) -> Vec<Moment> {
-    let mut history = random_run(seed);
+fn check(audit: &mut Audit, Run { name, mut history, subjects, has_workload_beats, max_repeats }: Run) {
     let end = Position::of(&history);
     let first_fault = history.interventions()[0].event;
     history.seek(first_fault);
     let stretch = (Position::of(&history), end);
-    let mut moments = Vec::new();
-    for subject in [Subject::Partition(TopicPartition::default()), Subject::Quorum, Subject::Cluster] {
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
+    for subject in subjects {
         history.seek(end.event);
-        let beats = Finder::new(subject).with_follower_watermarks().between(&history, stretch, true);
-        moments.extend(beats.into_iter().map(|beat| moment(&mut history, subject, beat)));
+        let stage = Stage::new(words, subject, DESKTOP);
+        let mut repeats = BTreeMap::new();
+        for beat in
+            Finder::new(subject).with_follower_watermarks().between(&history, stretch, has_workload_beats)
+        {
+            let Beat { kind, from, to, .. } = beat;
+            let mut said = captioned(&stage, &beat);
+            let count = repeats.entry((kind, said.first().map(|entry| entry.0.clone()))).or_insert(0);
+            *count += 1;
+            if *count > max_repeats {
+                continue;
+            }
+            let (mut moment, remarks) = moment(&mut history, &stage, beat);
+            said.extend(remarks);
+            let place = || format!("{name}, {kind:?} in {subject:?}, {} to {}", from.time, to.time);
+            audit.check(said, place, |sentence| moment.holds(sentence, subject));
+        }
     }
-    moments
 }
 
 #[test]
 fn captions_and_remarks_are_true_on_random_runs() {
     let seeds: Vec<u64> = (0..4).chain(test_support::sample_seeds(4..=SEEDS - 1, 2)).collect();
-    let is_sample = (seeds.len() as u64) < SEEDS;
-    let moments: Vec<Moment> = seeds.into_iter().flat_map(moments).collect();
-    let reached: BTreeSet<&str> =
-        moments.iter().flat_map(|moment| &moment.said).map(|entry| entry.0.as_str()).collect();
-    assert!(reached.len() >= 60, "the runs reach only {reached:?}");
-    let mut audit = Audit::new(if is_sample { reached } else { STATEMENTS.clone() });
-    for moment in &moments {
-        let Beat { kind, subject, from, to, .. } = moment.beat;
-        let place = || format!("seed {}, {kind:?} in {subject:?}, {} to {}", moment.seed, from.time, to.time);
-        audit.check(moment.said.clone(), place, |sentence| match sentence.key.split_once('.')? {
-            ("beat", key) => captions::holds(key, sentence, moment),
-            (_, key) => remarks::holds(key, sentence, &moment.after),
-        });
+    let mut audit = Audit::new(STATEMENTS.clone());
+    for &seed in &seeds {
+        check(&mut audit, Run::with_faults(seed));
+    }
+    for run in test_support::sample_seeds(1..=VARIANTS, 1).into_iter().flat_map(Run::of_scenarios) {
+        check(&mut audit, run);
+    }
+    if (seeds.len() as u64) < SEEDS {
+        let produced = audit.retain_produced();
+        assert!(2 * produced > STATEMENTS.len(), "the runs produce only {produced} sentences");
     }
     audit.finish();
 }

@@ -1,8 +1,10 @@
 //! The condition of each remark and warning in a scene.
 
 use super::Truth;
+use super::clients::{memberships, owned};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::view::Health;
+use kraftscope_core::view::{Health, SegmentState, StoreCondition, TransactionFate};
+use std::collections::BTreeSet;
 use test_support::sentences::Sentence;
 
 type Condition = fn(&Truth, &Sentence) -> bool;
@@ -12,7 +14,14 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     (&["frozen"], |truth, said| truth.health[&owner(said)] == Health::Paused),
     (&["no-network"], |truth, said| truth.is_isolated(owner(said))),
     (&["fenced", "cluster.no-session"], |truth, said| truth.broker(owner(said)).fenced),
-    (&["cluster.link.cut.to"], |truth, said| !truth.talks(owner(said), said.node("n"))),
+    (&["cluster.link.cut.to"], |truth, said| {
+        match truth.view.sites.iter().find(|site| site.name.as_str() == said.text("n")) {
+            Some(site) => truth
+                .servers()
+                .any(|it| site.nodes.iter().all(|far| far.is_client() || truth.is_cut(it, *far))),
+            None => !truth.talks(owner(said), said.node("n")),
+        }
+    }),
     (&["stale-leader"], is_stale_leader),
     (&["none-active", "no-controller"], |truth, _| {
         truth.view.controllers.iter().all(|it| !it.active)
@@ -56,7 +65,9 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     }),
     (&["row.in-sync"], |truth, said| u64::from(truth.row().isr.len()) == said.number("n")),
     (&["row.commit-waits", "row.replica-silent"], |truth, _| {
-        truth.row().leader.is_some_and(|leader| truth.row().isr.iter().any(|it| !truth.talks(leader, it)))
+        truth.row().leader.is_some_and(|leader| {
+            truth.row().isr.iter().any(|it| !truth.talks(leader, it) || has_offline_directory(truth, it))
+        })
     }),
     (&["cluster.majority"], |truth, _| servers(truth).any(|it| truth.has_majority(it))),
     (&["row.no-majority", "no-majority"], lacks_majority),
@@ -73,9 +84,58 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
                 .is_some_and(|it| it.epoch.0 < truth.epoch(said.node("n")))
     }),
     (&["tally.won"], |truth, said| truth.is(owner(said), "Leader")),
-    (&["follows"], |truth, said| {
-        truth.leader_of(owner(said)).is_some_and(|it| u64::from(it.number()) == said.number("n"))
+    (&["follows"], |truth, said| names_its_leader(truth, said) && truth.has_working_leader(owner(said))),
+    (&["follows.believed"], |truth, said| {
+        names_its_leader(truth, said) && !truth.has_working_leader(owner(said))
     }),
+    (&["quorum.unanswered"], |truth, said| {
+        truth.is(said.node("n"), "Follower") && !truth.has_working_leader(said.node("n"))
+    }),
+    (&["sent-earlier", "fetch.earlier"], |truth, _| truth.row().replicas.iter().any(|it| !truth.is_up(it))),
+    (&["stale-controller"], |truth, said| truth.sim.world().active_controller() != Some(owner(said))),
+    (&["isr-believed"], |truth, said| !truth.row().isr.same_members(&said.nodes("n").into_iter().collect())),
+    (&["row.reachable"], |truth, said| {
+        let replicas = truth.row().replicas;
+        truth.row().leader.is_some_and(|leader| {
+            replicas.iter().filter(|it| truth.talks(leader, *it)).count() as u64 == said.number("n")
+        })
+    }),
+    (&["row.leader-disk"], |truth, _| truth.row().leader.is_some_and(|it| has_offline_directory(truth, it))),
+    (&["replica-offline"], |truth, said| has_offline_directory(truth, owner(said))),
+    (&["recovering"], |truth, said| truth.sim.is_starting(owner(said))),
+    (&["stuck"], |truth, said| {
+        truth.cells().any(|it| it.offset.0 == said.number("n") && it.value.as_str() == "junk")
+    }),
+    (&["not-read"], |truth, _| {
+        truth.view.consumers.iter().all(|it| {
+            !owned(truth, it.id).contains(&u64::from(truth.partition.partition))
+                || it.busy_since.is_some()
+                || truth.is_isolated(it.id)
+        })
+    }),
+    (&["group.empty"], |truth, _| truth.view.groups.iter().all(|it| it.members.is_empty())),
+    (&["group.no-coordinator"], |truth, _| truth.view.groups.iter().all(|it| !truth.is_up(it.coordinator))),
+    (&["member.outside"], |truth, said| memberships(truth, owner(said)).next().is_none()),
+    (&["member.waiting"], |truth, said| memberships(truth, owner(said)).next().is_some()),
+    (&["member.busy"], |truth, said| truth.consumer(owner(said)).busy_since.is_some()),
+    (&["member.reading"], |truth, said| owned(truth, owner(said)).len() as u64 == said.number("n")),
+    (&["member.reading.one"], |truth, said| owned(truth, owner(said)) == said.numbers("n")),
+    (&["transaction.committed"], |truth, _| {
+        truth.cells().any(|it| it.marker == Some(TransactionFate::Committed))
+    }),
+    (&["transaction.aborted"], |truth, _| {
+        truth.cells().any(|it| it.marker == Some(TransactionFate::Aborted))
+    }),
+    (&["tier.store.down"], |truth, _| truth.view.object_store == Some(StoreCondition::Down)),
+    (&["tier.store.hanging"], |truth, _| truth.view.object_store == Some(StoreCondition::Hanging)),
+    (&["tier.store.slow"], |truth, _| matches!(truth.view.object_store, Some(StoreCondition::Slow(_)))),
+    (&["tier.store.stuck", "tier.stuck"], |truth, _| {
+        truth.row().remote.iter().flatten().any(|it| it.uploading && it.state == SegmentState::CopyStarted)
+    }),
+    (&["site.no-power"], |truth, _| {
+        truth.view.sites.iter().any(|site| site.nodes.iter().all(|it| it.is_client() || !truth.is_up(*it)))
+    }),
+    (&["site.only", "site.only.brief"], has_records_in_one_site),
 ];
 
 fn condition(key: &str) -> Option<Condition> {
@@ -92,6 +152,25 @@ fn owner(sentence: &Sentence) -> NodeId {
 
 fn servers(truth: &Truth) -> impl Iterator<Item = NodeId> {
     truth.health.keys().copied().filter(|it| matches!(it.kind(), NodeKind::Controller | NodeKind::ZooKeeper))
+}
+
+fn names_its_leader(truth: &Truth, sentence: &Sentence) -> bool {
+    truth.leader_of(owner(sentence)).is_some_and(|it| u64::from(it.number()) == sentence.number("n"))
+}
+
+fn has_offline_directory(truth: &Truth, broker: NodeId) -> bool {
+    truth.sim.world().slot(broker).is_some_and(|slot| slot.logs().dirs.iter().any(|it| it.offline))
+}
+
+fn has_records_in_one_site(truth: &Truth, sentence: &Sentence) -> bool {
+    truth.view.sites.iter().any(|site| {
+        let [inside, outside] = [true, false].map(|is_inside| {
+            let copies = truth.row().copies.iter().filter(|it| site.nodes.contains(&it.broker) == is_inside);
+            let cells = copies.flat_map(|it| &it.log.cells).filter(|it| it.acknowledged);
+            cells.filter_map(|it| Some(it.record?.value)).collect::<BTreeSet<_>>()
+        });
+        inside.difference(&outside).count() as u64 == sentence.number("n")
+    })
 }
 
 fn is_stale_leader(truth: &Truth, sentence: &Sentence) -> bool {
