@@ -1,9 +1,28 @@
-//! The finding about consumers: how many read, and how a group has shared out its partitions.
+//! Findings about consumers: where one resumes, how many read, and how a group has shared out its partitions.
 
-use super::finding::{Aspect, Finding, Tone, say};
+use super::finding::{Aspect, Finding, Tone, Value, say};
 use super::observation::Observation;
 use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
+
+/// The first offset that a consumer has read after a restart.
+pub(super) fn resumption(run: &Observation<'_>) -> Option<Finding> {
+    let own = run.row()?.partition;
+    let mut notes = run.notes();
+    let node = notes.find_map(|log| match log.note {
+        Note::Crashed { node, .. } if node.kind() == NodeKind::Consumer => Some(node),
+        _ => None,
+    })?;
+    let from = notes.find_map(|log| match log.note {
+        Note::RecordsConsumed { partition, from, .. } if partition == own && log.node == Some(node) => {
+            Some(from)
+        }
+        _ => None,
+    })?;
+    let headline = say("resumed").with("node", node).with("n", Value::Number(from.0));
+    Some(Finding::new(Aspect::Resumption).says(Tone::Event, headline).because(say("rule.resume")))
+}
 
 pub(super) fn readers(run: &Observation<'_>, subject: Subject) -> Option<Finding> {
     run.row()?;

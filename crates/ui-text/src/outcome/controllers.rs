@@ -126,7 +126,12 @@ fn votes(run: &Observation<'_>) -> Option<Sentence> {
 fn old_leader(run: &Observation<'_>, winner: NodeId) -> Option<Sentence> {
     let node = run.notes().find(|log| matches!(log.note, Note::ControllerRenounced { .. }))?.node?;
     let follows = run.view.controllers.iter().any(|it| it.id == node && it.leader == Some(winner));
-    (follows && node != winner && run.is_up(node)).then(|| say("elected.deposed").with("node", node))
+    let has_resigned = run.notes().any(|log| {
+        log.node == Some(node)
+            && matches!(log.note, Note::BecameResigned { reason: ResignReason::CheckQuorum, .. })
+    });
+    let key = if has_resigned { "elected.resigned" } else { "elected.deposed" };
+    (follows && node != winner && run.is_up(node)).then(|| say(key).with("node", node))
 }
 
 pub(super) fn margin(run: &Observation<'_>) -> Option<Finding> {

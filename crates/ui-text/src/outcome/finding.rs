@@ -25,12 +25,14 @@ pub(super) enum Aspect {
     Rejoining,
     Delay,
     Leader,
+    Isr,
     ReplicaMargin,
     Controller,
     Split,
     QuorumSize,
     Election,
     QuorumMargin,
+    Resumption,
     Readers,
 }
 
@@ -49,6 +51,8 @@ pub(super) enum Value {
     Number(u64),
     Node(NodeId),
     Nodes(NodeList),
+    /// Only their numbers, for the table.
+    Ids(NodeList),
     Span(Span),
     Flag(bool),
     Records(Vec<Text>),
@@ -71,6 +75,8 @@ pub(super) struct Finding {
     pub(super) cell: Option<(&'static str, Value)>,
     pub(super) headline: Option<Sentence>,
     reasons: Vec<Sentence>,
+    /// What the reader has to learn even if another finding has the headline.
+    pub(super) sequel: Option<Sentence>,
 }
 
 impl Aspect {
@@ -78,7 +84,7 @@ impl Aspect {
         use Aspect::*;
         match subject {
             Subject::Quorum => matches!(self, Controller | Split | QuorumSize | Election | QuorumMargin),
-            Subject::Group(_) => matches!(self, Writes | Readers),
+            Subject::Group(_) => matches!(self, Writes | Resumption | Readers),
             _ => true,
         }
     }
@@ -90,6 +96,9 @@ impl Value {
             Value::Number(number) => number.to_string(),
             Value::Node(node) => words.node(*node),
             Value::Nodes(nodes) => words.list(nodes.sorted().as_slice()),
+            Value::Ids(nodes) => {
+                Vec::from_iter(nodes.iter().map(|node| node.number().to_string())).join(", ")
+            }
             Value::Span(span) => words.span(rounded(*span)),
             Value::Flag(flag) => words.tell(if *flag { "outcome.word.yes" } else { "outcome.word.no" }, &[]),
             Value::Records(values) if values.len() > MAX_NAMED_RECORDS => {
@@ -146,7 +155,7 @@ impl Sentence {
         self
     }
 
-    fn text(&self, words: &Words<'_>) -> String {
+    pub(super) fn text(&self, words: &Words<'_>) -> String {
         let args: Vec<_> = self.args.iter().map(|(name, value)| (*name, value.text(words))).collect();
         capital(&words.tell(&format!("outcome.{}", self.key), &args))
     }
@@ -161,6 +170,7 @@ impl Finding {
             cell: None,
             headline: None,
             reasons: Vec::new(),
+            sequel: None,
         }
     }
 
@@ -184,6 +194,10 @@ impl Finding {
         let reason: Option<Sentence> = reason.into();
         self.reasons.extend(reason);
         self
+    }
+
+    pub(super) fn with_sequel(self, sequel: Option<Sentence>) -> Finding {
+        Finding { sequel, ..self }
     }
 
     pub(super) fn differs_from(&self, other: Option<&Finding>) -> bool {

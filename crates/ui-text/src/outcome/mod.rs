@@ -7,6 +7,7 @@
 mod consumers;
 mod controllers;
 mod finding;
+mod losses;
 mod observation;
 mod records;
 mod replicas;
@@ -25,6 +26,8 @@ use observation::Observation;
 
 /// The number of rows beside the one about lost records.
 const MAX_OTHER_ROWS: usize = 2;
+/// The headline and its main reason.
+const MAIN_SENTENCES: usize = 2;
 /// Shorter waits differ only by the random latencies of their messages.
 const BRIEF: Span = Span::millis(20);
 
@@ -41,7 +44,7 @@ pub struct Run<'a> {
 pub struct Outcome {
     /// The most important difference.
     pub headline: String,
-    /// The sentences that explain it, and at most one about something else.
+    /// The sentences that explain it, and at most two about something else.
     pub reasons: Vec<String>,
     /// The values that differ most.
     pub rows: Vec<Row>,
@@ -127,13 +130,23 @@ pub fn compare(
         let contrast = old.zip(contrast(words, &found, &usual)).map(|(setting, text)| {
             words.tell("outcome.word.contrast", &[("setting", setting), ("text", text)])
         });
-        sentences.extend(contrast.or(other).or(rule));
+        let mut rest = found
+            .iter()
+            .filter(|finding| finding.aspect != change.aspect && finding.aspect.is_topic_of(subject));
+        match rest.find_map(|finding| finding.sequel.as_ref()) {
+            Some(sequel) => {
+                sentences.truncate(MAIN_SENTENCES);
+                sentences.push(sequel.text(words));
+                sentences.extend(contrast);
+            }
+            None => sentences.extend(contrast.or(other).or(rule)),
+        }
     } else {
         let main = if subject == Subject::Quorum { Aspect::Election } else { Aspect::Writes };
         let finding = shared.next().or(find(&found, main));
-        let count = if rule.is_some() { 1 } else { 2 };
         sentences.push(words.tell("outcome.same", &[]));
-        sentences.extend(finding.into_iter().flat_map(|finding| finding.sentences(words)).take(count));
+        sentences
+            .extend(finding.into_iter().flat_map(|finding| finding.sentences(words)).take(MAIN_SENTENCES));
         sentences.extend(rule);
     }
     Outcome {
@@ -177,11 +190,13 @@ fn findings(run: &Observation<'_>, subject: Subject) -> Vec<Finding> {
         replicas::rejoining(run),
         replicas::leader(run),
         writes::delay(run),
+        replicas::isr(run),
         replicas::margin(run),
         controllers::split(run),
         controllers::size(run),
         controllers::election(run),
         controllers::margin(run),
+        consumers::resumption(run),
         consumers::readers(run, subject),
     ];
     let (mut shown, others): (Vec<_>, Vec<_>) =

@@ -2,14 +2,15 @@
 
 use super::Run;
 use super::finding::NOTICEABLE;
+use super::losses::Losses;
 use crate::cluster::{log_of, voters};
+use crate::decision::are_connected;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::client::Producer;
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::{History, Intervention, NoteLog, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, StepId, Text, TopicPartition};
 use kraftscope_core::log::Log;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
@@ -41,6 +42,8 @@ pub(super) struct Observation<'a> {
     pub(super) accepts_writes: Option<bool>,
     /// The total time without a working controller.
     pub(super) vacancy: Span,
+    /// The records that are gone; `None` for a run without a checker.
+    pub(super) losses: Option<Losses>,
 }
 
 /// The time from a write to its acknowledgement.
@@ -73,15 +76,9 @@ pub(super) fn notes_after(history: &History, event: StepId) -> impl DoubleEndedI
     history.notes(history.first_note(event.next())..history.first_note(history.event().next()))
 }
 
-/// Whether both nodes run, and messages pass in both directions.
-pub(super) fn reaches(sim: &Sim, from: NodeId, to: NodeId) -> bool {
-    let sends = |from, to| sim.world().health(from) == Health::Up && !sim.net().is_cut(Link { from, to });
-    sends(from, to) && sends(to, from)
-}
-
 /// Those of `nodes` that a node reaches, which may include itself.
 pub(super) fn reached(sim: &Sim, node: NodeId, nodes: NodeList) -> NodeList {
-    nodes.iter().filter(|other| reaches(sim, node, *other)).collect()
+    nodes.iter().filter(|other| are_connected(sim, node, *other)).collect()
 }
 
 /// The active controller, if it can change the metadata.
@@ -110,7 +107,9 @@ impl<'a> Observation<'a> {
             delay: None,
             accepts_writes: None,
             vacancy: Span::ZERO,
+            losses: None,
         };
+        run.losses = Losses::of(&run);
         let sender = writer.as_ref().filter(|writer| writer.interval == Span::ZERO);
         run.replay(sender.map(|sender| sender.id));
         if let (Some(writer), Some(partition)) = (writer, partition) {
@@ -136,6 +135,11 @@ impl<'a> Observation<'a> {
 
     pub(super) fn leader_log(&self, partition: TopicPartition) -> Option<&'a Log<Record>> {
         log_of(self.sim(), self.sim().world().leader_of(partition)?.0?, partition)
+    }
+
+    /// Whether it is certain that no record is lost.
+    pub(super) fn is_intact(&self) -> bool {
+        self.leader().is_some() && self.losses.as_ref().is_some_and(Losses::is_empty)
     }
 
     pub(super) fn is_up(&self, node: NodeId) -> bool {

@@ -1,6 +1,6 @@
 //! Findings about the records: which are lost or stored twice, and what an acknowledgement is worth.
 
-use super::finding::{Aspect, Finding, MAX_NAMED_RECORDS, NOTICEABLE, Sentence, Tone, Value, say};
+use super::finding::{Aspect, Finding, MAX_NAMED_RECORDS, Sentence, Tone, Value, say};
 use super::observation::{Observation, notes_after};
 use crate::cluster::log_of;
 use kraftscope_core::check::Acknowledged;
@@ -13,11 +13,12 @@ use kraftscope_core::record::Record;
 use kraftscope_core::sim::action::Action;
 use std::collections::BTreeSet;
 
-/// How many of a log's latest records are searched for duplicates, and how many batches for silent losses.
+/// How many of a log's latest records are searched for duplicates.
 const MAX_COMPARED: u64 = 1_000;
 
 pub(super) fn loss(run: &Observation<'_>) -> Option<Finding> {
-    let lost = lost_records(run)?;
+    let losses = run.losses.as_ref()?;
+    let lost = &losses.acknowledged;
     let count: u32 = lost.iter().map(|(_, lost)| lost.record.count).sum();
     let finding = Finding::new(Aspect::Loss);
     if count > 0 {
@@ -26,8 +27,8 @@ pub(super) fn loss(run: &Observation<'_>) -> Option<Finding> {
             finding
                 .row("lost", count)
                 .says(Tone::Harm, headline)
-                .because(cause(run, &lost))
-                .because(visibility(run, &lost)),
+                .because(cause(run, lost))
+                .because(visibility(run, lost)),
         );
     }
     if run.leader().is_none() {
@@ -37,7 +38,7 @@ pub(super) fn loss(run: &Observation<'_>) -> Option<Finding> {
             notes.any(|log| matches!(log.note, Note::Crashed { lost: 1.., .. } | Note::DiskReplaced { .. }));
         return (!is_damaged && run.acks == Some(Acks::All)).then(|| finding.row("lost", 0_u32));
     }
-    Some(match unnoticed_losses(run) {
+    Some(match losses.unnoticed {
         0 if run.acks == Some(Acks::Zero) => finding.row("unnoticed", 0_u32),
         0 => finding.row("lost", 0_u32).says(Tone::Normal, say("kept")).because(resend(run)),
         count => finding
@@ -45,14 +46,6 @@ pub(super) fn loss(run: &Observation<'_>) -> Option<Finding> {
             .says(Tone::Harm, say("unnoticed").with("n", count))
             .because(say("rule.acks-0")),
     })
-}
-
-fn lost_records(run: &Observation<'_>) -> Option<Vec<(TopicPartition, Acknowledged)>> {
-    let once_lost = run.sim().checker()?.lost().map(|(partition, lost)| (partition, *lost));
-    let is_back = |partition, lost: &Acknowledged| {
-        run.leader_log(partition).is_some_and(|log| log.holds(lost.offset, &lost.record))
-    };
-    Some(once_lost.filter(|(partition, lost)| !is_back(*partition, lost)).collect())
 }
 
 fn cause(run: &Observation<'_>, lost: &[(TopicPartition, Acknowledged)]) -> Option<Sentence> {
@@ -135,22 +128,6 @@ pub(super) fn names(run: &Observation<'_>, series: impl Iterator<Item = Record>)
     Value::Records(records.map(|record| run.sim().value_of(record.producer, record.value)).collect())
 }
 
-/// How many of the records that were sent with `acks=0` the leader lacks. Recent ones may still be on their way.
-fn unnoticed_losses(run: &Observation<'_>) -> u32 {
-    let settled = notes_after(run.history, StepId(0)).filter(|log| log.time + NOTICEABLE < run.view.now);
-    let batches = settled.rev().filter_map(|sent| {
-        let Note::BatchSent { partition, first, count, acks: Acks::Zero, .. } = sent.note else {
-            return None;
-        };
-        let log = run.leader_log(partition).filter(|log| log.start() == Offset(0))?;
-        let mut series = log.series(log.start(), log.end()).map(|(_, entry)| entry.body);
-        let is_stored =
-            series.any(|record| Some(record.producer) == sent.node && record.position_of(first).is_some());
-        Some(if is_stored { 0 } else { count })
-    });
-    batches.take(MAX_COMPARED as usize).sum()
-}
-
 pub(super) fn duplicates(run: &Observation<'_>) -> Option<Finding> {
     let log = run.leader_log(run.row()?.partition)?;
     let first = Offset(log.end().0.saturating_sub(MAX_COMPARED)).max(log.start());
@@ -174,11 +151,6 @@ pub(super) fn duplicates(run: &Observation<'_>) -> Option<Finding> {
             .says(Tone::Harm, say("twice").with("n", count))
             .because(is_retried.then(|| say("rule.retry"))),
     })
-}
-
-/// Whether it is certain that no record is lost.
-pub(super) fn is_intact(run: &Observation<'_>) -> bool {
-    run.leader().is_some() && loss(run).is_some_and(|loss| loss.tone == Tone::Normal)
 }
 
 /// The acknowledged records of a replicated partition that only its leader has, or else its longest log.
@@ -211,7 +183,7 @@ pub(super) fn outage(run: &Observation<'_>) -> Option<Finding> {
     let actions = run.history.interventions().iter().filter(|done| done.event > run.start.event);
     let has_failed = |node| actions.clone().any(|done| done.action == Action::Crash(node, Loss::Unflushed));
     let finding = Finding::new(Aspect::Outage).says(Tone::Event, say("risk")).because(say("rule.outage"));
-    (run.row()?.replicas.iter().all(has_failed) && is_intact(run)).then_some(finding)
+    (run.row()?.replicas.iter().all(has_failed) && run.is_intact()).then_some(finding)
 }
 
 /// The risk of a weak `acks`, in a run that has got away with it.
@@ -222,8 +194,8 @@ pub(super) fn acks(run: &Observation<'_>) -> Option<Finding> {
     finding.cell = waited.map(|span| ("waited", span.into()));
 
     Some(match acks {
-        Acks::Zero if is_intact(run) => finding.says(Tone::Normal, say("risk")).because(say("rule.acks-0")),
-        Acks::One if is_intact(run) && run.row()?.replicas.len() > 1 => {
+        Acks::Zero if run.is_intact() => finding.says(Tone::Normal, say("risk")).because(say("rule.acks-0")),
+        Acks::One if run.is_intact() && run.row()?.replicas.len() > 1 => {
             finding.says(Tone::Normal, say("risk")).because(say("rule.acks-1"))
         }
         _ => finding,

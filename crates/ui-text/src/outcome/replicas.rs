@@ -1,6 +1,6 @@
 //! Findings about a partition's replicas: who leads, who has returned, and how many more may fail.
 
-use super::finding::{Aspect, Finding, NOTICEABLE, Sentence, Tone, say};
+use super::finding::{Aspect, Finding, NOTICEABLE, Sentence, Tone, Value, say};
 use super::observation::{Observation, notes_after, reached, working_controller};
 use super::records;
 use crate::cluster::log_of;
@@ -17,7 +17,7 @@ pub(super) fn unclean_election(run: &Observation<'_>) -> Option<Finding> {
     let headline = say("unclean").with("node", run.leader()?);
     let finding =
         Finding::new(Aspect::UncleanElection).says(Tone::Event, headline).because(say("rule.unclean"));
-    (choice == LeaderChoice::Unclean && records::is_intact(run)).then_some(finding)
+    (choice == LeaderChoice::Unclean && run.is_intact()).then_some(finding)
 }
 
 pub(super) fn last_election(run: &Observation<'_>) -> Option<(LeaderChoice, ChangeReason)> {
@@ -39,7 +39,8 @@ pub(super) fn stale_leader(run: &Observation<'_>) -> Option<Finding> {
     let stale = zombie(run).filter(|copy| copy.isr.contains(leader))?.broker;
     let finding =
         Finding::new(Aspect::StaleLeader).state(stale).says(Tone::Event, say("stale").with("node", leader));
-    Some(finding.because(say("stale.why").with("node", leader).with("other", stale)))
+    let replacement = say("stale.replaced").with("other", stale).with("n", run.row()?.leader_epoch.0);
+    Some(finding.because(say("stale.why").with("node", leader).with("other", stale)).because(replacement))
 }
 
 pub(super) fn rejoining(run: &Observation<'_>) -> Option<Finding> {
@@ -71,7 +72,12 @@ pub(super) fn rejoining(run: &Observation<'_>) -> Option<Finding> {
         ("rejoined", say("rule.rejoin"))
     };
     let finding = Finding::new(Aspect::Rejoining).says(Tone::Event, say(headline).with("node", node));
-    Some(finding.because(reason).because(truncation(run, node)))
+    let is_wiped =
+        run.notes().any(|log| matches!(log.note, Note::DiskReplaced { node: owner, .. } if owner == node));
+    let repair = truncation(run, node).or_else(|| is_wiped.then(|| say("wiped").with("node", node)));
+    let is_preferred = has_led == Some(true) && row.replicas.first() == Some(node);
+    let detail = repair.clone().or_else(|| is_preferred.then(|| say("rule.preferred")));
+    Some(finding.because(reason).because(detail).with_sequel(repair))
 }
 
 /// The records that a replica has deleted, and whether the producer's retry has brought them back.
@@ -86,6 +92,8 @@ fn truncation(run: &Observation<'_>, node: NodeId) -> Option<Sentence> {
     let before = Replay::before(run.history, event);
     let old = log_of(before.sim(), node, own)?;
     let new = log_of(run.sim(), node, own)?;
+    // Before 0.11, a follower also deletes records that the leader has.
+    old.diverges_at(new, end, old.end()).filter(|offset| *offset == end)?;
     let deleted = || old.series(end, old.end());
     let is_resent = deleted().all(|(_, gone)| {
         new.series(end, new.end()).any(|(_, entry)| {
@@ -108,7 +116,10 @@ pub(super) fn leader(run: &Observation<'_>) -> Option<Finding> {
     let finding = Finding::new(Aspect::Leader).state(leader);
     let reason = last_election(run).map(|(_, reason)| reason);
     if !run.notes().any(|log| matches!(log.note, Note::BecameLeader { .. })) {
-        return Some(finding.says(Tone::Normal, say("leader.stays").with("node", leader)));
+        let has_woken = run.view.mode.replication() == ReplicationPlane::Isr
+            && run.notes().any(|log| log.note == Note::Resumed { node: leader });
+        let finding = finding.says(Tone::Normal, say("leader.stays").with("node", leader));
+        return Some(finding.because(has_woken.then(|| say("leader.woke"))));
     }
     let is_handover = reason == Some(ChangeReason::ControlledShutdown);
     if reason.is_none()
@@ -122,6 +133,12 @@ pub(super) fn leader(run: &Observation<'_>) -> Option<Finding> {
             .says(Tone::Event, say("leader").with("node", leader))
             .because(is_handover.then(|| say("leader.handover"))),
     )
+}
+
+/// The members of the ISR, for the table.
+pub(super) fn isr(run: &Observation<'_>) -> Option<Finding> {
+    run.leader().filter(|_| run.view.mode.replication() == ReplicationPlane::Isr)?;
+    Some(Finding::new(Aspect::Isr).row("isr", Value::Ids(run.row()?.isr.sorted())))
 }
 
 /// How many replicas count towards a write, and how many it needs.

@@ -1,8 +1,10 @@
 //! Findings about writes: whether they work in the end, how long they had to wait, and for what.
 
 use super::finding::{Aspect, Finding, NOTICEABLE, Sentence, Tone, Value, say};
-use super::observation::{Observation, Wait, reached, reaches, working_controller};
+use super::observation::{Observation, Wait, reached, working_controller};
 use super::{records, replicas};
+use crate::cluster::log_of;
+use crate::decision::are_connected;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::mode::ReplicationPlane;
@@ -24,7 +26,8 @@ pub(super) fn availability(run: &Observation<'_>) -> Option<Finding> {
             finding
                 .row("writes", unaware.is_some())
                 .says(Tone::Harm, headline)
-                .because(why_offline(run, row)),
+                .because(why_offline(run, row))
+                .because(survivor(run, row)),
         );
     };
     if run.accepts_writes? {
@@ -40,6 +43,7 @@ pub(super) fn availability(run: &Observation<'_>) -> Option<Finding> {
     Some(
         finding
             .row("writes", false)
+            .with_sequel(Some(headline.clone()))
             .says(Tone::Harm, headline)
             .because(reason)
             .because(pending(run, row, leader)),
@@ -56,6 +60,19 @@ fn pending(run: &Observation<'_>, row: &PartitionView, leader: NodeId) -> Option
     Some(say("pending").with("records", names))
 }
 
+/// A replica that has every committed record, if none is running.
+fn survivor(run: &Observation<'_>, row: &PartitionView) -> Option<Sentence> {
+    if row.replicas.iter().any(|node| run.is_up(node)) || !run.losses.as_ref()?.is_empty() {
+        return None;
+    }
+    let committed = run.sim().checker()?.committed(row.partition).filter(|log| log.start() < log.end())?;
+    let node = row.replicas.iter().find(|node| {
+        log_of(run.sim(), *node, row.partition)
+            .is_some_and(|log| committed.diverges_at(log, committed.start(), committed.end()).is_none())
+    })?;
+    Some(say("offline.stored").with("node", node))
+}
+
 fn why_offline(run: &Observation<'_>, row: &PartitionView) -> Option<Sentence> {
     let running: NodeList = row.replicas.iter().filter(|node| run.is_up(*node)).collect();
     if running.is_empty() {
@@ -67,7 +84,7 @@ fn why_offline(run: &Observation<'_>, row: &PartitionView) -> Option<Sentence> {
     let Some(controller) = working_controller(run.sim()) else { return Some(say("offline.no-controller")) };
     match running.iter().find(|node| row.isr.contains(*node) || row.elr.contains(*node)) {
         Some(node) => {
-            (!reaches(run.sim(), node, controller)).then(|| say("offline.cut-off").with("node", node))
+            (!are_connected(run.sim(), node, controller)).then(|| say("offline.cut-off").with("node", node))
         }
         None if row.unclean_election => None,
         None => distrust(run, row).or_else(|| {
@@ -104,7 +121,8 @@ fn why_blocked(run: &Observation<'_>, row: &PartitionView, leader: NodeId) -> Op
         return None;
     }
     let reachable = reached(run.sim(), leader, row.isr);
-    let has_controller = working_controller(run.sim()).is_some_and(|node| reaches(run.sim(), leader, node));
+    let has_controller =
+        working_controller(run.sim()).is_some_and(|node| are_connected(run.sim(), leader, node));
     match row.isr.iter().find(|node| !reachable.contains(*node)) {
         // Before 2.7, a leader writes the ISR to ZooKeeper itself.
         Some(_) if run.view.ensemble.is_some() && !run.history.genesis().settings.features.alter_isr => None,
@@ -133,7 +151,7 @@ pub(super) fn delay(run: &Observation<'_>) -> Option<Finding> {
     let failover = failover(wait, row);
     let headline = say(if failover.is_some() { "stopped" } else { "delayed" }).with("span", wait.span);
     let is_clean = matches!(replicas::last_election(run), Some((LeaderChoice::InSync, _)));
-    let is_safe = failover.is_some() && is_clean && run.acks == Some(Acks::All) && records::is_intact(run);
+    let is_safe = failover.is_some() && is_clean && run.acks == Some(Acks::All) && run.is_intact();
     let safety = run.leader().filter(|_| is_safe).map(|node| say("complete").with("node", node));
     let detail = if failover.is_some() { safety } else { watermark(wait, row) };
     let reason = failover.or_else(|| isr_change(wait, row)).or_else(|| network(run, row));

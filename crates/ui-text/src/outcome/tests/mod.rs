@@ -14,8 +14,8 @@ const SPLIT_VOTE: &str =
     "release 4.2\nseed 179\ncontrollers 3\nbrokers 1\nlatency zones\n----\nrun 10ms\ncrash controller-1\n";
 
 /// The rows of the table that have conditions of their own.
-const CHECKED_ROWS: [&str; 6] =
-    ["row.lost", "row.unnoticed", "row.twice", "row.writes", "row.controller", "row.tolerated"];
+const CHECKED_ROWS: [&str; 7] =
+    ["row.lost", "row.unnoticed", "row.twice", "row.writes", "row.isr", "row.controller", "row.tolerated"];
 
 fn settled(mut history: History) -> History {
     history.seek_time(history.now() + Span::secs(55), u64::MAX);

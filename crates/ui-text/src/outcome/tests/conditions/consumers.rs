@@ -1,0 +1,32 @@
+//! The conditions of the sentences about consumers.
+
+use super::{Truth, span};
+use kraftscope_core::note::Note;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::Health;
+use test_support::sentences::Sentence;
+
+impl Truth<'_> {
+    pub(super) fn consumers(&self, name: &str, said: &Sentence) -> Option<bool> {
+        let running = self.view.consumers.iter().filter(|consumer| consumer.health == Health::Up);
+        let idle = running
+            .clone()
+            .filter(|it| it.membership.as_ref().is_some_and(|member| member.owned.is_empty()))
+            .count() as u64;
+        Some(match name {
+            "readers" | "members" => running.count() as u64 - idle == said.number("n"),
+            "resumed" => {
+                let later = self.logs().filter(|log| log.event > self.start.event);
+                let read = later.map(|log| {
+                    if let Note::RecordsConsumed { from, to, .. } = log.note { to.0 - from.0 } else { 0 }
+                });
+                said.number("n") + read.sum::<u64>() == self.copy(self.row().leader?).log.end.0
+            }
+            "members.idle" => idle == said.number("n"),
+            "members.expired" => {
+                span(said).0.abs_diff(self.view.groups[0].members[0].session_timeout.0) < Span::secs(6).0
+            }
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,94 @@
+//! The conditions of the sentences about the controllers.
+
+use super::{Truth, crashed};
+use kraftscope_core::history::Replay;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::note::{Note, VoteRefusal};
+use kraftscope_core::view::{Health, QuorumRole};
+use test_support::sentences::Sentence;
+
+impl Truth<'_> {
+    pub(super) fn controllers(&self, name: &str, said: &Sentence) -> Option<bool> {
+        let all = &self.view.controllers;
+        let ids: Vec<NodeId> =
+            all.iter().map(|it| it.id).chain(self.view.zookeepers.iter().map(|it| it.id)).collect();
+        let total = ids.len() as u64;
+        let active = self.history.sim().world().active_controller();
+        let side = ids.iter().copied().filter(|node| active.is_some_and(|active| self.talk(active, *node)));
+        let named = || all.iter().find(|it| it.id == said.node("node"));
+        let is_majority = || said.number("of") == total && said.number("min") == total / 2 + 1;
+        let was_refused = |why: &[VoteRefusal]| {
+            self.since(|_, note| matches!(note, Note::VoteRefused { candidate, reason, .. } if candidate == said.node("node") && why.contains(&reason)))
+        };
+        let survives = |count: u64| {
+            let doomed = active.into_iter().chain(side.clone().filter(|node| Some(*node) != active));
+            let sim = crashed(self.history.sim().clone(), doomed.take(count as usize));
+            sim.view(0).controllers.iter().any(|it| {
+                it.active
+                    && it.health == Health::Up
+                    && all.iter().all(|old| old.role != QuorumRole::Leader || old.epoch < it.epoch)
+            })
+        };
+        let is_active = || self.has_controller() && active == Some(said.node("node"));
+        Some(match name {
+            "controller" => is_active(),
+            "no-controller" | "no-controller.kafkaraft" => !self.has_controller(),
+            "no-controller.why" | "no-controller.why.zookeeper" => {
+                is_majority() && said.number("n") == self.largest_group(&ids) && 2 * said.number("n") <= total
+            }
+            "split" => {
+                2 * side.clone().count() as u64 > total
+                    && all.iter().any(|it| it.health == Health::Up && side.clone().all(|node| node != it.id))
+            }
+            "split.resigned" => named()?.role != QuorumRole::Leader && active == Some(said.node("other")),
+            "split.why" | "size.why" => is_majority(),
+            "size" => is_majority() && said.number("n") == (total - 1) / 2,
+            "inflated" => {
+                u64::from(named()?.epoch.0) == said.number("n")
+                    && !self.history.genesis().settings.features.pre_vote
+            }
+            "stays" => {
+                is_active()
+                    && Replay::after(self.history, self.start.event).sim().world().active_controller()
+                        == active
+            }
+            "stays.refused" => was_refused(&[VoteRefusal::LeaderAlive, VoteRefusal::IsLeader]),
+            "elected" => {
+                is_active()
+                    && self.since(|node, note| {
+                        node == active
+                            && matches!(
+                                note,
+                                Note::ControllerActivated { .. } | Note::ControllerElected { .. }
+                            )
+                    })
+            }
+            "elected.votes" => {
+                let has_voted = |node: &NodeId| {
+                    all.iter().any(|it| it.id == *node && u64::from(it.epoch.0) == said.number("n")) && (Some(*node) == active || self.logs().any(|log| {
+                    log.node == Some(*node) && matches!(log.note, Note::VoteGranted { candidate, pre_vote: false, .. } if Some(candidate) == active)
+                }))
+                };
+                2 * said.nodes("nodes").len() as u64 > total && said.nodes("nodes").iter().all(has_voted)
+            }
+            "row.controller" => (said.text("n") == "yes") == self.has_controller(),
+            "row.tolerated" => said.number("n") == (total - 1) / 2,
+            "elected.split" => {
+                let candidates = self.logs().filter(|log| matches!(log.note, Note::BecameCandidate { epoch } if u64::from(epoch.0) == said.number("n")));
+                candidates.count() > 1 && !self.logs().any(|log| matches!(log.note, Note::BecameQuorumLeader { epoch, .. } if u64::from(epoch.0) == said.number("n")))
+            }
+            "elected.behind" => was_refused(&[VoteRefusal::LogBehind]),
+            "elected.deposed" => named()?.role == QuorumRole::Follower,
+            "elected.resigned" => {
+                named()?.leader == active
+                    && self.since(|node, note| {
+                        node == Some(said.node("node")) && matches!(note, Note::BecameResigned { .. })
+                    })
+            }
+            "support" => is_active() && is_majority() && side.clone().count() as u64 == said.number("n"),
+            "no-spare-controller" => !survives(1),
+            "spare-controllers" => survives(said.number("n")),
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,67 @@
+//! The conditions of the sentences about whether writes work.
+
+use super::{Truth, crashed, names, takes_writes};
+use kraftscope_core::note::Note;
+use kraftscope_core::view::{Health, ReplicaRole};
+use test_support::sentences::Sentence;
+
+impl Truth<'_> {
+    pub(super) fn writes(&self, name: &str, said: &Sentence) -> Option<bool> {
+        let row = self.row();
+        let sim = self.history.sim();
+        let mut running = row.copies.iter().filter(|copy| copy.health == Health::Up);
+        let is_eligible = |node| row.isr.contains(node) || row.elr.contains(node);
+        let reaches_controller = |node| {
+            self.has_controller() && sim.world().active_controller().is_some_and(|it| self.talk(node, it))
+        };
+        Some(match name {
+            "offline" => {
+                running.all(|copy| !copy.is_true_leader || copy.role != ReplicaRole::Leader)
+                    && !takes_writes(sim.clone())
+            }
+            "offline.all-down" => running.count() == 0,
+            "offline.stored" => {
+                let own = &self.copy(said.node("node")).log;
+                let mut commits = self.logs().filter_map(|log| match log.note {
+                    Note::HighWatermarkAdvanced { to, .. } | Note::RaftCommitted { to, .. } => Some(to),
+                    _ => None,
+                });
+                commits.all(|end| end <= own.end)
+            }
+            "offline.no-controller" => running.count() > 0 && !self.has_controller(),
+            "offline.cut-off" => is_eligible(said.node("node")) && !reaches_controller(said.node("node")),
+            "offline.not-in-sync" => running.all(|copy| !is_eligible(copy.broker)) && !row.unclean_election,
+            "offline.restarted" => {
+                let has_restarted = self.since(|_, note| matches!(note, Note::BrokerRegistered { broker, .. } if broker == said.node("node")));
+                has_restarted && !is_eligible(said.node("node")) && is_eligible(said.node("other"))
+            }
+            "offline.waits" => {
+                running.all(|copy| !is_eligible(copy.broker))
+                    && !row.unclean_election
+                    && said.nodes("nodes").into_iter().all(is_eligible)
+            }
+            "pending" => names(said, self.copy(row.leader?).log.cells.iter().filter(|cell| !cell.committed)),
+            "row.writes" => (said.text("n") == "yes") == takes_writes(sim.clone()),
+            "minority" => 2 * self.largest_group(row.replicas.as_slice()) <= said.number("of"),
+            "works" => self.leads(said.node("node")) && takes_writes(sim.clone()),
+            "unclean" => self.leads(said.node("node")) && self.was_elected_uncleanly(),
+            "unaware" => row.leader != Some(said.node("node")) && takes_writes(sim.clone()),
+            "rejected" => row.isr.len() < row.min_isr && !takes_writes(sim.clone()),
+            "misdirected" => {
+                !self.leads(said.node("node")) && takes_writes(crashed(sim.clone(), [said.node("node")]))
+            }
+            "bypass" => takes_writes(sim.clone()),
+            "blocked" => !takes_writes(sim.clone()),
+            "blocked.no-controller" => {
+                self.copy(row.leader?).isr.contains(said.node("node")) && !reaches_controller(row.leader?)
+            }
+            "blocked.min-isr" => {
+                let rest = running.filter(|copy| {
+                    copy.in_isr && row.leader.is_some_and(|leader| self.talk(leader, copy.broker))
+                });
+                rest.count() as u64 == said.number("n") && said.number("n") < row.min_isr.into()
+            }
+            _ => return None,
+        })
+    }
+}
