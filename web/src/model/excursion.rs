@@ -211,7 +211,13 @@ impl Model {
         let (Msg::Time(msg), Some(excursion), None) = (msg, &self.excursion, &self.job) else { return false };
         let Some(end) = excursion.bounds.end else { return false };
         match (msg, excursion.ending) {
-            (TimeMsg::Back, Ending::Outcome) if self.shows_ending() => self.player.stop_at = Some(end),
+            (TimeMsg::Back, Ending::Outcome) if self.shows_ending() => {
+                self.player.stop_at = Some(end);
+                // Skipping to the outcome plays no beat.
+                if self.reel.shot().is_none() {
+                    self.previous_beat();
+                }
+            }
             (TimeMsg::Back, Ending::Outcome | Ending::Verdict) if self.is_at_start() => {}
             (TimeMsg::Forward, Ending::Outcome) if self.is_at_end() => self.watched(),
             (TimeMsg::ToEnd, Ending::Outcome) => {

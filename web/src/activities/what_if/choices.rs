@@ -2,6 +2,7 @@
 //!
 //! Invariant: the what-if's run depends on the set of choices, and not on their order.
 
+use super::casting;
 use super::performance::{IMPOSSIBLE, Performance};
 use super::premise::{Change, Premise};
 use super::script::Script;
@@ -24,6 +25,8 @@ pub(super) struct Choices {
     /// The premises that happen, with the positions and names of `base`.
     pub(super) events: Vec<Premise>,
     pub(super) variations: Vec<Variation>,
+    /// The seed of the cluster with those variations. It does not depend on `events`.
+    seed: u64,
 }
 
 /// A script with the premises in it.
@@ -38,7 +41,15 @@ impl Choices {
     pub(super) fn new(history: History, script: Script, cursor: Position, subject: Subject) -> Choices {
         let genesis = history.genesis().clone();
         let base = Rc::new(Performance::new(history, script, Vec::new()));
-        Choices { genesis, base, cursor, subject, events: Vec::new(), variations: Vec::new() }
+        Choices {
+            seed: genesis.seed,
+            genesis,
+            base,
+            cursor,
+            subject,
+            events: Vec::new(),
+            variations: Vec::new(),
+        }
     }
 
     /// Starts on the choices at a later moment of their own run.
@@ -52,6 +63,24 @@ impl Choices {
         self.variations.retain(|other| discriminant(other) != discriminant(&variation));
         let index = self.variations.partition_point(|other| other.name() < variation.name());
         self.variations.insert(index, variation);
+        self.seed = self.base.history.genesis().seed;
+        if self.variations.iter().any(|variation| variation.changes_elections()) {
+            let mut script = self.base.script.clone();
+            let index = script.insert(&self.base.history, self.cursor, Vec::new());
+            // The line after the cursor names the winner of an election that is under way.
+            script.lines.truncate(index + 2);
+            self.seed =
+                casting::seed(&self.varied(&self.variations), &self.variations, &script, self.subject);
+        }
+    }
+
+    fn varied(&self, variations: &[Variation]) -> Genesis {
+        let mut genesis = self.genesis.clone();
+        for variation in variations {
+            genesis = variation.apply(&genesis).unwrap_or(genesis);
+            genesis.seed = self.seed;
+        }
+        genesis
     }
 
     /// The scene that shows the effect of all of them.
@@ -99,10 +128,7 @@ impl Choices {
                 }
             }
             None => {
-                let vary =
-                    |genesis: Genesis, variation: &Variation| variation.apply(&genesis).unwrap_or(genesis);
-                let history = History::new(variations.iter().fold(self.genesis.clone(), vary))
-                    .map_err(|_| IMPOSSIBLE)?;
+                let history = History::new(self.varied(variations)).map_err(|_| IMPOSSIBLE)?;
                 Performance::new(history, Script::default(), variations.to_vec())
             }
         };

@@ -4,6 +4,7 @@
 //! premise adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page's address and stored
 //! state remain those of the suspended activity.
 
+mod casting;
 mod choices;
 mod offers;
 mod outcome;
@@ -32,7 +33,6 @@ use crate::run::session::Session;
 use choices::Choices;
 use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::ClusterView;
 use kraftscope_tutorials::{Sign, Syllabus};
@@ -80,7 +80,8 @@ pub struct WhatIfState {
     comparison: OnceCell<Comparison>,
     /// The offers that were tied to a message or a timeout when the choices were made.
     timed_offers: Vec<Premise>,
-    moment: OnceCell<Moment>,
+    /// The offers at that moment, with all of the choices in effect.
+    offers: OnceCell<Offers>,
     /// The bookmark and the run of the activity beneath it, which a reload returns to.
     bookmark: Option<String>,
     text: String,
@@ -88,14 +89,6 @@ pub struct WhatIfState {
     syllabus: Rc<Syllabus>,
     /// The number that the page showed for the card.
     card: Option<usize>,
-}
-
-/// The moment at which the choices were made, with all of them in effect.
-#[derive(Debug, Default)]
-struct Moment {
-    offers: Offers,
-    /// How its controllers were renamed.
-    swaps: Vec<(NodeId, NodeId)>,
 }
 
 impl WhatIfState {
@@ -108,20 +101,16 @@ impl WhatIfState {
         what_if_progress(model).map_or_else(|| model.is_at_start(), |(number, _)| number <= 1)
     }
 
-    fn moment(&self, model: &Model) -> &Moment {
-        self.moment.get_or_init(|| {
+    fn offers(&self, model: &Model) -> &Offers {
+        self.offers.get_or_init(|| {
             let choices = &self.route.choices;
             let Ok(run) = choices.perform(&choices.plan(true), &choices.variations) else {
-                return Moment::default();
+                return Offers::default();
             };
             let mut timed = self.timed_offers.clone();
             timed.retain(|premise| !choices.events.contains(premise));
-            for premise in &mut timed {
-                run.swaps.iter().for_each(|&(first, second)| premise.swap(first, second));
-            }
-            let view = run.history.sim().view(0);
-            let offers = offers_in(model, &run.history, &view, choices.subject, Some(timed));
-            Moment { offers, swaps: run.swaps }
+            timed.retain(|premise| !premise.nodes.iter().any(|node| run.lacks(*node)));
+            offers_in(model, &run.history, &run.history.sim().view(0), choices.subject, Some(timed))
         })
     }
 
@@ -193,7 +182,7 @@ fn what_if_offers(model: &Model) -> Offers {
         return Offers::default();
     }
     match model.activity.get::<WhatIfState>().filter(|what_if| what_if.is_choosing(model)) {
-        Some(what_if) => what_if.moment(model).offers.clone(),
+        Some(what_if) => what_if.offers(model).clone(),
         None => offers_in(model, model.session.history(), &model.session.view(), model.subject(), None),
     }
 }
@@ -255,15 +244,13 @@ fn suppose(model: &mut Model, premise: Premise) -> Vec<Effect> {
 }
 
 /// The choices with one more, and the timed offers of their moment.
-fn choices_with(model: &Model, mut premise: Premise) -> (Choices, Vec<Premise>) {
+fn choices_with(model: &Model, premise: Premise) -> (Choices, Vec<Premise>) {
     let timed_offers = || what_if_offers(model).all.into_iter().filter(|offer| offer.at.is_some()).collect();
     let is_simultaneous = |what_if: &WhatIfState, premise: &Premise| {
-        what_if.is_choosing(model)
-            && (premise.at.is_none() || what_if.moment(model).offers.all.contains(premise))
+        what_if.is_choosing(model) && (premise.at.is_none() || what_if.offers(model).all.contains(premise))
     };
     let (mut choices, timed) = match model.activity.get::<WhatIfState>() {
         Some(what_if) if matches!(premise.change, Change::Setup(_)) || is_simultaneous(what_if, &premise) => {
-            what_if.moment(model).swaps.iter().rev().for_each(|&(first, second)| premise.swap(first, second));
             (what_if.route.choices.clone(), what_if.timed_offers.clone())
         }
         Some(what_if) => {
@@ -296,7 +283,7 @@ fn start_what_if(model: &mut Model, premise: Premise) -> Result<(), &'static str
         route,
         comparison: OnceCell::new(),
         timed_offers,
-        moment: OnceCell::new(),
+        offers: OnceCell::new(),
         bookmark: model.bookmark(),
         status: model.activity.status(),
         text: model.stored_text(),

@@ -342,6 +342,9 @@ impl Situation<'_> {
         }
         let Some(leader) = leader else { return premises };
         premises.extend(self.crash_before_copy(leader, &followers));
+        if in_sync.len() == running.len() {
+            premises.extend(self.stale_survivor(leader, &followers));
+        }
         if followers.len() > 1 {
             let pair = [leader, followers[0]];
             premises.push(Premise::named("crash-two", &pair, crashes(&pair)));
@@ -379,6 +382,23 @@ impl Situation<'_> {
         let lines =
             [links("cut"), vec![write, "run 300ms".to_owned(), format!("crash {leader}")], links("heal")];
         Some(Premise::new("crash-uncopied", &[], Change::Lines(lines.concat())))
+    }
+
+    /// A follower misses a write and leaves the ISR, and then all other replicas crash.
+    fn stale_survivor(&self, leader: NodeId, followers: &[NodeId]) -> Option<Premise> {
+        let controller = self.history.sim().world().active_controller()?;
+        if self.view.mode.replication() == ReplicationPlane::Raft || !self.is_linked(leader, controller) {
+            return None;
+        }
+        let survivor = *followers.iter().find(|node| !self.is_linked(**node, leader)).or(followers.last())?;
+        let mut lines =
+            Vec::from_iter(self.is_linked(survivor, leader).then(|| format!("cut {leader} {survivor}")));
+        lines.push(scenario::actions::show(&send(self.view, self.subject)?, &self.history.names()));
+        lines.extend(["until note IsrShrinkProposed", "run 1s"].map(str::to_owned));
+        let others = followers.iter().copied().filter(|node| *node != survivor).chain([leader]);
+        lines.extend(others.map(|node| format!("crash {node}")));
+        lines.push(format!("heal {leader} {survivor}"));
+        Some(Premise::new("stale-survivor", &[], Change::Lines(lines)))
     }
 
     fn controller_faults(&self, row: &PartitionView) -> Vec<Premise> {

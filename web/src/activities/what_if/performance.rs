@@ -1,7 +1,7 @@
 //! Plays a script on a cluster that may differ from its own.
 //!
-//! Another controller may win an election there, so controllers are renamed by their role. A line that does not apply
-//! is listed as skipped, and a premise that does not apply is an error.
+//! If another controller wins an election there, the script's lines follow its role, but a premise keeps the numbers
+//! that the user has chosen. A line that does not apply is listed as skipped, and such a premise is an error.
 
 use super::offers;
 use super::premise::{Change, Premise, swap_names, swapped};
@@ -39,7 +39,7 @@ pub(super) struct Performance {
     pub(super) skipped: Vec<String>,
     /// The controllers that have exchanged their parts, in order.
     pub(super) swaps: Vec<(NodeId, NodeId)>,
-    /// It continues the run in which the premises were chosen, so their names are meant literally.
+    /// It continues the run in which the premises were chosen, so no controller is renamed.
     pub(super) keeps_names: bool,
 }
 
@@ -57,24 +57,36 @@ impl Performance {
 
     /// Plays the lines of `plan` that have not been played. The error is the key of a text.
     pub(super) fn complete(&mut self, plan: &Script, subject: Subject) -> Result<(), &'static str> {
-        for (index, line) in plan.lines.iter().enumerate().skip(self.script.lines.len()) {
-            let controller = self.history.sim().world().active_controller();
-            if let Some((expected, actual)) = line.controller.zip(controller) {
-                self.swap(self.swaps.iter().fold(expected, |node, &(a, b)| swapped(node, a, b)), actual);
-            }
-            let began = plan.start_of(index).time;
-            let usual_end = self.now() + line.end.time.max(began).since(began);
-            let mut instruction = line.instruction.clone();
-            let mut time = self.now();
-            match &mut instruction {
-                Instruction::Text(text) => *text = self.play(text, usual_end),
-                Instruction::Wait(milestone) => time = self.wait(*milestone, usual_end),
-                Instruction::Suppose(premises) => self.suppose(premises, subject)?,
-            }
-            let end = Position { event: self.history.event(), time: time.max(self.history.now()) };
-            self.script.lines.push(ScriptLine { instruction, end, controller, is_entry: line.is_entry });
-        }
+        while self.play_next(plan, subject)? {}
         Ok(())
+    }
+
+    /// Plays the first of those lines, and returns whether there was one.
+    pub(super) fn play_next(&mut self, plan: &Script, subject: Subject) -> Result<bool, &'static str> {
+        let index = self.script.lines.len();
+        let Some(line) = plan.lines.get(index) else { return Ok(false) };
+        let controller = self.history.sim().world().active_controller();
+        // A frozen controller counts as active until it has a successor, whose part it must not take.
+        let running = controller.filter(|node| self.history.sim().world().health(*node) == Health::Up);
+        if let Some((expected, actual)) = line.controller.zip(running) {
+            self.swap(self.swaps.iter().fold(expected, |node, &(a, b)| swapped(node, a, b)), actual);
+        }
+        let began = plan.start_of(index).time;
+        let usual_end = self.now() + line.end.time.max(began).since(began);
+        let mut instruction = line.instruction.clone();
+        let mut time = self.now();
+        match &mut instruction {
+            Instruction::Text(text) => *text = self.play(text, usual_end),
+            Instruction::Wait(milestone) => time = self.wait(*milestone, usual_end),
+            Instruction::Suppose(premises) => self.suppose(premises, subject)?,
+        }
+        let end = Position { event: self.history.event(), time: time.max(self.history.now()) };
+        self.script.lines.push(ScriptLine { instruction, end, controller, is_entry: line.is_entry });
+        Ok(true)
+    }
+
+    pub(super) fn lacks(&self, node: NodeId) -> bool {
+        self.history.sim().world().slot(node).is_none()
     }
 
     /// The time at which the next line starts. It can lie between two events.
@@ -169,7 +181,10 @@ impl Performance {
     fn suppose(&mut self, premises: &mut [Premise], subject: Subject) -> Result<(), &'static str> {
         let current = offers::faults_and_repairs(&self.history, subject);
         for premise in premises.iter_mut() {
-            self.swaps.iter().for_each(|&(first, second)| premise.swap(first, second));
+            // In a smaller quorum, the controller with the same role replaces a missing one.
+            if premise.nodes.iter().any(|node| self.lacks(*node)) {
+                self.swaps.iter().for_each(|&(first, second)| premise.swap(first, second));
+            }
             premise.follow_roles(&current);
         }
         premises.sort_by_key(|premise| (premise.phase(&current), premise.name, premise.nodes.clone()));

@@ -134,8 +134,7 @@ impl Premise {
         match &mut self.change {
             Change::Actions(actions) => named.extend(actions.iter_mut().flat_map(targets)),
             Change::Timeout(node) => named.push(node),
-            Change::Lines(lines) => lines.iter_mut().for_each(|line| *line = swap_names(line, first, second)),
-            Change::Message { .. } | Change::SplitVote | Change::Setup(_) => {}
+            Change::Message { .. } | Change::Lines(_) | Change::SplitVote | Change::Setup(_) => {}
         }
         for node in named {
             *node = swapped(*node, first, second);

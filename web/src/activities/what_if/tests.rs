@@ -37,6 +37,15 @@ fn lecture_at(name: &str, kind: Kind) -> Model {
     model
 }
 
+fn lecture_at_card(name: &str, card: &str) -> Model {
+    let mut model = lecture(name);
+    while model.activity.lesson().is_some_and(|lesson| (lesson.step + 1).to_string() != card) {
+        assert_ne!(stops::stop(&model), Some(Stop::Summary), "{name} has no card {card}");
+        press(&mut model);
+    }
+    model
+}
+
 /// Everything that a what-if must leave as it was.
 fn state(model: &Model) -> impl PartialEq + use<> {
     let run = (
@@ -136,17 +145,64 @@ fn the_order_of_two_choices_does_not_change_the_result() {
             let [first, second] = pair.map(|premise| label(&model, premise));
             let results =
                 result_of(&mut model, [&first, &second]).zip(result_of(&mut model, [&second, &first]));
-            // In another quorum, a number can name a controller with another role, as the title then shows.
-            let is_renumbered =
-                pair.iter().any(|it| matches!(it.name, "controllers" | "one-controller" | "no-pre-vote"))
-                    && pair.iter().any(|it| it.nodes.iter().any(|node| node.kind() == NodeKind::Controller));
-            if let Some((one, other)) = results.filter(|(one, other)| !is_renumbered || one.0 == other.0) {
+            if let Some((one, other)) = results {
                 compared += 1;
                 faults.extend((one != other).then_some((seed, one, other)));
             }
         }
     }
     assert!(faults.is_empty() && compared >= 8, "{compared}: {faults:#?}");
+}
+
+#[test]
+fn a_numbered_controller_is_the_same_before_and_after_the_quorum_is_changed() {
+    let mut compared = 0;
+    let mut faults = Vec::new();
+    for mut model in [lecture_at("02-election", Kind::Ballot), lecture_at_card("02-election", "7")] {
+        let (setups, mut events): (Vec<_>, Vec<_>) =
+            what_if_offers(&model).all.into_iter().partition(|it| it.group() == "setup");
+        events.retain(|it| it.nodes.iter().any(|node| node.kind() == NodeKind::Controller));
+        let pairs = setups.iter().flat_map(|setup| events.iter().map(move |event| [setup, event]));
+        for pair in test_support::sample_seeds(pairs, 6) {
+            let [setup, event] = pair.map(|premise| label(&model, premise));
+            // A smaller quorum does not offer every event.
+            let Some(one) = result_of(&mut model, [&setup, &event]) else { continue };
+            let other = result_of(&mut model, [&event, &setup]);
+            compared += 1;
+            if other.as_ref() != Some(&one) {
+                faults.push((setup, event, one, other));
+            }
+        }
+    }
+    assert!(faults.is_empty() && compared >= 5, "{compared}: {faults:#?}");
+}
+
+#[test]
+fn the_same_controller_leads_a_changed_quorum() {
+    let mut model = lecture_at_card("02-election", "7");
+    let leader = model.session.history().sim().world().active_controller().expect("a leader");
+    let crash = format!("controller {} crashes", leader.number());
+    for setup in ["there are 5 controllers", "there are 4 controllers", "there is no pre-vote"] {
+        choose(&mut model, setup);
+        choose(&mut model, &crash);
+        let run = &model.activity.what_if().expect("a what-if").route.run;
+        assert_eq!(run.script.lines.last().and_then(|line| line.controller), Some(leader), "{setup}");
+        model.send(PageMsg::Return);
+    }
+}
+
+#[test]
+fn going_back_after_skipping_to_the_outcome_shows_the_last_beat() {
+    let mut model = lecture_at("03-leader-dies", Kind::Append);
+    choose(&mut model, "the leader crashes now");
+    model.send(TimeMsg::ToEnd);
+    assert!(model.shows_ending());
+    model.send(PresentMsg::Back(TimeMsg::Back));
+    let (number, total) = what_if_progress(&model).expect("a beat");
+    assert_eq!(number, total);
+    assert!(!model.shows_ending());
+    press(&mut model);
+    assert!(model.shows_ending());
 }
 
 #[test]
@@ -176,11 +232,7 @@ fn what_ifs_answer_their_questions() {
         let [name, card, choices, expected @ ..] = &line.split(" | ").collect::<Vec<_>>()[..] else {
             panic!("{line}")
         };
-        let mut model = lecture(name);
-        while model.activity.lesson().is_some_and(|lesson| (lesson.step + 1).to_string() != *card) {
-            assert_ne!(stops::stop(&model), Some(Stop::Summary), "{line}");
-            press(&mut model);
-        }
+        let mut model = lecture_at_card(name, card);
         for choice in choices.split(" + ") {
             while choice.starts_with("then ") && !model.shows_ending() {
                 press(&mut model);

@@ -103,6 +103,10 @@ impl Variation {
         }
     }
 
+    pub(super) const fn changes_elections(self) -> bool {
+        matches!(self, Variation::Controllers(_) | Variation::NoPreVote)
+    }
+
     /// Whether this line of a script would undo the variation.
     pub(super) fn overrides(self, line: &str) -> bool {
         match self {
