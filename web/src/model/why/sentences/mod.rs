@@ -7,13 +7,14 @@ mod answers;
 mod checks;
 mod context;
 mod notes;
+mod overrides;
 mod rules;
 mod truth;
 mod warnings;
 
 use crate::i18n::decision::{card, cause, remark};
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, sentence};
+use crate::i18n::{Lang, sentence, what_if};
 use crate::model::{Model, Theme, TimeMsg};
 use crate::run::session::Session;
 use kraftscope_core::decision::{Decision, RuleKind};
@@ -28,8 +29,15 @@ use std::collections::{BTreeSet, HashSet};
 use test_support::sentences::{Audit, random_run};
 use truth::Truth;
 
-const FAMILIES: [&str; 6] =
-    ["decision.conclusion.", "decision.because.", "decision.rule.", "why-card.context.", "stuck.", "why."];
+const FAMILIES: [&str; 7] = [
+    "decision.conclusion.",
+    "decision.because.",
+    "decision.rule.",
+    "why-card.context.",
+    "stuck.",
+    "why.",
+    "what-if.reason.",
+];
 /// While nothing notable happens, each kind of decision and note is checked once in this time.
 const SAMPLE_INTERVAL: Span = Span::secs(5);
 /// [`random_run`] has each mode once in this many seeds.
@@ -179,6 +187,10 @@ impl Auditor {
                 .or_else(|| rules::holds(it, truth, decision))
                 .or_else(|| context::holds(it, truth, decision))
         });
+        for (other, kafkas) in overrides::all(truth, decision) {
+            let (_, said) = record(|| what_if::reason(words.lang, other, kafkas));
+            self.audit.check(said, place, |it| overrides::holds(it, truth, decision, other.answer));
+        }
         for fact in shown.values.iter().filter(|fact| !checks::is_labelled_right(fact, truth, decision)) {
             self.wrong_checks.insert(format!("{fact:?} ({})", place()));
         }

@@ -45,7 +45,7 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, decision: &Decision)
 }
 
 /// Whether the condition of one of these answers holds.
-fn any(truth: &Truth<'_>, decision: &Decision, answers: &[&str]) -> bool {
+pub(super) fn any(truth: &Truth<'_>, decision: &Decision, answers: &[&str]) -> bool {
     let case = Case::new(truth, decision);
     answers.iter().any(|name| case.holds(name).expect("the answer has a condition"))
 }
