@@ -165,9 +165,13 @@ impl FigureView<'_> {
         let disabled = onclick.is_none() || self.props.key_shown;
         let has_digit = self.props.has_digits && !disabled && !matches!(choice, Choice::Offset(_));
         let digit = has_digit.then(|| text("kbd", "", digit(choice).to_string()));
+        // A tick means "yes" in a picture, but Kafka's answer can be a refusal.
+        let has_owner = matches!(state, "key" | "chosen") && !matches!(choice, Choice::Offset(_));
+        let owner = has_owner
+            .then(|| text("span", "drill-owner", self.words.tell(&format!("drill.tag.{state}"), &[])));
         html! {
             <button type="button" {class} data-testid={format!("drill-choice-{choice}")} data-state={state}
-                aria-label={label} {disabled} {onclick}>{ for digit }{ content }</button>
+                aria-label={label} {disabled} {onclick}>{ for owner }{ for digit }{ content }</button>
         }
     }
 
