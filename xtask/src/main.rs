@@ -28,9 +28,7 @@ fn run() -> Result<()> {
         Some("page") => {
             let file = args.word().context("`page` needs an output file: `cargo xtask page FILE`")?;
             args.finish()?;
-            let mut parts = Parts::build(Profile::Release)?;
-            parts.add_catalogs()?;
-            shell::write(Path::new(&file), parts.single_file()?)
+            shell::write(Path::new(&file), Parts::build(Profile::Release)?.single_file()?)
         }
         Some("mutants") => mutants::run(args),
         Some("docs") => docs::run(args),
