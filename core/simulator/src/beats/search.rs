@@ -7,6 +7,7 @@ use super::{Beat, Countdown, Fact, Kind, Part, Position, Subject, Timeout, backg
 use crate::history::{History, NoteLog, Replay};
 use crate::sim::Sim;
 use crate::view::{ClusterView, Detail, Health};
+use crate::world::action::Action;
 use crate::world::step::{Delivered, Step};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -197,7 +198,10 @@ impl Search {
         let ending = parts.iter().find_map(|part| {
             Some((Countdown::ended_by(part, &self.seen, self.beat.from.time, settings)?, part))
         });
-        let (ended, expiry) = ending.unzip();
+        // A user can fire a timer while messages keep resetting it. Only a voter without a leader waited for it anyway.
+        let is_fired = parts.iter().any(|part| matches!(part.fact, Fact::Action(Action::Fire(..))));
+        let (ended, expiry) =
+            ending.filter(|(timer, _)| !is_fired || timer.timeout == Timeout::Election).unzip();
         let countdown = ended.or_else(|| self.still_running(just_before.time));
         if self.is_worth_a_beat(just_before.time, countdown) {
             return Some(self.lapse(just_before, countdown, expiry.and_then(Part::partition)));
