@@ -256,7 +256,10 @@ impl Take {
         }
         for label in &self.labels {
             let opacity = self.opacity(label.phase, progress);
-            let item = self.follow(&label.item, label.place, moved);
+            let mut item = self.follow(&label.item, label.place, moved);
+            // A label was fitted at its final position, and may not fit where its place comes from.
+            let (room_left, room_right) = (label.area.x, picture.width - label.area.right());
+            item.shift.x = item.shift.x.clamp(-room_left.max(0.0), room_right.max(0.0));
             let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
             picture.vacate_slot(label.place, area, opacity);
             picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
