@@ -167,8 +167,10 @@ impl FigureView<'_> {
         let digit = has_digit.then(|| text("kbd", "", digit(choice).to_string()));
         // A tick means "yes" in a picture, but Kafka's answer can be a refusal.
         let has_owner = matches!(state, "key" | "chosen") && !matches!(choice, Choice::Offset(_));
-        let owner = has_owner
-            .then(|| text("span", "drill-owner", self.words.tell(&format!("drill.tag.{state}"), &[])));
+        // The style sheet draws this badge. The button's name says the same in full.
+        let owner = has_owner.then(|| {
+            html! { <span class="drill-owner" data-text={self.words.tell(&format!("drill.tag.{state}"), &[])} /> }
+        });
         html! {
             <button type="button" {class} data-testid={format!("drill-choice-{choice}")} data-state={state}
                 aria-label={label} {disabled} {onclick}>{ for owner }{ for digit }{ content }</button>
