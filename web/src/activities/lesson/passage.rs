@@ -1,4 +1,4 @@
-//! Opens a [passage](kraftscope_tutorials::passage) that search has found. It changes no progress in its lesson.
+//! Opens a [passage] that search has found. It changes no progress in its lesson.
 
 use super::{LessonMsg, LessonState, begin_lesson, run_script, storyboard, turn_page};
 use crate::address::Place;
