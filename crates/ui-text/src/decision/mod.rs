@@ -1,6 +1,6 @@
 //! Puts a decision into words: an answer, the values that decided, and one question per check.
 //!
-//! A [`Card`] says only what the deciding node knows. [`cause`] and [`remark`] add what an observer sees. Each sentence
+//! A [`Card`] says only what the deciding node knows. `cause` and `remark` add what an observer sees. Each sentence
 //! has a condition in `web/src/model/why/sentences`.
 
 mod answer;
