@@ -96,10 +96,6 @@ impl<'v> State<'v> {
             racks
                 .push((None, view.brokers.iter().filter(|broker| site.nodes.contains(&broker.id)).collect()));
         }
-        let sides = split::of_cluster(view);
-        if let Some(sides) = sides.as_ref().filter(|_| racks.len() == 1) {
-            sort::by_key(&mut racks[0].1, |broker| (sides.larger.contains(&broker.id), broker.id));
-        }
         let mut state = State {
             scene,
             view,
@@ -109,8 +105,11 @@ impl<'v> State<'v> {
             leaderships: Vec::new(),
             stale_leaders: Vec::new(),
             isolated: Vec::new(),
-            sides,
+            sides: split::of_cluster(view),
         };
+        if let Some(larger) = state.sorted_sides().map(|sides| sides.larger.clone()) {
+            sort::by_key(&mut state.racks[0].1, |broker| (larger.contains(&broker.id), broker.id));
+        }
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
         state.leaderships = count_leaders(&state.rows);
