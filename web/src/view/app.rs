@@ -11,6 +11,7 @@ use super::props::Dispatcher;
 use super::sidebar::sidebar;
 use super::toolbar::toolbar;
 use super::transport::transport;
+use super::warnings::Warnings;
 use super::{cards, staging, viewpoint, welcome};
 use crate::activities::challenge::view::level_of;
 use crate::activities::compare::view::CompareStage;
@@ -20,15 +21,15 @@ use crate::activities::exercise::ExerciseState;
 use crate::activities::present::view::{lecture, remote};
 use crate::activities::{exercise, lesson, live, what_if};
 use crate::address::Page;
-use crate::i18n::{Lang, actions, sentence, tr};
+use crate::i18n::{actions, sentence, tr};
 use crate::model::{Model, PageMsg, Tab};
+use crate::platform;
 use crate::run::announcer;
 use crate::run::select::Ask;
 use crate::run::session::Session;
 use crate::screens::{self, Screens};
 use crate::store::Store;
 use crate::widgets::memo::memo;
-use crate::{platform, why};
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
 use kraftscope_core::sim::action::Action;
@@ -49,31 +50,13 @@ impl PartialEq for AppProps {
     }
 }
 
-/// The interval between explanation updates during playback, in milliseconds.
-const REASONS_EVERY: f64 = 300.0;
-
-/// The subject of the explanations. When it changes, they are recomputed immediately.
-#[derive(Clone, Copy, Debug, PartialEq)]
-struct ReasonsKey {
-    past: u64,
-    lang: Lang,
-}
-
-/// Cached explanations and their subject.
-#[derive(Clone, Debug, Default)]
-struct Reasons {
-    about: Option<ReasonsKey>,
-    at: f64,
-    stuck: Rc<Vec<String>>,
-}
-
 /// The whole page.
 #[derive(Debug)]
 pub struct App {
     send: Dispatcher,
     comparison: CompareStage,
     ask: Callback<Ask>,
-    reasons: RefCell<Reasons>,
+    warnings: RefCell<Warnings>,
 }
 
 impl Component for App {
@@ -89,7 +72,7 @@ impl Component for App {
             Callback::from(move |ask| send.now(PageMsg::Ask(ask)))
         };
         let comparison = CompareStage::new(&send);
-        App { send, comparison, ask, reasons: RefCell::default() }
+        App { send, comparison, ask, warnings: RefCell::default() }
     }
 
     fn update(&mut self, _: &Context<App>, (): ()) -> bool {
@@ -211,12 +194,12 @@ impl App {
     fn sandbox(&self, model: &Model, screens: &Screens) -> Body {
         let lang = model.lang;
         let send = &self.send;
-        let reasons = self.reasons(model);
+        let warnings = self.warnings.borrow_mut().current(model);
         // A lesson's card has the caption, and any other sentence could answer its question.
         let narration = if model.profile().is_narrated {
             Narration::default()
         } else {
-            narration(model, reasons.stuck.first().cloned())
+            narration(model, warnings.first().cloned())
         };
         let stage = if model.has_panes() { self.comparison.view(model, send) } else { self.stage(model) };
         let tab = || match model.panels.tab {
@@ -234,7 +217,7 @@ impl App {
                 { transport(model, narration, send) }
             </>
         };
-        let main = html! { <>{ sidebar(model, &screens.setup, send) }{ stage }{ self.inspector(model, &reasons) }</> };
+        let main = html! { <>{ sidebar(model, &screens.setup, send) }{ stage }{ self.inspector(model, &warnings) }</> };
         Body { look: "", toolbar: toolbar(model, send), main, footer }
     }
 
@@ -271,7 +254,7 @@ impl App {
                 <div class="oc-host" id="exercise" data-testid={id}>{ screen }</div>
                 if !state.covered {
                     <div class="oc-run">
-                        <div class="places">{ self.stage(model) }{ self.inspector(model, &self.reasons(model)) }</div>
+                        <div class="places">{ self.stage(model) }{ self.inspector(model, &self.warnings.borrow_mut().current(model)) }</div>
                         <div class="bottom">{ if state.is_lab() { self.lab_strip(model) } else { transport(model, narration(model, None), send) } }</div>
                     </div>
                 }
@@ -334,7 +317,7 @@ impl App {
         cards::beside(what_if::view::framed(stage, model, &self.send), model, &self.send)
     }
 
-    fn inspector(&self, model: &Model, reasons: &Reasons) -> Html {
+    fn inspector(&self, model: &Model, warnings: &Rc<Vec<String>>) -> Html {
         if !model.shows_right() {
             return Html::default();
         }
@@ -346,23 +329,11 @@ impl App {
             selected: model.selected,
             settings: session.genesis().settings,
             names: session.names(),
-            stuck: Rc::clone(&reasons.stuck),
+            stuck: Rc::clone(warnings),
             branches: Rc::new(session.branches()),
             send: self.send.clone(),
         };
         memo(panel, props)
-    }
-
-    /// The current explanations. During playback they are updated a few times a second rather than on every event.
-    fn reasons(&self, model: &Model) -> Reasons {
-        let mut kept = self.reasons.borrow_mut();
-        let now = platform::clock();
-        let about = ReasonsKey { past: model.session.past(), lang: model.lang };
-        if !model.player.playing || kept.about != Some(about) || now - kept.at > REASONS_EVERY {
-            let stuck = model.words(|words| why::stuck(&model.session, words));
-            *kept = Reasons { about: Some(about), at: now, stuck: Rc::new(stuck) };
-        }
-        kept.clone()
     }
 }
 

@@ -23,4 +23,5 @@ pub mod staging;
 mod toolbar;
 pub mod transport;
 mod viewpoint;
+mod warnings;
 mod welcome;
