@@ -324,6 +324,11 @@ impl Shape {
             }
             (Form::Curve(curve), Form::Curve(a), Form::Curve(b)) => *curve = a.towards(*b, t),
             (Form::Icon(_, at, ..), Form::Icon(_, a, ..), Form::Icon(_, b, ..))
+            | (
+                Form::Squares { corner: at, .. },
+                Form::Squares { corner: a, .. },
+                Form::Squares { corner: b, .. },
+            )
             | (Form::Text { at, .. }, Form::Text { at: a, .. }, Form::Text { at: b, .. }) => {
                 *at = a.towards(*b, t)
             }
@@ -471,5 +476,20 @@ impl Picture {
     pub fn hit(&self, at: Point) -> Option<&Target> {
         let at = Point::new(at.x / self.scale, at.y / self.scale);
         self.targets.iter().rev().find(|target| target.area.contains(at))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn squares_move_gradually_like_their_tile() {
+        let squares = |x| {
+            let form =
+                Form::Squares { corner: Point::new(x, 0.0), pitch: 20.0, columns: 4, first: 0, count: 3 };
+            Shape::new(form, Paint::Ok)
+        };
+        assert_eq!(squares(0.0).towards(&squares(100.0), 0.25).form, squares(25.0).form);
     }
 }

@@ -27,7 +27,10 @@ pub(super) fn enclosure(area: Rect, has_failed: bool) -> Shape {
 pub(super) fn draw(state: &State<'_>, canvas: &mut Canvas<'_>, rack: char, area: Rect, title: Rect) {
     let inside = || state.view.brokers.iter().filter(|broker| broker.rack == Some(rack));
     let outside = || state.view.brokers.iter().filter(|broker| broker.rack != Some(rack));
-    let is_cut_off = |broker: &BrokerView| outside().all(|other| state.is_cut(broker.id, other.id));
+    let is_cut_off = |broker: &BrokerView| {
+        let is_on_larger_side = state.sides.as_ref().is_some_and(|sides| sides.larger.contains(&broker.id));
+        !is_on_larger_side && outside().all(|other| state.is_cut(broker.id, other.id))
+    };
     let failure = if inside().all(|broker| broker.health != Health::Up) {
         Some("down")
     } else {

@@ -87,6 +87,17 @@ fn racks_sites_and_tiles_are_torn_too() {
 }
 
 #[test]
+fn only_the_rack_on_the_smaller_side_is_called_cut_off() {
+    let mut history = cluster(Mode::KRaft, 1, "brokers 4; set broker.rack a,a,b,b; topic orders replicas 3");
+    let script = split(&history, &[1, 2].map(NodeId::broker));
+    play(&mut history, &script);
+    let picture = still(&history, Subject::Cluster, &[]);
+    let racks = picture.targets.iter().filter(|target| matches!(target.hit, Hit::Rack(_)));
+    let cut_off: Vec<bool> = racks.map(|rack| rack.label.contains("cut off")).collect();
+    assert_eq!(cut_off, [true, false]);
+}
+
+#[test]
 fn split_quorums_render_valid_beats() {
     let mut findings = Findings::default();
     for (voters, smaller) in test_support::sample([(5, 2), (3, 1), (4, 2), (5, 1), (7, 3), (9, 4)], 2) {
