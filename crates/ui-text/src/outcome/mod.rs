@@ -15,7 +15,7 @@ mod replicas;
 mod tests;
 mod writes;
 
-use crate::words::Words;
+use crate::words::{Word, Words};
 use finding::{Aspect, Finding, Tone, Value};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::config::Acks;
@@ -111,7 +111,8 @@ pub fn compare(
 ) -> Outcome {
     let Setting { old, rule } = setting.unwrap_or_default();
     let partition = observation::main_partition(with, subject);
-    let [found, usual] = [with, without].map(|run| findings(&Observation::of(run, partition), subject));
+    let runs = [with, without].map(|run| Observation::of(run, partition));
+    let [found, usual] = runs.each_ref().map(|run| findings(run, subject));
     let differs = |finding: &&Finding| finding.differs_from(find(&usual, finding.aspect));
     let spoken = found.iter().filter(|finding| finding.headline.is_some());
     let mut changes = spoken.clone().filter(differs);
@@ -152,7 +153,7 @@ pub fn compare(
     Outcome {
         headline: sentences.remove(0),
         reasons: sentences,
-        rows: rows(words, &found, &usual, subject),
+        rows: rows(words, &found, &usual, subject, measured_acks(&runs)),
         differs: change.is_some(),
     }
 }
@@ -209,8 +210,21 @@ fn find(findings: &[Finding], aspect: Aspect) -> Option<&Finding> {
     findings.iter().find(|finding| finding.aspect == aspect)
 }
 
+/// The setting with which writes were measured in both runs, if some producer has another one.
+fn measured_acks([with, without]: &[Observation<'_>; 2]) -> Option<Acks> {
+    let acks = with.acks.filter(|_| with.acks == without.acks)?;
+    let mut producers = with.view.producers.iter().chain(&without.view.producers);
+    producers.any(|producer| producer.acks != acks).then_some(acks)
+}
+
 /// A class asks about lost records and waiting writes even if they are the same, so those rows fill the table.
-fn rows(words: &Words<'_>, found: &[Finding], usual: &[Finding], subject: Subject) -> Vec<Row> {
+fn rows(
+    words: &Words<'_>,
+    found: &[Finding],
+    usual: &[Finding],
+    subject: Subject,
+    acks: Option<Acks>,
+) -> Vec<Row> {
     let row = |finding: &Finding| {
         let other = find(usual, finding.aspect)?;
         let (label, value) = finding.cell.as_ref()?;
@@ -224,12 +238,11 @@ fn rows(words: &Words<'_>, found: &[Finding], usual: &[Finding], subject: Subjec
             && values.iter().all(|value| matches!(value, Value::Span(span) if *span < BRIEF));
         let [without, with] =
             values.map(|value| if is_noise { format!("< {}", words.span(BRIEF)) } else { value.text(words) });
-        Some(Row {
-            label: words.tell(&format!("outcome.row.{label}"), &[]),
-            without,
-            with,
-            is_worse: finding.is_worse_than(other),
-        })
+        let mut label = words.tell(&format!("outcome.row.{label}"), &[]);
+        if let (Some(acks), Aspect::Writes | Aspect::Delay) = (acks, finding.aspect) {
+            label = words.tell("outcome.word.acks", &[("label", label), ("acks", acks.word(words))]);
+        }
+        Some(Row { label, without, with, is_worse: finding.is_worse_than(other) })
     };
     let mut chosen: Vec<&Finding> =
         found.iter().filter(|finding| finding.differs_from(find(usual, finding.aspect))).collect();

@@ -102,3 +102,16 @@ fn only_a_run_that_differs_has_a_headline_of_its_own() {
     assert!(outcome.headline.starts_with("Writes stop for"), "{outcome:?}");
     assert!(outcome.rows.iter().any(|row| row.is_worse && row.without.ends_with("ms")), "{outcome:?}");
 }
+
+#[test]
+fn a_row_about_writes_names_its_acks_if_the_producers_differ() {
+    for (acks, label) in [("1", "A write waits (acks=all)"), ("all", "A write waits")] {
+        let line = format!("acks all; producer topics orders acks {acks} | | crash broker-1");
+        let (history, start) = scripted(&line).expect("a run");
+        let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
+        let usual = settled(fork(&history, start.event));
+        let outcome =
+            compare(&words, Subject::Cluster, Run::new(&history, start), Run::new(&usual, start), None);
+        assert!(outcome.rows.iter().any(|row| row.label == label), "{outcome:?}");
+    }
+}
