@@ -91,6 +91,7 @@ impl Sim {
     }
 
     /// Forwards waiting requests to the nodes that have become responsible for them.
+    #[inline(always)]
     pub(super) fn pass_on_requests(&mut self) {
         if self.admin_requests.is_empty() {
             return;

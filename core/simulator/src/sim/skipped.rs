@@ -64,12 +64,19 @@ impl Sim {
     }
 
     /// Records the positions that a consumer looked up in this step.
+    #[inline(always)]
     pub(super) fn note_first_positions(&mut self, step: &Step) {
-        let Some((node, response)) = step.node.zip(step.delivered) else { return };
-        if node.kind() != NodeKind::Consumer || !response.is(Api::ListOffsets) {
-            return;
+        if let Some(node) = step.node
+            && node.kind() == NodeKind::Consumer
+            && let Some(response) = step.delivered
+            && response.is(Api::ListOffsets)
+        {
+            self.note_listed_positions(node, response.from);
         }
-        let Some((client, broker)) = self.world.slot(node).zip(self.world.slot(response.from)) else {
+    }
+
+    fn note_listed_positions(&mut self, node: NodeId, broker: NodeId) {
+        let Some((client, broker)) = self.world.slot(node).zip(self.world.slot(broker)) else {
             return;
         };
         let Some(Process::Consumer(consumer)) = &client.process else { return };

@@ -239,6 +239,7 @@ impl World {
     }
 
     /// Applies any new commits known to this ZooKeeper server.
+    #[inline(always)]
     pub(crate) fn follow_ensemble(&mut self, node: NodeId) {
         if self.ensemble.is_none() {
             return;
