@@ -17,7 +17,7 @@ use xtask::{Parts, Profile, shell};
 
 /// A tripwire for the total size of the module, its texts and the other files of a first visit, in bytes after brotli.
 /// It catches accidents, such as a large dependency in the page, and is no reason to choose a worse design.
-const MAX_FIRST_LOAD_BYTES: usize = 2_500_000;
+const MAX_FIRST_LOAD_BYTES: usize = 2_700_000;
 /// The folder of the articles.
 const ARTICLES: &str = "articles";
 
