@@ -77,7 +77,7 @@ fn warn_about_timing(file: &Path, reason: Option<&str>) {
     if let Some(reason) = reason {
         errln!(
             "{}: warning: this file works only if 'run' stops at its last event, as in kraftscope 0.1.0, so it \
-                plays that way; to get exact times, fix this: {reason}",
+                plays that way; to get exact times, declare its timing (see docs/authoring.md) and fix this: {reason}",
             file.display()
         );
     }

@@ -5,6 +5,7 @@
 //!
 //! ```text
 //! level 1
+//! timing exact
 //! goal leader orders-0 = broker-3
 //! without crash pause
 //! par 1
@@ -18,6 +19,7 @@
 //! `levels/{en,zh}.md`. A bare `solution` line starts an alternative solution.
 
 use crate::parse::LessonError;
+use crate::timing;
 use kraftscope_core::history::{History, ScriptTiming, seal};
 use kraftscope_core::keyboard::{fold, split_once};
 use kraftscope_core::scenario::words::fold_line;
@@ -60,6 +62,7 @@ impl Level {
         let mut level = Level::default();
         let mut rest = text;
         let mut number = 0;
+        let mut declares_timing = false;
         while !rest.is_empty() {
             let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
             number += 1;
@@ -72,6 +75,10 @@ impl Level {
                     return Err(wrong(format!(
                         "level format '{value}' needs a newer kraftscope: this version supports format {FORMAT_VERSION}"
                     )));
+                }
+                timing::KEYWORD => {
+                    timing::check(value).map_err(wrong)?;
+                    declares_timing = true;
                 }
                 "title" => level.title = value.to_owned(),
                 "task" => level.task = value.to_owned(),
@@ -115,6 +122,7 @@ impl Level {
             Condition::parse(goal, &names).map_err(|message| LessonError { line: 1, message })?;
         }
         level.scenario = rest.to_owned();
+        level.set_declares_timing(declares_timing);
         Ok(level)
     }
 
@@ -126,6 +134,9 @@ impl Level {
                 text += &format!("{key} {}\n", value.replace('\n', " "));
             }
         };
+        if self.declares_timing() {
+            line(timing::KEYWORD, timing::EXACT);
+        }
         line("title", &self.title);
         line("task", &self.task);
         self.hints.iter().for_each(|hint| line("hint", hint));
@@ -139,18 +150,18 @@ impl Level {
             solution.iter().for_each(|step| text += &format!("solution {step}\n"));
         }
         // A recorded run ends with a checksum; replace it with one that covers the whole text.
-        match self.scenario.trim_end().rsplit_once("\nend ") {
+        match self.setup().trim_end().rsplit_once("\nend ") {
             Some((run, _)) => seal(format!("{text}{run}\n")),
-            None => text + &self.scenario,
+            None => text + self.setup(),
         }
     }
 
-    /// The run at the start of the challenge. It has the timing of kraftscope 0.1.0 if exact times make the setup fail
-    /// or reach the goals. The error includes the line number.
+    /// The run at the start of the challenge. Without `timing exact`, it has the timing of kraftscope 0.1.0 if exact
+    /// times make the setup fail or reach the goals. The error includes the line number.
     pub fn history(&self) -> Result<History, String> {
         let is_open = |start: &History| self.reached(start).contains(&false);
         let exact = self.history_with(ScriptTiming::Exact);
-        if exact.as_ref().is_ok_and(is_open) {
+        if self.declares_timing() || exact.as_ref().is_ok_and(is_open) {
             return exact;
         }
         self.history_with(ScriptTiming::LastEvent).ok().filter(is_open).map_or(exact, Ok)
@@ -159,7 +170,7 @@ impl Level {
     /// The run at the start of the challenge, with this timing.
     #[doc(hidden)]
     pub fn history_with(&self, timing: ScriptTiming) -> Result<History, String> {
-        History::from_text_with(&self.scenario, timing).map_err(|error| error.to_string())
+        History::from_text_with(self.setup(), timing).map_err(|error| error.to_string())
     }
 
     /// Whether each goal is reached at the cursor.

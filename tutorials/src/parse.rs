@@ -1,7 +1,7 @@
 //! Parses a chapter.
 //!
-//! A chapter has a `# Title`, a summary and a fenced `genesis` block, followed by cards. A card has a `## Heading`,
-//! which may end with its [names](crate::card_names), prose, and these fenced blocks:
+//! A chapter has a `# Title`, a summary, and fenced `timing` and `genesis` blocks, followed by cards. A card has a
+//! `## Heading`, which may end with its [names](crate::card_names), prose, and these fenced blocks:
 //!
 //! - `genesis`: starts the card on a new cluster, for example to repeat a run with another release or setting
 //! - `drawing`: like `genesis`, but starts from [drawn logs](crate::drawing)
@@ -23,7 +23,7 @@ use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scen
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::ASK;
 use crate::storyboard::{Direction, is_direction};
-use crate::{drawing, prose, script};
+use crate::{drawing, prose, script, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::collections::BTreeMap;
@@ -136,6 +136,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                     return Err(error(1, "'<details>' must be inside a card: move it below a '## ' heading"));
                 }
                 (Piece::Fence(fence), None) if fence.kind() == "genesis" => lesson.genesis = text(fence),
+                (Piece::Fence(fence), None) if fence.kind() == timing::KEYWORD => check_timing(fence)?,
                 (Piece::Fence(fence), None) if drawing::is_drawing(fence) => {
                     lesson.genesis = drawing::scenario(fence)?;
                     opening_scene = Some(drawing::SCENE.to_owned());
@@ -143,7 +144,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                 (Piece::Fence(fence), None) => {
                     return Err(error(
                         fence.line,
-                        "only a 'genesis' or 'drawing' block is allowed before the first card",
+                        "only a 'timing', 'genesis' or 'drawing' block is allowed before the first card",
                     ));
                 }
                 (Piece::Fence(fence), Some(step)) => read_fence(fence, step)?,
@@ -164,6 +165,17 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
     }
     script::check(&sections)?;
     Ok(lesson)
+}
+
+/// Whether a lesson has a `timing` block.
+pub(crate) fn declares_timing(source: &str) -> bool {
+    sections(source).is_ok_and(|sections| block_lines(&sections[0], timing::KEYWORD).next().is_some())
+}
+
+fn check_timing(fence: &Fence<'_>) -> Result<(), LessonError> {
+    let values: Vec<&str> = fence.entries().map(|line| line.text).collect();
+    let line = fence.entries().last().map_or(fence.line, |line| line.number);
+    timing::check(&values.join(" ")).map_err(|message| LessonError { line, message })
 }
 
 /// The lines of a section's blocks of one kind.
@@ -229,6 +241,10 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         "scenario" => step.script.extend(lines().map(String::from)),
         "predict" => step.predict = Some(predict(fence)?),
         "goal" => step.goal = Some(goal(fence)?),
+        timing::KEYWORD => {
+            let message = "the timing applies to the whole lesson: move this block above the first card";
+            return Err(LessonError { line: fence.line, message: message.into() });
+        }
         _ if drawing::is_drawing(fence) => {
             step.genesis = drawing::scenario(fence)?;
             if step.scene_lines().is_empty() {

@@ -191,10 +191,14 @@ pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
 
 impl Lesson {
     /// Runs a whole lesson file once, to check that a custom lesson neither hangs nor makes false claims. The run is
-    /// limited to `limit` events, or fewer on a large cluster. The error includes the line number. A lesson also
-    /// passes if it needs the timing of kraftscope 0.1.0.
+    /// limited to `limit` events, or fewer on a large cluster. The error includes the line number. A lesson without
+    /// a `timing` block also passes if it needs the timing of kraftscope 0.1.0.
     pub fn rehearse(source: &str, limit: u64) -> Result<(), LessonError> {
-        Lesson::rehearse_with(source, limit, ScriptTiming::Exact)
+        let exact = Lesson::rehearse_with(source, limit, ScriptTiming::Exact);
+        if parse::declares_timing(source) {
+            return exact;
+        }
+        exact
             .or_else(|error| Lesson::rehearse_with(source, limit, ScriptTiming::LastEvent).map_err(|_| error))
     }
 

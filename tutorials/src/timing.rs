@@ -1,13 +1,22 @@
-//! Keeps lessons, challenges and stored work from kraftscope 0.1.0 playable.
+//! Chooses the timing of a lesson, a challenge or stored work.
 //!
-//! In that release, `run` and `seek` stopped at their last event, so every later action happened a little earlier. A
-//! file does not name the release that it was written for. It therefore gets the old timing only if it fails with exact
-//! times, and a recorded attempt is matched with the start that it continues.
+//! In kraftscope 0.1.0, `run` and `seek` stopped at their last event, so every later action happened a little earlier.
+//! A file that declares exact timing always plays with exact times. Any other file may be from that release, and gets
+//! the old timing if that repairs it. A recorded attempt is matched with the start that it continues, because it may
+//! be older than the declaration.
 
 use crate::level::Level;
-use crate::{Lesson, LessonError};
+use crate::{Lesson, LessonError, parse};
 use kraftscope_core::history::{History, ScriptTiming};
+use kraftscope_core::scenario::words::fold_line;
 
+/// The kind of a lesson's block, and the first word of a challenge's line, that declares the timing.
+pub(crate) const KEYWORD: &str = "timing";
+/// The only timing that a file can declare.
+pub(crate) const EXACT: &str = "exact";
+/// The comment that starts [`Level::scenario`] if the challenge declares its timing. A file's own comment cannot be
+/// mistaken for it, because [`Level::read`] drops the comments before the scenario.
+const DECLARED: &str = "# timing exact\n";
 /// The comment that ends [`Lesson::genesis`] if the lesson needs the old timing. The reason follows it.
 const OLD_TIMING: &str = "\n# timing of kraftscope 0.1.0: ";
 /// The most events that are simulated to find out whether a lesson runs.
@@ -16,11 +25,28 @@ const MAX_TRIAL_EVENTS: u64 = 100_000;
 /// The problems of a lesson or a challenge, or the error that stops it from opening.
 type Problems = Result<Vec<String>, String>;
 
+/// Checks the value of a declaration.
+pub(crate) fn check(value: &str) -> Result<(), String> {
+    match fold_line(value.trim()).trim() {
+        EXACT => Ok(()),
+        "" => Err(format!("the timing is missing: write '{EXACT}'")),
+        other => Err(format!("unknown timing '{other}': write '{EXACT}'")),
+    }
+}
+
 impl Lesson {
-    /// Like [`Lesson::read`], for a file that may have been written for an earlier release. This runs the lesson.
+    /// The block with which a generated lesson declares its timing, before its first card.
+    #[doc(hidden)]
+    pub const TIMING_BLOCK: &str = "```timing\nexact\n```";
+
+    /// Like [`Lesson::read`], for a file that may have been written for an earlier release. This runs the lesson,
+    /// unless it declares its timing.
     #[doc(hidden)]
     pub fn read_custom(source: &str) -> Result<Lesson, LessonError> {
         let exact = Lesson::read(source)?;
+        if parse::declares_timing(source) {
+            return Ok(exact);
+        }
         let old = |reason: &str| Lesson {
             genesis: format!("{}{OLD_TIMING}{reason}", exact.genesis),
             ..exact.clone()
@@ -71,15 +97,33 @@ impl Lesson {
 }
 
 impl Level {
-    /// The timing with which a custom challenge works best. This runs its solutions.
+    /// Adds or removes the line `timing exact`.
+    #[doc(hidden)]
+    pub fn set_declares_timing(&mut self, declares: bool) {
+        self.scenario = [if declares { DECLARED } else { "" }, self.setup()].concat();
+    }
+
+    pub(crate) fn declares_timing(&self) -> bool {
+        self.scenario.starts_with(DECLARED)
+    }
+
+    /// The scenario as it is in the file.
+    pub(crate) fn setup(&self) -> &str {
+        self.scenario.strip_prefix(DECLARED).unwrap_or(&self.scenario)
+    }
+
+    /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
         if self.old_timing_reason().is_some() { ScriptTiming::LastEvent } else { ScriptTiming::Exact }
     }
 
-    /// What fails with exact times, if the challenge works better with the old timing.
+    /// What fails with exact times, if the challenge plays with the old timing.
     #[doc(hidden)]
     pub fn old_timing_reason(&self) -> Option<String> {
+        if self.declares_timing() {
+            return None;
+        }
         let problems = |timing| self.history_with(timing).map(|start| self.problems(&start));
         reason_for_old_timing(problems(ScriptTiming::Exact), || problems(ScriptTiming::LastEvent))
     }

@@ -13,6 +13,7 @@
 //! ? What does the producer notice?
 //! challenge 02-another-leader
 //! level 1
+//! timing exact
 //! goal leader orders-0 = broker-3
 //! …
 //! ```
@@ -332,7 +333,7 @@ impl Task {
         }
         self.incident().into_iter().for_each(&mut part);
         self.level.goals.iter().chain(&self.level.without).for_each(|text| part(text));
-        unsealed(&self.level.scenario).lines().for_each(part);
+        unsealed(self.level.setup()).lines().for_each(part);
         // Answers name their items, so the order does not matter.
         let items = self.items.iter().fold(0, |sum, item| {
             let mut digest = Digest::default();

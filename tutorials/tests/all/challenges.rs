@@ -17,8 +17,9 @@ fn words(language: Language) -> Vec<Challenge> {
 #[test]
 fn every_solution_solves_its_challenge_and_none_is_shorter_than_par() {
     let review = |name: String| {
-        let level =
-            Level::read(&read(&Challenge::file(&name))).unwrap_or_else(|error| panic!("{name}: {error}"));
+        let text = read(&Challenge::file(&name));
+        assert!(text.lines().any(|line| line == "timing exact"), "{name} needs the line 'timing exact'");
+        let level = Level::read(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(level.timing(), ScriptTiming::Exact, "{name} fails with exact times");
         level.review().into_iter().map(|line| format!("{name}: {line}")).collect::<Vec<_>>()
     };

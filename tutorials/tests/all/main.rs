@@ -8,6 +8,7 @@ mod challenges;
 mod chapters;
 mod chinese_terms;
 mod claims;
+mod declared_timing;
 mod drawings;
 mod drills;
 mod formats;

@@ -110,6 +110,7 @@ impl Session {
             scenario: before.to_text(),
             ..Level::default()
         };
+        definition.set_declares_timing(true);
         definition.solutions = vec![solution];
         // A solution that depends on exact timing is too fragile to offer.
         if !definition.review().is_empty() {
@@ -161,6 +162,7 @@ mod tests {
             Some(true),
             "the text needs a valid checksum, or its link counts as truncated"
         );
+        assert!(text.starts_with("level 1\ntiming exact\n"), "{text}");
         let definition = Level::read(text).expect("a challenge");
         assert_eq!((definition.par, definition.review()), (1, Vec::new()));
     }

@@ -3,7 +3,7 @@
 //! Its conclusions take their values from the run, so they stay true when the author changes the rows.
 
 use super::recording::fence;
-use kraftscope_tutorials::{Block, Run, drawing};
+use kraftscope_tutorials::{Block, Lesson, Run, drawing};
 use kraftscope_whiteboard::{Drawing, Kind, Outcome};
 use kraftscope_words::{Lang, t, tr};
 
@@ -15,7 +15,8 @@ pub(crate) fn lesson(text: &str, title: &str, lang: Lang) -> Result<String, Stri
     // Pasted text may have code fences of its own.
     let rows = Drawing::parse(text).map_err(|error| error.to_string())?.to_string();
     let block = fence("drawing", rows.trim_end());
-    let mut parts = vec![format!("# {title}"), tr(lang, "drawn.lesson.summary"), block.clone()];
+    let mut parts = vec![format!("# {title}"), tr(lang, "drawn.lesson.summary")];
+    parts.extend([Lesson::TIMING_BLOCK.to_owned(), block.clone()]);
     parts.push(format!("## {}", tr(lang, "drawn.lesson.wait")));
     parts.push(tr(lang, "drawn.lesson.wait.question"));
     parts.extend(ending(&answers.continuation, lang));
@@ -61,7 +62,6 @@ fn ending(outcome: &Outcome, lang: Lang) -> [String; 2] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kraftscope_tutorials::Lesson;
     use kraftscope_whiteboard::EXAMPLES;
 
     #[test]
@@ -70,6 +70,7 @@ mod tests {
         let drawings = examples.chain(["partition\n```text\n1 1 leader\n1 out down\n```"]);
         for (drawing, lang) in drawings.zip(Lang::WRITTEN.into_iter().cycle()) {
             let text = lesson(drawing, "", lang).and_then(|text| with_histories(&text)).expect("a draft");
+            assert!(text.contains(Lesson::TIMING_BLOCK), "{text}");
             let rows = Drawing::parse(drawing).expect("a drawing").to_string();
             assert!(notes(&text).iter().flat_map(Block::runs).map(Run::text).eq(rows.lines()));
             assert_eq!(

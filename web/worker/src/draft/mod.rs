@@ -53,6 +53,7 @@ pub(crate) fn lesson(run: &str, lang: Lang) -> Result<String, String> {
     let mut parts = vec![
         format!("# {}", words.tell("draft.title", &[])),
         words.tell("draft.summary", &[("time", time)]),
+        Lesson::TIMING_BLOCK.to_owned(),
         recording.genesis(cards.first().map_or(end, |card| card.start)),
     ];
     for (index, card) in cards.iter().enumerate() {
@@ -73,6 +74,7 @@ pub(crate) fn replay(run: &str, title: &str, scene: &str) -> Result<String, Stri
     let scene = if scene == "cluster" && start_of(&recording.history).is_some() { SCENE } else { scene };
     checked(&[
         format!("# {title}"),
+        Lesson::TIMING_BLOCK.to_owned(),
         recording.genesis(start),
         format!("## {title}"),
         fence("scene", scene),

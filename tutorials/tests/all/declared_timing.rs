@@ -1,0 +1,85 @@
+//! Checks that a mistake in a file that declares its timing is reported, even if the old timing would hide it.
+
+use kraftscope_core::history::ScriptTiming;
+use kraftscope_tutorials::task::Task;
+use kraftscope_tutorials::{CHAPTERS, Language, Lesson, Level};
+
+const CLUSTER: &str = "controllers 1\nbrokers 1\n----\nrun 5123ms";
+
+fn lesson(declaration: &str, card: &str) -> String {
+    format!("# A\n{declaration}\n```genesis\n{CLUSTER}\n```\n## B\n{card}\n")
+}
+
+fn challenge(declaration: &str, goal: &str, setup: &str) -> String {
+    format!("level 1\n{declaration}goal {goal}\npar 1\nsolution crash broker-1\n{CLUSTER}\n{setup}")
+}
+
+#[test]
+fn a_false_statement_is_an_error_at_its_line() {
+    let text = lesson(Lesson::TIMING_BLOCK, "```holds\ntime <= 5122ms\n```");
+    assert_eq!(Lesson::rehearse(&text, 10_000).map_err(|error| error.line), Err(13));
+    assert_eq!(Lesson::rehearse(&text.replace("<= 5122ms", "= 5123ms"), 10_000), Ok(()));
+}
+
+#[test]
+fn a_mistake_switches_the_timing_only_of_an_undeclared_lesson() {
+    let goal = "```goal\nreached: down broker-1\nreached: time <= 5122ms\nsolution: crash broker-1\n```";
+    for card in ["```holds\ntime <= 5122ms\n```", goal] {
+        let read = |declaration| Lesson::read_custom(&lesson(declaration, card)).expect("a lesson");
+        assert_eq!(read("").timing(), ScriptTiming::LastEvent, "{card}");
+        let declared = read(Lesson::TIMING_BLOCK);
+        assert_eq!(declared.timing(), ScriptTiming::Exact, "{card}");
+        assert_ne!(declared.check_run(), read("").check_run(), "{card}");
+    }
+}
+
+#[test]
+fn a_mistake_switches_the_timing_only_of_an_undeclared_challenge() {
+    for (goal, setup) in
+        [("down broker-1", "expect time <= 5122ms\n"), ("down broker-1\ngoal time <= 5122ms", "")]
+    {
+        let read = |declaration| Level::read(&challenge(declaration, goal, setup)).expect("a challenge");
+        for undeclared in ["", "# timing exact\n"].map(read) {
+            assert_eq!((undeclared.timing(), undeclared.review()), (ScriptTiming::LastEvent, Vec::new()));
+        }
+        let declared = read("timing exact\n");
+        assert_eq!(declared.timing(), ScriptTiming::Exact);
+        assert_eq!(declared.history().is_ok(), setup.is_empty());
+        assert!(declared.review().concat().contains("5122ms"), "{:?}", declared.review());
+    }
+}
+
+#[test]
+fn a_task_keeps_the_declaration_and_its_id_does_not_depend_on_it() {
+    let [declared, undeclared] = ["timing exact\n", ""].map(|declaration| {
+        let text = challenge(declaration, "down broker-1", "");
+        let task = Task::read(&format!("task 1\n{text}")).expect("a task");
+        assert!(task.text().contains(&text), "{}", task.text());
+        task.id()
+    });
+    assert_eq!(declared, undeclared);
+}
+
+#[test]
+fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
+    let error =
+        |declaration, card| Lesson::read(&lesson(declaration, card)).expect_err("invalid").to_string();
+    assert_eq!(error("```timing\nfast\n```", ""), "line 3: unknown timing 'fast': write 'exact'");
+    assert_eq!(error("```timing\n```", ""), "line 2: the timing is missing: write 'exact'");
+    assert_eq!(
+        error("", Lesson::TIMING_BLOCK),
+        "line 10: the timing applies to the whole lesson: move this block above the first card"
+    );
+    let error = Level::read(&challenge("timing fast\n", "down broker-1", "")).expect_err("invalid");
+    assert_eq!(error.to_string(), "line 2: unknown timing 'fast': write 'exact'");
+}
+
+/// Authors start from copies of them.
+#[test]
+fn every_built_in_lesson_declares_its_timing() {
+    for chapter in CHAPTERS {
+        for language in Language::WRITTEN {
+            assert!(chapter.source(language).contains(Lesson::TIMING_BLOCK), "{}", chapter.file(language));
+        }
+    }
+}
