@@ -1,32 +1,30 @@
 //! Chromium, which every browser command needs: starting it and its driver, and Chromium-only commands.
 use crate::process::{ChildProcess, TempDir};
 use crate::webdriver::{Http, Session, TIMEOUT};
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use launch::{Prerequisite, browsers};
 use serde_json::{Value, json};
-use std::path::PathBuf;
-use std::process::Command;
+use std::path::Path;
 
 /// A running chromedriver. It stops when dropped, and must outlive its browsers.
 #[derive(Debug)]
 pub(crate) struct Driver {
     _process: ChildProcess,
     url: String,
-    browser: PathBuf,
+    binary: Option<&'static Path>,
 }
 
 impl Driver {
     /// Starts chromedriver on a free port, first installing any missing packages if permitted.
     pub(crate) fn start() -> Result<Self> {
         for (program, why) in Prerequisite::install(&[Prerequisite::CHROMIUM, Prerequisite::CHINESE_FONT]) {
+            ensure!(program.needed_by != Prerequisite::CHROMIUM.needed_by, why);
             eprintln!("warning: {} will not work: {why}", program.needed_by);
         }
-        let browser = browsers::chromium().context("neither Chromium nor Chrome was found")?;
-        let driver = browsers::chromedriver().context("`chromedriver` was not found")?;
-        let mut command = Command::new(driver);
-        command.args(["--port=0", "--log-level=WARNING"]);
-        let (process, port) = ChildProcess::start_and_read_address(&mut command, port_in)?;
-        Ok(Self { _process: process, url: format!("http://127.0.0.1:{port}"), browser })
+        let chromium = browsers::Chromium::find().map_err(anyhow::Error::msg)?;
+        let (process, port) =
+            ChildProcess::start_and_read_address(&mut chromium.driver_command(), browsers::driver_port)?;
+        Ok(Self { _process: process, url: format!("http://127.0.0.1:{port}"), binary: chromium.binary() })
     }
 
     /// Starts a browser with an empty profile.
@@ -48,19 +46,18 @@ impl Driver {
         flags.push(format!("--user-data-dir={}", profile.path().display()));
         flags.push(format!("--host-resolver-rules=MAP {} 127.0.0.1", crate::host::INSECURE_NAME));
         flags.extend(browsers::chromium_flags().into_iter().map(String::from));
+        let mut options = json!({ "args": flags });
+        if let Some(binary) = self.binary {
+            options["binary"] = json!(binary);
+        }
         let wanted = json!({
             "browserName": "chrome",
-            "goog:chromeOptions": { "binary": self.browser, "args": flags },
+            "goog:chromeOptions": options,
             "goog:loggingPrefs": { "browser": "ALL" },
             "timeouts": { "script": TIMEOUT.as_millis() as u64, "pageLoad": TIMEOUT.as_millis() as u64 },
         });
         Ok(Session::new(Http::open(&self.url, &wanted)?, Vec::new(), profile))
     }
-}
-
-/// Extracts the port from chromedriver's startup message.
-fn port_in(line: &str) -> Option<&str> {
-    Some(line.trim_end_matches('.').rsplit_once("successfully on port ")?.1)
 }
 
 /// Chromium-only commands.

@@ -6,18 +6,19 @@ use std::process::{Command, Stdio};
 /// `yes` or `no` answers the question in advance.
 const SUDO_VAR: &str = "KRAFTSCOPE_SUDO";
 
-/// Installs each group of packages, so that one that the distribution lacks does not stop the others. Does nothing
-/// without apt-get or permission; the caller checks what is installed afterwards.
-pub(crate) fn install(groups: &[&[&str]]) {
+/// Installs each group of packages, so that one that the distribution lacks does not stop the others. Returns false
+/// without packages, apt-get or permission; otherwise the caller checks what is installed afterwards.
+pub(crate) fn install(groups: &[&[&str]]) -> bool {
     let names = groups.concat().join(" ");
     if names.is_empty() || find_program("apt-get").is_none() || !(is_root() || may_use_sudo(&names)) {
-        return;
+        return false;
     }
     eprintln!("installing {names} with apt-get");
     run(&["update"]);
     for group in groups.iter().filter(|group| !group.is_empty()) {
         run(&[&["install", "-y", "--no-install-recommends"], *group].concat());
     }
+    true
 }
 
 /// Refreshes the package lists, if that is permitted without a question.

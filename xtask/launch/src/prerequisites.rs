@@ -22,7 +22,7 @@ impl Prerequisite {
     };
     pub const CHROMIUM: Self = Self {
         needed_by: "the browser tests",
-        probe: browsers::check_chromium,
+        probe: || browsers::Chromium::find().map(drop),
         remedy: "Install Chromium or Chrome and a matching chromedriver; see \"Browsers\" in CONTRIBUTING.md",
         packages: &["chromium", "chromium-driver"],
     };
@@ -74,14 +74,22 @@ impl Prerequisite {
     /// # Errors
     /// The error names the problem and its remedy.
     pub fn check(&self) -> Result<(), String> {
-        (self.probe)().map_err(|problem| format!("{problem}. {}.", self.remedy))
+        (self.probe)().map_err(|problem| self.with_remedy(&problem))
+    }
+
+    /// A problem with the program, followed by its remedy.
+    pub fn with_remedy(&self, problem: &str) -> String {
+        format!("{problem}. {}.", self.remedy)
     }
 
     /// Tries to install those that are not usable. Returns the ones that still are not, each with its error.
     pub fn install(wanted: &[Self]) -> Vec<(Self, String)> {
-        let unusable: Vec<Self> = wanted.iter().copied().filter(|it| it.check().is_err()).collect();
-        apt::install(&unusable.iter().map(|it| it.packages).collect::<Vec<_>>());
-        unusable.into_iter().filter_map(|it| Some((it, it.check().err()?))).collect()
+        let with_error = |it: &Self| Some((*it, it.check().err()?));
+        let unusable: Vec<_> = wanted.iter().filter_map(with_error).collect();
+        if !apt::install(&unusable.iter().map(|(it, _)| it.packages).collect::<Vec<_>>()) {
+            return unusable;
+        }
+        unusable.iter().filter_map(|(it, _)| with_error(it)).collect()
     }
 }
 

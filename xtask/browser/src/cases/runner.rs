@@ -129,7 +129,7 @@ impl Runner {
     fn run_engine(&self, engine: &EngineCases) -> Result<()> {
         let name = engine.engine.name;
         let prerequisite = engine.engine.prerequisite;
-        if let Err(why) = prerequisite.check() {
+        if let Err(why) = engine.engine.check() {
             launch::skip(prerequisite.needed_by, &why).map_err(anyhow::Error::msg)?;
             self.tally().skipped += engine.cases.len();
             return Ok(());
