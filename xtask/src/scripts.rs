@@ -39,5 +39,6 @@ pub(crate) fn run(write: bool) -> Result<()> {
 
 fn compiler() -> Result<PathBuf> {
     launch::Prerequisite::NODE.check().map_err(anyhow::Error::msg)?;
-    xtask::install::npm("typescript", TYPESCRIPT, "typescript/bin/tsc")
+    // Some releases of Node.js, such as 20.9, refuse `bin/tsc`, which is a module without a file extension.
+    xtask::install::npm("typescript", TYPESCRIPT, "typescript/lib/tsc.js")
 }
