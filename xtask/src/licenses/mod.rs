@@ -18,9 +18,10 @@ const PROGRAMS: [(&str, &[&str]); 3] = [
     ("cli/Cargo.toml", &["x86_64-unknown-linux-musl", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"]),
 ];
 
-/// The components that are not crates from a registry, and the files with their licences.
-const OTHER_LICENSES: [(&str, &str); 2] = [
+/// The components that are not crates from a registry, and the files with their licences or notices.
+const OTHER_LICENSES: [(&str, &str); 3] = [
     ("kraftscope\nThe Rust standard library, by The Rust Project Developers", "LICENSE"),
+    ("Apache Kafka, under the licence above", "NOTICE"),
     ("The Inter typeface", "static/font/LICENSE.txt"),
 ];
 
@@ -95,6 +96,17 @@ mod tests {
         let tree = shell::output(tree.args(["--manifest-path", manifest, "--target", target]))?;
         // Parentheses hold a path in the project, or mark a repetition.
         Ok(tree.lines().filter(|line| !line.contains('(')).map(str::to_owned).collect())
+    }
+
+    #[test]
+    fn code_that_a_crate_bundles_has_its_own_notice() -> Result<()> {
+        let text = shell::read(&shell::root().join(FILE))?;
+        let mut stemmers = text.split("\n====").filter(|section| section.contains("\nrust-stemmers v"));
+        assert!(
+            stemmers.any(|section| section.contains("Dr Martin Porter")),
+            "{FILE} lacks Snowball's notice"
+        );
+        Ok(())
     }
 
     #[test]
