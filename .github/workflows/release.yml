@@ -13,6 +13,9 @@ on:
 permissions:
   contents: read
 
+env:
+  TAG: ${{ inputs.tag || github.ref_name }}
+
 defaults:
   run:
     shell: bash
@@ -23,6 +26,8 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
+      - name: Check the tag before the long build
+        run: sh .github/check-tag.sh "$TAG"
       - run: rustup toolchain install
       - name: Build dist, and run the smoke tests on it
         run: cargo xtask test --dist
@@ -118,15 +123,19 @@ jobs:
     env:
       GH_REPO: ${{ github.repository }}
       GH_TOKEN: ${{ github.token }}
-      TAG: ${{ inputs.tag || github.ref_name }}
       NOTES: To use kraftscope, download kraftscope.html and open it in a browser. docs/hosting.md describes the other files.
     steps:
+      - uses: actions/checkout@v6
+      - name: Check that the tag has not been created elsewhere or moved since
+        run: sh .github/check-tag.sh "$TAG"
       - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
+          path: target/assets
       # A tag that was made on GitHub's release page has a release already. A new release is published only after its
       # files are attached, so it may be immutable.
       - name: Attach the files to the tag's release
+        working-directory: target/assets
         run: |
           sha256sum kraftscope* > SHA256SUMS
           if gh release view "$TAG"; then
