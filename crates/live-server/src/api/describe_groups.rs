@@ -1,7 +1,7 @@
 //! DescribeGroups: the state and members of classic groups.
 //!
 //! It reads the current state and is not recorded in the run.
-//! Source: `KafkaApis.handleDescribeGroupsRequest`.
+//! Source: `KafkaApis.handleDescribeGroupsRequest`, `GroupMetadataManager.describeGroups`.
 //!
 //! Left out: client hosts. Every member is reported as connecting from this machine.
 
@@ -30,21 +30,16 @@ fn describe_one(state: &mut State, broker: NodeId, (id, version): (&GroupId, i16
     };
     let group = match state.group(broker, name) {
         Err(error) => return answer.with_error_code(code(error)),
-        Ok(None) => {
-            let answer = answer.with_group_state(text("Dead"));
-            // Older versions report a dead group instead of an error.
-            let why = format!("Group {} not found.", id.as_str());
-            return match version {
-                ..6 => answer,
-                _ => answer
-                    .with_error_code(ResponseError::GroupIdNotFound.code())
-                    .with_error_message(Some(text(&why))),
-            };
-        }
+        Ok(None) => return dead(answer, version, "not found"),
         Ok(Some(group)) => group,
     };
-    let answer = answer.with_protocol_type(text("consumer"));
-    let Members::Classic(group) = &group.members else { return answer.with_group_state(text("Empty")) };
+    let group = match &group.members {
+        Members::Nobody => {
+            return answer.with_protocol_type(text("consumer")).with_group_state(text("Empty"));
+        }
+        Members::Consumer(_) => return dead(answer, version, "is not a classic group"),
+        Members::Classic(group) => group,
+    };
     let members = group.members.keys().map(|&member| {
         let (metadata, assignment) = state.group_data.of((name, member), group.protocol);
         DescribedGroupMember::default()
@@ -56,7 +51,20 @@ fn describe_one(state: &mut State, broker: NodeId, (id, version): (&GroupId, i16
     });
     let leader = group.leader.and_then(|leader| state.group_data.of((name, leader), group.protocol).0);
     answer
+        .with_protocol_type(text("consumer"))
         .with_group_state(text(group.state.name()))
         .with_protocol_data(leader.map(|(name, _)| name.clone()).unwrap_or_default())
         .with_members(members.collect())
+}
+
+/// The answer if there is no classic group with this id. Versions before 6 report no error.
+fn dead(answer: DescribedGroup, version: i16, reason: &str) -> DescribedGroup {
+    let message = format!("Group {} {reason}.", answer.group_id.as_str());
+    let answer = answer.with_group_state(text("Dead"));
+    match version {
+        ..6 => answer,
+        _ => answer
+            .with_error_code(ResponseError::GroupIdNotFound.code())
+            .with_error_message(Some(text(&message))),
+    }
 }

@@ -17,6 +17,7 @@ use kafka_protocol::messages::*;
 /// Before 4.3, a new member's assignment is not delayed (KIP-1263).
 const THREE: &str = "release 4.2\nbrokers 3\ntopic orders partitions 2 replicas 3\n";
 const LOADS: i16 = 14;
+const GROUP_ID_NOT_FOUND: i16 = 69;
 const FENCED_INSTANCE_ID: i16 = 82;
 const STALE_MEMBER_EPOCH: i16 = 113;
 
@@ -285,4 +286,21 @@ fn an_old_broker_offers_only_the_apis_of_its_release() {
         client.try_ask(ApiKey::ConsumerGroupHeartbeat, 1, &joins("3XkaQ", &[]));
     assert_eq!(refused, None, "the connection is closed");
     live.stop();
+}
+
+/// Source: `GroupMetadataManager.describeGroups`, KIP-1043.
+#[test]
+fn describe_groups_does_not_find_a_group_of_the_consumer_protocol() {
+    let (_live, addresses) = start(THREE);
+    topic(&addresses, "orders");
+    let mut client = coordinator(&addresses, 0, "billing", "first");
+    assert_eq!(beat(&mut client, &joins("3XkaQ-_8TvKq0example7A", &["orders"])).error_code, 0);
+    let request = DescribeGroupsRequest::default().with_groups(vec![GroupId(word("billing"))]);
+    let not_classic = Some("Group billing is not a classic group.");
+    for (version, error) in [(5, (0, None)), (6, (GROUP_ID_NOT_FOUND, not_classic))] {
+        let response: DescribeGroupsResponse = client.ask(ApiKey::DescribeGroups, version, &request);
+        let group = &response.groups[0];
+        assert_eq!((group.group_state.as_str(), group.protocol_type.as_str()), ("Dead", ""));
+        assert_eq!((group.error_code, group.error_message.as_deref()), error);
+    }
 }
