@@ -40,6 +40,10 @@ pub enum Advice {
     MatchTerm,
     /// A line lists replicas, as `ISR: 1,2` does.
     MarkRows,
+    /// Each row has one offset, which may be its last record's or its log end offset.
+    WriteLogEnd,
+    /// A number seems to have a thousands separator, where it could also be a list.
+    NoSeparator,
 }
 
 /// What is wrong with a text. Its `Display` form includes the remedy.
@@ -101,8 +105,16 @@ impl ParseError {
                 "'{word}' contradicts the logs: a leader has every record of its epoch and none of a later one, \
                  as in 'leader of term 3: 1 3'"
             ),
-            Some(Advice::MarkRows) => {
-                format!("remove the line '{word}', and mark each row outside the ISR, as in '1 1 out'")
+            Some(Advice::MarkRows) => format!(
+                "if this line is a log, replace '{word}' with a name such as 'S2'; if it lists brokers, remove it \
+                 and mark each row outside the ISR, as in '1 1 out'"
+            ),
+            Some(Advice::WriteLogEnd) => format!(
+                "is '{word}' the last record or the end of the log? In each row, write the offset after the last \
+                 record, as in 'LEO=38'"
+            ),
+            Some(Advice::NoSeparator) => {
+                format!("if '{word}' is one offset, write it without the separator, as in 'LEO=1005'")
             }
         }
     }

@@ -172,6 +172,11 @@ pub(super) fn is_usual_name(word: &Token<'_>) -> bool {
     }
 }
 
+/// Whether a word is like `m0`.
+pub(super) fn is_message(word: &Token<'_>) -> bool {
+    matches!(word.stem().as_str(), "m" | "msg" | "消息") && word.number().is_some()
+}
+
 /// Whether the tokens begin like `term 1, term 1, term 2`.
 fn lists_terms(tokens: &[Token<'_>]) -> bool {
     contains(&tokens[1..tokens.len().min(5)], Class::Term)
@@ -180,13 +185,12 @@ fn lists_terms(tokens: &[Token<'_>]) -> bool {
 /// Whether the first word is a record, as in `m0 m1` and `a b c`, and not a label, as in `A m0` and `m1 1 1`.
 fn starts_named_log(tokens: &[Token<'_>]) -> bool {
     let first = tokens[0];
-    let is_message = matches!(first.stem().as_str(), "m" | "msg" | "消息") && first.number().is_some();
     let is_pair = tokens.get(1).is_some_and(|next| first.distance(next) == 0 && next.is_one_of("( : @ /"));
     match tokens[1..].iter().find(|token| token.class == Class::Word) {
         Some(next) if first.text().len() == 1 => next.text().len() == 1,
         Some(next) if next.stem() == first.stem() => true,
         _ => {
-            is_message
+            is_message(&first)
                 && (is_pair
                     || !tokens.iter().any(|token| token.class.is_cell() || token.class == Class::LogEnd))
         }

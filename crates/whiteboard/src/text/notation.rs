@@ -47,7 +47,11 @@ impl Notation {
             Shape::Offset | Shape::MarkedPair => {
                 let offset =
                     |record: &Record<'_>| record.value(Class::Offset, 0).or(record.value(Class::Number, 0));
-                Notation { epoch_index: Some(0), first_offset: Some(first_offset(&records, &offset)?) }
+                let has_only_ends = shape == Shape::Offset && rows.iter().all(|row| row.log.end() <= 1);
+                let advice = Some(if has_only_ends { Advice::WriteLogEnd } else { Advice::WritePairs });
+                let first =
+                    first_offset(&records, &offset).map_err(|error| ParseError { advice, ..error })?;
+                Notation { epoch_index: Some(0), first_offset: Some(first) }
             }
             Shape::PlainPair => match (numbers_from(0), numbers_from(1)) {
                 (Ok(first), _) => Notation { epoch_index: Some(1), first_offset: Some(first) },

@@ -8,8 +8,8 @@ use super::numbering::check_numbering;
 use super::record::has_number_pairs;
 use super::remark::Warnings;
 use super::row::{RowSyntax, has_bullet};
-use super::token::{Class, Token, contains, peek, tokenize, words};
-use super::{FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Remark, Warning};
+use super::token::{Class, Token, contains, peek, split_number, tokenize, words};
+use super::{Advice, FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Remark, Warning};
 use crate::drawing::{Drawing, Kind, Limit};
 
 /// A drawing as it was written.
@@ -72,9 +72,10 @@ impl Drawing {
             )
             .collect();
         let mut parser = Parser { default_kind, ..Parser::default() };
-        parser.read(&source)?;
+        parser.read(&source).map_err(|error| blame_separator(error, &source))?;
         let kind = parser.kind.or(default_kind).ok_or(error(1, Problem::MissingKind))?;
-        let drawing = build(kind, &parser.syntax, &mut parser.warnings)?;
+        let drawing = build(kind, &parser.syntax, &mut parser.warnings)
+            .map_err(|error| blame_separator(error, &source))?;
         drawing.check_limits().map_err(|limit| error(source.len(), Problem::Limit(limit)))?;
         check_numbering(&parser.syntax, &drawing, &mut parser.warnings);
         Ok((drawing, parser.warnings.into_list()))
@@ -203,6 +204,11 @@ impl<'a> Parser<'a> {
         };
         attributes.extend(read_note(note, &mut self.warnings));
         let row = RowSyntax::read(first, &tokens, attributes, self.has_pairs, &mut self.warnings)?;
+        // In a table, the comma in `| 1,005 |` would start another cell.
+        let is_table = self.syntax.header.is_some() && line.iter().any(|token| token.is_one_of("| \t"));
+        if let Some(number) = split_number(line).filter(|_| is_table && row.log.end() == 0) {
+            return Err(number.refuse(Advice::NoSeparator));
+        }
         let rows = &mut self.syntax.rows;
         if rows.len() == *kind.rows().end() {
             return Err(first.error(Problem::Limit(Limit::Rows(kind))));
@@ -224,6 +230,13 @@ impl<'a> Parser<'a> {
         rows.push(row);
         Ok(())
     }
+}
+
+/// Replaces an error within a number such as `1,005`, whose halves were read separately.
+fn blame_separator(error: ParseError, source: &[Vec<char>]) -> ParseError {
+    let line = source.get(error.line - 1).map_or(&[][..], Vec::as_slice);
+    let number = split_number(&tokenize(error.line, line)).filter(|number| number.covers(error.column));
+    number.map_or(error, |number| number.refuse(Advice::NoSeparator))
 }
 
 /// Splits a line before its note, which is the whole of a sentence in parentheses, or else begins with an arrow.

@@ -1,7 +1,7 @@
 //! Reads one row: its label, its records, and the attributes and notes after them.
 
 use super::attribute::{Attribute, read_note};
-use super::label::{Label, is_usual_name};
+use super::label::{Label, is_message, is_usual_name};
 use super::record::Log;
 use super::remark::Warnings;
 use super::token::{Class, Token, contains, peek};
@@ -65,6 +65,17 @@ impl<'a> RowSyntax<'a> {
         self.attribute(Class::LogEnd).filter(|_| self.log.cells.is_empty())
     }
 
+    /// Whether a line that begins with `ISR` or `OSR` is about one replica, and has records that cannot be brokers.
+    fn is_one_members_log(&self) -> bool {
+        let has_role = self.attribute(Class::Follower).or(self.attribute(Class::Leader)).is_some();
+        let records: Vec<_> = self.log.records().map(|(_, record)| record).collect();
+        let has_repeat = records.windows(2).any(|pair| pair[0].token.text() == pair[1].token.text());
+        let mut fields = records.iter().flat_map(|record| &record.fields);
+        self.first.class.is_role()
+            && (has_role || self.label.name.is_some())
+            && (has_repeat || fields.any(|field| field.class == Class::Epoch || is_message(field)))
+    }
+
     /// Rejects a line that may have been meant as something other than this row.
     fn check_is_row(&self) -> Result<(), ParseError> {
         let RowSyntax { first, label, log } = self;
@@ -77,7 +88,9 @@ impl<'a> RowSyntax<'a> {
         let lists_replicas =
             first.is_one_of("isr elr ar replicas") || (first.is_one_of("osr") && label.is_delimited);
         match label.unusual_name() {
-            _ if lists_replicas && !has_log_end => Err(first.refuse(Advice::MarkRows)),
+            _ if lists_replicas && !has_log_end && !self.is_one_members_log() => {
+                Err(first.refuse(Advice::MarkRows))
+            }
             _ if first.class == Class::Term && (label.is_delimited || !log.has_brackets) => {
                 Err(first.unexpected())
             }

@@ -89,6 +89,9 @@ fn fold(sign: char) -> char {
 /// The class and the length of the next token. Layout has no class.
 fn scan(text: &[char], before: &[Token<'_>]) -> (Option<Class>, usize) {
     let spaces = || text[1..].iter().take_while(|&&sign| sign == ' ').count();
+    if let Some(length) = grouped_number(text, before) {
+        return (Some(Class::Number), length);
+    }
     let class = match text {
         ['[', ..] if text.get(1 + spaces()) == Some(&']') => return (Some(Class::Blank), spaces() + 2),
         [' ', ..] => return (None, 1),
@@ -105,6 +108,19 @@ fn scan(text: &[char], before: &[Token<'_>]) -> (Option<Class>, usize) {
     };
     let (class, length) = keyword(text).or_else(|| word(text)).unwrap_or((class, 1));
     (Some(class), length)
+}
+
+/// The length of a number with thousands separators, such as `1,005`, after a keyword that takes one offset.
+fn grouped_number(text: &[char], before: &[Token<'_>]) -> Option<usize> {
+    let digits = |from: usize| text[from..].iter().take_while(|sign| sign.is_ascii_digit()).count();
+    let first = Some(digits(0)).filter(|count| (1..=3).contains(count))?;
+    let mut length = first;
+    while matches!(text.get(length), Some(',' | '_')) && digits(length + 1) == 3 {
+        length += 4;
+    }
+    let previous = before.iter().rfind(|token| token.class != Class::Colon)?;
+    let is_one_value = matches!(previous.class, Class::LogEnd | Class::Watermark);
+    (length > first && is_one_value).then_some(length)
 }
 
 /// Whether a `#` belongs to a label, as in `Broker #1:`.
@@ -137,6 +153,18 @@ fn word(text: &[char]) -> Option<(Class, usize)> {
         _ => Class::Word,
     };
     Some((class, word.len()))
+}
+
+/// The first numbers that seem to be one, with a thousands separator: `1,500` or `1 005`, but not `99,100`.
+pub(super) fn split_number<'a>(line: &[Token<'a>]) -> Option<Token<'a>> {
+    words(line).windows(2).find_map(|pair| {
+        let whole = span(pair).filter(|_| peek(pair) == [Some(Class::Number); 2])?;
+        let group = pair[1].text();
+        let is_separated = pair[0].distance(&pair[1]) == 1
+            && (whole.text().contains(',') || (whole.text().contains(' ') && group.starts_with('0')));
+        let counts_up = pair[0].number()?.checked_add(1) == pair[1].number();
+        (is_separated && group.len() == 3 && pair[0].text().len() < 3 && !counts_up).then_some(whole)
+    })
 }
 
 /// The classes of the first `N` tokens, for matching a rule.
@@ -200,7 +228,10 @@ impl<'a> Token<'a> {
 
     /// The first number in it. Too large a number becomes the largest, so that it exceeds a limit.
     pub(super) fn number(&self) -> Option<u32> {
-        let text = self.text();
+        let mut text = self.text();
+        if self.class == Class::Number {
+            text.retain(|sign| !",_".contains(sign));
+        }
         let digits = text.split(|sign: char| !sign.is_ascii_digit()).find(|digits| !digits.is_empty())?;
         Some(digits.parse().unwrap_or(u32::MAX))
     }
@@ -208,6 +239,11 @@ impl<'a> Token<'a> {
     /// The number of characters between it and a later token.
     pub(super) const fn distance(&self, next: &Token<'_>) -> usize {
         next.start.saturating_sub(self.end)
+    }
+
+    /// Whether it includes this column, counted from 1.
+    pub(super) const fn covers(&self, column: usize) -> bool {
+        self.start < column && column <= self.end
     }
 
     /// Whether a `#` stands directly before it.

@@ -106,6 +106,24 @@ fn a_log_end_offset_can_stand_anywhere_in_its_row() {
 }
 
 #[test]
+fn an_offset_can_have_thousands_separators() {
+    for text in ["LEO=1,005/LEO=1,003/hw 1,002", "A: LEO 1_005/B: LEO：1，003/HW = 1002"] {
+        check(text, "partition/LEO=5/LEO=3/hw 2", &[Warning::Shortened { count: 1000 }]);
+    }
+}
+
+#[test]
+fn a_label_can_begin_with_the_replicas_membership() {
+    let assumed = [Warning::AssumedEpoch { epoch: 1 }];
+    check(
+        "Leader: m0 m1 m2/ISR follower: m0 m1/OSR follower: m0",
+        "partition/1 1 1 leader/1 1/1 out",
+        &assumed,
+    );
+    check("ISR leader: 1 1 2/ISR broker 2: e1", "partition/1 1 2 leader/1", &[]);
+}
+
+#[test]
 fn named_records_have_one_epoch() {
     for text in [
         "leader: m0 m1/follower: m0",
@@ -141,6 +159,13 @@ fn a_text_without_a_single_meaning_is_refused_with_an_example() {
         ("raft/leader of term 2: 1 3/1 3/1", (2, 8), Advice::MatchTerm),
         ("raft/leader of term 3: 1 2/1 2 3/1", (2, 8), Advice::MatchTerm),
         ("1/1/ISR: 1,2", (3, 1), Advice::MarkRows),
+        ("1/1/ISR follower: 2,3", (3, 1), Advice::MarkRows),
+        ("m0/m0/ISR: leader, f1, f2", (3, 1), Advice::MarkRows),
+        ("Leader: offset 40/Follower: offset 37", (2, 11), Advice::WriteLogEnd),
+        ("Leader: 1,005/Follower: 1,003", (1, 9), Advice::NoSeparator),
+        ("|id|LEO|/|--|--|/|1|1,005|/|2|1,003|", (3, 4), Advice::NoSeparator),
+        ("LEO=1 005/LEO=1 003", (1, 5), Advice::NoSeparator),
+        ("A: offset 1,500/B: offset 1,498", (1, 11), Advice::NoSeparator),
     ] {
         let error = Drawing::parse_as(&text.replace('/', "\n"), Kind::Partition).expect_err(text);
         assert_eq!(((error.line, error.column), error.advice), (place, Some(advice)), "{text}");

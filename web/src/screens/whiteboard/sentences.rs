@@ -118,6 +118,8 @@ pub(super) fn error(words: &Words<'_>, error: &ParseError) -> String {
         Some(Advice::CloserLogEnds) => "ends",
         Some(Advice::MatchTerm) => "term",
         Some(Advice::MarkRows) => "members",
+        Some(Advice::WriteLogEnd) => "offset",
+        Some(Advice::NoSeparator) => "separator",
         _ => return problem(words, &error.problem),
     };
     let word = if let Problem::UnexpectedWord(word) = &error.problem { word.as_str() } else { "" };
