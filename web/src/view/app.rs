@@ -338,7 +338,11 @@ impl App {
             paused: !model.player.playing,
             selected: model.selected,
             stored: StoredMetadata::of(session.history().sim(), &session.view(), model.selected),
-            settings: session.genesis().settings,
+            settings: super::inspector::settings::in_effect(
+                session.history().sim().world(),
+                &session.view(),
+                model.selected,
+            ),
             names: session.names(),
             stuck: Rc::clone(warnings),
             branches: Rc::new(session.branches()),

@@ -13,7 +13,7 @@ pub mod panel;
 mod process;
 mod raft;
 mod replica;
-mod settings;
+pub(super) mod settings;
 pub mod stored;
 mod timers;
 
@@ -41,7 +41,7 @@ pub struct InspectorProps {
     pub selected: Option<Selection>,
     /// The selection's part of the stored metadata.
     pub stored: StoredMetadata,
-    /// The settings of the run.
+    /// The settings that apply to the selection.
     pub settings: Settings,
     /// Topic names.
     pub names: Rc<Names>,

@@ -3,9 +3,11 @@
 use super::facts::{Fact, Tone};
 use crate::run::select::Selection;
 use kraftscope_core::config::Settings;
-use kraftscope_core::id::NodeKind;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::{Mode, ReplicationPlane};
 use kraftscope_core::node::Timer;
+use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::World;
 
 const QUORUM: &[&str] = &[
     "controller.quorum.election.timeout.ms",
@@ -129,6 +131,42 @@ const fn of_timer(kind: NodeKind, timer: Timer, mode: Mode) -> &'static [&'stati
         }
         _ => of_kind(kind, mode),
     }
+}
+
+/// The cluster's settings, overridden by those of the selection's node, topic or group.
+pub(crate) fn in_effect(world: &World, view: &ClusterView, selected: Option<Selection>) -> Settings {
+    let genesis = &world.genesis;
+    let mut settings = genesis.settings;
+    let Some(selected) = selected else { return settings };
+    if let Some(node) = selected.node() {
+        settings = of_node(world, view, node);
+    }
+    if let Some((partition, image)) = selected.partition().zip(world.truth()) {
+        settings.min_insync_replicas = image.min_isr(partition.topic, &genesis.process_settings());
+        settings.unclean_leader_election_enable =
+            image.unclean_election_enabled(partition.topic, settings.unclean_leader_election_enable);
+    }
+    if let Selection::Group(group) = selected {
+        let members =
+            genesis.consumer_ids().zip(&genesis.consumers).filter(|(_, it)| it.group == Some(group));
+        let mut own = members.map(|(member, _)| of_node(world, view, member));
+        // Members that disagree have no common value, so the cluster's is shown.
+        settings = own.next().filter(|first| own.all(|other| other == *first)).unwrap_or(settings);
+    }
+    settings
+}
+
+fn of_node(world: &World, view: &ClusterView, node: NodeId) -> Settings {
+    let genesis = &world.genesis;
+    let mut settings = world.machines.configs.applied(node, genesis.settings);
+    if let Some(producer) = view.producers.iter().find(|producer| producer.id == node) {
+        settings.acks = producer.acks;
+    }
+    let consumer = genesis.consumer_ids().zip(&genesis.consumers).find(|(id, _)| *id == node);
+    if let Some(&preferred) = consumer.and_then(|(_, spec)| spec.strategies.first()) {
+        settings.partition_assignment_strategy = preferred;
+    }
+    settings
 }
 
 /// The relevant settings with their values.

@@ -88,6 +88,31 @@ fn every_listed_setting_exists() {
 }
 
 #[test]
+fn a_setting_has_the_value_that_applies_to_the_selection() {
+    let text = "topic orders replicas 3 min.insync.replicas 2 unclean.leader.election.enable true\n\
+        topic mails replicas 3\nproducer topics orders acks 1\nset producer-1 linger.ms 70\n\
+        consumer topics orders group billing\nset consumer-1 session.timeout.ms 20000\n\
+        ----\nuntil ready\nmin-isr mails 3\nrun 1s\n";
+    let history = History::from_text(text).unwrap();
+    let view = history.sim().view(0);
+    let replica = Selection::Replica { partition: ORDERS, broker: NodeId::broker(1) };
+    let producer = Selection::Node(NodeId::producer(1));
+    let group = Selection::Group(history.genesis().consumers[0].group.unwrap());
+    for (selected, key, value) in [
+        (replica, "min.insync.replicas", "2"),
+        (replica, "unclean.leader.election.enable", "true"),
+        (Selection::Partition(view.partitions[1].partition), "min.insync.replicas", "3"),
+        (producer, "acks", "1"),
+        (producer, "linger.ms", "70"),
+        (group, "session.timeout.ms", "20000"),
+    ] {
+        let in_effect = settings::in_effect(history.sim().world(), &view, Some(selected));
+        let facts = settings::settings(selected, view.mode, &in_effect);
+        assert_eq!(facts.iter().find(|fact| fact.name == key).unwrap().value, value, "{key}");
+    }
+}
+
+#[test]
 fn a_leader_lists_its_followers() {
     let history = opening_in(Mode::KRaft);
     let leader = history.sim().view(24).partitions[0].leader.unwrap();
