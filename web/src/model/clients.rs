@@ -56,9 +56,14 @@ impl Model {
         }
         genesis.settings.auto_offset_reset = OffsetReset::Earliest;
         let newcomer = NodeId::consumer(count);
-        let script =
-            [&format!("until running {newcomer}"), &format!("crash {newcomer}"), "until ready", "run 10s"]
-                .map(str::to_owned);
+        let script = [
+            &format!("until running {newcomer}"),
+            &format!("crash {newcomer}"),
+            "until ready",
+            "run 10s",
+            "baseline",
+        ]
+        .map(str::to_owned);
         match Session::new(genesis).and_then(|mut session| session.play(&script).map(|()| session)) {
             Ok(session) => self.show(session, "notice.new-run"),
             Err(error) => return self.notify(Notice::refusal(error)),

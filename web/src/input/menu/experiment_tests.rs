@@ -5,7 +5,9 @@ use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::model::{ActMsg, Model, RunMsg};
 use crate::run::select::Selection;
+use crate::run::session::Session;
 use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::controls::Setting;
 
 const PRODUCER: NodeId = NodeId::producer(1);
@@ -103,6 +105,17 @@ fn an_added_consumer_takes_a_partition_from_the_first() {
     assert_eq!(owned(&model), Some(2));
     model.send(ActMsg::Line("run 15s".into()));
     assert_eq!(owned(&model), Some(1));
+}
+
+#[test]
+fn the_start_of_an_added_consumer_is_the_only_action_even_after_a_reload() {
+    let mut model = Model::after(RunMsg::Fresh);
+    choose(&mut model, NodeId::consumer(1), "add-consumer", "running consumer-2");
+    let reloaded = Session::load(&model.text()).expect("a run");
+    for session in [&model.session, &reloaded] {
+        let actions: Vec<Action> = session.shown_interventions().iter().map(|done| done.action).collect();
+        assert_eq!(actions, [Action::Start(NodeId::consumer(2))]);
+    }
 }
 
 #[test]

@@ -338,9 +338,9 @@ impl Model {
 
     pub(crate) fn show_before(&mut self, until: Position) {
         let floor = self.permissions().floor.or(self.bounds().start).filter(|start| *start <= until);
-        let drawn = self.session.drawn_start();
-        let floor = floor.max(drawn);
-        let until = until.max(drawn.unwrap_or_default());
+        let prepared = self.session.prepared_start();
+        let floor = floor.max(prepared);
+        let until = until.max(prepared.unwrap_or_default());
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
         let time = self.reel.show_before(&mut self.session, until, floor, finder, workload);

@@ -41,7 +41,12 @@ impl Model {
         let session = &self.session;
         let floor = self.permissions().floor.filter(|start| *start <= self.position());
         let cursor = Position { event: session.event(), time: self.player.time().max(session.now()) };
-        Recall::new(self.beat_finder(), stretch, floor.max(session.drawn_start()).unwrap_or_default(), cursor)
+        Recall::new(
+            self.beat_finder(),
+            stretch,
+            floor.max(session.prepared_start()).unwrap_or_default(),
+            cursor,
+        )
     }
 
     /// Whether a still picture lacks the beat for its caption.

@@ -128,7 +128,7 @@ impl Model {
 
     /// The lines of the episodes that the user may go back to.
     fn fold_episodes(&self, subject: Subject, episodes: &[Episode]) -> Rc<[EarlierEpisode]> {
-        let floor = self.permissions().floor.max(self.bounds().start).max(self.session.drawn_start());
+        let floor = self.permissions().floor.max(self.bounds().start).max(self.session.prepared_start());
         let reachable = episodes.iter().filter(|episode| Some(episode.start) > floor);
         self.with_stage(subject, |stage| {
             reachable.map(|it| EarlierEpisode { start: it.start, title: it.title(stage) }).collect()

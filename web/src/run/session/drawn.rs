@@ -1,9 +1,11 @@
-//! A run that starts from a drawing. The actions that prepare the drawn state are not the user's, and are not played.
+//! A run that starts from a prepared state, such as a drawing. The actions that prepare it are not the user's, and are
+//! not played.
 
 use super::Session;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::StepId;
+use kraftscope_core::sim::action::Action;
 use kraftscope_tutorials::drawing;
 
 impl Session {
@@ -12,9 +14,21 @@ impl Session {
         drawing::start_of(&self.history)
     }
 
+    /// The end of the preparation: a drawn state, or the moment before a client joins late. Every client starts with
+    /// the cluster, so such a client is stopped until the `baseline`.
+    pub fn prepared_start(&self) -> Option<Position> {
+        if let [stop, end, ..] = self.interventions()
+            && matches!(stop.action, Action::Crash(node, _) if node.is_client())
+            && end.action == Action::Baseline
+        {
+            return Some(Position { event: end.event, time: end.time });
+        }
+        self.drawn_start()
+    }
+
     /// The event at which the run starts for the user.
     pub fn first_event(&self) -> StepId {
-        self.drawn_start().unwrap_or_default().event
+        self.prepared_start().unwrap_or_default().event
     }
 
     /// The interventions after any preparation.
@@ -29,7 +43,7 @@ impl Session {
         self.drawn_start().is_some() && !self.shown_interventions().is_empty()
     }
 
-    /// Moves a cursor that is within the preparation to the drawn state. Returns whether it was.
+    /// Moves a cursor that is within the preparation to its end. Returns whether it was.
     pub fn skip_preparation(&mut self) -> bool {
         let first = self.first_event();
         let is_within = self.event() < first;

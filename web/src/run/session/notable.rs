@@ -20,7 +20,7 @@ impl Session {
     }
 
     /// The most significant note of the latest notable event at or before the cursor. Notes about what the
-    /// scene does not show are skipped, and so is the preparation of a drawn state.
+    /// scene does not show are skipped, and so is the preparation of the run.
     pub fn latest_notable(&self, scene: Subject) -> Option<(StepId, Option<NodeId>, Note)> {
         let until = self.history.first_note(self.event().next());
         let log = self
@@ -30,7 +30,7 @@ impl Session {
             .take(MAX_SCANNED_NOTES)
             .find(|log| explain::is_notable(&log.note) && is_in_scene(&log.note, scene))?;
         let event = log.event;
-        if self.drawn_start().is_some_and(|start| (event..=self.event()).contains(&start.event)) {
+        if self.prepared_start().is_some_and(|start| (event..=self.event()).contains(&start.event)) {
             return None;
         }
         let node = log.node;
