@@ -27,6 +27,15 @@ pub(super) fn text(model: &Model) -> String {
     print(&compare.setup, cursor)
 }
 
+/// The topmost comparison, even if another activity has suspended it. A suspended one starts from its beginning.
+pub(crate) fn latest_text(model: &Model) -> Option<String> {
+    if model.is_comparing() {
+        return Some(text(model));
+    }
+    let compare = model.stack().find_map(|activity| activity.get::<Compare>())?;
+    Some(print(&compare.setup, Cursor::default()))
+}
+
 fn print(setup: &Setup, cursor: Cursor) -> String {
     let mut comments = vec![format!("# {}", setup.difference)];
     if !setup.name.is_empty() {

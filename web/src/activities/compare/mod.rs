@@ -18,7 +18,7 @@ mod story;
 mod verdict;
 pub mod view;
 
-pub(crate) use link::text_of_step;
+pub(crate) use link::{latest_text, text_of_step};
 
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, tr};

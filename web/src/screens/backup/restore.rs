@@ -1,6 +1,7 @@
 //! Puts pieces of work into the running page. It does not reload, so it also works where the browser stores nothing.
 
 use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, WHITEBOARD, Work};
+use crate::activities::compare::CompareMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::{Page, Place};
 use crate::model::coursework::PROGRESS;
@@ -13,6 +14,7 @@ use crate::screens::incident::Logbook;
 use crate::screens::lab::Notebook;
 use crate::screens::records::Records;
 use crate::screens::{Command, Context, Screens, assign, drill, homework, json, plan};
+use kraftscope_core::compare::Dimension;
 use std::collections::VecDeque;
 
 /// The part of loading that takes several frames, because runs are replayed.
@@ -167,8 +169,11 @@ fn replay(all: &Work) -> Vec<Step> {
     let mut steps = Vec::new();
     if let Some([run, bookmark]) = attempt.as_deref() {
         steps.push(load(run));
-        steps.extend(keep(RUN));
+        let comparison = all.get(RUN).filter(|text| Dimension::of_text(text).is_some());
+        steps.extend(keep(if comparison.is_some() { EARLIER_RUN } else { RUN }));
         steps.push(Step::Send(OpenMsg::Resume(bookmark.clone()).into()));
+        // Closing the comparison returns to the attempt.
+        steps.extend(comparison.map(|text| Step::Send(CompareMsg::Load(text.clone()).into())));
     } else {
         steps.extend(all.get(EARLIER_RUN).map(load));
         steps.extend(all.get(RUN).map(load));

@@ -1,5 +1,6 @@
 use super::*;
 use crate::activities::challenge::task::TaskMsg;
+use crate::activities::compare::CompareMsg;
 use crate::address::Place;
 use crate::model::ActMsg;
 use crate::screens::assign::{self, AssignMsg};
@@ -63,6 +64,47 @@ fn a_students_work_moves_to_another_browser() {
     assert!(other.model.shows_checklist() && other.model.page.is_none());
     drop_file(&mut other, &text);
     assert_eq!(other.screens.backup.stage, Stage::NothingNew);
+}
+
+/// Another browser, which has loaded this page's backup.
+fn restored(page: &mut TestPage) -> TestPage {
+    let text = saved(page);
+    let mut other = other_browser("learn");
+    drop_file(&mut other, &text);
+    other
+}
+
+#[test]
+fn a_comparison_of_the_default_cluster_is_kept() {
+    let mut page = TestPage::open("sandbox");
+    page.send(ActMsg::Line("crash broker-2".into()));
+    page.send(CompareMsg::Toggle);
+    assert_eq!(kinds(&work_of(&page)), "earlier-run run");
+    assert!(restored(&mut page).model.is_comparing());
+}
+
+#[test]
+fn a_comparison_behind_homework_is_kept() {
+    let mut page = TestPage::open("sandbox");
+    page.send(CompareMsg::Toggle);
+    page.send(TaskMsg::Open(HOMEWORK.into()));
+    let mut other = restored(&mut page);
+    assert!(other.model.shows_checklist());
+    other.send(TaskMsg::Leave);
+    assert!(other.model.is_comparing());
+}
+
+#[test]
+fn a_comparison_behind_a_challenge_is_kept_with_the_attempt_and_the_run() {
+    let mut page = TestPage::open("sandbox");
+    page.send(ActMsg::Line("crash broker-2".into()));
+    page.send(CompareMsg::Toggle);
+    page.go("challenge=02-another-leader");
+    let mut other = restored(&mut page);
+    assert!(other.model.is_comparing());
+    other.send(CompareMsg::Close);
+    assert!(other.model.profile().is_attempt);
+    assert_eq!(other.model.own_text(), page.model.own_text());
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! All of a user's work, as named pieces that can be loaded separately.
 
+use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::PROGRESS;
 use crate::platform::storage;
@@ -80,16 +81,16 @@ pub(super) fn collect(screens: &Screens, model: &Model) -> Work {
     work
 }
 
-/// The runs that the user has changed, the latest first.
+/// The user's comparison and the runs that they have changed, the latest first.
 fn own_runs(model: &Model) -> Vec<String> {
     let mut runs = Vec::new();
-    if !model.is_guided() && !model.is_untouched_welcome() {
+    if !model.is_guided() && !model.is_comparing() && !model.is_untouched_welcome() {
         runs.push(model.text());
     }
     runs.extend(model.own_text().map(|text| text.to_string()));
     runs.retain(|text| !is_default_run(text));
     runs.dedup();
-    runs
+    compare::latest_text(model).into_iter().chain(runs).collect()
 }
 
 fn is_default_run(text: &str) -> bool {
