@@ -8,7 +8,7 @@
 //! | `ready` | | true once the first frame is drawn |
 //! | `version` | | the version of the page |
 //! | `load(text)` | loads a scenario | null or an error |
-//! | `open(files)` | opens an array of files as *Open a file* does | null |
+//! | `open(files)` | opens an array of files or a `FileList` as *Open a file* does | null |
 //! | `mode(name)` | runs the same cluster and plan in another mode | null or an error |
 //! | `text()` | | the run as scenario text |
 //! | `share()` | | a link to the run at its cursor |
@@ -127,7 +127,8 @@ fn event(store: &Store) -> JsValue {
 fn run(object: &Object, store: &Rc<Store>) {
     define(object, "load", store, |store, a, _| send(store, OpenMsg::Text(text(&a))));
     define(object, "open", store, |store, files, _| {
-        store.open_files(&files);
+        // A `FileList` can be emptied before the files are read.
+        store.open_files(&if files.is_object() { js_sys::Array::from(&files).into() } else { files });
         JsValue::NULL
     });
     define(object, "mode", store, |store, a, _| match Mode::parse(&text(&a)) {
