@@ -116,7 +116,19 @@ impl Model {
         !is_on && ended_at.is_some() && *ended_at == self.place()
     }
 
+    /// Returns whether a presentation must not start, and if so tells the user. It would suspend graded homework.
+    pub(crate) fn maybe_refuse_presenting(&mut self) -> bool {
+        let is_refused = self.coursework.is_in_course_system && !self.presentation.is_on;
+        if is_refused {
+            self.notify(Notice::bad("scorm.no-presenting", Vec::new()));
+        }
+        is_refused
+    }
+
     pub(crate) fn update_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
+        if matches!(msg, PresentMsg::Toggle) && self.maybe_refuse_presenting() {
+            return Vec::new();
+        }
         // Any other command ends the black screen.
         if !matches!(msg, PresentMsg::Black | PresentMsg::Notes | PresentMsg::NotesClosed)
             && std::mem::take(&mut self.presentation.lecture.black)

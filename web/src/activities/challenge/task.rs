@@ -7,6 +7,7 @@ use super::authoring::Draft;
 use super::{ChallengeMsg, ChallengeState, own_words, resume_attempt, start_attempt, translate_challenge};
 use crate::activities::exercise;
 use crate::address::{Page, Place};
+use crate::i18n::tr;
 use crate::model::coursework::homework::{Homework, Start};
 use crate::model::coursework::record::record_of;
 use crate::model::opening::OpenError;
@@ -142,6 +143,7 @@ impl ActivityMsg for TaskMsg {
                 return text.map(|text| TaskMsg::Open(text).apply(model)).unwrap_or_default();
             }
             TaskMsg::Item(item) => return open_item(model, &item),
+            TaskMsg::Leave if model.coursework.is_in_course_system => {}
             TaskMsg::Leave => {
                 model.coursework.homework = None;
                 model.leave_guided();
@@ -224,6 +226,10 @@ pub(crate) fn task_state(model: &mut Model) -> Option<&mut TaskState> {
 
 fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
     let task = Task::read(&text).map_err(|error| OpenError::Invalid(error.to_string()))?;
+    let is_another = model.coursework.homework.as_ref().is_some_and(|open| open.task.id() != task.id());
+    if is_another && model.coursework.is_in_course_system {
+        return Err(OpenError::Invalid(tr(model.lang, "scorm.other-task")));
+    }
     if !task.items.is_empty() {
         model.coursework.homework = Homework::read(&task.text());
     }

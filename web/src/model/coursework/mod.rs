@@ -55,6 +55,8 @@ pub struct Coursework {
     pub records: Vec<String>,
     /// The homework that the student is working on.
     pub homework: Option<homework::Homework>,
+    /// Whether a course system grades that homework, which can then be neither left nor replaced.
+    pub is_in_course_system: bool,
     /// How often a round of questions has been opened. Opening the same address again counts too.
     pub rounds_opened: u32,
 }

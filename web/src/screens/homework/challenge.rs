@@ -98,6 +98,7 @@ fn state_of(open: &TaskState) -> State {
     State {
         form: Form { who: open.who.clone(), replies: open.replies.iter().map(reply).collect() },
         work: open.solved.iter().map(solution).collect(),
+        ..State::default()
     }
 }
 
@@ -121,7 +122,11 @@ mod tests {
         let replies = texts.map(|text| (None, text.to_owned())).to_vec();
         let work =
             |script: &str| (SOLUTION.to_owned(), Work { script: Some(script.to_owned()), ..Work::default() });
-        State { form: Form { who: who.to_owned(), replies }, work: solution.map(work).into_iter().collect() }
+        State {
+            form: Form { who: who.to_owned(), replies },
+            work: solution.map(work).into_iter().collect(),
+            ..State::default()
+        }
     }
 
     #[test]

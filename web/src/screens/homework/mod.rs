@@ -5,6 +5,8 @@
 mod attempt;
 mod challenge;
 #[cfg(test)]
+mod course_tests;
+#[cfg(test)]
 mod drill_tests;
 mod drills;
 mod form;
@@ -73,6 +75,8 @@ pub struct CourseReport {
     pub progress: Progress,
     /// Whether any work has been done.
     pub is_started: bool,
+    /// Whether the attempt can be closed: everything is done, and any written answers are handed in.
+    pub is_complete: bool,
     /// The work to store.
     pub suspend_data: String,
     /// Whether all of the work fits.
@@ -90,6 +94,7 @@ impl CourseReport {
         let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];
         let flags = [
             ("isStarted", self.is_started),
+            ("isComplete", self.is_complete),
             ("isWhole", self.is_whole),
             ("isRestored", self.is_restored),
             ("isTyping", self.is_typing),
@@ -129,6 +134,10 @@ pub(super) fn attempt_key(task: &Task, incident: &str) -> String {
 
 fn link_to_answer(task: &Task) -> String {
     files::link(&Place::Answer(Attempt::load(task).state.answer(task).text()).to_string())
+}
+
+fn has_written_questions(task: &Task) -> bool {
+    task.questions.iter().any(|question| question.choices.is_empty())
 }
 
 fn item_id(item: &Item) -> String {
@@ -225,6 +234,7 @@ impl Homework {
             cx.send(TaskMsg::List);
         }
         let is_typing = attempt.state.work == self.attempt.state.work
+            && !attempt.state.is_handed_in
             && attempt.state.first_answers() == self.attempt.state.first_answers();
         self.attempt = attempt;
         // The link no longer contains the latest work.
@@ -238,9 +248,11 @@ impl Homework {
         let progress = self.progress(cx.model);
         let (suspend_data, is_whole) = self.attempt.state.suspend(task);
         let is_started = progress.done > 0 || !self.attempt.state.work.is_empty();
+        let awaits_hand_in = has_written_questions(task) && !self.attempt.state.is_handed_in;
         cx.run(Command::ReportToCourse(CourseReport {
             progress,
             is_started,
+            is_complete: progress.done == progress.total && !awaits_hand_in,
             suspend_data,
             is_whole,
             is_restored,
@@ -274,7 +286,10 @@ impl Homework {
                 self.is_confirming = is_open;
                 cx.focus(if is_open { "homework-keep" } else { "task-erase" });
             }
-            HomeworkMsg::Connect(student) => self.connecting = Some(student),
+            HomeworkMsg::Connect(student) => {
+                cx.model.coursework.is_in_course_system = true;
+                self.connecting = Some(student);
+            }
             HomeworkMsg::Banner(key, score) => self.banner = (!key.is_empty()).then_some((key, score)),
         }
     }
@@ -283,6 +298,10 @@ impl Homework {
         let Some(task) = self.task.clone() else { return };
         match msg {
             FormMsg::HandIn => {
+                let progress = self.progress(cx.model);
+                if self.course.is_some() && progress.done == progress.total {
+                    self.change(cx, |state| state.is_handed_in = true);
+                }
                 let link = link_to_answer(&task);
                 cx.copy(self.answer_link.insert(link).clone());
                 cx.run(Command::Scroll("homework", true));
@@ -305,7 +324,10 @@ impl Homework {
                 let known = self.form().clone();
                 let mut edited = known.clone();
                 edited.edit(edit, task.questions.len());
-                self.change(cx, move |state| state.form.apply(&known, &edited));
+                self.change(cx, move |state| {
+                    state.form.apply(&known, &edited);
+                    state.is_handed_in &= known.replies == edited.replies;
+                });
             }
         }
     }

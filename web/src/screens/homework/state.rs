@@ -22,6 +22,8 @@ pub(super) struct State {
     pub(super) form: Form,
     /// The work on each item that was started.
     pub(super) work: Vec<(String, Work)>,
+    /// In a course system, whether the finished work was handed in with the current replies.
+    pub(super) is_handed_in: bool,
 }
 
 /// The points, without free-text questions, and the number of finished items and questions.
@@ -115,7 +117,7 @@ impl State {
     pub(super) fn read(value: &Value) -> Option<State> {
         let work =
             value["work"].as_object()?.iter().map(|(item, work)| (item.clone(), read_work(work))).collect();
-        Some(State { form: read_form(value)?, work })
+        Some(State { form: read_form(value)?, work, is_handed_in: value["handed-in"] == true })
     }
 
     pub(super) fn write(&self) -> Value {
@@ -124,6 +126,7 @@ impl State {
             "work",
             object(self.work.iter().map(|(item, work)| (item.as_str(), write_work(work))).collect()),
         ));
+        fields.push(("handed-in", self.is_handed_in.then_some(true).into()));
         object(fields)
     }
 
@@ -137,7 +140,10 @@ impl State {
 
     /// Adds what a copy of unknown age has beyond this state.
     pub(super) fn merge(&mut self, copy: State) {
+        let replies = self.form.replies.clone();
         self.form.merge(&copy.form);
+        self.is_handed_in &= self.form.replies == replies;
+        self.is_handed_in |= copy.is_handed_in && self.form.replies == copy.form.replies;
         for (name, work) in copy.work {
             match self.work.iter_mut().find(|(known, _)| *known == name) {
                 Some((_, own)) => own.merge(work),

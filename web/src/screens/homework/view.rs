@@ -1,7 +1,7 @@
 //! The student's list, the header's button that leads to it, and a course system's banner.
 
 use super::form::{FormMsg, hand_in};
-use super::{Homework, HomeworkMsg, item_id};
+use super::{Homework, HomeworkMsg, has_written_questions, item_id};
 use crate::activities::challenge::task::TaskMsg;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
@@ -45,7 +45,7 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
             link.on(wrap(FormMsg::HandIn)),
             vec![text("h3", "caps", tr(lang, "task.hand-in")), note(tr(lang, advice)), form],
         ),
-        footer(homework, lang, link),
+        if model.coursework.is_in_course_system { Html::default() } else { footer(homework, lang, link) },
     ];
     html! { <div class="hw-host" id="homework" data-testid="homework">{ parent("div", "hw-page", parts) }</div> }
 }
@@ -65,10 +65,7 @@ fn summary(homework: &Homework, task: &Task, model: &Model, link: &Link) -> Html
         });
         parts.push(parent("p", "note hw-in-course", states.into()));
         parts.extend(
-            task.questions
-                .iter()
-                .any(|it| it.choices.is_empty())
-                .then(|| text("p", "note hw-written", tr(lang, "scorm.written"))),
+            has_written_questions(task).then(|| text("p", "note hw-written", tr(lang, "scorm.written"))),
         );
     } else if backup::is_available(model) {
         parts.push(backup::reminder(model, link));
@@ -185,11 +182,10 @@ fn footer(homework: &Homework, lang: Lang, link: &Link) -> Html {
             confirm("homework-keep", "", "homework.keep", false),
         ]);
     }
-    let erase = homework.course.is_none().then(|| confirm("task-erase", "quiet", "task.erase", true));
-    row([button("homework-leave", "quiet", tr(lang, "homework.leave"), link.on_click(TaskMsg::Leave))]
-        .into_iter()
-        .chain(erase)
-        .collect())
+    row(vec![
+        button("homework-leave", "quiet", tr(lang, "homework.leave"), link.on_click(TaskMsg::Leave)),
+        confirm("task-erase", "quiet", "task.erase", true),
+    ])
 }
 
 /// The button that leads from an item, or from any other page, to the list. It shows the progress.
@@ -208,13 +204,14 @@ pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
 /// The explanation of why a course system does not grade this visit. It cannot be dismissed.
 pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
-    let may_have_unsent_work = homework.course.is_some() && key != "finished";
+    let may_have_unsent_work = homework.course.is_some() && !matches!(key.as_str(), "finished" | "paused");
+    let needs_reload = homework.is_outdated() || matches!(key.as_str(), "paused" | "unsaved" | "file-only");
     let reload = Callback::from(|_| later::start("lms.reload"));
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
-            if key != "unsaved" && !homework.is_outdated() { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
+            if !needs_reload { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
             { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
-            if homework.is_outdated() { { " " }{ button("lms-reload", "small primary", tr(lang, "newer.load"), reload) } }
+            if needs_reload { { " " }{ button("lms-reload", "small primary", tr(lang, "newer.load"), reload) } }
             if may_have_unsent_work { { " " }{ button("lms-file", "small", tr(lang, "scorm.file"), link.on_click(HomeworkMsg::SaveAnswer)) } }
         </p>
     }

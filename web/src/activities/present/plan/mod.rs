@@ -24,6 +24,9 @@ pub enum PlanMsg {
 
 impl ActivityMsg for PlanMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
+        if model.maybe_refuse_presenting() {
+            return Vec::new();
+        }
         let PlanMsg::Start(address, cues, index) = self;
         model.presentation.plan = Some(PlanState { address, cues, index, open_cue });
         model.page = None;

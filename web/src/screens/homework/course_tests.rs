@@ -1,0 +1,70 @@
+//! What the homework reports to a course system.
+
+use super::*;
+use crate::model::{ActMsg, Msg, PresentMsg, TimeMsg};
+use crate::platform::storage;
+use crate::screens::test_page::TestPage;
+
+const PLAIN: &str = "task 3\nitem challenge 02-another-leader\n";
+const WRITTEN: &str = "task 3\n? Why?\nitem challenge 02-another-leader\n";
+
+fn visit(task: &str, stored: &str, unsent: &str) -> TestPage {
+    storage::testing::clear();
+    let mut page = TestPage::open(&Place::Task(task.into()).to_string());
+    let student = Student { suspend_data: stored.into(), unsent_data: unsent.into(), ..Student::default() };
+    page.send(HomeworkMsg::Connect(student));
+    page
+}
+
+fn solve(page: &mut TestPage) {
+    page.send(TaskMsg::Item("challenge 02-another-leader".into()));
+    page.send(ActMsg::Line("crash broker-1".into()));
+    page.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
+}
+
+fn report(page: &TestPage) -> CourseReport {
+    let mut reports = page.commands.iter().filter_map(|command| match command {
+        Command::ReportToCourse(report) => Some(report.clone()),
+        _ => None,
+    });
+    reports.next_back().expect("a report")
+}
+
+fn fill_in(page: &mut TestPage, msg: FormMsg) -> CourseReport {
+    page.send(HomeworkMsg::Form(msg));
+    report(page)
+}
+
+#[test]
+fn the_homework_can_be_neither_left_nor_replaced() {
+    let other = TaskMsg::Open("task 3\nitem lesson 04-isr\n".into());
+    for msg in [Msg::from(TaskMsg::Leave), other.into(), PresentMsg::Toggle.into()] {
+        let mut page = visit(PLAIN, "", "");
+        page.send(msg);
+        solve(&mut page);
+        assert_eq!((report(&page).progress.points, report(&page).is_complete), (5, true));
+    }
+}
+
+#[test]
+fn a_written_answer_completes_the_attempt_only_when_the_finished_work_is_handed_in() {
+    let mut page = visit(WRITTEN, "", "");
+    fill_in(&mut page, FormMsg::Write(0, "B".into()));
+    page.send(HomeworkMsg::Form(FormMsg::HandIn));
+    solve(&mut page);
+    assert_eq!((report(&page).progress.done, report(&page).is_complete), (2, false));
+    let handed = fill_in(&mut page, FormMsg::HandIn);
+    assert!(handed.is_complete && !handed.is_typing && page.screens.homework.answer_link.is_some());
+}
+
+#[test]
+fn an_unsent_hand_in_counts_on_the_next_visit_unless_the_text_has_changed() {
+    let mut page = visit(WRITTEN, "", "");
+    solve(&mut page);
+    let typed = fill_in(&mut page, FormMsg::Write(0, "B".into())).suspend_data;
+    let handed = fill_in(&mut page, FormMsg::HandIn).suspend_data;
+    let edited = fill_in(&mut page, FormMsg::Write(0, "Because".into())).suspend_data;
+    let is_complete = |stored, unsent| report(&visit(WRITTEN, stored, unsent)).is_complete;
+    assert!(is_complete(&typed, &handed) && is_complete(&handed, ""));
+    assert!(!is_complete(&typed, "") && !is_complete(&edited, &handed) && !is_complete(&handed, &edited));
+}
