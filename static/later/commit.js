@@ -6,9 +6,8 @@
  *
  * Source: Moodle's `mod/scorm/request.js`. Left out: course systems that report success and send the values later.
  *
- * The page shows "saved" only after a commit that succeeded without a beacon, while it was visible and online. Until
- * then it sends the work again after each change, every 15 seconds while it is visible, when the student leaves the
- * tab or returns to it, when the browser comes back online, and on exit.
+ * The page shows "saved" only after a commit that succeeded without a beacon, while it was visible and online. Work
+ * that a hidden tab has sent is sent again when the student returns or exits, if `gate.js` still allows it.
  *
  * Moodle sends only the values that changed since its previous request, even if that request was lost. A retry
  * therefore commits twice: first slightly different values, such as a score of 50.001, and then the real ones.

@@ -10,7 +10,7 @@
  *   has restored it and writes a draft that includes it.
  *
  * Format 1 had a single entry in local storage, which is read as both a claim and a draft.
- * Left out: other browsers and devices, which SCORM 1.2 gives no way to notice.
+ * Left out: other browsers and devices, which `gate.js` guards against.
  */
 
 /**
@@ -116,6 +116,11 @@ export class Journal {
   /** Whether another tab has newer work. After an erasure, `false` cannot be trusted until `recover` has finished. */
   isOutdated() {
     return this.isLate || this.#entries().some(([, entry]) => entry.latest && !this.known.has(entry.revision));
+  }
+
+  /** Whether unsent work will still be there after a login. */
+  isDurable() {
+    return this.mayKeepWork && !this.store.isFailing;
   }
 
   /** If storage has been erased, writes this visit's entries again, and returns the wait for those of other tabs. */

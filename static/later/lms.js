@@ -5,31 +5,28 @@
  * Work is stored in the course system. The browser keeps it only until a commit is confirmed (`journal.js`), and never
  * shows it to another student. Without a course system, the page is ordinary homework.
  *
- * A commit overwrites the server's values, which the package cannot read again. So a visit sets only values that differ
- * from the API's, and stops for good if the API's copy may be old (`player.js`) or another tab has newer work. A stopped
- * page still has its work, and offers the answer file.
+ * A visit sends only values that differ from the API's, and only through `gate.js`. Once the gate has closed, the
+ * student can continue, and the next visit merges that work with the server's. The page stops altogether if it comes from
+ * the browser's history (`player.js`) or another tab has newer work. In both cases it offers the answer file.
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
-import { commit } from './commit.js';
 import { DurableStore } from './durable.js';
 import { revealFrame } from './frame.js';
+import { Gate, succeeds } from './gate.js';
 import { Journal } from './journal.js';
 import { drawn, page } from './page.js';
-import { findPlayer, isStale, loadTime, markStale } from './player.js';
+import { findPlayer, isStale, loadTime } from './player.js';
 
-/** @typedef {import('./commit.js').Api} Api */
 /** @typedef {import('./commit.js').Player} Player */
 /**
  * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
  * @typedef {{ points: number, max: number, done: number, total: number, data: string, isStarted: boolean,
- *   isWhole: boolean, isRestored: boolean, isTyping: boolean }} Report
+ *   isComplete: boolean, isWhole: boolean, isRestored: boolean, isTyping: boolean }} Report
  */
 
 /** How long typing must pause before it is committed. Any other change is committed at once. */
 const TYPING_PAUSE_MS = 1000;
-/** The wait before an unconfirmed commit is repeated. */
-const RETRY_MS = 15_000;
 /**
  * A property of the API with the names of the unconfirmed values; a package of release 0.1.0 sets it to `true` for all.
  * Like Moodle's record of what it has sent, it survives a reload of the frame.
@@ -48,6 +45,8 @@ function timespan(ms) {
 
 /** The problem that the student was last told about. */
 let problem = '';
+/** The student has chosen *Reload*, which needs no confirmation. */
+let isReloading = false;
 
 /** Shows a problem until it is dismissed or over. An empty key removes it. @param {string} key */
 function warn(key) {
@@ -88,7 +87,7 @@ function nearCopy(name, value) {
 class Session {
   began = performance.now();
   isOpen = true;
-  /** Whether the work last passed to the API was complete; `null` before the first change. @type {boolean | null} */
+  /** Whether the work last reported was complete; `null` before the first change. @type {boolean | null} */
   isWhole = null;
   /** The values that the course system is known to have. @type {Record<string, string>} */
   confirmed = {};
@@ -123,12 +122,13 @@ class Session {
       isNew: this.isNew && !this.launchData,
       isInDoubt: this.isInDoubt,
     });
+    this.gate = new Gate(player, this.journal);
   }
 
   /** Ends the visit without `LMSFinish`, which would send its old values. @param {'outdated' | 'stale'} reason */
   stop(reason) {
     this.isOpen = false;
-    markStale(this.api);
+    this.gate.close();
     void showOutdated(reason);
   }
 
@@ -146,18 +146,17 @@ class Session {
     else work();
   }
 
-  /** Calls the API. A course system that throws has failed. @param {(api: Api) => unknown} work @returns {string} */
-  call(work) {
+  /** A value as it will be after the next commit. @param {string} name */
+  get(name) {
     try {
-      return this.isOpen ? String(work(this.api) ?? '') : '';
+      return this.pending[name] ?? String(this.api.LMSGetValue(name) ?? '');
     } catch {
       return '';
     }
   }
 
-  /** @param {string} name */
-  get(name) {
-    return this.call((api) => api.LMSGetValue(name));
+  get hasUnsentWork() {
+    return DATA in this.pending || SCORE in this.pending;
   }
 
   /** The score that the course system has, without the difference of a `nearCopy`. */
@@ -165,42 +164,33 @@ class Session {
     return Math.round(Math.min(100, Number(this.get(SCORE)) || 0) * 100) / 100;
   }
 
-  /** Passes values to the API, and returns whether it accepted all of them. @param {[string, string][]} values */
-  put(values) {
-    return values
-      .map(([name, value]) => this.call((api) => api.LMSSetValue(name, value)))
-      .every((result) => result === 'true');
-  }
-
-  /** Sets values for the next commit. @param {Record<string, string | number>} values */
+  /** Notes values for the next commit. @param {Record<string, string | number>} values */
   set(values) {
-    const texts = Object.entries(values).map(
-      ([name, value]) => /** @type {[string, string]} */ ([name, String(value)]),
-    );
-    const changed = texts.filter(([name, value]) => value !== (this.pending[name] ?? this.confirmed[name]));
-    Object.assign(this.pending, Object.fromEntries(changed));
-    this.put(changed);
+    for (const [name, value] of Object.entries(values)) {
+      if (String(value) !== (this.pending[name] ?? this.confirmed[name])) this.pending[name] = String(value);
+    }
   }
 
   /**
    * Sends the pending values, and keeps them pending unless the course system has confirmed them. Moodle sends only
    * values that differ from its previous request, even if that request was lost. So when in doubt, a commit of near
    * copies comes first.
+   * @param {boolean} isLeaving Whether the page is hidden or closing.
    */
-  send() {
+  send(isLeaving) {
     // A teacher may have deleted the attempt during this visit, and no later visit can repair a completed one.
     const isFinal = this.pending[STATUS] === 'completed';
     if (isFinal) this.pending = { ...this.confirmed, ...this.pending };
     const pending = Object.entries(this.pending);
-    this.put([['cmi.core.session_time', timespan(performance.now() - this.began)]]);
-    let isRefused = false;
     if (this.isInDoubt || isFinal) {
-      this.put(pending.map(([name, value]) => [name, nearCopy(name, value)]));
-      isRefused = commit(this.player, { allowsBeacon: false }) === 'refused';
+      this.gate.write(
+        pending.map(([name, value]) => [name, nearCopy(name, value)]),
+        { allowsBeacon: false, isLeaving },
+      );
     }
-    const isAccepted = this.put(pending);
-    const isStored = !isRefused && commit(this.player, { allowsBeacon: true }) === 'stored';
-    this.isInDoubt = pending.length > 0 && !(isStored && isAccepted);
+    const time = timespan(performance.now() - this.began);
+    const isStored = this.gate.write([...pending, ['cmi.core.session_time', time]], { allowsBeacon: true, isLeaving });
+    this.isInDoubt = pending.length > 0 && !isStored;
     Reflect.set(this.api, IN_DOUBT, this.isInDoubt && Object.keys(this.pending).join());
     if (this.isInDoubt) return;
     Object.assign(this.confirmed, this.pending);
@@ -208,28 +198,27 @@ class Session {
     this.journal.confirm(this.get(DATA));
   }
 
-  /** Commits, shows the result, and retries until it is confirmed. */
+  /** Commits, and shows the result. */
   save() {
     this.ifLatest(() => {
       clearTimeout(this.timer);
-      this.send();
-      const isSaved = !this.isInDoubt;
-      setState(isSaved ? 'saved' : 'unsaved');
-      announce(isSaved ? '' : 'unsaved');
-      if (this.isWhole !== null) warn(isSaved && !this.isWhole ? 'overflow' : '');
-      this.retryAfter(RETRY_MS);
+      this.send(document.hidden);
+      this.showState();
+      if (this.isWhole !== null) warn(!this.isInDoubt && !this.isWhole ? 'overflow' : '');
     });
   }
 
-  /**
-   * Schedules another attempt if one is needed. A hidden tab gets no confirmation, so it would repeat its values for
-   * ever, and overwrite what the student does in another tab.
-   * @param {number} ms
-   */
-  retryAfter(ms) {
-    if (!this.isInDoubt || document.hidden) return;
-    clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.save(), ms);
+  /** Shows where the work is, and what the student has to do about it. */
+  showState() {
+    if (!this.isOpen) return;
+    if (this.gate.isOpen()) {
+      setState(this.hasUnsentWork ? 'saving' : 'saved');
+      return;
+    }
+    setState('unsaved');
+    const isKept = this.journal.isDurable() && this.isWhole !== false;
+    if (this.hasUnsentWork) announce(isKept ? 'unsaved' : 'file-only');
+    else announce('paused');
   }
 
   /** Sets the score and the status. Neither goes down, even if earlier work could not be restored. @param {Report} progress */
@@ -240,11 +229,7 @@ class Session {
       'cmi.core.score.max': 100,
       [SCORE]: Math.max(percentOf(progress), this.score),
       [LOCATION]: `${progress.done}/${progress.total}`,
-      [STATUS]: ['completed', 'passed'].includes(status)
-        ? status
-        : progress.done === progress.total
-          ? 'completed'
-          : 'incomplete',
+      [STATUS]: ['completed', 'passed'].includes(status) ? status : progress.isComplete ? 'completed' : 'incomplete',
     });
   }
 
@@ -252,13 +237,13 @@ class Session {
   report(report) {
     if (!this.continues()) return;
     this.journal.record(report.data);
-    if (!this.isInDoubt) setState('saving');
+    if (this.gate.isOpen()) setState('saving');
     this.ifLatest(() => {
       this.setResult(report);
       this.set({ [DATA]: report.data });
       this.isWhole = report.isWhole;
       clearTimeout(this.timer);
-      if (report.isTyping) this.timer = setTimeout(() => this.save(), TYPING_PAUSE_MS);
+      if (report.isTyping && this.gate.isOpen()) this.timer = setTimeout(() => this.save(), TYPING_PAUSE_MS);
       else this.save();
     });
   }
@@ -268,8 +253,8 @@ class Session {
     // There is no time to ask the database about other tabs, so the work waits for the next visit.
     if (this.journal.recover()) return this.stop('stale');
     clearTimeout(this.timer);
-    this.send();
-    this.call((api) => api.LMSFinish(''));
+    this.send(true);
+    this.gate.finish();
     this.isOpen = false;
   }
 }
@@ -308,6 +293,11 @@ async function connect(session) {
     return;
   }
   addEventListener('storage', () => session.ifLatest());
+  session.journal.store.onChange = () => {
+    // A database that has opened late may have work that this visit lacks.
+    if (session.isOpen && session.journal.isOutdated()) session.stop('stale');
+    if (document.documentElement.dataset.lms === 'unsaved') session.showState();
+  };
   const reason = whyUngraded(session);
   // This cannot wait for the homework to load. When a session ends as `not attempted`, Moodle marks the attempt as
   // completed and grades no later visit.
@@ -335,22 +325,16 @@ async function connect(session) {
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) session.save();
     // The timer lets Moodle handle this event first, and stop using beacons.
-    else session.retryAfter(0);
+    else if (session.isInDoubt) setTimeout(() => session.save());
   });
-  addEventListener('online', () => session.retryAfter(0));
+  session.gate.onClose = () => session.showState();
+  addEventListener('beforeunload', (event) => {
+    if (session.isOpen && session.hasUnsentWork && !session.gate.isOpen() && !isReloading) event.preventDefault();
+  });
   onReport((report) => session.report(report));
   // An earlier visit may have saved the work but not its score. Work that could not be read is not replaced yet.
   if (progress.isStarted || (progress.isRestored && session.journal.unsent.length > 0)) session.report(progress);
   else session.save();
-}
-
-/** Returns whether the course system has started a session. @param {Api} api */
-function initialize(api) {
-  try {
-    return String(api.LMSInitialize('')) === 'true';
-  } catch {
-    return false;
-  }
 }
 
 /** Opens the package's homework, and connects it to the course system if there is one. The app loads once this returns. */
@@ -361,7 +345,7 @@ export async function start() {
   const store = new DurableStore();
   if (player) await store.load();
   // A stopped visit has not finished its session, so the API refuses to start another, but can still be read.
-  if (player && (initialize(player.API) || isStale(player))) {
+  if (player && (succeeds(() => player.API.LMSInitialize('')) || isStale(player))) {
     setState('loading');
     void connect(new Session(player, fragment, store));
   } else if (player || window.parent !== window || window.opener) {
@@ -371,5 +355,6 @@ export async function start() {
 
 /** Reloads the course system's page, which gets the latest copy of the attempt. */
 export function reload() {
+  isReloading = true;
   (findPlayer() ?? window).location.reload();
 }

@@ -18,6 +18,17 @@ const SEQUENCES = {
   'a page from memory does not commit': 'right, exit, otherBrowser, right, otherBrowser, backFromMemory, right',
   'a tab of the previous package stops': 'right 0, replacePackage, right 1, right 1, exit 1, right 0',
   'a frozen tab stops after purged caches': 'right 0, freeze 0, right 1, right 1, exit 1, purgeCaches, right 0',
+  'a waking page does not send its unsent work': 'open, networkFails, right, sleep, recover, lookAway, wait',
+  'an answer right after waking is not sent': 'right, sleep, right',
+  'an exit right after waking sends nothing': 'right, type, sleep, exit',
+  'Moodle finds nothing to commit on its own after sleep': 'right, type, sleep, wait',
+  'a reload of the frame does not hide a sleep': 'right, sleep, reloadFrame, right',
+  'a page that was hidden for long does not write': 'right, hide, right',
+  'an idle page does not write': 'right, idle, right',
+  'a page that was offline does not write': 'right, disconnect, right',
+  'a failed commit is not repeated': 'right, giveUp, wait, lookAway, right, exit',
+  'a closed database is opened again': 'open, closeDatabase, serverFails, right, exit, login',
+  'an aborted transaction is repeated': 'open, loseDatabase, serverFails, right, exit, login',
 };
 
 /** Runs a test with a new student, whose work must all arrive in the end. */
@@ -68,13 +79,84 @@ scenario('the database alone holds work', async (student) => {
 
 scenario('the grade arrives without any storage', async (student) => {
   Object.assign(student.profile, { isLocalFull: true, databaseState: 'blocked' });
-  await student.play('right, serverFails, right, recover, wait');
+  await student.play('right, right');
+});
+
+scenario('without a database, the page calls the file the only safe copy', async (student) => {
+  student.profile.databaseState = 'blocked';
+  await student.play('right, serverFails, right');
+  const { frame } = student.browser.tabs[0];
+  assert.equal(frame.banner, 'file-only');
+  student.profile.databaseState = 'works';
+  await student.play('right');
+  assert.equal(frame.banner, 'unsaved');
+  await student.play('exit, login');
+});
+
+scenario('a database that always opens late keeps the work, and returns it after a reload', async (student) => {
+  student.profile.databaseState = 'slow';
+  await student.play('serverFails, right, wait, exit, login, recover');
+  const late = student.browser.given.splice(0);
+  await student.play('open, wait');
+  assert.equal(student.browser.tabs[0].frame.banner, 'stale');
+  await student.play('open, wait');
+  assert.deepEqual(student.stored.answers, late);
+  assert.equal(student.browser.tabs[0].frame.state, 'saved');
+  student.profile.databaseState = 'works';
+});
+
+scenario('short breaks never interrupt saving', async (student) => {
+  await student.play('open');
+  const { frame } = student.browser.tabs[0];
+  for (let round = 0; round < 10; round++) {
+    await student.play('type');
+    frame.setHidden(true);
+    await student.play('wait, wait');
+    frame.setHidden(false);
+    await student.play('wait, wait, wait, wait, wait, wait');
+    assert.equal(frame.state, 'saved');
+  }
+});
+
+scenario('after a break, the page asks for a reload and makes no writing call', async (student) => {
+  await student.play('right, idle');
+  const { frame } = student.browser.tabs[0];
+  assert.equal(frame.banner, 'paused');
+  const calls = [];
+  for (const name of ['LMSSetValue', 'LMSCommit', 'LMSFinish']) frame.player.API[name] = () => calls.push(name);
+  await student.play('right, type, lookAway, wait, exit');
+  assert.deepEqual([frame.banner, calls], ['unsaved', []]);
+});
+
+scenario('only unsent work makes the browser ask before leaving', async (student) => {
+  const prompts = [];
+  for (const event of ['right', 'type', 'idle', 'wrong']) {
+    await student.play(event);
+    student.browser.tabs[0].frame.dispatch('beforeunload', { preventDefault: () => prompts.push(event) });
+  }
+  assert.deepEqual(prompts, ['wrong']);
 });
 
 scenario('an attempt that is deleted and then completed in an open tab has its grade', async (student) => {
   await student.play('right');
   student.moodle.attempts.anna = {};
   student.browser.tabs[0].frame.answer('last1');
+});
+
+scenario('a server that fails between the two final commits leaves the attempt open', async (student) => {
+  await student.play('right');
+  const { frame } = student.browser.tabs[0];
+  const { LMSCommit } = frame.player.API;
+  frame.player.API.LMSCommit = () => {
+    const result = LMSCommit();
+    student.events.serverFails();
+    return result;
+  };
+  frame.answer('last1');
+  const attempt = student.moodle.attempts.anna;
+  assert.deepEqual([frame.banner, student.stored.score, attempt[STATUS]], ['unsaved', 1, 'incomplete']);
+  await student.play('recover, open');
+  assert.deepEqual([attempt[SCORE], attempt[STATUS]], ['1', 'completed']);
 });
 
 /** A student who has no work, in a browser that has this student's storage. */

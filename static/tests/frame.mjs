@@ -42,8 +42,8 @@ export class Frame {
       navigator: { onLine: true },
       performance: this.player.performance,
       Date: { now: () => clock.now },
-      setTimeout: (work, ms) => clock.setTimeout(() => profile.frames.has(this) && work(), ms),
-      clearTimeout: clock.clearTimeout,
+      setTimeout: (work, ms) => profile.setTimeout(() => profile.frames.has(this) && work(), ms),
+      clearTimeout: profile.clearTimeout,
       localStorage: profile.localStorage(this),
       indexedDB: profile.indexedDB(this),
       addEventListener,
@@ -66,12 +66,14 @@ export class Frame {
   #report(isTyping) {
     const data = [...this.answers].sort().join();
     const progress = { points: pointsOf(this.answers), max: 100, done: Number(data.includes('last')), total: 1 };
-    const detail = { ...progress, data, isStarted: data !== '', isWhole: true, isRestored: true, isTyping };
+    const flags = { isStarted: data !== '', isComplete: progress.done === 1, isWhole: true, isRestored: true };
+    const detail = { ...progress, ...flags, data, isTyping };
     this.dispatch('kraftscope-course', { detail });
   }
 
   /** Returns whether the student sees the verdict. */
   answer(name, isTyping) {
+    this.dispatch('click');
     this.answers.add(name);
     this.#report(isTyping);
     return !this.isStopped;

@@ -48,6 +48,8 @@ export class Player {
   #values;
   /** A value counts as sent even if its request fails. */
   #sent;
+  /** The timer of the setting *Auto-commit*. */
+  #autoCommit = null;
 
   /** `type` is that of the navigation, such as `back_forward`. */
   constructor(moodle, profile, html, type) {
@@ -84,6 +86,7 @@ export class Player {
     LMSSetValue: (name, value) => {
       // The page has scores as texts, so setting the same score counts as a change.
       this.#values[name] = name.includes('.score.') ? Number(value) : value;
+      this.#autoCommit ??= this.profile.setTimeout(() => this.#isShown() && this.#commit(), 60_000);
       return true;
     },
     LMSCommit: () => this.#commit(),
@@ -98,7 +101,13 @@ export class Player {
     return !this.moodle.outage && this.profile.login === this.html.login;
   }
 
+  #isShown() {
+    return [...this.profile.frames].some((frame) => frame.player === this);
+  }
+
   #commit() {
+    this.profile.clearTimeout(this.#autoCommit);
+    this.#autoCommit = null;
     const changes = Object.entries(this.#values).filter(([name, value]) => value !== this.#sent[name]);
     this.#sent = { ...this.#values };
     if (this.usesBeacons || this.moodle.outage === 'network') return this.navigator.sendBeacon('', changes);

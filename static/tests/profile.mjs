@@ -2,8 +2,12 @@
 export class Profile {
   local = new Map();
   database = new Map();
-  /** `works`, `blocked` or `hangs`. */
+  /** `works`, `blocked`, `hangs` or `slow`. */
   databaseState = 'works';
+  /** The database's connections. Each is `open`, `closed`, or `lost`, which aborts its transactions. */
+  connections = [];
+  /** The time until which the computer sleeps. */
+  wakeTime = 0;
   isLocalFull = false;
   /** The open packages. */
   frames = new Set();
@@ -17,6 +21,25 @@ export class Profile {
   /** Everything that is stored. */
   get text() {
     return JSON.stringify([...this.local.values(), ...this.database.values()]);
+  }
+
+  /** A timer that waits while the computer sleeps. */
+  setTimeout(work, ms) {
+    const timer = { isCancelled: false };
+    const fire = () => {
+      if (this.clock.now < this.wakeTime) this.clock.setTimeout(fire, this.wakeTime - this.clock.now);
+      else if (!timer.isCancelled) work();
+    };
+    this.clock.setTimeout(fire, ms);
+    return timer;
+  }
+
+  clearTimeout(timer) {
+    if (timer) timer.isCancelled = true;
+  }
+
+  breakConnections(state) {
+    for (const connection of this.connections.splice(0)) connection.state = state;
   }
 
   clearLocal() {
@@ -48,12 +71,12 @@ export class Profile {
 
   /** One object store with the key path `key`. Requests finish later, in their order. */
   indexedDB(frame) {
-    const request = (work) => {
+    const request = (work, ms = 1) => {
       const pending = {};
       this.clock.setTimeout(() => {
         pending.result = work();
         if (this.frames.has(frame)) pending.onsuccess?.();
-      }, 1);
+      }, ms);
       return pending;
     };
     const objects = {
@@ -61,10 +84,24 @@ export class Profile {
       put: (value) => request(() => this.database.set(value.key, structuredClone(value))),
       delete: (key) => request(() => this.database.delete(key)),
     };
-    const connection = { transaction: () => ({ objectStore: () => objects, commit() {} }), close() {} };
+    const transact = ({ state }) => {
+      if (state === 'closed') throw new Error('InvalidStateError');
+      const transaction = {
+        objectStore: () => (state === 'open' ? objects : { put() {}, delete() {} }),
+        commit() {
+          request(() => {}).onsuccess = () => transaction[state === 'open' ? 'oncomplete' : 'onabort']?.();
+        },
+      };
+      return transaction;
+    };
+    const connect = () => {
+      const connection = { state: 'open', transaction: () => transact(connection), close() {} };
+      this.connections.push(connection);
+      return connection;
+    };
     const open = () => {
       if (this.databaseState === 'blocked') throw new Error('SecurityError');
-      return this.databaseState === 'hangs' ? {} : request(() => connection);
+      return this.databaseState === 'hangs' ? {} : request(connect, this.databaseState === 'slow' ? 6000 : 1);
     };
     return { open };
   }

@@ -1,7 +1,11 @@
 /** Runs the page's modules in Node, with simulated globals and a virtual clock. */
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { createContext, SourceTextModule } from 'node:vm';
+
+// With this cache, each instance of a module takes longer to load than the one before.
+setFlagsFromString('--no-compilation-cache');
 
 /** Loads a new instance of the module at this path in `static`, and returns its exports. */
 export async function load(path, globals) {

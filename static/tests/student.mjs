@@ -1,12 +1,14 @@
 /**
- * Anna does homework in two browsers with two tabs each. After every event:
+ * Anna does homework in two browsers with two tabs each, and on a phone. After every event:
  *
  * - The server has lost no answer, and the grade has not gone down.
  * - A tab that says "saved" has no answer that the server lacks.
  * - A page that was just opened has all of its browser's unconfirmed answers, even if it asks for a reload.
  *
- * SCORM cannot protect two browsers that write at once. So Anna closes tabs with unsaved work before she changes
- * browsers, and gives no answer in a tab that stayed open meanwhile. Everything else can happen to such a tab.
+ * She uses the phone while the browser sleeps, is hidden, idle or disconnected, and then continues in the same tabs.
+ *
+ * SCORM cannot protect two browsers that write without such a break. So Anna closes tabs with unsaved work before she
+ * changes browsers, and gives no answer in a tab that stayed open meanwhile. Everything else can happen to such a tab.
  */
 import assert from 'node:assert/strict';
 import { answersIn, Frame, pointsOf } from './frame.mjs';
@@ -68,7 +70,8 @@ export class Student {
     this.#previous = this.stored;
     for (const frame of this.profile.frames) {
       if (frame.state === 'saved') assertHasAll('the page says "saved", but the server', answers, frame.answers);
-      if (frame.state === 'unsaved') assert.equal(frame.banner, 'unsaved');
+      if (frame.state === 'unsaved') assert.match(frame.banner, /^(unsaved|file-only|paused)$/);
+      if (frame.banner === 'paused') assertHasAll('the page has only paused, but the server', answers, frame.answers);
     }
   }
 
@@ -91,6 +94,23 @@ export class Student {
   #leave(tab) {
     tab.frame?.close();
     Object.assign(tab, { history: tab.frame ?? tab.history, frame: null, wasLeftOpen: false });
+  }
+
+  /** Gives an answer on the phone, which has its own connection. */
+  async #usePhone() {
+    const { moodle } = this;
+    const { outage } = moodle;
+    const phone = new Profile(this.clock);
+    moodle.deliverBeacons();
+    moodle.logIn(phone, 'anna');
+    moodle.outage = null;
+    const frame = new Frame(new Player(moodle, phone, moodle.render(phone), 'navigate'));
+    await frame.start();
+    frame.answer(`right${this.#count++}`);
+    assert.equal(frame.state, 'saved');
+    frame.close();
+    moodle.outage = outage;
+    this.#check();
   }
 
   events = {
@@ -139,6 +159,37 @@ export class Student {
     },
     freeze: ({ frame }) => frame && Object.assign(frame, { missesEvents: true }),
     wait: () => this.clock.advance(20_000),
+    /** No event announces the sleep or its end. The next event comes before any overdue timer. */
+    sleep: async () => {
+      this.profile.wakeTime = this.clock.now + 65_350;
+      await this.clock.advance(65_000);
+      await this.#usePhone();
+    },
+    hide: async () => {
+      for (const frame of this.profile.frames) frame.setHidden(true);
+      await this.clock.advance(65_000);
+      await this.#usePhone();
+      for (const frame of this.profile.frames) frame.setHidden(false);
+    },
+    idle: async () => {
+      await this.clock.advance(185_000);
+      await this.#usePhone();
+    },
+    disconnect: async () => {
+      for (const frame of this.profile.frames) frame.dispatch('offline');
+      await this.#usePhone();
+      for (const frame of this.profile.frames) frame.dispatch('online');
+    },
+    /** An answer is not saved, so Anna picks up the phone at once. */
+    giveUp: async (tab) => {
+      await this.play('networkFails');
+      await this.events.open(tab);
+      await this.events.right(tab);
+      await this.#usePhone();
+      this.events.recover();
+    },
+    closeDatabase: () => this.profile.breakConnections('closed'),
+    loseDatabase: () => this.profile.breakConnections('lost'),
     serverFails: () => Object.assign(this.moodle, { outage: 'server' }),
     networkFails: () => Object.assign(this.moodle, { outage: 'network' }),
     recover: () => Object.assign(this.moodle, { outage: null }),

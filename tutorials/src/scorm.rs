@@ -1,12 +1,13 @@
 //! Packages homework for a course system as SCORM 1.2: a manifest and one page, which reports the score itself
 //! (`static/later/lms.js`).
 //!
-//! The page commits each result immediately, and typed text after a pause of one second:
+//! Unless it may be out of date (`static/later/gate.js`), the page commits each result immediately, and typed text
+//! after a pause of one second:
 //!
 //! - `cmi.core.score.raw`: The percentage of the points; `min` is 0 and `max` is 100. It never goes down within an
 //!   attempt.
-//! - `cmi.core.lesson_status`: `incomplete`, then `completed` once every item and question is done. There is no pass
-//!   mark. A first visit that is not graded sets `browsed`.
+//! - `cmi.core.lesson_status`: `incomplete`, then `completed` once every item and question is done, and any written
+//!   answers are handed in. There is no pass mark. A first visit that is not graded sets `browsed`.
 //! - `cmi.core.lesson_location`: The progress, such as `2/5`.
 //! - `cmi.core.session_time`: The time since the page was opened.
 //! - `cmi.core.exit`: Always `suspend`, so that the next visit resumes.

@@ -125,10 +125,10 @@ function leave() {
   deliverBeacons();
 }
 
-/** Disables the package's long timers, so that only an event can make it retry. */
-function stopRetryTimer() {
-  const start = page.setTimeout.bind(page);
-  page.setTimeout = (work, ms) => (ms > 10_000 ? 0 : start(work, ms));
+/** Moves the package's wall clock forward without any event, as sleep does. */
+function sleep() {
+  const now = page.Date.now;
+  page.Date.now = () => now() + 120_000;
 }
 
 /** Whether an element of the package is wholly on the screen, below the navigation bar. */

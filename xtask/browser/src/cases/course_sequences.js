@@ -30,7 +30,7 @@ async function until(condition) {
 const all = (tab, id) => [...tab.page.document.querySelectorAll(`[data-testid=${id}]`)];
 const one = (tab, id) => all(tab, id)[0];
 const stateOf = (tab) => tab.page.document.documentElement?.dataset.lms;
-const isOutdated = (tab) => Boolean(one(tab, 'lms-reload'));
+const isOutdated = (tab) => stateOf(tab) === 'outdated' && Boolean(one(tab, 'lms-reload'));
 const isOpen = (tab) => Boolean(tab.document.querySelector('iframe'));
 const points = () => [...given.values()].filter((answer) => answer.isRight).length;
 const unsent = () => Object.keys(localStorage).filter((key) => key.includes('.course.')).map((key) => JSON.parse(localStorage[key]).unsent).join('');
@@ -148,11 +148,13 @@ const EVENTS = {
   freeze: (tab) => (tab.missesEvents = !tab.missesEvents),
   serverFails: () => (accepts = 0),
   networkFails: () => (isCut = true),
+  /** The student reloads the tabs that have stopped saving. */
   async recover() {
     accepts = Infinity;
     isCut = false;
-    for (const tab of tabs.filter(isOpen)) tab.page.dispatchEvent(new Event('online'));
-    await until(() => tabs.filter(isOpen).every((tab) => stateOf(tab) !== 'unsaved'));
+    for (const tab of tabs.filter(isOpen)) {
+      if (stateOf(tab) === 'unsaved') await reload(tab);
+    }
   },
   /** Ben uses this computer in between. */
   async otherStudent(tab) {

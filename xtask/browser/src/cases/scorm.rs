@@ -3,7 +3,7 @@
 //! The course system is the SCORM 1.2 runtime of scorm-again, extended with Moodle's rules for sending values, falling
 //! back to beacons, ending a session, *Preview*, review mode and *Force completed*.
 use super::tasks::{appears, made};
-use super::{Case, Page, View, export, storage};
+use super::{Case, Page, View, export};
 use crate::host::Host;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
@@ -11,16 +11,20 @@ use serde_json::{Value, json};
 pub(super) const CASES: &[Case] = &[
     Case { name: "a package reports its score and resumes elsewhere, for its student only", run: reports },
     Case {
-        name: "work that is too large or damaged is reported, and a failed commit is repeated",
+        name: "work that is too large or damaged is reported, and a reload repeats a failed commit",
         run: warns,
     },
-    Case { name: "work that Moodle only claims to have is not called saved, and is sent again", run: doubts },
-    Case { name: "work in doubt arrives whole on exit, or can be handed in as a file", run: exits },
+    Case {
+        name: "work that Moodle only claims to have is not called saved, and waits for a reload",
+        run: doubts,
+    },
+    Case { name: "work in doubt arrives whole on the next visit, or can be handed in as a file", run: exits },
     Case {
         name: "a drill resumes at its next question and reports a point for each right answer",
         run: drills,
     },
     Case { name: "a grade survives sequences of two tabs, reloads, outages and logins", run: survives },
+    Case { name: "a page that wakes from sleep leaves newer work alone", run: wakes },
     Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
@@ -126,7 +130,18 @@ fn solve_rest(page: &Page) -> Result<()> {
         page.run("enter('oncall-input', arguments[0]); find('oncall-input').focus()", &[json!(command)])?;
         page.press(&["Enter"])?;
     }
-    shows(page, "to-homework", "3/3")
+    shows(page, "to-homework", "3/3")?;
+    ensure!(page.js("stored[STATUS]")? == "incomplete", "the attempt was completed before the hand-in");
+    click(page, "to-homework")?;
+    click(page, "task-hand-in")
+}
+
+/// Ends any outage, and enters again. The visit that ends must not write.
+fn reload(page: &Page, progress: &str) -> Result<()> {
+    let writes = page.js("(accepts = Infinity, isCut = false, calls.length = 0, leave(), calls.filter((it) => it !== 'GetValue'))")?;
+    ensure!(writes == json!([]), "a page that may be out of date called {writes}");
+    launch(page, &student("11", "Schmidt, Anna"), progress)?;
+    page.wait_until("isShown('lms-saved')")
 }
 
 /// Closes the frame of a graded visit, and returns the attempt on the server.
@@ -152,6 +167,7 @@ fn reports(page: &mut Page) -> Result<()> {
     let _first = course(page, &files)?;
     launch(page, &anna, "0 of 3 done")?;
     ensure!(page.js_text("find('task-who').value")? == "Anna Schmidt", "the name was not taken");
+    ensure!(page.js("isShown('homework-leave')")? == false, "the homework can be left");
     solve_challenge(page)?;
     page.wait_long_until("stored[SCORE] === '50' && stored.suspend_data && isShown('lms-saved')")?;
     ensure!(page.js("isShown('homework-stored')")? == false, "the browser is said to save the work");
@@ -238,14 +254,8 @@ fn warns(page: &mut Page) -> Result<()> {
     page.run("accepts = 0", &[])?;
     solve_challenge(page)?;
     shows(page, "lms-banner", "may not be saved")?;
-    // The server recovers for one request. The score itself does not change again.
-    page.run("accepts = 1; enter('task-words-field', 'Because')", &[])?;
-    page.wait_until("accepts === 0")?;
-    let state =
-        page.js("[isShown('lms-saved'), isShown('lms-banner'), Math.round(stored[SCORE]), stored[STATUS]]")?;
-    ensure!(state == json!([false, true, 50, "incomplete"]), "after half a retry: {state}");
-    let essay = "accepts = Infinity; \
-        enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
+    reload(page, "1 of 3 done")?;
+    let essay = "enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
     page.run(essay, &[])?;
     shows(page, "lms-warning", "too large")?;
     page.wait_until("stored[SCORE] === '50' && isShown('lms-saved') && !find('lms-banner')")?;
@@ -279,21 +289,23 @@ fn doubts(page: &mut Page) -> Result<()> {
     let Some(files) = package(page, TASK)? else { return Ok(()) };
     let _host = course(page, &files)?;
     begin(page)?;
-    page.run("stopRetryTimer(); accepts = 0", &[])?;
+    page.run("isCut = true", &[])?;
     solve_challenge(page)?;
     page.switch_tabs()?;
     page.wait_until(&format!("beaconCount > 0 && !document.hidden && {IN_DOUBT}"))?;
-    page.run("accepts = Infinity", &[])?;
+    page.run("isCut = false", &[])?;
     page.switch_tabs()?;
+    page.wait_until(IN_DOUBT)?;
+    reload(page, "1 of 3 done")?;
     page.wait_until(SAVED)?;
     leave(page)?;
 
     begin(page)?;
-    page.run("stopRetryTimer()", &[])?;
     page.without_network(|page| {
         solve_challenge(page)?;
         page.wait_until(IN_DOUBT)
     })?;
+    reload(page, "1 of 3 done")?;
     page.wait_until(SAVED)?;
     leave(page)?;
 
@@ -304,8 +316,25 @@ fn doubts(page: &mut Page) -> Result<()> {
     page.wait_until(IN_DOUBT)?;
     page.run("page.isOld = true; page.location.reload()", &[])?;
     page.wait_long_until(&format!("!page.isOld && {IN_DOUBT}"))?;
-    page.run("isCut = false", &[])?;
+    reload(page, "1 of 3 done")?;
     page.wait_long_until(SAVED)
+}
+
+fn wakes(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
+    let _phone = course(page, &files)?;
+    begin(page)?;
+    solve_challenge(page)?;
+    let newer = leave(page)?;
+
+    let _laptop = course(page, &files)?;
+    begin(page)?;
+    set_attempt(page, &newer)?;
+    page.run("sleep(); enter('task-words-field', 'Because')", &[])?;
+    shows(page, "lms-banner", "This browser keeps it")?;
+    ensure!(page.js("stored")? == newer, "the waking page has written");
+    reload(page, "2 of 3 done")?;
+    page.wait_until(SAVED)
 }
 
 fn exits(page: &mut Page) -> Result<()> {
@@ -325,7 +354,8 @@ fn exits(page: &mut Page) -> Result<()> {
         )?;
         click(page, "lms-file")?;
         answer = export::caught(page)?.1;
-        let attempt = page.js("(accepts = Infinity, isCut = false, leave(), stored)")?;
+        reload(page, "3 of 3 done")?;
+        let attempt = page.js("(leave(), stored)")?;
         let result =
             ["score.raw", "score.max", "lesson_status"].map(|name| attempt[format!("core.{name}")].clone());
         ensure!(
@@ -334,7 +364,9 @@ fn exits(page: &mut Page) -> Result<()> {
         );
     }
     page.open("")?;
-    page.drop_files(&[storage::file("answer.txt", &answer)?])?;
+    let open = "const chosen = new DataTransfer(); chosen.items.add(new File([arguments[0]], 'answer.txt')); \
+        kraftscope.open(chosen.files)";
+    page.run(open, &[json!(String::from_utf8(answer)?)])?;
     appears(page, "answers-row")?;
     page.wait_until(
         "document.querySelector('[data-testid=answers-row]').textContent.includes('Anna Schmidtyes10')",
