@@ -3,7 +3,7 @@
 use crate::import::{SiteOptions, cluster};
 use crate::progress;
 use crate::work::{parallel_for, processors};
-use kraftscope_tools::advice::{Advisor, Impact, Outlook, SiteAdvisor, SiteFault, SiteOutlook};
+use kraftscope_tools::advice::{Advisor, Assessment, Impact, SiteAdvisor, SiteFault, SiteOutlook};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
@@ -14,6 +14,8 @@ use std::sync::{Mutex, PoisonError};
 /// broker; on a combined node they also affect its controller. For a large cluster, progress is printed to standard
 /// error. The simulation does not model disks, data volume or load: a real broker must first catch up after it
 /// restarts.
+///
+/// If the input does not list a topic's replicas, a restart is called safe only if it is safe wherever they are.
 ///
 /// For a cluster with sites, it also simulates a power failure in each site and the loss of each link between two sites,
 /// and reports where acknowledged writes exist in one site only.
@@ -34,7 +36,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = cluster(&options.files, &options.sites)?;
     progress::begin("simulating the cluster");
     let advisor = Advisor::new(&text)?;
-    let found = outlooks(&advisor)?;
+    let found = assessments(&advisor)?;
     if found.is_empty() {
         return Err(
             "no broker is running at the end of the scenario: add 'until ready', or start a broker".into()
@@ -43,32 +45,65 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let outage = advisor.existing_outage();
     let no_impact = if outage.is_nothing() { "no impact" } else { "no further impact" };
     if !outage.is_nothing() {
-        outln!("The cluster already has an outage: {}\n", summary(&outage, no_impact));
+        outln!("The cluster already has an outage: {}\n", effects(&outage).join("; "));
     }
-    for Outlook { broker, restart, death } in &found {
-        outln!("broker {broker}");
-        outln!("  graceful restart: {}", summary(restart, no_impact));
-        outln!("  crash:            {}", summary(death, no_impact));
-        let successors: Vec<String> =
-            death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
-        if !successors.is_empty() {
-            outln!("                    new leaders after the session timeout: {}", successors.join(", "));
+    for assessment in &found {
+        report_broker(assessment, no_impact);
+    }
+    let caveats = advisor.caveats();
+    for caveat in &caveats {
+        outln!("\n{caveat}");
+    }
+    report_verdict(&advisor, &found);
+    progress::begin("simulating the sites");
+    let Some(sites) = SiteAdvisor::new(&text)? else { return Ok(()) };
+    if caveats.is_empty() {
+        return report_sites(&sites, &format!("{no_impact} on partitions"));
+    }
+    outln!("\nThe results for sites hold only for the simulated placement and the assumptions above.");
+    report_sites(&sites, &format!("{no_impact} on partitions, under these assumptions"))
+}
+
+fn report_broker(assessment: &Assessment, no_impact: &str) {
+    let Assessment { certain, possible, has_unknown_partitions, .. } = assessment;
+    let summary = |certain: &Impact, possible: &Impact| {
+        let mut parts = effects(certain);
+        parts.extend(effects(possible).iter().map(|effect| format!("possibly {effect}")));
+        if *has_unknown_partitions {
+            parts.push("unknown impact on partitions that are not simulated".into());
         }
+        if parts.is_empty() { no_impact.into() } else { parts.join("; ") }
+    };
+    outln!("broker {}", certain.broker);
+    outln!("  graceful restart: {}", summary(&certain.restart, &possible.restart));
+    outln!("  crash:            {}", summary(&certain.death, &possible.death));
+    let successors: Vec<String> =
+        certain.death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
+    if !successors.is_empty() {
+        outln!("                    new leaders after the session timeout: {}", successors.join(", "));
     }
-    let safe: Vec<String> =
-        found.iter().filter(|one| one.restart.is_nothing()).map(|one| one.broker.to_string()).collect();
+}
+
+fn report_verdict(advisor: &Advisor, found: &[Assessment]) {
+    let (safe, doubtful): (Vec<&Assessment>, Vec<&Assessment>) =
+        found.iter().filter(|one| one.certain.restart.is_nothing()).partition(|one| one.is_restart_safe());
+    let ids = |brokers: &[&Assessment]| {
+        brokers.iter().map(|one| one.certain.broker.to_string()).collect::<Vec<_>>().join(", ")
+    };
+    if !doubtful.is_empty() {
+        outln!("\nRestarting any of these brokers may cause an outage: {}", ids(&doubtful));
+    }
     let none = "No broker can be restarted now without an outage";
     match (safe.as_slice(), advisor.unavailable().as_slice()) {
+        ([], _) if !doubtful.is_empty() => {}
         ([], []) => outln!("\n{none}, although all servers are running."),
         ([], unavailable) => outln!("\n{none}. Unavailable now: {}.", unavailable.join(", ")),
-        (safe, _) if !outage.is_nothing() => outln!(
+        (safe, _) if !advisor.existing_outage().is_nothing() => outln!(
             "\nFix the outage first. If a restart cannot wait, restarting one of these brokers causes no further outage: {}",
-            safe.join(", ")
+            ids(safe)
         ),
-        (safe, _) => outln!("\nSafe to restart now, one at a time: {}", safe.join(", ")),
+        (safe, _) => outln!("\nSafe to restart now, one at a time: {}", ids(safe)),
     }
-    progress::begin("simulating the sites");
-    SiteAdvisor::new(&text)?.as_ref().map_or(Ok(()), |sites| report_sites(sites, no_impact))
 }
 
 fn report_sites(advisor: &SiteAdvisor, no_impact: &str) -> Result<(), String> {
@@ -114,7 +149,7 @@ fn site_summary(outlook: &SiteOutlook, no_impact: &str) -> Vec<String> {
     let mut lines: Vec<String> =
         affected.map(|(what, names)| format!("{what} {}", names.join(", "))).collect();
     if lines.is_empty() {
-        lines.push(format!("{no_impact} on partitions"));
+        lines.push(no_impact.into());
     }
     lines.push(match &outlook.controller {
         Some((node, site)) => format!("active controller: {node} in site {site}"),
@@ -124,7 +159,7 @@ fn site_summary(outlook: &SiteOutlook, no_impact: &str) -> Vec<String> {
 }
 
 /// Simulates the faults in parallel and returns the results in broker order.
-fn outlooks(advisor: &Advisor) -> Result<Vec<Outlook>, String> {
+fn assessments(advisor: &Advisor) -> Result<Vec<Assessment>, String> {
     let (brokers, partitions) = (advisor.brokers(), advisor.partition_count());
     let is_large = brokers.len() >= LARGE_BROKERS || partitions >= LARGE_PARTITIONS;
     if is_large {
@@ -134,9 +169,9 @@ fn outlooks(advisor: &Advisor) -> Result<Vec<Outlook>, String> {
     }
     let found = Mutex::new(BTreeMap::new());
     parallel_for("simulating broker faults", processors(), brokers.len() as u64, |index| {
-        let outlook = advisor.outlook(brokers[index as usize]);
+        let assessment = advisor.assess(brokers[index as usize]);
         let mut found = found.lock().unwrap_or_else(PoisonError::into_inner);
-        found.insert(index, outlook);
+        found.insert(index, assessment);
         if is_large {
             progress::announce(&format!("{} of {} brokers done", found.len(), brokers.len()));
         }
@@ -144,7 +179,7 @@ fn outlooks(advisor: &Advisor) -> Result<Vec<Outlook>, String> {
     found.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
 }
 
-fn summary(loses: &Impact, no_impact: &str) -> String {
+fn effects(loses: &Impact) -> Vec<String> {
     let mut parts = Vec::new();
     if !loses.leaders.is_empty() {
         parts.push(format!("no reads or writes on {}", loses.leaders.join(", ")));
@@ -157,5 +192,5 @@ fn summary(loses: &Impact, no_impact: &str) -> String {
     if loses.controller {
         parts.push("no active controller: no leader elections or metadata changes".into());
     }
-    if parts.is_empty() { no_impact.into() } else { parts.join("; ") }
+    parts
 }

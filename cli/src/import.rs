@@ -75,11 +75,11 @@ pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, 
         };
     }
     let imported = import(&files, sites.as_ref())?;
-    // The advice depends on these guesses, differences and cuts, and on any problem in the input.
+    // The advice depends on these guesses, differences and cuts, and on any problem in the input. Those that the
+    // scenario records are part of the advice itself.
     let caveats = [
         "assumed_sites",
         "assumed_readers",
-        "assumed_min_isr",
         "inferred_min_isr",
         "elr_off",
         "other_leader",

@@ -7,8 +7,10 @@ use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::decision::RuleKind;
 use kraftscope_core::history::{Gap, History, ScriptRunner};
 use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::scenario::case::Case;
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
+use kraftscope_tools::advice::placement_warning;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption};
 use std::path::{Path, PathBuf};
@@ -81,13 +83,11 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         || options.sequence
         || options.outcome
         || options.decisions);
-    let (mut history, script) = match ScriptRunner::begin(&text) {
-        Err(error) if asks_for_notes && error.message.starts_with(UNANSWERED) => {
-            warn_about_cluster(&options.file, &text);
-            return print_shown_until_failure(&text).map_err(named);
-        }
-        begun => begun.map_err(named)?,
-    };
+    if asks_for_notes && Case::parse(&text).is_err_and(|error| error.message.starts_with(UNANSWERED)) {
+        warn_about_cluster(&options.file, &text);
+        return print_shown_until_failure(&text).map_err(named);
+    }
+    let (mut history, script) = ScriptRunner::begin(&text).map_err(named)?;
     let played = crate::work::finish_script(script, &mut history);
     warn(&options.file, &history);
     let needs_final_state = options.digest || (options.json && !options.decisions && !options.sequence);
@@ -136,6 +136,9 @@ pub(crate) fn warn(file: &Path, history: &History) {
     // A stand-in release was reported when the file was read.
     for caveat in history.gaps().iter().filter(|gap| !matches!(gap, Gap::Release(_))) {
         errln!("{}: warning: {caveat}", file.display());
+    }
+    if let Some(warning) = placement_warning(history.genesis()) {
+        errln!("{}: warning: {warning}", file.display());
     }
 }
 

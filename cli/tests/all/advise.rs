@@ -1,5 +1,6 @@
 //! Tests the conclusion and progress output of `kraftscope advise`.
 
+use crate::calls::{call, file};
 use std::path::Path;
 
 /// Runs the command and returns its standard output and standard error.
@@ -74,4 +75,24 @@ fn an_existing_outage_is_reported_and_no_restart_is_called_safe() {
         "The cluster already has an outage: no reads or writes on mails-0; acks=all is rejected on carts-0\n";
     assert!(advice.starts_with(outage) && advice.ends_with("no further outage: 1, 2\n"), "{advice}");
     assert!(!advice.contains("no impact") && !advice.contains("Safe"), "{advice}");
+}
+
+#[test]
+fn no_restart_is_called_safe_because_of_an_assumed_placement() {
+    let values = "kraft: {enabled: true}\ncontroller:\n  replicaCount: 3\nprovisioning: {enabled: true, topics: [{name: alerts}]}\n";
+    let values = file("advise-values.yaml", values);
+    let (advice, ..) = call(&format!("advise {values}"));
+    assert!(advice.ends_with("may cause an outage: 0, 1, 2\n"), "{advice}");
+    assert!(advice.contains("kafka-topics --describe") && !advice.contains("no impact"), "{advice}");
+
+    let saved = file("advise-saved.txt", &call(&format!("import {values}")).0);
+    assert_eq!(call(&format!("advise {saved}")).0, advice);
+    assert!(call(&format!("describe {saved}")).1.contains("is assumed: alerts"));
+    assert!(call(&format!("commands {saved}")).0.contains("is assumed: alerts"));
+
+    let (sites, ..) = call(&format!("advise {values} --site a=broker-0 --site b=broker-1 --site c=broker-2"));
+    assert!(
+        sites.contains("only for the simulated placement") && !sites.contains("on partitions\n"),
+        "{sites}"
+    );
 }

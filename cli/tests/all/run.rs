@@ -116,3 +116,20 @@ fn a_result_for_another_program_can_be_written_without_the_shell() {
         assert!(!call(&format!("run {path}{other} --episode 0")).2, "{other}");
     }
 }
+
+#[test]
+fn only_check_needs_the_expected_output_of_a_show() {
+    let script = "topic orders replicas 3\n----\nuntil ready\ncrash broker-1\nrun 12s\n";
+    let plain = file("no-show.txt", script);
+    let path = file("bare-show.txt", &format!("{script}show partitions\n"));
+    let options = ["outcome", "sequence", "beats", "json", "decisions", "trace", "digest"];
+    let runs = options.map(|option| format!("run --{option}"));
+    for command in runs.iter().map(String::as_str).chain(["describe", "commands", "advise"]) {
+        let (output, error, good) = call(&format!("{command} {path}"));
+        assert!(good, "{command}: {error}");
+        assert_eq!(output, call(&format!("{command} {plain}")).0, "{command}");
+    }
+    let (output, error, good) = call(&format!("check {path}"));
+    let report = output + &error;
+    assert!(!good && report.contains("6: a line '----' is missing"), "{report}");
+}

@@ -2,9 +2,13 @@
 //!
 //! The answer is read from the simulated cluster after the fault, and compared with a control run without the fault.
 //! [`SiteAdvisor`] does the same for the sites of a stretched cluster.
+//!
+//! For an imported cluster, an [`Assessment`] separates what is certain from what depends on the importer's guesses.
 
 mod sites;
+mod uncertainty;
 
+use crate::remark::Remark;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
@@ -18,7 +22,10 @@ use kraftscope_core::world::adapt::together;
 use kraftscope_core::world::step::Step;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use uncertainty::Uncertainty;
 
+#[doc(hidden)]
+pub use crate::assumption::placement_warning;
 #[allow(deprecated)]
 pub use crate::deprecated::advice::Loses;
 pub use sites::{SiteAdvisor, SiteFault, SiteOutlook};
@@ -41,6 +48,27 @@ pub struct Outlook {
     pub death: Impact,
 }
 
+/// The effects of losing one broker, in every cluster that the input of an import allows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Assessment {
+    /// What happens wherever the unlisted replicas are.
+    pub certain: Outlook,
+    /// What else can happen. For unlisted partitions, it names their topics.
+    pub possible: Outlook,
+    /// Whether the cluster may have other partitions, about which nothing is known.
+    pub has_unknown_partitions: bool,
+}
+
+impl Assessment {
+    /// Whether a restart stops nothing in any of these clusters.
+    pub const fn is_restart_safe(&self) -> bool {
+        self.certain.restart.is_nothing()
+            && self.possible.restart.is_nothing()
+            && !self.has_unknown_partitions
+    }
+}
+
 /// What stops working while a broker is down.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Impact {
@@ -58,6 +86,15 @@ impl Impact {
     /// Whether everything keeps working.
     pub const fn is_nothing(&self) -> bool {
         self.leaders.is_empty() && self.writes.is_empty() && !self.controller
+    }
+
+    /// Lists a partition or a topic if its service has dropped to this level.
+    fn add(&mut self, name: &str, service: Option<Service>) {
+        match service {
+            Some(Service::None) => self.leaders.push(name.into()),
+            Some(Service::NoAcksAll) => self.writes.push(name.into()),
+            Some(Service::Full) | None => {}
+        }
     }
 }
 
@@ -78,6 +115,7 @@ pub struct Advisor {
     control: Partitions,
     /// Whether that control run ends with a working controller.
     has_controller: bool,
+    uncertainty: Uncertainty,
 }
 
 impl Advisor {
@@ -93,8 +131,14 @@ impl Advisor {
             now: partitions(&sim),
             control: partitions(&control),
             has_controller: has_controller(control.world()),
+            uncertainty: Uncertainty::of(&sim)?,
             sim,
         })
+    }
+
+    /// The gaps in an import's input that affect the advice, each with the output that would fill it.
+    pub fn caveats(&self) -> Vec<Remark> {
+        self.uncertainty.caveats()
     }
 
     /// The brokers that are running and not fenced.
@@ -128,7 +172,8 @@ impl Advisor {
     pub fn existing_outage(&self) -> Impact {
         let with = |service| {
             let affected = self.control.values().filter(|partition| partition.service == service);
-            affected.map(|partition| partition.name.clone()).collect()
+            let names = affected.map(|partition| partition.name.clone());
+            names.filter(|name| self.uncertainty.is_service_known(name)).collect()
         };
         Impact {
             leaders: with(Service::None),
@@ -146,12 +191,40 @@ impl Advisor {
         self.brokers().into_iter().map(|broker| self.outlook(broker)).collect()
     }
 
-    /// Simulates a restart and a crash of this broker.
+    /// The worst case of [`Advisor::assess`]: all that is certain or possible. `*` stands for unknown partitions.
     ///
     /// # Errors
     /// If the broker is not running.
     pub fn outlook(&self, broker: NodeId) -> Result<Outlook, String> {
-        Ok(Outlook { broker: broker.number(), restart: self.restart(broker)?, death: self.crash(broker)? })
+        let Assessment { certain, possible, has_unknown_partitions } = self.assess(broker)?;
+        let worst = |mut impact: Impact, possible: Impact| {
+            impact.leaders.extend(possible.leaders);
+            impact.writes.extend(possible.writes);
+            impact.controller |= possible.controller;
+            impact.add("*", has_unknown_partitions.then_some(Service::None));
+            impact
+        };
+        Ok(Outlook {
+            broker: certain.broker,
+            restart: worst(certain.restart, possible.restart),
+            death: worst(certain.death, possible.death),
+        })
+    }
+
+    /// Simulates a restart and a crash of this broker.
+    ///
+    /// # Errors
+    /// If the broker is not running.
+    pub fn assess(&self, broker: NodeId) -> Result<Assessment, String> {
+        let hands_over = self.has_controller && self.sim.world().genesis.settings.controlled_shutdown_enable;
+        let (restart, possible_restart) = self.uncertainty.split(broker, &self.restart(broker)?, hands_over);
+        let (death, possible_death) = self.uncertainty.split(broker, &self.crash(broker)?, false);
+        let broker = broker.number();
+        Ok(Assessment {
+            certain: Outlook { broker, restart, death },
+            possible: Outlook { broker, restart: possible_restart, death: possible_death },
+            has_unknown_partitions: self.uncertainty.has_unknown_partitions(),
+        })
     }
 
     fn crash(&self, broker: NodeId) -> Result<Impact, String> {
@@ -186,11 +259,7 @@ impl Advisor {
             let expected = service(&self.control);
             let lasting = Some(service(&after)).filter(|left| *left < expected);
             let passing = after_handover.map(service).filter(|left| *left < now.service.min(expected));
-            match lasting.into_iter().chain(passing).min() {
-                Some(Service::None) => loses.leaders.push(now.name.clone()),
-                Some(Service::NoAcksAll) => loses.writes.push(now.name.clone()),
-                Some(Service::Full) | None => {}
-            }
+            loses.add(&now.name, lasting.into_iter().chain(passing).min());
             if let Some(heir) =
                 after.get(id).and_then(|partition| partition.leader).filter(|_| now.leader == Some(broker))
             {

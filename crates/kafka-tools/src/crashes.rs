@@ -28,6 +28,13 @@ impl Draft {
         orders
     }
 
+    /// Whether the brokers that are down take the quorum's majority with them. No controller can then record the last
+    /// crash, but a node that shuts down gracefully leaves the ISR while it is still a voter.
+    pub(crate) fn loses_quorum(&self) -> bool {
+        let voters = self.brokers.iter().take(self.voters.len());
+        self.is_combined && 2 * voters.filter(|voter| self.dead.contains(voter)).count() >= self.voters.len()
+    }
+
     /// A broker that is still in a partition's ISR or ELR crashed after the replicas that are in neither.
     fn suggested_order(&self) -> CrashOrder {
         let mut precedes = BTreeSet::new();

@@ -1,6 +1,7 @@
 //! Fills the gaps in a cluster description and fits it to the simulator's limits. Every assumption and truncation is
 //! reported in a remark.
 
+use crate::assumption::Assumption;
 use crate::known::{Clues, ClusterDescription, MAX_NODE_ID, Partition, Topic, nearest_release, version};
 use crate::lag::{Lag, MAX_LAG_RECORDS};
 use crate::read::list;
@@ -33,6 +34,8 @@ pub(crate) struct Draft {
     pub(crate) zookeepers: usize,
     pub(crate) is_combined: bool,
     pub(crate) topics: BTreeMap<String, Topic>,
+    /// The topics as the input gives them, with their gaps and before any limit applies.
+    pub(crate) stated_topics: BTreeMap<String, Topic>,
     pub(crate) settings: BTreeMap<String, String>,
     pub(crate) clients: Vec<String>,
     /// The servers of each site, as the scenario names them.
@@ -47,6 +50,8 @@ pub(crate) struct Draft {
     pub(crate) rejects_writes: bool,
     /// Whether the cluster exceeds one of the simulator's limits, so that only part of it is simulated.
     pub(crate) is_cut: bool,
+    /// The assumptions that are known before the scenario runs.
+    pub(crate) assumptions: Vec<Assumption>,
     pub(crate) remarks: Vec<Remark>,
 }
 
@@ -68,6 +73,7 @@ impl Draft {
         }
         draft.add_racks(&known.racks);
         draft.complete_elr(clues);
+        draft.stated_topics = draft.topics.clone();
         draft.complete_topics(known);
         draft.limit_partitions();
         draft.add_moves(known);
@@ -229,6 +235,7 @@ impl Draft {
         if self.topics.is_empty() {
             let count = known.default_partitions.unwrap_or(u32::from(brokers.min(6)));
             self.remarks.push(remark::no_topics(count, default_factor.min(brokers)));
+            self.assumptions.push(Assumption::NoTopics);
             self.topics.insert(
                 "orders".into(),
                 Topic { count: Some(count), factor: Some(default_factor), ..Topic::default() },

@@ -30,6 +30,7 @@
 
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod advice;
+mod assumption;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod commands;
 mod crashes;

@@ -1,5 +1,7 @@
-//! Places the partitions whose replicas the input does not give. Kafka spreads them over the racks (KIP-36), and the
-//! advice on losing a site depends on that.
+//! Places the partitions whose replicas the input does not give. Kafka starts each topic at a random broker, and spreads
+//! its replicas over the racks.
+//!
+//! Source: `StripedReplicaPlacer`, KIP-36.
 
 use crate::draft::Draft;
 use crate::known::Topic;
@@ -12,13 +14,19 @@ impl Draft {
         self.brokers.windows(2).any(|pair| self.racks.get(&pair[0]) != self.racks.get(&pair[1]))
     }
 
-    /// Where the topic's round-robin assignment starts; `None` if the simulated controller places it by rack.
+    /// Where the topic's round-robin assignment starts, so that its first listed partition begins at the right broker.
+    /// `None` if no partition is listed: the simulated controller then places the topic.
     pub(crate) fn first_broker(&self, topic: &Topic) -> Option<u16> {
-        if topic.partitions.is_empty() && self.has_racks() {
-            return None;
-        }
-        let first = topic.partitions.get(&0).and_then(|partition| partition.replicas.first());
-        first.or(self.brokers.first()).copied()
+        let (number, partition) = topic.partitions.first_key_value()?;
+        let index = self.brokers.iter().position(|broker| Some(broker) == partition.replicas.first())?;
+        let count = self.brokers.len();
+        Some(self.brokers[(index + count - *number as usize % count) % count])
+    }
+
+    /// The first broker of the topic with this index, if the brokers have sites but no racks. The simulated controller
+    /// would take the sites for racks, but Kafka knows nothing about them.
+    pub(crate) fn first_broker_ignoring_sites(&self, index: usize) -> Option<u16> {
+        (!self.sites.is_empty() && !self.has_racks()).then(|| self.brokers[index % self.brokers.len()])
     }
 
     /// The round-robin replicas that a partition gets when the topic is created.
@@ -60,7 +68,7 @@ impl Draft {
         replicas
     }
 
-    /// Reports the topics whose placement is a guess, if there are racks or sites for which it matters.
+    /// Reports the topics whose placement is a guess.
     pub(crate) fn report_placement(&mut self) {
         let has_racks = self.has_racks();
         let rackless: Vec<u16> =
@@ -74,6 +82,8 @@ impl Draft {
                 }
             } else if self.sites.len() > 1 {
                 self.remarks.push(remark::placed_without_racks(name));
+            } else if self.brokers.len() > 1 {
+                self.remarks.push(remark::assumed_placement(name));
             }
         }
     }

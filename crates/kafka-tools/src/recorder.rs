@@ -1,6 +1,7 @@
 //! Runs a scenario while it is being written, so that each `run` line lasts as long as the cluster needs. A
 //! ZooKeeper-based controller, for example, handles one reassignment at a time, and notices a crash only afterwards.
 
+use crate::assumption::Assumption;
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{Line, MAX_EVENTS_PER_LINE, play_line};
@@ -66,6 +67,12 @@ impl Recorder {
         let mut history = History::from_text(&text).map_err(|error| error.to_string())?;
         history.defer_checks();
         Ok(Recorder { text, history })
+    }
+
+    /// The scenario, with these assumptions at the end of its cluster description.
+    pub(crate) fn finish(self, assumptions: &[Assumption]) -> String {
+        let comments: Vec<String> = assumptions.iter().map(|assumption| format!("{assumption}\n")).collect();
+        self.text.replacen("\n----\n", &format!("\n{}----\n", comments.concat()), 1)
     }
 
     pub(crate) fn view(&self) -> ClusterView {

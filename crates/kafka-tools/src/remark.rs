@@ -115,6 +115,9 @@ remarks! {
     Differs too_many(what, n, most);
     Differs cut_replicas(names);
     Differs zookeeper_quorum(keys);
+    Differs unsimulated_isr(names);
+    Differs unsimulated_voters(nodes);
+    Differs unchecked_partitions();
 
     Assumed taken_for_dead(brokers);
     Assumed missing_partitions(names);
@@ -166,6 +169,10 @@ remarks! {
     Assumed described_twice(names);
     Assumed placed_by_rack(names);
     Assumed placed_without_racks(names);
+    Assumed assumed_placement(names);
+    Assumed unknown_placement(names);
+    Assumed unknown_topics();
+    Assumed unknown_voters();
     Assumed rackless(brokers);
     Assumed unresolved_racks();
     Assumed stated_sites(names);

@@ -4,7 +4,8 @@
 //! 1. Partitions get their replicas and leaders. A leader that is not the first replica was elected under a different
 //!    replica order, so the scenario does the same.
 //! 2. Live followers that are out of sync are cut off from their leader.
-//! 3. Brokers that are down crash (`crashes`). Live followers in an ELR left the ISR last, and are cut off next.
+//! 3. Brokers that are down crash or shut down (`crashes`). Live followers in an ELR left the ISR last, and are cut off
+//!    next.
 //! 4. Planned and ongoing reassignments start.
 //! 5. Groups fall behind (`lag`).
 //! 6. `baseline` keeps these steps out of the commands for the real cluster.
@@ -52,6 +53,8 @@ pub(crate) struct Timeline {
     pub(crate) leads_early: bool,
     /// The order in which brokers crashed.
     pub(crate) deaths: CrashOrder,
+    /// Whether they shut down gracefully instead.
+    pub(crate) is_graceful: bool,
 }
 
 impl Draft {
@@ -61,9 +64,10 @@ impl Draft {
         self.place(timeline.leads_early, &mut run)?;
         let (early, late) = self.laggards();
         self.cut_off(&early, &mut run)?;
+        let stop = if timeline.is_graceful { "shutdown" } else { "crash" };
         for brokers in &timeline.deaths {
             for broker in brokers {
-                run.play(&format!("crash broker-{broker}"))?;
+                run.play(&format!("{stop} broker-{broker}"))?;
             }
             run.wait(self.seconds_until_fenced(), Goal::Removed(brokers))?;
         }
@@ -166,7 +170,7 @@ impl Draft {
         // A single id would be parsed as a count.
         let ids = if self.brokers.len() == 1 && !is_plain { format!("{ids}-{ids}") } else { ids };
         let _ = writeln!(text, "brokers {ids}");
-        for (name, topic) in &self.topics {
+        for (index, (name, topic)) in self.topics.iter().enumerate() {
             let factor = topic.factor.unwrap_or(1);
             let _ = write!(text, "topic {name} partitions {} replicas {factor}", topic.count.unwrap_or(1));
             if let Some(min) = topic.min_isr {
@@ -178,7 +182,7 @@ impl Draft {
             for (key, value) in &topic.logs {
                 let _ = write!(text, " {key} {value}");
             }
-            if let Some(first) = self.first_broker(topic) {
+            if let Some(first) = self.first_broker(topic).or(self.first_broker_ignoring_sites(index)) {
                 let _ = write!(text, " first-broker {first}");
             }
             text.push('\n');

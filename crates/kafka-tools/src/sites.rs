@@ -12,6 +12,7 @@
 //! scenario, unless you also give a name such as `controller-0` that only the input has. A remark shows how the names
 //! were matched.
 
+use crate::assumption::Assumption;
 use crate::draft::Draft;
 use crate::known::{ClusterDescription, Origins};
 use crate::read::list;
@@ -153,6 +154,7 @@ impl Draft {
         servers.retain(|server| !sites.contains_key(&server.node));
         guess_sites(&servers, &mut sites);
         for server in servers {
+            self.assumptions.push(Assumption::Site(format!("{}-{}", server.role, server.node.number())));
             self.remarks.push(remark::assumed_sites(format!("{} ({})", server.label(), sites[&server.node])));
         }
         for (node, site) in sites {

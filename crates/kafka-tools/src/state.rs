@@ -35,7 +35,8 @@ pub(crate) fn best_match(
         let (differs, text) = match draft.write(&timeline) {
             Ok(run) => {
                 let view = run.view();
-                ([compare(&draft, &view), compare_quorum(&draft, &quorum, &view)].concat(), run.text)
+                let text = run.finish(&draft.all_assumptions(&quorum, &view));
+                ([compare(&draft, &view), compare_quorum(&draft, &quorum, &view)].concat(), text)
             }
             Err(why) => (vec![remark::refused(why)], String::new()),
         };
@@ -67,12 +68,14 @@ fn timelines(draft: &Draft, quorum: &Quorum) -> Vec<Timeline> {
     } else {
         beginning(draft, quorum)
     };
+    let is_graceful = draft.loses_quorum();
     // Runs at the simulator's limits are slow, so a cluster that was cut gets only the most general explanation.
     if draft.is_cut {
-        return vec![Timeline { beginning, leads_early: true, deaths: orders.swap_remove(0) }];
+        return vec![Timeline { beginning, leads_early: true, deaths: orders.swap_remove(0), is_graceful }];
     }
-    let with =
-        |leads_early| orders.iter().cloned().map(move |deaths| Timeline { beginning, leads_early, deaths });
+    let with = |leads_early| {
+        orders.iter().cloned().map(move |deaths| Timeline { beginning, leads_early, deaths, is_graceful })
+    };
     with(needs_elections).chain(with(!needs_elections)).collect()
 }
 

@@ -41,14 +41,27 @@ pub struct Imported {
 /// What stops if one more broker goes down.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Advice {
-    /// Each running broker, with the impact of its restart and of its loss.
-    pub brokers: Vec<(u16, [Impact; 2])>,
+    /// Each running broker.
+    pub brokers: Vec<BrokerAdvice>,
+    /// The gaps in the input that affect the advice, and what to paste to fill them.
+    pub caveats: Vec<String>,
     /// The servers that are already unavailable.
     pub unavailable: Vec<String>,
     /// The outage that persists without another fault.
     pub outage: Impact,
     /// Only for a cluster with sites.
     pub sites: Option<SiteAdvice>,
+}
+
+/// The impact of one broker's restart and of its crash, in that order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BrokerAdvice {
+    pub broker: u16,
+    pub certain: [Impact; 2],
+    /// What else can happen in a cluster that the input allows.
+    pub possible: [Impact; 2],
+    pub has_unknown_partitions: bool,
+    pub is_restart_safe: bool,
 }
 
 /// What happens if a site or a link between two sites fails.

@@ -7,7 +7,7 @@
 //! ```
 //! use kraftscope_messages::{Envelope, Request};
 //!
-//! let sent = Envelope { id: 7, body: Request::Advise("brokers 3".into()) };
+//! let sent = Envelope { id: 7, body: Request::Advise("brokers 3".into(), kraftscope_tutorials::Language::English) };
 //! assert_eq!(Envelope::decode(&sent.encode()), Ok(sent));
 //! ```
 #![allow(missing_docs, reason = "most fields repeat documented fields of the crates that the worker calls")]
@@ -95,7 +95,7 @@ pub enum Request {
     /// The same, with each rack as a site.
     ImportSites(Vec<files::File>, Language),
     /// Simulate what stops if one more broker fails at the end of this run.
-    Advise(String),
+    Advise(String, Language),
     /// Run one of Kafka's tools at this event of a run.
     Describe { run: String, event: u64, tool: files::Tool },
     /// Generate a file.

@@ -1,7 +1,7 @@
 //! Recognises files, converts a real cluster's description to a run, and simulates what stops if one more broker fails.
 
 use kraftscope_core::keyboard::fold;
-use kraftscope_messages::files::{Advice, Contents, File, Impact, Imported, SiteAdvice};
+use kraftscope_messages::files::{Advice, BrokerAdvice, Contents, File, Impact, Imported, SiteAdvice};
 use kraftscope_tools::SitePlan;
 use kraftscope_tools::advice::{self, Advisor, SiteAdvisor, SiteFault};
 use kraftscope_words::Lang;
@@ -45,17 +45,25 @@ pub(crate) fn import(files: &[File], with_sites: bool, lang: Lang) -> Result<Imp
     Ok(Imported { text: found.text, remarks })
 }
 
-pub(crate) fn advise(run: &str) -> Result<Advice, String> {
+pub(crate) fn advise(run: &str, lang: Lang) -> Result<Advice, String> {
     let advisor = Advisor::new(run)?;
     let impact =
         |advice::Impact { leaders, writes, controller, heirs }| Impact { leaders, writes, controller, heirs };
-    let brokers = advisor
-        .outlooks()?
-        .into_iter()
-        .map(|outlook| (outlook.broker, [outlook.restart, outlook.death].map(impact)));
+    let mut brokers = Vec::new();
+    for broker in advisor.brokers() {
+        let found = advisor.assess(broker)?;
+        brokers.push(BrokerAdvice {
+            broker: broker.number(),
+            is_restart_safe: found.is_restart_safe(),
+            has_unknown_partitions: found.has_unknown_partitions,
+            certain: [found.certain.restart, found.certain.death].map(impact),
+            possible: [found.possible.restart, found.possible.death].map(impact),
+        });
+    }
     let sites = SiteAdvisor::new(run)?.as_ref().map(advise_on_sites).transpose()?;
     Ok(Advice {
-        brokers: brokers.collect(),
+        brokers,
+        caveats: advisor.caveats().iter().map(|caveat| caveat.say(lang.tag())).collect(),
         unavailable: advisor.unavailable(),
         outage: impact(advisor.existing_outage()),
         sites,

@@ -16,6 +16,9 @@ pub const RULE: &str = "----";
 /// The default component of a file.
 pub const CLUSTER: &str = "cluster";
 
+const MISSING_RULE: &str =
+    "a line '----' is missing after this command; add it, followed by the expected output or 'ok'";
+
 /// A parsed case file. Line numbers start at 1.
 #[derive(Clone, Debug, Default)]
 pub struct Case<'a> {
@@ -54,8 +57,17 @@ fn error(line: u32, message: impl Into<String>) -> ScenarioError {
 }
 
 impl<'a> Case<'a> {
-    /// Parses a case file.
+    /// Parses a case file, in which every `show` needs its expected output.
     pub fn parse(text: &'a str) -> Result<Case<'a>, ScenarioError> {
+        let case = Case::parse_scenario(text)?;
+        match case.blocks.iter().find_map(Block::unanswered_show) {
+            Some(line) => Err(error(line, MISSING_RULE)),
+            None => Ok(case),
+        }
+    }
+
+    /// Like [`Case::parse`], for a text that is run but not checked. A cluster's `show` needs no expected output.
+    pub(super) fn parse_scenario(text: &'a str) -> Result<Case<'a>, ScenarioError> {
         if text.len() > MAX_TEXT_BYTES as usize {
             return Err(error(
                 0,
@@ -140,11 +152,8 @@ impl<'a> Case<'a> {
     fn close(&mut self, block: &mut Block<'a>) -> Result<(), ScenarioError> {
         let done = core::mem::take(block);
         let Some((first, _)) = done.commands.first() else { return Ok(()) };
-        if done.rule.is_none() && (self.component != CLUSTER || done.prints()) {
-            return Err(error(
-                *first,
-                "a line '----' is missing after this command; add it, followed by the expected output or 'ok'",
-            ));
+        if done.rule.is_none() && self.component != CLUSTER {
+            return Err(error(*first, MISSING_RULE));
         }
         self.blocks.push(done);
         Ok(())
@@ -152,9 +161,10 @@ impl<'a> Case<'a> {
 }
 
 impl Block<'_> {
-    /// Whether the block prints anything in a cluster scenario.
-    fn prints(&self) -> bool {
-        self.commands.iter().any(|(_, command)| command.starts_with("show"))
+    /// The line of the block's last `show`, if no expected output follows.
+    fn unanswered_show(&self) -> Option<u32> {
+        let (line, _) = self.commands.iter().rfind(|(_, command)| command.starts_with("show"))?;
+        self.rule.is_none().then_some(*line)
     }
 }
 

@@ -361,6 +361,7 @@ pub fn print_genesis(genesis: &Genesis) -> String {
     if !genesis.checks {
         text.push_str("checks off\n");
     }
+    text.push_str(genesis.import_comments());
     text
 }
 

@@ -14,6 +14,7 @@ mod consumer;
 mod count;
 mod file;
 pub mod genesis;
+mod import_comments;
 mod migrate;
 pub mod moment;
 mod producer;
@@ -25,6 +26,7 @@ pub use condition::{Clause, Compare, Condition, figure, leader_of, truth, value}
 pub use count::Count;
 pub use file::decode;
 pub use genesis::{print_genesis, setting_line};
+pub use import_comments::IMPORT_COMMENT;
 
 use crate::world::genesis::Genesis;
 use alloc::format;
@@ -119,7 +121,7 @@ impl Scenario {
     /// Parses a complete scenario.
     pub fn parse(text: &str) -> Result<Scenario, ScenarioError> {
         let text = migrate::to_current_format(text);
-        let case = case::Case::parse(&text)?;
+        let case = case::Case::parse_scenario(&text)?;
         if case.component != case::CLUSTER {
             let message = format!(
                 "this case tests a single component ('{}'), not a cluster; run it with 'kraftscope check'",
@@ -128,6 +130,7 @@ impl Scenario {
             return Err(ScenarioError { line: case.component_line, message });
         }
         let genesis = genesis::parse_with(&case.genesis, |genesis| migrate::keep_old_rules(&text, genesis))?;
+        let genesis = genesis.with_import_comments(&text);
         let mut names = Names(genesis.all_topics().iter().map(|topic| topic.name).collect());
         let mut lines = Vec::new();
         for (number, line) in case.blocks.iter().flat_map(|block| &block.commands) {

@@ -33,6 +33,7 @@ mod translate;
 
 pub use caveat::Caveat;
 
+use crate::assumption::placement_warning;
 use crate::print::{LazyReplay, Reply, reply};
 use kraftscope_core::history::{History, Intervention};
 use kraftscope_core::scenario::words::Names;
@@ -105,6 +106,9 @@ pub fn commands(history: &History) -> String {
     let mut script = String::from(HEADER);
     if steps.iter().any(|step| step.runnable && step.command.contains(translate::ZOOKEEPER)) {
         script += ZOOKEEPER;
+    }
+    if let Some(warning) = placement_warning(history.genesis()) {
+        script += &format!("\n{}\n", shell::comment(&warning.to_string()));
     }
     if steps.is_empty() {
         script += &format!("\n{NO_ACTIONS}\n");

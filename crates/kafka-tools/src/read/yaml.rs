@@ -1,7 +1,7 @@
 //! YAML documents, and access to their fields. A reader removes each field that it uses, so that the rest can be reported.
 
 use super::limits::{Budget, MAX_YAML_NODES};
-use super::{Input, compose, helm, unsupported};
+use super::{Input, compose, helm, topics, unsupported};
 use crate::known::is_name_char;
 use crate::remark;
 use serde_json::Value;
@@ -55,15 +55,19 @@ pub(super) fn parse(text: &str, budget: &Budget) -> Result<Vec<Value>, String> {
 /// Parses the text without any lines before and after the YAML, such as a prompt or a greeting, and reads those lines
 /// separately.
 fn without_strays(place: &str, text: &str, input: &mut Input) -> Option<Vec<Value>> {
+    // The rows of `kafka-topics` are indented, and look like keys.
+    let is_row = |line: &str| line.trim_start().starts_with("Topic:") && topics::start(line).is_some();
     let is_yaml = |line: &&str| {
         let key = line.split_once(':').filter(|(_, value)| value.is_empty() || value.starts_with(' '));
         let is_key = |key: &str| key.chars().all(is_name_char);
-        key.is_some_and(|(key, _)| is_key(key.trim_start()) && !key.starts_with(char::is_uppercase))
+        !is_row(line)
+            && key.is_some_and(|(key, _)| is_key(key.trim_start()) && !key.starts_with(char::is_uppercase))
     };
     let lines: Vec<&str> = text.lines().collect();
     let first = lines.iter().position(is_yaml)?;
-    let is_stray =
-        |line: &&str| !line.is_empty() && !line.starts_with([' ', '\t', '-', '#']) && !is_yaml(line);
+    let is_stray = |line: &&str| {
+        is_row(line) || (!line.is_empty() && !line.starts_with([' ', '\t', '-', '#']) && !is_yaml(line))
+    };
     let end = lines[first..].iter().position(is_stray).map_or(lines.len(), |length| first + length);
     // A stray line in the middle is a syntax error.
     if lines[end..].iter().any(is_yaml) {

@@ -1,13 +1,15 @@
 //! Imports a cluster: turns the output of Kafka's tools into a run with the same state, and shows what one more failure
 //! would stop.
 
+mod advice;
+
 use super::files::{Accept, chooser};
 use super::{Client, Context, Link};
 use crate::activities::open::OpenMsg;
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, tr};
 use crate::model::{Overlay, PageMsg};
 use crate::widgets::{self, button, message, note, parent, row, tagged, text};
-use kraftscope_messages::files::{Advice, File, Impact, SiteAdvice};
+use kraftscope_messages::files::{Advice, File};
 use kraftscope_messages::{Reply, Request, Response};
 use yew::prelude::*;
 
@@ -74,7 +76,7 @@ impl Import {
                     Some(why) => self.error = why,
                     None => {
                         self.remarks = Some(imported.remarks);
-                        cx.ask(Client::Import, Request::Advise(imported.text));
+                        cx.ask(Client::Import, Request::Advise(imported.text, cx.model.lang));
                         cx.run(super::Command::Focus("overlay-close".into()));
                     }
                 }
@@ -126,7 +128,7 @@ fn result(import: &Import, remarks: &[(String, String)], error: Html, lang: Lang
         }
     };
     let advice = match &import.advice {
-        Some(advice) => table(advice, lang),
+        Some(advice) => advice::view(advice, lang),
         None if import.error.is_empty() => note(tr(lang, "own.playing")),
         None => error,
     };
@@ -138,69 +140,4 @@ fn result(import: &Import, remarks: &[(String, String)], error: Html, lang: Lang
     ];
     let lists = ["wrong", "differs", "assumed", "left"].into_iter().filter(|kind| has(kind)).map(list);
     tagged("div", "stack", "own-found", parts.into_iter().chain(lists).collect())
-}
-
-fn is_safe(impact: &Impact) -> bool {
-    impact.leaders.is_empty() && impact.writes.is_empty() && !impact.controller
-}
-
-fn table(Advice { brokers, unavailable, outage, sites }: &Advice, lang: Lang) -> Html {
-    let has_outage = !is_safe(outage);
-    let listing =
-        |key: &str, list: &[String]| (!list.is_empty()).then(|| t(lang, key, &[("list", list.join(", "))]));
-    let stops = |impact: &Impact| {
-        let controller = impact.controller.then(|| tr(lang, "own.controller"));
-        let nothing =
-            is_safe(impact).then(|| tr(lang, if has_outage { "own.nothing.more" } else { "own.nothing" }));
-        let parts = [
-            listing("own.leaders", &impact.leaders),
-            listing("own.writes", &impact.writes),
-            controller,
-            nothing,
-        ];
-        parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
-    };
-    let line = |(broker, [restart, death]): &(u16, [Impact; 2])| {
-        let heirs: Vec<_> =
-            death.heirs.iter().map(|(partition, heir)| format!("{partition} → {heir}")).collect();
-        let cells = [broker.to_string(), stops(restart), stops(death), heirs.join(", ")]
-            .map(|cell| text("td", "", cell));
-        html! { <tr data-testid="own-broker" data-safe={is_safe(restart).to_string()}>{ for cells }</tr> }
-    };
-    let safe: Vec<_> =
-        brokers.iter().filter(|(_, [restart, _])| is_safe(restart)).map(|(id, _)| id.to_string()).collect();
-    let verdict = listing(if has_outage { "own.safe.degraded" } else { "own.safe" }, &safe)
-        .or_else(|| listing("own.unsafe", unavailable));
-    let head = ["broker", "restart", "death", "heirs"]
-        .map(|column| text("th", "", tr(lang, &format!("own.{column}"))));
-    let site_table = |SiteAdvice { controller, one_site, faults }: &SiteAdvice| {
-        let line = |(sites, impact, one_site): &(Vec<String>, Impact, Vec<String>)| {
-            let fault = listing(if sites.len() == 1 { "own.site.power" } else { "own.site.link" }, sites);
-            let outcome = [Some(stops(impact)), listing("own.site.one", one_site)];
-            let cells =
-                [fault.unwrap_or_default(), outcome.into_iter().flatten().collect::<Vec<_>>().join(" ")];
-            tagged("tr", "", "own-site", cells.map(|cell| text("td", "", cell)).into_iter().collect())
-        };
-        let facts =
-            [listing("own.site.controller", controller.as_slice()), listing("own.site.already", one_site)];
-        let head = ["own.site.fault", "own.site.outcome"].map(|key| text("th", "", tr(lang, key)));
-        let table = widgets::table("", head.into(), faults.iter().map(line).collect());
-        let facts = facts.into_iter().flatten().map(|fact| text("p", "", fact));
-        facts.chain([parent("div", "scroll plain", vec![table])]).collect::<Html>()
-    };
-    let warning = has_outage.then(|| {
-        tagged("p", "", "own-outage", format!("{} {}", tr(lang, "own.already"), stops(outage)).into())
-    });
-    let parts = [
-        warning.unwrap_or_default(),
-        tagged("p", "", "own-safe", verdict.unwrap_or_else(|| tr(lang, "own.fragile")).into()),
-        parent(
-            "div",
-            "scroll plain",
-            vec![widgets::table("", head.into(), brokers.iter().map(line).collect())],
-        ),
-        sites.as_ref().map(site_table).unwrap_or_default(),
-        note(tr(lang, "own.cannot")),
-    ];
-    parts.into_iter().collect()
 }

@@ -7,6 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "typed tool output becomes a cluster with restart advice", run: brings },
     Case { name: "pasted text becomes a cluster without exposing its secrets", run: pastes },
     Case { name: "a pasted full-width row shows the outage that the cluster already has", run: warns },
+    Case { name: "no restart is called safe because of an assumed placement", run: doubts },
     Case { name: "Kafka's own tools follow the run, and time out if no broker can respond", run: describes },
     Case { name: "actions are listed as commands with the tools' output", run: commands },
 ];
@@ -48,6 +49,15 @@ fn warns(page: &mut Page) -> Result<()> {
     page.wait_until(
         "document.querySelector('[data-testid=own-safe]').innerText.includes('no further outage: 1, 2')",
     )
+}
+
+fn doubts(page: &mut Page) -> Result<()> {
+    let values = "kraft: {enabled: true}\ncontroller:\n  replicaCount: 3\nprovisioning: {enabled: true, topics: [{name: alerts}]}\n";
+    page.run(PASTE, &[json!(values)])?;
+    page.wait_long_until(
+        "document.querySelector('[data-testid=own-caveat]')?.innerText.includes('kafka-topics --describe')",
+    )?;
+    page.wait_until("document.querySelectorAll('[data-testid=own-broker][data-safe=false]').length === 3")
 }
 
 fn pastes(page: &mut Page) -> Result<()> {

@@ -23,7 +23,7 @@ fn a_broker_is_recognized_by_its_configuration() {
         node("b", "${IMAGE}", 2, "BROKER", "1@a:9093"),
     ));
     has_lines(&imported, &["release 3.6", "controllers 1 combined", "brokers 2"]);
-    has_lines(&imported, &["topic carts partitions 4 replicas 1 retention.ms 9000 first-broker 1"]);
+    has_lines(&imported, &["topic carts partitions 4 replicas 1 retention.ms 9000"]);
     assert_eq!(remarked(&imported, "services"), "app, cat, flink");
     assert_eq!(remarked(&imported, "unused_zookeepers"), "z");
     assert!(remarked(&imported, "bad_setting").contains("BROKER"));
@@ -126,10 +126,7 @@ fn strimzi_pools_topics_and_lists_follow_the_operator() {
          config: {num.partitions: 6, default.replication.factor: 2}\n",
     );
     has_lines(&imported, &["mode zookeeper", "zookeepers 5", "brokers 100,101,102"]);
-    has_lines(
-        &imported,
-        &["topic carts partitions 6 replicas 2 cleanup.policy compact,delete first-broker 100"],
-    );
+    has_lines(&imported, &["topic carts partitions 6 replicas 2 cleanup.policy compact,delete"]);
     assert_eq!(remarked(&imported, "other_cluster"), "other/far / shop");
     assert_eq!(remarked(&imported, "fields"), "");
     assert!(imported.remarks.iter().any(|remark| remark.key == "unresolved_racks"));
@@ -142,7 +139,7 @@ fn helm_values_are_interpreted_as_in_their_chart() {
          extraConfig: |\n    min.insync.replicas=2\n  provisioning: {enabled: true, topics: [{name: t, partitions: 3}]}\n",
     );
     has_lines(&new, &["controllers 1", "brokers 100,101", "set min.insync.replicas 2"]);
-    has_lines(&new, &["topic t partitions 3 replicas 1 first-broker 100"]);
+    has_lines(&new, &["topic t partitions 3 replicas 1"]);
     assert_eq!(remarked(&new, "fields"), "replicaCount");
     let old = read("replicaCount: 2\nlogRetentionBytes: _2048\nzookeeper:\n  replicaCount: 3\n");
     has_lines(&old, &["zookeepers 3", "brokers 0,1", "set log.retention.bytes 2048"]);
@@ -222,7 +219,7 @@ fn a_script_in_a_config_map_is_part_of_the_command() {
         "kind: ConfigMap\nmetadata: {name: m}\ndata: {t.sh: 'kafka-topics --create --topic t --partitions 2 --replication-factor 1'}\n---\n\
          kind: Pod\nmetadata: {name: p}\nspec: {containers: [{command: [sh, /s/t.sh]}], volumes: [{configMap: {name: m}}]}\n",
     );
-    has_lines(&imported, &["topic t partitions 2 replicas 1 first-broker 1"]);
+    has_lines(&imported, &["topic t partitions 2 replicas 1"]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! `TopicCommand`, `MetadataQuorumCommand`, `ConsumerGroupCommand`, `ReassignPartitionsCommand`, `ConfigCommand`.
 
 mod accounting;
+mod assumptions;
 mod deployments;
 mod elr;
 mod limits;
@@ -121,6 +122,18 @@ fn a_dead_broker_is_fenced_even_if_it_was_the_controller_or_has_a_long_session()
             assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
             assert_eq!(leaders(&end(&imported)), [Some(leader)], "{}", imported.text);
         }
+    }
+}
+
+#[test]
+fn combined_nodes_that_took_the_majority_with_them_were_shut_down() {
+    let node =
+        "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@a:9093,2@b:9093,3@c:9093\n";
+    for (leader, last) in [(1, 2), (1, 3), (2, 1), (2, 3), (3, 1), (3, 2)] {
+        let imported = read(&format!(
+            "{node}\nTopic: t Partition: 0 Leader: {leader} Replicas: 1,2,3 Isr: {leader} Elr: {last}"
+        ));
+        assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
     }
 }
 

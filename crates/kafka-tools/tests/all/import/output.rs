@@ -125,7 +125,7 @@ fn numbers_beyond_the_limits_are_clamped_and_reported() {
     let imported = read(
         "Topic: a TopicId: x PartitionCount: 4294967295 ReplicationFactor: 1\nTopic: b Partition: 4294967295 Leader: 1 Replicas: 1 Isr: 1\n",
     );
-    has_lines(&imported, &["topic a partitions 1000 replicas 1 first-broker 1"]);
+    has_lines(&imported, &["topic a partitions 1000 replicas 1"]);
     assert_eq!(remarked(&imported, "cut_topics"), "a, b");
 }
 
@@ -138,10 +138,7 @@ fn shortened_and_commented_output_is_read() {
     );
     has_lines(
         &imported,
-        &[
-            "topic new partitions 2 replicas 1 first-broker 1",
-            "topic u partitions 1 replicas 1 first-broker 2",
-        ],
+        &["topic new partitions 2 replicas 1", "topic u partitions 1 replicas 1 first-broker 2"],
     );
     has_lines(&imported, &["topic v partitions 1 replicas 2 first-broker 2"]);
     assert!(remarked(&imported, "lines").starts_with("1 / 2: # t"));

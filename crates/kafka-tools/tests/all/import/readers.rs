@@ -113,10 +113,10 @@ fn tiered_storage_needs_both_kinds_of_node() {
 fn a_created_topic_gets_the_defaults_of_the_controller() {
     let create = "kafka-topics --create --topic t";
     let wrong = cluster("num.partitions=4", "", create);
-    has_lines(&wrong, &["topic t partitions 1 replicas 1 first-broker 1"]);
+    has_lines(&wrong, &["topic t partitions 1 replicas 1"]);
     assert_eq!(remarked(&wrong, "split_topic_default"), "num.partitions / 4 / 1");
     let right = cluster("", "num.partitions=4", create);
-    has_lines(&right, &["topic t partitions 4 replicas 1 first-broker 1"]);
+    has_lines(&right, &["topic t partitions 4 replicas 1"]);
     assert_eq!(trouble(&right), [""; 0]);
     let old = cluster("", "num.partitions=4", KAFKA_4_0);
     assert_eq!(remarked(&old, "split_topic_default"), "num.partitions / 1 / 4");

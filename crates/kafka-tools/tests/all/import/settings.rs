@@ -84,7 +84,7 @@ fn one_file_that_lists_three_combined_nodes_imports_all_three() {
 fn settings_alone_get_a_cluster_that_fits_them() {
     let imported =
         read("default.replication.factor=4\nnum.partitions=2\nauto.leader.rebalance.enable=FALSE\n");
-    has_lines(&imported, &["brokers 4", "topic orders partitions 2 replicas 4 first-broker 1"]);
+    has_lines(&imported, &["brokers 4", "topic orders partitions 2 replicas 4"]);
     has_lines(&imported, &["set auto.leader.rebalance.enable false"]);
 }
 
@@ -115,7 +115,7 @@ fn dynamic_settings_override_the_file_in_any_order() {
         .expect("a cluster");
     assert_eq!(trouble(&imported), [""; 0]);
     has_lines(&imported, &["set min.insync.replicas 1"]);
-    assert!(imported.text.contains(" cleanup.policy compact,delete segment.ms 7 "), "{}", imported.text);
+    assert!(imported.text.contains(" cleanup.policy compact,delete segment.ms 7\n"), "{}", imported.text);
 }
 
 #[test]

@@ -1,0 +1,29 @@
+//! The comments in which an import records what it had to guess about a real cluster.
+//!
+//! They have no effect on a run, and only `kraftscope-tools` interprets them. Unlike other comments, they are part of
+//! the genesis, so a run that is saved, shared or restarted never presents a guess as a fact.
+
+use super::file::BOM;
+use crate::world::genesis::Genesis;
+use alloc::string::String;
+
+/// The start of an import's comment. The number of its format follows.
+#[doc(hidden)]
+pub const IMPORT_COMMENT: &str = "# kraftscope-import ";
+
+impl Genesis {
+    /// The comments of the import that wrote this genesis, each with its line break.
+    #[doc(hidden)]
+    pub fn import_comments(&self) -> &str {
+        self.nodes.import_comments.as_deref().unwrap_or_default()
+    }
+
+    /// Keeps the import's comments from the text of a scenario.
+    pub(super) fn with_import_comments(mut self, text: &str) -> Genesis {
+        let lines = text.trim_start_matches(BOM).lines().map(str::trim);
+        let comments: String =
+            lines.filter(|line| line.starts_with(IMPORT_COMMENT)).flat_map(|line| [line, "\n"]).collect();
+        self.nodes.import_comments = (!comments.is_empty()).then(|| comments.into());
+        self
+    }
+}
