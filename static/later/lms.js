@@ -329,6 +329,8 @@ async function connect(session) {
   });
   session.gate.onClose = () => session.showState();
   addEventListener('beforeunload', (event) => {
+    // Until the student has used the page, a browser logs an error instead of asking.
+    if (navigator.userActivation?.hasBeenActive === false) return;
     if (session.isOpen && session.hasUnsentWork && !session.gate.isOpen() && !isReloading) event.preventDefault();
   });
   onReport((report) => session.report(report));
