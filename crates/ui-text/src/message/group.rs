@@ -58,13 +58,8 @@ impl Table<'_> {
                 self.add("MemberId", "member", &response.member);
                 if response.skips_assignment() {
                     self.add("SkipAssignment", "skip-assignment", &true);
-                } else {
-                    self.add(
-                        "Members",
-                        "members",
-                        &list(response.members.iter().map(|(member, ..)| *member)),
-                    );
                 }
+                self.add("Members", "members", &list(response.members.iter().map(|(member, ..)| *member)));
                 self.error(response.error);
             }
             GroupMessage::SyncGroupRequest(request) => {

@@ -122,15 +122,27 @@ pub struct JoinGroupResponse {
     pub leader: Text,
     /// `MemberId`.
     pub member: Text,
-    /// `Members` with their instance ids and metadata; only a leader that must assign gets them.
+    /// `Members` with their instance ids and metadata; only the leader gets them.
     pub members: Vec<(Text, Option<Text>, Subscription)>,
 }
 
+/// Carries `SkipAssignment` as the generation of the listed subscriptions, because a new field would break the struct
+/// literals of [`JoinGroupResponse`]. Only an assignor reads those generations, and Kafka's never exceed `i32::MAX`.
+const SKIP_ASSIGNMENT: u32 = u32::MAX;
+
 impl JoinGroupResponse {
-    /// `SkipAssignment` (KIP-814): the member leads the group, but the current assignment stays. Kafka sends a flag
-    /// beside the members; here their absence is the flag.
+    /// `SkipAssignment` (KIP-814): the member leads the group, but the current assignment stays.
     pub fn skips_assignment(&self) -> bool {
-        self.error.is_none() && self.leader == self.member && self.members.is_empty()
+        self.error.is_none()
+            && self.leader == self.member
+            && self.members.iter().all(|(.., subscription)| subscription.generation == SKIP_ASSIGNMENT)
+    }
+
+    /// Sets `SkipAssignment`, if this is the leader's response.
+    pub(crate) fn skip_assignment(&mut self) {
+        for (.., subscription) in &mut self.members {
+            subscription.generation = SKIP_ASSIGNMENT;
+        }
     }
 }
 

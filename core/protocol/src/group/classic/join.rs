@@ -183,8 +183,11 @@ impl ClassicGroup {
                 member.touch(now);
             }
             // A stable group would not distribute a new assignment, so a returning leader must not compute one.
-            let mut response = JoinGroupResponse { members: Vec::new(), ..self.join_response(new) };
-            if !settings.release.has(Fix::StaticLeaderSkipsAssignment) {
+            let mut response = self.join_response(new);
+            if settings.release.has(Fix::StaticLeaderSkipsAssignment) {
+                response.skip_assignment();
+            } else {
+                response.members.clear();
                 response.leader = previous_leader;
             }
             asker.answer(GroupMessage::JoinGroupResponse(response), out);
