@@ -116,7 +116,7 @@ pub fn countdown_hit(countdown: Countdown) -> Option<Hit> {
         Timeout::Poll => Timer::ConsumerPoll,
         // A countdown does not say which broker has the request.
         Timeout::Request => Timer::ClientRequest(countdown.node),
-        Timeout::Delivery => Timer::ProducerDelivery,
+        Timeout::Delivery | Timeout::QueuedBatch => Timer::ProducerDelivery,
         Timeout::Transaction => Timer::TransactionCoordinator,
         Timeout::Retention => Timer::LogRetention,
         Timeout::Cleaner => Timer::LogCleaner,

@@ -41,7 +41,9 @@ pub(super) fn of_countdown(countdown: &Countdown, partition: Option<TopicPartiti
         Timeout::Election | Timeout::RaftElection => {
             Query::new(RuleKind::Election).within(partition).about(node)
         }
-        Timeout::Request | Timeout::Delivery => Query::new(RuleKind::Acknowledgement).within(partition),
+        Timeout::Request | Timeout::Delivery | Timeout::QueuedBatch => {
+            Query::new(RuleKind::Acknowledgement).within(partition)
+        }
         _ => return None,
     })
 }

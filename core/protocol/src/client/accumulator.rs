@@ -321,7 +321,7 @@ impl RecordAccumulator {
         queue.insert(place, batch);
     }
 
-    /// Removes and returns the batches that have exceeded `delivery.timeout.ms` (`expiredBatches`).
+    /// Removes and returns the batches that have reached their [`Batch::deadline`] (`expiredBatches`).
     pub fn take_expired(&mut self, settings: &Settings, now: Time) -> Vec<Batch> {
         self.take_expired_among(&self.waiting_partitions(), settings, now)
     }

@@ -1,10 +1,13 @@
 //! A batch of records for one partition, from creation to completion (`ProducerBatch`).
+//!
+//! Left out: before 2.1, a full batch does not get its linger time on top of `request.timeout.ms`.
 
 use super::backoff::backoff;
 use crate::config::Settings;
 use crate::id::{LeaderEpoch, TopicPartition};
 use crate::node::Out;
 use crate::record::Record;
+use crate::release::Fix;
 use crate::sequence::{BatchHeader, ProducerIdAndEpoch, Sequence};
 use crate::sizes::{BATCH_HEADER_BYTES, offset_delta};
 use crate::time::{Span, Time};
@@ -189,9 +192,23 @@ impl Batch {
             .collect()
     }
 
-    /// When `delivery.timeout.ms` expires.
+    /// When the batch expires in its queue: after `delivery.timeout.ms` or, before 2.1, `request.timeout.ms` after its
+    /// linger time or backoff (`maybeExpire`).
     pub fn deadline(&self, settings: &Settings) -> Time {
-        self.created + settings.delivery_timeout
+        self.delivery_deadline(settings).unwrap_or_else(|| {
+            let delay = if self.attempts == 0 { settings.linger } else { self.backoff };
+            self.last_attempt + delay + settings.request_timeout
+        })
+    }
+
+    /// When `delivery.timeout.ms` expires, even in flight. Before 2.1, nothing limits the total time.
+    pub(super) fn delivery_deadline(&self, settings: &Settings) -> Option<Time> {
+        settings.release.has(Fix::DeliveryTimeout).then(|| self.created + settings.delivery_timeout)
+    }
+
+    /// Whether `delivery.timeout.ms` has expired (`hasReachedDeliveryTimeout`).
+    pub(super) fn is_overdue(&self, settings: &Settings, now: Time) -> bool {
+        self.delivery_deadline(settings).is_some_and(|deadline| deadline <= now)
     }
 
     /// Records the leader epoch if it is newer (`maybeUpdateLeaderEpoch`).

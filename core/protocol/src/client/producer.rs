@@ -138,7 +138,7 @@ pub struct BatchState {
     pub leader: Option<NodeId>,
     /// The end of the retry backoff, if one is in progress.
     pub retry_at: Option<Time>,
-    /// When `delivery.timeout.ms` expires.
+    /// When `delivery.timeout.ms` expires. Before 2.1, when the wait in the queue or for the response times out.
     pub deadline: Time,
 }
 
@@ -410,7 +410,10 @@ impl Producer {
             leader,
             retry_at: (leader.is_none() && batch.attempts > 0 && !batch.has_new_leader())
                 .then_some(batch.last_attempt + batch.backoff),
-            deadline: batch.deadline(&self.settings),
+            deadline: batch
+                .delivery_deadline(&self.settings)
+                .or_else(|| self.network.connections.get(&leader?)?.deadline())
+                .unwrap_or_else(|| batch.deadline(&self.settings)),
         };
         let in_flight = self.in_flight.iter().flat_map(|request| {
             request.batches.iter().filter_map(|sent| Some((sent.batch.as_ref()?, Some(request.node))))

@@ -13,6 +13,7 @@ use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::node::{Out, Timer};
 use crate::note::Note;
 use crate::rare::Rare;
+use crate::release::Fix;
 use crate::sequence::Sequence;
 use crate::time::{Span, Time};
 use crate::wire::{Envelope, ErrorCode, GroupMessage, LeaderHint, Message, ProduceBatch, ProduceRequest};
@@ -118,6 +119,8 @@ impl Producer {
                 sent_any |= self.maybe_send_to(node, &waiting, &muted, settings, now, out);
             }
             if !sent_any {
+                let has_delivery_timeout = settings.release.has(Fix::DeliveryTimeout);
+                let expiry = if has_delivery_timeout { expiry } else { self.next_unmuted_expiry(&waiting) };
                 return self.arm((ready.next, expiry), settings, now, out);
             }
         }
@@ -285,7 +288,7 @@ impl Producer {
         }
         let left = batch.attempts < self.settings.retries;
         let retries = left
-            && batch.deadline(&self.settings) > now
+            && !batch.is_overdue(&self.settings, now)
             && match error {
                 ErrorCode::UnknownProducerId => self.recover_unknown_id(&mut batch, answer.log_start),
                 _ => self.can_retry(&batch, error),
@@ -376,21 +379,26 @@ impl Producer {
         self.accumulator.reenqueue(batch);
     }
 
-    /// Fails the queued and in-flight batches that have exceeded `delivery.timeout.ms`. Returns whether there were any.
+    /// Fails the queued and in-flight batches that have expired. Returns whether there were any.
     fn expire(&mut self, waiting: &[TopicPartition], settings: &Settings, now: Time, out: &mut Out) -> bool {
         let mut expired = Vec::new();
         for sent in self.in_flight.iter_mut().flat_map(|request| &mut request.batches) {
-            if let Some(batch) = sent.batch.take_if(|batch| batch.deadline(settings) <= now) {
+            if let Some(batch) = sent.batch.take_if(|batch| batch.is_overdue(settings, now)) {
                 sent.expired = batch.has_sequence().then(|| batch.last_sequence());
                 expired.push(batch);
             }
         }
-        expired.extend(self.accumulator.take_expired_among(waiting, settings, now));
+        let timeout = if settings.release.has(Fix::DeliveryTimeout) {
+            expired.extend(self.accumulator.take_expired_among(waiting, settings, now));
+            settings.delivery_timeout
+        } else {
+            expired.extend(self.accumulator.take_expired_among(&self.unmuted(waiting), settings, now));
+            settings.request_timeout
+        };
         let any = !expired.is_empty();
         for batch in expired {
             self.on_batch_expired(&batch);
             let (partition, first, count) = (batch.partition, batch.first(), batch.count());
-            let timeout = settings.delivery_timeout;
             self.failed = self.failed.saturating_add(count);
             self.last_error = ErrorCode::RequestTimedOut;
             out.note(Note::DeliveryTimedOut { partition, first, count, timeout });
@@ -398,6 +406,24 @@ impl Producer {
             self.fail_transaction(ErrorCode::RequestTimedOut, now, out);
         }
         any
+    }
+
+    /// The partitions whose batches can expire before 2.1. With one request per connection, a batch must not fail while
+    /// its predecessor is in flight (`RecordAccumulator.expiredBatches`).
+    fn unmuted(&self, waiting: &[TopicPartition]) -> Vec<TopicPartition> {
+        let mut partitions = waiting.to_vec();
+        if self.settings.max_in_flight_requests_per_connection == 1 {
+            let on_wire = self.in_flight.iter().flat_map(|request| &request.batches);
+            let muted: BTreeSet<TopicPartition> = on_wire.map(|sent| sent.partition).collect();
+            partitions.retain(|partition| !muted.contains(partition));
+        }
+        partitions
+    }
+
+    fn next_unmuted_expiry(&self, waiting: &[TopicPartition]) -> Option<Time> {
+        let oldest =
+            self.unmuted(waiting).into_iter().filter_map(|id| self.accumulator.queues.get(&id)?.front());
+        oldest.map(|batch| batch.deadline(&self.settings)).min()
     }
 
     /// Frees a batch and records its outcome.
@@ -433,7 +459,7 @@ impl Producer {
         self.network.arm(settings, now, out);
         let in_flight = self.in_flight.iter().flat_map(|request| &request.batches);
         let expiry = in_flight
-            .filter_map(|sent| Some(sent.batch.as_ref()?.deadline(settings)))
+            .filter_map(|sent| sent.batch.as_ref()?.delivery_deadline(settings))
             .chain(next_expiry)
             .chain(self.blocked.iter().map(|send| send.since + settings.max_block))
             .min();

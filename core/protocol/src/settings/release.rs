@@ -112,6 +112,8 @@ pub enum Fix {
     StaticLeaderSkipsAssignment,
     /// A node accepts a candidate or a quorum leader that is not in its own voter list (`QuorumState`, 3.8).
     UnlistedVotersAccepted,
+    /// A batch expires after `delivery.timeout.ms` in total, instead of `request.timeout.ms` in the queue (KIP-91, 2.1).
+    DeliveryTimeout,
 }
 
 /// The number of releases before the first with KRaft.
@@ -175,6 +177,7 @@ impl Release {
     pub const fn has(self, fix: Fix) -> bool {
         !self.is_before(match fix {
             Fix::ClientWaitsOutThrottle => Release::V2_0,
+            Fix::DeliveryTimeout => Release::V2_3,
             Fix::HeartbeatTimeoutWithinSession | Fix::ReadReplicaInIsr | Fix::StaticLeaderSkipsAssignment => {
                 Release::V3_3
             }

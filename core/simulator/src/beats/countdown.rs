@@ -13,6 +13,7 @@ use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::kraft::Role;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::{Note, ResignReason};
+use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::time::{Span, Time};
 
 /// A follower or request counts as late after this long.
@@ -83,6 +84,8 @@ timeouts! {
     Retention "retention" "retention.ms";
     /// The cleaner is sleeping.
     Cleaner "cleaner" "log.cleaner.backoff.ms";
+    /// Before 2.1, a producer has not been able to send a queued batch.
+    QueuedBatch "delivery" "request.timeout.ms";
 }
 
 /// A running timer.
@@ -106,7 +109,7 @@ impl Countdown {
 
     /// Whether the timer indicates a problem or unfinished work, as opposed to routine log ageing.
     pub fn is_trouble(&self) -> bool {
-        self.timeout < Timeout::Transaction
+        !matches!(self.timeout, Timeout::Transaction | Timeout::Retention | Timeout::Cleaner)
     }
 
     /// Whether the timer belongs to one replica of a partition.
@@ -182,6 +185,9 @@ impl Countdown {
                 seen(&[Timeout::MemberSession, Timeout::ConsumerSession], member_node(member))
             }
             Note::PollTimedOut { interval, .. } => Some(after(Timeout::Poll, at, interval, interval)),
+            Note::DeliveryTimedOut { timeout, .. } if !settings.release.has(Fix::DeliveryTimeout) => {
+                Some(after(Timeout::QueuedBatch, at, timeout, timeout))
+            }
             Note::DeliveryTimedOut { timeout, .. } => Some(after(Timeout::Delivery, at, timeout, timeout)),
             Note::TransactionTimedOut { .. } => seen(&[Timeout::Transaction], None),
             Note::SegmentsExpired { .. } => seen(&[Timeout::Retention], Some(at)),

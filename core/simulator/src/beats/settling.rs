@@ -40,7 +40,7 @@ pub fn has_settled(history: &History, since: Position) -> bool {
     let is_pending = |timer: &Countdown| match timer.timeout {
         Timeout::QuorumFetch | Timeout::Election | Timeout::RaftElection => quiet < FRUITLESS,
         Timeout::BrokerSession if view.mode.replication() == ReplicationPlane::Raft => false,
-        Timeout::Request | Timeout::Delivery => false,
+        Timeout::Request | Timeout::Delivery | Timeout::QueuedBatch => false,
         // Kafka checks these timers only periodically.
         _ => timer.is_trouble() && now < timer.due() + Span(timer.limit.0 / 2),
     };
