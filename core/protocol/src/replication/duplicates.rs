@@ -10,7 +10,7 @@ use crate::decision::{is_reporting, report};
 use crate::id::{Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
-use crate::record::Record;
+use crate::record::{Record, RecordAttributes};
 use crate::sequence::{BatchHeader, ProducerEpoch, Sequence};
 use crate::switches::Features;
 use crate::wire::{ErrorCode, ProduceBatch};
@@ -94,9 +94,11 @@ fn validate_batch(
         report!(failed(Question::KnownProducer, &[]));
         return Err(ErrorCode::UnknownProducerId);
     }
-    // An earlier batch may still be waiting for verification (`VerificationStateEntry.lowestSequence`).
-    if starts_midway && features.transactions_verified && first.is_some_and(Record::is_transactional) {
-        let (error, expected) = (ErrorCode::OutOfOrderSequenceNumber, Sequence::FIRST);
+    if starts_midway
+        && let Some(expected) = first.and_then(|first| opening_sequence(replica, features, first))
+        && stamp.sequence > expected
+    {
+        let error = ErrorCode::OutOfOrderSequenceNumber;
         report!(failed(
             Question::NextSequence,
             &[Sequence.is(stamp.sequence.0).in_field("BaseSequence"), Sequence.is(expected.0)]
@@ -104,6 +106,18 @@ fn validate_batch(
         return Ok(Verdict::Refused { error, expected, epoch: stamp.epoch });
     }
     Ok(replica.producers.check(stamp.producer(), stamp.sequence, count))
+}
+
+/// The sequence number with which an unknown producer must open a transaction: 0 in transaction version 2, and otherwise
+/// the lowest that the leader has tried to verify (`ProducerAppendInfo.checkSequence`).
+fn opening_sequence(replica: &ReplicaLog, features: &Features, first: &Record) -> Option<Sequence> {
+    if !features.transactions_verified || !first.is_transactional() {
+        return None;
+    }
+    if features.transaction_version_2 && !first.marks.has(RecordAttributes::SAME_EPOCH) {
+        return Some(Sequence::FIRST);
+    }
+    replica.producers.lowest_sequence(first.stamp.producer_id)
 }
 
 /// The note for a duplicate batch.
@@ -124,4 +138,39 @@ fn refused_note(
         return Note::ProducerEpochRefused { partition, producer_id, epoch, known };
     }
     Note::OutOfOrderSequence { partition, producer_id, epoch, sequence, expected }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::id::{NodeId, Text};
+    use crate::release::Release;
+    use crate::sequence::{ProducerId, ProducerIdAndEpoch};
+    use crate::time::Time;
+
+    /// Whether an empty log accepts the last of these batches, after it began to verify them all. Each is given by its
+    /// epoch and sequence number.
+    fn accepts_last(release: Release, batches: &[(u16, u32)]) -> bool {
+        let mut replica = ReplicaLog::default();
+        let mut record = Record {
+            marks: RecordAttributes::TRANSACTIONAL,
+            ..Record::new(Text::EMPTY, NodeId::producer(1), 0)
+        };
+        for &(epoch, sequence) in batches {
+            let producer = ProducerIdAndEpoch { producer_id: ProducerId(1), epoch: ProducerEpoch(epoch) };
+            record.stamp = BatchHeader::of(producer, Sequence(sequence), 0);
+            replica.producers.on_verification(record.stamp, Time::ZERO);
+        }
+        validate_batch(&mut replica, &release.features(), Some(&record), 1) == Ok(Verdict::New)
+    }
+
+    /// Source: `ProducerAppendInfo.checkSequence`, `VerificationStateEntry.maybeUpdateLowestSequenceAndEpoch`.
+    #[test]
+    fn an_unknown_producer_starts_at_the_lowest_sequence_that_it_has_offered() {
+        assert!(accepts_last(Release::V3_9, &[(0, 5)]));
+        assert!(!accepts_last(Release::V3_9, &[(0, 5), (0, 6)]));
+        assert!(!accepts_last(Release::V3_9, &[(0, 5), (0, 4), (0, 5)]));
+        assert!(accepts_last(Release::V3_9, &[(0, 5), (1, 6)]), "a new epoch starts over");
+        assert!(!accepts_last(Release::V4_4, &[(0, 5)]), "transaction version 2 starts at 0");
+    }
 }

@@ -14,7 +14,7 @@ use crate::decision::{check, report};
 use crate::id::{LeaderEpoch, Offset};
 use crate::log::Log;
 use crate::record::{Record, RecordAttributes};
-use crate::sequence::{ProducerEpoch, ProducerId, ProducerIdAndEpoch, Sequence};
+use crate::sequence::{BatchHeader, ProducerEpoch, ProducerId, ProducerIdAndEpoch, Sequence};
 use crate::short::ShortMap;
 use crate::switches::Features;
 use crate::time::{Span, Time};
@@ -35,6 +35,19 @@ pub struct ProducerStateManager {
     snapshot: Option<Offset>,
     /// The transactions in the log, if any.
     transactions: Transactions,
+    /// The unknown producers whose transaction the leader has begun to verify. This is not derived from the log, and
+    /// does not survive a restart.
+    #[serde(default, skip_serializing_if = "ShortMap::is_empty")]
+    verifications: ShortMap<ProducerId, VerificationStateEntry>,
+}
+
+/// The earliest batch that a producer has offered in its latest epoch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
+struct VerificationStateEntry {
+    epoch: ProducerEpoch,
+    lowest_sequence: Sequence,
+    created: Time,
 }
 
 /// The state of one producer id.
@@ -171,6 +184,26 @@ impl ProducerStateManager {
             && known.is_some_and(|known| known.epoch == producer.epoch)
     }
 
+    /// Remembers a batch that awaits verification, so that no later batch overtakes it if it has to be retried
+    /// (`maybeUpdateLowestSequenceAndEpoch`). For a known producer, its last sequence number ensures that.
+    pub(super) fn on_verification(&mut self, stamp: BatchHeader, now: Time) {
+        if self.producers.contains_key(&stamp.producer_id) {
+            return;
+        }
+        let offered =
+            VerificationStateEntry { epoch: stamp.epoch, lowest_sequence: stamp.sequence, created: now };
+        let entry = self.verifications.entry(stamp.producer_id).or_insert(offered);
+        if stamp.epoch > entry.epoch || (stamp.epoch == entry.epoch && stamp.sequence < entry.lowest_sequence)
+        {
+            *entry = VerificationStateEntry { created: entry.created, ..offered };
+        }
+    }
+
+    /// The lowest sequence number that this unknown producer has offered for verification.
+    pub(super) fn lowest_sequence(&self, producer: ProducerId) -> Option<Sequence> {
+        self.verifications.get(&producer).map(|entry| entry.lowest_sequence)
+    }
+
     /// Validates a transaction marker (`checkProducerEpoch`, `checkCoordinatorEpoch`). With `strict`, each transaction
     /// has its own epoch, so a marker with the epoch of an open transaction is stale (KIP-1228).
     ///
@@ -257,6 +290,7 @@ impl ProducerStateManager {
         }
         if !record.marks.is_plain() {
             self.transactions.append(record, offset);
+            self.verifications.remove(&stamp.producer_id);
         }
         let offset_delta = record.count - 1;
         let last_sequence = record.slice(offset_delta, 1).stamp.sequence;
@@ -340,6 +374,7 @@ impl ProducerStateManager {
 
     /// Restores the state at startup from the snapshot and the log after it.
     pub(super) fn load(&mut self) {
+        self.verifications.clear();
         let snapshot = self.snapshot.unwrap_or(Offset(0));
         self.producers.values_mut().for_each(|entry| entry.forget_before(snapshot));
     }
@@ -348,6 +383,7 @@ impl ProducerStateManager {
     pub fn remove_expired(&mut self, now: Time, limit: Span) {
         let open = self.transactions.open();
         self.producers.retain(|id, entry| now.since(entry.last_timestamp) < limit || open.contains_key(id));
+        self.verifications.retain(|_, entry| now.since(entry.created) < limit);
     }
 }
 

@@ -12,6 +12,7 @@ use super::manager::ReplicaManager;
 use super::partition::Partition;
 use crate::id::{Offset, TopicPartition};
 use crate::sequence::ProducerIdAndEpoch;
+use crate::time::Time;
 use crate::wire::{ErrorCode, ProduceRequest};
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -60,6 +61,18 @@ impl Verification {
     /// The partitions to ask the coordinator about.
     pub(crate) fn partitions(&self) -> impl Iterator<Item = TopicPartition> + '_ {
         self.guards.iter().map(|&(id, _)| id)
+    }
+
+    /// Tells each guarded partition which batch is waiting (`maybeCreateVerificationStateEntry`).
+    pub(crate) fn track_sequences(&self, replicas: &mut ReplicaManager, request: &ProduceRequest, now: Time) {
+        for batch in &request.batches {
+            if self.partitions().any(|id| id == batch.partition)
+                && let Some(first) = batch.records.first()
+                && let Some(replica) = replicas.disk.replicas.get_mut(&batch.partition)
+            {
+                replica.producers.on_verification(first.stamp, now);
+            }
+        }
     }
 
     /// Takes new guards before the coordinator is asked again.

@@ -144,6 +144,9 @@ impl TransactionCoordinator {
         if verification.partitions().next().is_none() {
             return Some(envelope);
         }
+        if let Message::ProduceRequest(request) = &envelope.message {
+            verification.track_sequences(host.replicas, request, now);
+        }
         let Some(coordinator) = coordinator_of(host, id) else {
             refuse(&envelope, ErrorCode::NotEnoughReplicas, out);
             return None;
