@@ -10,8 +10,8 @@
 //! Source: KIP-704.
 //! S17 ReassignSafe: a completed reassignment leaves a safe ISR. Source: KIP-455, KAFKA-15665, KAFKA-19975.
 //! S8 ExpandRule, controller side: a replica that joins the ISR is unfenced and not shutting down. Source: KIP-841. A
-//! replica elected from the ELR joins as the leader: a late heartbeat may unfence a broker that was shutting down, and
-//! any unfenced broker may be elected (`ReplicationControlManager.generateLeaderAndIsrUpdates`).
+//! late heartbeat may unfence a broker that was shutting down, and that decision alone may elect it
+//! (`brokerToAdd` in `ReplicationControlManager.generateLeaderAndIsrUpdates`).
 
 use super::findings::{Findings, Subject};
 use super::seen::truth::PartitionDelta;
@@ -28,6 +28,8 @@ pub(super) struct ChangeContext {
     pub(super) min_isr: u32,
     /// See [`PartitionDelta::goes_back`].
     pub(super) goes_back: bool,
+    /// The broker that the same decision has unfenced.
+    pub(super) unfenced: Option<NodeId>,
 }
 
 pub(super) fn check(
@@ -52,9 +54,7 @@ pub(super) fn check(
     };
     findings.check(InvariantId::P5, kept || known.goes_back, subject);
     // Reverting a reassignment can also be unclean, but Kafka does not mark it as such.
-    let moves = change.before.is_some_and(|before| before.replicas != after.replicas);
-    let reverts = moves || change.unclean_revert().is_some();
-    if let Some(leader) = change.unclean_leader().filter(|_| !reverts) {
+    if let Some(leader) = change.unclean_leader().filter(|&leader| change.unclean_revert() != Some(leader)) {
         let alone = after.isr.as_slice() == [leader];
         let marked = after.recovery == LeaderRecoveryState::Recovering;
         let marks = settings.features.leader_recovery_state;
@@ -65,7 +65,8 @@ pub(super) fn check(
         findings.check(InvariantId::S17, is_safe_reassignment(before, after, min_isr), subject);
     }
     if settings.features.ineligible_replicas_refused {
-        for id in change.joining().iter() {
+        let elected = change.joining_leader().filter(|&leader| known.unfenced != Some(leader));
+        for id in change.joining().iter().chain(elected) {
             findings.check(InvariantId::S8, image.is_active(id), Subject::copy(change.partition, id));
         }
     }

@@ -42,6 +42,7 @@ impl Truth {
         for (offset, entry) in committed.iter(self.next, committed.end()) {
             if batches.begin_at(entry.epoch, offset) {
                 self.min_isrs.clear();
+                self.unfenced = None;
             }
             if entry.body.says_something() {
                 self.equal_images.clear();
@@ -75,6 +76,10 @@ impl Truth {
                         changed.push(Event::PartitionDelta(change));
                     }
                 }
+                MetadataRecord::BrokerRegistrationChange { broker, fenced, .. } => {
+                    self.image.apply(&entry.body);
+                    self.unfenced = (fenced == Some(false)).then_some(broker);
+                }
                 MetadataRecord::RemoveTopic { topic } => {
                     self.image.apply(&entry.body);
                     changed.push(Event::Deleted(topic));
@@ -86,7 +91,6 @@ impl Truth {
                 | MetadataRecord::SnapshotHeader
                 | MetadataRecord::SnapshotFooter
                 | MetadataRecord::UnregisterBroker { .. }
-                | MetadataRecord::BrokerRegistrationChange { .. }
                 | MetadataRecord::OfflineLogDirs { .. }
                 | MetadataRecord::Topic { .. }
                 | MetadataRecord::Config { .. }
@@ -115,7 +119,7 @@ impl Truth {
         if goes_back {
             self.reverted_partitions.insert(partition);
         }
-        let known = ChangeContext { min_isr, goes_back };
+        let known = ChangeContext { min_isr, goes_back, unfenced: self.unfenced };
         registration::check(change, &self.image, settings, known, findings);
     }
 
@@ -200,18 +204,83 @@ mod tests {
         let moves = PartitionChange { isr: Some(one), replicas: Some(one), ..PartitionChange::default() };
         let elr = Some(NodeList::brokers(&[2]));
         let shrinks = PartitionChange { isr: Some(one), elr, ..PartitionChange::default() };
+        let records = [created(0), created(1), change(0, moves), change(1, shrinks)];
+        is_broken(InvariantId::P4, &records, &[Offset(0), Offset(2), second])
+    }
+
+    /// Whether these records violate the invariant, if decisions start at these offsets.
+    fn is_broken(id: InvariantId, records: &[MetadataRecord], decisions: &[Offset]) -> bool {
         let mut log = Log::new();
-        for body in [created(0), created(1), change(0, moves), change(1, shrinks)] {
+        for &body in records {
             log.append(Entry { epoch: EPOCH, body });
         }
         let mut batches = Batches::default();
-        [Offset(0), Offset(2), second].into_iter().for_each(|offset| batches.begins(EPOCH, offset));
+        decisions.iter().for_each(|&offset| batches.begins(EPOCH, offset));
         let settings = Settings { min_insync_replicas: 2, ..Settings::default() };
         let (mut findings, mut notes) = (Findings::default(), Vec::new());
         Truth::default().replay(&log, &batches, &Genesis { settings, ..Genesis::default() }, &mut findings);
         findings.take(&mut notes);
-        let p4 = |note: &Note| matches!(note, Note::InvariantBroken { invariant, .. } if *invariant == InvariantId::P4 as u8);
-        notes.iter().any(p4)
+        notes
+            .iter()
+            .any(|note| matches!(note, Note::InvariantBroken { invariant, .. } if *invariant == id as u8))
+    }
+
+    /// A change that makes this broker the leader and the only member of the ISR.
+    fn election(leader: NodeId) -> PartitionChange {
+        PartitionChange {
+            leader: Some(Some(leader)),
+            isr: Some(NodeList::of(&[leader])),
+            ..PartitionChange::default()
+        }
+    }
+
+    /// Source: `brokerToAdd` in `ReplicationControlManager.generateLeaderAndIsrUpdates`.
+    #[test]
+    fn s8_lets_only_the_decision_that_unfences_a_stopping_broker_elect_it() {
+        let stopping = NodeId::broker(2);
+        let broker_epoch = BrokerEpoch(0);
+        let update = |broker, fenced, in_controlled_shutdown| MetadataRecord::BrokerRegistrationChange {
+            broker,
+            broker_epoch,
+            fenced,
+            in_controlled_shutdown,
+        };
+        let registration = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
+        let records = |unfenced| {
+            [
+                MetadataRecord::RegisterBroker {
+                    broker: stopping,
+                    incarnation: Incarnation(0),
+                    broker_epoch,
+                    fenced: false,
+                    rack: None,
+                    directory: Default::default(),
+                },
+                MetadataRecord::Partition { partition: partition(0), registration },
+                update(stopping, None, true),
+                update(unfenced, Some(false), false),
+                change(0, election(stopping)),
+            ]
+        };
+        assert!(!is_broken(InvariantId::S8, &records(stopping), &[Offset(3)]));
+        assert!(is_broken(InvariantId::S8, &records(stopping), &[Offset(3), Offset(4)]), "a later decision");
+        assert!(is_broken(InvariantId::S8, &records(NodeId::broker(1)), &[Offset(3)]), "another broker");
+    }
+
+    /// Source: `PartitionChangeBuilder.tryElection`, `PartitionReassignmentRevert`.
+    #[test]
+    fn s16_lets_only_a_cancellation_leave_an_unclean_election_unmarked() {
+        let is_reported = |adding| {
+            let settled = PartitionRegistration::new(NodeList::brokers(&[1, 2]), NodeList::brokers(&[2]));
+            let registration = PartitionRegistration { adding, ..settled };
+            let replicas = Some(NodeList::brokers(&[1]));
+            let unmarked =
+                PartitionChange { replicas, adding: Some(NodeList::EMPTY), ..election(NodeId::broker(1)) };
+            let created = MetadataRecord::Partition { partition: partition(0), registration };
+            is_broken(InvariantId::S16, &[created, change(0, unmarked)], &[])
+        };
+        assert!(!is_reported(NodeList::brokers(&[2])));
+        assert!(is_reported(NodeList::EMPTY), "no reassignment was in progress");
     }
 
     /// Source: `ReplicationControlManager.getTopicEffectiveMinIsr`, which reads the state before the records of the

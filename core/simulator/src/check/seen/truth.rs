@@ -63,10 +63,16 @@ impl PartitionDelta {
             && after.elr.iter().all(was_eligible)
     }
 
+    /// The replica that joins the ISR by being elected in this change.
+    pub(crate) fn joining_leader(&self) -> Option<NodeId> {
+        let before = self.before?;
+        self.after.leader.filter(|&leader| before.leader != Some(leader) && !before.isr.contains(leader))
+    }
+
     /// The replicas that join the ISR in this change without being elected.
     pub(crate) fn joining(&self) -> NodeList {
         let Some(before) = self.before else { return NodeList::EMPTY };
-        let elected = self.after.leader.filter(|&leader| before.leader != Some(leader));
+        let elected = self.joining_leader();
         let reverted = self.unclean_revert();
         let joins = |&id: &NodeId| !before.isr.contains(id) && Some(id) != elected && Some(id) != reverted;
         self.after.isr.iter().filter(joins).collect()
@@ -101,6 +107,8 @@ pub(crate) struct Truth {
     /// The minimum ISR sizes used by the decision being replayed. These are the values from before its first record,
     /// even if it reassigns partition 0.
     pub(crate) min_isrs: Vec<(TopicId, u32)>,
+    /// The broker that the decision being replayed has unfenced.
+    pub(crate) unfenced: Option<NodeId>,
     /// Leaderless partitions whose ISR is the single replica that a cancelled reassignment reverted to.
     pub(crate) reverted_partitions: BTreeSet<TopicPartition>,
     /// The brokers' images that were found equal to `image` since it last changed. An idle cluster commits a no-op
