@@ -18,6 +18,8 @@ use kraftscope_simulator::scenario::words::fold_line;
 const EMPTY_OUTPUT: &str = "ok";
 /// Maximum output of one block, in bytes.
 const MAX_OUTPUT_BYTES: u32 = 200_000;
+/// How much of each end remains of a `show` that exceeds [`MAX_OUTPUT_BYTES`] on its own.
+const EXCERPT_BYTES: usize = 20_000;
 /// Maximum number of commands in one file.
 const MAX_COMMANDS: usize = 5000;
 /// Number of unchanged lines shown around a difference.
@@ -74,10 +76,12 @@ fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
         for (line, text) in &block.commands {
             let said = run(case.component, part.as_mut(), *line, text)
                 .map_err(|message| ScenarioError { line: *line, message })?;
-            printed.push_str(&said);
+            printed.push_str(&if case.component == CLUSTER { shorten(said) } else { said });
             printed.push('\n');
             if printed.len() > MAX_OUTPUT_BYTES as usize {
-                let message = format!("the output of this block exceeds {MAX_OUTPUT_BYTES} bytes");
+                let message = format!(
+                    "the output of this block exceeds {MAX_OUTPUT_BYTES} bytes: print less, or split the block with a ---- line"
+                );
                 return Err(ScenarioError { line: *line, message });
             }
         }
@@ -87,6 +91,30 @@ fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
         }
     }
     Ok(report)
+}
+
+/// Omits the middle of the output of a `show` that would not fit into any block.
+fn shorten(output: String) -> String {
+    if output.len() < MAX_OUTPUT_BYTES as usize {
+        return output;
+    }
+    let lines: Vec<&str> = output.lines().collect();
+    let start = excerpt_lines(output.lines());
+    let end = lines.len() - excerpt_lines(output.lines().rev());
+    let notice = format!(
+        "... {} lines omitted, because the output exceeds {MAX_OUTPUT_BYTES} bytes; name the partitions or notes to show",
+        end - start
+    );
+    [&lines[..start], &[notice.as_str()], &lines[end..]].concat().join("\n")
+}
+
+/// How many of these lines fit into [`EXCERPT_BYTES`].
+fn excerpt_lines<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
+    let totals = lines.scan(0, |bytes, line| {
+        *bytes += line.len() + 1;
+        Some(*bytes)
+    });
+    totals.take_while(|&bytes| bytes <= EXCERPT_BYTES).count()
 }
 
 fn open(case: &Case<'_>) -> Result<Box<dyn Part>, ScenarioError> {

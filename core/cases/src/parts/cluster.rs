@@ -50,7 +50,7 @@ pub const SHOWS: &[Verb] = &[
         about: "Each controller's role, epoch, leader, vote, metadata log end and high watermark.",
     },
     Verb {
-        usage: "metadata [NODE]",
+        usage: "metadata [NODE] [PARTITION...]",
         about: "The records of the metadata log without its no-ops, or ZooKeeper's znodes with their versions.",
     },
     Verb { usage: "brokers", about: "Each broker's health and phase, and whether it is fenced." },
@@ -151,7 +151,7 @@ impl Printer<'_> {
             }
             "remote" => Ok(show_segments::remote(&view(), &wanted(what, &names)?, &names)),
             "quorum" => Ok(lines(view().controllers.iter().map(quorum))),
-            "metadata" => super::show_metadata::metadata(self.history.sim(), what.at(0)),
+            "metadata" => super::show_metadata::metadata(self.history.sim(), what.positional()),
             "brokers" => Ok(self.brokers(&view())),
             "clients" => {
                 let view = view();
@@ -312,7 +312,7 @@ fn wanted(what: &Command<'_>, names: &Names) -> Result<Vec<TopicPartition>, Stri
     what.positional().iter().map(|text| names.partition(text)).collect()
 }
 
-fn is_wanted(partition: TopicPartition, wanted: &[TopicPartition]) -> bool {
+pub(super) fn is_wanted(partition: TopicPartition, wanted: &[TopicPartition]) -> bool {
     wanted.is_empty() || wanted.contains(&partition)
 }
 

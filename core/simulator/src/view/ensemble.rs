@@ -1,6 +1,7 @@
 //! Views of the ZooKeeper ensemble: its servers and the znodes of Kafka's control plane. Partition states are shown
 //! with their partitions.
 
+use super::records::has_znode;
 use super::{Health, LogView, QuorumRole, logs};
 use crate::sim::Sim;
 use crate::world::Slot;
@@ -170,7 +171,8 @@ pub fn znode(sim: &Sim, path: Path) -> Option<ZnodeView> {
 }
 
 fn znode_in(sim: &Sim, database: &Database, path: Path) -> Option<ZnodeView> {
-    let found = database.tree().get(path)?;
+    let release = sim.world().genesis.settings.release;
+    let found = database.tree().get(path).filter(|found| has_znode(release, path, &found.data))?;
     Some(ZnodeView {
         path,
         data: found.data.clone(),

@@ -1,6 +1,6 @@
 //! Views of logs: the last few entries, markers, and the point of divergence from the leader.
 
-use super::records::record_type;
+use super::records::record_type_in;
 use super::{CellView, LogView, SegmentView};
 use crate::sim::Sim;
 use alloc::vec::Vec;
@@ -106,8 +106,10 @@ pub(super) fn parts_from<R: Clone>(view: &LogView, log: &Log<R>, leader: &Log<R>
 
 /// A controller's replica of the metadata log.
 pub(super) fn metadata(sim: &Sim, me: NodeId, disk: &QuorumDisk, hw: Option<Offset>, cells: u32) -> LogView {
-    let mut view =
-        window(&disk.log, &disk.epochs, hw, cells, |_, entry| (None, Some(record_type(&entry.body)), false));
+    let release = sim.world().genesis.settings.release;
+    let mut view = window(&disk.log, &disk.epochs, hw, cells, |_, entry| {
+        (None, Some(record_type_in(release, &entry.body)), false)
+    });
     if let Some(checker) = sim.checker() {
         for cell in &mut view.cells {
             cell.ever_committed = checker.committed_metadata_epoch(cell.offset) == Some(cell.epoch);

@@ -17,7 +17,7 @@ use kraftscope_core::beats::{Kind, METADATA_PARTITION};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::record::MetadataRecord;
 use kraftscope_core::view::QuorumRole;
-use kraftscope_core::view::records::record_type;
+use kraftscope_core::view::records::record_type_in;
 use kraftscope_words::capital;
 use kraftscope_words::words::Words;
 use std::ops::Range;
@@ -168,9 +168,10 @@ impl Panel<'_> {
     fn describe(&self, offsets: &Range<Offset>) -> (String, String) {
         let stage = &self.context.stage;
         let first = self.log.record(offsets.start);
+        let kind = record_type_in(self.context.scene.view.release, first);
         let changes = self.log.changes_in(offsets);
         if changes.len() == 1 {
-            return (wording::record(stage, first), record_type(first).to_owned());
+            return (wording::record(stage, first), kind.to_owned());
         }
         let brokers = changes.iter().map_while(|offset| match *self.log.record(*offset) {
             MetadataRecord::RegisterBroker { broker, .. }
@@ -183,7 +184,7 @@ impl Panel<'_> {
             MetadataRecord::BrokerRegistrationChange { .. } => stage.count("meta.unfenced", brokers),
             _ => stage.count("meta.more-partitions", changes.len()),
         };
-        (title, format!("{} × {}", record_type(first), changes.len()))
+        (title, format!("{kind} × {}", changes.len()))
     }
 
     /// A fold that hides records leads to the latest of them.

@@ -8,14 +8,15 @@ use crate::run::select::Selection;
 use crate::why::origin;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
-use kraftscope_core::view::records::{MetadataLog, record_fields, record_type, znode, znode_fields};
+use kraftscope_core::view::records::{MetadataLog, record_type_in, znode, znode_fields};
 
 /// A record's type and offset, or the snapshot that has replaced it.
 pub(super) fn record_name(node: NodeId, offset: Offset, model: &Model, words: &Words<'_>) -> String {
     let disk = MetadataLog::of(model.session.history().sim(), node).map(|log| log.disk);
+    let release = model.session.history().genesis().settings.release;
     let position = words.offsets(offset, offset.next());
     match disk.map(|disk| (disk.log.get(offset), disk.snapshots.latest_id())) {
-        Some((Some(entry), _)) => format!("{} · {position}", record_type(&entry.body)),
+        Some((Some(entry), _)) => format!("{} · {position}", record_type_in(release, &entry.body)),
         Some((None, Some(snapshot))) if offset < snapshot.end => {
             words.tell("menu.snapshot", &[("n", (snapshot.end.0 - 1).to_string())])
         }
@@ -29,7 +30,7 @@ pub(super) fn fields(target: Selection, model: &Model) -> Option<Vec<(&'static s
     let (fields, version) = match target {
         Selection::MetadataRecord { controller, offset } => {
             let log = MetadataLog::of(sim, controller)?;
-            (record_fields(sim, &log.names(sim), &log.disk.log.get(offset)?.body), None)
+            (log.fields(sim, &log.names(sim), offset)?, None)
         }
         Selection::Znode(path) => {
             let znode = znode(sim, path)?;
@@ -73,6 +74,7 @@ mod tests {
     use crate::run::session::Session;
     use kraftscope_core::decision::RuleKind;
     use kraftscope_core::view::records::default_log_node;
+    use kraftscope_core::view::records::record_type;
     use kraftscope_core::znode::Path;
 
     fn after_two_failovers(mode: &str) -> Model {

@@ -53,17 +53,18 @@ impl StoredMetadata {
     }
 
     fn of_metadata_log(sim: &Sim, log: MetadataLog<'_>, offset: Option<Offset>) -> StoredMetadata {
+        let release = sim.world().genesis.settings.release;
         let latest = log.changes().rev().take(LOG_ENTRIES);
         let selected = offset.and_then(|offset| Some((offset, log.disk.log.get(offset)?)));
         StoredMetadata {
-            entries: latest.map(|(offset, entry)| (offset, records::record_type(&entry.body))).collect(),
-            fields: selected
-                .map(|(_, entry)| records::record_fields(sim, &log.names(sim), &entry.body))
-                .unwrap_or_default(),
+            entries: latest
+                .map(|(offset, entry)| (offset, records::record_type_in(release, &entry.body)))
+                .collect(),
+            fields: offset.and_then(|offset| log.fields(sim, &log.names(sim), offset)).unwrap_or_default(),
             znode: None,
             entry: selected.map(|(offset, entry)| LogEntry {
                 offset,
-                kind: records::record_type(&entry.body),
+                kind: records::record_type_in(release, &entry.body),
                 epoch: entry.epoch,
                 is_committed: log.committed.map(|hw| offset < hw),
                 is_flushed: offset < log.disk.log.flushed(),

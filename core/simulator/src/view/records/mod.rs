@@ -4,16 +4,19 @@
 //! step. These functions read the rest on demand.
 
 mod field;
+mod formats;
 mod record_fields;
 mod znode_fields;
 
 pub use super::ensemble::znode;
 pub use field::{Field, json_object};
-pub use record_fields::{record_fields, record_type};
+pub use formats::{has_znode, record_type_in};
+pub use record_fields::{record_fields, record_fields_after, record_type};
 pub use znode_fields::{znode_fields, znode_value};
 
 use crate::sim::Sim;
 use crate::world::words::Names;
+use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset};
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
 use kraftscope_protocol::mode::MetadataPlane;
@@ -60,6 +63,21 @@ impl<'a> MetadataLog<'a> {
             }
         }
         Names(names)
+    }
+
+    /// The fields of the record at this offset, if the log has it. See [`MetadataLog::names`].
+    pub fn fields(self, sim: &Sim, names: &Names, offset: Offset) -> Option<Vec<Field>> {
+        Some(record_fields_after(sim, names, &self.disk.log.get(offset)?.body, &mut self.before(offset)))
+    }
+
+    /// The records before this offset, newest first, and then those of the snapshot that replaced the log's start.
+    fn before(self, end: Offset) -> impl Iterator<Item = &'a MetadataRecord> {
+        let log = &self.disk.log;
+        let entries = (log.start().0..end.0).rev().filter_map(|offset| log.get(Offset(offset)));
+        let snapshot = self.disk.snapshots.iter().find(|snapshot| snapshot.id.end >= log.start());
+        entries
+            .map(|entry| &entry.body)
+            .chain(snapshot.into_iter().flat_map(|snapshot| snapshot.records.iter().rev()))
     }
 
     /// Every record except the no-ops, oldest first.

@@ -7,6 +7,8 @@
 //! Left out: schema versions, endpoints, supported features, timestamps and the voters' directory IDs.
 
 use super::field::{Field, array, field, ids, json_object, leader_id, nullable, string};
+use super::formats::field_in;
+use super::{MetadataLog, default_log_node};
 use crate::sim::Sim;
 use crate::world::limits::Limit;
 use crate::world::words::Names;
@@ -25,7 +27,7 @@ const TOPIC_RESOURCE: u8 = 2;
 /// `ConfigResource.Type.BROKER`. With an empty name, it is the cluster's default.
 const BROKER_RESOURCE: u8 = 4;
 
-/// Kafka's name for a metadata record type.
+/// Kafka's name for a metadata record type in the latest release.
 pub const fn record_type(record: &MetadataRecord) -> &'static str {
     match record {
         MetadataRecord::LeaderChange { .. } => "LeaderChangeMessage",
@@ -49,8 +51,39 @@ pub const fn record_type(record: &MetadataRecord) -> &'static str {
     }
 }
 
-/// A record's fields, in the order of Kafka's schema. See [`MetadataLog::names`](super::MetadataLog::names).
+/// The records that precede a record, newest first.
+type Predecessors<'a, 'r> = &'a mut dyn Iterator<Item = &'r MetadataRecord>;
+
+/// The fields that a record would have if it were appended now. For a stored record, use [`MetadataLog::fields`].
 pub fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<Field> {
+    let log = default_log_node(sim).and_then(|node| MetadataLog::of(sim, node));
+    record_fields_after(
+        sim,
+        names,
+        record,
+        &mut log.into_iter().flat_map(|log| log.before(log.disk.log.end())),
+    )
+}
+
+/// A record's fields, in the order of its release's schema. What the simulated record does not store follows from the
+/// `earlier` records, which come newest first.
+pub fn record_fields_after(
+    sim: &Sim,
+    names: &Names,
+    record: &MetadataRecord,
+    earlier: Predecessors<'_, '_>,
+) -> Vec<Field> {
+    let release = sim.world().genesis.settings.release;
+    let fields = in_latest_schema(sim, names, record, earlier);
+    fields.into_iter().filter_map(|field| field_in(release, record, field)).collect()
+}
+
+fn in_latest_schema(
+    sim: &Sim,
+    names: &Names,
+    record: &MetadataRecord,
+    earlier: Predecessors<'_, '_>,
+) -> Vec<Field> {
     match *record {
         MetadataRecord::NoOp | MetadataRecord::SnapshotHeader | MetadataRecord::SnapshotFooter => Vec::new(),
         MetadataRecord::LeaderChange { leader, voters, granting } => vec![
@@ -75,7 +108,9 @@ pub fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<F
             fields
         }
         MetadataRecord::OfflineLogDirs { broker, offline } => {
-            vec![field("brokerId", broker.number()), field("logDirs", online_dirs(sim, broker, offline))]
+            let mut fields = of_broker(broker, last_epoch(earlier, broker).unwrap_or_default());
+            fields.push(field("logDirs", online_dirs(sim, broker, offline)));
+            fields
         }
         MetadataRecord::Topic { name, .. } => {
             vec![field("name", string(name)), field("topicId", string(name))]
@@ -89,7 +124,7 @@ pub fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<F
             [of_partition(names, partition), state].concat()
         }
         MetadataRecord::PartitionChange { partition, change } => {
-            [of_partition(names, partition), of_change(sim, partition, &change)].concat()
+            [of_partition(names, partition), of_change(partition, &change, earlier)].concat()
         }
         MetadataRecord::ClearElr { topic } => vec![field("topicName", topic_name(names, topic))],
         MetadataRecord::Config { topic, key, value } => of_config(names, topic, key, value),
@@ -108,6 +143,13 @@ fn voter_list(voters: NodeList) -> String {
 
 fn of_broker(broker: NodeId, epoch: BrokerEpoch) -> Vec<Field> {
     vec![field("brokerId", broker.number()), field("brokerEpoch", epoch.0)]
+}
+
+fn last_epoch<'r>(mut earlier: impl Iterator<Item = &'r MetadataRecord>, id: NodeId) -> Option<BrokerEpoch> {
+    earlier.find_map(|record| match *record {
+        MetadataRecord::RegisterBroker { broker, broker_epoch, .. } if broker == id => Some(broker_epoch),
+        _ => None,
+    })
 }
 
 /// Kafka's record lists the directories that still work.
@@ -152,11 +194,14 @@ fn of_registration(partition: &PartitionRegistration) -> Vec<Field> {
     fields
 }
 
-fn of_change(sim: &Sim, partition: TopicPartition, change: &PartitionChange) -> Vec<Field> {
+fn of_change(
+    partition: TopicPartition,
+    change: &PartitionChange,
+    earlier: Predecessors<'_, '_>,
+) -> Vec<Field> {
     let list = |name, nodes: Option<NodeList>| nodes.map(|nodes| field(name, ids(nodes)));
-    // The record does not store how many directories it has. Unless it changes the replicas, the current ones count.
-    let current = || Some(sim.world().truth()?.partitions.get(&partition)?.replicas);
-    let replicas = || change.replicas.or_else(current).unwrap_or_default();
+    // There is a directory for each replica.
+    let replicas = || change.replicas.or_else(|| last_replicas(earlier, partition)).unwrap_or_default();
     let fields = [
         list("isr", change.isr),
         change.leader.map(|leader| field("leader", leader_id(leader))),
@@ -169,6 +214,19 @@ fn of_change(sim: &Sim, partition: TopicPartition, change: &PartitionChange) -> 
         list("lastKnownElr", change.last_known_elr),
     ];
     fields.into_iter().flatten().collect()
+}
+
+fn last_replicas<'r>(
+    mut earlier: impl Iterator<Item = &'r MetadataRecord>,
+    id: TopicPartition,
+) -> Option<NodeList> {
+    earlier.find_map(|record| match record {
+        MetadataRecord::Partition { partition, registration } if *partition == id => {
+            Some(registration.replicas)
+        }
+        MetadataRecord::PartitionChange { partition, change } if *partition == id => change.replicas,
+        _ => None,
+    })
 }
 
 fn directories(assigned: Directories, replicas: NodeList) -> Field {

@@ -11,7 +11,8 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use kraftscope_protocol::id::{NodeList, TopicPartition};
 use kraftscope_protocol::metadata::producer_ids::PRODUCER_ID_BLOCK_SIZE;
-use kraftscope_protocol::record::LeaderRecoveryState;
+use kraftscope_protocol::record::{LeaderRecoveryState, TopicConfig};
+use kraftscope_protocol::release::Release;
 use kraftscope_protocol::znode::{Data, PartitionState, Path, ReplicaAssignment, TopicAssignment};
 
 /// The text that a znode stores, which is empty for a mere parent or marker.
@@ -34,6 +35,10 @@ pub fn znode_fields(sim: &Sim, path: Path, data: &Data) -> Vec<Field> {
             let name = rack.and_then(|_| sim.world().genesis.rack_name(broker));
             name.map(|name| field("rack", string(name))).into_iter().collect()
         }
+        // The other two lists came with KIP-455.
+        Data::Topic(topic) if sim.world().genesis.settings.release.is_before(Release::V2_4) => {
+            vec![field("partitions", by_partition(topic, |partition| partition.replicas))]
+        }
         Data::Topic(topic) => vec![
             field("partitions", by_partition(topic, |partition| partition.replicas)),
             field("adding_replicas", by_partition(topic, |partition| partition.adding)),
@@ -41,6 +46,7 @@ pub fn znode_fields(sim: &Sim, path: Path, data: &Data) -> Vec<Field> {
         ],
         Data::State(state) => of_state(state),
         Data::Config(settings) => {
+            let settings = with_internal_settings(sim, path, settings);
             let overrides = settings.iter().filter(|(key, value)| !key.is_unset(*value));
             vec![field(
                 "config",
@@ -65,6 +71,23 @@ pub fn znode_fields(sim: &Sim, path: Path, data: &Data) -> Vec<Field> {
             field("block_end", string(end.0.saturating_sub(1))),
         ],
     }
+}
+
+/// Adds the settings that brokers create an internal topic with, which simulated nodes derive from its name.
+fn with_internal_settings(sim: &Sim, path: Path, stored: &[(TopicConfig, u32)]) -> Vec<(TopicConfig, u32)> {
+    let mut settings = stored.to_vec();
+    let (Path::TopicConfig(topic), Some(image)) = (path, sim.world().truth()) else { return settings };
+    for key in
+        [TopicConfig::CleanupPolicy, TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable]
+    {
+        let is_derived = image.topics.get(&topic).is_some_and(|found| found.config(key).is_none());
+        if is_derived && stored.iter().all(|&(other, _)| other != key) {
+            settings.extend(
+                image.topic_config(topic, key, &sim.world().genesis.settings).map(|value| (key, value)),
+            );
+        }
+    }
+    settings
 }
 
 /// Maps each partition's number to one of its lists, unless that list is empty.

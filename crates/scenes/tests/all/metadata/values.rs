@@ -6,7 +6,7 @@ use kraftscope_core::metadata::image::Image;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::{MetadataRecord, TopicConfig};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::view::records::{MetadataLog, default_log_node, record_type, znode};
+use kraftscope_core::view::records::{MetadataLog, default_log_node, record_type_in, znode};
 use kraftscope_core::view::{Health, show_path};
 use kraftscope_core::znode::{Data, Path};
 use kraftscope_scenes::geometry::Rect;
@@ -28,7 +28,7 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
             let log = store()?;
             let is_true = |offset| {
                 log.disk.log.get(Offset(offset)).is_some_and(|entry| {
-                    texts[2].starts_with(record_type(&entry.body))
+                    texts[2].starts_with(record_type_in(sim.world().genesis.settings.release, &entry.body))
                         && describes(sim, log, texts[1], &entry.body, last + 1 - first)
                 })
             };
