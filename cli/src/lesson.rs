@@ -76,8 +76,9 @@ fn parse(text: &str) -> Result<Lesson, LessonError> {
 fn warn_about_timing(file: &Path, reason: Option<&str>) {
     if let Some(reason) = reason {
         errln!(
-            "{}: warning: this file works only if 'run' stops at its last event, as in kraftscope 0.1.0, so it \
-                plays that way; to get exact times, declare its timing (see docs/authoring.md) and fix this: {reason}",
+            "{}: warning: this file works only with the clock of kraftscope 0.1.0 or the cut links of 0.1.1, so it \
+                plays that way; to get the current rules, declare its timing (see docs/authoring.md) and fix this: \
+                {reason}",
             file.display()
         );
     }

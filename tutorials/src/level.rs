@@ -156,15 +156,21 @@ impl Level {
         }
     }
 
-    /// The run at the start of the challenge. Without `timing exact`, it has the timing of kraftscope 0.1.0 if exact
+    /// The run at the start of the challenge. Without `timing exact`, it has the timing of an older release if exact
     /// times make the setup fail or reach the goals. The error includes the line number.
     pub fn history(&self) -> Result<History, String> {
+        self.history_preferring(ScriptTiming::Exact)
+    }
+
+    /// Like [`Level::history`], but tries this timing first.
+    pub(crate) fn history_preferring(&self, timing: ScriptTiming) -> Result<History, String> {
         let is_open = |start: &History| self.reached(start).contains(&false);
-        let exact = self.history_with(ScriptTiming::Exact);
+        let exact = self.history_with(timing);
         if self.declares_timing() || exact.as_ref().is_ok_and(is_open) {
             return exact;
         }
-        self.history_with(ScriptTiming::LastEvent).ok().filter(is_open).map_or(exact, Ok)
+        let mut older = timing::older(self.setup()).iter().filter_map(|&old| self.history_with(old).ok());
+        older.find(is_open).map_or(exact, Ok)
     }
 
     /// The run at the start of the challenge, with this timing.

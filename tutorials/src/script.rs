@@ -192,21 +192,21 @@ pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
 impl Lesson {
     /// Runs a whole lesson file once, to check that a custom lesson neither hangs nor makes false claims. The run is
     /// limited to `limit` events, or fewer on a large cluster. The error includes the line number. A lesson without
-    /// a `timing` block also passes if it needs the timing of kraftscope 0.1.0.
+    /// a `timing` block also passes if it needs the timing of an older release.
     pub fn rehearse(source: &str, limit: u64) -> Result<(), LessonError> {
         let exact = Lesson::rehearse_with(source, limit, ScriptTiming::Exact);
-        if parse::declares_timing(source) {
+        if exact.is_ok() || parse::declares_timing(source) {
             return exact;
         }
-        exact
-            .or_else(|error| Lesson::rehearse_with(source, limit, ScriptTiming::LastEvent).map_err(|_| error))
+        let mut older =
+            crate::timing::older(source).iter().map(|&old| Lesson::rehearse_with(source, limit, old));
+        older.find(Result::is_ok).unwrap_or(exact)
     }
 
     pub(crate) fn rehearse_with(source: &str, limit: u64, timing: ScriptTiming) -> Result<(), LessonError> {
         let mut left = limit;
         for script in scripts(&parse::sections(source)?)? {
-            let (mut history, mut runner) = script.read(ScriptRunner::begin)?;
-            history.set_script_timing(timing);
+            let (mut history, mut runner) = script.read(|text| ScriptRunner::begin_with(text, timing))?;
             // An event costs more when there are more replicas to query and check.
             let topics = history.genesis().topics.iter();
             let weight =

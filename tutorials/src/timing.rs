@@ -1,9 +1,9 @@
 //! Chooses the timing of a lesson, a challenge or stored work.
 //!
 //! In kraftscope 0.1.0, `run` and `seek` stopped at their last event, so every later action happened a little earlier.
-//! A file that declares exact timing always plays with exact times. Any other file may be from that release, and gets
-//! the old timing if that repairs it. A recorded attempt is matched with the start that it continues, because it may
-//! be older than the declaration.
+//! Up to 0.1.1, a cut link kept only its latest messages. A file that declares exact timing always plays by the current
+//! rules. Any other file may be from those releases, and gets an old timing if that repairs it. A recorded attempt is
+//! matched with the start that it continues, because it may be older than the declaration.
 
 use crate::level::Level;
 use crate::{Lesson, LessonError, parse};
@@ -17,8 +17,9 @@ pub(crate) const EXACT: &str = "exact";
 /// The comment that starts [`Level::scenario`] if the challenge declares its timing. A file's own comment cannot be
 /// mistaken for it, because [`Level::read`] drops the comments before the scenario.
 const DECLARED: &str = "# timing exact\n";
-/// The comment that ends [`Lesson::genesis`] if the lesson needs the old timing. The reason follows it.
-const OLD_TIMING: &str = "\n# timing of kraftscope 0.1.0: ";
+/// The timings of earlier releases, in the order in which they are tried.
+const OLDER: [ScriptTiming; 3] =
+    [ScriptTiming::LastEvent, ScriptTiming::ExactWithOldCuts, ScriptTiming::LastEventWithOldCuts];
 /// The most events that are simulated to find out whether a lesson runs.
 const MAX_TRIAL_EVENTS: u64 = 100_000;
 
@@ -47,24 +48,28 @@ impl Lesson {
         if parse::declares_timing(source) {
             return Ok(exact);
         }
-        let old = |reason: &str| Lesson {
-            genesis: format!("{}{OLD_TIMING}{reason}", exact.genesis),
+        let old = |timing, reason: &str| Lesson {
+            genesis: format!("{}{}{reason}", exact.genesis, comment(timing)),
             ..exact.clone()
         };
-        let reason = reason_for_old_timing(exact.problems(source), || old("").problems(source));
-        Ok(reason.as_deref().map(old).unwrap_or(exact))
+        let repair = repair(source, exact.problems(source), |timing| old(timing, "").problems(source));
+        Ok(repair.map(|(timing, reason)| old(timing, &reason)).unwrap_or(exact))
     }
 
-    /// What fails with exact times, if the lesson plays with the old timing.
+    /// What fails with exact times, if the lesson plays with an old timing.
     #[doc(hidden)]
     pub fn old_timing_reason(&self) -> Option<&str> {
-        self.genesis.rsplit_once(OLD_TIMING).map(|(_, reason)| reason)
+        self.old_timing().map(|(_, reason)| reason)
     }
 
     /// The timing with which the lesson plays.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
-        if self.old_timing_reason().is_some() { ScriptTiming::LastEvent } else { ScriptTiming::Exact }
+        self.old_timing().map_or(ScriptTiming::Exact, |(timing, _)| timing)
+    }
+
+    fn old_timing(&self) -> Option<(ScriptTiming, &str)> {
+        OLDER.into_iter().find_map(|timing| Some((timing, self.genesis.rsplit_once(&comment(timing))?.1)))
     }
 
     /// The [opening](Lesson::opening) of a card, with the timing that leads to a stored `run`.
@@ -115,17 +120,21 @@ impl Level {
     /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
-        if self.old_timing_reason().is_some() { ScriptTiming::LastEvent } else { ScriptTiming::Exact }
+        self.old_timing().map_or(ScriptTiming::Exact, |(timing, _)| timing)
     }
 
     /// What fails with exact times, if the challenge plays with the old timing.
     #[doc(hidden)]
     pub fn old_timing_reason(&self) -> Option<String> {
+        self.old_timing().map(|(_, reason)| reason)
+    }
+
+    fn old_timing(&self) -> Option<(ScriptTiming, String)> {
         if self.declares_timing() {
             return None;
         }
         let problems = |timing| self.history_with(timing).map(|start| self.problems(&start));
-        reason_for_old_timing(problems(ScriptTiming::Exact), || problems(ScriptTiming::LastEvent))
+        repair(&self.text(), problems(ScriptTiming::Exact), problems)
     }
 
     /// The start of the challenge, with the timing that leads to a stored `run`.
@@ -135,25 +144,44 @@ impl Level {
     }
 }
 
-/// The first problem with `exact` times, if the `old` timing has fewer.
-fn reason_for_old_timing(exact: Problems, old: impl FnOnce() -> Problems) -> Option<String> {
-    let count = |problems: &Problems| problems.as_ref().map_or(usize::MAX, Vec::len);
-    let first = exact.as_ref().map_or_else(Some, |problems| problems.first())?;
-    (count(&old()) < count(&exact)).then(|| first.replace('\n', " "))
+/// The old timings that can make a difference to a file.
+pub(crate) fn older(source: &str) -> &'static [ScriptTiming] {
+    let may_cut = source.split_whitespace().any(|word| matches!(word, "cut" | "isolate"));
+    if may_cut { &OLDER } else { &OLDER[..1] }
 }
 
-/// The `usual` start, unless `run` continues only the one that `play` gives with the old timing.
+/// The comment that ends [`Lesson::genesis`] if the lesson needs an old timing. The reason follows it.
+fn comment(timing: ScriptTiming) -> String {
+    format!("\n# old timing {timing:?}: ")
+}
+
+/// The `old` timing with the fewest problems, if it has fewer than `exact` times, and the first of theirs.
+fn repair(
+    source: &str,
+    exact: Problems,
+    old: impl Fn(ScriptTiming) -> Problems,
+) -> Option<(ScriptTiming, String)> {
+    let count = |problems: &Problems| problems.as_ref().map_or(usize::MAX, Vec::len);
+    let first = exact.as_ref().map_or_else(Some, |problems| problems.first())?;
+    let counts = older(source).iter().map(|&timing| (timing, count(&old(timing))));
+    let (timing, fewest) = counts.min_by_key(|(_, count)| *count)?;
+    (fewest < count(&exact)).then(|| (timing, first.replace('\n', " ")))
+}
+
+/// The `usual` start, unless `run` continues only the one that `play` gives with another timing.
 fn start_of(
     run: &History,
     usual: History,
-    play: impl FnOnce(ScriptTiming) -> Result<History, String>,
+    play: impl Fn(ScriptTiming) -> Result<History, String>,
 ) -> History {
     let leads_to_run = |start: &History| {
         let own = run.interventions().strip_prefix(start.interventions());
         own.is_some_and(|own| own.first().is_none_or(|first| first.event > start.event()))
     };
-    if leads_to_run(&usual) {
+    let has_old_cuts = run.genesis().has_old_cut_links();
+    if usual.genesis().has_old_cut_links() == has_old_cuts && leads_to_run(&usual) {
         return usual;
     }
-    play(ScriptTiming::LastEvent).ok().filter(leads_to_run).unwrap_or(usual)
+    let mut starts = ScriptTiming::with_cuts(has_old_cuts).into_iter().filter_map(|timing| play(timing).ok());
+    starts.find(leads_to_run).unwrap_or(usual)
 }

@@ -10,9 +10,9 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use kraftscope_simulator::scenario::ScenarioError;
 use kraftscope_simulator::scenario::case::{CLUSTER, Case};
 use kraftscope_simulator::scenario::words::fold_line;
+use kraftscope_simulator::scenario::{ScenarioError, genesis_of, to_current_format};
 
 /// Placeholder for empty output, so that a block never looks unfinished.
 const EMPTY_OUTPUT: &str = "ok";
@@ -49,8 +49,9 @@ pub struct Checked {
 
 /// Runs a case file. An error identifies an invalid line or a cluster expectation that was not met.
 pub fn check(text: &str) -> Result<Report, ScenarioError> {
+    let text = &*to_current_format(text);
     let case = Case::parse(text)?;
-    let as_typed = check_case(&case);
+    let as_typed = check_case(&case, text);
     if as_typed.is_ok() || case.component == CLUSTER || text.is_ascii() {
         return as_typed;
     }
@@ -60,15 +61,15 @@ pub fn check(text: &str) -> Result<Report, ScenarioError> {
     for (_, command) in folded.blocks.iter_mut().flat_map(|block| &mut block.commands) {
         *command = fold_command(&component, command);
     }
-    check_case(&folded)
+    check_case(&folded, text)
 }
 
-fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
+fn check_case(case: &Case<'_>, text: &str) -> Result<Report, ScenarioError> {
     if let Some((line, _)) = case.blocks.iter().flat_map(|block| &block.commands).nth(MAX_COMMANDS) {
         let message = format!("the file has more than {MAX_COMMANDS} commands: split it");
         return Err(ScenarioError { line: *line, message });
     }
-    let mut part = open(case)?;
+    let mut part = open(case, text)?;
     let mut report =
         Report { title: case.title.to_string(), component: case.component.to_string(), blocks: Vec::new() };
     for block in &case.blocks {
@@ -117,9 +118,9 @@ fn excerpt_lines<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
     totals.take_while(|&bytes| bytes <= EXCERPT_BYTES).count()
 }
 
-fn open(case: &Case<'_>) -> Result<Box<dyn Part>, ScenarioError> {
+fn open(case: &Case<'_>, text: &str) -> Result<Box<dyn Part>, ScenarioError> {
     if case.component == CLUSTER {
-        return Ok(Box::new(Cluster::new(&case.genesis)?));
+        return Ok(Box::new(Cluster::new(genesis_of(case, text)?)?));
     }
     let component = find(case.component).ok_or_else(|| {
         let known: Vec<&str> = COMPONENTS.iter().map(|component| component.name).collect();

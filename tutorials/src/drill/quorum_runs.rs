@@ -22,7 +22,7 @@ struct Quorum {
 impl Quorum {
     /// A quorum whose logs are equal.
     fn new(rng: Rng, spec: Spec) -> Option<Quorum> {
-        let mut run = Run::new(rng, "controllers 3\nbrokers 0")?;
+        let mut run = Run::of_quorum(rng, "controllers 3\nbrokers 0")?;
         run.until("controller exists")?;
         let leader = run.history.sim().world().active_controller()?;
         let mut followers: Vec<NodeId> = (1..=3).map(NodeId::controller).filter(|id| *id != leader).collect();

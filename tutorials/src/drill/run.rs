@@ -6,7 +6,7 @@ use super::{Drill, Rule};
 use kraftscope_core::history::{self, History};
 use kraftscope_core::id::StepId;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Condition, Scenario};
+use kraftscope_core::scenario::{Condition, OLD_CUT_LINKS, Scenario};
 use kraftscope_core::time::Span;
 use std::ops::RangeInclusive;
 
@@ -40,6 +40,12 @@ impl Run {
         let text = format!("seed {seed}\n{cluster}\nset metadata.max.idle.interval.ms 0\n----\n");
         let history = History::new(Scenario::parse(&text).ok()?.genesis).ok()?;
         Some(Run { history, rng, first_asked: StepId(1) })
+    }
+
+    /// Like [`Run::new`], with the old cut links. They decide who wins an election, and a stored seed must keep its
+    /// questions. Kafka loses the same messages if a connection breaks.
+    pub(super) fn of_quorum(rng: Rng, cluster: &str) -> Option<Run> {
+        Run::new(rng, &format!("{cluster}\n{OLD_CUT_LINKS}"))
     }
 
     pub(super) fn pick(&mut self, range: RangeInclusive<u32>) -> u32 {

@@ -49,6 +49,9 @@
 //!
 //! In `answer 4`, a line such as `item drill vote-2` is followed by `seed NUMBER`, and by `decided CHOICE SITUATION`
 //! for each question; `cli/tests/tasks/answer-4.txt` is an example.
+//!
+//! A run that cuts a link starts with the line `format 4`, which makes the answer format 6. Without that line, it is
+//! replayed with the cut links of kraftscope 0.1.1. The line belongs to the run because homework can span releases.
 
 use super::item::{read_shift, shift_lines};
 use super::{FORMATS, Item, ItemKind, Task, Work, abridge, format_version, one_line, starts_with_word};
@@ -56,9 +59,14 @@ use crate::beginning::Beginning;
 use crate::card_names::is_number;
 use crate::parse::LessonError;
 use kraftscope_core::history::{History, seal};
+use kraftscope_core::scenario::cuts_links;
 
 /// The format of an answer that names the cards of its lessons.
 const NAMED_FORMAT: &str = "5";
+/// The format of an answer that has a [`RUN_FORMAT_LINE`].
+const LATEST_FORMAT: &str = "6";
+/// The first line of a run that depends on the rules of run format 4.
+pub(super) const RUN_FORMAT_LINE: &str = "format 4";
 
 /// An answer to a task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -105,7 +113,14 @@ impl Answer {
         let done = played.interventions().iter().filter(|done| done.event <= played.event()).count();
         let actions = text.lines().filter(|line| line.starts_with('@')).take(done).skip(done - own);
         let cursor = text.lines().filter(|line| line.starts_with("seek "));
-        actions.chain(cursor).map(str::to_owned).collect()
+        let needs_format = cuts_links(&text) && !played.genesis().has_old_cut_links();
+        needs_format
+            .then_some(RUN_FORMAT_LINE)
+            .into_iter()
+            .chain(actions)
+            .chain(cursor)
+            .map(str::to_owned)
+            .collect()
     }
 
     /// Builds the answer to a task that sets an incident, from the seed and the commands of the student's shift.
@@ -148,10 +163,10 @@ impl Answer {
         }
         match key {
             "item" => self.work.push(Work::new(Item::read(value)?)),
-            "answer" if FORMATS.contains(&value) || value == NAMED_FORMAT => {}
+            "answer" if FORMATS.contains(&value) || [NAMED_FORMAT, LATEST_FORMAT].contains(&value) => {}
             "answer" => {
                 return Err(format!(
-                    "answer format '{value}' needs a newer kraftscope: this version supports format {NAMED_FORMAT}"
+                    "answer format '{value}' needs a newer kraftscope: this version supports format {LATEST_FORMAT}"
                 ));
             }
             "task" => {
@@ -173,7 +188,7 @@ impl Answer {
                     _ => Reply::Wrote(reply.to_owned()),
                 };
             }
-            _ if key.starts_with('@') || ["seek", "seed", "$", ">"].contains(&key) => {
+            _ if key.starts_with('@') || ["format", "seek", "seed", "$", ">"].contains(&key) => {
                 self.script.push(line.to_owned())
             }
             "" | "end" => {}
@@ -182,18 +197,31 @@ impl Answer {
         Ok(())
     }
 
-    /// Whether the text of an answer is in a format that has no names of cards.
-    pub(super) fn predates_names(text: &str) -> bool {
-        text.split_whitespace().nth(1) != Some(NAMED_FORMAT)
+    /// Whether this answer, which was read from `text`, was begun before cards had names.
+    pub(super) fn predates_names(&self, text: &str) -> bool {
+        match text.split_whitespace().nth(1) {
+            Some(NAMED_FORMAT) => false,
+            Some(LATEST_FORMAT) => !self.names_cards(),
+            _ => true,
+        }
     }
 
-    /// Work that was all done on numbered cards stays in its format.
-    fn format(&self) -> &'static str {
+    /// Whether there is a lesson, and the work on lessons was not all done on numbered cards.
+    fn names_cards(&self) -> bool {
         let lessons = || self.work.iter().filter(|work| work.item.kind == ItemKind::Lesson);
         let mut labels: Vec<&str> = lessons().flat_map(Work::goals).collect();
         labels.extend(lessons().flat_map(Work::choices).map(|(label, _)| label));
         let is_numbered = !labels.is_empty() && labels.into_iter().all(is_number);
-        if lessons().next().is_some() && !is_numbered {
+        lessons().next().is_some() && !is_numbered
+    }
+
+    /// The oldest format that can hold this answer.
+    fn format(&self) -> &'static str {
+        let mut lines = self.script.iter().chain(self.work.iter().flat_map(|work| &work.lines));
+        if lines.any(|line| line == RUN_FORMAT_LINE) {
+            return LATEST_FORMAT;
+        }
+        if self.names_cards() {
             return NAMED_FORMAT;
         }
         format_version(self.work.iter().map(|work| &work.item), self.shift().is_some())
@@ -256,7 +284,7 @@ mod tests {
     #[test]
     fn errors_name_the_line() {
         for (text, line) in [
-            ("answer 6\n", 1),
+            ("answer 7\n", 1),
             ("answer 1\ntask 5f2c91ab\nchose 0 1\n", 3),
             ("answer 1\nchose 1 99999999999999999999\n", 2),
             ("answer 1\n\nsolved yes\n", 3),

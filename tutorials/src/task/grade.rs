@@ -281,7 +281,7 @@ impl Grader {
                 self.exercises[0].replay(&answer.script);
             Mark { actions, reached, run, deeds, moments, ..Mark::of(handed, verdict, detail) }
         } else {
-            self.grade_items(handed, &answer, Answer::predates_names(text))
+            self.grade_items(handed, &answer, answer.predates_names(text))
         };
         Mark { who, typed, replies: self.replies(&answer), ..mark }
     }

@@ -4,8 +4,7 @@ use super::replay::Challenge;
 use super::{ItemMark, LessonRubric, Rubric, Score, Verdict, Work};
 use crate::card_names::CardNames;
 use crate::{Lesson, Level};
-use kraftscope_core::history::ScriptTiming;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 /// The task of each numbered card, below a line `== LESSON CARD`.
 const NUMBERED_TASKS: &str = include_str!("../../numbered/tasks.txt");
@@ -14,7 +13,7 @@ const NUMBERED_TASKS: &str = include_str!("../../numbered/tasks.txt");
 #[derive(Clone, Debug)]
 pub(super) struct Quiz {
     name: String,
-    lesson: Lesson,
+    lesson: Arc<Lesson>,
     names: CardNames<'static>,
     /// The label of each task, current or numbered. Its start is computed when an answer first needs it.
     goals: Vec<(String, OnceLock<Result<Challenge, String>>)>,
@@ -28,7 +27,7 @@ impl Quiz {
         let labels =
             current.map(|card| names.label(card)).chain(numbered.map(|(number, _)| number.to_string()));
         let goals = labels.map(|label| (label, OnceLock::new())).collect();
-        Quiz { name, lesson, names, goals }
+        Quiz { name, lesson: Arc::new(lesson), names, goals }
     }
 
     /// A lesson is solved once every question is answered, correctly or not, and every goal is reached. An answer that
@@ -77,7 +76,8 @@ impl Quiz {
         if let Some(card) = self.names.numbered_card(label) {
             let heading = format!("{} {}", self.name, card.name);
             let text = NUMBERED_TASKS.split("\n== ").find_map(|section| section.strip_prefix(&heading));
-            return Challenge::of(Level::read(text.ok_or_else(missing)?).map_err(|error| error.to_string())?);
+            let level = Level::read(text.ok_or_else(missing)?).map_err(|error| error.to_string())?;
+            return Challenge::new(level, None);
         }
         let card = self.names.find(label).ok_or_else(missing)?;
         let goal = self.lesson.steps[card].goal.as_ref().ok_or_else(missing)?;
@@ -85,8 +85,6 @@ impl Quiz {
             goals: goal.parts.iter().map(|part| part.condition.clone()).collect(),
             ..Level::default()
         };
-        // A stored attempt with the old timing can still be finished.
-        let old_start = self.lesson.goal_start_with(card, ScriptTiming::LastEvent).ok();
-        Ok(Challenge::new(level, self.lesson.goal_start(card)?, old_start))
+        Challenge::new(level, Some((Arc::clone(&self.lesson), card)))
     }
 }

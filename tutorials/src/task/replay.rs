@@ -2,6 +2,7 @@
 //!
 //! An answer may come from anyone, so every replay is bounded and terminates.
 
+use super::answer::RUN_FORMAT_LINE;
 use super::item::read_shift;
 use super::quiz::Quiz;
 use super::rubric::{Rubric, Score};
@@ -14,10 +15,10 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming};
 use kraftscope_core::rule::Point;
 use kraftscope_core::scenario::moment::{Moment, ScriptPosition};
-use kraftscope_core::scenario::{Condition, Line};
+use kraftscope_core::scenario::{Condition, Line, cuts_links};
 use kraftscope_core::time::{Span, Time};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The maximum number of lines in the work on one item.
 const MAX_WORK_LINES: usize = 2000;
@@ -37,9 +38,20 @@ pub(super) enum Exercise {
     Drill(Drill),
 }
 
-/// A challenge or the goal of a lesson, played up to its starting point.
+/// A challenge or the goal of a lesson.
 #[derive(Clone, Debug)]
 pub(super) struct Challenge {
+    level: Level,
+    /// The lesson and the card that lead to the start, if the level's own scenario does not.
+    card: Option<(Arc<Lesson>, usize)>,
+    current: Start,
+    /// The start with the cut links of kraftscope 0.1.1. It is computed when an answer first needs it.
+    with_old_cuts: OnceLock<Result<Start, String>>,
+}
+
+/// A challenge that has been played up to the student's turn.
+#[derive(Clone, Debug)]
+struct Start {
     level: Level,
     /// The run at the last event before the student's turn.
     start: History,
@@ -47,7 +59,7 @@ pub(super) struct Challenge {
     start_time: Time,
     begins: Beginning,
     /// The same challenge with [the timing of kraftscope 0.1.0](crate::timing), if that gives it another start.
-    old: Option<Box<Challenge>>,
+    old: Option<Box<Start>>,
 }
 
 /// The replay of a recorded attempt.
@@ -100,7 +112,7 @@ impl Exercise {
     }
 
     pub(super) fn challenge(level: Level) -> Result<Exercise, String> {
-        Ok(Exercise::Challenge(Box::new(Challenge::of(level)?)))
+        Ok(Exercise::Challenge(Box::new(Challenge::new(level, None)?)))
     }
 
     /// Grades the work on an item of homework.
@@ -180,25 +192,49 @@ impl Labs {
 }
 
 impl Challenge {
-    pub(super) fn of(level: Level) -> Result<Challenge, String> {
-        let start = level.history()?;
-        let old_start = level.history_with(ScriptTiming::LastEvent).ok();
-        Ok(Challenge::new(level, start, old_start))
+    pub(super) fn new(level: Level, card: Option<(Arc<Lesson>, usize)>) -> Result<Challenge, String> {
+        let current = Start::of(&level, card.as_ref(), false)?;
+        Ok(Challenge { level, card, current, with_old_cuts: OnceLock::new() })
     }
 
-    pub(super) fn new(level: Level, mut start: History, old_start: Option<History>) -> Challenge {
+    /// Grades a recording by the rules of its format.
+    pub(super) fn grade(&self, script: &[String]) -> ItemMark {
+        if script.first().is_some_and(|line| line == RUN_FORMAT_LINE) {
+            return self.current.grade(&script[1..]);
+        }
+        if !script.iter().any(|line| cuts_links(line)) && !cuts_links(&self.current.start.to_text()) {
+            return self.current.grade(script);
+        }
+        let old = self.with_old_cuts.get_or_init(|| Start::of(&self.level, self.card.as_ref(), true));
+        old.as_ref().unwrap_or(&self.current).grade(script)
+    }
+}
+
+impl Start {
+    fn of(level: &Level, card: Option<&(Arc<Lesson>, usize)>, has_old_cuts: bool) -> Result<Start, String> {
+        let [exact, last_event] = ScriptTiming::with_cuts(has_old_cuts);
+        let (start, old_start) = match card {
+            Some((lesson, card)) => {
+                (lesson.goal_start_with(*card, exact)?, lesson.goal_start_with(*card, last_event))
+            }
+            None => (level.history_preferring(exact)?, level.history_with(last_event)),
+        };
+        Ok(Start::new(level.clone(), start, old_start.ok()))
+    }
+
+    fn new(level: Level, mut start: History, old_start: Option<History>) -> Start {
         let begins = Beginning::of(&start);
         let old_start = old_start.filter(|old| Beginning::of(old) != begins);
-        let old = old_start.map(|old| Box::new(Challenge::new(level.clone(), old, None)));
+        let old = old_start.map(|old| Box::new(Start::new(level.clone(), old, None)));
         let start_time = start.now();
         // A student may rewind to the last event, and act before the setup's final wait is over.
         start.seek(start.event());
         start.set_script_timing(ScriptTiming::Exact);
-        Challenge { level, start, start_time, begins, old }
+        Start { level, start, start_time, begins, old }
     }
 
     /// Grades a recording on the start that it was made on. If its moments leave that open, the better result counts.
-    pub(super) fn grade(&self, script: &[String]) -> ItemMark {
+    fn grade(&self, script: &[String]) -> ItemMark {
         let rank = |(mark, is_foreign): &(ItemMark, bool)| (!is_foreign, mark.verdict == Verdict::Solved);
         let current = self.grade_from_start(script);
         let old = self.old.as_ref().filter(|_| rank(&current) < (true, true));

@@ -76,3 +76,27 @@ fn an_attempt_is_graded_on_the_start_that_it_was_recorded_on() {
         }
     }
 }
+
+/// Up to kraftscope 0.1.1, the cut lost one of the two records.
+#[test]
+fn an_attempt_with_a_cut_link_is_graded_by_the_rules_of_its_format() {
+    let task = "task 1\nlevel 1\ngoal hw orders-0 = 3\npar 4\ntopic orders replicas 3 first-broker 1\n\
+                producer topics orders acks 0\n----\nuntil ready\nsend producer-1 orders k\nrun 3s\n";
+    let task = Task::read(task).expect("a task");
+    let send = "send producer-1 orders k";
+    let lines = ["cut producer-1 broker-1", send, "run 300ms", send, "run 300ms", "heal all", "run 1s"];
+    for (timing, format, verdict) in [
+        (ScriptTiming::ExactWithOldCuts, "answer 1\n", Verdict::Open),
+        (ScriptTiming::LastEventWithOldCuts, "answer 1\n", Verdict::Open),
+        (ScriptTiming::Exact, "answer 6\n", Verdict::Solved),
+    ] {
+        let mut history = task.level.history_with(timing).expect("the setup runs");
+        let begins = Beginning::of(&history);
+        Lesson::play(&mut history, &lines.map(String::from)).expect("the lines run");
+        let text = Answer::of(&task, "", Vec::new(), &begins, &history).text();
+        assert!(text.starts_with(format), "{text}");
+        let submission = Submission { from: String::new(), who: String::new(), text: Ok(text) };
+        let mark = Grader::new(task.clone()).expect("a challenge").grade(&submission);
+        assert_eq!((mark.verdict, mark.run), (verdict, history.to_text()), "{timing:?}");
+    }
+}

@@ -55,3 +55,20 @@ fn a_file_gets_the_old_timing_only_if_that_repairs_it() {
         assert_eq!((level.timing(), level.history().is_ok()), (timing, opens), "{condition}");
     }
 }
+
+#[test]
+fn a_file_gets_the_old_cut_links_only_if_they_repair_it() {
+    let cluster = "brokers 1\ntopic t\nproducer topics t acks 0\n----\nuntil ready\nsend producer-1 t k\nrun 3s\n\
+                   cut producer-1 broker-1\nsend producer-1 t k\nrun 300ms\nsend producer-1 t k\nrun 300ms\n\
+                   heal all\nrun 1s";
+    for (condition, timing) in
+        [("hw t-0 = 3", ScriptTiming::Exact), ("hw t-0 = 2", ScriptTiming::ExactWithOldCuts)]
+    {
+        let text = format!("# A\n\nB\n\n```genesis\n{cluster}\n```\n\n## C\n\n```holds\n{condition}\n```\n");
+        assert_eq!(Lesson::read_custom(&text).expect("a lesson").timing(), timing);
+        assert_eq!(Lesson::rehearse(&text, 10_000), Ok(()));
+        let text = format!("level 1\ngoal down broker-1\n{cluster}\nexpect {condition}\n");
+        let level = Level::read(&text).expect("a challenge");
+        assert_eq!((level.timing(), level.history().is_ok()), (timing, true), "{condition}");
+    }
+}

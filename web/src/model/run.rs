@@ -141,6 +141,7 @@ impl Model {
                 return self.report_stand_in(Some(&stand_in));
             }
             Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
+            Some(Gap::OldCutLinks) => ("gap.old-cut-links", Vec::new()),
             Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
             Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
             Some(Gap::LocalRetention) => ("gap.local-retention", Vec::new()),
@@ -235,7 +236,8 @@ impl Model {
     }
 
     /// Starts a run from this genesis and advances it until the cluster is up and running.
-    pub(crate) fn begin(&mut self, genesis: Genesis) {
+    pub(crate) fn begin(&mut self, mut genesis: Genesis) {
+        genesis.set_old_cut_links(false);
         match Session::opening(genesis) {
             Ok(session) => {
                 self.show(session, "notice.new-run");
@@ -248,7 +250,8 @@ impl Model {
     }
 
     /// Reruns the same plan on another genesis.
-    fn again(&mut self, genesis: Genesis) {
+    fn again(&mut self, mut genesis: Genesis) {
+        genesis.set_old_cut_links(false);
         let plan = self.session.plan(&genesis);
         match Session::new(genesis) {
             Ok(session) => {

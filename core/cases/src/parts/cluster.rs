@@ -20,11 +20,12 @@ use kraftscope_simulator::explain;
 use kraftscope_simulator::history::History;
 use kraftscope_simulator::history::play_line;
 use kraftscope_simulator::scenario::words::{Names, fold_line};
-use kraftscope_simulator::scenario::{Line, ScenarioError, genesis, leader_of, truth};
+use kraftscope_simulator::scenario::{Line, ScenarioError, leader_of, truth};
 use kraftscope_simulator::view::{
     CellView, ClusterView, ConsumerView, ControllerView, Health, LogView, ProducerView, RaftRoleView,
     ReplicaRole, ReplicaView,
 };
+use kraftscope_simulator::world::genesis::Genesis;
 
 /// The subcommands of `show`.
 pub const SHOWS: &[Verb] = &[
@@ -90,10 +91,8 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Creates a cluster from these genesis lines.
-    pub(crate) fn new(lines: &[(u32, &str)]) -> Result<Cluster, ScenarioError> {
-        let history = History::new(genesis::parse(lines)?)
-            .map_err(|error| ScenarioError { line: 0, message: error.0 })?;
+    pub(crate) fn new(genesis: Genesis) -> Result<Cluster, ScenarioError> {
+        let history = History::new(genesis).map_err(|error| ScenarioError { line: 0, message: error.0 })?;
         Ok(Cluster { history, notes_printed: 0 })
     }
 }

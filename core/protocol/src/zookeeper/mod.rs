@@ -27,7 +27,7 @@ mod work;
 
 pub use client::{Caller, ClientEvent, ZooKeeperClient};
 pub use database::{Database, Session};
-pub use server::ZooKeeperServer;
+pub use server::{SYNC_LIMIT, ZooKeeperServer};
 pub use tree::{Tree, Znode};
 
 use crate::raft::{RaftDisk, RaftRecord};

@@ -40,7 +40,8 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 /// `syncLimit` of 5 ticks: how long a leader and its followers may go without hearing from each other.
-const SYNC_LIMIT: Span = Span(TICK.0 * 5);
+#[doc(hidden)]
+pub const SYNC_LIMIT: Span = Span(TICK.0 * 5);
 /// How often the leader pings its followers, which respond with their active sessions.
 pub(super) const PING: Span = Span(TICK.0 / 2);
 /// The election timeout range: `FastLeaderElection.finalizeWait` plus jitter between members.

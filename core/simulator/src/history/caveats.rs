@@ -3,6 +3,7 @@
 //! They are warnings and not errors, so that every saved run opens.
 
 use super::History;
+use crate::scenario::{FORMAT, OLD_CUT_LINKS};
 use crate::world::action::{Action, Change};
 use crate::world::genesis::Genesis;
 use crate::world::limits::Limit;
@@ -79,6 +80,8 @@ pub enum Gap {
     SlowHeartbeat,
     /// The scenario names a release that a neighbour stands in for.
     Release(StandIn),
+    /// The run was recorded when a cut link kept only the latest message of each API.
+    OldCutLinks,
 }
 
 /// A sentence with a remedy.
@@ -98,6 +101,11 @@ impl fmt::Display for Gap {
                 case.name()
             ),
             Gap::Release(stand_in) => write!(f, "{stand_in}"),
+            Gap::OldCutLinks => write!(
+                f,
+                "in this run, as up to kraftscope 0.1.1, a cut link loses messages that TCP would deliver; for the \
+                 current rule, use 'format {FORMAT}' without the line '{OLD_CUT_LINKS}'"
+            ),
             Gap::LogDirs => f.write_str(
                 "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
                  has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
@@ -164,6 +172,7 @@ impl Genesis {
         for (key, _) in self.settings.changed() {
             add(&mut found, of_setting(self, key));
         }
+        add(&mut found, self.has_old_cut_links().then_some(Gap::OldCutLinks));
         add(&mut found, self.ignores_racks().then_some(Gap::PartialRacks));
         for broker in self.broker_ids() {
             let settings = self.nodes.applied(broker, self.process_settings());

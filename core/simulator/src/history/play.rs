@@ -19,7 +19,7 @@ use kraftscope_protocol::time::{Span, Time};
 /// The maximum number of events that one line may simulate, so that a faulty or malicious script cannot hang the page.
 pub const MAX_EVENTS_PER_LINE: u64 = 300_000;
 
-/// Where the script lines `run` and `seek` leave the clock.
+/// Where the script lines `run` and `seek` leave the clock, and when messages arrive after a cut.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -29,6 +29,21 @@ pub enum ScriptTiming {
     /// At the last event up to that time, as in kraftscope 0.1.0. Lessons, challenges and answers from that release can
     /// depend on it.
     LastEvent,
+    /// Like `Exact`, with [the cut links](crate::world::genesis::Genesis::has_old_cut_links) of kraftscope 0.1.1.
+    ExactWithOldCuts,
+    /// Like `LastEvent`, with the cut links of kraftscope 0.1.1.
+    LastEventWithOldCuts,
+}
+
+impl ScriptTiming {
+    /// The timings with the old or the current cut links. The one with exact times is first.
+    pub const fn with_cuts(are_old: bool) -> [ScriptTiming; 2] {
+        if are_old {
+            [ScriptTiming::ExactWithOldCuts, ScriptTiming::LastEventWithOldCuts]
+        } else {
+            [ScriptTiming::Exact, ScriptTiming::LastEvent]
+        }
+    }
 }
 
 impl History {
@@ -41,8 +56,7 @@ impl History {
     /// Like [`History::from_text`], with this timing for the script and for later calls of [`play_line`].
     #[doc(hidden)]
     pub fn from_text_with(text: &str, timing: ScriptTiming) -> Result<History, ScenarioError> {
-        let (mut history, mut reading) = ScriptRunner::begin(text)?;
-        history.set_script_timing(timing);
+        let (mut history, mut reading) = ScriptRunner::begin_with(text, timing)?;
         reading.go_on(&mut history, u64::MAX)?;
         Ok(history)
     }
@@ -100,10 +114,20 @@ struct LineStart {
 impl ScriptRunner {
     /// Parses a scenario without executing its script.
     pub fn begin(text: &str) -> Result<(History, ScriptRunner), ScenarioError> {
-        let scenario = Scenario::parse(text)?;
+        ScriptRunner::begin_with(text, ScriptTiming::Exact)
+    }
+
+    /// Like [`ScriptRunner::begin`], with this timing.
+    #[doc(hidden)]
+    pub fn begin_with(text: &str, timing: ScriptTiming) -> Result<(History, ScriptRunner), ScenarioError> {
+        let mut scenario = Scenario::parse(text)?;
+        if ScriptTiming::with_cuts(true).contains(&timing) {
+            scenario.genesis.set_old_cut_links(true);
+        }
         let release = scenario.genesis.settings.release;
         let mut history =
             History::new(scenario.genesis).map_err(|error| ScenarioError { line: 0, message: error.0 })?;
+        history.script_timing = timing;
         history.stand_in = stand_ins(text).into_iter().rfind(|stand_in| stand_in.release == release);
         let moment = |line: &Line| match line {
             Line::At(place, _) | Line::Seek(place) => place.time(),
@@ -271,8 +295,8 @@ impl EventDrift {
 /// Ends a `run` or a `seek` whose events have happened.
 fn end_line_at(history: &mut History, time: Time) {
     match history.script_timing {
-        ScriptTiming::Exact => history.wait(time),
-        ScriptTiming::LastEvent => {}
+        ScriptTiming::Exact | ScriptTiming::ExactWithOldCuts => history.wait(time),
+        ScriptTiming::LastEvent | ScriptTiming::LastEventWithOldCuts => {}
     }
 }
 

@@ -1,7 +1,7 @@
 //! The text format of a recorded run, used in links, saved sessions and files.
 //!
 //! ```text
-//! format 3
+//! format 4
 //! (genesis lines)
 //! ----
 //! @6180ms crash broker-1
@@ -13,8 +13,8 @@
 //!
 //! Each moment is a time plus the number of earlier events at the same instant, so a recording stays valid when changes
 //! to the simulation renumber the events. Format 1 uses event numbers (`@572 4007691us send …`, `seek 615`). It remains
-//! supported, and its actions are also replayed by time. Format 2 differs from format 3 in only one value
-//! (`scenario/migrate.rs`).
+//! supported, and its actions are also replayed by time. The later formats share one syntax, and differ in a few
+//! rules (`scenario/migrate.rs`).
 //!
 //! The last line is a checksum of the preceding text. There is no need to update it after editing by hand, because only
 //! links must arrive unmodified.
@@ -145,7 +145,7 @@ mod tests {
     fn the_checksum_detects_an_edit_and_is_optional() {
         let text =
             write(&Genesis::default(), &Names::default(), [], Moment { time: Time(2_500_000), nth: 3 });
-        assert!(text.starts_with("format 3\n") && text.contains("\nseek 2500ms+3\nend "), "{text}");
+        assert!(text.starts_with("format 4\n") && text.contains("\nseek 2500ms+3\nend "), "{text}");
         assert_eq!(is_whole(&text), Some(true));
         assert_eq!(is_whole(&text.replace("brokers 3", "brokers 4")), Some(false));
         assert_eq!(is_whole("brokers 3\n----\nseek 12\n"), None);

@@ -1,7 +1,7 @@
 //! Parses and prints genesis lines: the cluster's topology, settings and clients. Printed lines parse back to the same
 //! genesis.
 
-use super::{FORMAT, ScenarioError, actions, consumer, producer, words};
+use super::{FORMAT, OLD_CUT_LINKS, ScenarioError, actions, consumer, producer, words};
 use crate::world::genesis::{Genesis, MAX_BROKERS, MAX_CONTROLLERS, TopicSpec};
 use crate::world::limits::{Limit, NodeConfigs, parse_setting};
 use crate::world::net::Latency;
@@ -125,7 +125,7 @@ pub(super) fn misplaced(line: &str) -> Option<String> {
         "distance" => "; to slow a link in a script, use 'link-delay site:east site:west 50ms'",
         "format" | "site" | "release" | "mode" | "seed" | "controllers" | "voters" | "start-time"
         | "zookeepers" | "brokers" | "checks" | "switch" | "rule" | "producer" | "consumer" | PRODUCTION
-        | FAST_FAILOVER => "",
+        | FAST_FAILOVER | OLD_CUT_LINKS => "",
         _ => return None,
     };
     Some(format!("'{line}' configures the cluster: move it above the first '----' line{instead}"))
@@ -140,6 +140,7 @@ fn read(genesis: &mut Genesis, line: &str) -> Result<(), String> {
             ));
         }
         ["format", _] | [PRODUCTION | FAST_FAILOVER] => {}
+        [OLD_CUT_LINKS] => genesis.set_old_cut_links(true),
         ["seed", n] => genesis.seed = words::number(n)?,
         ["controllers", n] => genesis.controllers = words::number(n)?,
         ["controllers", n, "spare", spare] => {
@@ -357,6 +358,9 @@ pub fn print_genesis(genesis: &Genesis) -> String {
     text.push_str(&genesis.nodes.lines());
     for (rate, parts) in &genesis.rates {
         text.push_str(&format!("rate {} {parts}\n", rate.name()));
+    }
+    if genesis.has_old_cut_links() {
+        text.extend([OLD_CUT_LINKS, "\n"]);
     }
     if !genesis.checks {
         text.push_str("checks off\n");

@@ -4,17 +4,21 @@
 //! Kafka. Handwritten text without a `format` line uses Kafka's meaning.
 //!
 //! Runs in formats 1 and 2 also assume that placement ignores racks and that colliding topic names are allowed.
+//!
+//! Up to format 3, a cut link kept only the latest message of each API. A run that cuts a link keeps that rule.
 
+use super::case::Case;
 use super::file::BOM;
-use super::uncomment;
+use super::{ScenarioError, genesis, uncomment};
 use crate::world::genesis::Genesis;
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Racks;
 
 /// The same run in the current format. Line numbers do not change.
-pub(super) fn to_current_format(text: &str) -> Cow<'_, str> {
-    if !text.contains("retention.bytes 0") || !is_before_format_3(text) {
+#[doc(hidden)]
+pub fn to_current_format(text: &str) -> Cow<'_, str> {
+    if !text.contains("retention.bytes 0") || format_of(text).is_none_or(|format| format >= 3) {
         return Cow::Borrowed(text);
     }
     let rewrite = |line: &str| {
@@ -29,9 +33,21 @@ pub(super) fn to_current_format(text: &str) -> Cow<'_, str> {
     Cow::Owned(text.lines().map(rewrite).collect())
 }
 
-/// Disables the newer rules that would give an old recording different topics or replicas from those in its script.
-pub(super) fn keep_old_rules(text: &str, genesis: &mut Genesis) {
-    if !is_before_format_3(text) && !is_format_1_without_header(text) {
+/// The cluster of a `case` that was parsed from `text`, with the rules of that text's format.
+#[doc(hidden)]
+pub fn genesis_of(case: &Case<'_>, text: &str) -> Result<Genesis, ScenarioError> {
+    genesis::parse_with(&case.genesis, |genesis| keep_old_rules(text, genesis))
+}
+
+/// Disables the newer rules that would give an old recording other topics, replicas or messages.
+fn keep_old_rules(text: &str, genesis: &mut Genesis) {
+    let Some(format) = format_of(text).or_else(|| is_format_1_without_header(text).then_some(1)) else {
+        return;
+    };
+    if format < 4 && cuts_links(text) {
+        genesis.set_old_cut_links(true);
+    }
+    if format >= 3 {
         return;
     }
     if genesis.colliding_topics().is_some() {
@@ -45,6 +61,16 @@ pub(super) fn keep_old_rules(text: &str, genesis: &mut Genesis) {
     }
 }
 
+/// Whether a line of this scenario text cuts a link, or lets random faults do so.
+#[doc(hidden)]
+pub fn cuts_links(text: &str) -> bool {
+    text.lines().map(uncomment).any(|line| {
+        let is_time = |word: &&str| word.starts_with(|first: char| first == '@' || first.is_ascii_digit());
+        let mut words = line.split_whitespace().skip_while(is_time);
+        matches!((words.next(), words.next()), (Some("cut" | "isolate"), _) | (Some("rate"), Some("cut")))
+    })
+}
+
 /// The oldest recordings have no `format` line, and end by seeking to an event number.
 fn is_format_1_without_header(text: &str) -> bool {
     let mut lines = text.trim_start_matches(BOM).lines().map(uncomment).filter(|line| !line.is_empty());
@@ -52,12 +78,15 @@ fn is_format_1_without_header(text: &str) -> bool {
     event.is_some_and(|event| event.parse::<u64>().is_ok()) && !lines.any(|line| line.starts_with("format "))
 }
 
-fn is_before_format_3(text: &str) -> bool {
+fn format_of(text: &str) -> Option<u32> {
     let lines = || text.trim_start_matches(BOM).lines();
     match lines().find_map(|line| uncomment(line).strip_prefix("format ")) {
-        Some(format) => matches!(format, "1" | "2"),
+        Some(format) => format.trim().parse().ok(),
         // Old saved comparisons have no format line, just two comments, the scenario and a checksum.
-        None => lines().nth(1).is_some_and(|line| line.starts_with("# at ")) && text.contains("\nend "),
+        None => {
+            let has_cursor = lines().nth(1).is_some_and(|line| line.starts_with("# at "));
+            (has_cursor && text.contains("\nend ")).then_some(2)
+        }
     }
 }
 

@@ -25,6 +25,7 @@ pub use condition::{Clause, Compare, Condition, figure, leader_of, truth, value}
 pub use count::Count;
 pub use file::decode;
 pub use genesis::{print_genesis, setting_line};
+pub use migrate::{cuts_links, genesis_of, to_current_format};
 
 use crate::world::genesis::Genesis;
 use alloc::format;
@@ -110,7 +111,11 @@ pub struct Scenario {
 }
 
 /// The format version of newly recorded runs. Higher versions are rejected.
-pub const FORMAT: u32 = 3;
+pub const FORMAT: u32 = 4;
+
+/// The line that selects [the old rule](Genesis::has_old_cut_links) for cut links.
+#[doc(hidden)]
+pub const OLD_CUT_LINKS: &str = "cut-links-keep-latest";
 
 /// The maximum size of a scenario in bytes.
 pub const MAX_TEXT_BYTES: u32 = 8_000_000;
@@ -118,7 +123,7 @@ pub const MAX_TEXT_BYTES: u32 = 8_000_000;
 impl Scenario {
     /// Parses a complete scenario.
     pub fn parse(text: &str) -> Result<Scenario, ScenarioError> {
-        let text = migrate::to_current_format(text);
+        let text = to_current_format(text);
         let case = case::Case::parse(&text)?;
         if case.component != case::CLUSTER {
             let message = format!(
@@ -127,7 +132,7 @@ impl Scenario {
             );
             return Err(ScenarioError { line: case.component_line, message });
         }
-        let genesis = genesis::parse_with(&case.genesis, |genesis| migrate::keep_old_rules(&text, genesis))?;
+        let genesis = genesis_of(&case, &text)?;
         let mut names = Names(genesis.all_topics().iter().map(|topic| topic.name).collect());
         let mut lines = Vec::new();
         for (number, line) in case.blocks.iter().flat_map(|block| &block.commands) {

@@ -1,6 +1,6 @@
 //! Fault injection: crash, start, pause, cut, slow, drop, delay and duplicate.
 
-use crate::sim::{Held, Sim};
+use crate::sim::Sim;
 use crate::world::Health;
 use crate::world::action::{Action, Change};
 use crate::world::net::{Link, Net};
@@ -16,46 +16,9 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::{Broker, Controller, Disk, Process};
 use kraftscope_protocol::replication::tiered::StoreCondition;
 use kraftscope_protocol::time::Span;
-use kraftscope_protocol::wire::{Api, Message, ZooKeeperMessage};
 use kraftscope_protocol::zookeeper::ZooKeeperServer;
 
 impl Sim {
-    /// Holds a message at a cut link. Only the latest message per API and direction is kept, because a retried request
-    /// uses a new connection and anything buffered on the old connection is lost.
-    ///
-    /// Left out: requests that are pipelined on one connection, which TCP would all deliver, also replace each other.
-    pub(super) fn hold(&mut self, held: Held) {
-        // A ZooKeeper session keeps its connection, along with everything sent on it.
-        if let Parcel::Message(_, Message::ZooKeeper(message)) = &held.packet.parcel
-            && !matches!(**message, ZooKeeperMessage::Peer(_))
-        {
-            return self.held.push(held);
-        }
-        let api = |held: &Held| match &held.packet.parcel {
-            Parcel::Message(_, message) => (message.api(), message.is_request()),
-            Parcel::Disconnect => (Api::Disconnect.name(), false),
-        };
-        let same = |other: &Held| {
-            (other.packet.from, other.packet.to, api(other)) == (held.packet.from, held.packet.to, api(&held))
-        };
-        self.held.retain(|other| !same(other));
-        self.held.push(held);
-    }
-
-    /// Releases the messages held at links that have healed.
-    fn release(&mut self) {
-        let all = core::mem::take(&mut self.held);
-        for held in all {
-            let link = Link { from: held.packet.from, to: held.packet.to };
-            if self.net.is_cut(link) {
-                self.held.push(held);
-            } else {
-                let arrival = self.arrival(link, Span::ZERO);
-                self.queue.put_back(arrival, held.id, held.packet);
-            }
-        }
-    }
-
     pub(super) fn drop_packet(&mut self, id: PacketId, step: &mut Step) -> Result<(), NotEnabled> {
         let standing = self.held.iter().position(|held| held.id == id).map(|at| self.held.remove(at).packet);
         let packet = match standing {
@@ -115,6 +78,7 @@ impl Sim {
         step.node = Some(node);
         step.notes.push(Note::Crashed { node, lost });
         self.queue.disarm_all(node);
+        self.stop_retransmitting(node);
         if powered {
             self.break_connections(node, step.event);
         }
@@ -129,6 +93,7 @@ impl Sim {
         slot.health = Health::Down;
         slot.powered = true;
         self.queue.disarm_all(node);
+        self.stop_retransmitting(node);
         self.break_connections(node, step.event);
         // The roles of a combined node share one process, so the other role exits next.
         if let Some(other) = self.world.genesis.other_role(node)

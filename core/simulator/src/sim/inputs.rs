@@ -2,7 +2,6 @@
 
 use super::connections::is_one_way_write;
 use super::{Held, Sim};
-use crate::world::net::Link;
 use crate::world::queue::{InFlight, Parcel};
 use crate::world::step::{Delivered, NotEnabled, Step};
 use crate::world::{Health, Slot};
@@ -45,7 +44,7 @@ impl Sim {
         step.cause = Some(packet.cause);
         step.node = Some(to);
         step.delivered = Some(Delivered::of(packet));
-        if packet.lost || self.net.is_cut(Link { from, to }) || !self.accepts(packet)? {
+        if packet.lost || self.is_blocked(packet) || !self.accepts(packet)? {
             self.fail_delivery(id, step);
             return Ok(());
         }
@@ -78,9 +77,8 @@ impl Sim {
         let (from, to) = (packet.from, packet.to);
         if packet.lost {
             step.notes.push(Note::MessageDropped { from, to });
-        } else if self.net.is_cut(Link { from, to }) {
-            step.notes.push(Note::MessageBlocked { from, to });
-            self.hold(Held { id, due, packet });
+        } else if self.is_blocked(&packet) {
+            self.hold(Held { id, due, packet }, step);
         } else {
             self.refuse_connection(packet, step);
         }

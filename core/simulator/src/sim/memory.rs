@@ -14,6 +14,8 @@ const PROCESS: u64 = 16_000;
 const REPLICA: u64 = 4_000;
 const KNOWN: u64 = 8;
 const CHECKED: u64 = 8_000;
+/// A message at a cut link, with a few records.
+const HELD: u64 = 400;
 
 /// The number of events after which the copies of the metadata log share their new records.
 const SHARING_INTERVAL: u64 = 1024;
@@ -70,6 +72,7 @@ impl Sim {
         let processes: u64 =
             self.world.slots.iter().map(|slot| PROCESS + slot.process.as_ref().map_or(0, of)).sum();
         let partitions = self.world.truth().map_or(0, |image| image.partitions.len() as u64);
-        processes + if self.checker.is_some() { partitions * CHECKED } else { 0 }
+        let held = self.held.len() as u64 * HELD;
+        processes + held + if self.checker.is_some() { partitions * CHECKED } else { 0 }
     }
 }

@@ -12,6 +12,7 @@ pub mod acked_records;
 mod administrator;
 mod clocks;
 mod connections;
+mod cut_links;
 mod decisions;
 mod effects;
 mod faults;
@@ -24,6 +25,7 @@ mod skipped;
 
 pub use crate::world::step::{Delivered, NotEnabled, Step};
 pub use crate::world::{self, action, adapt, clock, ensemble, genesis, queue};
+pub use cut_links::MAX_HELD_MESSAGES;
 pub use faults::talks;
 
 use crate::check::Checker;

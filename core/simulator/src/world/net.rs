@@ -3,8 +3,8 @@
 //! By default, messages in each direction are delivered in order, as on a TCP connection; the stricter mode allows
 //! reordering. The network does not interpret messages, except to distinguish requests from responses (F12).
 //!
-//! A hop takes about 1 ms. A cut link holds its messages until it heals, but a server's request is dropped if it
-//! times out first.
+//! A hop takes about 1 ms. A cut link holds its messages until it heals or their connection breaks
+//! (`sim/cut_links.rs`).
 
 use core::fmt;
 use core::ops::RangeInclusive;
@@ -21,6 +21,13 @@ pub struct Link {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
+}
+
+impl Link {
+    /// The link in the opposite direction.
+    pub(crate) const fn reversed(self) -> Link {
+        Link { from: self.to, to: self.from }
+    }
 }
 
 impl fmt::Display for Link {

@@ -1,5 +1,6 @@
 //! The event queue: messages in flight and armed timers, each ordered by due time.
 
+use super::net::Link;
 use super::timers::Timers;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -39,6 +40,14 @@ pub struct InFlight {
     pub lost: bool,
     /// The payload.
     pub parcel: Parcel,
+}
+
+impl InFlight {
+    /// The link that the packet travels on.
+    #[doc(hidden)]
+    pub const fn link(&self) -> Link {
+        Link { from: self.from, to: self.to }
+    }
 }
 
 /// An armed timer.

@@ -1,6 +1,7 @@
 //! Whole clusters driven by the simulator: the behaviour that a user sees and measures in the UI.
 
 mod acks;
+mod cut_links;
 mod default_cluster;
 mod deferred_checks;
 mod external;

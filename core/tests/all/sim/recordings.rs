@@ -84,8 +84,8 @@ fn the_production_line_is_printed_in_expanded_form() {
 
 #[test]
 fn a_newer_format_is_rejected_with_advice() {
-    let error = History::from_text("format 4\nbrokers 3\n----\n").expect_err("the format is too new");
-    assert!(error.message.contains("reads formats up to 3"), "{error}");
+    let error = History::from_text("format 5\nbrokers 3\n----\n").expect_err("the format is too new");
+    assert!(error.message.contains("reads formats up to 4"), "{error}");
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn an_old_recording_with_unlimited_retention_keeps_its_records() {
         let text = format!("{header}{run}expect hw orders-0 = 3 and start orders-0 = {start}\n");
         let history = History::from_text(&text).unwrap_or_else(|error| panic!("{header}: {error}"));
         let again = history.to_text();
-        assert!(again.starts_with("format 3\n") && again.contains(saved), "{again}");
+        assert!(again.starts_with("format 4\n") && again.contains(saved), "{again}");
         assert_eq!(History::from_text(&again).expect("a run").digest(), history.digest());
     }
 }

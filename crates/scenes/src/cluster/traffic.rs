@@ -18,6 +18,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ClusterView, FlightView};
 use kraftscope_words::caption::distinct;
+use std::collections::BTreeMap;
 
 /// The most messages in flight that are drawn, and the most that are labelled while the run is paused.
 const MAX_FLIGHTS: usize = 48;
@@ -141,6 +142,12 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
     let flights =
         view.flights.iter().filter(|flight| !is_simplified || (is_notable(flight) && !flight.blocked));
     let flights = flights.filter(|flight| !crate::wire::has_outlived_sender(view, flight));
+    // The messages that a cut link holds are all in one place, so only the latest of each kind is drawn.
+    let kind = |flight: &FlightView| (flight.from, flight.to, flight.api, flight.request);
+    let is_held = |flight: &FlightView| flight.blocked && flight.deliver_at <= now;
+    let held = view.flights.iter().filter(|flight| is_held(flight));
+    let latest: BTreeMap<_, _> = held.map(|flight| (kind(flight), flight.id)).collect();
+    let flights = flights.filter(|flight| !is_held(flight) || latest.get(&kind(flight)) == Some(&flight.id));
     let all = flights.clone().filter(is_notable).chain(flights.filter(|flight| !is_notable(flight)));
     let shown: Vec<_> =
         all.filter_map(|flight| Some((flight, flight_route(canvas, flight)?))).take(MAX_FLIGHTS).collect();

@@ -18,7 +18,7 @@ struct Quorum {
 impl Quorum {
     fn new(mut rng: Rng, spec: Spec) -> Option<Quorum> {
         let size = if pick(&mut rng, 0..=2) == 0 { 5 } else { 3 };
-        let mut run = Run::new(rng, &format!("release 3.9\ncontrollers {size}\nbrokers 0"))?;
+        let mut run = Run::of_quorum(rng, &format!("release 3.9\ncontrollers {size}\nbrokers 0"))?;
         run.until("controller exists")?;
         let leader = run.history.sim().world().active_controller()?;
         let mut followers: Vec<NodeId> =

@@ -75,7 +75,9 @@ pub(crate) fn resume_lesson(model: &mut Model, name: &str, state: &str, again: M
 /// Whether a stored run has the cluster and the actions of a card's `start`. The lesson may have been rewritten since.
 fn continues(run: &History, start: &History) -> bool {
     let actions = |history: &History| Vec::from_iter(history.interventions().iter().map(|done| done.action));
-    run.genesis() == start.genesis() && actions(run).starts_with(&actions(start))
+    let mut cluster = run.genesis().clone();
+    cluster.set_old_cut_links(start.genesis().has_old_cut_links());
+    cluster == *start.genesis() && actions(run).starts_with(&actions(start))
 }
 
 /// A run that was stored at a key beat lacks the rest of the script, which the next card builds on.
