@@ -24,11 +24,14 @@ use kraftscope_core::client::external::MAX_REQUEST_RECORDS;
 use kraftscope_core::config::Acks;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
+use kraftscope_core::net::Link;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::{Record, RecordAttributes};
+use kraftscope_core::sim::MAX_HELD_MESSAGES;
 use kraftscope_core::time::Span;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_core::wire::{self, ErrorCode, LeaderHint, Message, ProduceBatch, ProduceResult};
+use std::time::{Duration, Instant};
 
 /// The first version whose response includes per-record errors (KIP-467).
 const RECORD_ERRORS_VERSION: i16 = 8;
@@ -36,6 +39,8 @@ const RECORD_ERRORS_VERSION: i16 = 8;
 const LEADER_HINT_VERSION: i16 = 10;
 /// The first version that identifies topics by id.
 const TOPIC_ID_VERSION: i16 = 13;
+/// The rest of a cut link is left to the other connections that share it.
+const MAX_TRAVELLING_REQUESTS: usize = MAX_HELD_MESSAGES / 2;
 
 /// A validated batch and its records.
 type Parsed = (Header, Vec<Record>);
@@ -72,6 +77,9 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         -1 => Some(Acks::All),
         _ => None,
     };
+    if acks == Some(Acks::Zero) {
+        wait_for_room(caller, call.guest)?;
+    }
     let mut parsed = parse(caller, &request, call.guest).into_iter();
     let mut parts = Vec::new();
     let response = caller.cluster.with(|state| {
@@ -122,6 +130,25 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         return Ok(Reply { body: None, about });
     }
     write(&build_response(caller, &request, &parts, call.version), call.version, about)
+}
+
+/// Waits while too many of the client's requests are on their way to the broker. Its socket is not read meanwhile, so
+/// TCP slows the client down. A request with a response needs no such wait, because it blocks its connection anyway.
+fn wait_for_room(caller: &Caller<'_>, client: NodeId) -> Result<(), Disconnect> {
+    let link = Link { from: client, to: caller.broker };
+    let listener = caller.cluster.look(|state| state.listener_state(caller.broker));
+    let check = |state: &mut State| {
+        if state.over || state.listener_state(caller.broker) != listener {
+            return Some(Err(Disconnect::Gone));
+        }
+        let travelling = state.history.sim().packets().filter(|(_, packet)| packet.link() == link);
+        (travelling.count() < MAX_TRAVELLING_REQUESTS).then_some(Ok(()))
+    };
+    loop {
+        if let Some(result) = caller.cluster.wait(Instant::now() + Duration::from_secs(60), check) {
+            return result;
+        }
+    }
 }
 
 /// Validates and unpacks every batch of a request. This runs without the lock on the cluster, so that a batch that is

@@ -15,6 +15,7 @@ use kafka_protocol::messages::*;
 use kafka_protocol::records::{
     Compression, Record, RecordBatchDecoder, RecordBatchEncoder, RecordEncodeOptions, TimestampType,
 };
+use kraftscope_core::sim::MAX_HELD_MESSAGES;
 use kraftscope_live::Live;
 use std::io::{Read, Write};
 use std::time::SystemTime;
@@ -265,6 +266,30 @@ fn every_write_with_acks_0_is_appended() {
     let request = Broker::request(0, batch(Compression::None, &[(None, Some(1), now())]));
     (0..20).for_each(|_| broker.1.send(ApiKey::Produce, 9, &request).expect("an open connection"));
     wait_for(|| (broker.offset_for(-1).0 == 20).then_some(()));
+    broker.end();
+}
+
+/// Source: RFC 9293, sections 3.8.1 and 3.8.6. There are more writes than a cut link can hold.
+#[test]
+fn writes_with_acks_0_during_a_cut_all_arrive_in_order() {
+    let mut broker = Broker::with("");
+    let keys: Vec<String> = (0..MAX_HELD_MESSAGES + 100).map(|number| number.to_string()).collect();
+    let Broker(live, client) = &mut broker;
+    live.act("cut client:app broker-1").expect("a valid line");
+    std::thread::scope(|scope| {
+        scope.spawn(|| {
+            for key in &keys {
+                let request = Broker::request(0, batch(Compression::None, &[(Some(key), Some(1), now())]));
+                client.send(ApiKey::Produce, 9, &request).expect("an open connection");
+            }
+        });
+        for line in ["run 1s", "expect hw t-0 = 0", "heal all"] {
+            live.hand().execute(line).expect(line);
+        }
+    });
+    wait_for(|| (broker.offset_for(-1).0 == keys.len() as i64).then_some(()));
+    let stored: Vec<Bytes> = broker.fetch().into_iter().filter_map(|record| record.key).collect();
+    assert_eq!(stored, keys);
     broker.end();
 }
 
