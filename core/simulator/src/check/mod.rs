@@ -335,7 +335,8 @@ impl Checker {
 
     /// Checks the transactions that the ZooKeeper ensemble committed in this step.
     fn observe_ensemble(&mut self, world: &World) {
-        let Some(ensemble) = world.ensemble() else { return };
+        // After writes were erased, epochs and topic ids start over, and cannot be compared with the earlier ones.
+        let Some(ensemble) = world.ensemble().filter(|ensemble| !ensemble.has_lost_writes()) else { return };
         let settings = &world.genesis.settings;
         for event in ensemble.events() {
             let Checker { controllers, truth, findings, .. } = self;

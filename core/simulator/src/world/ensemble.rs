@@ -4,16 +4,20 @@
 //! Invariant: every transaction that any server knows to be committed is applied here once, in log order, so the image
 //! reflects the latest. Its changes are reported for the step in which the commit became known.
 //!
+//! Replacing disks can erase committed transactions. The state is then rebuilt from what the servers still have.
+//!
 //! This is not a process. Only conditions, checks and views read it.
 
+use super::words::Names;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{
-    BrokerEpoch, Incarnation, NodeId, Offset, PartitionEpoch, TopicId, TopicPartition,
+    BrokerEpoch, Incarnation, LeaderEpoch, NodeId, Offset, PartitionEpoch, Text, TopicId, TopicPartition,
 };
+use kraftscope_protocol::log::Log;
 use kraftscope_protocol::metadata::image::{BrokerRegistration, Image, TopicImage};
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::record::{MetadataRecord, PartitionRegistration};
-use kraftscope_protocol::wire::{PartitionInfo, Proposal};
+use kraftscope_protocol::record::{Entry, MetadataRecord, PartitionRegistration};
+use kraftscope_protocol::wire::{PartitionInfo, Proposal, Txn};
 use kraftscope_protocol::znode::{Data, EventType, Op, PartitionState, Path, ReplicaAssignment, Stat, Zxid};
 use kraftscope_protocol::zookeeper::tree::Change;
 use kraftscope_protocol::zookeeper::{Database, Tree, ZooKeeperServer};
@@ -65,10 +69,19 @@ pub struct Ensemble {
     next: Offset,
     image: Image,
     events: Vec<Event>,
+    /// The transaction before `next`.
+    last: Option<Entry<Txn>>,
+    /// Whether a server's disk has been replaced, after which the servers may disagree about what is committed.
+    pub(super) has_lost_disk: bool,
+    /// The topics' names when committed transactions were last erased, if ever. Brokers and clients still use them.
+    pub(super) erased_names: Option<Vec<Text>>,
+    /// Whether the image has the topics of an erased tree.
+    has_erased_topics: bool,
 }
 
 impl Ensemble {
-    /// The metadata stored in the znode tree.
+    /// The metadata stored in the znode tree. If the whole tree is erased, its topics remain here until a controller is
+    /// elected, because the brokers continue to serve them.
     pub const fn image(&self) -> &Image {
         &self.image
     }
@@ -98,6 +111,49 @@ impl Ensemble {
         self.database.tree().get(Path::DeleteTopic(topic)).is_some()
     }
 
+    /// Whether committed transactions have been erased.
+    pub(crate) const fn has_lost_writes(&self) -> bool {
+        self.erased_names.is_some()
+    }
+
+    /// The log that takes the place of the committed one, and the end of its committed part: if no disk has the last
+    /// transaction, or a majority without it follows this server.
+    pub(super) fn replacement<'a>(
+        &self,
+        logs: &[&'a Log<Txn>],
+        server: Option<&'a ZooKeeperServer>,
+    ) -> Option<(&'a Log<Txn>, Offset)> {
+        let others = logs.iter().copied().filter(|log| !self.is_in(log));
+        if others.clone().count() == logs.len() {
+            return others
+                .max_by_key(|log| (log.last_epoch(), log.end()))
+                .map(|log| (log, log.end().min(self.next)));
+        }
+        let leader = server.filter(|server| server.raft().is_leader() && !self.is_in(&server.disk.log))?;
+        let committed = leader.raft().high_watermark();
+        let last = Offset(committed.0.checked_sub(1)?);
+        let copies = others.filter(|log| log.get(last) == leader.disk.log.get(last)).count();
+        (copies > logs.len() / 2).then_some((&leader.disk.log, committed))
+    }
+
+    fn is_in(&self, log: &Log<Txn>) -> bool {
+        self.next.0.checked_sub(1).is_none_or(|last| log.get(Offset(last)) == self.last.as_ref())
+    }
+
+    /// The state that remains when only this log's transactions before `end` survive.
+    pub(super) fn rebuilt(&self, log: &Log<Txn>, end: Offset, names: Names) -> Ensemble {
+        let mut rest = Ensemble { has_lost_disk: true, erased_names: Some(names.0), ..Ensemble::default() };
+        rest.apply(log, end, LeaderEpoch(0), &mut Vec::new());
+        rest.events.clear();
+        if rest.controller_epoch() == 0 {
+            let brokers = core::mem::take(&mut rest.image.brokers);
+            rest.image.clone_from(&self.image);
+            rest.image.brokers = brokers;
+            rest.has_erased_topics = true;
+        }
+        rest
+    }
+
     /// Clears the events at the start of a step.
     pub(crate) fn begin(&mut self) {
         self.events.clear();
@@ -107,21 +163,27 @@ impl Ensemble {
     /// own epoch, so the notes for those that it has inherited and committed are added here.
     pub(crate) fn follow(&mut self, server: &ZooKeeperServer, notes: &mut Vec<Note>) {
         let committed = server.raft().high_watermark();
-        if committed <= self.next {
-            return;
+        let is_trusted = !self.has_lost_disk || (server.raft().is_leader() && self.is_in(&server.disk.log));
+        if committed > self.next && is_trusted {
+            self.apply(&server.disk.log, committed, server.disk.epoch, notes);
         }
+    }
+
+    /// Applies the transactions before `committed`, and adds the notes for those from before `epoch`.
+    fn apply(&mut self, log: &Log<Txn>, committed: Offset, epoch: LeaderEpoch, notes: &mut Vec<Note>) {
         let mut changes = Vec::new();
-        for (offset, entry) in server.disk.log.iter(self.next, committed) {
+        for (offset, entry) in log.iter(self.next, committed) {
             changes.clear();
             let proposal = entry.body.proposal.as_ref();
             let outcome = self.database.apply(Zxid(offset.0 + 1), proposal, &mut changes);
-            if entry.epoch < server.disk.epoch {
+            if entry.epoch < epoch {
                 self.database.describe(&entry.body, &outcome, &changes, &mut |note| notes.push(note));
             }
             for change in &changes {
                 self.on_change(change, proposal);
             }
         }
+        self.last = committed.0.checked_sub(1).and_then(|last| log.get(Offset(last))).cloned();
         self.next = committed;
     }
 
@@ -135,6 +197,9 @@ impl Ensemble {
             Path::TopicConfig(topic) => self.on_config(topic),
             Path::Broker(broker) => self.on_broker(broker, change.event),
             Path::ControllerEpoch => {
+                if core::mem::take(&mut self.has_erased_topics) {
+                    self.image.brokers = core::mem::take(&mut self.image).brokers;
+                }
                 let controller = node_of(self.database.tree(), Path::Controller);
                 let epoch = self.controller_epoch();
                 self.events.push(Event::Controller(epoch, controller));
@@ -215,7 +280,7 @@ impl Ensemble {
 
 /// A topic's settings are written first, so it has no name and is invisible to clients until it is created.
 fn topic_of(image: &mut Image, topic: TopicId) -> &mut TopicImage {
-    image.topics.entry(topic).or_insert(TopicImage::named(kraftscope_protocol::id::Text::EMPTY))
+    image.topics.entry(topic).or_insert(TopicImage::named(Text::EMPTY))
 }
 
 fn controller_epoch(tree: &Tree) -> u32 {

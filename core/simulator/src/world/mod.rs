@@ -235,7 +235,8 @@ impl World {
     }
 
     /// The znodes and sessions of the most up-to-date running ZooKeeper server. A restarted server replays its log only
-    /// once there is a leader; until then, the committed state stands in for it.
+    /// once there is a leader; until then, the committed state stands in for it. It also does once writes have
+    /// been erased, because the server with the highest zxid may then have an abandoned tree.
     pub fn zookeeper_database(&self) -> Option<&Database> {
         let servers = self.slots.iter().filter_map(|slot| match &slot.process {
             Some(Process::ZooKeeper(server)) => Some(server),
@@ -243,7 +244,8 @@ impl World {
         });
         let furthest = servers.max_by_key(|server| (server.zxid(), server.disk.log.end()))?;
         let awaits_replay = furthest.zxid().0 == 0 && furthest.disk.log.end().0 > 0;
-        Some(if awaits_replay { self.ensemble()?.database() } else { furthest.database() })
+        let is_outvoted = self.ensemble()?.has_lost_writes();
+        Some(if awaits_replay || is_outvoted { self.ensemble()?.database() } else { furthest.database() })
     }
 
     /// Clears the ensemble events from the previous step.
@@ -256,15 +258,35 @@ impl World {
     /// Applies any new commits known to this ZooKeeper server.
     #[inline(always)]
     pub(crate) fn follow_ensemble(&mut self, node: NodeId, notes: &mut Vec<Note>) {
-        if self.ensemble.is_none() {
+        if node.kind() != NodeKind::ZooKeeper {
             return;
         }
+        self.forget_erased_writes(node, notes);
         let place = self.place(node);
         if let Some(ensemble) = &mut self.ensemble
             && let Some(Process::ZooKeeper(server)) =
                 self.slots.get(place).and_then(|slot| slot.process.as_ref())
         {
             ensemble.follow(server, notes);
+        }
+    }
+
+    /// Rebuilds the ensemble's state if this server's step has made it lose committed transactions.
+    fn forget_erased_writes(&mut self, node: NodeId, notes: &[Note]) {
+        if let Some(ensemble) = &mut self.ensemble {
+            ensemble.has_lost_disk |= notes.iter().any(|note| matches!(note, Note::DiskReplaced { .. }));
+        }
+        let Some(ensemble) = self.ensemble.as_ref().filter(|ensemble| ensemble.has_lost_disk) else { return };
+        let server = |id| match self.process(id) {
+            Some(Process::ZooKeeper(server)) => Some(&**server),
+            _ => None,
+        };
+        let slots = self.of_kind(NodeKind::ZooKeeper);
+        let logs: Vec<_> = slots
+            .map(|slot| server(slot.id).map_or(&slot.disk.zookeeper.log, |server| &server.disk.log))
+            .collect();
+        if let Some((log, end)) = ensemble.replacement(&logs, server(node)) {
+            self.ensemble = Some(ensemble.rebuilt(log, end, self.names()));
         }
     }
 
@@ -330,7 +352,8 @@ impl World {
 
     /// Topic names by id, from the genesis and the metadata.
     pub fn names(&self) -> Names {
-        let mut names: Vec<_> = self.genesis.each_topic().map(|topic| topic.name).collect();
+        let erased = self.ensemble().and_then(|ensemble| ensemble.erased_names.clone());
+        let mut names = erased.unwrap_or_else(|| self.genesis.each_topic().map(|topic| topic.name).collect());
         let truth = self.truth();
         let deleted = truth.iter().flat_map(|image| image.deleted_topics().map(|(&id, &name)| (id, name)));
         let known = truth.iter().flat_map(|image| image.topics.iter().map(|(&id, topic)| (id, topic.name)));

@@ -3,6 +3,7 @@
 //! The case files in `tests/scenarios/zookeeper` run the whole ensemble; these tests check each rule in isolation.
 
 mod client;
+mod erased;
 mod replay;
 mod sessions;
 mod tree;
