@@ -10,14 +10,16 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use kraftscope_simulator::scenario::ScenarioError;
 use kraftscope_simulator::scenario::case::{CLUSTER, Case};
 use kraftscope_simulator::scenario::words::fold_line;
+use kraftscope_simulator::scenario::{ScenarioError, genesis_of, to_current_format};
 
 /// Placeholder for empty output, so that a block never looks unfinished.
 const EMPTY_OUTPUT: &str = "ok";
 /// Maximum output of one block, in bytes.
 const MAX_OUTPUT_BYTES: u32 = 200_000;
+/// How much of each end remains of a `show` that exceeds [`MAX_OUTPUT_BYTES`] on its own.
+const EXCERPT_BYTES: usize = 20_000;
 /// Maximum number of commands in one file.
 const MAX_COMMANDS: usize = 5000;
 /// Number of unchanged lines shown around a difference.
@@ -47,8 +49,9 @@ pub struct Checked {
 
 /// Runs a case file. An error identifies an invalid line or a cluster expectation that was not met.
 pub fn check(text: &str) -> Result<Report, ScenarioError> {
+    let text = &*to_current_format(text);
     let case = Case::parse(text)?;
-    let as_typed = check_case(&case);
+    let as_typed = check_case(&case, text);
     if as_typed.is_ok() || case.component == CLUSTER || text.is_ascii() {
         return as_typed;
     }
@@ -58,15 +61,15 @@ pub fn check(text: &str) -> Result<Report, ScenarioError> {
     for (_, command) in folded.blocks.iter_mut().flat_map(|block| &mut block.commands) {
         *command = fold_command(&component, command);
     }
-    check_case(&folded)
+    check_case(&folded, text)
 }
 
-fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
+fn check_case(case: &Case<'_>, text: &str) -> Result<Report, ScenarioError> {
     if let Some((line, _)) = case.blocks.iter().flat_map(|block| &block.commands).nth(MAX_COMMANDS) {
         let message = format!("the file has more than {MAX_COMMANDS} commands: split it");
         return Err(ScenarioError { line: *line, message });
     }
-    let mut part = open(case)?;
+    let mut part = open(case, text)?;
     let mut report =
         Report { title: case.title.to_string(), component: case.component.to_string(), blocks: Vec::new() };
     for block in &case.blocks {
@@ -74,10 +77,12 @@ fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
         for (line, text) in &block.commands {
             let said = run(case.component, part.as_mut(), *line, text)
                 .map_err(|message| ScenarioError { line: *line, message })?;
-            printed.push_str(&said);
+            printed.push_str(&if case.component == CLUSTER { shorten(said) } else { said });
             printed.push('\n');
             if printed.len() > MAX_OUTPUT_BYTES as usize {
-                let message = format!("the output of this block exceeds {MAX_OUTPUT_BYTES} bytes");
+                let message = format!(
+                    "the output of this block exceeds {MAX_OUTPUT_BYTES} bytes: print less, or split the block with a ---- line"
+                );
                 return Err(ScenarioError { line: *line, message });
             }
         }
@@ -89,9 +94,33 @@ fn check_case(case: &Case<'_>) -> Result<Report, ScenarioError> {
     Ok(report)
 }
 
-fn open(case: &Case<'_>) -> Result<Box<dyn Part>, ScenarioError> {
+/// Omits the middle of the output of a `show` that would not fit into any block.
+fn shorten(output: String) -> String {
+    if output.len() < MAX_OUTPUT_BYTES as usize {
+        return output;
+    }
+    let lines: Vec<&str> = output.lines().collect();
+    let start = excerpt_lines(output.lines());
+    let end = lines.len() - excerpt_lines(output.lines().rev());
+    let notice = format!(
+        "... {} lines omitted, because the output exceeds {MAX_OUTPUT_BYTES} bytes; name the partitions or notes to show",
+        end - start
+    );
+    [&lines[..start], &[notice.as_str()], &lines[end..]].concat().join("\n")
+}
+
+/// How many of these lines fit into [`EXCERPT_BYTES`].
+fn excerpt_lines<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
+    let totals = lines.scan(0, |bytes, line| {
+        *bytes += line.len() + 1;
+        Some(*bytes)
+    });
+    totals.take_while(|&bytes| bytes <= EXCERPT_BYTES).count()
+}
+
+fn open(case: &Case<'_>, text: &str) -> Result<Box<dyn Part>, ScenarioError> {
     if case.component == CLUSTER {
-        return Ok(Box::new(Cluster::new(&case.genesis)?));
+        return Ok(Box::new(Cluster::new(genesis_of(case, text)?)?));
     }
     let component = find(case.component).ok_or_else(|| {
         let known: Vec<&str> = COMPONENTS.iter().map(|component| component.name).collect();

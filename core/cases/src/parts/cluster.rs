@@ -20,11 +20,12 @@ use kraftscope_simulator::explain;
 use kraftscope_simulator::history::History;
 use kraftscope_simulator::history::play_line;
 use kraftscope_simulator::scenario::words::{Names, fold_line};
-use kraftscope_simulator::scenario::{Line, ScenarioError, genesis, leader_of, truth};
+use kraftscope_simulator::scenario::{Line, ScenarioError, leader_of, truth};
 use kraftscope_simulator::view::{
     CellView, ClusterView, ConsumerView, ControllerView, Health, LogView, ProducerView, RaftRoleView,
     ReplicaRole, ReplicaView,
 };
+use kraftscope_simulator::world::genesis::Genesis;
 
 /// The subcommands of `show`.
 pub const SHOWS: &[Verb] = &[
@@ -50,7 +51,7 @@ pub const SHOWS: &[Verb] = &[
         about: "Each controller's role, epoch, leader, vote, metadata log end and high watermark.",
     },
     Verb {
-        usage: "metadata [NODE]",
+        usage: "metadata [NODE] [PARTITION...]",
         about: "The records of the metadata log without its no-ops, or ZooKeeper's znodes with their versions.",
     },
     Verb { usage: "brokers", about: "Each broker's health and phase, and whether it is fenced." },
@@ -90,10 +91,8 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Creates a cluster from these genesis lines.
-    pub(crate) fn new(lines: &[(u32, &str)]) -> Result<Cluster, ScenarioError> {
-        let history = History::new(genesis::parse(lines)?)
-            .map_err(|error| ScenarioError { line: 0, message: error.0 })?;
+    pub(crate) fn new(genesis: Genesis) -> Result<Cluster, ScenarioError> {
+        let history = History::new(genesis).map_err(|error| ScenarioError { line: 0, message: error.0 })?;
         Ok(Cluster { history, notes_printed: 0 })
     }
 }
@@ -151,7 +150,7 @@ impl Printer<'_> {
             }
             "remote" => Ok(show_segments::remote(&view(), &wanted(what, &names)?, &names)),
             "quorum" => Ok(lines(view().controllers.iter().map(quorum))),
-            "metadata" => super::show_metadata::metadata(self.history.sim(), what.at(0)),
+            "metadata" => super::show_metadata::metadata(self.history.sim(), what.positional()),
             "brokers" => Ok(self.brokers(&view())),
             "clients" => {
                 let view = view();
@@ -312,7 +311,7 @@ fn wanted(what: &Command<'_>, names: &Names) -> Result<Vec<TopicPartition>, Stri
     what.positional().iter().map(|text| names.partition(text)).collect()
 }
 
-fn is_wanted(partition: TopicPartition, wanted: &[TopicPartition]) -> bool {
+pub(super) fn is_wanted(partition: TopicPartition, wanted: &[TopicPartition]) -> bool {
     wanted.is_empty() || wanted.contains(&partition)
 }
 
