@@ -63,10 +63,10 @@ fn s6_detects_a_leader_that_can_commit_without_an_eligible_replica() {
     assert!(broken.contains(&"S6"), "{broken:?}");
 }
 
-/// Source: `ReplicationControlManager.handleBrokerUnfenced`: any unfenced broker can be elected, even one that was
-/// shutting down and was unfenced by a late heartbeat. Such a broker cannot join through an ISR change.
+/// Source: `ReplicationControlManager.handleBrokerUnfenced`: a broker that is shutting down can be elected only by the
+/// decision that unfences it. It cannot join through an ISR change.
 #[test]
-fn s8_lets_a_stopping_broker_be_elected_but_not_join_the_isr() {
+fn s8_detects_a_stopping_broker_that_is_elected_or_joins_the_isr() {
     let leave = |harness: &mut Harness| {
         let nobody =
             PartitionChange { leader: Some(None), elr: Some(NodeList::brokers(&[1, 2, 3])), ..isr(&[]) };
@@ -87,7 +87,7 @@ fn s8_lets_a_stopping_broker_be_elected_but_not_join_the_isr() {
     };
     let mut harness = Harness::new();
     assert_eq!(leave(&mut harness), NOTHING);
-    assert_eq!(harness.change(elected(3, &[1, 2], &[3])), NOTHING);
+    assert_eq!(harness.change(elected(3, &[1, 2], &[3])), ["S8"]);
     let mut harness = Harness::new();
     assert_eq!(leave(&mut harness), NOTHING);
     assert_eq!(harness.change(elected(1, &[], &[1, 3])), ["S8"]);
