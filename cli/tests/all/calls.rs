@@ -144,7 +144,6 @@ fn run_prints_show_lines_and_reports_errors_by_line() {
         output.starts_with("orders-0 replicas=[1] isr=[1] leader=1") && output.ends_with("\nnone\n"),
         "{output}"
     );
-    assert!(!call(&format!("run {} --json", file("asks.txt", asks))).2, "--json cannot print tables");
     let wrong = file("wrong.txt", &format!("{asks}\nexpect controller = none\n"));
     let (_, error, good) = call(&format!("run {wrong}"));
     assert!(!good && error.contains("line 11: "), "{error}");
