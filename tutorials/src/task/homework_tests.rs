@@ -62,7 +62,13 @@ fn solve(item: &Item) -> Work {
 }
 
 fn grade(grader: &Grader, who: &str, work: Vec<Work>) -> Mark {
-    let format = if work.iter().any(|work| work.item.kind == ItemKind::Lesson) { 5 } else { 3 };
+    let format = if work.iter().flat_map(|work| &work.lines).any(|line| line == "format 4") {
+        6
+    } else if work.iter().any(|work| work.item.kind == ItemKind::Lesson) {
+        5
+    } else {
+        3
+    };
     let text = Answer::of_work(grader.task(), who, vec![Reply::Wrote("So.".into())], work).text();
     assert!(text.starts_with(&format!("answer {format}\n")), "{text}");
     let mut found = Found::default();

@@ -2,7 +2,7 @@
 
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::{Scenario, print_genesis};
+use kraftscope_core::scenario::{OLD_CUT_LINKS, Scenario, print_genesis};
 
 const CLUSTER: &str = "release 4.2\nseed 1\ncontrollers 3\nbrokers 3\ntopic orders partitions 1 replicas 3\n\
                        producer topics orders interval 400ms\n----\n";
@@ -24,7 +24,7 @@ fn of_format_1(history: &History, shift: u64) -> String {
 #[test]
 fn a_recording_replays_the_same_run_after_event_numbers_change() {
     let script = "until ready\nrun 5s\ncrash broker-1\nrun 12s\nisolate broker-2\nrun 1s\nheal all\nrun 3s\n";
-    let history = History::from_text(&format!("{CLUSTER}{script}")).expect("a run");
+    let history = History::from_text(&format!("{OLD_CUT_LINKS}\n{CLUSTER}{script}")).expect("a run");
     for shift in [0, 7, 300] {
         let old = History::from_text(&of_format_1(&history, shift)).expect("a text of format 1");
         assert_eq!((old.unplayed(), actions(&old)), (&[][..], actions(&history)), "shift {shift}");

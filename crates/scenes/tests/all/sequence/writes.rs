@@ -122,7 +122,7 @@ fn losses_are_marked_without_an_acknowledgement_and_without_a_controller() {
 #[test]
 fn an_append_that_is_marked_has_its_request_and_its_acknowledgement() {
     let genesis = format!("set enable.idempotence false; {BUSY}");
-    let history = run(Mode::ZooKeeper, 1, &genesis, "cut b1 -> p1; run 10s; heal all; run 5s");
+    let history = run(Mode::ZooKeeper, 1, &genesis, "cut b1 -> p1; run 35s; heal all; run 5s");
     let text = assert_run_tells(&history, PARTITION, &["network repaired", " again at offset"]);
     let (_, text) = text.split_once("network repaired").unwrap();
     for (before, after) in text.lines().filter_map(|line| line.split_once(" again at ")) {
