@@ -3,7 +3,7 @@
 use super::{Moment, Truth, clients, elections, everyone, faults, raft, storage};
 use kraftscope_core::config;
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_core::view::Health;
+use kraftscope_core::view::{BrokerPhase, Health};
 use test_support::sentences::Sentence;
 
 /// A caption rounds a duration to this many milliseconds.
@@ -237,8 +237,12 @@ fn leadership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Mom
         "leader.moved" => row.leader == Some(leader()) && row.adding.is_empty() && row.removing.is_empty(),
         "leader.moved.why" => before.row().leader.is_some_and(|old| !row.replicas.contains(old)),
         "leader.last-known.why" => {
+            // A registration after a crash removes its broker from the ELR before it elects a leader (KIP-966).
+            let has_left =
+                |it: NodeId| after.broker(it).phase == BrokerPhase::Starting && !row.elr.contains(it);
+            let elr = before.row().elr.iter().filter(|it| !has_left(*it));
             // The controller can have chosen it in the previous beat.
-            before.row().isr.iter().chain(before.row().elr.iter()).all(|it| it == leader())
+            before.row().isr.iter().chain(elr).all(|it| it == leader())
         }
         "leader.several" => {
             let leaders = sentence.nodes("who");

@@ -66,7 +66,12 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, note: &Note) -> Opti
         }
         "LeaderElected.last-known" => {
             let listed = truth.before.listed(node, log);
-            listed.isr.is_empty() && listed.elr.is_empty()
+            // A registration after a crash removes its broker from the ELR before it elects a leader (KIP-966).
+            let has_left = |id| {
+                truth.noted(|note| matches!(note, Note::BrokerRegistered { broker, .. } if broker == id))
+                    && !state.listed(node, log).elr.contains(id)
+            };
+            listed.isr.is_empty() && listed.elr.iter().all(has_left)
         }
         "LeaderElected.unclean" => state.listed(node, log).isr.as_slice() == [sentence.node("leader")],
         "BecameLeader" | "BecameFollower" => {
