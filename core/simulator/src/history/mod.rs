@@ -337,7 +337,7 @@ impl History {
         } else {
             let mut trial = self.live.clone();
             let step = trial.apply_at(at, action)?;
-            let kept = self.fork();
+            let kept = self.branch_off();
             self.live = trial;
             (step, kept)
         };
@@ -361,8 +361,24 @@ impl History {
         if self.scratch.event == self.event() { &self.scratch.replies } else { &[] }
     }
 
+    /// A copy of the run with its cursor at this event, without its later actions and its other branches.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fork(&self, event: StepId) -> History {
+        let mut copy = self.clone();
+        copy.others.clear();
+        copy.branch_index = 0;
+        copy.branch.forked_at = StepId(0);
+        copy.moved = None;
+        copy.seek(event);
+        if self.interventions().last().is_some_and(|done| done.event > event) {
+            copy.branch.truncate(event);
+        }
+        copy
+    }
+
     /// Ends the current branch at the cursor, and keeps any later events as another branch.
-    fn fork(&mut self) -> Option<u32> {
+    fn branch_off(&mut self) -> Option<u32> {
         if self.event() == self.end() {
             return None;
         }
@@ -383,7 +399,7 @@ impl History {
             return false;
         };
         self.seek(StepId(last.event.0 - 1));
-        self.fork();
+        self.branch_off();
         self.wait(last.time);
         self.moved = None;
         true
@@ -432,7 +448,7 @@ impl History {
         let end = self.branch.info(true).end_time;
         let (cursor, budget) = (self.now(), self.end().0 * 2 + NEAR_EVENTS);
         self.seek(StepId(from.0 - 1));
-        let kept = self.fork();
+        let kept = self.branch_off();
         self.moved = None;
         let mut done = Vec::new();
         for (time, action) in later {
