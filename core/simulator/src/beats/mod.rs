@@ -11,6 +11,7 @@
 //! script or failure to follow. A beat also carries the background that its caption needs, such as the count of a vote
 //! (`background.rs`).
 
+mod aftermath;
 mod background;
 mod classify;
 mod countdown;
@@ -19,6 +20,7 @@ mod grouping;
 mod kind;
 mod metadata;
 mod past;
+mod pending;
 mod pulse;
 mod raft;
 mod search;
@@ -35,7 +37,7 @@ pub use kind::Kind;
 pub use metadata::Cause;
 pub use past::{before, between};
 pub use search::{Progress, Search, Stretch};
-pub use settling::has_settled;
+pub use settling::{has_settled, settle};
 pub use subject::{METADATA_PARTITION, Subject};
 
 use crate::world::action::Action;

@@ -1,93 +1,163 @@
-//! Whether a cluster has finished reacting to what was done to it.
+//! When a cluster has finished reacting to what was done to it.
+//!
+//! Periodic housekeeping, such as retention, compaction and the check for preferred leaders, is no reaction, so nothing
+//! here waits for it.
 
-use super::{Countdown, Position, Subject, Timeout, countdowns};
-use crate::account::{self, HORIZON, are_connected, notes_after, working_controller};
-use crate::history::History;
+use super::aftermath::{Aftermath, is_change};
+use super::pending::Pending;
+use super::{Position, Subject};
+use crate::account::{self, HORIZON, notes_after};
+use crate::history::{History, Intervention};
 use crate::sim::Sim;
-use crate::view::{ClusterView, Health, PartitionView};
+use crate::view::{ClusterView, Health};
 use crate::world::action::Action;
-use kraftscope_protocol::mode::ReplicationPlane;
-use kraftscope_protocol::note::Note;
-use kraftscope_protocol::time::Span;
+use kraftscope_protocol::id::StepId;
+use kraftscope_protocol::note::{ChangeReason, Note};
+use kraftscope_protocol::time::{Span, Time};
 
 /// An action's effects, such as a lagging follower, show within this time.
 const ONSET: Span = Span::millis(2500);
 /// A change reaches every node within this time.
 const PROPAGATION: Span = Span::millis(200);
-/// Elections that have had no winner for this long lack a majority.
-const FRUITLESS: Span = Span::secs(6);
+/// How often [`settle`] looks at the cluster.
+const SAMPLE_INTERVAL: Span = Span::secs(1);
+/// The time for a timeout to begin, to be noticed and to take effect.
+const TIMEOUT_MARGIN: Span = Span::secs(8);
+/// Nothing waits for longer than this.
+const MAX_WAIT: Span = Span::secs(3600);
 
-/// Whether nothing that the actions since this position have set off is still pending at the cursor. A cluster that is
-/// stuck has settled too, and so has any cluster [`HORIZON`] after the last action.
+/// Runs on from the cursor until no pending timeout can change the result, and leaves the cursor a few seconds after the
+/// last thing that mattered. A steady producer that is stuck for good matters until its first waiting write has failed.
+///
+/// To be sure of the end, it simulates past it for as long as the cluster's longest timeout. Those events stay in the
+/// history, after the cursor.
+///
+/// Returns `false` if it had to stop early: it needs more than `max_events` events or an hour, faults are random, or the
+/// cluster keeps going through the same states.
+pub fn settle(history: &mut History, max_events: u64) -> bool {
+    let start = Position::of(history);
+    let done = history.interventions().iter().filter(|done| done.event <= start.event);
+    let delays = done.filter(|done| matches!(done.action, Action::Delay(..)));
+    let mut aftermath = Aftermath::new(history.sim(), delays.map(end_of).fold(start.time, Time::max));
+    let is_random = has_random_faults(history.sim());
+    let deadline = start.time + if is_random { HORIZON } else { MAX_WAIT };
+    while history.now() < deadline && !aftermath.is_cycling() {
+        let previous = Position::of(history);
+        let budget = max_events.saturating_sub(previous.event.0 - start.event.0);
+        if !history.run_to(previous.time + SAMPLE_INTERVAL, budget) {
+            return false;
+        }
+        let sim = history.sim();
+        let view = sim.view(0);
+        let is_balancing = notes_after(history, previous.event).any(|log| is_preferred_election(&log.note));
+        if is_balancing && previous.time >= aftermath.end() + SAMPLE_INTERVAL {
+            aftermath.begin_housekeeping(sim.now());
+        }
+        aftermath.observe(sim, &view, notes_after(history, previous.event));
+        let is_quiet = sim.now() >= aftermath.end() + longest_timeout(sim, &view) + TIMEOUT_MARGIN;
+        if is_quiet && !is_random && !aftermath.may_continue(sim, &view) {
+            history.run_to(lull(history, start.event, aftermath.end()), 0);
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether nothing that the actions since this position have set off is still pending at the cursor.
+///
+/// Unlike [`settle`], it simulates nothing, and waits neither for writes that cannot succeed nor for an unclean election.
+/// So a cluster that is stuck has settled too. It gives up on a recovery after [`HORIZON`].
 pub fn has_settled(history: &History, since: Position) -> bool {
     let actions = history
         .interventions()
         .iter()
         .filter(|done| since.event < done.event && done.event <= history.event());
-    let ends = actions.map(|done| match done.action {
+    let acted = actions.map(end_of).max().unwrap_or(since.time);
+    let now = history.now();
+    if now >= acted + MAX_WAIT || now < acted + ONSET {
+        return now >= acted + MAX_WAIT;
+    }
+    let notes = || notes_after(history, since.event).filter(|log| log.time >= acted);
+    let change =
+        notes().rfind(|log| is_change(&log.note) || matches!(log.note, Note::IsrShrinkProposed { .. }));
+    let quiet = now.since(change.map_or(acted, |log| log.time));
+    // A group only begins to recover when it loses the member.
+    let departure =
+        notes().find(|log| matches!(log.note, Note::GroupMemberExpired { .. } | Note::PollTimedOut { .. }));
+    let horizon = departure.map_or(acted, |log| log.time) + HORIZON;
+    let sim = history.sim();
+    let view = &sim.view(0);
+    let pending = Pending { sim, view, quiet };
+    let is_recovering = || {
+        quiet < PROPAGATION
+            || pending.is_rebalancing()
+            || (quiet < ONSET && pending.is_group_catching_up())
+            || pending.has_returning_replica()
+            || is_writing(&pending)
+    };
+    !pending.has_timeout(horizon) && (now >= horizon || !is_recovering())
+}
+
+/// When an action stops acting.
+fn end_of(done: &Intervention) -> Time {
+    match done.action {
         Action::PauseFor(_, span) | Action::Delay(_, span) => done.time + span,
         _ => done.time,
-    });
-    let acted = ends.max().unwrap_or(since.time);
-    let now = history.now();
-    if now >= acted + HORIZON || now < acted + ONSET {
-        return now >= acted + HORIZON;
     }
-    let change = notes_after(history, since.event).rfind(|log| is_change(&log.note));
-    let quiet = now.since(change.map_or(acted, |log| log.time.max(acted)));
-    let sim = history.sim();
-    let view = sim.view(0);
-    let is_pending = |timer: &Countdown| match timer.timeout {
-        Timeout::QuorumFetch | Timeout::Election | Timeout::RaftElection => quiet < FRUITLESS,
-        Timeout::BrokerSession if view.mode.replication() == ReplicationPlane::Raft => false,
-        Timeout::Request | Timeout::Delivery | Timeout::QueuedBatch => false,
-        // Kafka checks these timers only periodically.
-        _ => timer.is_trouble() && now < timer.due() + Span(timer.limit.0 / 2),
-    };
+}
+
+fn has_random_faults(sim: &Sim) -> bool {
+    sim.rates().values().any(|rate| *rate > 0)
+        || sim.net().links.values().any(|link| !link.cut && (1..1_000_000).contains(&link.loss))
+}
+
+const fn is_preferred_election(note: &Note) -> bool {
+    matches!(note, Note::LeaderElected { reason: ChangeReason::PreferredElection, .. })
+}
+
+/// The longest timeout that can run without a visible sign. One of more than a minute is left to [`Pending`].
+fn longest_timeout(sim: &Sim, view: &ClusterView) -> Span {
+    let settings = &sim.world().genesis.settings;
+    let timeouts = [
+        settings.replica_lag_time_max * 3 / 2,
+        settings.replica_socket_timeout,
+        settings.request_timeout,
+        settings.socket_connection_setup_timeout_max,
+        settings.broker_session_timeout,
+        settings.zookeeper_session_timeout,
+        settings.controller_quorum_fetch_timeout * 3 / 2,
+        settings.kafkaraft_election_timeout * 2,
+    ];
+    let sessions = view.groups.iter().flat_map(|group| &group.members).map(|member| member.session_timeout);
+    sessions.chain(timeouts).fold(Span::ZERO, Span::max).min(Span::secs(60))
+}
+
+/// The middle of the longest gap between notes in the second after `earliest`, so that no ordinary write is under way.
+fn lull(history: &History, since: StepId, earliest: Time) -> Time {
+    let latest = earliest + SAMPLE_INTERVAL;
+    let times =
+        notes_after(history, since).map(|log| log.time).filter(|time| (earliest..latest).contains(time));
+    let mut previous = earliest;
+    let mut longest = Span::ZERO;
+    let mut middle = earliest;
+    for time in times.chain([latest]) {
+        if time.since(previous) > longest {
+            longest = time.since(previous);
+            middle = previous + longest / 2;
+        }
+        previous = time;
+    }
+    middle
+}
+
+/// Whether a write that can succeed is still waiting.
+fn is_writing(&Pending { sim, view, quiet }: &Pending<'_>) -> bool {
     // A steady producer can have a new write open whenever a beat ends.
     let is_steady = quiet >= ONSET
-        && account::oldest_open_batch(sim).is_some_and(|created| now.since(created) < PROPAGATION);
-    quiet >= PROPAGATION
-        && view.groups.iter().all(|group| ["Stable", "Empty", "Dead"].contains(&group.state))
-        && !countdowns(sim, &view, Subject::Cluster).iter().any(is_pending)
-        && !sim.world().slots.iter().any(|slot| sim.is_starting(slot.id))
-        && !Subject::Cluster.partitions(&view).any(|row| is_recovering(sim, &view, row, is_steady))
-}
-
-const fn is_change(note: &Note) -> bool {
-    matches!(
-        note,
-        Note::BecameLeader { .. }
-            | Note::IsrShrinkProposed { .. }
-            | Note::IsrChanged { .. }
-            | Note::BrokerFenced { .. }
-            | Note::BrokerUnfenced { .. }
-            | Note::BrokerNodeCreated { .. }
-            | Note::SessionExpired { .. }
-            | Note::BecameQuorumLeader { .. }
-            | Note::ControllerElected { .. }
-            | Note::GroupMemberExpired { .. }
-            | Note::PartitionAssigned { .. }
-    )
-}
-
-/// Whether a replica is about to return, or a write that can succeed is still waiting.
-fn is_recovering(sim: &Sim, view: &ClusterView, row: &PartitionView, is_steady: bool) -> bool {
-    let is_admitted =
-        |node| working_controller(sim).is_some_and(|controller| are_connected(sim, node, controller));
-    let Some(leader) = account::leader(sim, row.partition) else {
-        let mut fenced =
-            view.brokers.iter().filter(|broker| broker.fenced && row.replicas.contains(broker.id));
-        return row.leader.is_some_and(is_admitted) || fenced.any(|broker| is_admitted(broker.id));
-    };
-    let max_lag = sim.world().genesis.settings.replica_lag_time_max;
-    let is_too_slow =
-        |node| view.links.iter().any(|link| (link.from, link.to) == (node, leader) && link.delay > max_lag);
-    let is_returning = |node| {
-        !row.isr.contains(node) && are_connected(sim, node, leader) && is_admitted(node) && !is_too_slow(node)
-    };
+        && account::oldest_open_batch(sim).is_some_and(|created| sim.now().since(created) < PROPAGATION);
     let mut running = view.producers.iter().filter(|producer| producer.health == Health::Up);
-    let has_open_writes = running.any(|producer| producer.queued > 0 || !producer.in_flight.is_empty());
-    (view.mode.replication() == ReplicationPlane::Isr && row.replicas.iter().any(is_returning))
-        || (row.accepts_acks_all && has_open_writes && !is_steady)
+    let mut rows = Subject::Cluster.partitions(view);
+    !is_steady
+        && running.any(|producer| producer.queued > 0 || !producer.in_flight.is_empty())
+        && rows.any(|row| row.accepts_acks_all && account::leader(sim, row.partition).is_some())
 }

@@ -253,7 +253,7 @@ impl Sim {
     }
 
     /// Whether the next action can only be a message, a timer or a roll for random faults, as it nearly always is.
-    fn has_no_plans(&self) -> bool {
+    pub(crate) fn has_no_plans(&self) -> bool {
         self.pending.is_empty()
             && self.pauses.is_empty()
             && self.starts.is_empty()
