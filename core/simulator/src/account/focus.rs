@@ -1,19 +1,15 @@
-//! Where a run has had its main effect. Its outcome and its default sequence are both about that.
+//! Where a run has had its main effect. Its result and its default sequence are both about that.
 
-use super::records::{duplicates, lost_records};
-use super::state::{leader, working_controller};
-use super::{Account, NOTICEABLE, Wait};
+use super::{Account, Lane, NOTICEABLE};
+use crate::explain::states::{Flow, State};
 use crate::view::{ClusterView, PartitionView};
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 use kraftscope_protocol::id::{Text, TopicPartition};
-use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Span;
 
 /// A shorter wait is no effect at all.
 pub const SHORT_WAIT: Span = Span::millis(200);
-/// A write that has not succeeded after Kafka's request timeout counts as blocked.
-const BLOCKED: Span = Span::secs(30);
 /// The most partitions that are listed as affected.
 const MAX_PARTITIONS: usize = 3;
 
@@ -28,108 +24,77 @@ pub enum Focus {
     Group(Text),
 }
 
-/// The kinds of effect, the most important first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Effect {
-    Loss,
-    Offline,
-    Blocked,
-    Duplicates,
-    NoController,
-    Unread,
-    UnsettledGroup,
-    Reassignment,
-    SlowFailover,
-    Wait,
-    Election,
-    IsrChange,
-    MemberChange,
-    LateRead,
-    ControllerChange,
-    ShortWait,
+/// How much a partition has suffered, in the order of a verdict: harm, then obstacles, then changes.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Impact {
+    /// The place of its first harm in the ledger.
+    harm: Option<Reverse<usize>>,
+    /// Whether a write has met an obstacle.
+    has_waiting_write: bool,
+    /// The most time that one client had obstacles, in whole seconds.
+    seconds: u64,
+    has_new_leader: bool,
+    has_new_members: bool,
 }
 
 impl Account<'_> {
     /// The one of `rows` that has suffered most, if any has.
-    pub fn main_partition(&self, view: &ClusterView, rows: &[&PartitionView]) -> Option<TopicPartition> {
-        Some(self.partition_effects(view, rows).first()?.1)
+    pub fn main_partition(&self, _: &ClusterView, rows: &[&PartitionView]) -> Option<TopicPartition> {
+        Some(self.impacts(rows).first()?.1)
     }
 
     /// A few of `rows`, the groups and the controller, as far as they are affected, and the worst first.
     /// `view` is the cluster at the cursor.
     pub fn affected(&self, view: &ClusterView, rows: &[&PartitionView]) -> Vec<Focus> {
-        let partitions = self.partition_effects(view, rows).into_iter().take(MAX_PARTITIONS);
-        let mut effects = Vec::from_iter(partitions.map(|(effect, own)| (effect, Focus::Partition(own))));
-        if working_controller(self.history.sim()).is_none() {
-            effects.push((Effect::NoController, Focus::Controller));
-        } else if !self.vacancies().is_empty() {
-            effects.push((Effect::ControllerChange, Focus::Controller));
-        }
+        let mut affected = Vec::new();
         for group in &view.groups {
             let membership = self.membership(group);
-            let has_changed = !membership.departures.is_empty();
-            if membership.stopped.is_some() || (has_changed && membership.is_rebalancing) {
-                effects.push((Effect::UnsettledGroup, Focus::Group(group.group)));
-            } else if has_changed {
-                effects.push((Effect::MemberChange, Focus::Group(group.group)));
+            if membership.stopped.is_some() || !membership.departures.is_empty() {
+                affected.push(Focus::Group(group.group));
             }
         }
-        effects.sort_by_key(|(effect, _)| *effect);
-        effects.into_iter().map(|(_, focus)| focus).collect()
-    }
-
-    /// The worst effect on each affected partition, in order of importance.
-    fn partition_effects(
-        &self,
-        view: &ClusterView,
-        rows: &[&PartitionView],
-    ) -> Vec<(Effect, TopicPartition)> {
-        let mut shown: BTreeSet<TopicPartition> = rows.iter().map(|row| row.partition).collect();
-        let long =
-            self.waits().iter().filter(|wait| wait.span() >= SHORT_WAIT && shown.contains(&wait.partition));
-        let delayed: BTreeSet<TopicPartition> =
-            long.clone().filter(|wait| wait.span() >= NOTICEABLE).map(|wait| wait.partition).collect();
-        let mut effects =
-            Vec::from_iter(lost_records(self.history.sim()).map(|(own, _)| (Effect::Loss, own)));
-        effects.extend(rows.iter().filter_map(|row| Some((self.lasting_effect(view, row)?, row.partition))));
-        effects.extend(self.stalls().iter().map(|stall| (Effect::Unread, stall.partition)));
-        effects.extend(long.max_by_key(|wait| wait.span()).map(|wait| (of_wait(wait), wait.partition)));
-        let late = self.late_reads().into_iter().max_by_key(|read| read.delay);
-        effects.extend(late.map(|read| (Effect::LateRead, read.partition)));
-        effects.extend(self.notes().filter_map(|log| match log.note {
-            Note::LeaderElected { partition, .. } | Note::RaftLeaderElected { partition, .. } => Some((
-                if delayed.contains(&partition) { Effect::SlowFailover } else { Effect::Election },
-                partition,
-            )),
-            Note::PositionReset { partition, from, to } if from < to => Some((Effect::Unread, partition)),
-            Note::IsrChanged { partition, .. } => Some((Effect::IsrChange, partition)),
-            _ => None,
-        }));
-        effects.sort_by_key(|(effect, _)| *effect);
-        effects.retain(|(_, own)| shown.remove(own));
-        effects
-    }
-
-    fn lasting_effect(&self, view: &ClusterView, row: &PartitionView) -> Option<Effect> {
-        let sim = self.history.sim();
-        if leader(sim, row.partition).is_none() {
-            Some(Effect::Offline)
-        } else if !row.accepts_acks_all {
-            Some(Effect::Blocked)
-        } else if duplicates(sim, row.partition).is_some_and(|all| !all.is_empty()) {
-            Some(Effect::Duplicates)
-        } else if self.blocked_offset(view, row).is_some() {
-            Some(Effect::Unread)
-        } else {
-            (!row.adding.is_empty() || !row.removing.is_empty()).then_some(Effect::Reassignment)
+        // If only a group's reads have suffered, its own story comes first.
+        let mut place = 0;
+        for (impact, partition) in self.impacts(rows).into_iter().take(MAX_PARTITIONS) {
+            if !impact.has_waiting_write && !impact.has_new_leader && !impact.has_new_members {
+                place = affected.len();
+            }
+            affected.insert(place, Focus::Partition(partition));
+            place += 1;
         }
+        if self.timeline().controller.iter().any(|tenure| tenure.nodes.is_empty()) {
+            affected.push(Focus::Controller);
+        }
+        affected
     }
-}
 
-fn of_wait(wait: &Wait) -> Effect {
-    match wait.span() {
-        span if span >= BLOCKED && !wait.is_acknowledged() => Effect::Blocked,
-        span if span >= NOTICEABLE => Effect::Wait,
-        _ => Effect::ShortWait,
+    /// The affected partitions, the worst first.
+    fn impacts(&self, rows: &[&PartitionView]) -> Vec<(Impact, TopicPartition)> {
+        let mut impacts =
+            Vec::from_iter(rows.iter().filter_map(|row| Some((self.impact(row.partition)?, row.partition))));
+        impacts.sort_by_key(|(impact, _)| Reverse(*impact));
+        impacts
+    }
+
+    fn impact(&self, partition: TopicPartition) -> Option<Impact> {
+        let own = self.timeline().partitions.get(&partition)?;
+        let obstacles = |lane: &Lane| {
+            let outline = lane.outline().into_iter();
+            outline
+                .filter(|it| it.state.flow() > Flow::Normal && !matches!(it.state, State::OtherPartition(_)))
+        };
+        let writes = || own.writes.iter().map(|(_, lane)| lane);
+        let lanes = writes().chain(own.reads.iter().map(|(_, lane)| lane));
+        let micros = lanes.map(|lane| obstacles(lane).map(|it| it.span().0).sum::<u64>()).max()?;
+        let impact = Impact {
+            harm: self.ledger().harms.iter().position(|harm| harm.partition == Some(partition)).map(Reverse),
+            has_waiting_write: writes()
+                .flat_map(obstacles)
+                .any(|it| it.has_records && it.span() >= NOTICEABLE),
+            seconds: micros / Span::secs(1).0,
+            has_new_leader: own.leader.len() > 1,
+            has_new_members: own.isr.len() > 1 || own.replicas.len() > 1,
+        };
+        (impact > Impact::default()).then_some(impact)
     }
 }

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | The faults, with simultaneous ones as one | [`faults`] |
 //! | What happened to one record, or to each batch | [`fate`], [`BatchTracker`] |
-//! | The records that are lost or stored twice, and why | [`lost_records`], [`explain_loss`], [`duplicates`] |
+//! | How many records are stored, lost, repeated or skipped, and why | [`Account::ledger`] |
 //! | When a partition can be written and read | [`outages`], [`Account::service`] |
 //! | How long writes waited, and for what | [`Account::waits`], [`Wait::phases`], [`causes`] |
 //! | Leaders, and replicas that return | [`Account::leadership`], [`Account::rejoining`] |
@@ -28,6 +28,7 @@ mod focus;
 mod groups;
 pub mod journey;
 mod leaders;
+mod ledger;
 mod losses;
 mod open_writes;
 mod outages;
@@ -37,14 +38,15 @@ mod records;
 mod repairs;
 mod repeats;
 mod requests;
-mod rerun;
 mod returns;
 mod state;
 mod survival;
+mod timeline;
 mod transactions;
 mod trial;
 mod waits;
 
+pub use crate::explain::states::{Flow, Remedy, State, Status, partition_status, write_status};
 pub use crate::history::Position;
 pub use crate::measure::controller_downtime::Vacancy;
 pub use batches::{Batch, BatchTracker};
@@ -58,6 +60,9 @@ pub use focus::{Focus, SHORT_WAIT};
 pub use groups::{Departure, Membership};
 pub use journey::{Journey, Track, fate};
 pub use leaders::Leadership;
+pub use ledger::{
+    Harm, HarmCause, HarmKind, Ledger, LedgerTracker, Reader, Reading, RecordClass, RecordFate,
+};
 pub use losses::{LossCause, LossReport, explain_loss};
 pub(crate) use open_writes::open_writes;
 pub use outages::{Outage, outages};
@@ -71,12 +76,13 @@ pub use repeats::{former_member, original_of};
 pub use returns::{Rejoining, Truncation};
 pub use state::{are_connected, leader, log_of, minority, reached, voters, working_controller};
 pub use survival::{Rescue, Survivor};
+pub use timeline::{Expiry, Interval, Lane, PartitionTimeline, Tenure, Timeline, TimelineTracker};
 pub use transactions::Abort;
 pub use trial::Trial;
 pub(crate) use waits::oldest_open_batch;
 pub use waits::{Ending, Wait};
 
-use crate::history::{History, NoteLog, Replay};
+use crate::history::{History, Intervention, NoteLog, Replay};
 use crate::measure::controller_downtime::ControllerDowntime;
 use crate::sim::Sim;
 use alloc::vec::Vec;
@@ -97,6 +103,7 @@ pub struct Account<'a> {
     history: &'a History,
     start: Position,
     before: OnceCell<Sim>,
+    ledger: OnceCell<Ledger>,
     course: OnceCell<Course>,
 }
 
@@ -105,6 +112,7 @@ pub struct Account<'a> {
 struct Course {
     waits: Vec<Wait>,
     downtime: ControllerDowntime,
+    timeline: Timeline,
 }
 
 /// The retained notes after an event, up to the cursor.
@@ -120,12 +128,29 @@ fn notes_back_from(history: &History, event: StepId) -> impl Iterator<Item = &No
 impl<'a> Account<'a> {
     /// The account from `start` to the cursor.
     pub const fn new(history: &'a History, start: Position) -> Account<'a> {
-        Account { history, start, before: OnceCell::new(), course: OnceCell::new() }
+        Account { history, start, before: OnceCell::new(), ledger: OnceCell::new(), course: OnceCell::new() }
     }
 
     /// The cluster at the start.
     pub fn before(&self) -> &Sim {
         self.before.get_or_init(|| Replay::after(self.history, self.start.event).into_sim())
+    }
+
+    /// What has become of the run's records, and the harm to them since the start. It needs a replay of its own.
+    pub fn ledger(&self) -> &Ledger {
+        self.ledger.get_or_init(|| Ledger::of(self.history, self.start))
+    }
+
+    /// The user's actions, in order.
+    pub fn actions(&self) -> &'a [Intervention] {
+        let all = self.history.interventions();
+        let count = |event: StepId| all.partition_point(|done| done.event <= event);
+        all.get(count(self.start.event)..count(self.history.event())).unwrap_or_default()
+    }
+
+    /// The states of the writes and the reads.
+    pub fn timeline(&self) -> &Timeline {
+        &self.course().timeline
     }
 
     /// The faults, in order.
@@ -162,12 +187,16 @@ impl<'a> Account<'a> {
         self.course.get_or_init(|| {
             let mut replay = Replay::new(self.before().clone());
             let mut tracker = WaitTracker::new(replay.sim());
-            let mut downtime = ControllerDowntime::new(state::reach(replay.sim()), self.start.time);
+            let mut states = TimelineTracker::new(replay.sim(), self.start.time);
             while replay.event() < self.history.event() && replay.advance(self.history) {
-                downtime.observe(state::reach(replay.sim()), replay.step());
+                states.observe(replay.sim(), replay.step());
                 tracker.observe(replay.sim(), replay.step());
             }
-            Course { waits: tracker.finish(Position::of(self.history)), downtime }
+            Course {
+                waits: tracker.finish(Position::of(self.history)),
+                downtime: states.downtime.clone(),
+                timeline: states.finish(replay.sim(), self.history.now()),
+            }
         })
     }
 }

@@ -1,15 +1,13 @@
-//! What consumers have read: where one resumed or skipped records, and who has stopped receiving them.
+//! Single facts about consumers, for programs that do not need the whole timeline.
 
-use super::state::{is_up, leader, log_of};
-use super::{Account, Wait};
-use crate::sim::Sim;
-use alloc::collections::{BTreeMap, BTreeSet};
+use super::{Account, Interval, Wait};
+use crate::explain::states::Flow;
+use crate::history::Replay;
 use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::process::Process;
-use kraftscope_protocol::time::{Span, Time};
+use kraftscope_protocol::time::Span;
 
 /// A consumer that has not read a record this long after its commit is not merely slow.
 const PATIENCE: Span = Span::secs(10);
@@ -36,37 +34,21 @@ pub struct LateRead {
     pub partition: TopicPartition,
     /// The consumer. In a group, it is the first member to get the record.
     pub consumer: NodeId,
-    /// The time from the commit.
+    /// How long its reads were held up.
     pub delay: Span,
 }
 
 impl Account<'_> {
-    /// The late reads of records that were committed after the start.
+    /// The reads that had to wait for an obstacle or for their consumer.
     pub fn late_reads(&self) -> Vec<LateRead> {
-        let sim = self.history.sim();
-        let mut commits: BTreeMap<TopicPartition, Vec<(Range<Offset>, Time)>> = BTreeMap::new();
-        let mut read_ends: BTreeMap<(NodeId, TopicPartition), Offset> = BTreeMap::new();
         let mut late = Vec::new();
-        for log in self.notes() {
-            match (log.note, log.node) {
-                (
-                    Note::HighWatermarkAdvanced { partition, from, to, .. }
-                    | Note::RaftCommitted { partition, from, to, .. },
-                    _,
-                ) => {
-                    commits.entry(partition).or_default().push((from..to, log.time));
+        for (partition, outline) in self.read_outlines() {
+            for stretch in outline.split_inclusive(|interval| interval.state.flow() == Flow::Normal) {
+                let [first, .., last] = stretch else { continue };
+                let delay = last.start.time.since(first.start.time);
+                if delay >= LATE && last.state.flow() == Flow::Normal && last.has_records {
+                    late.extend(last.client.map(|consumer| LateRead { partition, consumer, delay }));
                 }
-                (Note::RecordsConsumed { partition, from, to }, Some(consumer)) => {
-                    let end = read_ends.entry((first_of_group(sim, consumer), partition)).or_insert(from);
-                    let first = first_record(sim, partition, from.max(*end)..to);
-                    *end = to.max(*end);
-                    let commit = first
-                        .zip(commits.get(&partition))
-                        .and_then(|(first, all)| all.iter().rfind(|it| it.0.contains(&first)));
-                    let delay = commit.map(|it| log.time.since(it.1)).filter(|delay| *delay >= LATE);
-                    late.extend(delay.map(|delay| LateRead { partition, consumer, delay }));
-                }
-                _ => {}
             }
         }
         late
@@ -79,37 +61,13 @@ impl Account<'_> {
 
     /// The stalls at the cursor.
     pub fn stalls(&self) -> Vec<Stall> {
-        let sim = self.history.sim();
-        let mut overdue = BTreeMap::new();
-        let mut reading = BTreeSet::new();
-        for log in self.notes() {
-            let is_recent = log.time + PATIENCE > sim.now();
-            match log.note {
-                Note::HighWatermarkAdvanced { partition, to, .. }
-                | Note::RaftCommitted { partition, to, .. }
-                    if !is_recent =>
-                {
-                    overdue.insert(partition, to);
-                }
-                Note::RecordsConsumed { partition, .. } if is_recent => {
-                    reading.insert((log.node, partition));
-                }
-                _ => {}
-            }
-        }
-        let mut stalls = Vec::new();
-        for slot in sim.world().of_kind(NodeKind::Consumer).filter(|slot| is_up(sim, slot.id)) {
-            let Some(Process::Consumer(consumer)) = &slot.process else { continue };
-            for (&partition, position) in &consumer.positions {
-                let Some((from, &to)) = position.offset.zip(overdue.get(&partition)) else { continue };
-                if !reading.contains(&(Some(slot.id), partition))
-                    && first_record(sim, partition, from..to).is_some()
-                {
-                    stalls.push(Stall { partition, consumer: slot.id });
-                }
-            }
-        }
-        stalls
+        let stall = |(partition, outline): (TopicPartition, Vec<Interval>)| {
+            let last = outline.last()?;
+            let is_stalled =
+                last.state.flow() == Flow::Stopped && last.has_records && last.span() >= PATIENCE;
+            is_stalled.then_some(Stall { partition, consumer: last.client? })
+        };
+        self.read_outlines().filter_map(stall).collect()
     }
 
     /// The first consumer that has restarted, and the offset at which it next read this partition.
@@ -140,36 +98,18 @@ impl Account<'_> {
 
     /// Where the high watermark was for all of a write's wait, if consumers read nothing meanwhile.
     pub fn stuck_watermark(&self, wait: &Wait) -> Option<Offset> {
-        if wait.is_trial() {
+        if wait.is_trial() || wait.span() < DELIVERY * 2 {
             return None;
         }
-        for log in wait.notes(self.history) {
-            match log.note {
-                // Each leader has its own high watermark.
-                Note::LeaderElected { partition, .. } if partition == wait.partition => break,
-                Note::RecordsConsumed { .. } if log.time > wait.start.time + DELIVERY => break,
-                Note::HighWatermarkAdvanced { partition, from, .. } if partition == wait.partition => {
-                    return (log.time + DELIVERY * 2 > wait.end.time).then_some(from);
-                }
-                _ => {}
-            }
-        }
-        None
+        let [first, last] = [DELIVERY, wait.span() - DELIVERY].map(|elapsed| {
+            let event = super::position_after(self.history, wait.start.time + elapsed).event;
+            Replay::after(self.history, event).sim().world().high_watermark(wait.partition)
+        });
+        if first == last { first } else { None }
     }
-}
 
-/// The first of these offsets at which the leader has an application's record.
-fn first_record(sim: &Sim, partition: TopicPartition, offsets: Range<Offset>) -> Option<Offset> {
-    let log = log_of(sim, leader(sim, partition)?, partition)
-        .filter(|log| offsets.start.max(log.start()) < offsets.end)?;
-    let mut series = log.series(offsets.start, offsets.end);
-    series.find(|(_, entry)| !entry.body.is_no_op() && !entry.body.is_control()).map(|(offset, _)| offset)
-}
-
-/// The consumer that represents this one's group, or itself if it has none.
-fn first_of_group(sim: &Sim, consumer: NodeId) -> NodeId {
-    let genesis = &sim.world().genesis;
-    let all = || genesis.consumer_ids().zip(&genesis.consumers);
-    let group = all().find(|(id, _)| *id == consumer).and_then(|(_, spec)| spec.group);
-    all().find(|(_, spec)| group.is_some() && spec.group == group).map_or(consumer, |(id, _)| id)
+    fn read_outlines(&self) -> impl Iterator<Item = (TopicPartition, Vec<Interval>)> {
+        let partitions = self.timeline().partitions.iter();
+        partitions.flat_map(|(partition, own)| own.reads.iter().map(|(_, lane)| (*partition, lane.outline())))
+    }
 }

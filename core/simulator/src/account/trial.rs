@@ -1,11 +1,8 @@
-//! Whether a partition can be written and read at some moment, found by sending a record on a copy of the cluster.
+//! Sends one more record on a copy of a run, and reports that copy's account of it.
 
-use super::rerun::{MAX_RERUN_EVENTS, Rerun};
-use super::state::{log_of, producer};
-use super::waits::{self, Ending, Wait};
-use super::{Account, NOTICEABLE};
-use crate::history::{NoteLog, Position};
-use crate::sim::Step;
+use super::state::producer;
+use super::{Account, Track, Wait, fate};
+use crate::history::Position;
 use crate::world::action::Action;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Acks;
@@ -15,6 +12,8 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Span;
 use kraftscope_protocol::wire::ErrorCode;
 
+/// A trial that needs more events between two actions has no result.
+const MAX_EVENTS: u64 = 30_000;
 /// How long a trial may take. A producer needs 30 s to give up on a silent leader, and a leader 45 s to give up on a
 /// follower.
 const TRIAL_LIMIT: Span = Span::secs(70);
@@ -50,83 +49,41 @@ impl Account<'_> {
         moments.filter_map(|at| self.try_write(at, producer, partition)).collect()
     }
 
-    fn try_write(&self, at: Position, id: NodeId, partition: TopicPartition) -> Option<Trial> {
-        let mut rerun = Rerun::after(self.history, at.event);
-        rerun.sim.wait(at.time);
-        if producer(&rerun.sim, id)?.acks == Acks::Zero {
-            rerun.sim.apply(Action::Call(id, Command::SetAcks(Acks::One))).ok()?;
+    fn try_write(&self, at: Position, id: NodeId, own: TopicPartition) -> Option<Trial> {
+        let mut copy = self.history.fork(at.event);
+        let sender = producer(copy.sim(), id)?;
+        let value = sender.next_value + sender.blocked.iter().map(|send| send.count).sum::<u32>();
+        if sender.acks == Acks::Zero {
+            copy.act(at.time, Action::Call(id, Command::SetAcks(Acks::One))).ok()?;
         }
-        let sender = producer(&rerun.sim, id)?;
-        let serial = sender.next_value + sender.blocked.iter().map(|send| send.count).sum::<u32>();
-        let wait =
-            waits::begin(&rerun.sim, sender, partition, serial, Position { time: rerun.sim.now(), ..at });
-        rerun.step = rerun.sim.apply(write(&wait)).ok()?;
-        let mut trial = Trial { wait, readable_after: None, target: None, refusal: None };
-        let deadline = rerun.script.back().map_or(at.time, |done| done.time) + TRIAL_LIMIT;
-        for _ in 0..MAX_RERUN_EVENTS {
-            trial.observe(&rerun)?;
-            let is_complete = trial.wait.is_acknowledged() && trial.readable_after.is_some();
-            if is_complete || rerun.sim.now() > deadline || !rerun.advance() {
-                return Some(trial);
-            }
+        let send =
+            Command::Send { topic: own.topic, partition: Some(own.partition), key: Text::EMPTY, count: 1 };
+        copy.act(at.time, Action::Call(id, send)).ok()?;
+        for done in self.actions().iter().filter(|done| done.event > at.event && done.message.is_none()) {
+            copy.run_to(done.time, MAX_EVENTS).then_some(())?;
+            // The extra record can make an action impossible.
+            let _ = copy.act(done.time, done.action);
         }
-        None
-    }
-}
-
-/// The action that starts a trial's wait.
-pub(super) fn write(wait: &Wait) -> Action {
-    let TopicPartition { topic, partition } = wait.partition;
-    Action::Call(
-        wait.producer,
-        Command::Send { topic, partition: Some(partition), key: Text::default(), count: 1 },
-    )
-}
-
-impl Trial {
-    /// `None` if the record itself is at fault, for example because a compacted topic needs a key.
-    fn observe(&mut self, Rerun { sim, step, .. }: &Rerun) -> Option<()> {
-        let Step { event, time, node, .. } = *step;
-        let Wait { producer: sender, partition: own, first: serial, .. } = self.wait;
-        let elapsed = time.since(self.wait.start.time);
-        let is_waiting = !self.wait.is_acknowledged();
-        if is_waiting {
-            self.wait.end = Position { event, time };
-            let notes = step.notes.iter().map(|&note| NoteLog { event, time, node, note });
-            self.wait.trial_notes.get_or_insert_default().extend(notes);
-        }
-        for note in &step.notes {
-            match *note {
-                Note::HighWatermarkAdvanced { partition, from, to, .. }
-                | Note::RaftCommitted { partition, from, to, .. }
-                    if partition == own =>
-                {
-                    let mut records = log_of(sim, node?, own)?.series(from, to).map(|(_, entry)| entry.body);
-                    if records.any(|record| record.producer == sender && record.position_of(serial).is_some())
-                    {
-                        self.readable_after.get_or_insert(elapsed);
-                    }
+        copy.run_to(copy.now() + TRIAL_LIMIT, MAX_EVENTS).then_some(())?;
+        let account = Account::new(&copy, at);
+        let waits =
+            account.waits().iter().filter(|it| (it.producer, it.partition) == (id, own) && it.first <= value);
+        let wait = Wait { start: at, ..waits.max_by_key(|wait| wait.first)?.clone() };
+        let notes = wait.notes(&copy);
+        let journey = fate(&copy, Track { producer: id, value, partition: own });
+        Some(Trial {
+            readable_after: journey.committed().map(|moment| moment.time.since(at.time)),
+            target: journey.moments.iter().rev().find_map(|moment| match moment.note {
+                Note::BatchSent { leader, .. } => Some(leader),
+                _ => None,
+            }),
+            refusal: notes.iter().rev().find_map(|log| match log.note {
+                Note::ProduceRefused { partition, producer, error } if (partition, producer) == (own, id) => {
+                    Some(error)
                 }
-                Note::ProduceRefused { partition, producer, error }
-                    if (partition, producer) == (own, sender) =>
-                {
-                    self.refusal = Some(error);
-                }
-                _ if node != Some(sender) || !is_waiting => {}
-                Note::ProduceFailed { .. } | Note::RecordTooLarge { .. } | Note::CommandRefused { .. }
-                    if elapsed < NOTICEABLE && self.refusal != Some(ErrorCode::NotEnoughReplicas) =>
-                {
-                    return None;
-                }
-                Note::BatchSent { partition, leader, .. } if partition == own => self.target = Some(leader),
-                Note::ProduceAcknowledged { partition, base, .. }
-                    if partition == own && sim.promises().holds(sender, serial) =>
-                {
-                    self.wait.ending = Ending::Acknowledged(base);
-                }
-                _ => {}
-            }
-        }
-        Some(())
+                _ => None,
+            }),
+            wait: Wait { trial: Some((notes, wait.phases(&copy))), ..wait },
+        })
     }
 }

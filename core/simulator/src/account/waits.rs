@@ -1,8 +1,8 @@
 //! The wait of each batch, from the application's first record to the acknowledgement or the failure.
 
-use super::notes_back_from;
 use super::phases::{self, Phase};
 use super::state::producer;
+use super::{Timeline, notes_back_from, position_after};
 use crate::history::{History, NoteLog, Position};
 use crate::sim::{Sim, Step};
 use alloc::collections::BTreeMap;
@@ -34,8 +34,8 @@ pub struct Wait {
     pub end: Position,
     /// How it ended.
     pub ending: Ending,
-    /// The notes of a trial, which are not in the run's event log.
-    pub(super) trial_notes: Option<Vec<NoteLog>>,
+    /// The notes and the phases of a trial, which is not part of the run.
+    pub(super) trial: Option<(Vec<NoteLog>, Vec<Phase>)>,
 }
 
 /// The end of a wait.
@@ -65,12 +65,12 @@ impl Wait {
 
     /// Whether the write was only tried on a copy of the cluster.
     pub const fn is_trial(&self) -> bool {
-        self.trial_notes.is_some()
+        self.trial.is_some()
     }
 
     /// What happened meanwhile, in order.
     pub fn notes(&self, history: &History) -> Vec<NoteLog> {
-        self.trial_notes.clone().unwrap_or_else(|| {
+        self.trial.as_ref().map(|(notes, _)| notes.clone()).unwrap_or_else(|| {
             let meanwhile =
                 notes_back_from(history, self.end.event).take_while(|log| log.time >= self.start.time);
             let mut notes: Vec<NoteLog> = meanwhile.copied().collect();
@@ -81,7 +81,11 @@ impl Wait {
 
     /// Where the time went. Each phase starts where the previous one ends, and together they cover the wait.
     pub fn phases(&self, history: &History) -> Vec<Phase> {
-        phases::of(self, &self.notes(history), &history.genesis().settings)
+        if let Some((_, phases)) = &self.trial {
+            return phases.clone();
+        }
+        let start = position_after(history, self.start.time);
+        phases::of(self, &Timeline::between(history, start, self.end), history.genesis())
     }
 }
 
@@ -153,13 +157,7 @@ impl WaitTracker {
     }
 }
 
-pub(super) fn begin(
-    sim: &Sim,
-    producer: &Producer,
-    partition: TopicPartition,
-    first: u32,
-    start: Position,
-) -> Wait {
+fn begin(sim: &Sim, producer: &Producer, partition: TopicPartition, first: u32, start: Position) -> Wait {
     Wait {
         producer: producer.id,
         partition,
@@ -169,6 +167,6 @@ pub(super) fn begin(
         start,
         end: start,
         ending: Ending::Open,
-        trial_notes: None,
+        trial: None,
     }
 }

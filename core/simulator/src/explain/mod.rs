@@ -7,6 +7,8 @@ pub mod chain;
 mod clue;
 mod decisions;
 mod readers;
+#[doc(hidden)]
+pub mod states;
 pub mod stuck;
 
 pub use chain::{Link, StepRef, chain, chain_of};

@@ -112,7 +112,8 @@ impl Ensemble {
     }
 
     /// Whether committed transactions have been erased.
-    pub(crate) const fn has_lost_writes(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn has_lost_writes(&self) -> bool {
         self.erased_names.is_some()
     }
 

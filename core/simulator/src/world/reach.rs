@@ -35,7 +35,11 @@ impl Reach<'_> {
         let voters = self.voters();
         let has_majority = |node: NodeId| 2 * self.reached(node, voters).len() > voters.len();
         let works = match active.kind() {
-            NodeKind::Broker => self.reached(active, voters).iter().any(has_majority),
+            NodeKind::Broker => {
+                let has_znode =
+                    self.world.ensemble().and_then(|ensemble| ensemble.controller()) == Some(active);
+                has_znode && self.reached(active, voters).iter().any(has_majority)
+            }
             _ => has_majority(active),
         };
         works.then_some(active)

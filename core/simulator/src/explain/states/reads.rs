@@ -1,0 +1,253 @@
+//! The path of a read. In a group, it starts at the member that has the partition.
+
+use super::{Backlog, Probe, Remedy, Sample, State, Status};
+use crate::view::member_node;
+use crate::world::Slot;
+use alloc::vec::Vec;
+use kraftscope_protocol::client::Consumer;
+use kraftscope_protocol::client::subscription::Position;
+use kraftscope_protocol::group::coordinator::groups::Members;
+use kraftscope_protocol::group::coordinator::partition_of;
+use kraftscope_protocol::id::{NodeId, Offset, Text, TopicPartition};
+use kraftscope_protocol::process::Process;
+use kraftscope_protocol::time::{Span, Timestamp};
+
+/// A transaction of a steady workload is open for less than this.
+const LONG_TRANSACTION: Span = Span::secs(10);
+
+/// A member of a group, as its coordinator knows it.
+struct Member {
+    node: NodeId,
+    has_partition: bool,
+    /// Whether the coordinator can still get heartbeats with this member's id.
+    is_heard: bool,
+}
+
+/// The consumer in a process, which can also be the input of a producer.
+pub(crate) fn consumer_in(slot: &Slot) -> Option<&Consumer> {
+    match slot.process.as_ref()? {
+        Process::Consumer(consumer) => Some(consumer),
+        Process::Producer(producer) => Some(&producer.processor.as_ref()?.consumer),
+        _ => None,
+    }
+}
+
+impl Probe<'_> {
+    /// Without a client, the read goes straight to the end of the leader's log.
+    pub(crate) fn read(&self, client: Option<NodeId>, partition: TopicPartition) -> Sample {
+        let Some(id) = client else {
+            let at =
+                |node| self.refusal(node, partition, true).unwrap_or_else(|| self.watermark(node, partition));
+            return Sample::idle(self.at_leader(partition, at), None);
+        };
+        let Some(consumer) = self.running_consumer(id) else {
+            return Sample::idle(State::ClientDown, client);
+        };
+        let position = consumer.positions.get(&partition).copied().unwrap_or_default();
+        let status = self.fetch(consumer, partition, &position);
+        Sample { status, client, backlog: self.unread(consumer, partition, &position) }
+    }
+
+    pub(crate) fn group_read(&self, group: Text, partition: TopicPartition) -> Sample {
+        let consumers = self.world.slots.iter().filter_map(consumer_in);
+        let running = consumers.filter(|it| it.spec.group == Some(group) && self.is_up(it.id));
+        let owners =
+            running.clone().filter(|it| it.positions.contains_key(&partition) && !it.is_revoking(partition));
+        // A member that has been removed can still believe that it has the partition.
+        let best = owners
+            .map(|owner| (self.read(Some(owner.id), partition), owner.membership.as_ref().map(|it| it.epoch)))
+            .max_by_key(|(sample, epoch)| (!sample.status.is_stopped(), *epoch));
+        match (best.map(|(sample, _)| sample), running.count()) {
+            (_, 0) => Sample::idle(State::ClientDown, None),
+            (Some(sample), 1) => sample,
+            (Some(sample), _) if !matches!(sample.status.state, State::Unreachable(_) | State::Busy) => {
+                sample
+            }
+            (stuck, _) => self.handover(group, partition, stuck),
+        }
+    }
+
+    /// How far a group is from giving a partition to a member that can read it.
+    fn handover(&self, group: Text, partition: TopicPartition, stuck: Option<Sample>) -> Sample {
+        if self.truth.is_some_and(|image| image.is_deleted(partition.topic)) {
+            return Sample::idle(State::Deleted, None);
+        }
+        let Some(members) = self.group_members(group, partition) else {
+            return stuck.unwrap_or(Sample::idle(State::Coordinator, None));
+        };
+        let session = |member: &Member| (!member.is_heard).then_some(Remedy::Session(member.node));
+        match (members.iter().find(|member| member.has_partition), stuck) {
+            (Some(owner), Some(sample)) if sample.client == Some(owner.node) => {
+                Sample { status: sample.status.state.until(session(owner)), ..sample }
+            }
+            (_, Some(sample)) if members.is_empty() => sample,
+            (Some(owner), _) if !owner.is_heard => {
+                Sample::idle(State::OwnerDown(owner.node).until(session(owner)), Some(owner.node))
+            }
+            _ => Sample::idle(State::Rebalance.until(members.iter().find_map(session)), None),
+        }
+    }
+
+    /// `None` if the group has no coordinator that can store a change.
+    fn group_members(&self, name: Text, partition: TopicPartition) -> Option<Vec<Member>> {
+        let offsets = partition_of(self.truth?, name)?;
+        if self.write(None, offsets).status.is_stopped() {
+            return None;
+        }
+        let coordinator = self.leader(offsets)?;
+        let mut consumers = self.world.slots.iter().filter_map(consumer_in);
+        consumers.find(|consumer| {
+            let known =
+                consumer.membership.as_ref().filter(|it| it.group == name).and_then(|it| it.coordinator);
+            known == Some(coordinator) && self.connects(consumer.id, coordinator)
+        })?;
+        let member = |id: Text, assignment: &[TopicPartition]| {
+            let node = member_node(id)?;
+            let own = self.running_consumer(node).and_then(|consumer| consumer.membership.as_ref());
+            let is_heard = own.is_some_and(|own| own.member == id) && self.connects(node, coordinator);
+            Some(Member { node, has_partition: assignment.contains(&partition), is_heard })
+        };
+        let group = self.broker(coordinator)?.groups.shards.get(&offsets)?.groups.get(&name);
+        Some(match group.map(|group| &group.members) {
+            None | Some(Members::Nobody) => Vec::new(),
+            Some(Members::Classic(group)) => {
+                group.members.iter().filter_map(|(id, it)| member(*id, &it.assignment)).collect()
+            }
+            Some(Members::Consumer(group)) => {
+                group.members.iter().filter_map(|(id, it)| member(*id, &it.assigned)).collect()
+            }
+        })
+    }
+
+    fn running_consumer(&self, id: NodeId) -> Option<&Consumer> {
+        self.world.slot(id).filter(|slot| self.is_up(slot.id)).and_then(consumer_in)
+    }
+
+    fn fetch(&self, consumer: &Consumer, partition: TopicPartition, position: &Position) -> Status {
+        let id = consumer.id;
+        let now = self.world.time_at(id);
+        let request =
+            consumer.fetches.iter().find(|fetch| fetch.partitions.iter().any(|it| it.0 == partition));
+        if position.paused || consumer.pace.is_stuck() {
+            return State::ClientFailed.into();
+        }
+        if consumer.pace.record_time > Span::ZERO && consumer.pace.has_buffered(partition) {
+            return State::Processing.into();
+        }
+        if consumer.pace.record_time == Span::ZERO && now < consumer.work.until && request.is_none() {
+            return State::Busy.into();
+        }
+        if let Some(request) = request.filter(|request| self.is_arriving(request.node, id)) {
+            return State::SlowLink(request.node).into();
+        }
+        let target = position.read_replica(now).or(consumer.network.metadata.leader(partition));
+        let at = |node| self.serves(consumer, node, partition, position);
+        for node in target.into_iter().chain(request.map(|request| request.node)) {
+            let status = at(node);
+            let is_replaced = position.preferred.is_none() && self.leader(partition) != Some(node);
+            let has_more = self.replica(node, partition).map(|replica| replica.hw) > position.offset;
+            let is_exhausted = is_replaced && !has_more && self.commit(node, partition, false).is_stopped();
+            if !status.is_stopped() && !is_exhausted {
+                return Status::from(self.reception(consumer, node, position, request.is_some()))
+                    .or_worse(status);
+            }
+            if position.preferred.is_some() && !self.connects(id, node) {
+                return State::Unreachable(node).into();
+            }
+        }
+        let status = self.at_leader(partition, at);
+        let is_awaited =
+            |node: NodeId| consumer.network.connections.get(&node).is_some_and(|it| it.failures == 0);
+        match target {
+            _ if status.is_stopped() || status.state == State::Deleted => status,
+            Some(former) if is_awaited(former) && self.misleads(id, former, partition) => {
+                State::OldLeader(former).into()
+            }
+            _ => State::Discovery.into(),
+        }
+    }
+
+    /// What a fetch meets at this broker.
+    fn serves(
+        &self,
+        consumer: &Consumer,
+        node: NodeId,
+        partition: TopicPartition,
+        position: &Position,
+    ) -> Status {
+        let is_linked = self.connects(consumer.id, node);
+        let is_read_replica = is_linked && position.preferred.is_some_and(|(replica, _)| replica == node);
+        if !is_read_replica && let Some(refusal) = self.refusal(node, partition, is_linked) {
+            return refusal;
+        }
+        let link =
+            Status::from(if self.is_slow(consumer.id, node) { State::SlowLink(node) } else { State::Works });
+        if position.offset < self.readable_end(consumer, node, partition) {
+            link
+        } else if consumer.reads_committed() && self.has_long_transaction(node, partition) {
+            State::OpenTransaction.into()
+        } else if is_read_replica {
+            link.or_worse(self.read(None, partition).status)
+        } else {
+            link.or_worse(self.watermark(node, partition))
+        }
+    }
+
+    /// What keeps the uncommitted records of a leader, if it has any, from becoming readable.
+    fn watermark(&self, leader: NodeId, partition: TopicPartition) -> Status {
+        let log = self.broker(leader).and_then(|broker| broker.replicas.disk.replicas.get(&partition));
+        let is_complete =
+            log.map(|log| log.leo()) == self.replica(leader, partition).map(|replica| replica.hw);
+        let status = self.commit(leader, partition, false);
+        if is_complete && status.is_stopped() { State::Works.into() } else { status }
+    }
+
+    /// What holds up the consumer, although this broker would serve it.
+    fn reception(&self, consumer: &Consumer, node: NodeId, position: &Position, is_fetching: bool) -> State {
+        let state = self.connection(consumer.id, &consumer.network, node);
+        let is_backing_off = position.retry_at > self.world.time_at(consumer.id);
+        let is_lost = consumer.fetches.iter().any(|fetch| fetch.node == node)
+            && self.is_quiet(consumer.id, node)
+            && self.broker(node).is_some_and(|broker| {
+                let replicas = &broker.replicas;
+                self.world.remote.is_none()
+                    && replicas.rafts().is_none_or(|rafts| rafts.reads().keys_end() == 0)
+                    && replicas.delayed_fetches().iter().all(|(_, fetch)| fetch.from != consumer.id)
+            });
+        match state {
+            State::Works if is_lost => State::NoResponse(node),
+            State::Works if position.awaits_update && !is_fetching => State::Discovery,
+            State::Works
+                if position.fetchable().is_none() && is_backing_off && self.is_quiet(consumer.id, node) =>
+            {
+                State::Retry
+            }
+            _ => state,
+        }
+    }
+
+    fn readable_end(&self, consumer: &Consumer, node: NodeId, partition: TopicPartition) -> Option<Offset> {
+        let hw = self.replica(node, partition)?.hw;
+        let log = self.broker(node)?.replicas.disk.replicas.get(&partition)?;
+        Some(if consumer.reads_committed() { log.last_stable_offset(hw) } else { hw })
+    }
+
+    fn has_long_transaction(&self, node: NodeId, partition: TopicPartition) -> bool {
+        let Some(log) = self.broker(node).and_then(|it| it.replicas.disk.replicas.get(&partition)) else {
+            return false;
+        };
+        let first =
+            log.producers.transactions().open().values().min().and_then(|offset| log.log.record(*offset));
+        first.is_some_and(|entry| {
+            !self.is_up(entry.body.producer)
+                || Timestamp::of(self.world.now).since(entry.body.timestamp) > LONG_TRANSACTION
+        })
+    }
+
+    fn unread(&self, consumer: &Consumer, partition: TopicPartition, position: &Position) -> Option<Backlog> {
+        let end = self.readable_end(consumer, self.leader(partition)?, partition)?;
+        let next = position.offset.unwrap_or_default();
+        let suspect = if consumer.pace.record_time > Span::ZERO { State::Processing } else { State::Wait };
+        (next < end).then_some(Backlog { first: next.0, suspect })
+    }
+}

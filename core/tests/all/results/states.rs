@@ -1,0 +1,297 @@
+//! The timeline predicts things that it does not look at: acknowledgements, reads, and the effect of a repair.
+
+use kraftscope_core::account::{
+    self, Account, Flow, Interval, Lane, Position, Reader, Remedy, State, Timeline, position_after,
+};
+use kraftscope_core::config::Acks;
+use kraftscope_core::history::{History, NoteLog};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, StepId, TopicPartition};
+use kraftscope_core::node::Command;
+use kraftscope_core::note::Note;
+use kraftscope_core::process::Process;
+use kraftscope_core::sim::Sim;
+use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::time::{Span, Time};
+use kraftscope_core::view::Health;
+use test_support::runs::{self, Script};
+
+/// A response that had left before an obstacle appeared arrives within this time.
+const IN_FLIGHT: Span = Span::millis(20);
+/// Without an obstacle, a record gets through within this time.
+const PROMPT: Span = Span::secs(2);
+/// A repair has an effect within this time, and a restart within the second: it can have to wait for a session.
+const REPAIR: Span = Span::secs(5);
+const RESTART: Span = Span::secs(24);
+
+struct Run {
+    history: History,
+    start: Position,
+    timeline: Timeline,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Path {
+    Write(TopicPartition, NodeId),
+    Read(TopicPartition, Reader),
+}
+
+fn lanes(timeline: &Timeline) -> Vec<(Path, &Lane)> {
+    let mut lanes = Vec::new();
+    for (&partition, own) in &timeline.partitions {
+        lanes.extend(own.writes.iter().filter_map(|(id, lane)| Some((Path::Write(partition, (*id)?), lane))));
+        lanes.extend(own.reads.iter().filter_map(|(id, lane)| Some((Path::Read(partition, (*id)?), lane))));
+    }
+    lanes
+}
+
+fn describe(path: Path, it: &Interval) -> String {
+    format!("{path:?} {:?} {:?} from {} to {}", it.state, it.remedy, it.start.time, it.end)
+}
+
+impl Run {
+    fn of(text: &str) -> Run {
+        let history = History::from_text(text).unwrap();
+        let first = history.interventions()[0];
+        let start = Position { event: StepId(first.event.0 - 1), time: first.time };
+        let timeline = Account::new(&history, start).timeline().clone();
+        Run { history, start, timeline }
+    }
+
+    /// The times at which records got through. With `acks=0`, that is their append.
+    fn deliveries(&self, path: Path) -> Vec<Time> {
+        let genesis = self.history.genesis();
+        let reader = |node: NodeId| {
+            genesis.consumers[usize::from(node.number()) - 1]
+                .group
+                .map_or(Reader::Consumer(node), Reader::Group)
+        };
+        let is_one_way = |log: &NoteLog, producer: NodeId| {
+            let step = self.history.step_log(log.event).unwrap();
+            let Some(cause) = step.cause else { return false };
+            let mut sent =
+                account::notes_after(&self.history, StepId(cause.0 - 1)).take_while(|it| it.event == cause);
+            sent.any(|it| {
+                it.node == Some(producer) && matches!(it.note, Note::BatchSent { acks: Acks::Zero, .. })
+            })
+        };
+        let notes =
+            account::notes_after(&self.history, self.start.event).filter(|log| match (log.note, path) {
+                (Note::ProduceAcknowledged { partition, .. }, _) => {
+                    path == Path::Write(partition, log.node.unwrap())
+                }
+                (Note::RecordsConsumed { partition, .. }, _) => {
+                    path == Path::Read(partition, reader(log.node.unwrap()))
+                }
+                (Note::RecordsAppended { partition, .. }, Path::Write(own, id)) => {
+                    partition == own && is_one_way(log, id)
+                }
+                _ => false,
+            });
+        notes.map(|log| log.time).collect()
+    }
+
+    /// The times at which a record was ready to get through: it was sent, or acknowledged and committed.
+    fn offers(&self, path: Path) -> Vec<Time> {
+        let notes = account::notes_after(&self.history, self.start.event);
+        let has_transactions =
+            self.history.genesis().producers.iter().any(|spec| spec.transactional.is_some());
+        let offers = notes.filter(|log| match (log.note, path) {
+            (Note::BatchSent { partition, .. }, _) => path == Path::Write(partition, log.node.unwrap()),
+            (Note::RecordsAppended { partition, .. }, Path::Read(own, _))
+                if partition == own && !has_transactions =>
+            {
+                let leader =
+                    self.timeline.partitions[&own].leader.iter().rfind(|it| it.start.event <= log.event);
+                leader.unwrap().nodes.first() == log.node
+            }
+            _ => false,
+        });
+        offers.map(|log| log.time).collect()
+    }
+
+    /// No record gets through an obstacle, and without one every record does.
+    fn disagreements(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for (path, lane) in lanes(&self.timeline) {
+            let deliveries = self.deliveries(path);
+            let offers = self.offers(path);
+            let first_in =
+                |from: Time, to: Time| deliveries.iter().copied().find(|time| (from..to).contains(time));
+            for interval in &lane.intervals {
+                let Interval { start, end, .. } = *interval;
+                let mut due =
+                    offers.iter().copied().filter(|time| start.time <= *time && *time + PROMPT < end);
+                let witness = match interval.state.flow() {
+                    Flow::Stopped => first_in(start.time + IN_FLIGHT, end),
+                    Flow::Normal => due.find(|time| first_in(*time, *time + PROMPT).is_none()),
+                    _ => None,
+                };
+                found.extend(witness.map(|time| format!("{}: refuted at {time}", describe(path, interval))));
+            }
+        }
+        found
+    }
+
+    /// Removes each obstacle in a copy of the run. Returns how many it removed, and those that stayed.
+    fn removals(&self) -> (usize, Vec<String>) {
+        let mut count = 0;
+        let mut found = Vec::new();
+        for (path, lane) in lanes(&self.timeline) {
+            for interval in lane.intervals.iter().filter(|it| it.state != State::Works && it.span() > REPAIR)
+            {
+                let at = position_after(&self.history, interval.start.time + IN_FLIGHT);
+                let mut copy = self.history.fork(at.event);
+                let Some(actions) = removal(copy.sim(), path, interval) else { continue };
+                let limit =
+                    if actions.iter().any(|it| matches!(it, Action::Start(_))) { RESTART } else { REPAIR };
+                if interval.span() <= limit {
+                    continue;
+                }
+                for action in &actions {
+                    copy.act(at.time, *action).unwrap();
+                }
+                copy.run_to(at.time + limit, u64::MAX);
+                let timeline = Timeline::between(&copy, self.start, Position::of(&copy));
+                let (_, repaired) = lanes(&timeline).into_iter().find(|lane| lane.0 == path).unwrap();
+                count += 1;
+                if repaired.intervals.last().unwrap().start <= at {
+                    found.push(format!("{}: stays after {actions:?}", describe(path, interval)));
+                }
+            }
+        }
+        (count, found)
+    }
+
+    /// The lanes whose earlier intervals are different without the actions of the last instant.
+    fn revisions(&self) -> Vec<String> {
+        let last = self.history.interventions().chunk_by(|a, b| a.time == b.time).last().unwrap()[0];
+        let mut copy = self.history.fork(StepId(last.event.0 - 1));
+        copy.run_to(last.time + REPAIR, u64::MAX);
+        let other = Timeline::between(&copy, self.start, Position::of(&copy));
+        let earlier = |timeline: &Timeline| {
+            let mut all = Vec::new();
+            for (path, lane) in lanes(timeline) {
+                let begun = lane.intervals.iter().filter(|it| it.start.event < last.event);
+                all.extend(
+                    begun
+                        .map(|it| (path, it.start, it.state, it.remedy, (it.end < last.time).then_some(*it))),
+                );
+            }
+            all
+        };
+        let is_revised = earlier(&self.timeline) != earlier(&other);
+        Vec::from_iter(is_revised.then(|| format!("{:?} changes an earlier interval", last.action)))
+    }
+}
+
+/// The actions that repair exactly what an interval names. `None` if it waits for something that no action hastens.
+fn removal(sim: &Sim, path: Path, interval: &Interval) -> Option<Vec<Action>> {
+    let (Path::Write(partition, _) | Path::Read(partition, _)) = path;
+    let world = sim.world();
+    let brokers = world.genesis.broker_ids();
+    let replicas =
+        NodeList::from_iter(brokers.filter(|node| account::log_of(sim, *node, partition).is_some()));
+    let is_serving = |node: NodeId| {
+        world.process(node).and_then(Process::broker).is_some_and(|it| it.accepts_connections())
+    };
+    let nodes = match (interval.state, interval.remedy) {
+        (_, Some(Remedy::Quorum)) => account::voters(sim),
+        (_, Some(Remedy::Session(node) | Remedy::NewSession(node) | Remedy::ControllerSession(node)))
+            if node.kind() == NodeKind::Broker && !is_serving(node) =>
+        {
+            let keepers = account::voters(sim);
+            let tracks = |server: &NodeId| matches!(world.process(*server), Some(Process::ZooKeeper(it)) if it.tracker().is_some());
+            return Some(vec![match world.ensemble() {
+                Some(_) => Action::Call(keepers.iter().find(tracks)?, Command::ExpireSession(node)),
+                None => Action::Ask(Command::FenceBroker(node)),
+            }]);
+        }
+        (_, Some(Remedy::ControllerSession(node))) => NodeList::of(&[node]),
+        // A restarted member has a new id, so the old one's session still has to expire.
+        (State::OwnerDown(node), _) if world.health(node) != Health::Paused => return None,
+        (State::SmallIsr(_) | State::NoMajority, _) => replicas,
+        (State::Leaderless(candidates), _) if candidates.is_empty() => replicas,
+        (State::ClientDown | State::Unreachable(_) | State::SlowLink(_), _) => {
+            interval.state.nodes().with(interval.client?)
+        }
+        (state, _) => state.nodes(),
+    };
+    let actions = Vec::from_iter(nodes.iter().flat_map(|node| repairs(sim, node)));
+    let needs_fault =
+        matches!(interval.state, State::LeaderFrozen(_) | State::Unreachable(_) | State::ClientDown);
+    // ZooKeeper rejects a broker whose old session still exists, and the broker then exits.
+    let has_znode = |node: &NodeId| world.ensemble().is_some_and(|it| it.image().is_active(*node));
+    let is_too_early = actions.iter().any(|action| matches!(action, Action::Start(node) if has_znode(node)));
+    (!is_too_early && (needs_fault || !actions.is_empty())).then_some(actions)
+}
+
+fn repairs(sim: &Sim, node: NodeId) -> Vec<Action> {
+    let mut actions = match sim.world().health(node) {
+        Health::Down => vec![Action::Start(node)],
+        Health::Paused => vec![Action::Resume(node)],
+        Health::Up => Vec::new(),
+    };
+    if sim.net().links.keys().any(|link| link.from == node || link.to == node) {
+        actions.push(Action::Rejoin(node));
+    }
+    if sim.net().slow.contains_key(&node) {
+        actions.push(Action::Configure(Change::Slow(node, Span::ZERO)));
+    }
+    actions
+}
+
+/// `-- --nocapture` prints the figures of `docs/results.md`.
+fn check(scripts: &[Script]) {
+    let mut failures = Vec::new();
+    let mut removed = 0;
+    let mut waiting = 0;
+    let mut unnamed = 0;
+    for script in scripts {
+        let run = Run::of(&script.text);
+        let (count, stayed) = run.removals();
+        removed += count;
+        let found = [run.disagreements(), stayed, run.revisions()].concat();
+        failures.extend(found.iter().map(|fault| format!("{}: {fault}", script.name)));
+        for interval in lanes(&run.timeline).iter().flat_map(|(_, lane)| &lane.intervals) {
+            waiting += interval.span().0 * u64::from(interval.state.flow() > Flow::Normal);
+            unnamed += interval.span().0 * u64::from(interval.state == State::Wait);
+        }
+    }
+    println!(
+        "{} runs, {removed} obstacles removed, {} of {} without a name",
+        scripts.len(),
+        Span(unnamed),
+        Span(waiting)
+    );
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    assert!(removed > 0 && unnamed * 20 < waiting);
+}
+
+#[test]
+fn every_interval_of_an_ordinary_run_is_true() {
+    check(&test_support::sample(runs::ordinary(), 61));
+}
+
+#[test]
+fn every_interval_of_a_run_with_overlapping_faults_is_true() {
+    check(&Vec::from_iter(test_support::sample(0..150, 4).into_iter().map(runs::seeded)));
+}
+
+#[test]
+fn each_check_finds_a_planted_fault() {
+    let text = "topic orders replicas 3 first-broker 1\nproducer topics orders interval 400ms\n----\n\
+                until ready\nrun 5s\npause broker-1\nrun 40s\nresume broker-1\nrun 10s";
+    let frozen = State::LeaderFrozen(NodeId::broker(1));
+    let planted = |old: State, new: State| {
+        let mut run = Run::of(text);
+        let (_, lane) = &mut run.timeline.partitions.values_mut().next().unwrap().writes[0];
+        lane.intervals.iter_mut().filter(|it| it.state == old).for_each(|it| it.state = new);
+        run
+    };
+    let clean = planted(frozen, frozen);
+    assert_eq!([clean.disagreements(), clean.removals().1, clean.revisions()].concat(), [""; 0]);
+    assert!(!planted(State::Works, frozen).disagreements().is_empty());
+    assert!(!planted(frozen, State::Works).disagreements().is_empty());
+    assert!(!planted(frozen, State::LeaderFrozen(NodeId::broker(2))).removals().1.is_empty());
+    assert!(!planted(frozen, State::Discovery).revisions().is_empty());
+}
