@@ -38,9 +38,9 @@ pub(crate) struct Options {
     /// Prints the run as a Mermaid sequence diagram instead. With --json, prints one object per row
     #[arg(long, group = "story", conflicts_with_all = ["trace", "digest"])]
     sequence: bool,
-    /// Prints what the file's actions led to instead, and compares that with leaving the cluster alone. The run
-    /// continues until 55 s after the last action
-    #[arg(long, group = "story", conflicts_with_all = ["trace", "json", "digest", "episode", "out"])]
+    /// Prints what the file's actions led to instead: a verdict, a timeline and a ledger of records. The run continues
+    /// until no pending timeout can change that. With --json, prints one object
+    #[arg(long, group = "story", conflicts_with_all = ["trace", "digest", "episode", "out"])]
     outcome: bool,
     /// The scene for --beats, --sequence or --outcome: cluster (the default), 'partition orders-0', quorum,
     /// metadata, 'log orders-0', logs or 'group billing'
@@ -90,7 +90,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let (mut history, script) = ScriptRunner::begin(&text).map_err(named)?;
     let played = crate::work::finish_script(script, &mut history);
     warn(&options.file, &history);
-    let needs_final_state = options.digest || (options.json && !options.decisions && !options.sequence);
+    let needs_final_state =
+        options.digest || (options.json && !options.decisions && !options.sequence && !options.outcome);
     if played.as_ref().is_err_and(|error| needs_final_state || !is_expectation(&text, error)) {
         return played.map_err(named);
     }
@@ -109,7 +110,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         print_beats(&history, subject(&history, options)?);
     } else if options.outcome {
         let subject = subject(&history, options)?;
-        crate::outcome::print(history, subject)
+        crate::outcome::print(history, subject, options.json)
             .map_err(|error| format!("{}: {error}", options.file.display()))?;
     } else if options.sequence {
         crate::sequence::print(

@@ -1,135 +1,106 @@
-//! Findings about the controllers: whether one is active, how it won, and how many more may fail.
+//! The lines about the controllers: whether one can act, how it won, and how many more may fail.
 
-use super::finding::{Aspect, Finding, Sentence, Tone, Value, say};
-use super::observation::Observation;
-use kraftscope_core::account::{
-    ControllerElection, Majority, NOTICEABLE, minority, voters, working_controller,
-};
-use kraftscope_core::id::{NodeId, NodeKind, NodeList};
+use super::changes::Line;
+use super::finding::{Arg, Finding, Notice, Study, count};
+use kraftscope_core::account::{Majority, Remedy, minority, reached, voters, working_controller};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::quorum::majority;
-use kraftscope_core::time::Span;
 
-/// A quorum that has a majority replaces its leader sooner than this.
-const LONG_VACANCY: Span = Span::secs(10);
+pub(super) const LINES: [Line; 5] = [vacancy, size, split, election, spare];
 
-pub(super) fn presence(run: &Observation<'_>) -> Option<Finding> {
-    let active = working_controller(run.sim());
-    let finding = Finding::new(Aspect::Controller).row("controller", active.is_some());
-    if let Some(node) = active {
-        return Some(finding.says(Tone::Normal, say("controller").with("node", node)).because(support(run)));
+/// A number of voters, with the size of the quorum and of its majority.
+fn share(study: &Study<'_>, number: u32) -> Vec<Arg> {
+    let total = voters(study.sim()).len();
+    vec![count(number), ("of", total.to_string()), ("min", majority(total).to_string())]
+}
+
+/// No controller can act at the end, or the quorum has been lost meanwhile.
+fn vacancy(study: &Study<'_>) -> Option<Finding> {
+    let sim = study.sim();
+    if working_controller(sim).is_none() {
+        let is_erased = sim.world().ensemble().is_some_and(|ensemble| ensemble.has_lost_writes());
+        let reason =
+            minority(sim, voters(sim)).map(|largest| study.say("no-controller.why", &share(study, largest)));
+        return Some(
+            study
+                .finding("no-controller", &[])
+                .because(reason.or_else(|| is_erased.then(|| study.say("no-controller.erased", &[])))),
+        );
     }
-    let voters = voters(run.sim());
-    let reason = minority(run.sim(), voters).map(|largest| counted("no-controller.why", largest, voters));
-    let writes = bypass(run);
-    Some(finding.says(Tone::Harm, say("no-controller")).because(reason).because(writes))
+    study
+        .account
+        .timeline()
+        .vacancy
+        .iter()
+        .find(|(time, remedy)| *remedy == Some(Remedy::Quorum) && time.0 > 0)?;
+    let span = study.account.vacancy();
+    let finding =
+        study.finding("vacancy", &[study.span(span)]).because(study.say("vacancy.why", &share(study, 0)));
+    Some(finding.lasting(span).noticed(Notice::Drawn))
+}
+
+fn size(study: &Study<'_>) -> Option<Finding> {
+    study.view.controllers.first()?;
+    let total = voters(study.sim()).len();
+    let args = share(study, total.checked_sub(majority(total))?);
+    let notice =
+        if voters(study.account.before()).len() == total { Notice::Compared } else { Notice::Listed };
+    Some(study.finding("size", &args).because(study.say("size.why", &args)).noticed(notice))
 }
 
 /// Running voters that the active controller's whole side cannot reach.
-pub(super) fn split(run: &Observation<'_>) -> Option<Finding> {
-    let Majority { leader: active, side, apart, resigned, .. } = run.account.majority()?;
+fn split(study: &Study<'_>) -> Option<Finding> {
+    let Majority { leader, side, apart, .. } = study.account.majority()?;
     let apart = apart?;
-    let voters = voters(run.sim());
-    let is_ahead =
-        epoch(run, apart) > epoch(run, active) && !run.history.genesis().settings.features.pre_vote;
-    let finding = Finding::new(Aspect::Split).state(is_ahead);
-    Some(if is_ahead {
-        let headline = say("inflated").with("node", apart).with("n", epoch(run, apart));
-        finding.says(Tone::Event, headline).because(say("rule.inflated"))
+    let epoch =
+        |node: NodeId| study.view.controllers.iter().find(|it| it.id == node).map_or(0, |it| it.epoch.0);
+    Some(if epoch(apart) > epoch(leader) && !study.run.history.genesis().settings.features.pre_vote {
+        study
+            .finding("inflated", &[study.node(apart), count(epoch(apart))])
+            .because(study.say("rule.inflated", &[]))
     } else {
-        let change = resigned.map(|node| {
-            say("split.resigned").with("node", node).with("other", active).with("n", epoch(run, active))
-        });
-        finding
-            .says(Tone::Event, say("split"))
-            .because(counted("split.why", side.len(), voters))
-            .because(change)
-            .because(bypass(run))
+        study
+            .finding("sides", &[study.node(leader)])
+            .because(study.say("split.why", &share(study, side.len())))
     })
 }
 
-pub(super) fn size(run: &Observation<'_>) -> Option<Finding> {
-    run.view.controllers.first()?;
-    let voters = voters(run.sim());
-    let tolerated = voters.len().checked_sub(majority(voters.len()))?;
-    let finding = Finding::new(Aspect::QuorumSize).row("tolerated", tolerated).state(voters.len());
-    Some(
-        finding
-            .says(Tone::Normal, counted("size", tolerated, voters))
-            .because(counted("size.why", tolerated, voters)),
-    )
-}
-
-pub(super) fn election(run: &Observation<'_>) -> Option<Finding> {
-    let active = working_controller(run.sim())?;
-    let finding = Finding::new(Aspect::Election)
-        .row("vacancy", run.account.vacancy())
-        .state(active)
-        .state(epoch(run, active));
-    let Some(election) = run.account.controller_election() else {
-        let challenger = run.account.challenger();
-        let finding =
-            finding.state(challenger.is_some()).says(Tone::Normal, say("stays").with("node", active));
-        return Some(finding.because(
-            challenger.map(|node| say("stays.refused").with("node", node)).or_else(|| support(run)),
-        ));
+fn election(study: &Study<'_>) -> Option<Finding> {
+    let active = working_controller(study.sim())?;
+    let span = study.account.vacancy();
+    let args = [study.node(active), study.span(span)];
+    let Some(election) = study.account.controller_election() else {
+        let challenge =
+            study.account.challenger().map(|node| study.say("stays.refused", &[study.node(node)]));
+        let notice = if challenge.is_some() { Notice::Drawn } else { Notice::Compared };
+        return Some(match study.account.vacancies() {
+            [] => study.finding("stays", &args).because(challenge).noticed(notice),
+            _ => study.finding("stays.back", &args).lasting(span).noticed(Notice::Drawn),
+        });
     };
-    let votes = election.votes.map(|(epoch, nodes)| {
-        counted("elected.votes", epoch.0, voters(run.sim())).with("nodes", Value::Nodes(nodes))
-    });
-    let is_late = active.kind() == NodeKind::Controller && run.account.vacancy() > LONG_VACANCY;
-    let headline = say(if is_late { "elected.late" } else { "elected" }).with("span", run.account.vacancy());
-    let aside = old_leader(run, &election, active).or(bypass(run));
-    Some(
-        finding
-            .says(Tone::Event, headline.with("node", active))
-            .because(votes)
-            .because(why_elected(&election, active))
-            .because(aside),
-    )
+    let reason = match (election.split_epoch, election.behind, election.votes) {
+        (Some(epoch), ..) => study.say("elected.split", &[count(epoch)]),
+        (_, Some(node), _) => study.say("elected.behind", &[study.node(node)]),
+        (.., Some((epoch, nodes))) => {
+            let mut args = share(study, epoch.0);
+            args.push(("nodes", study.words.list(nodes.sorted().as_slice())));
+            study.say("elected.votes", &args)
+        }
+        (.., None) => study.say("rule.race", &[]),
+    };
+    Some(study.finding("elected.late", &args).because(reason).lasting(span).noticed(Notice::Drawn))
 }
 
-fn bypass(run: &Observation<'_>) -> Option<Sentence> {
-    let is_smooth = run.delay().is_none_or(|wait| wait.span() < NOTICEABLE)
-        && run.trials.iter().all(|trial| trial.readable_after.is_some_and(|span| span < NOTICEABLE));
-    (is_smooth && run.is_in_service()).then(|| say("bypass"))
-}
-
-fn why_elected(election: &ControllerElection, winner: NodeId) -> Option<Sentence> {
-    if winner.kind() == NodeKind::Broker {
-        return Some(say("rule.race"));
-    }
-    let split = election.split_epoch.map(|epoch| say("elected.split").with("n", epoch.0));
-    split.or(election.behind.map(|node| say("elected.behind").with("node", node)))
-}
-
-/// A controller that has given up its role, and follows the winner.
-fn old_leader(run: &Observation<'_>, election: &ControllerElection, winner: NodeId) -> Option<Sentence> {
-    let node = election.predecessor.filter(|node| run.is_up(*node))?;
-    let follows = run.view.controllers.iter().any(|it| it.id == node && it.leader == Some(winner));
-    let key = if election.has_resigned { "elected.resigned" } else { "elected.deposed" };
-    follows.then(|| say(key).with("node", node))
-}
-
-pub(super) fn margin(run: &Observation<'_>) -> Option<Finding> {
-    let spare = run.account.majority()?.spare?;
-    let headline = say(if spare == 0 { "no-spare-controller" } else { "spare-controllers" }).with("n", spare);
-    Some(
-        Finding::new(Aspect::QuorumMargin)
-            .row("spare-controllers", spare)
-            .says(if spare == 0 { Tone::Risk } else { Tone::Normal }, headline)
-            .because(support(run)),
-    )
-}
-
-fn support(run: &Observation<'_>) -> Option<Sentence> {
-    let Majority { leader: active, side, .. } = run.account.majority()?;
-    Some(counted("support", side.len(), voters(run.sim())).with("node", active))
-}
-
-fn counted(key: &'static str, count: u32, voters: NodeList) -> Sentence {
-    say(key).with("n", count).with("of", voters.len()).with("min", majority(voters.len()))
-}
-
-fn epoch(run: &Observation<'_>, node: NodeId) -> u32 {
-    run.view.controllers.iter().find(|it| it.id == node).map_or(0, |it| it.epoch.0)
+fn spare(study: &Study<'_>) -> Option<Finding> {
+    let Majority { leader, side, spare, .. } = study.account.majority()?;
+    let key = if spare? == 0 { "no-spare-controller" } else { "spare-controllers" };
+    let mut args = share(study, side.len());
+    args.push(study.node(leader));
+    let before = study.account.before();
+    let is_same = reached(before, leader, voters(before)).len() == side.len();
+    Some(study.finding(key, &[count(spare?)]).because(study.say("support", &args)).noticed(if is_same {
+        Notice::Compared
+    } else {
+        Notice::Drawn
+    }))
 }

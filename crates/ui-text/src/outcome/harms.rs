@@ -1,0 +1,189 @@
+//! The ledger in words: its counts, the harmed records, and the reason for each harm.
+
+use super::HarmEntry;
+use super::finding::{Arg, Finding, Study, Topic, count};
+use crate::words::Word;
+use kraftscope_core::account::{Harm, HarmCause, HarmKind, Reader, RecordClass, Track};
+use kraftscope_core::time::Span;
+use kraftscope_core::wire::ErrorCode;
+
+/// The most records or readers that are named.
+const MAX_NAMED: usize = 3;
+
+/// The harms of one kind. Those of a reader are limited to the reader with the most.
+struct Group<'a> {
+    kind: HarmKind,
+    count: u64,
+    /// The one with the most records.
+    main: &'a Harm,
+    records: Vec<Track>,
+}
+
+fn groups<'a>(study: &'a Study<'_>) -> impl Iterator<Item = Group<'a>> {
+    study.account.ledger().harms.chunk_by(|one, next| one.kind == next.kind).filter_map(|harms| {
+        let main = harms.iter().rev().max_by_key(|harm| harm.count)?;
+        let own = harms.iter().filter(|harm| harm.reader == main.reader);
+        let records = own.clone().flat_map(|harm| &harm.records).copied().take(MAX_NAMED).collect();
+        Some(Group { kind: main.kind, count: own.map(|harm| harm.count).sum(), main, records })
+    })
+}
+
+const fn name(kind: HarmKind) -> &'static str {
+    match kind {
+        HarmKind::Lost => "lost",
+        HarmKind::LostUnacknowledged => "unnoticed",
+        HarmKind::Skipped => "skipped",
+        HarmKind::StoredTwice => "twice",
+        HarmKind::Reordered => "reordered",
+        HarmKind::ReadTwice => "reread",
+        _ => "failed",
+    }
+}
+
+pub(super) fn reader_name(study: &Study<'_>, reader: Reader) -> String {
+    match reader {
+        Reader::Group(group) => study.phrase("word.group", &[("group", group.to_string())]),
+        Reader::Consumer(node) => study.words.node(node),
+        _ => study.phrase("word.client", &[]),
+    }
+}
+
+impl Group<'_> {
+    fn args(&self, study: &Study<'_>) -> Vec<Arg> {
+        let reader = self.main.reader.map(|reader| reader_name(study, reader));
+        vec![count(self.count), ("client", reader.unwrap_or_default())]
+    }
+}
+
+fn value(study: &Study<'_>, record: Track) -> String {
+    study.sim().value_of(record.producer, record.value).to_string()
+}
+
+pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
+    let finding = |group: Group<'_>| {
+        let finding = study.finding(&format!("harm.{}", name(group.kind)), &group.args(study));
+        // How many writes time out during an outage depends on the length of the run.
+        let is_ongoing = group.kind == HarmKind::Failed && study.account.ledger().waiting > 0;
+        Finding {
+            topic: Topic::Harm(group.kind),
+            reason: reason(study, &group),
+            span: is_ongoing.then_some(Span::ZERO),
+            ..finding
+        }
+    };
+    groups(study).map(finding).collect()
+}
+
+/// Whether the worst harm is only that writes have waited for too long. Their obstacle is then the reason.
+pub(super) fn is_timeout(study: &Study<'_>) -> bool {
+    groups(study).next().is_some_and(|group| {
+        matches!(group.main.cause, Some(HarmCause::DeliveryTimeout { .. } | HarmCause::BlockTimeout { .. }))
+    })
+}
+
+fn reason(study: &Study<'_>, group: &Group<'_>) -> Option<String> {
+    let node = |id| vec![study.node(id)];
+    let pair = |id, other| vec![study.node(id), study.other(other)];
+    let failure = |id, error: ErrorCode| vec![study.node(id), ("error", error.word(&study.words))];
+    let (key, mut args) = match group.main.cause? {
+        HarmCause::Unreplicated { leader, successor } => ("unreplicated", pair(leader, successor)),
+        HarmCause::StaleLeader { leader, successor } => ("stale-leader", pair(leader, successor)),
+        HarmCause::UncleanElection { successor } => ("unclean", node(successor)),
+        HarmCause::PowerFailure { broker } => ("power", node(broker)),
+        HarmCause::EmptyDisk { broker } => ("disk", node(broker)),
+        HarmCause::Truncation { broker } => ("truncated", node(broker)),
+        HarmCause::NotDelivered { broker } => ("undelivered", node(broker)),
+        HarmCause::Rejected { broker, error } => ("rejected", failure(broker, error)),
+        HarmCause::ProducerCrashed { producer } => ("producer", node(producer)),
+        HarmCause::RetryWithoutIdempotence { producer } => ("retry", node(producer)),
+        HarmCause::NoCommittedOffset { consumer } => ("no-offset", node(consumer)),
+        HarmCause::DeletedUnread => ("deleted", Vec::new()),
+        HarmCause::OutOfRange { consumer } => ("out-of-range", node(consumer)),
+        HarmCause::TopicRecreated { consumer } => ("recreated", node(consumer)),
+        HarmCause::PositionPastTruncation => ("past-truncation", Vec::new()),
+        HarmCause::Uncommitted { previous, consumer } if previous == consumer => {
+            ("uncommitted.own", node(consumer))
+        }
+        HarmCause::Uncommitted { previous, consumer } => ("uncommitted", pair(previous, consumer)),
+        HarmCause::StaleOwner { consumer, owner } => ("stale-owner", pair(consumer, owner)),
+        HarmCause::ConsumerRestarted { consumer } => ("restarted", node(consumer)),
+        HarmCause::OffsetsReset => ("reset", Vec::new()),
+        HarmCause::ManualCommit { consumer } => ("manual", node(consumer)),
+        HarmCause::StoredTwice => ("stored-twice", Vec::new()),
+        HarmCause::DeliveryTimeout { producer } => ("delivery", node(producer)),
+        HarmCause::BlockTimeout { producer } => ("block", node(producer)),
+        HarmCause::Error { producer, error } => ("error", failure(producer, error)),
+        _ => return None,
+    };
+    let records = match group.records[..] {
+        [only] if group.count == 1 => format!("“{}”", value(study, only)),
+        _ if group.main.count == group.count => study.phrase("word.them", &[count(group.count)]),
+        _ => study.phrase("word.some", &[count(group.main.count)]),
+    };
+    args.push(("records", records));
+    args.push(("acks", u8::from(group.kind == HarmKind::Lost).to_string()));
+    Some(study.say(&format!("origin.{key}"), &args))
+}
+
+/// The finding that a harm of the run `without` does not occur in the run `with`.
+pub(super) fn spared(with: &Study<'_>, without: &Study<'_>, kind: HarmKind) -> Option<Finding> {
+    let group = groups(without).find(|group| group.kind == kind)?;
+    let finding = with.finding(&format!("harm.{}.none", name(kind)), &[]);
+    let Some(&record) = group.records.first() else { return Some(finding) };
+    let key = match (kind, with.account.ledger().fate(record)) {
+        (HarmKind::Lost | HarmKind::LostUnacknowledged, Some(fate)) => match fate.class {
+            RecordClass::Stored if fate.was_resent => "spared.resent",
+            RecordClass::Waiting | RecordClass::Failed => "spared.unacknowledged",
+            _ => return Some(finding),
+        },
+        _ => return Some(finding),
+    };
+    Some(finding.because(with.say(key, &[("records", format!("“{}”", value(with, record)))])))
+}
+
+/// "5 sent · 5 acknowledged · 4 read", without the counts that have an entry.
+pub(super) fn counts(study: &Study<'_>) -> String {
+    let ledger = study.account.ledger();
+    let part = |key: &str, number: u64| study.phrase(&format!("ledger.{key}"), &[count(number)]);
+    let mut parts = vec![part("sent", ledger.sent), part("acknowledged", ledger.acknowledged)];
+    if ledger.stored != ledger.acknowledged {
+        parts.push(part("stored", ledger.stored));
+    }
+    let newly_lost = ledger.harmed(HarmKind::Lost) + ledger.harmed(HarmKind::LostUnacknowledged);
+    let rare = [
+        ("waiting", ledger.waiting),
+        ("removed", ledger.removed),
+        ("aborted", ledger.aborted),
+        ("doubtful", ledger.failed_but_written),
+        ("lost-earlier", ledger.lost.saturating_sub(newly_lost)),
+        ("failed-earlier", ledger.failed.saturating_sub(ledger.harmed(HarmKind::Failed))),
+    ];
+    parts.extend(rare.into_iter().filter(|(_, number)| *number > 0).map(|(key, number)| part(key, number)));
+    let is_alike = ledger.readers.windows(2).all(|pair| pair[0].read == pair[1].read);
+    for reading in ledger.readers.iter().take(if is_alike { 1 } else { MAX_NAMED }) {
+        let args = [count(reading.read), ("client", reader_name(study, reading.reader))];
+        let read = study.phrase(if is_alike { "ledger.read" } else { "ledger.read-by" }, &args);
+        parts.push(match ledger.since {
+            Some(time) => study.phrase("ledger.since", &[("text", read), study.span(Span(time.0))]),
+            None => read,
+        });
+    }
+    parts.join(" · ")
+}
+
+pub(super) fn entries(study: &Study<'_>) -> Vec<HarmEntry> {
+    let entry = |group: Group<'_>| HarmEntry {
+        kind: group.kind,
+        count: group.count,
+        label: study.phrase(&format!("ledger.{}", name(group.kind)), &[count(group.count)]),
+        records: group.records.iter().map(|record| (value(study, *record), *record)).collect(),
+        at: group.main.at,
+    };
+    groups(study).map(entry).collect()
+}
+
+/// Whether records were sent, and none is lost.
+pub(super) fn is_intact(study: &Study<'_>) -> bool {
+    let ledger = study.account.ledger();
+    ledger.sent > 0 && ledger.lost == 0
+}
