@@ -30,7 +30,9 @@ use crate::world::words::Names;
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::{DirectoryId, Incarnation, LeaderEpoch, NodeId, NodeKind, TopicPartition};
+use kraftscope_protocol::id::{
+    DirectoryId, Incarnation, LeaderEpoch, NodeId, NodeKind, TopicId, TopicPartition,
+};
 use kraftscope_protocol::kraft::Quorum;
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::mode::{MetadataPlane, ReplicationPlane};
@@ -330,6 +332,12 @@ impl World {
         let brokers = self.slots.iter().filter_map(|slot| slot.process.as_ref()?.broker());
         let furthest = || brokers.max_by_key(|broker| broker.applied());
         active.map(|control| control.image()).or_else(|| furthest().map(|broker| &*broker.image))
+    }
+
+    /// Whether a topic has been deleted, or is being deleted in ZooKeeper mode.
+    pub(crate) fn is_topic_deleted(&self, topic: TopicId) -> bool {
+        self.truth().is_some_and(|image| image.is_deleted(topic))
+            || self.ensemble().is_some_and(|ensemble| ensemble.is_deleting(topic))
     }
 
     /// A partition's registration in the authoritative metadata.
