@@ -73,6 +73,7 @@ fn clause(words: &Words<'_>, text: &str) -> String {
         ["epoch", what, compare, n] => count("epoch", compare, n, &[("what", node(what))]),
         ["acked", compare, n] => count("acked", compare, n, &[]),
         ["failed", compare, n] => count("failed", compare, n, &[]),
+        ["destroyed", compare, n] => count("destroyed", compare, n, &[]),
         ["consumed", compare, n] => count("consumed", compare, n, &[]),
         ["broken"] => translate("broken", &[]),
         _ => text.to_owned(),

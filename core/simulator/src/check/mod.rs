@@ -192,6 +192,27 @@ impl Checker {
         self.partitions.ghosts.iter().flat_map(|ghost| ghost.lost.iter().map(move |lost| (ghost.id, lost)))
     }
 
+    /// Those of [`Checker::lost`] that retention or an administrator had not already deleted.
+    pub(crate) fn lost_unexpired(&self) -> impl Iterator<Item = (TopicPartition, Acknowledged)> + '_ {
+        self.partitions.ghosts.iter().flat_map(|ghost| {
+            let mut expired = ghost.expired.iter().peekable();
+            ghost
+                .lost
+                .iter()
+                .filter(move |lost| expired.next_if_eq(lost).is_none())
+                .map(|lost| (ghost.id, *lost))
+        })
+    }
+
+    /// The number of acknowledged records that no disk has, except those that were deleted on purpose.
+    pub(crate) fn destroyed_count(&self, world: &World) -> u64 {
+        let without_copy = self.lost_unexpired().filter(|(partition, lost)| {
+            let mut replicas = world.slots.iter().filter_map(|slot| slot.logs().replicas.get(partition));
+            !replicas.any(|replica| replica.log.holds(lost.offset, &lost.record))
+        });
+        without_copy.chain(self.destroyed(world)).map(|(_, lost)| u64::from(lost.record.count)).sum()
+    }
+
     /// Acknowledged records that no disk has, and that [`Checker::lost`] will list once their partition has a new leader.
     pub(crate) fn destroyed(&self, world: &World) -> Vec<(TopicPartition, Acknowledged)> {
         let mut destroyed = Vec::new();
@@ -201,7 +222,9 @@ impl Checker {
                 .rev()
                 .map_while(|index| ghost.acknowledged.get(Offset(index)));
             let gone = newest_first.map(|entry| entry.body).take_while(|record| {
-                !s_loss::is_somewhere(ghost, world, record) && s_loss::exists(ghost, world)
+                record.offset >= ghost.deleted_before
+                    && !s_loss::is_somewhere(ghost, world, record)
+                    && s_loss::exists(ghost, world)
             });
             destroyed
                 .extend(gone.filter(|record| !ghost.lost.contains(record)).map(|record| (ghost.id, record)));

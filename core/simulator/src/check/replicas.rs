@@ -213,6 +213,9 @@ impl PartitionGhost {
         if !self.copies.at(place).log.is(&look.replica.log) {
             self.follow_log(place, look, subject, findings);
         }
+        if look.still_leads() {
+            self.deleted_before = self.deleted_before.max(look.replica.log_start());
+        }
         self.copies.at(place).log.check_cache(&o_tiers::local_epochs(look.replica), subject, findings);
         check_order(&look.replica.log, Some(look.now.hw), subject, findings);
         l_copies::check(look, subject, findings);

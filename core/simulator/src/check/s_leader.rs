@@ -51,8 +51,12 @@ fn note_lost(ghost: &mut PartitionGhost, log: &Log<Record>) -> Option<Offset> {
         }
         if !ghost.lost.contains(&acknowledged) {
             ghost.lost.push(acknowledged);
+            if acknowledged.offset < ghost.deleted_before {
+                ghost.expired.push(acknowledged);
+            }
         }
     }
+    ghost.deleted_before = ghost.deleted_before.min(log.end());
     first
 }
 

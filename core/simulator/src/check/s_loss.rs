@@ -98,10 +98,10 @@ pub(super) fn is_somewhere(ghost: &PartitionGhost, world: &World, acknowledged: 
 
 /// Whether the partition has not been deleted. While no node has the metadata, only the disks tell.
 pub(super) fn exists(ghost: &PartitionGhost, world: &World) -> bool {
-    let is_deleted =
-        world.truth().is_some_and(|image| image.deleted_topics().any(|(id, _)| *id == ghost.id.topic));
+    if world.is_topic_deleted(ghost.id.topic) {
+        return false;
+    }
     world.registration(ghost.id).is_some()
-        || (!is_deleted
-            && world.active_controller().is_none()
+        || (world.active_controller().is_none()
             && world.slots.iter().any(|slot| replica_log(slot, ghost.id).is_some()))
 }

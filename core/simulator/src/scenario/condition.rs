@@ -75,6 +75,8 @@ pub enum Clause {
     Ready,
     /// `transaction payments is Ongoing`
     Transaction(Text, TransactionState),
+    /// `destroyed = 0`: the acknowledged records that no disk has. Unknown if the checks are off.
+    Destroyed(Compare, u64),
 }
 
 /// The roles of a metadata log replica. An observer follows the leader but does not vote.
@@ -147,6 +149,7 @@ impl Condition {
         self.0.iter().any(|clause| match clause {
             Clause::Counted(count, ..) => matches!(count, Count::Broken | Count::Lost),
             Clause::Noted(name) => name == "InvariantBroken",
+            Clause::Destroyed(..) => true,
             _ => false,
         })
     }
@@ -273,6 +276,7 @@ fn of_totals(text: &str, parts: &[&str]) -> Result<Clause, String> {
         ["acked", compare, n] => counted(Count::Acked, compare, n),
         ["failed", compare, n] => counted(Count::Failed, compare, n),
         ["lost", compare, n] => counted(Count::Lost, compare, n),
+        ["destroyed", compare, n] => Ok(Clause::Destroyed(Compare::parse(compare)?, words::number(n)?)),
         ["in-one-site", compare, n] => counted(Count::InOneSite, compare, n),
         ["consumed", compare, n] => counted(Count::Consumed, compare, n),
         ["lag", group, compare, n] => counted(Count::Lag(words::short(group)?), compare, n),
@@ -411,6 +415,7 @@ impl Clause {
                 sim.is_set_up() && Count::Acked.of(sim).is_none_or(|acked| acked > 0 || !awaits_acks(sim))
             }
             Clause::Transaction(id, state) => transaction(sim, *id) == Some(*state),
+            Clause::Destroyed(compare, n) => destroyed(sim).is_some_and(|found| compare.holds(&found, n)),
         }
     }
 }
@@ -436,6 +441,7 @@ impl Clause {
             Clause::Role(node, _) => world.process(*node)?.quorum()?.role().name().to_ascii_lowercase(),
             Clause::Counted(Count::Time, ..) => words::show_span(Span(sim.now().0)),
             Clause::Counted(count, ..) => count.of(sim)?.to_string(),
+            Clause::Destroyed(..) => destroyed(sim)?.to_string(),
             Clause::Transaction(id, _) => transaction(sim, *id)?.name().to_string(),
             Clause::Leads(..) | Clause::Fenced(..) | Clause::Up(..) | Clause::Noted(_) | Clause::Ready => {
                 return None;
@@ -443,6 +449,10 @@ impl Clause {
         };
         Some(found)
     }
+}
+
+fn destroyed(sim: &Sim) -> Option<u64> {
+    Some(sim.checker()?.destroyed_count(sim.world()))
 }
 
 /// Whether any producer sends records on its own and expects acknowledgements.

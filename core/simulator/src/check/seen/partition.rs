@@ -116,6 +116,10 @@ pub(crate) struct PartitionGhost {
     pub(crate) acknowledged: Log<Acknowledged>,
     /// Acknowledged records that a later leader is missing.
     pub(crate) lost: Vec<Acknowledged>,
+    /// The part of `lost` that had already been deleted on purpose.
+    pub(crate) expired: Vec<Acknowledged>,
+    /// The offset before which a leader has deleted the records.
+    pub(crate) deleted_before: Offset,
     /// One entry per producer id, ordered by first record.
     pub(crate) newest: Vec<LastRecord>,
     /// Records that compaction has removed from at least one replica.
@@ -172,6 +176,8 @@ impl PartitionGhost {
             removed: Gaps::default(),
             of_groups: false,
             stable: Offset(0),
+            expired: Vec::new(),
+            deleted_before: Offset(0),
             tiered_start: None,
             uploaded: ShortMap::new(),
             covered_through: None,
