@@ -1,12 +1,11 @@
 //! Counts what an incident costs: time down or degraded, and records lost, skipped, duplicated or refused.
 
 use crate::incident::Budget;
-use kraftscope_core::account;
-use kraftscope_core::id::{NodeId, Offset, Text, TopicId, TopicPartition};
-use kraftscope_core::note::Note;
-use kraftscope_core::scenario::Count;
+use kraftscope_core::account::{HarmKind, LedgerTracker, Position, Reader};
+use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, Text, TopicId};
 use kraftscope_core::scenario::words::Names;
-use kraftscope_core::sim::Sim;
+use kraftscope_core::sim::{Sim, Step};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,13 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Harm {
-    /// Acknowledged, but missing from a later leader.
+    /// Acknowledged, but missing from a later leader or from every disk.
     Lost,
     /// Never delivered to a group, because its offset was reset past them or they were deleted first.
     Skipped,
     /// Delivered to a group more than once.
     Duplicated,
-    /// Reported as failed to the producer's application.
+    /// Reported as failed to the producer's application, and not written.
     Failed,
 }
 
@@ -162,11 +161,12 @@ impl Tally {
 }
 
 /// Follows a run and adds up its damage by topic.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Ledger {
     pub(crate) tally: Tally,
-    /// The first offset that each group has not been given yet.
-    next: BTreeMap<(Text, TopicPartition), Offset>,
+    tracker: LedgerTracker,
+    /// Earlier damage is not the player's.
+    start: Position,
 }
 
 /// The group of a consumer, if it has one.
@@ -176,59 +176,47 @@ pub(crate) fn group_of(sim: &Sim, node: NodeId) -> Option<Text> {
 }
 
 impl Ledger {
-    pub(crate) fn observe(&mut self, sim: &Sim, node: NodeId, note: &Note) {
-        match *note {
-            Note::RecordsConsumed { partition, from, to } => {
-                let Some(group) = group_of(sim, node) else { return };
-                let next = self.next.entry((group, partition)).or_insert(from);
-                let again = to.min(*next).saturating_sub(from);
-                *next = to.max(*next);
-                self.add(Harm::Duplicated, partition.topic, again);
-            }
-            Note::OffsetsReset { group, partition, offset } => self.skip_to((group, partition), offset),
-            Note::PositionReset { partition, to, .. } => {
-                let Some(group) = group_of(sim, node) else { return };
-                self.skip_to((group, partition), to);
-                // After a truncation, the same offsets hold other records.
-                self.next.insert((group, partition), to);
-            }
-            Note::ProduceFailed { partition, count, .. }
-            | Note::DeliveryTimedOut { partition, count, .. } => {
-                self.add(Harm::Failed, partition.topic, u64::from(count));
-            }
-            Note::BufferExhausted { topic, count, .. } | Note::RecordTooLarge { topic, count, .. } => {
-                self.add(Harm::Failed, topic, u64::from(count));
-            }
-            _ => {}
-        }
+    pub(crate) fn new(sim: &Sim) -> Ledger {
+        Ledger { tally: Tally::default(), tracker: LedgerTracker::new(sim), start: Position::default() }
     }
 
-    /// Counts the records that leaders have lost, and those that retention deleted before a group read them.
+    /// Applies the event at the cursor.
+    pub(crate) fn observe(&mut self, history: &History) {
+        let event = history.event();
+        let Some(log) = history.step_log(event) else { return };
+        let step = Step {
+            event,
+            time: log.time,
+            action: Some(log.action),
+            node: log.node,
+            cause: log.cause,
+            delivered: log.delivered,
+            notes: history.notes_of(event).copied().collect(),
+            ..Step::default()
+        };
+        self.tracker.observe(history.sim(), &step);
+    }
+
+    /// Counts the damaged records again.
     pub(crate) fn update(&mut self, sim: &Sim) {
-        for key in self.next.keys().copied().collect::<Vec<_>>() {
-            self.skip_to(key, Offset(Count::LogStart(key.1, None).of(sim).unwrap_or(0)));
-        }
-        self.tally.records.retain(|(harm, _), _| *harm != Harm::Lost);
-        for (partition, lost) in account::lost_records(sim) {
-            self.add(Harm::Lost, partition.topic, u64::from(lost.record.count));
-        }
-    }
-
-    fn skip_to(&mut self, key: (Text, TopicPartition), offset: Offset) {
-        let next = self.next.entry(key).or_insert(offset);
-        let skipped = offset.saturating_sub(*next);
-        *next = offset.max(*next);
-        self.add(Harm::Skipped, key.1.topic, skipped);
-    }
-
-    fn add(&mut self, harm: Harm, topic: TopicId, records: u64) {
-        if records > 0 {
-            *self.tally.records.entry((harm, topic)).or_default() += records;
+        self.tally.records.clear();
+        for harm in self.tracker.finish(sim, self.start).harms {
+            let kind = match (harm.kind, harm.reader) {
+                (HarmKind::Lost, _) => Harm::Lost,
+                (HarmKind::Skipped, Some(Reader::Group(_))) => Harm::Skipped,
+                (HarmKind::ReadTwice, Some(Reader::Group(_))) => Harm::Duplicated,
+                (HarmKind::Failed, _) => Harm::Failed,
+                _ => continue,
+            };
+            if let Some(topic) = harm.topic {
+                *self.tally.records.entry((kind, topic)).or_default() += harm.count;
+            }
         }
     }
 
-    /// Forgets the damage so far, which is not the player's.
-    pub(crate) fn reset(&mut self) {
+    /// Forgets the damage up to this position.
+    pub(crate) fn reset(&mut self, start: Position) {
         self.tally = Tally::default();
+        self.start = start;
     }
 }

@@ -6,6 +6,7 @@ use crate::logs::Logs;
 use crate::metrics::{Dashboard, INTERVAL, Metric};
 use crate::safeguards::Safeguard;
 use crate::terminal::{self, Workstation};
+use kraftscope_core::account::Position;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeKind, StepId};
 use kraftscope_core::note::Note;
@@ -103,12 +104,12 @@ impl Shift {
         let history = crate::setup::cluster(&incident)?;
         let mut shift = Shift {
             names: history.names(),
+            ledger: Ledger::new(history.sim()),
             history,
             now: Time::ZERO,
             alerted: None,
             dashboard: Dashboard::default(),
             logs: Logs::default(),
-            ledger: Ledger::default(),
             workstation: Workstation::default(),
             entries: Vec::new(),
             marks: Vec::new(),
@@ -136,7 +137,7 @@ impl Shift {
         let alert = shift.next_sample.ok_or(unsampled)?;
         shift.pass(alert.since(shift.now));
         shift.alerted = Some(alert);
-        shift.ledger.reset();
+        shift.ledger.reset(Position::of(&shift.history));
         shift.first_safeguards = shift.safeguards();
         shift.workstation = Workstation::of(&shift);
         Ok(shift)
@@ -163,6 +164,7 @@ impl Shift {
         }
         let actions = self.workstation.actions;
         let (output, failed) = terminal::run(self, &entry.command);
+        self.ledger.update(self.history.sim());
         let (took, acted) = (self.elapsed() - at, self.workstation.actions > actions);
         self.entries.push(Entry { output, failed, took, acted, ..entry });
         self.entries[self.entries.len() - 1].clone()
@@ -261,6 +263,7 @@ impl Shift {
     }
 
     fn observe(&mut self) {
+        self.ledger.observe(&self.history);
         let (sim, event) = (self.history.sim(), self.history.event());
         let Some(step) = self.history.step_log(event) else { return };
         let Some(node) = step.node else { return };
@@ -276,7 +279,6 @@ impl Shift {
         }
         for note in self.history.notes_of(event) {
             self.dashboard.observe(sim, node, note);
-            self.ledger.observe(sim, node, note);
             self.logs.observe((sim, &self.names, &self.incident.apps), node, note);
             if let Note::CommandRefused { error, .. } = *note {
                 self.refusals.push(error);
@@ -304,8 +306,8 @@ impl Shift {
     fn sample(&mut self) {
         self.next_sample = Some(self.now + INTERVAL);
         self.dashboard.sample(self.history.sim(), &self.incident.apps, self.now);
-        self.ledger.update(self.history.sim());
         let Some(elapsed) = self.alerted.map(|alert| self.now.since(alert)) else { return };
+        self.ledger.update(self.history.sim());
         if self.incident.goals.iter().all(|goal| self.measure(goal).1) {
             self.healthy_since.get_or_insert(self.now);
         } else {

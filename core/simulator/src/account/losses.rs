@@ -1,16 +1,13 @@
 //! Why an acknowledged record was lost: how the first leader without it came to lack it.
 
-use super::notes_back_from;
 use super::records::is_committed;
 use super::state::log_of;
+use super::{HarmCause, Ledger, Position, Track, notes_back_from};
 use crate::check::Acknowledged;
 use crate::history::{History, NoteLog, Replay};
 use crate::sim::Sim;
 use kraftscope_protocol::id::{NodeId, StepId, TopicPartition};
-use kraftscope_protocol::note::{LeaderChoice, Note};
-
-/// How many of a broker's latest crashes and truncations are examined.
-const MAX_REMOVALS: usize = 4;
+use kraftscope_protocol::note::Note;
 
 /// How a record was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,12 +51,25 @@ pub fn explain_loss(history: &History, partition: TopicPartition, lost: &Acknowl
     }
     let successor = replay.sim().world().leader_of(partition)?.0?;
     let inquiry = Inquiry { history, partition, lost };
+    let ledger = Ledger::of(history, Position { event: replay.event(), time: replay.sim().now() });
+    let fate = ledger.fate(Track { producer: lost.record.producer, value: lost.record.value, partition });
     Some(LossReport {
         successor,
-        cause: inquiry.cause(successor, replay.event()),
+        cause: fate.and_then(|fate| loss_cause(fate.cause?)),
         was_visible: was_committed
             || notes_back_from(history, history.event()).any(|log| inquiry.exposes(log)),
     })
+}
+
+const fn loss_cause(cause: HarmCause) -> Option<LossCause> {
+    match cause {
+        HarmCause::PowerFailure { .. } => Some(LossCause::PowerFailure),
+        HarmCause::EmptyDisk { .. } => Some(LossCause::EmptyDisk),
+        HarmCause::Truncation { .. } => Some(LossCause::Truncation),
+        HarmCause::UncleanElection { .. } => Some(LossCause::UncleanElection),
+        HarmCause::Unreplicated { .. } | HarmCause::StaleLeader { .. } => Some(LossCause::Unreplicated),
+        _ => None,
+    }
 }
 
 struct Inquiry<'a> {
@@ -69,38 +79,6 @@ struct Inquiry<'a> {
 }
 
 impl Inquiry<'_> {
-    fn cause(&self, successor: NodeId, event: StepId) -> Option<LossCause> {
-        let own = notes_back_from(self.history, event).filter(|log| log.node == Some(successor));
-        let removals = own.filter_map(|log| match log.note {
-            Note::Crashed { lost: 1.., .. } => Some((log.event, LossCause::PowerFailure)),
-            Note::DiskReplaced { .. } | Note::LogDirReplaced { .. } => {
-                Some((log.event, LossCause::EmptyDisk))
-            }
-            Note::LogTruncated { partition, .. } if partition == self.partition => {
-                Some((log.event, LossCause::Truncation))
-            }
-            _ => None,
-        });
-        for (event, cause) in removals.take(MAX_REMOVALS) {
-            if self.held_before(event, successor) && !self.held_before(event.next(), successor) {
-                return Some(cause);
-            }
-        }
-        let election = notes_back_from(self.history, event).find_map(|log| match log.note {
-            Note::LeaderElected { partition, leader, choice, .. }
-                if (partition, leader) == (self.partition, successor) =>
-            {
-                Some(choice)
-            }
-            _ => None,
-        });
-        if election == Some(LeaderChoice::Unclean) {
-            Some(LossCause::UncleanElection)
-        } else {
-            (!self.lost.by_all).then_some(LossCause::Unreplicated)
-        }
-    }
-
     /// Whether the note makes the record readable. A replaced leader can do that too.
     fn exposes(&self, log: &NoteLog) -> bool {
         let (partition, offsets) = match log.note {

@@ -1,7 +1,9 @@
-//! Which records are committed, lost, expired, stored twice or stored only once.
+//! Which records are committed, lost, expired, stored twice or stored only once, as far as one state shows it.
+//!
+//! These functions are for views that cannot afford a replay. The result of a run uses its [`Ledger`].
 
 use super::state::{leader, log_of};
-use super::{Account, NOTICEABLE, notes_after};
+use super::{Account, HarmCause, HarmKind, Ledger, Position};
 use crate::check::Acknowledged;
 use crate::history::{History, NoteLog};
 use crate::sim::Sim;
@@ -9,7 +11,7 @@ use crate::sim::acked_records::AckedRecords;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Acks;
-use kraftscope_protocol::id::{NodeId, NodeKind, Offset, StepId, TopicPartition};
+use kraftscope_protocol::id::{NodeId, NodeKind, Offset, TopicId, TopicPartition};
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::Record;
@@ -24,19 +26,24 @@ pub fn is_committed(sim: &Sim, partition: TopicPartition, offset: Offset, record
 /// The acknowledged records that are gone: a later leader lacks them, or no disk has them. Empty without the checker.
 pub fn lost_records(sim: &Sim) -> impl Iterator<Item = (TopicPartition, Acknowledged)> {
     sim.checker().into_iter().flat_map(move |checker| {
-        let once_lost = checker.lost().map(|(partition, lost)| (partition, *lost));
-        let still_lost = once_lost.filter(move |(partition, lost)| {
+        let still_lost = checker.lost_unexpired().filter(move |(partition, lost)| {
             !leader_log(sim, *partition).is_some_and(|log| log.holds(lost.offset, &lost.record))
         });
         still_lost.chain(checker.destroyed(sim.world()))
     })
 }
 
-/// The number of [`lost_records`]. Without the checker it scans every log, and deleted records count as lost.
+/// The number of [`lost_records`]. Without the checker it scans every log, and is a lower bound once records have
+/// been deleted, because a log does not say which records it has dropped.
 pub fn lost_count(sim: &Sim) -> u64 {
     if sim.checker().is_some() {
         return lost_records(sim).map(|(_, lost)| u64::from(lost.record.count)).sum();
     }
+    let world = sim.world();
+    if (0..world.names().0.len()).any(|topic| world.is_topic_deleted(TopicId(topic as u16))) {
+        return 0;
+    }
+    let mut deleted = BTreeMap::new();
     let mut kept = AckedRecords::default();
     let mut kept_or_acknowledged = sim.promises().clone();
     for slot in &sim.world().slots {
@@ -44,6 +51,8 @@ pub fn lost_count(sim: &Sim) -> u64 {
             if leader(sim, partition).is_some_and(|leader| leader != slot.id) {
                 continue;
             }
+            let start = deleted.entry(partition).or_insert(u64::MAX);
+            *start = replica.log_start().0.min(*start);
             let remote = sim.world().remote.iter().flat_map(|tier| tier.segments(partition));
             let own = remote.filter(|segment| segment.is_readable() && segment.matches(replica));
             for record in own.map(|segment| &segment.files.log).chain([&replica.log]).flat_map(series) {
@@ -52,29 +61,37 @@ pub fn lost_count(sim: &Sim) -> u64 {
             }
         }
     }
-    kept_or_acknowledged.count() - kept.count()
+    (kept_or_acknowledged.count() - kept.count()).saturating_sub(deleted.values().sum())
 }
 
-/// How many of the records that were sent with `acks=0` the leaders lack. Recent ones may still be on their way.
+/// How many of the records that were sent with `acks=0` are lost.
 pub fn unnoticed_losses(history: &History) -> u32 {
-    let settled = notes_after(history, StepId(0)).filter(|log| log.time + NOTICEABLE < history.now());
-    missing_records(history.sim(), settled.copied())
+    let harms = Ledger::of(history, Position::default()).harms;
+    let unnoticed = harms.iter().filter(|harm| {
+        harm.kind == HarmKind::LostUnacknowledged
+            && !matches!(harm.cause, Some(HarmCause::ProducerCrashed { .. }))
+    });
+    unnoticed.map(|harm| harm.count as u32).sum()
 }
 
-/// How many of the records that these notes send with `acks=0` the leaders lack.
+/// How many of the records that these notes send with `acks=0` the leaders lack, except any that they may have deleted.
 pub fn missing_records(sim: &Sim, notes: impl Iterator<Item = NoteLog>) -> u32 {
     let mut stored = BTreeMap::new();
     let batches = notes.filter_map(|sent| {
         let Note::BatchSent { partition, first, count, acks: Acks::Zero, .. } = sent.note else {
             return None;
         };
-        let log = leader_log(sim, partition).filter(|log| log.start() == Offset(0))?;
+        let log = leader_log(sim, partition)?;
+        let producer = sent.node?;
+        if log.start() > Offset(0) && first < series(log).find(|record| record.producer == producer)?.value {
+            return None;
+        }
         let records = stored.entry(partition).or_insert_with(|| {
             let mut records = AckedRecords::default();
             series(log).for_each(|record| insert(&mut records, &record));
             records
         });
-        (!records.holds(sent.node?, first)).then_some(count)
+        (!records.holds(producer, first)).then_some(count)
     });
     batches.sum()
 }

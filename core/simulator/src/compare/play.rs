@@ -4,7 +4,7 @@
 //! because differences between modes are the point of the comparison.
 
 use super::{Summary, Variant};
-use crate::account::{Account, Phase};
+use crate::account::{Account, LedgerTracker, Phase};
 use crate::history::{History, Position};
 use crate::scenario::target::{self, Inapplicable};
 use crate::scenario::{Condition, Line, Scenario, actions};
@@ -81,14 +81,16 @@ fn run(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<(Outco
     let genesis = variant.of(&scenario.genesis)?;
     let mut sim = Sim::new(genesis).map_err(|error| error.0)?;
     sim.measure();
+    let tracker = LedgerTracker::new(&sim);
     let mut player =
-        Player { sim, step: Step::default(), unmet: Vec::new(), actions: Vec::new(), max_events };
+        Player { sim, tracker, step: Step::default(), unmet: Vec::new(), actions: Vec::new(), max_events };
     for (number, line) in &scenario.lines {
         player.line(*number, line)?;
     }
+    let ledger = player.tracker.finish(&player.sim, Position::default());
     let outcome = Outcome {
         variant: variant.name(&scenario.genesis),
-        summary: Summary::of(&player.sim).expect("the run is measured"),
+        summary: Summary::with_ledger(&player.sim, &ledger).expect("the run is measured"),
         unmet: player.unmet,
         end: player.sim.now(),
         events: player.sim.event().0,
@@ -98,6 +100,7 @@ fn run(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<(Outco
 
 struct Player {
     sim: Sim,
+    tracker: LedgerTracker,
     step: Step,
     unmet: Vec<Unmet>,
     actions: Actions,
@@ -144,7 +147,11 @@ impl Player {
         if self.sim.event().0 >= self.max_events {
             return Err(format!("this needs more than {} events; use a shorter time", self.max_events));
         }
-        Ok(self.sim.step_into(&mut self.step))
+        let has_stepped = self.sim.step_into(&mut self.step);
+        if has_stepped {
+            self.tracker.observe(&self.sim, &self.step);
+        }
+        Ok(has_stepped)
     }
 
     /// Runs all events up to this time, and advances the clock to it.
@@ -165,7 +172,7 @@ impl Player {
         let end = Time(self.sim.now().0.saturating_add(MAX_WAIT));
         while !condition.holds(&self.sim, self.notes()) {
             let over = self.sim.now() >= end || self.sim.event().0 >= self.max_events;
-            if over || !self.sim.step_into(&mut self.step) {
+            if over || !self.forward()? {
                 self.leave(line, text, Inapplicable::NotNow(format!("'{text}' never became true")));
                 break;
             }
@@ -192,6 +199,7 @@ impl Player {
                     let done = self.sim.apply_into(action, &mut step);
                     self.step = step;
                     if done.is_ok() {
+                        self.tracker.observe(&self.sim, &self.step);
                         self.actions.push((Position { event, time: self.sim.now() }, action));
                     }
                     done.map_err(|refusal| Inapplicable::NotNow(refusal.to_string()))

@@ -1,6 +1,6 @@
 //! The figures for a run, as shown in the comparison table.
 
-use crate::account;
+use crate::account::{self, Ledger};
 use crate::measure::Meter;
 use crate::measure::traffic::Tally;
 use crate::sim::Sim;
@@ -54,7 +54,7 @@ pub struct Summary {
     pub apis: Vec<(&'static str, Tally)>,
 }
 
-/// The current number of lost records. This can scan every record, so call it only at the end of a run or on request.
+/// The current [`account::lost_count`]. This can scan every record, so call it only at the end of a run or on request.
 pub fn lost(sim: &Sim, _: &Meter) -> u64 {
     account::lost_count(sim)
 }
@@ -238,7 +238,12 @@ impl Figure {
 }
 
 impl Summary {
-    /// All figures for a run, or `None` if it is not being measured.
+    /// All figures for a run with this ledger, or `None` if it is not being measured.
+    pub fn with_ledger(sim: &Sim, ledger: &Ledger) -> Option<Summary> {
+        Some(Summary { lost: ledger.lost_acknowledged, ..sim.meter()?.summary(sim) })
+    }
+
+    /// Like [`Summary::with_ledger`], but with only the losses that the final state shows.
     pub fn of(sim: &Sim) -> Option<Summary> {
         let meter = sim.meter()?;
         Some(Summary { lost: lost(sim, meter), ..meter.summary(sim) })

@@ -96,7 +96,7 @@ impl Findings {
             wait,
             write,
             victims: victims(history, partition),
-            summary: Summary::of(history.sim()).unwrap_or_default(),
+            summary: Summary::with_ledger(history.sim(), account.ledger()).unwrap_or_default(),
         }
     }
 
