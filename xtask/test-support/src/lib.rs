@@ -1,4 +1,5 @@
 //! A development dependency of every crate that uses the core. Its manifest says why.
+pub mod runs;
 pub mod sentences;
 
 pub use launch::{Prerequisite, find_program, fixed_sample, is_ci, python_in, sample, sample_unless_ci};

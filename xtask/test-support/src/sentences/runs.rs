@@ -1,5 +1,6 @@
 //! Random runs with the faults that a student can cause in the sandbox.
 
+use crate::runs::pick;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
@@ -69,8 +70,4 @@ fn fault(history: &History, rng: &mut Rng) -> String {
 fn play(history: &mut History, text: &str) {
     let line = Line::parse(text, &history.names()).unwrap_or_else(|error| panic!("{text}: {error}"));
     let _ = play_line(history, &line);
-}
-
-fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
-    choices[rng.below(choices.len() as u32) as usize]
 }
