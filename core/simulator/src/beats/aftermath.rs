@@ -23,6 +23,10 @@ const MAX_RETURNS: usize = 8;
 pub(super) struct Aftermath {
     /// The roles at the start and after each change.
     roles: Vec<Roles>,
+    /// The time of the last change.
+    changed: Time,
+    /// When a producer last wrote to a deposed leader.
+    misdirected: Time,
     /// The time of the last change, reaction or waiting write.
     disturbed: Time,
     /// When a reader last worked on its backlog.
@@ -61,6 +65,8 @@ impl Aftermath {
     pub(super) fn new(sim: &Sim, disturbed: Time) -> Aftermath {
         Aftermath {
             roles: Vec::from([Roles::of(sim, &sim.view(0))]),
+            changed: sim.now(),
+            misdirected: Time::ZERO,
             disturbed,
             caught_up: Time::ZERO,
             housekeeping_end: Time::ZERO,
@@ -75,8 +81,10 @@ impl Aftermath {
         self.disturbed.max(self.caught_up) + TAIL
     }
 
-    pub(super) fn is_cycling(&self) -> bool {
-        self.roles.iter().filter(|roles| Some(*roles) == self.roles.last()).count() > MAX_RETURNS
+    /// Whether even fresh metadata has not led a producer to the leader, or the roles go round in circles.
+    pub(super) fn is_endless(&self, sim: &Sim) -> bool {
+        self.misdirected > self.changed + sim.world().genesis.settings.metadata_max_age + TAIL
+            || self.roles.iter().filter(|roles| Some(*roles) == self.roles.last()).count() > MAX_RETURNS
     }
 
     /// Ignores the changes of the next few seconds.
@@ -103,6 +111,7 @@ impl Aftermath {
         }
         if has_changed {
             self.roles.push(roles);
+            self.changed = sim.now();
             self.reactions.clear();
             self.cutoffs.clear();
             self.disturb(sim.now());
@@ -149,6 +158,7 @@ impl Aftermath {
             Note::BatchSent { partition, leader, acks: Acks::Zero | Acks::One, attempt, .. }
                 if attempt <= 1 && account::leader(sim, partition).is_some_and(|actual| actual != leader) =>
             {
+                self.misdirected = log.time;
                 self.disturb(log.time);
             }
             _ => {}

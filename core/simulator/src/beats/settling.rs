@@ -32,8 +32,8 @@ const MAX_WAIT: Span = Span::secs(3600);
 /// To be sure of the end, it simulates past it for as long as the cluster's longest timeout. Those events stay in the
 /// history, after the cursor.
 ///
-/// Returns `false` if it had to stop early: it needs more than `max_events` events or an hour, faults are random, or the
-/// cluster keeps going through the same states.
+/// Returns `false` if it had to stop early: it needs more than `max_events` events or an hour, faults are random, the
+/// cluster keeps going through the same states, or a producer keeps losing records to a deposed leader.
 pub fn settle(history: &mut History, max_events: u64) -> bool {
     let start = Position::of(history);
     let done = history.interventions().iter().filter(|done| done.event <= start.event);
@@ -41,11 +41,13 @@ pub fn settle(history: &mut History, max_events: u64) -> bool {
     let mut aftermath = Aftermath::new(history.sim(), delays.map(end_of).fold(start.time, Time::max));
     let is_random = has_random_faults(history.sim());
     let deadline = start.time + if is_random { HORIZON } else { MAX_WAIT };
-    while history.now() < deadline && !aftermath.is_cycling() {
+    let mut last_pending = start.time;
+    let mut is_final = false;
+    while !is_final && history.now() < deadline && !aftermath.is_endless(history.sim()) {
         let previous = Position::of(history);
         let budget = max_events.saturating_sub(previous.event.0 - start.event.0);
         if !history.run_to(previous.time + SAMPLE_INTERVAL, budget) {
-            return false;
+            break;
         }
         let sim = history.sim();
         let view = sim.view(0);
@@ -54,13 +56,16 @@ pub fn settle(history: &mut History, max_events: u64) -> bool {
             aftermath.begin_housekeeping(sim.now());
         }
         aftermath.observe(sim, &view, notes_after(history, previous.event));
-        let is_quiet = sim.now() >= aftermath.end() + longest_timeout(sim, &view) + TIMEOUT_MARGIN;
-        if is_quiet && !is_random && !aftermath.may_continue(sim, &view) {
-            history.run_to(lull(history, start.event, aftermath.end()), 0);
-            return true;
+        let is_quiet = sim.now() >= aftermath.end() + longest_timeout(sim, &view);
+        if is_random || !is_quiet || aftermath.may_continue(sim, &view) {
+            last_pending = sim.now();
         }
+        is_final = sim.now() >= last_pending + TIMEOUT_MARGIN;
     }
-    false
+    if !is_random && aftermath.end() + SAMPLE_INTERVAL <= history.now() {
+        history.run_to(lull(history, start.event, aftermath.end()), 0);
+    }
+    is_final
 }
 
 /// Whether nothing that the actions since this position have set off is still pending at the cursor.

@@ -13,6 +13,7 @@ mod recordings;
 mod replay;
 mod scenario_errors;
 mod script_clock;
+mod settling;
 mod show_metadata;
 mod sites;
 mod snapshots;
