@@ -105,6 +105,12 @@ impl Assumption {
         }
     }
 
+    /// Whether it changes something that one of these variations determines.
+    pub(super) fn undoes(&self, variations: &[Variation]) -> bool {
+        let Change::Actions(actions) = &self.change else { return false };
+        variations.iter().any(|variation| variation.overrides(actions))
+    }
+
     /// Makes an assumption such as "every in-sync replica crashes" act on the nodes that have that role in another cluster.
     pub(super) fn follow_roles(&mut self, offers: &[Assumption]) {
         let names_roles = self.nodes.is_empty() || self.name == "isolate-two";

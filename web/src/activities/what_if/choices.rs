@@ -7,9 +7,8 @@ use super::script::{Instruction, Script};
 use super::script_run::{IMPOSSIBLE, ScriptRun};
 use super::seed_search;
 use super::variation::Variation;
-use crate::i18n::outcome::fork;
 use kraftscope_core::beats::{Position, Subject};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, read};
 use kraftscope_core::sim::genesis::Genesis;
 use std::mem::discriminant;
 use std::rc::Rc;
@@ -121,7 +120,8 @@ impl Choices {
         self.base.variations == variations
     }
 
-    /// Plays a plan with the old settings. A line that does by hand what a changed setting controls is left out here too.
+    /// Plays a plan with the settings that the user had when choosing, even if the card would go on to change them.
+    /// A line that does by hand what a changed setting controls is left out here too.
     pub(super) fn baseline(&self, plan: &Plan) -> Result<ScriptRun, &'static str> {
         // A script that the base run has already played to its end need not be repeated.
         let played = &self.base.script;
@@ -129,9 +129,15 @@ impl Choices {
         let first_new = plan.first_new.or(is_played.then_some(played.lines.len()));
         let mut plan = Plan { script: plan.script.clone(), first_new };
         for line in &mut plan.script.lines {
-            if let Instruction::Text(text) = &line.instruction
-                && self.variations.iter().any(|variation| variation.is_bypassed_by(text))
-            {
+            let Instruction::Text(text) = &line.instruction else { continue };
+            let actions = read(&self.base.history, text).unwrap_or_default();
+            let is_ahead = line.end.event > self.cursor.event;
+            let is_left_out = |variation: &Variation| {
+                let is_setting = !matches!(variation, Variation::Replicas(_));
+                variation.is_bypassed_by(&actions)
+                    || (is_ahead && is_setting && variation.overrides(&actions))
+            };
+            if self.variations.iter().any(is_left_out) {
                 line.instruction = Instruction::Wait(None);
                 plan.first_new = None;
             }
@@ -144,7 +150,7 @@ impl Choices {
         let mut run = match plan.first_new.filter(|_| self.shares_cluster(variations)) {
             Some(index) => {
                 let script = Script { lines: plan.script.lines[..index].to_vec() };
-                let history = fork(&self.base.history, script.end().event);
+                let history = self.base.history.fork(script.end().event);
                 ScriptRun {
                     skipped: self.base.skipped.clone(),
                     keeps_names: true,

@@ -31,10 +31,11 @@ use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion, Origin};
 use crate::model::navigation::Section;
 use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
+use crate::run::reel::Next;
 use crate::run::session::Session;
 use assumption::Change;
 use choices::Choices;
-use kraftscope_core::beats::{Beat, Position, Subject};
+use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::ClusterView;
@@ -139,7 +140,7 @@ impl Activity for WhatIfState {
     fn hooks(&self) -> Hooks {
         let stored_text =
             |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        Hooks { stored_text, ..DIVERTING }
+        Hooks { stored_text, find_beat, show_before, ..DIVERTING }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -277,6 +278,9 @@ fn choices_with(model: &Model, assumption: Assumption) -> (Choices, Vec<Assumpti
 
 /// The error is the key of a text.
 fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'static str> {
+    if model.activity.get::<WhatIfState>().is_some_and(|it| assumption.undoes(&it.route.choices.variations)) {
+        return Err(script_run::IMPOSSIBLE);
+    }
     let (choices, timed_offers) = choices_with(model, assumption);
     let subject = choices.scene();
     let route = Route::of(choices)?;
@@ -306,6 +310,25 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     model.start_excursion(subject, start, end);
     model.next_beat();
     Ok(())
+}
+
+/// Where the beats end, if playback skips from there to the picture of the result.
+fn skip_start(model: &Model) -> Option<Position> {
+    let route = &model.activity.get::<WhatIfState>()?.route;
+    (route.story_end.event < route.end).then_some(route.story_end)
+}
+
+fn find_beat(model: &mut Model, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
+    let Some(until) = skip_start(model) else { return model.find_beat(stretch, go_on) };
+    let next = model.find_beat(Stretch { until: Some(until), ..stretch }, go_on);
+    if next == Next::End {
+        model.skip();
+    }
+    next
+}
+
+fn show_before(model: &mut Model, until: Position) {
+    model.show_before(skip_start(model).map_or(until, |start| start.min(until)));
 }
 
 /// Handles the messages that start a what-if, or mean something else during one.

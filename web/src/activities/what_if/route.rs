@@ -6,20 +6,16 @@ use super::script::{Instruction, ScriptLine};
 use super::script_run::{MAX_WAIT_EVENTS, ScriptRun};
 use super::variation::Variation;
 use crate::i18n::outcome::{self, Run};
-use kraftscope_core::account::HORIZON;
-use kraftscope_core::beats::{self, Kind, Position, Subject};
+use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
 use kraftscope_core::scenario;
 use kraftscope_core::sim::action::Action;
-use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
 use std::rc::Rc;
 
-/// How long an election is left alone after the script. Its timeouts are a few seconds.
-const ELECTION_HORIZON: Span = Span::secs(20);
 /// The most beats that are shown after the script.
 const MAX_BEATS: usize = 24;
 /// How many fruitless attempts are shown at the end, such as pre-votes without a majority.
@@ -35,9 +31,14 @@ pub(super) struct Route {
     /// The index of the line with which playback starts.
     pub(super) first_line: usize,
     pub(super) start: Position,
+    /// Where the last beat ends. Playback skips from there to `end`.
+    pub(super) story_end: Position,
+    /// The event whose picture shows the result.
     pub(super) end: StepId,
-    /// Where each beat between the two starts.
+    /// Where each beat starts.
     pub(super) beat_starts: Vec<Position>,
+    /// No pending timeout can change the result. Otherwise the run has stopped early.
+    pub(super) is_final: bool,
 }
 
 impl Route {
@@ -56,18 +57,28 @@ impl Route {
         if let Some(done) = actions.take_while(|done| matches!(done.action, Action::SetTimer(..))).last() {
             start = Position { event: done.event, time: done.time };
         }
-        let end = find_end(&mut run.history, scene, start);
-        let until = Position { event: end, time: run.history.time_of(end).unwrap_or_default() };
-        let beats = beats::between(&run.history, scene, (start, until), false);
+        let script_end = run.history.event();
+        let is_final = settle(&mut run.history);
+        let (story_end, end) = find_ends(&run.history, scene, start, script_end);
+        let beats = beats::between(&run.history, scene, (start, story_end), false);
         let beat_starts = beats.iter().map(|beat| beat.from).collect();
-        Ok(Route { choices, plan, run: Rc::new(run), first_line, start, end, beat_starts })
+        Ok(Route {
+            choices,
+            plan,
+            run: Rc::new(run),
+            first_line,
+            start,
+            story_end,
+            end,
+            beat_starts,
+            is_final,
+        })
     }
 }
 
-/// Leaves the cluster alone until it has dealt with everything.
-pub(super) fn settle(history: &mut History, subject: Subject) {
-    let horizon = if subject == Subject::Quorum { ELECTION_HORIZON } else { HORIZON };
-    history.seek_time(history.now() + horizon, MAX_WAIT_EVENTS);
+/// Leaves the cluster alone until it has dealt with everything. Returns `false` if the run has to stop early.
+pub(super) fn settle(history: &mut History) -> bool {
+    beats::settle(history, MAX_WAIT_EVENTS)
 }
 
 /// The line from which playback shows what the variations change. If the script has nothing to show, the cluster shows
@@ -133,23 +144,35 @@ fn demonstration(view: &ClusterView, variation: Variation, subject: Subject) -> 
     fault.into_iter().chain(offers::send(view, subject)).collect()
 }
 
-/// Lets the cluster run on, and returns the event after which it only waits or tries in vain.
-fn find_end(history: &mut History, subject: Subject, start: Position) -> StepId {
+/// The end of the beats that are worth showing, and the event whose picture shows the result of the settled run.
+fn find_ends(history: &History, subject: Subject, start: Position, script_end: StepId) -> (Position, StepId) {
     let last_action = history.interventions().last().map_or(start.event, |done| done.event.max(start.event));
-    let script_end = history.event();
-    settle(history, subject);
-    let mut beats = beats::between(history, subject, (start, Position::of(history)), false);
-    beats.truncate(beats.partition_point(|beat| beat.to.event <= script_end) + MAX_BEATS);
-    beats.retain(|beat| !beat.is_lapse());
+    let end_of = |beats: &[Beat]| last_news(beats).unwrap_or(script_end).max(last_action);
+    let beats = beats::between(history, subject, (start, Position::of(history)), false);
+    // A steady workload has no beats, but the outcome can be about one of its records.
+    let end = outcome::evidence(subject, Run::new(history, start), end_of(&beats));
+    let limit = beats.partition_point(|beat| beat.to.event <= script_end) + MAX_BEATS;
+    let told = end_of(&beats[..limit.min(beats.len())]);
+    let omits_beats = beats.iter().any(|beat| !beat.is_lapse() && (told..end).contains(&beat.from.event));
+    let event = if omits_beats { told } else { end };
+    (Position { event, time: history.time_of(event).unwrap_or_default() }, end)
+}
+
+/// The event after which these beats only wait or try in vain.
+fn last_news(beats: &[Beat]) -> Option<StepId> {
     let is_attempt = |kind| {
         matches!(
             kind,
-            Kind::PreVote | Kind::Candidate | Kind::Ballot | Kind::Follow | Kind::Reject | Kind::Retry
+            Kind::PreVote
+                | Kind::Candidate
+                | Kind::Ballot
+                | Kind::Follow
+                | Kind::Reject
+                | Kind::Retry
+                | Kind::GiveUp
         )
     };
-    let attempts = beats.iter().rev().take_while(|beat| is_attempt(beat.kind)).count();
-    beats.truncate(beats.len() - attempts.saturating_sub(MAX_LAST_ATTEMPTS));
-    let last_beat = beats.last().map_or(script_end, |beat| beat.to.event).max(last_action);
-    // A steady workload has no beats, but the outcome can be about one of its records.
-    outcome::evidence(subject, Run::new(history, start), last_beat)
+    let mut backwards = beats.iter().rev().filter(|beat| !beat.is_lapse());
+    let attempts = backwards.clone().take_while(|beat| is_attempt(beat.kind)).count();
+    backwards.nth(attempts.saturating_sub(MAX_LAST_ATTEMPTS)).map(|beat| beat.to.event)
 }

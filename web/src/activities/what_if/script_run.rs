@@ -9,9 +9,9 @@ use super::script::{Instruction, Milestone, Script, ScriptLine, kind_of};
 use super::variation::Variation;
 use crate::model::split_vote;
 use kraftscope_core::beats::{Position, Subject};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, read};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::node::Timer;
+use kraftscope_core::node::{Command, Timer};
 use kraftscope_core::scenario::Condition;
 use kraftscope_core::sim::NotEnabled;
 use kraftscope_core::sim::action::Action;
@@ -98,13 +98,23 @@ impl ScriptRun {
         let text = self.renamed(original);
         let applies = match text.strip_prefix("until ") {
             Some(condition) => self.until(condition, usual_end),
-            None if self.variations.iter().any(|variation| variation.overrides(&text)) => false,
-            None => Lesson::play(&mut self.history, std::slice::from_ref(&text)).is_ok(),
+            None => self.act(&text),
         };
         if !applies {
             self.skipped.push(text);
         }
         self.renamed(original)
+    }
+
+    /// Plays a line unless a variation takes its place, and returns whether it applies.
+    fn act(&mut self, text: &str) -> bool {
+        let actions = read(&self.history, text).unwrap_or_default();
+        if self.variations.iter().any(|variation| variation.overrides(&actions)) {
+            // Another replication factor does not move the replicas as the line would.
+            return !actions.iter().any(|it| matches!(it, Action::Call(_, Command::Reassign { .. })));
+        }
+        !self.variations.iter().any(|variation| variation.is_bypassed_by(&actions))
+            && Lesson::play(&mut self.history, &[text.to_owned()]).is_ok()
     }
 
     /// Waits for a condition. If another controller meets it first, that one takes over the part of the named one.
@@ -165,7 +175,8 @@ impl ScriptRun {
     }
 
     /// Applies assumptions in an order that does not depend on the order in which they were chosen.
-    fn suppose(&mut self, assumptions: &mut [Assumption], subject: Subject) -> Result<(), &'static str> {
+    fn suppose(&mut self, assumptions: &mut Vec<Assumption>, subject: Subject) -> Result<(), &'static str> {
+        assumptions.retain(|assumption| !assumption.undoes(&self.variations));
         let current = offers::faults_and_repairs(&self.history, subject);
         for assumption in assumptions.iter_mut() {
             // In a smaller quorum, the controller with the same role replaces a missing one.

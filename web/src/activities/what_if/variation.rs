@@ -2,13 +2,23 @@
 
 use super::offers;
 use crate::i18n::words::Words;
+use kraftscope_core::account::voters;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
+use kraftscope_core::id::Text;
+use kraftscope_core::node::Command;
+use kraftscope_core::process::Process;
+use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::view::ClusterView;
 
-/// One difference in a cluster's setup. A topic's or a producer's setting changes for all of them.
+const IDEMPOTENCE: &str = "enable.idempotence";
+
+/// One difference in a cluster's setup. A topic's or a producer's setting changes for all of them, and for
+/// the whole run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Variation {
     Controllers(u8),
@@ -80,13 +90,13 @@ impl Variation {
             }
             Variation::SessionTimeout(_) => return Some(words.span(settings.broker_session_timeout)),
             Variation::LagLimit(_) => return Some(words.span(settings.replica_lag_time_max)),
-            Variation::Controllers(_) => ("controllers", view.controllers.len() as u32),
+            Variation::Controllers(_) => ("controllers", voters(sim).len()),
             Variation::Replicas(_) => ("replicas", offers::partition(&view, subject)?.replicas.len()),
             Variation::MinIsr(_) => ("min-isr", offers::partition(&view, subject)?.min_isr),
             Variation::UncleanElection(_) => {
                 ("unclean", offers::partition(&view, subject)?.unclean_election.into())
             }
-            Variation::NoIdempotence => ("idempotence", settings.enable_idempotence.is_on().into()),
+            Variation::NoIdempotence => ("idempotence", has_idempotence(sim, &view).into()),
             Variation::NoPreVote => ("pre-vote", settings.features.pre_vote.into()),
             Variation::AnotherConsumer => return None,
         };
@@ -107,22 +117,38 @@ impl Variation {
         matches!(self, Variation::Controllers(_) | Variation::NoPreVote)
     }
 
-    /// Whether this line of a script would undo the variation.
-    pub(super) fn overrides(self, line: &str) -> bool {
+    /// Whether one of these actions changes the same thing.
+    pub(super) fn overrides(self, actions: &[Action]) -> bool {
+        let sets_idempotence = |action: &Action| matches!(action, Action::Configure(Change::Setting(_, key, _)) if key.as_str() == IDEMPOTENCE);
+        let configures = |wanted| {
+            commands(actions).any(|it| matches!(it, Command::ConfigureTopic { key, .. } if key == wanted))
+        };
         match self {
-            Variation::Acks(_) => line.starts_with("acks "),
-            Variation::MinIsr(_) => line.contains("min.insync.replicas") || line.starts_with("min-isr "),
-            Variation::UncleanElection(_) => line.contains("unclean"),
-            _ => false,
+            Variation::Acks(_) => commands(actions).any(|it| matches!(it, Command::SetAcks(_))),
+            Variation::MinIsr(_) => configures(TopicConfig::MinInsyncReplicas),
+            Variation::UncleanElection(_) => configures(TopicConfig::UncleanLeaderElectionEnable),
+            Variation::NoIdempotence => actions.iter().any(sets_idempotence),
+            Variation::Replicas(count) => commands(actions).any(|it| {
+                matches!(it, Command::Reassign { target: Some(target), .. } if target.len() != u32::from(count))
+            }),
+            Variation::Controllers(_) => {
+                commands(actions).any(|it| matches!(it, Command::AddVoter(_) | Command::RemoveVoter(_)))
+            }
+            // No action changes these.
+            Variation::SessionTimeout(_)
+            | Variation::LagLimit(_)
+            | Variation::NoPreVote
+            | Variation::AnotherConsumer => false,
         }
     }
 
-    /// Whether this line of a script has the setting's effect whatever its value is.
-    pub(super) fn is_bypassed_by(self, line: &str) -> bool {
-        matches!(self, Variation::UncleanElection(_)) && line.contains("elect ") && self.overrides(line)
+    /// Whether one of these actions has the setting's effect whatever its value is.
+    pub(super) fn is_bypassed_by(self, actions: &[Action]) -> bool {
+        matches!(self, Variation::UncleanElection(_))
+            && commands(actions).any(|it| matches!(it, Command::ElectLeader { unclean: true, .. }))
     }
 
-    /// The changed cluster, or `None` if it would be the same.
+    /// The changed cluster, or `None` if it has no such setting.
     pub(super) fn apply(self, original: &Genesis) -> Option<Genesis> {
         let mut genesis = original.clone();
         let settings = &mut genesis.settings;
@@ -143,10 +169,35 @@ impl Variation {
                 settings.set("broker.session.timeout.ms", &millis(span)).ok()?
             }
             Variation::LagLimit(span) => settings.set("replica.lag.time.max.ms", &millis(span)).ok()?,
-            Variation::NoIdempotence => settings.set("enable.idempotence", "false").ok()?,
+            Variation::NoIdempotence => {
+                settings.set(IDEMPOTENCE, "false").ok()?;
+                for producer in original.producer_ids() {
+                    genesis.nodes.set(producer, Text::new(IDEMPOTENCE)?, Text::new("-")?);
+                }
+            }
             Variation::NoPreVote => settings.features.set("pre_vote", "off").ok()?,
-            Variation::AnotherConsumer => genesis.consumers.push(original.consumers.last()?.clone()),
+            Variation::AnotherConsumer => {
+                let mut spec = original.consumers.last()?.clone();
+                // With the same instance id, it would replace the other member.
+                spec.instance = None;
+                genesis.consumers.push(spec);
+            }
         }
-        (genesis != *original).then_some(genesis)
+        Some(genesis)
     }
+}
+
+/// Whether some producer is idempotent, or will be when it starts.
+pub(super) fn has_idempotence(sim: &Sim, view: &ClusterView) -> bool {
+    view.producers.iter().any(|producer| match sim.world().process(producer.id) {
+        Some(Process::Producer(running)) => running.transactions.is_some(),
+        _ => sim.settings_of(producer.id).is_idempotent(producer.acks),
+    })
+}
+
+fn commands(actions: &[Action]) -> impl Iterator<Item = Command> {
+    actions.iter().filter_map(|action| match *action {
+        Action::Call(_, command) | Action::Ask(command) => Some(command),
+        _ => None,
+    })
 }

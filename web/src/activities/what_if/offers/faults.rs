@@ -2,12 +2,14 @@
 
 use super::{Situation, partition, send};
 use crate::activities::what_if::assumption::{Assumption, Change};
+use kraftscope_core::account::{self, are_connected, working_controller};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario;
+use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::{self, Action};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView, QuorumRole};
@@ -16,6 +18,8 @@ use kraftscope_core::view::{Health, PartitionView, QuorumRole};
 const FREEZE: Span = Span::secs(12);
 /// The delay of a slow follower, which stays in sync.
 const SLOWNESS: Span = Span::secs(2);
+/// The time that a write gets to reach the leader's log.
+const WRITE_TIME: Span = Span::millis(300);
 
 fn crashes(nodes: &[NodeId]) -> Vec<Action> {
     nodes.iter().map(|node| Action::Crash(*node, Loss::Nothing)).collect()
@@ -34,6 +38,27 @@ fn single(action: Action) -> Assumption {
 impl Situation<'_> {
     fn is_linked(&self, from: NodeId, to: NodeId) -> bool {
         !self.history.sim().net().is_cut(Link { from, to })
+    }
+
+    /// Those of the nodes that can crash, which includes the frozen ones.
+    fn alive(&self, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+        nodes.filter(|node| self.history.sim().world().health(*node) != Health::Down).collect()
+    }
+
+    /// The line that writes a record, if a rehearsal shows that the leader appends it in time without its followers.
+    fn prompt_write(&self, row: &PartitionView, leader: NodeId) -> Option<String> {
+        let action = send(self.view, self.subject)?;
+        let mut sim = self.history.sim().clone();
+        let end_of = |sim: &Sim| Some(account::log_of(sim, leader, row.partition)?.end());
+        for follower in row.replicas.without(leader).iter() {
+            sim.apply(Action::Cut(Link { from: leader, to: follower })).ok()?;
+        }
+        let deadline = sim.now() + WRITE_TIME;
+        let mut step = sim.apply(action).ok()?;
+        while sim.next_due().is_some_and(|due| due < deadline) && sim.step_into(&mut step) {}
+        let is_appended =
+            account::leader(&sim, row.partition) == Some(leader) && end_of(&sim) > end_of(self.history.sim());
+        is_appended.then(|| scenario::actions::show(&action, &self.history.names()))
     }
 
     pub(super) fn quorum_faults(&self) -> Vec<Assumption> {
@@ -87,7 +112,7 @@ impl Situation<'_> {
         let running: Vec<NodeId> = row.replicas.iter().filter(|node| self.is_up(*node)).collect();
         let leader = row.leader.filter(|node| self.is_up(*node));
         let followers: Vec<NodeId> = running.iter().copied().filter(|node| Some(*node) != leader).collect();
-        let in_sync: Vec<NodeId> = row.isr.iter().filter(|node| self.is_up(*node)).collect();
+        let in_sync = self.alive(row.isr.iter());
         let mut assumptions =
             Vec::from_iter(leader.map(|node| Assumption::named("crash-leader", &[], crashes(&[node]))));
         assumptions.extend(crashes(&followers).into_iter().take(2).map(single));
@@ -107,27 +132,34 @@ impl Situation<'_> {
             ));
         }
         let Some(leader) = leader else { return assumptions };
-        assumptions.extend(self.crash_before_copy(leader, &followers));
-        if in_sync.len() == running.len() {
-            assumptions.extend(self.stale_survivor(leader, &followers));
+        let write = self.prompt_write(row, leader);
+        if let Some(write) = &write {
+            assumptions.extend(self.crash_before_copy(leader, &followers, write));
+        }
+        if running.iter().all(|node| row.isr.contains(*node)) {
+            assumptions.extend(self.stale_survivor(row, &followers, write));
         }
         if followers.len() > 1 {
             let pair = [leader, followers[0]];
             assumptions.push(Assumption::named("crash-two", &pair, crashes(&pair)));
-            assumptions.extend(self.during_write("crash-followers", &[], crashes(&followers)));
+            let all = self.alive(row.replicas.without(leader).iter());
+            assumptions.extend(self.during_write("crash-followers", &[], crashes(&all)));
         }
         assumptions.push(single(Action::PauseFor(leader, FREEZE)));
         assumptions.push(single(Action::Call(leader, Command::ShutDown)));
-        let outage = running.iter().map(|node| Action::Crash(*node, Loss::Unflushed));
+        let brokers = self.alive(self.view.brokers.iter().map(|broker| broker.id));
+        let outage = brokers.iter().map(|node| Action::Crash(*node, Loss::Unflushed));
         assumptions.push(Assumption::named(
             "outage",
             &[],
-            outage.chain(running.iter().copied().map(Action::Start)).collect(),
+            outage.chain(brokers.iter().copied().map(Action::Start)).collect(),
         ));
         assumptions.push(single(Action::Isolate(leader)));
         let nodes = self.history.sim().world().slots.iter().map(|slot| slot.id);
         let servers: Vec<NodeId> = nodes.filter(|node| !node.is_client() && *node != leader).collect();
-        if !followers.is_empty() {
+        let has_client =
+            self.view.producers.first().is_some_and(|it| are_connected(self.history.sim(), it.id, leader));
+        if has_client && !followers.is_empty() {
             assumptions.extend(self.during_write("zombie", &[], cuts(leader, &servers)));
         }
         if let Some(&follower) = followers.iter().rfind(|node| self.is_linked(**node, leader)) {
@@ -139,29 +171,44 @@ impl Situation<'_> {
     }
 
     /// Followers have a Fetch waiting, so a copy leaves with the append unless their links fail first.
-    fn crash_before_copy(&self, leader: NodeId, followers: &[NodeId]) -> Option<Assumption> {
+    fn crash_before_copy(&self, leader: NodeId, followers: &[NodeId], write: &str) -> Option<Assumption> {
         let linked = followers.iter().filter(|follower| self.is_linked(leader, **follower));
         linked.clone().next()?;
         let links =
             |verb: &str| Vec::from_iter(linked.clone().map(|follower| format!("{verb} {leader} {follower}")));
-        let write = scenario::actions::show(&send(self.view, self.subject)?, &self.history.names());
-        let lines =
-            [links("cut"), vec![write, "run 300ms".to_owned(), format!("crash {leader}")], links("heal")];
+        let wait = format!("run {}ms", WRITE_TIME.as_millis());
+        let lines = [links("cut"), vec![write.to_owned(), wait, format!("crash {leader}")], links("heal")];
         Some(Assumption::new("crash-uncopied", &[], Change::Lines(lines.concat())))
     }
 
     /// A follower misses a write and leaves the ISR, and then all other replicas crash.
-    fn stale_survivor(&self, leader: NodeId, followers: &[NodeId]) -> Option<Assumption> {
-        let controller = self.history.sim().world().active_controller()?;
-        if self.view.mode.replication() == ReplicationPlane::Raft || !self.is_linked(leader, controller) {
+    fn stale_survivor(
+        &self,
+        row: &PartitionView,
+        followers: &[NodeId],
+        write: Option<String>,
+    ) -> Option<Assumption> {
+        let sim = self.history.sim();
+        let leader = row.leader?;
+        let controller = working_controller(sim)?;
+        if self.view.mode.replication() == ReplicationPlane::Raft || !are_connected(sim, leader, controller) {
             return None;
         }
-        let survivor = *followers.iter().find(|node| !self.is_linked(**node, leader)).or(followers.last())?;
+        // With ZooKeeper, the leader may need its link to the controller to shrink the ISR.
+        let mut candidates = followers.iter().copied().filter(|node| *node != controller);
+        let survivor =
+            candidates.clone().find(|node| !are_connected(sim, *node, leader)).or(candidates.next_back())?;
+        let end_of = |node| Some(account::log_of(sim, node, row.partition)?.end());
+        if write.is_none() && end_of(survivor) >= end_of(leader) {
+            return None;
+        }
         let mut lines =
-            Vec::from_iter(self.is_linked(survivor, leader).then(|| format!("cut {leader} {survivor}")));
-        lines.push(scenario::actions::show(&send(self.view, self.subject)?, &self.history.names()));
-        lines.extend(["until note IsrShrinkProposed", "run 1s"].map(str::to_owned));
-        let others = followers.iter().copied().filter(|node| *node != survivor).chain([leader]);
+            Vec::from_iter(self.is_linked(leader, survivor).then(|| format!("cut {leader} {survivor}")));
+        let name = self.history.names().show(row.partition);
+        lines.extend(write);
+        lines.extend([format!("until isr {name} lacks {survivor}"), "run 1s".to_owned()]);
+        let others =
+            self.alive(row.replicas.without(survivor).without(leader).iter()).into_iter().chain([leader]);
         lines.extend(others.map(|node| format!("crash {node}")));
         lines.push(format!("heal {leader} {survivor}"));
         Some(Assumption::new("stale-survivor", &[], Change::Lines(lines)))
@@ -190,10 +237,11 @@ impl Situation<'_> {
                 .push(Assumption { scene, ..Assumption::named("crash-controller", &[], crashes(&[active])) });
         }
         if active.kind() == NodeKind::Controller {
-            assumptions.extend(self.during_write("no-controller", &[], crashes(&voters)));
+            let all = self.alive(account::voters(self.history.sim()).iter());
+            assumptions.extend(self.during_write("no-controller", &[], crashes(&all)));
             if let Some(leader) = leader.filter(|leader| self.is_linked(*leader, active)) {
                 assumptions.push(Assumption::named("crash-both", &[], crashes(&[active, leader])));
-                assumptions.push(Assumption::named("cut-controller", &[], cuts(leader, &voters)));
+                assumptions.push(Assumption::named("cut-controller", &[], cuts(leader, &all)));
             }
         }
         assumptions

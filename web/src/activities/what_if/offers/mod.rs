@@ -38,11 +38,14 @@ pub(super) fn send(view: &ClusterView, subject: Subject) -> Option<Action> {
         .producers
         .first()
         .filter(|producer| producer.health == Health::Up && producer.transaction.is_none())?;
-    let target = partition(view, subject)?.partition;
+    let row = partition(view, subject)?;
+    let target = row.partition;
+    // A compacted topic rejects a record without a key.
+    let is_compacted = row.copies.iter().any(|copy| copy.log.clean_until.is_some());
     let command = Command::Send {
         topic: target.topic,
         partition: Some(target.partition),
-        key: Text::default(),
+        key: if is_compacted { Text::new("key-1")? } else { Text::default() },
         count: 1,
     };
     Some(Action::Call(producer.id, command))

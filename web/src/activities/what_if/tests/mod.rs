@@ -1,3 +1,6 @@
+mod titles;
+mod truth;
+
 use super::*;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stops::{self, Stop};
