@@ -1,9 +1,11 @@
 //! Finds the actions behind a change of leader or membership.
 //!
 //! Every change drops a node that another one has lost touch with, admits a node, or carries out a command. Its causes
-//! are the faults of the dropped node or of that link, the repairs of the admitted node, and the command.
+//! are the faults of the dropped node or of that link, the repairs of the admitted node, and the command. Nothing else
+//! is blamed, so a change without such an action has no known cause.
 
 use super::repairs::{is_lasting, is_repair, stopped_node, undoes};
+use crate::explain::states::{SLOW, TOTAL_LOSS};
 use crate::history::{NoteLog, Position};
 use crate::view::member_node;
 use crate::world::action::{Action, Change};
@@ -190,26 +192,30 @@ impl Blame {
             Note::BecameQuorumLeader { granting: voters, .. }
             | Note::RaftLeaderElected { votes: voters, .. } => {
                 inquiry.request(&|action| starts_election(action, node));
-                inquiry.loss(self.old_leader(node.kind()), Party::any(node.kind()));
+                // A leader that is elected again may only have lacked voters.
+                if self.leader == Some(node) {
+                    inquiry.gain(voters.as_slice());
+                }
+                inquiry.loss(self.leader, Party::any(node.kind()));
                 inquiry.gain(voters.as_slice());
                 &mut attribution.leader
             }
             Note::ControllerElected { .. } => {
-                inquiry.loss(self.old_leader(NodeKind::Broker), Party::any(NodeKind::ZooKeeper));
+                inquiry.loss(self.leader, Party::any(NodeKind::ZooKeeper));
                 inquiry.gain(&[node]);
                 inquiry.recovery(self.recovery);
                 &mut attribution.leader
             }
             Note::IsrChanged { old, new, reason, .. } => {
                 let witness = match reason {
-                    ChangeReason::AlterPartition => self.old_leader(NodeKind::Broker),
+                    ChangeReason::AlterPartition => Party { kind: NodeKind::Broker, node: self.leader },
                     _ => session_keeper(node),
                 };
                 if matches!(reason, ChangeReason::AlterPartition | ChangeReason::Reassignment) {
                     inquiry.command(|command| matches!(command, Command::Reassign { .. }));
                 }
                 for broker in old.iter().filter(|broker| !new.contains(*broker)) {
-                    inquiry.loss(Party::of(broker), witness);
+                    inquiry.loss(Some(broker), witness);
                 }
                 inquiry.gain(&new.iter().filter(|broker| !old.contains(*broker)).collect::<Vec<_>>());
                 inquiry.recovery(self.recovery);
@@ -220,7 +226,7 @@ impl Blame {
                 &mut attribution.members
             }
             Note::GroupMemberLeft { member, .. } | Note::GroupMemberExpired { member, .. } => {
-                inquiry.loss(Party { kind: NodeKind::Consumer, node: member_node(member) }, Party::of(node));
+                inquiry.loss(member_node(member), Party::of(node));
                 &mut attribution.members
             }
             Note::GroupMemberJoined { member, .. } | Note::StaticMemberReplaced { member, .. } => {
@@ -252,7 +258,7 @@ impl Blame {
             }
             Note::LeaderElected { leader, .. } if self.is_leaderless => inquiry.gain(&[leader]),
             _ if self.is_leaderless => {}
-            _ => inquiry.loss(self.old_leader(NodeKind::Broker), session_keeper(controller)),
+            _ => inquiry.loss(self.leader, session_keeper(controller)),
         }
         if matches!(note, Note::LeaderElected { choice: LeaderChoice::Unclean, .. }) {
             inquiry.command(allows_unclean_election);
@@ -261,10 +267,6 @@ impl Blame {
         if let Note::LeaderElected { choice: LeaderChoice::LastKnown, replicas, .. } = note {
             inquiry.gain(replicas.as_slice());
         }
-    }
-
-    const fn old_leader(&self, kind: NodeKind) -> Party {
-        Party { kind, node: self.leader }
     }
 }
 
@@ -329,30 +331,23 @@ impl Inquiry<'_> {
     }
 
     /// `witness` has lost touch with `lost`. Only the most direct kind of fault is blamed.
-    fn loss(&mut self, lost: Party, witness: Party) {
-        let is_between = |action: Action| matches!(action.nodes()[..], [a, b] if (lost.is(a) && witness.is(b)) || (lost.is(b) && witness.is(a)));
-        let is_cut = |action| matches!(action, Action::Cut(_)) && is_between(action);
-        let impairs = |party: Party, action: Action| {
-            let is_impairment = action.is_fault()
-                || matches!(action, Action::SetTimer(..) | Action::Configure(Change::Limit(.., 1..)));
-            is_impairment && matches!(action.nodes()[..], [node] if party.is(node))
+    fn loss(&mut self, lost: Option<NodeId>, witness: Party) {
+        let is_lost = |node| lost == Some(node);
+        let concerns = |action: Action| match action.nodes()[..] {
+            [node] => is_lost(node),
+            [a, b] => (is_lost(a) && witness.is(b)) || (is_lost(b) && witness.is(a)),
+            _ => false,
+        };
+        let is_cut = |action| {
+            matches!(action, Action::Cut(_) | Action::Configure(Change::LinkLoss(_, TOTAL_LOSS..)))
+                && concerns(action)
         };
         // A cut link to one of several witnesses may be harmless.
-        let silences = |action| {
-            stopped_node(action).is_some_and(|node| lost.is(node))
-                || (witness.node.is_some() && is_cut(action))
-        };
-        if self.faults(&silences) || self.faults(&is_cut) || !self.causes.actions.is_empty() {
-            return;
+        let silences =
+            |action| stopped_node(action).is_some_and(is_lost) || (witness.node.is_some() && is_cut(action));
+        if !self.faults(&silences) && !self.faults(&is_cut) && self.causes.actions.is_empty() {
+            self.causes.has_gap |= !self.faults(&|action| impairs(action) && concerns(action));
         }
-        if self.faults(&|action| impairs(lost, action) || (action.is_fault() && is_between(action))) {
-            return;
-        }
-        let is_indirect =
-            |action: Action| impairs(witness, action) || (action.is_fault() && action.nodes().is_empty());
-        self.causes.has_gap |= !self.faults(&is_indirect);
-        // A witness acts on its mistake when it is back.
-        self.gain(&self.causes.actions.iter().flat_map(|(_, action)| action.nodes()).collect::<Vec<_>>());
     }
 
     /// Blames the matching faults that still last, or else those that lasted into the episode. Returns whether there
@@ -373,6 +368,15 @@ impl Inquiry<'_> {
             }
         }
         false
+    }
+}
+
+/// Whether an action can make its node or link miss a deadline.
+fn impairs(action: Action) -> bool {
+    match action {
+        Action::Configure(Change::Slow(_, delay) | Change::LinkDelay(_, delay)) => delay >= SLOW,
+        Action::SetTimer(..) | Action::Configure(Change::Limit(.., 1..)) => true,
+        _ => action.is_fault(),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Where a run has had its main effect. Its result and its default sequence are both about that.
 
-use super::{Account, Lane, NOTICEABLE};
+use super::{Account, Lane, NOTICEABLE, Reader};
 use crate::explain::states::{Flow, State};
 use crate::view::{ClusterView, PartitionView};
 use alloc::vec::Vec;
@@ -64,6 +64,10 @@ impl Account<'_> {
         }
         if self.timeline().controller.iter().any(|tenure| tenure.nodes.is_empty()) {
             affected.push(Focus::Controller);
+        }
+        // Harm comes before any wait.
+        if let Some(Reader::Group(group)) = self.ledger().harms.first().and_then(|harm| harm.reader) {
+            affected.sort_by_key(|focus| *focus != Focus::Group(group));
         }
         affected
     }

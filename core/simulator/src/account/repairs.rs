@@ -57,6 +57,9 @@ pub fn is_repair(action: Action) -> bool {
 pub(super) fn undoes(repair: Action, fault: Action) -> bool {
     match (repair, fault) {
         (Action::HealAll, Action::Cut(_) | Action::Isolate(_)) => true,
+        (Action::HealAll, Action::Configure(change)) => {
+            !matches!(change, Change::Latency(_) | Change::Limit(..) | Change::Setting(..))
+        }
         (Action::Rejoin(node), Action::Cut(_) | Action::Isolate(_)) => fault.nodes().contains(&node),
         (Action::Heal(healed), Action::Cut(cut)) => healed == cut,
         (_, Action::Isolate(_)) => false,

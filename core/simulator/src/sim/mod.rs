@@ -191,7 +191,8 @@ impl Sim {
     }
 
     /// Drops the checker. This does not affect the simulation or its digests.
-    pub(crate) fn stop_checking(&mut self) {
+    #[doc(hidden)]
+    pub fn stop_checking(&mut self) {
         self.checker = None;
     }
 

@@ -1,5 +1,7 @@
-//! Splits a run into episodes. It reads the event log, and simulates only what lies past the run's end.
+//! Splits a run into episodes. It reads the event log, simulates what lies past the run's end, and replays the
+//! episodes once for their harms.
 
+use super::harms::{self, Harms};
 use super::scope::{Scope, Weight};
 use super::subject::subject_for;
 use super::title::Headline;
@@ -72,6 +74,7 @@ pub struct Episode {
     /// The note that sums it up best.
     pub(super) outcome: Option<NoteLog>,
     pub(super) headline: Headline,
+    pub(super) harms: Harms,
 }
 
 impl Episode {
@@ -99,7 +102,12 @@ pub fn episodes_until(history: &History, scene: Subject, cursor: StepId, horizon
         splitter = Splitter::new(history, scene);
         splitter.read_around(history, last.map_or(StepId(0), |done| done.event), horizon);
     }
-    splitter.finish(history, cursor)
+    let mut episodes = splitter.finish(history, cursor);
+    // The page asks again and again during playback, so an undisturbed workload is not replayed.
+    let is_routine = |episode: &&Episode| matches!(episode.cause, Cause::Startup | Cause::Writes(_));
+    let first = episodes.iter().take_while(is_routine).count();
+    harms::measure(history, &mut episodes[first..]);
+    episodes
 }
 
 /// The first event of the episode that follows `cursor`, if one starts soon.
@@ -121,7 +129,9 @@ pub fn next_start(history: &History, scene: Subject, cursor: StepId, horizon: Ho
 pub fn episodes(history: &History, scene: Subject) -> Vec<Episode> {
     let mut splitter = Splitter::new(history, scene);
     splitter.read(history, StepId(1), history.event());
-    splitter.finish(history, history.event())
+    let mut episodes = splitter.finish(history, history.event());
+    harms::measure(history, &mut episodes);
+    episodes
 }
 
 /// An episode that later events can still join.
@@ -273,7 +283,11 @@ impl Splitter {
         self.blame.actions.push((at, *action));
         let joins = self.open(at.time).is_some_and(|draft| match draft.episode.cause {
             Cause::Startup => false,
-            Cause::Send | Cause::Writes(_) => self.is_writing && at.time < draft.episode.start.time + SPREAD,
+            Cause::Send | Cause::Writes(_) => {
+                // With acks=0, nobody waits for a write that is still on its way.
+                let is_open = self.is_writing || draft.active == draft.episode.start.time;
+                is_open && at.time < draft.episode.start.time + SPREAD
+            }
             _ => draft.awaits_change || at.time < draft.disturbed + SPREAD,
         });
         if !joins {
@@ -375,6 +389,7 @@ impl Splitter {
                 limit: start,
                 outcome: None,
                 headline: Headline::default(),
+                harms: Harms::default(),
             },
             active: start.time,
             disturbed: start.time,

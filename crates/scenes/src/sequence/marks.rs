@@ -88,7 +88,7 @@ pub(super) fn send(wording: Wording<'_>, event: &Event, destination: Option<Node
 }
 
 /// Records that were sent with `acks=0`. No event reports their loss.
-pub(super) fn missing(wording: Wording<'_>, count: u32) -> Mark {
+pub(super) fn missing(wording: Wording<'_>, count: u64) -> Mark {
     Mark::plain(None, wording.with("mark.missing", count), Paint::Bad)
 }
 
@@ -304,6 +304,7 @@ fn paint(event: &Event, note: &Note) -> Paint {
         | Note::PartitionLeaderless { .. }
         | Note::DeliveryTimedOut { .. }
         | Note::ProduceFailed { .. }
+        | Note::ClientDeclined { .. }
         | Note::StartupFailed { .. } => Paint::Bad,
         _ => event.node.map_or(Paint::Ink, parts::tone),
     }

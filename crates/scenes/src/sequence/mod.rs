@@ -34,7 +34,7 @@
 //! Inside, `episodes` splits the run by the notes that `scope` accepts. `recording` replays one episode and reads the
 //! `values`, `table` chooses among them, and `selection` keeps the events that change them, with their causes. `arrows`
 //! and `marks` word those events, `rows` groups them, and `folding` shortens the result. `evidence` adds what each
-//! decision rests on. The run's `account` follows the records, and finds the actions that the `title` names.
+//! decision rests on. The run's `account` follows the records, and finds the actions and `harms` of the `title`.
 //!
 //! A sequence does not use beats, because they omit the messages between two notes. A row's events are consecutive,
 //! so its values are those of a real moment. The current episode is found in a window around the cursor, so that cost
@@ -47,6 +47,7 @@ mod drawing;
 mod episodes;
 mod evidence;
 mod folding;
+mod harms;
 mod legend;
 mod marks;
 mod model;
@@ -141,7 +142,7 @@ impl Sequence {
         Sequence {
             episode: *episode,
             title: remarks::title(wording, &recording),
-            cause: Episode { outcome: None, ..*episode }.title(stage),
+            cause: Episode { outcome: None, harms: harms::Harms::default(), ..*episode }.title(stage),
             caveat: kraftscope_words::cluster_caveat(stage.words.lang, history.genesis()),
             first_number: 1,
             premise: remarks::premise(wording, &recording),

@@ -7,9 +7,8 @@ use super::{Episode, Quantity, Transfer, Value, Values, Variable};
 use crate::packet::{Fate, Packet};
 use kraftscope_core::account::{self, Batch, BatchTracker};
 use kraftscope_core::beats::{Position, Subject};
-use kraftscope_core::config::Acks;
 use kraftscope_core::decision::{self, Conclusion, Decision, RuleKind};
-use kraftscope_core::history::{EventReport, History, NoteLog, Replay};
+use kraftscope_core::history::{EventReport, History, Replay};
 use kraftscope_core::id::{NodeId, NodeList, Offset, StepId};
 use kraftscope_core::net::Net;
 use kraftscope_core::note::Note;
@@ -19,6 +18,7 @@ use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
 use kraftscope_core::wire::{GroupMessage, Message};
+use std::collections::BTreeSet;
 
 /// A write that has no response or no commit after this long is said to wait.
 pub(super) const LONG_WAIT: Span = Span::millis(500);
@@ -27,8 +27,6 @@ const MAX_EVENTS: usize = 60_000;
 /// How far before a write the replay starts, to find the fetches that wait for it.
 const LEAD_IN: Span = Span::millis(600);
 const MAX_LEAD_IN_EVENTS: u64 = 2000;
-/// How many earlier notes are searched for writes that an episode can lose.
-const MAX_EARLIER_NOTES: usize = 2000;
 
 #[derive(Debug)]
 pub(super) struct Event {
@@ -69,10 +67,6 @@ pub(super) struct Recording {
     pub(super) initial: Values,
     pub(super) last: Values,
     pub(super) batches: Vec<Batch>,
-    /// The batches that were sent with `acks=0` before the episode.
-    unacknowledged: Vec<NoteLog>,
-    /// How many of their records were already missing.
-    missing: u32,
     /// The network, the ELR and the active controller at the start.
     pub(super) net: Net,
     pub(super) elr: NodeList,
@@ -102,8 +96,7 @@ impl Recording {
             .map_or(NodeList::EMPTY, |state| state.elr);
         let mut batches = partition.map(|id| BatchTracker::new(replay.sim(), id));
         let mut lost = lost_records(replay.sim(), &scope);
-        let unacknowledged = one_way_writes(history, replay.sim(), &scope);
-        let missing = account::missing_records(replay.sim(), unacknowledged.iter().copied());
+        let mut declined = BTreeSet::new();
         let mut fenced = fenced_brokers(replay.sim());
         let controller = replay.sim().world().active_controller();
         while replay.event() < episode.limit.event
@@ -121,6 +114,11 @@ impl Recording {
                 event.lost = lost.saturating_sub(before);
                 event.total_lost = lost;
             }
+            // A broker that ZooKeeper refuses keeps trying.
+            event.notes.retain(|note| match *note {
+                Note::ClientDeclined { client, .. } => declined.insert(client),
+                _ => true,
+            });
             event.find_leftovers(replay.sim(), &mut fenced);
             if let Some(batches) = &mut batches {
                 batches.observe(replay.sim(), replay.step());
@@ -137,8 +135,6 @@ impl Recording {
             initial,
             last: tracker.values,
             batches: batches.map_or_else(Vec::new, |tracker| tracker.batches),
-            unacknowledged,
-            missing,
             net,
             elr,
             controller,
@@ -166,21 +162,6 @@ impl Recording {
             Value::Node(node) => *node,
             _ => None,
         }
-    }
-
-    /// How many of the records that were sent with `acks=0` before the event with this index are missing in the end, if
-    /// that is more than at the start.
-    pub(super) fn missing_records(&self, index: usize) -> Option<u32> {
-        let own = self.events[..index].iter().skip(self.first).flat_map(|event| {
-            event.notes.iter().map(move |&note| NoteLog {
-                event: event.at.event,
-                time: event.at.time,
-                node: event.node,
-                note,
-            })
-        });
-        let sent = self.unacknowledged.iter().copied().chain(own);
-        Some(account::missing_records(&self.sim, sent)).filter(|count| *count > self.missing)
     }
 
     pub(super) fn is_cut_short(&self) -> bool {
@@ -215,16 +196,6 @@ fn lead_in(history: &History, episode: &Episode) -> StepId {
     let mut before = history.steps(StepId(start.event.0.saturating_sub(MAX_LEAD_IN_EVENTS))..start.event);
     let first = before.find(|(_, step)| episode.is_write() && step.time + LEAD_IN >= start.time);
     first.map_or(start.event, |(event, _)| event)
-}
-
-/// The subject's earlier writes with `acks=0`. The whole run is searched only if there is a recent one.
-fn one_way_writes(history: &History, sim: &Sim, scope: &Scope) -> Vec<NoteLog> {
-    let earlier = || history.notes(0..history.first_note(sim.event().min(history.end()).next()));
-    let is_one_way = |log: &NoteLog| matches!(log.note, Note::BatchSent { partition, acks: Acks::Zero, .. } if scope.is(partition));
-    if !earlier().rev().take(MAX_EARLIER_NOTES).any(is_one_way) {
-        return Vec::new();
-    }
-    earlier().copied().filter(is_one_way).collect()
 }
 
 fn lost_records(sim: &Sim, scope: &Scope) -> u32 {

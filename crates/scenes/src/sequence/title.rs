@@ -141,9 +141,12 @@ fn completed(
             continue;
         }
         if let Some(fault) = account::fault_at(history, at.event) {
-            let part = fault.part_with(at.event).into_iter().filter(|(event, action)| {
- let is_bystander = matches!(action.nodes()[..], [node] if node.kind() == NodeKind::Broker && !scope.is_replica(node));
- *event == at.event || !is_bystander });
+            let is_bystander = |action: &Action| match action.nodes()[..] {
+                [node] => node.kind() == NodeKind::Broker && !scope.is_replica(node),
+                _ => false,
+            };
+            let part = fault.part_with(at.event).into_iter();
+            let part = part.filter(|(event, action)| *event == at.event || !is_bystander(action));
             events.extend(part.map(|(event, _)| event));
             // A combined process is a broker and a controller.
             let process = together(vec![*cause], history.sim().world());
@@ -159,10 +162,11 @@ fn completed(
 }
 
 impl Episode {
-    /// The cause and the outcome in one line: `Broker 1 crashes → broker 2 leads`.
+    /// The cause, the outcome and the harm to records in one line: `Broker 1 crashes → broker 2 leads`.
     pub fn title(&self, stage: &Stage<'_>) -> String {
         let wording = Wording::new(stage);
-        let story = self.story(wording);
+        let parts = [self.story(wording)].into_iter().chain(self.harms.phrases(wording));
+        let story = Vec::from_iter(parts).join(" · ");
         let others = Vec::from_iter(self.headline.others.iter().flatten().map(|it| it.phrase(&stage.words)));
         if others.is_empty() {
             return story;

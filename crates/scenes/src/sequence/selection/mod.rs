@@ -101,8 +101,11 @@ pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) 
         };
         steps.push(Step { index, arrow, marks: [own, choice.marks.clone()].concat() });
     }
-    if let Some(last) = steps.last_mut().filter(|_| !recording.episode.is_write()) {
-        last.marks.extend(recording.missing_records(last.index).map(|count| marks::missing(wording, count)));
+    if let Some(mark) = recording.episode.harms.missing.map(|count| marks::missing(wording, count)) {
+        match steps.last_mut() {
+            Some(last) => last.marks.push(mark),
+            None => steps.push(Step { index: recording.first, arrow: None, marks: vec![mark] }),
+        }
     }
     steps
 }

@@ -1,8 +1,10 @@
 //! Which faults a sequence names, and which of them its title gives as causes.
 
-use super::{BUSY, PARTITION, WRITE, assert_run_tells, current, run};
+use super::{BUSY, PARTITION, TWO_REPLICAS, WRITE, assert_run_tells, current, run};
 use crate::runs::SMALL;
+use kraftscope_core::account::{Ledger, Position};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::sequence;
 
@@ -87,4 +89,61 @@ fn a_controller_without_zookeeper_is_not_said_to_lead() {
     assert!(!assert_run_tells(&history, "quorum", &["crash"]).contains("still leads"));
     let subjects = sequence::subjects_for(&history, Subject::Cluster);
     assert!(matches!(subjects[..], [Subject::Partition(_), Subject::Quorum]), "{subjects:?}");
+}
+
+#[test]
+fn a_healed_or_slight_delay_is_no_cause() {
+    for delay in ["slow b3 200ms; run 5s; heal all", "slow b3 10ms"] {
+        let history = run(Mode::KRaft, 1, BUSY, &format!("{delay}; run 3s; link-loss b1 b3 999999; run 50s"));
+        let text = assert_run_tells(&history, PARTITION, &["→ ISR 1, 2"]);
+        assert!(!text.lines().any(|line| line.contains("→ ISR") && line.contains(" late")), "{text}");
+    }
+}
+
+#[test]
+fn the_fault_of_another_node_is_not_blamed_for_an_election() {
+    let text = "mode kafkaraft; seed 1; topic orders partitions 1 replicas 3 first-broker 1; \
+        producer topics orders interval 1s; consumer topics orders; ----; until ready; run 10s; \
+        isolate broker-3; run 8s; crash broker-1; run 8s; rejoin broker-3; run 10s";
+    let history = History::from_text(&text.replace("; ", "\n")).unwrap();
+    assert_run_tells(&history, PARTITION, &["s · Broker 3 is reconnected to the network → broker 2 leads"]);
+}
+
+#[test]
+fn a_title_states_the_harm_even_without_the_checker() {
+    let script = format!("cut b1 b2; {WRITE}; crash b1");
+    let shown =
+        current(&run(Mode::KRaft, 1, &format!("checks off; {TWO_REPLICAS} acks 1"), &script), PARTITION);
+    assert!(shown.title.ends_with("broker 2 leads · 1 acknowledged record lost"), "{}", shown.title);
+    let masked = shown.markdown(sequence::Options { hidden_from: Some(0), ..Default::default() });
+    assert!(!masked.contains("record lost"), "{masked}");
+}
+
+#[test]
+fn losses_are_counted_to_the_end_of_the_run() {
+    let history = run(Mode::ZooKeeper, 1, &format!("{BUSY} acks 0"), "isolate b1; run 40s");
+    // The producer writes every 400 ms, including at the fault and at the end.
+    let total = "lacks 101 records";
+    assert_run_tells(&history, PARTITION, &["leads · ", "lost without an error", "writes · ", total]);
+}
+
+#[test]
+fn a_group_that_skips_records_is_the_subject_and_its_title_counts_them() {
+    let member = "consumer topics orders group billing";
+    let text = format!(
+        "topic orders partitions 3 replicas 3 first-broker 1; producer topics orders interval 1s; {member}; {member}; \
+         ----; until ready; run 10s; crash consumer-1; run 10s; crash broker-1; run 50s"
+    );
+    let history = History::from_text(&text.replace("; ", "\n")).unwrap();
+    let skipped = Ledger::of(&history, Position::default()).readers[0].skipped;
+    assert_eq!(sequence::subject_for(&history, Subject::Cluster).show(&history.names()), "group billing");
+    assert_run_tells(&history, "group billing", &[&format!("1 member · {skipped} records skipped")]);
+}
+
+#[test]
+fn an_emptied_zookeeper_refuses_each_broker_in_one_row() {
+    let history =
+        run(Mode::ZooKeeper, 1, &format!("zookeepers 1; {BUSY}"), "replace-disk z1; start z1; run 20s");
+    let text = assert_run_tells(&history, "quorum", &["disk replaced", "refuses broker"]);
+    assert_eq!(text.matches("refuses broker").count(), 3, "{text}");
 }
