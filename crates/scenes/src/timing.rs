@@ -69,7 +69,9 @@ pub fn time_at(beat: &Beat, progress: f64) -> Time {
     }
     let between =
         |from: Time, to: Time, t: f64| from + Span((to.since(from).0 as f64 * t.clamp(0.0, 1.0)) as u64);
-    let Some(first) = beat.parts.first() else { return between(beat.from.time, beat.to.time, progress) };
+    let (false, Some(first)) = (beat.is_lapse(), beat.parts.first()) else {
+        return between(beat.from.time, beat.to.time, progress);
+    };
     let sent = Time(first.at.time.0.saturating_sub(HOP.0)).max(beat.from.time);
     if progress < LEAD_IN {
         between(beat.from.time, sent, progress / LEAD_IN)

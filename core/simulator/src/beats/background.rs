@@ -1,10 +1,11 @@
 //! What a beat's facts do not say, but its caption needs: the state of a vote, where two logs diverge, whether
-//! the sender of a message is still running, and whether a leader or a member has been replaced.
+//! the sender of a message is still running, whether a leader or a member has been replaced, and what is in the way
+//! of writes or reads.
 //!
 //! The background is kept in parts that have neither a kind nor a process, so [`Beat::main`] and [`Beat::notes`] skip
 //! it. Only this module writes and reads them.
 
-use super::{Beat, Fact, Kind, Part};
+use super::{Beat, Fact, Kind, Obstacle, Part, Position};
 use crate::account;
 use crate::history::NoteLog;
 use crate::sim::Sim;
@@ -13,7 +14,7 @@ use crate::world::step::Delivered;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::wire::Api;
+use kraftscope_protocol::wire::{Api, ErrorCode};
 
 /// The state of a vote or a pre-vote once the answers in a beat have arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,6 +98,18 @@ impl Beat {
         self.kind == Kind::Leave && self.main().all(|removal| self.is_flagged(removal))
     }
 
+    /// What is in the way of the subject's writes or reads during an idle beat.
+    pub fn obstacle(&self) -> Option<Obstacle> {
+        let (Kind::Idle, [request]) = (self.kind, &self.parts[..]) else { return None };
+        let Delivered { api: state, request: is_of_writes, .. } = request.via?;
+        Some(Obstacle {
+            partition: request.partition()?,
+            is_of_writes,
+            state,
+            is_constant: request.at >= self.to,
+        })
+    }
+
     /// A copy of a fact in its background flags the special case of its kind.
     fn is_flagged(&self, main: &Part) -> bool {
         self.background(main).any(|part| part.fact == main.fact && part.via.is_none())
@@ -105,6 +118,20 @@ impl Beat {
     fn background(&self, of: &Part) -> impl Iterator<Item = &Part> {
         let at = of.at;
         self.parts.iter().filter(move |part| part.kind.is_none() && part.node.is_none() && part.at == at)
+    }
+}
+
+/// The background for [`Beat::obstacle`]: a failed request that is named after the state. It is at the beat's end if
+/// the obstacle is constant.
+pub(super) fn of_obstacle(obstacle: Obstacle, start: Position, end: Position) -> Part {
+    let Obstacle { partition, is_of_writes, state, is_constant } = obstacle;
+    let failure = Note::ProduceFailed { partition, error: ErrorCode::RequestTimedOut, first: 0, count: 0 };
+    Part {
+        kind: None,
+        at: if is_constant { end } else { start },
+        node: None,
+        fact: Fact::Note(failure),
+        via: Some(Delivered { from: NodeId::default(), api: state, request: is_of_writes }),
     }
 }
 

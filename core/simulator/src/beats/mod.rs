@@ -19,6 +19,7 @@ mod finder;
 mod grouping;
 mod kind;
 mod metadata;
+mod obstacle;
 mod past;
 mod pending;
 mod pulse;
@@ -35,6 +36,7 @@ pub use countdown::{Countdown, Timeout, countdowns};
 pub use finder::Finder;
 pub use kind::Kind;
 pub use metadata::Cause;
+pub use obstacle::Obstacle;
 pub use past::{before, between};
 pub use search::{Progress, Search, Stretch};
 pub use settling::{has_settled, settle};
@@ -59,7 +61,7 @@ pub struct Beat {
     pub from: Position,
     /// The end position. A wait ends just before the event that it waits for, at that event's time.
     pub to: Position,
-    /// The beat's facts in chronological order. Empty for [`Kind::Wait`] and [`Kind::Idle`].
+    /// The beat's facts in chronological order. A [`Kind::Wait`] has none, and a [`Kind::Idle`] at most background.
     pub parts: Vec<Part>,
     /// The timer that runs during a [`Kind::Wait`].
     pub countdown: Option<Countdown>,

@@ -3,10 +3,12 @@
 use super::classify::Classifier;
 use super::grouping::{Grouping, MERGE_WINDOW};
 use super::metadata::{self, Observer};
+use super::obstacle::StateSampler;
 use super::pulse::PulseSampler;
 use super::raft::RaftObserver;
 use super::watermarks::Watermarks;
 use super::{Beat, Countdown, Fact, Kind, Part, Position, Subject, Timeout, background, countdowns, sites};
+use crate::account::NOTICEABLE;
 use crate::history::{History, NoteLog, Replay};
 use crate::sim::Sim;
 use crate::view::{ClusterView, Detail, Health};
@@ -81,6 +83,7 @@ pub struct Search {
     /// Whether a message from a process that has failed is never routine.
     pub(super) has_late_messages: bool,
     sampler: PulseSampler,
+    states: StateSampler,
     /// `None` unless a follower's high watermark can form a beat.
     watermarks: Option<Watermarks>,
     /// `None` unless the subject is the metadata.
@@ -115,6 +118,7 @@ impl Search {
             workload_is_routine,
             has_late_messages: false,
             sampler: PulseSampler::new(),
+            states: StateSampler::new(subject, from),
             watermarks: None,
         }
     }
@@ -225,6 +229,7 @@ impl Search {
             {
                 self.sampler.add(&mut self.beat, pulse);
             }
+            self.states.observe(self.replay.sim());
             self.refresh();
             return None;
         };
@@ -339,7 +344,11 @@ impl Search {
     /// Ends the search, which has examined events up to `reached`.
     fn finish(&mut self, history: &History, reached: Position) -> Progress {
         if !self.is_open() {
-            let countdown = self.timers().first().copied();
+            // A request that has only just been sent does not explain the time before it.
+            let is_new = |timer: &Countdown| {
+                timer.timeout == Timeout::Request && reached.time < timer.since + MERGE_WINDOW
+            };
+            let countdown = self.timers().into_iter().find(|timer| !is_new(timer));
             return if self.is_worth_a_beat(reached.time, countdown) {
                 self.lapse(reached, countdown, None)
             } else {
@@ -385,7 +394,7 @@ impl Search {
     }
 
     /// Adds the controller's decision to a beat in which a broker learns that it is the leader. The decision may belong
-    /// to the previous beat, in which the old leader was fenced.
+    /// to the previous beat, in which the old leader was fenced. A much earlier one keeps its own position.
     fn recall_election(&mut self, history: &History) {
         let Some(Note::BecameLeader { partition: led, epoch, .. }) =
             self.beat.main().next().and_then(Part::note)
@@ -396,9 +405,10 @@ impl Search {
             matches!(log.note, Note::LeaderElected { partition, leader_epoch, .. } if partition == led && leader_epoch == epoch)
         });
         if let Some(log) = found {
+            let is_old = log.time + NOTICEABLE < self.beat.to.time;
             self.beat.parts.push(Part {
                 kind: None,
-                at: self.beat.from,
+                at: if is_old { Position { event: log.event, time: log.time } } else { self.beat.from },
                 node: log.node,
                 fact: Fact::Note(log.note),
                 via: None,
@@ -431,7 +441,13 @@ impl Search {
                 .or_else(|| timer.partition(self.replay.sim(), &self.classifier.view));
             subject = partition.map_or(subject, Subject::Partition);
         }
-        Progress::Found(Box::new(Beat { subject, kind, to, countdown, ..self.beat.clone() }), None)
+        let parts = match (kind, self.states.obstacle()) {
+            (Kind::Idle, Some(obstacle)) => {
+                Vec::from([background::of_obstacle(obstacle, self.beat.from, to)])
+            }
+            _ => Vec::new(),
+        };
+        Progress::Found(Box::new(Beat { subject, kind, to, countdown, parts, ..self.beat.clone() }), None)
     }
 
     /// The time at which a search in an endless run gives up waiting for a fact.

@@ -43,6 +43,8 @@ pub fn in_lesson(
         let key = draft.lapse().or_else(|| draft.fault()).or_else(|| draft.note());
         if let Some(key) = key.map(|key| format!("{key}.plain")).filter(|key| draft.template(key).is_some()) {
             caption = draft.finish(&key);
+        } else if beat.kind == Kind::Idle {
+            caption = draft.finish("idle");
         }
     }
     if syllabus.untaught(&caption.why).is_some() {

@@ -8,6 +8,7 @@ mod action_group;
 mod election;
 mod faults;
 mod harm;
+mod idle;
 mod lesson;
 mod machines;
 mod metadata;
@@ -31,7 +32,7 @@ pub use split::Sides;
 
 use crate::words::{Word, Words};
 use crate::{actions, capital, fill, has, sentence, t, tr};
-use kraftscope_core::beats::{Beat, Cargo, Fact, Kind, Subject, Timeout};
+use kraftscope_core::beats::{Beat, Fact, Kind, Timeout};
 use kraftscope_core::check::INVARIANTS;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
@@ -181,7 +182,7 @@ impl Draft<'_> {
         }
         let Some(countdown) = countdown else {
             self.set("span", &rounded(to.time.since(from.time)));
-            return Some(self.routine().to_owned());
+            return Some(self.idle().to_owned());
         };
         self.node("node", countdown.node);
         self.set("limit", &rounded(countdown.limit));
@@ -190,22 +191,6 @@ impl Draft<'_> {
             return Some("wait.former-session".to_owned());
         }
         Some(format!("wait.{}", countdown.timeout.name()))
-    }
-
-    /// The text for the traffic of an idle beat.
-    fn routine(&self) -> &'static str {
-        let pulses = &self.beat.pulses;
-        let carries = |cargo| pulses.iter().any(|pulse| pulse.cargo == cargo);
-        let renews = pulses.iter().any(|pulse| pulse.cargo == Cargo::Heartbeat && !pulse.is_raft_heartbeat());
-        let texts = [
-            (carries(Cargo::Blocked), "idle.blocked"),
-            (renews && matches!(self.beat.subject, Subject::Group(_)), "idle.heartbeats"),
-            (carries(Cargo::Records), "idle.records"),
-            (renews, "idle.heartbeats"),
-            (carries(Cargo::Heartbeat), "idle.raft"),
-            (carries(Cargo::Fetch), "idle.fetches"),
-        ];
-        texts.into_iter().find(|(applies, _)| *applies).map_or("idle", |(_, key)| key)
     }
 
     /// The event list's sentence for the beat's first fact.

@@ -2,6 +2,7 @@
 
 use super::{Draft, arguments, distinct};
 use crate::t;
+use kraftscope_core::account::NOTICEABLE;
 use kraftscope_core::beats::{Kind, Part};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::{LeaderChoice, Note};
@@ -117,6 +118,10 @@ impl Draft<'_> {
                 self.node("leader", leader);
                 let became_leader = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
                 let is_moved = |(_, note)| matches!(note, Note::ReassignmentCompleted { .. });
+                let is_old = |part: &Part| {
+                    matches!(part.note(), Some(Note::LeaderElected { .. }))
+                        && part.at.time + NOTICEABLE < self.beat.to.time
+                };
                 match choice {
                     Some(LeaderChoice::InSync | LeaderChoice::Preferred)
                         if self.beat.notes().any(is_moved) =>
@@ -130,6 +135,7 @@ impl Draft<'_> {
                     }
                     Some(LeaderChoice::Unclean) => "leader.unclean",
                     Some(LeaderChoice::LastKnown) => "leader.last-known",
+                    Some(_) if self.beat.parts.iter().any(is_old) => "leader.late",
                     Some(LeaderChoice::Eligible) => "leader.eligible",
                     Some(LeaderChoice::InSync | LeaderChoice::Preferred) => "leader.in-sync",
                     None => "leader",

@@ -139,3 +139,26 @@ fn the_cluster_scene_names_the_partition_of_an_election_and_of_a_lagging_followe
         );
     }
 }
+
+#[test]
+fn an_idle_caption_names_what_is_in_the_way() {
+    for (acks, script, phrase) in [
+        ("1", "run 5s", "while records keep flowing"),
+        ("1", "crash b2; crash b3; run 30s", "while reads of orders-0 are blocked"),
+        ("all", "shutdown b2; run 5s; shutdown b3; run 30s", "while orders-0 rejects writes"),
+        ("0", "isolate b1; run 30s", "while writes to orders-0 are blocked"),
+    ] {
+        let cluster = format!(
+            "topic orders partitions 1 replicas 3 min.insync.replicas 2 first-broker 1\n\
+             producer topics orders acks {acks} interval 1s\nconsumer topics orders\n----\nuntil ready\nrun 5s"
+        );
+        let text = narration_in(&cluster, "cluster", script);
+        assert!(text.lines().last().is_some_and(|line| line.contains(phrase)), "{script}: {text}");
+    }
+}
+
+#[test]
+fn a_broker_that_hears_late_of_its_election_is_not_elected_then() {
+    let text = narration("crash b1; run 6s; cut b2 c1; until fenced b1; run 2s; heal all; run 3s");
+    assert!(text.contains("Broker 2 learns only now") && !text.contains("controller makes"), "{text}");
+}

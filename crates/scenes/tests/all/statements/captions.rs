@@ -1,6 +1,6 @@
 //! The conditions of the captions about waits, replication and leadership.
 
-use super::{Moment, Truth, clients, elections, everyone, faults, raft, storage};
+use super::{Moment, Truth, clients, elections, everyone, faults, idle, raft, storage};
 use kraftscope_core::config;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{BrokerPhase, Health};
@@ -11,6 +11,7 @@ const ROUNDING: u64 = 100;
 
 pub(super) fn holds(key: &str, sentence: &Sentence, moment: &Moment) -> Option<bool> {
     let families = [
+        idle::holds,
         waits,
         timeouts,
         records,
@@ -56,17 +57,6 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
             .is_some_and(|leader| truth.talks(node(), leader) && truth.is(leader, "Leader"))
     };
     Some(match key {
-        "idle" => beat.from.time < beat.to.time,
-        "idle.blocked" => before.view.links.iter().any(|link| link.cut),
-        "idle.heartbeats" => after.view.brokers.iter().any(|it| it.health == Health::Up),
-        "idle.fetches" => before.view.controllers.iter().any(|it| before.is(it.id, "Leader")),
-        "idle.raft" => {
-            [before, after].iter().any(|truth| truth.row().replicas.iter().any(|it| truth.is(it, "Leader")))
-        }
-        "idle.records" => {
-            after.row().copies.iter().any(|it| it.log.end > before.log(it.broker).end)
-                || after.view.consumers[0].consumed > before.view.consumers[0].consumed
-        }
         "wait.zookeeper-session" => before.zookeeper_sessions(node()) + after.zookeeper_sessions(node()) > 0,
         "wait.broker-session" => [before, after].iter().any(|truth| truth.broker(node()).session.is_some()),
         "wait.quorum-fetch" | "wait.raft-election" | "wait.election" => {
@@ -215,15 +205,21 @@ fn membership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Mom
     })
 }
 
-fn leadership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment) -> Option<bool> {
+fn leadership(
+    key: &str,
+    sentence: &Sentence,
+    Moment { before, after, earlier, .. }: &Moment,
+) -> Option<bool> {
     let row = after.row();
     let leader = || sentence.node("leader");
     let is_available =
         |broker: &NodeId| !after.broker(*broker).fenced && !after.broker(*broker).in_controlled_shutdown;
+    let was_chosen_earlier =
+        || earlier.world().leader_of(after.partition) == Some((Some(leader()), row.leader_epoch));
     Some(match key {
-        "leader.chosen" | "leader.in-sync" | "leader.eligible" | "leader.last-known" => {
-            row.leader == Some(leader())
-        }
+        "leader.in-sync" | "leader.eligible" => row.leader == Some(leader()) && !was_chosen_earlier(),
+        "leader.late" => after.is(leader(), "Leader") && before.row().leader_epoch.0 >= after.epoch(leader()),
+        "leader.chosen" | "leader.last-known" => row.leader == Some(leader()),
         "leader.chosen.why" => !after.is(leader(), "Leader") || after.epoch(leader()) < row.leader_epoch.0,
         "leader.in-sync.why" => {
             row.replicas.iter().filter(is_available).find(|it| row.isr.contains(*it)) == Some(leader())

@@ -7,6 +7,7 @@ mod captions;
 mod clients;
 mod elections;
 mod faults;
+mod idle;
 mod modes;
 mod raft;
 mod remarks;
@@ -15,10 +16,12 @@ mod storage;
 mod truth;
 
 use crate::checks::DESKTOP;
-use kraftscope_core::beats::{Beat, Finder, Position, Subject};
-use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::beats::{Beat, Finder, Kind, Position, Subject};
+use kraftscope_core::history::{History, NoteLog, Replay};
+use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::note::{Note, VoteRefusal};
+use kraftscope_core::sim::Sim;
+use kraftscope_core::time::Span;
 use kraftscope_scenes::{Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::transcript::{self, Entry};
@@ -49,6 +52,10 @@ struct Moment {
     beat: Beat,
     before: Truth,
     after: Truth,
+    /// The cluster a second before the end of a beat about a leader, and otherwise at its start.
+    earlier: Sim,
+    /// The notes of an idle beat, without its edges.
+    notes: Vec<NoteLog>,
 }
 
 impl Moment {
@@ -123,7 +130,13 @@ fn moment(history: &mut History, stage: &Stage<'_>, beat: Beat) -> (Moment, Vec<
             stage.take(&beat, &first, &last).frame(1.0)
         }
     });
-    (Moment { beat, before, after }, remarks)
+    let mut past = history.steps(StepId(1)..beat.to.event).rev();
+    let earlier = match past.find(|(_, step)| step.time + Span::secs(1) < beat.to.time) {
+        Some((event, _)) if beat.kind == Kind::Leader => Replay::after(history, event).into_sim(),
+        _ => before.sim.clone(),
+    };
+    let notes = idle::notes(history, &beat);
+    (Moment { beat, before, after, earlier, notes }, remarks)
 }
 
 fn check(audit: &mut Audit, Run { name, mut history, subjects, has_workload_beats, max_repeats }: Run) {

@@ -7,7 +7,7 @@ use test_support::sentences::Sentence;
 pub(super) fn captions(
     key: &str,
     sentence: &Sentence,
-    Moment { beat, before, after }: &Moment,
+    Moment { beat, before, after, .. }: &Moment,
 ) -> Option<bool> {
     let at = || sentence.node("at");
     Some(match key {
@@ -39,7 +39,7 @@ pub(super) fn captions(
 pub(super) fn remarks(
     key: &str,
     sentence: &Sentence,
-    Moment { beat, before, after }: &Moment,
+    Moment { beat, before, after, .. }: &Moment,
 ) -> Option<bool> {
     let owner = || sentence.node("owner");
     let raft = |node: NodeId| after.copy(node).raft.as_ref();
