@@ -4,8 +4,8 @@
 //! fewer replicas than they should, it is degraded.
 
 use crate::damage::group_of;
-use crate::metrics::Metric;
 use crate::shift::Shift;
+use kraftscope_core::account::{Flow, TimelineTracker};
 use kraftscope_core::time::Span;
 use std::collections::BTreeSet;
 
@@ -15,15 +15,14 @@ const MIN_STALL: Span = Span::secs(60);
 impl Shift {
     /// The topics, consumer groups and applications that are down at the latest sample.
     pub(crate) fn down(&self) -> BTreeSet<String> {
-        let above_zero = |metric| {
-            let found =
-                self.dashboard.latest(metric).filter(|(_, value)| value.is_some_and(|value| value > 0.0));
-            found.map(|(name, _)| name.to_owned())
-        };
-        let mut down: BTreeSet<String> = above_zero(Metric::Offline).collect();
-        // `min.insync.replicas` rejects only writes with `acks=all`.
-        if above_zero(Metric::RetryRate).chain(above_zero(Metric::ErrorRate)).next().is_some() {
-            down.extend(above_zero(Metric::UnderMinIsr));
+        let states = TimelineTracker::new(self.sim(), self.now).finish(self.sim(), self.now);
+        let names = self.sim().world().names();
+        let mut down = BTreeSet::new();
+        for (partition, lanes) in &states.partitions {
+            let mut writes = lanes.writes.iter().flat_map(|(_, lane)| &lane.intervals);
+            if writes.any(|interval| interval.state.flow() == Flow::Stopped) {
+                down.extend(names.0.get(usize::from(partition.topic.0)).map(ToString::to_string));
+            }
         }
         let needed = self.incident.apps.iter().filter(|app| self.workstation.needed.contains(&app.name));
         for app in needed {

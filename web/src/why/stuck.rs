@@ -4,6 +4,7 @@ use crate::i18n::capital;
 use crate::i18n::decision::are_connected;
 use crate::i18n::words::Words;
 use crate::run::session::Session;
+use kraftscope_core::account::{State, write_status};
 use kraftscope_core::config::Acks;
 use kraftscope_core::decision::Conclusion;
 use kraftscope_core::explain::{self, Stuck};
@@ -16,7 +17,7 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::ErrorCode;
 
-/// How many notes are searched for a broker's latest attempt to register, or for a producer's open write.
+/// How many notes are searched for a broker's latest attempt to register.
 const MAX_SCANNED_NOTES: usize = 4000;
 
 /// The reasons why nothing is happening, most serious first.
@@ -38,23 +39,15 @@ pub fn stuck(session: &Session, words: &Words<'_>) -> Vec<String> {
 ///
 /// Source: `SocketServer`, which mutes a connection until its request is answered.
 pub fn older_write(session: &Session, words: &Words<'_>) -> Option<String> {
-    let history = session.history();
-    let past = session.interventions().iter().rev().filter(|done| done.event <= session.event());
-    let mut changes = past.filter_map(|done| match done.action {
-        Action::Call(node, Command::SetAcks(acks)) => Some((done.event, node, acks)),
-        _ => None,
-    });
-    let (event, node, _) = changes.next().filter(|change| change.2 != Acks::All)?;
+    let waits_for_commit = |producer, partition| {
+        let state = write_status(session.history().sim(), producer, partition).state;
+        matches!(state, State::Followers(_) | State::SlowFollowers(_) | State::SmallIsr(_))
+    };
     let view = session.view();
-    let open = &view.producers.iter().find(|producer| producer.id == node)?.in_flight;
-    let notes = history.notes(0..history.first_note(event)).rev().take(MAX_SCANNED_NOTES);
-    let is_waiting = notes.filter(|log| log.node == Some(node)).any(|log| match log.note {
-        Note::BatchSent { partition, first, leader, attempt, acks: Acks::All, .. } => open.iter().any(|it| {
-            (it.partition, it.first, it.leader, it.attempts) == (partition, first, Some(leader), attempt)
-        }),
-        _ => false,
-    });
-    is_waiting.then(|| words.tell("stuck.older-write", &[("node", words.node(node))]))
+    let producer = view.producers.iter().find(|it| {
+        it.acks != Acks::All && it.in_flight.iter().any(|batch| waits_for_commit(it.id, batch.partition))
+    })?;
+    Some(words.tell("stuck.older-write", &[("node", words.node(producer.id))]))
 }
 
 /// The consumers that were asked to close while their application is busy. A member leaves its group in its next poll.

@@ -1,12 +1,11 @@
 //! The periods in which a run's producers could not write.
 
-use super::waits::oldest_open_batch;
+use super::{Flow, Interval, Position, Timeline};
 use crate::history::History;
-use crate::measure::producer_stats::PATIENCE;
 use alloc::vec::Vec;
 use kraftscope_protocol::time::Time;
 
-/// A period in which some partition took no writes.
+/// A period in which writes to some partition were stopped or held up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
     /// Its start.
@@ -15,17 +14,21 @@ pub struct Outage {
     pub to: Option<Time>,
 }
 
-/// The outages up to `now`, in order: the periods in which a partition had no running leader, or a write to it was
-/// blocked. Empty if the run is not measured.
+/// The periods up to `now` in which the run's [`Timeline`] has an obstacle to writes, in order, without the start of
+/// each partition. It replays the run. Empty if the run is not measured.
 pub fn outages(history: &History, now: Time) -> Vec<Outage> {
-    let Some(meter) = history.sim().meter() else { return Vec::new() };
-    let course = meter.leaders.course();
-    let ends = course.iter().skip(1).map(|(time, _)| Some(*time)).chain([None]);
-    let leaderless = course.iter().zip(ends).filter(|((_, count), _)| *count > 0);
-    let mut all: Vec<Outage> = leaderless.map(|(&(from, _), to)| Outage { from, to }).collect();
-    all.extend(meter.answers.blocked.iter().map(|&(from, to)| Outage { from, to: Some(to) }));
-    let open = oldest_open_batch(history.sim()).filter(|created| now.since(*created) > PATIENCE);
-    all.extend(open.map(|from| Outage { from, to: None }));
+    if history.sim().meter().is_none() {
+        return Vec::new();
+    }
+    let end = Position { event: history.event(), time: now.max(history.sim().now()) };
+    let timeline = Timeline::between(history, Position::default(), end);
+    let has_obstacle = |interval: &&Interval| interval.state.flow() > Flow::Normal;
+    let mut all = Vec::new();
+    for partition in timeline.partitions.values() {
+        let intervals = partition.writes.iter().flat_map(|(_, lane)| &lane.intervals);
+        let stops = intervals.skip_while(has_obstacle).filter(has_obstacle);
+        all.extend(stops.map(|it| Outage { from: it.start.time, to: (it.end < end.time).then_some(it.end) }));
+    }
     all.sort_by_key(|outage| outage.from);
     all.dedup_by(|next, known| {
         let overlaps = known.to.is_none_or(|to| next.from <= to);

@@ -2,21 +2,20 @@
 //!
 //! This examines only the current state, and reports only conditions that will not clear up immediately: a leader that
 //! is one fetch ahead of its followers is not stuck. Results are ordered by importance: quorum, controller, brokers,
-//! partitions.
+//! partitions. The obstacles are those of a probe (`states`); this module adds their offsets and deadlines.
 
 use super::readers;
+use super::states::{Probe, Remedy, State};
 use crate::world::Health;
-use crate::world::net::{Link, Net};
+use crate::world::net::Net;
 use crate::world::{Slot, World};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
-use kraftscope_protocol::mode::ReplicationPlane;
-use kraftscope_protocol::process::{Broker, Controller, Process};
+use kraftscope_protocol::process::{Controller, Process};
 use kraftscope_protocol::quorum::majority;
 use kraftscope_protocol::record::PartitionRegistration;
-use kraftscope_protocol::replication::LeaderState;
-use kraftscope_protocol::time::{Span, Time};
+use kraftscope_protocol::time::Time;
 use serde::Serialize;
 
 /// A reason why the cluster is not making progress.
@@ -201,7 +200,7 @@ impl Stuck {
 /// The world together with the network conditions.
 struct Diagnosis<'a> {
     world: &'a World,
-    net: &'a Net,
+    probe: Probe<'a>,
     /// The active controller.
     controller: Option<NodeId>,
     /// The active controller's state, in KRaft mode.
@@ -215,9 +214,10 @@ pub fn stuck(world: &World, net: &Net) -> Vec<Stuck> {
     if !world.of_kind(servers).any(has_started) {
         return found;
     }
-    let scene = Diagnosis::new(world, net);
-    scene.quorum(&mut found);
-    if let Some(image) = scene.image() {
+    let mut scene = Diagnosis::new(world, net);
+    scene.probe.truth = scene.image();
+    found.extend(scene.quorum());
+    if let Some(image) = scene.probe.truth {
         for slot in world.of_kind(NodeKind::Broker).filter(|slot| has_started(slot)) {
             scene.broker(image, slot, &mut found);
         }
@@ -248,7 +248,7 @@ impl<'a> Diagnosis<'a> {
             | Process::Consumer(_)
             | Process::External(_) => None,
         });
-        Diagnosis { world, net, controller, control }
+        Diagnosis { world, probe: Probe::new(world, net), controller, control }
     }
 
     /// The authoritative metadata: the active controller's image, or else the latest committed metadata on any node. In
@@ -274,37 +274,22 @@ impl<'a> Diagnosis<'a> {
         images.max_by_key(|(next, _)| *next).map(|(_, image)| image)
     }
 
-    /// Whether both nodes are running and messages pass in both directions.
-    fn talk(&self, a: NodeId, b: NodeId) -> bool {
-        let up = |id| self.world.health(id) == Health::Up;
-        let passes = |from, to| !self.net.is_cut(Link { from, to });
-        up(a) && up(b) && (a == b || (passes(a, b) && passes(b, a)))
+    /// The most of these voters that one of them reaches, and the size of a majority.
+    fn headcount(&self, voters: NodeList) -> (u32, u32) {
+        let reached = |id| voters.iter().filter(|&other| self.probe.connects(id, other)).count() as u32;
+        (voters.iter().map(reached).max().unwrap_or(0), majority(voters.len()))
     }
 
-    fn quorum(&self, found: &mut Vec<Stuck>) {
-        let zookeeper = self.world.ensemble().is_some();
-        let members = || self.world.genesis.zookeeper_ids().collect();
-        let ids: NodeList = if zookeeper { members() } else { self.world.voters().ids() };
-        let reach = |id: NodeId| ids.iter().filter(|&other| self.talk(id, other)).count() as u32;
-        let (up, needed) = (ids.iter().map(reach).max().unwrap_or(0), majority(ids.len()));
-        if up < needed {
-            found.push(if zookeeper {
-                Stuck::NoEnsemble { up, needed }
-            } else {
-                Stuck::NoQuorum { up, needed }
-            });
-        } else if zookeeper {
-            match self.controller {
-                Some(controller) if self.is_silent(controller) => {
-                    let session_until = self.session_until(controller);
-                    found.push(Stuck::ControllerSilent { controller, session_until });
-                }
-                Some(_) => {}
-                None => found.push(Stuck::NoControllerYet),
+    fn quorum(&self) -> Option<Stuck> {
+        let (up, needed) = self.headcount(self.probe.reach().voters());
+        Some(match self.probe.vacancy()? {
+            Remedy::Quorum if self.world.ensemble().is_some() => Stuck::NoEnsemble { up, needed },
+            Remedy::Quorum => Stuck::NoQuorum { up, needed },
+            Remedy::ControllerSession(controller) if self.is_silent(controller) => {
+                Stuck::ControllerSilent { controller, session_until: self.session_until(controller) }
             }
-        } else if self.controller.is_none_or(|id| reach(id) < needed) {
-            found.push(Stuck::NoControllerYet);
-        }
+            _ => Stuck::NoControllerYet,
+        })
     }
 
     /// Whether the broker cannot reach the service that tracks its liveness: the controller or the ZooKeeper ensemble.
@@ -313,10 +298,11 @@ impl<'a> Diagnosis<'a> {
             return true;
         }
         if self.world.ensemble().is_some() {
-            return !self.world.genesis.zookeeper_ids().any(|member| self.talk(broker, member));
+            return !self.world.genesis.zookeeper_ids().any(|member| self.probe.connects(broker, member));
         }
         // A paused controller hears from no broker, but that is the controller's fault.
-        self.controller.is_some_and(|id| self.world.health(id) == Health::Up && !self.talk(broker, id))
+        self.controller
+            .is_some_and(|id| self.world.health(id) == Health::Up && !self.probe.connects(broker, id))
     }
 
     fn broker(&self, image: &Image, slot: &Slot, found: &mut Vec<Stuck>) {
@@ -329,7 +315,7 @@ impl<'a> Diagnosis<'a> {
             let session_until = self.session_until(slot.id);
             found.push(Stuck::BrokerNotRegistered { broker: slot.id, session_until });
         } else if image.brokers.get(&slot.id).is_some_and(|registration| registration.fenced) {
-            let reaches_controller = self.controller.is_some_and(|id| self.talk(slot.id, id));
+            let reaches_controller = self.controller.is_some_and(|id| self.probe.connects(slot.id, id));
             found.push(Stuck::FencedBroker { broker: slot.id, reaches_controller });
         }
     }
@@ -363,36 +349,27 @@ impl<'a> Diagnosis<'a> {
         registration: &PartitionRegistration,
         found: &mut Vec<Stuck>,
     ) {
-        if self.world.genesis.mode.replication() == ReplicationPlane::Raft {
-            return self.group(partition, registration.replicas, found);
-        }
-        let Some(leader) = registration.leader else {
-            return self.leaderless(image, partition, registration, found);
-        };
-        let silent = self.is_silent(leader);
-        if silent {
-            let session_until = self.session_until(leader);
-            found.push(Stuck::LeaderSilent { partition, leader, session_until });
-        }
-        let Some(broker) = self.world.process(leader).and_then(|process| process.broker()) else { return };
-        let known = broker.replicas.partition(partition);
-        match known.and_then(|known| known.as_leader()) {
-            Some(state) if known.is_some_and(|k| k.leader_epoch == registration.leader_epoch) => {
-                self.commits(image, partition, (leader, broker), state, found);
+        let state = self.probe.write(None, partition).status.state;
+        match self.probe.leader(partition) {
+            leader if self.probe.is_raft() => {
+                let (up, needed) = self.headcount(registration.replicas);
+                if state == State::NoMajority && up < needed {
+                    found.push(Stuck::NoGroupMajority { partition, up, needed });
+                } else if leader.is_none_or(|it| !self.probe.electorate(registration.replicas).contains(it)) {
+                    found.push(Stuck::NoGroupLeaderYet { partition });
+                }
             }
-            _ if !silent => found.push(Stuck::LeaderNotAware { partition, leader }),
-            _ => {}
-        }
-    }
-
-    /// Checks a Raft group, for which only the connectivity between its members matters.
-    fn group(&self, partition: TopicPartition, members: NodeList, found: &mut Vec<Stuck>) {
-        let reach = |id: NodeId| members.iter().filter(|&other| self.talk(id, other)).count() as u32;
-        let (up, needed) = (members.iter().map(reach).max().unwrap_or(0), majority(members.len()));
-        if up < needed {
-            found.push(Stuck::NoGroupMajority { partition, up, needed });
-        } else if self.world.raft_leader(partition).is_none_or(|(leader, _)| reach(leader) < needed) {
-            found.push(Stuck::NoGroupLeaderYet { partition });
+            None => self.leaderless(image, partition, registration, found),
+            Some(leader) => {
+                // A leader that only lacks its session still commits, but not for long.
+                if self.is_silent(leader) {
+                    let session_until = self.session_until(leader);
+                    found.push(Stuck::LeaderSilent { partition, leader, session_until });
+                } else if matches!(state, State::Election(_) | State::LeaderDown(_)) {
+                    found.push(Stuck::LeaderNotAware { partition, leader });
+                }
+                self.commits(partition, leader, state, found);
+            }
         }
     }
 
@@ -420,53 +397,39 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Finds what is holding back a leader's high watermark.
-    fn commits(
-        &self,
-        image: &Image,
-        partition: TopicPartition,
-        (leader, broker): (NodeId, &Broker),
-        state: &LeaderState,
-        found: &mut Vec<Stuck>,
-    ) {
-        let settings = &self.world.genesis.settings;
-        let min_isr = self.world.genesis.effective_min_isr(image, partition);
-        let isr = state.isr.committed();
-        if isr.len() < min_isr {
-            found.push(Stuck::UnderMinIsr { partition, isr, min_isr });
+    /// Describes a state that holds back a leader's high watermark.
+    fn commits(&self, partition: TopicPartition, leader: NodeId, state: State, found: &mut Vec<Stuck>) {
+        let Some(replicas) = self.probe.broker(leader).map(|broker| &broker.replicas) else { return };
+        let Some(replica) = replicas.partition(partition) else { return };
+        let Some(role) = replica.as_leader() else { return };
+        let settings = replicas.settings();
+        if let State::SmallIsr(min_isr) = state {
+            found.push(Stuck::UnderMinIsr { partition, isr: role.isr.committed(), min_isr });
         }
-        if state.isr.is_in_flight() && self.controller.is_none_or(|id| !self.talk(leader, id)) {
-            let proposed = state.isr.proposed_in(&settings.features);
+        if role.isr.is_in_flight() && self.controller.is_none_or(|id| !self.probe.connects(leader, id)) {
+            let proposed = role.isr.proposed_in(&settings.features);
             found.push(Stuck::IsrChangeWaitsForController { partition, leader, proposed });
         }
-        let Some(hw) = broker.replicas.partition(partition).map(|known| known.hw) else { return };
-        let Some(member) = self.slowest(leader, state, hw) else { return };
-        let waiting = broker.replicas.delayed_produces().iter().flat_map(|(_, produce)| &produce.batches);
+        let (State::Followers(late) | State::SlowFollowers(late)) = state else { return };
+        let Some(slowest) = late.iter().filter_map(|id| role.follower(id)).min_by_key(|it| it.leo) else {
+            return;
+        };
+        let member = slowest.id;
+        let waiting = replicas.delayed_produces().iter().flat_map(|(_, produce)| &produce.batches);
         let of_this = waiting.filter(|batch| batch.result.partition == partition);
         if let Some(waiting_for) = of_this.filter_map(|batch| batch.required).min() {
             found.push(Stuck::ProduceWaitsForIsr { partition, waiting_for, member });
         }
-        let Some(leo) = broker.replicas.disk.replicas.get(&partition).map(|replica| replica.leo()) else {
-            return;
-        };
-        if hw < leo {
-            let follower = state.follower(member);
-            let its_leo = follower.and_then(|follower| follower.leo);
-            let caught_up = follower.and_then(|follower| follower.last_caught_up);
-            let lagging_at = caught_up.map(|then| then + settings.replica_lag_time_max);
-            found.push(Stuck::HighWatermarkWaitsFor { partition, member, its_leo, leo, lagging_at });
+        let leo = replicas.disk.replicas.get(&partition).map_or(replica.hw, |log| log.leo());
+        if replica.hw < leo {
+            let lagging_at = slowest.last_caught_up.map(|then| then + settings.replica_lag_time_max);
+            found.push(Stuck::HighWatermarkWaitsFor {
+                partition,
+                member,
+                its_leo: slowest.leo,
+                leo,
+                lagging_at,
+            });
         }
-    }
-
-    /// The member of the maximal ISR that is furthest behind, if it is not fetching normally.
-    fn slowest(&self, leader: NodeId, state: &LeaderState, hw: Offset) -> Option<NodeId> {
-        let others = state.isr.maximal().without(leader);
-        let end = |id: NodeId| state.follower(id).and_then(|follower| follower.leo);
-        let member =
-            others.iter().filter(|&id| end(id).is_none_or(|leo| leo <= hw)).min_by_key(|&id| end(id))?;
-        let wait = self.world.genesis.settings.replica_fetch_wait_max;
-        let last_fetch = state.follower(member).and_then(|follower| follower.last_fetch);
-        let overdue = last_fetch.is_none_or(|then| self.world.now.since(then) > wait * 2 + Span::millis(100));
-        (overdue || !self.talk(leader, member)).then_some(member)
     }
 }

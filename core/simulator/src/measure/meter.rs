@@ -109,12 +109,10 @@ impl Meter {
             }
             Note::ProduceRetried { error, .. } => self.answers.retried(error),
             Note::ProduceFailed { partition, error, first, count } => {
-                self.answers.failed(node, partition, (first, count), error, now);
+                self.answers.failed(node, partition, (first, count), error);
             }
-            Note::DeliveryTimedOut { partition, first, count, timeout } => {
-                self.answers.failed(node, partition, (first, count), ErrorCode::RequestTimedOut, now);
-                // The batch may never have been sent.
-                self.answers.waited(Time(now.0.saturating_sub(timeout.0)), now);
+            Note::DeliveryTimedOut { partition, first, count, .. } => {
+                self.answers.failed(node, partition, (first, count), ErrorCode::RequestTimedOut);
             }
             _ => {}
         }

@@ -14,9 +14,6 @@ use kraftscope_protocol::wire::ErrorCode;
 #[allow(deprecated)]
 pub use crate::deprecated::measure::Answers;
 
-/// A write that has waited this long for its acknowledgement counts as blocked.
-pub(crate) const PATIENCE: Span = Span::millis(500);
-
 /// Counts of the responses that producers received.
 #[derive(Clone, Debug, Default)]
 pub struct ProducerStats {
@@ -34,8 +31,6 @@ pub struct ProducerStats {
     pub per_second: Vec<u32>,
     /// The longest time from the first record of a batch to its acknowledgement.
     pub longest_wait: Span,
-    /// The start and the end of each period in which a completed batch was blocked, in order.
-    pub(crate) blocked: Vec<(Time, Time)>,
     /// Outstanding batches, by producer, partition and first record number.
     waiting: BTreeMap<(NodeId, TopicPartition, u32), Time>,
 }
@@ -73,18 +68,7 @@ impl ProducerStats {
         self.per_second[second] += count;
         let sent = self.waiting.remove(&(from, partition, first))?;
         self.longest_wait = self.longest_wait.max(now.since(sent));
-        self.waited(sent, now);
         Some(sent)
-    }
-
-    /// Records a wait that has ended, and merges it with those that it overlaps.
-    pub(super) fn waited(&mut self, mut since: Time, now: Time) {
-        if now.since(since) > PATIENCE {
-            while let Some((start, _)) = self.blocked.pop_if(|(_, end)| *end >= since) {
-                since = since.min(start);
-            }
-            self.blocked.push((since, now));
-        }
     }
 
     pub(super) fn failed(
@@ -93,14 +77,11 @@ impl ProducerStats {
         partition: TopicPartition,
         batch: (u32, u32),
         error: ErrorCode,
-        now: Time,
     ) {
         let (first, count) = batch;
         self.failed += u64::from(count);
         *self.errors.entry(error).or_default() += 1;
-        if let Some(sent) = self.waiting.remove(&(from, partition, first)) {
-            self.waited(sent, now);
-        }
+        self.waiting.remove(&(from, partition, first));
     }
 
     pub(super) fn retried(&mut self, error: ErrorCode) {

@@ -130,7 +130,7 @@ impl Chain<'_> {
     /// The faults of other voters matter only if they leave the node without a majority.
     fn minority(&mut self, decision: &Decision) {
         let voters = self.members(decision).sorted();
-        if !self.reaches_majority(self.node, voters) {
+        if account::reached(self.sim, self.node, voters).len() < majority(voters.len()) {
             self.faults(voters.as_slice());
         }
     }
@@ -139,7 +139,7 @@ impl Chain<'_> {
     fn controller(&mut self) {
         let world = self.sim.world();
         let voters = account::voters(self.sim);
-        if !voters.iter().any(|voter| self.reaches_majority(voter, voters)) && voters.len() > 1 {
+        if account::minority(self.sim, voters).is_some() && voters.len() > 1 {
             return self.say("no-majority", &[self.node]);
         }
         if world.ensemble().is_some() && !world.genesis.settings.features.alter_isr {
@@ -174,10 +174,6 @@ impl Chain<'_> {
             }
             None => account::voters(self.sim),
         }
-    }
-
-    fn reaches_majority(&self, node: NodeId, voters: NodeList) -> bool {
-        voters.iter().filter(|&it| are_connected(self.sim, node, it)).count() as u32 >= majority(voters.len())
     }
 
     /// Adds a sentence about these nodes, if there are any.

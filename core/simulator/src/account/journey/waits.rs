@@ -2,11 +2,11 @@
 
 use super::trace::Trace;
 use super::{Picture, Wait};
+use crate::explain::states::{Probe, State};
 use crate::view::Health;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::{NODE_LIST_CAPACITY, NodeId, NodeKind, NodeList, Offset};
-use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
 
@@ -62,13 +62,15 @@ fn held_up(trace: &Trace, leader: Option<NodeId>, wait: &mut impl FnMut(Picture,
     let Some(leader) = leader else {
         return wait(Picture::Committed, "leaderless", &[]);
     };
-    let known =
-        world.process(leader).and_then(Process::broker).and_then(|broker| broker.replicas.partition(of));
-    let raft = world.genesis.mode.replication() == ReplicationPlane::Raft;
-    let members = if raft {
-        world.registration(of).map(|found| found.replicas).unwrap_or_default()
+    let probe = Probe::of(trace.replay.sim());
+    let state = probe.read(None, of).status.state;
+    if let State::LeaderDown(node) | State::LeaderFrozen(node) | State::DiskFailed(node) = state {
+        return wait(Picture::Committed, "unavailable", &[node]);
+    }
+    let members = if probe.is_raft() {
+        probe.registration(of).map(|found| found.replicas).unwrap_or_default()
     } else {
-        known.map(|partition| partition.maximal_isr()).unwrap_or_default()
+        probe.replica(leader, of).map(|partition| partition.maximal_isr()).unwrap_or_default()
     };
     let has = |id: &NodeId| trace.copies.iter().any(|copy| copy.0 == *id);
     let missing: NodeList = members.iter().filter(|id| !has(id)).collect();
@@ -78,13 +80,10 @@ fn held_up(trace: &Trace, leader: Option<NodeId>, wait: &mut impl FnMut(Picture,
             wait(Picture::Copied, key, &nodes);
         }
     }
-    let frozen = known.and_then(|partition| partition.as_leader()).is_some_and(|leader| leader.frozen);
-    let key = if frozen {
-        "frozen"
-    } else if missing.is_empty() {
-        "soon"
-    } else {
-        "open"
+    let key = match state {
+        State::SmallIsr(_) => "frozen",
+        _ if missing.is_empty() => "soon",
+        _ => "open",
     };
     wait(Picture::Committed, key, missing.as_slice());
 }
