@@ -19,9 +19,9 @@ import { begin, save } from './save.js';
  *   end: () => void,
  *   sequence: (width: number, height: number) => string | undefined,
  *   sequenceTitle: () => string | undefined,
- *   comparison?: Comparison,
+ *   result?: Result,
  * }} Studio
- * @typedef {{ title: string, text: string, why: string, draw: (width: number, height: number) => string }} Comparison
+ * @typedef {{ title: string, text: string, why: string, draw: (width: number, height: number) => string }} Result
  * @typedef {import('./save.js').Page & { studio: Studio, showsSequence: boolean }} Page
  */
 
@@ -187,8 +187,8 @@ function sequence(page, { size, theme = '', ground, caption: wanted }) {
   return diagram(page.studio.sequence(...roomOf(request)) ?? '', request);
 }
 
-/** The result of a comparison, with every variant. @param {Comparison} result @param {Record<string, string>} chosen */
-function comparison({ title, text, why, draw }, { size, theme = '', ground, caption: wanted }) {
+/** The form of a result, with every variant. @param {Result} result @param {Record<string, string>} chosen */
+function resultSlide({ title, text, why, draw }, { size, theme = '', ground, caption: wanted }) {
   const verdict = [
     { text, isMinor: false },
     { text: why, isMinor: true },
@@ -201,7 +201,7 @@ function comparison({ title, text, why, draw }, { size, theme = '', ground, capt
 /** Renders the picture with the selected options. @param {Page} page @param {Record<string, string>} chosen */
 export async function asked(page, chosen) {
   const { picture, size, theme = '', ground } = chosen;
-  if (page.studio.comparison) return comparison(page.studio.comparison, chosen);
+  if (page.studio.result) return resultSlide(page.studio.result, chosen);
   if (picture ? picture === 'sequence' : page.showsSequence) return sequence(page, chosen);
   const caption = chosen.caption === 'without' ? [] : beatText();
   return stage(page.studio, { size: SIZES[size] ?? ownSize(caption), theme, ground, title: page.title, caption });

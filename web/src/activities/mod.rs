@@ -14,6 +14,7 @@ pub mod lesson;
 pub mod live;
 pub mod open;
 pub mod present;
+pub mod visit;
 pub mod what_if;
 
 /// Short names for the states that tests look at.

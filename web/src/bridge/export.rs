@@ -3,6 +3,7 @@
 //! Pictures are drawn by the page's own components, in a hidden element.
 
 use crate::activities::compare;
+use crate::i18n::caption::Caption;
 use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::export::Still;
@@ -14,6 +15,7 @@ use crate::view::chart::fitted;
 use crate::view::scene::{Fit, Scene, SceneProps};
 use crate::view::staging;
 use js_sys::{Array, Object};
+use kraftscope_scenes::chart::Entry;
 use kraftscope_scenes::sequence::Options;
 use kraftscope_scenes::{Snapshot, svg};
 use kraftscope_tutorials::CardRun;
@@ -141,7 +143,11 @@ fn studio(store: &Rc<Store>) -> Object {
         let room = (width.as_f64().unwrap_or_default(), height.as_f64().unwrap_or_default());
         svg::document(&sequence.draw(room, Options::default()).picture).into()
     });
-    if let Some((chart, caption)) = compare::slide(&store.model()) {
+    let form = store.model().form().map(|form| (form.chart, Caption::default()));
+    if let Some((mut chart, caption)) = form.or_else(|| compare::slide(&store.model())) {
+        for line in &mut chart.ledger {
+            line.entries.retain(|(entry, _)| *entry != Entry::Link);
+        }
         let result = Object::new();
         set(&result, "title", &chart.title.as_str().into());
         set(&result, "text", &caption.sentence().into());
@@ -150,7 +156,7 @@ fn studio(store: &Rc<Store>) -> Object {
             let room = (width.as_f64().unwrap_or_default(), height.as_f64().unwrap_or_default());
             svg::document(&fitted(&chart, room).0).into()
         });
-        set(&studio, "comparison", &result);
+        set(&studio, "result", &result);
     }
     studio
 }

@@ -7,6 +7,7 @@
 //! last caption. Returning from either restores the origin's beat, clock and cards. An excerpt or a counterexample is
 //! part of its exercise, so it has no origin and ends with a `Pause`.
 
+use super::experiment::{Driver, Experiment};
 use super::why::WhyCard;
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::address::Place;
@@ -70,10 +71,11 @@ pub struct Origin {
     pub(crate) focus: Option<&'static str>,
 }
 
-/// The beat, the clock and the cards of a suspended activity.
+/// The beat, the stops, the clock and the cards of a suspended activity.
 #[derive(Debug, Default)]
 pub(crate) struct SuspendedView {
     reel: Reel,
+    experiment: Experiment,
     why: Option<WhyCard>,
     viewpoint: Option<NodeId>,
     time: Time,
@@ -127,6 +129,7 @@ impl Model {
         self.reel.subject = reel.subject;
         let view = SuspendedView {
             reel,
+            experiment: mem::take(&mut self.experiment),
             why: self.why.take(),
             viewpoint: self.viewpoint,
             time: self.player.time(),
@@ -159,6 +162,8 @@ impl Model {
             return origin.reopen.map_or(vec![Effect::Save], |msg| self.update(msg));
         };
         self.reel = view.reel;
+        self.experiment = view.experiment;
+        self.experiment.driver = Driver::User;
         self.why = view.why;
         self.viewpoint = view.viewpoint;
         self.player.jump(view.time);

@@ -1,9 +1,11 @@
 //! Following a record: its journey is traced incrementally across frames, and can be replayed as beats.
 
 use super::{Effect, Model, Notice};
+use crate::i18n::words::Words;
+use crate::i18n::{capital, sentence};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, StepId, Text, TopicPartition};
-use kraftscope_core::journey::{Journey, Trace, Track, next_value};
+use kraftscope_core::journey::{Journey, Moment, Trace, Track, next_value};
 use kraftscope_core::node::Command;
 use kraftscope_core::sim::action::Action;
 use std::rc::Rc;
@@ -25,9 +27,18 @@ impl Followed {
     }
 }
 
+/// A moment as a sentence.
+pub fn describe_moment(words: &Words<'_>, moment: &Moment) -> String {
+    let mut note_args = sentence::said(words, &moment.note);
+    note_args.args.push(("at", words.node(moment.node)));
+    note_args.args.push(("offset", moment.offset.unwrap_or_default().to_string()));
+    let again = if moment.again { ".again" } else { "" };
+    capital(&words.tell(&format!("journey.{}{again}", note_args.name), &note_args.args))
+}
+
 impl Model {
     /// Starts following this record.
-    pub(super) fn follow_record(&mut self, track: Track) {
+    pub(crate) fn follow_record(&mut self, track: Track) {
         self.close_menu();
         self.welcome = false;
         self.unfollow();

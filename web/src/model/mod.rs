@@ -29,6 +29,7 @@ pub mod opening;
 pub mod page;
 pub mod panels;
 pub mod presentation;
+pub mod result;
 pub mod run;
 pub mod sequence;
 pub(crate) mod split_vote;
@@ -253,7 +254,8 @@ impl Model {
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
         let intercept = self.activity.hooks().intercept;
-        if let Some(effects) = self.steer_excursion(&msg).or_else(|| intercept(self, &msg)) {
+        let steered = self.steer_result(&msg).or_else(|| self.steer_excursion(&msg));
+        if let Some(effects) = steered.or_else(|| intercept(self, &msg)) {
             return effects;
         }
         if self.maybe_refuse(&msg) || self.maybe_confine(&msg) {

@@ -8,6 +8,7 @@ pub mod deadline;
 pub mod marks;
 pub mod player;
 pub mod reel;
+pub mod report;
 pub mod same;
 pub mod select;
 pub mod session;

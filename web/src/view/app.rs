@@ -20,6 +20,7 @@ use crate::activities::consequence::{self, ConsequenceState};
 use crate::activities::drawn::{self, DrawnState};
 use crate::activities::exercise::ExerciseState;
 use crate::activities::present::view::{lecture, remote};
+use crate::activities::visit::{self, VisitState};
 use crate::activities::{exercise, lesson, live, what_if};
 use crate::address::Page;
 use crate::i18n::{actions, sentence, tr};
@@ -125,6 +126,9 @@ impl App {
                 ..plain("is-page", self.page(page, model, screens))
             },
             (Some(page), _) => plain("is-page", self.page(page, model, screens)),
+            _ if let Some(state) = model.activity.get::<VisitState>() => {
+                self.replay(model, visit::view::strip(model, state, send))
+            }
             _ if let Some(state) = model.activity.get::<ConsequenceState>() => {
                 self.replay(model, consequence::view::strip(model, state, send))
             }
@@ -315,6 +319,9 @@ impl App {
     }
 
     fn stage(&self, model: &Model) -> Html {
+        if let Some(form) = model.form() {
+            return what_if::view::framed(visit::view::form(form, model, &self.send), model, &self.send);
+        }
         let stage = if model.shows_sequence() {
             super::sequence::stage(model, &self.send)
         } else {

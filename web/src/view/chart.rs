@@ -1,11 +1,11 @@
-//! Shows the chart of a comparison, with a button over each name and phase.
+//! Shows a chart, with a button over each part that leads somewhere, and as tables for screen readers.
 
 use super::size::use_size;
 use crate::platform::frame::Frames;
 use crate::run::variant::bars::GrowingChart;
-use crate::widgets::markup;
+use crate::widgets::{markup, parent, text};
 use kraftscope_core::time::Time;
-use kraftscope_scenes::chart::{Chart, MARKER, Spot};
+use kraftscope_scenes::chart::{Chart, Entry, Part, Spot};
 use kraftscope_scenes::{Picture, svg};
 use yew::prelude::*;
 
@@ -13,8 +13,10 @@ use yew::prelude::*;
 const USUAL_WIDTH: f64 = 1366.0;
 /// On a narrower stage, a chart that is too tall scrolls instead of shrinking.
 const MIN_SHRINKING_WIDTH: f64 = 700.0;
-/// The scales that a chart with a table tries, from the largest.
-const SCALES: [f64; 8] = [1.2, 1.1, 1.0, 0.92, 0.85, 0.78, 0.72, 0.67];
+/// A slide is not enlarged beyond this width in its own units, because its labels would no longer fit.
+const MIN_SLIDE_WIDTH: f64 = 900.0;
+/// The scales that a slide tries, from the largest.
+const SCALES: [f64; 10] = [1.4, 1.3, 1.2, 1.1, 1.0, 0.92, 0.85, 0.78, 0.72, 0.67];
 
 /// Props of [`ChartView`].
 #[derive(Clone, Debug, PartialEq, Properties)]
@@ -25,8 +27,11 @@ pub struct ChartProps {
     pub time: Time,
     /// The frame loop, whose clock makes the bars grow.
     pub frames: Frames,
-    /// Receives the indexes of a bar and of its segment. Without it, nothing can be clicked.
-    pub on: Option<Callback<(usize, Option<usize>)>>,
+    /// Receives the part that was clicked.
+    pub on: Callback<Part>,
+    /// The parts that can be clicked, in order, unless all can.
+    #[prop_or_default]
+    pub clickable: Option<Vec<Part>>,
 }
 
 /// The largest drawing of a chart that fits a room.
@@ -39,15 +44,17 @@ pub fn fitted(chart: &Chart, (width, height): (f64, f64)) -> (Picture, Vec<Spot>
     if width < MIN_SHRINKING_WIDTH {
         return draw(1.0);
     }
-    if chart.table.is_empty() {
+    if !chart.is_slide {
         return draw(usual.min(width / 1000.0));
     }
-    let mut drawings = SCALES.into_iter().map(|scale| draw(scale * usual));
+    let scales =
+        SCALES.into_iter().filter(|scale| *scale <= 1.0 || width / (scale * usual) >= MIN_SLIDE_WIDTH);
+    let mut drawings = scales.map(|scale| draw(scale * usual));
     let fitting = drawings.find(|(picture, _)| picture.height * picture.scale <= height);
     fitting.unwrap_or_else(|| draw(SCALES[SCALES.len() - 1]))
 }
 
-/// The chart. Without a table, it takes the height that it needs; with one, it fills its parent.
+/// The chart. A slide fills its parent, and any other chart takes the height that it needs.
 #[component]
 pub fn ChartView(props: &ChartProps) -> Html {
     let frame = use_node_ref();
@@ -65,29 +72,72 @@ pub fn ChartView(props: &ChartProps) -> Html {
     let mut parts = Vec::new();
     if size.0 > 0.0 {
         let (picture, spots) = fitted(&chart, (size.0.floor(), size.1));
-        parts.push(markup("", &svg::document(&picture)));
-        if let Some(on) = &props.on {
-            parts.extend(spots.into_iter().map(|spot| button(&chart, spot, picture.scale, on)));
-        }
+        parts.push(html! { <div aria-hidden="true">{ markup("", &svg::document(&picture)) }</div> });
+        parts.push(tables(&chart));
+        let is_clickable =
+            |spot: &Spot| props.clickable.as_ref().is_none_or(|all| all.binary_search(&spot.part).is_ok());
+        parts.extend(
+            spots.into_iter().filter(is_clickable).map(|spot| button(spot, picture.scale, &props.on)),
+        );
     }
-    html! { <div class="cmp-chart" data-testid="compare-chart" ref={frame}>{ for parts }</div> }
+    html! { <div class="cmp-chart" data-testid="compare-chart" ref={frame}>{ parent("div", "cmp-drawing", parts) }</div> }
 }
 
-fn button(chart: &Chart, spot: Spot, scale: f64, on: &Callback<(usize, Option<usize>)>) -> Html {
-    let Spot { bar: index, segment, area } = spot;
-    let bar = &chart.bars[index];
-    let mut label = bar.name.clone();
-    let mut id = format!("compare-bar-{index}");
-    let mut is_marker = false;
-    if let Some(segment) = segment {
-        label.extend(bar.segments[segment].labels.first().map(|text| format!(": {text}")));
-        id.push_str(&format!("-{segment}"));
-        is_marker = bar.segments[segment].paint == MARKER;
-    }
+fn button(Spot { part, label, area }: Spot, scale: f64, on: &Callback<Part>) -> Html {
+    let id = match part {
+        Part::Name(bar) => format!("compare-bar-{bar}"),
+        Part::Segment(bar, index) => format!("compare-bar-{bar}-{index}"),
+        Part::Mark(bar, index) => format!("result-mark-{bar}-{index}"),
+        Part::Entry(line, index) => format!("result-record-{line}-{index}"),
+    };
+    // A small part lies above its neighbours, which would otherwise cover it.
+    let class = classes!("cmp-spot", (area.w <= area.h).then_some("is-marker"));
     let [left, top, width, height] = [area.x, area.y, area.w, area.h].map(|length| length * scale);
     let style = format!("left:{left:.0}px;top:{top:.0}px;width:{width:.0}px;height:{height:.0}px");
-    let onclick = on.reform(move |_: MouseEvent| (index, segment));
+    let onclick = on.reform(move |_: MouseEvent| part);
+    html! { <button {class} data-testid={id} title={label.clone()} aria-label={label} {style} {onclick} /> }
+}
+
+/// Everything that the picture says. A bar is a row of its segments and the actions between them, in order of time.
+fn tables(chart: &Chart) -> Html {
+    let row = |name: &str, cells: Vec<&String>| {
+        html! { <tr><th scope="row">{ name }</th>{ for cells.into_iter().map(|cell| text("td", "", cell)) }</tr> }
+    };
+    let mut rows = Vec::new();
+    let mut group = "";
+    for bar in chart.bars.iter().filter(|bar| bar.progress.is_none()) {
+        let mut cells = Vec::new();
+        if let Some(header) = &bar.header {
+            group = if header.title.is_empty() { group } else { &header.title };
+            cells.extend(header.marks.iter().map(|(at, label)| (at.0, label)));
+        }
+        let mut start = 0;
+        for segment in &bar.segments {
+            cells.extend(segment.labels.first().map(|label| (start, label)));
+            start += segment.span.0;
+        }
+        cells.extend((!bar.total.is_empty()).then_some((start, &bar.total)));
+        cells.sort_by_key(|(at, _)| *at);
+        rows.push(row(
+            format!("{group} {}", bar.name).trim(),
+            cells.into_iter().map(|(_, label)| label).collect(),
+        ));
+    }
+    for line in &chart.ledger {
+        let entries = line.entries.iter().filter(|(entry, _)| *entry != Entry::Link);
+        rows.push(row(&line.name, entries.map(|(_, text)| text).collect()));
+    }
+    let lines = [&chart.title, &chart.reason, &chart.heading, &chart.note].into_iter().chain(&chart.remarks);
     html! {
-        <button class={classes!("cmp-spot", is_marker.then_some("is-marker"))} data-testid={id} title={label.clone()} aria-label={label} {style} {onclick} />
+        <div class="hidden-words" data-testid="result-table">
+            { for lines.filter(|line| !line.is_empty()).map(|line| text("p", "", line)) }
+            <table>{ parent("tbody", "", rows) }</table>
+            if let Some((names, rest)) = chart.table.split_first() {
+                <table>
+                    <thead><tr><td />{ for names.iter().skip(1).map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
+                    <tbody>{ for rest.iter().map(|cells| row(&cells[0], cells[1..].iter().collect())) }</tbody>
+                </table>
+            }
+        </div>
     }
 }

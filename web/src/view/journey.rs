@@ -2,7 +2,8 @@
 
 use super::props::Dispatcher;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, capital, sentence, t, tr};
+use crate::i18n::{Lang, capital, t, tr};
+use crate::model::journey::describe_moment;
 use crate::model::{Model, PageMsg, TimeMsg};
 use crate::run::select::Selection;
 use crate::widgets::icon::icon;
@@ -121,15 +122,6 @@ fn line(props: &StripProps, words: &Words<'_>, moment: &Moment, drawn: Option<Ht
             <span><b>{ at }</b>{ " " }{ describe_moment(words, moment) }</span>
         </button>
     }
-}
-
-/// A moment as a sentence.
-pub fn describe_moment(words: &Words<'_>, moment: &Moment) -> String {
-    let mut note_args = sentence::said(words, &moment.note);
-    note_args.args.push(("at", words.node(moment.node)));
-    note_args.args.push(("offset", moment.offset.unwrap_or_default().to_string()));
-    let again = if moment.again { ".again" } else { "" };
-    capital(&words.tell(&format!("journey.{}{again}", note_args.name), &note_args.args))
 }
 
 /// What a picture is waiting for, as a sentence.

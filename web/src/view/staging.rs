@@ -11,6 +11,7 @@ use crate::platform::frame::Frames;
 use crate::run::select::Ask;
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
+use kraftscope_scenes::chart::Part;
 use kraftscope_scenes::{Reply, lag_history};
 use yew::prelude::*;
 
@@ -30,7 +31,11 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
             own
         };
         let send = send.clone();
-        let on = Some(Callback::from(move |(bar, _): (usize, Option<usize>)| send.now(ShowBeside(bar))));
+        let on = Callback::from(move |part: Part| {
+            if let Part::Name(bar) | Part::Segment(bar, _) = part {
+                send.now(ShowBeside(bar));
+            }
+        });
         return html! {
             <div class="compare">
                 <section class="stage" aria-label={label} data-testid="stage" inert={beside.is_shown}><Scene ..shown /></section>

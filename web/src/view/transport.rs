@@ -28,7 +28,7 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
         <div class="transport">
             { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }
             { memo(moment, MomentProps { lang, narration, busy: model.progress(), checked: session.checked_percent(), send: send.clone() }) }
-            { super::cards::why::button(lang, model.why_contents().is_some(), send) }
+            { super::cards::why::button(lang, model.is_explaining(), send) }
             { notice.map(|notice| notice_bar(lang, notice, send)).unwrap_or_default() }
             { memo(time, TimeProps { lang, pace: model.player.pace, reached: model.player.reached(), send: send.clone() }) }
             if !model.is_comparing() { { scrubber(model, send) } }

@@ -1,6 +1,6 @@
 //! The bars and their legend.
 
-use super::{Bar, MARKER, Sheet, Spot, duration, wrap};
+use super::{Bar, MARKER, Part, Segment, Sheet, Spot, duration, marks};
 use crate::geometry::{Point, Rect};
 use crate::picture::{Form, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
@@ -9,51 +9,66 @@ use kraftscope_core::time::Span;
 /// The room for the text at the end of a bar, in units of the font size.
 const MIN_TOTAL_WIDTH: f64 = 4.5;
 /// The least width of something that can be clicked.
-const MIN_SPOT_WIDTH: f64 = 24.0;
+pub(super) const MIN_SPOT_WIDTH: f64 = 24.0;
+/// A narrower segment cannot be clicked, and is not in the legend.
+const MIN_SEGMENT_WIDTH: f64 = 4.0;
+const MAX_LEGEND_ENTRIES: usize = 5;
 
-pub(super) fn draw(sheet: &mut Sheet, bars: &[Bar], axis: Span) {
+/// Returns the obstacles whose labels did not fit.
+pub(super) fn draw<'a>(sheet: &mut Sheet, bars: &'a [Bar], axis: Span) -> Vec<&'a Segment> {
     let size = sheet.size;
-    let width = sheet.right - sheet.left;
-    let widest_name = bars.iter().map(|bar| bold_width_of(&bar.name, size)).fold(0.0, f64::max);
-    let name_width = (widest_name + 1.0).min(width * 0.3);
-    let origin = sheet.left + name_width + size;
-    // Each bar must leave room for the text at its end.
-    let scales = bars.iter().filter(|bar| !bar.segments.is_empty()).map(|bar| {
-        let text = bold_width_of(&bar.total, size).max(MIN_TOTAL_WIDTH * size) + size;
-        let micros: u64 = bar.segments.iter().map(|segment| segment.span.0).sum();
-        (sheet.right - origin - text).max(size) / micros.max(1) as f64
-    });
-    let largest = (sheet.right - origin - (MIN_TOTAL_WIDTH + 1.0) * size).max(size) / axis.0.max(1) as f64;
-    let scale = scales.fold(largest, f64::min);
+    let scale = scale(sheet, bars, axis);
+    let mut unlabelled = Vec::new();
+    let mut marked = Vec::new();
     for (index, bar) in bars.iter().enumerate() {
-        let lines = wrap(&bar.name, name_width, size);
-        let text_height = lines.len() as f64 * size * 1.2;
-        let row = Rect::new(sheet.left - 6.0, sheet.y, width + 12.0, text_height.max(size * 2.1));
-        let middle = row.middle().y;
-        if bar.is_current {
-            sheet.shapes.push(Shape::rect(row, 8.0, Paint::Bed));
+        if let Some(header) = &bar.header {
+            marked = marks::draw(sheet, index, header, scale);
         }
-        for (number, line) in lines.into_iter().enumerate() {
-            let at = Point::new(sheet.left, middle - text_height / 2.0 + (number as f64 + 0.5) * size * 1.2);
-            sheet.shapes.push(Shape::text(at, line, size, Paint::Ink).bold().fitted(name_width));
-        }
-        sheet.spots.push(Spot { bar: index, segment: None, area: Rect { w: name_width + 12.0, ..row } });
-        let end = segments(sheet, index, bar, Point::new(origin, middle), scale);
+        let row = sheet.name(&bar.name, size * 2.1, if bar.is_current { Paint::Bed } else { Paint::None });
+        let origin = Point::new(sheet.origin, row.middle().y);
+        let area = Rect { w: origin.x - size - row.x + 6.0, ..row };
+        sheet.spots.push(Spot { part: Part::Name(index), label: bar.name.clone(), area });
+        sheet.shapes.extend(marked.iter().map(|x| marks::line(*x, row.y, row.bottom())));
+        let end = segments(sheet, index, bar, origin, scale, &mut unlabelled);
         let total = match bar.progress {
             None => bar.total.clone(),
             Some(played) if played.0 == 0 || bar.segments.is_empty() => String::new(),
             Some(played) => format!("{} …", duration(played)),
         };
-        let x = if end > origin { end + size * 0.8 } else { origin };
-        sheet
-            .shapes
-            .push(Shape::text(Point::new(x, middle), total, size, Paint::Ink).bold().fitted(sheet.right - x));
+        let x = if end > origin.x { end + size * 0.8 } else { origin.x };
+        if !total.is_empty() {
+            sheet.shapes.push(
+                Shape::text(Point::new(x, origin.y), total, size, Paint::Ink).bold().fitted(sheet.right - x),
+            );
+        }
         sheet.y = row.bottom();
     }
+    unlabelled
+}
+
+/// The pixels per microsecond with which each bar leaves room for the text at its end.
+fn scale(sheet: &Sheet, bars: &[Bar], axis: Span) -> f64 {
+    let size = sheet.size;
+    let fitting =
+        |text: f64, micros: u64| (sheet.right - sheet.origin - text).max(size) / micros.max(1) as f64;
+    let has_totals = bars.iter().any(|bar| !bar.total.is_empty());
+    let least = if has_totals { (MIN_TOTAL_WIDTH + 1.0) * size } else { 0.0 };
+    let scales = bars.iter().filter(|bar| !bar.segments.is_empty()).map(|bar| {
+        let micros = bar.segments.iter().map(|segment| segment.span.0).sum();
+        fitting(least.max(bold_width_of(&bar.total, size) + size), micros)
+    });
+    scales.fold(fitting(least, axis.0), f64::min)
 }
 
 /// Draws the played part of a bar, at `scale` pixels per microsecond. Returns where it ends.
-fn segments(sheet: &mut Sheet, index: usize, bar: &Bar, origin: Point, scale: f64) -> f64 {
+fn segments<'a>(
+    sheet: &mut Sheet,
+    index: usize,
+    bar: &'a Bar,
+    origin: Point,
+    scale: f64,
+    unlabelled: &mut Vec<&'a Segment>,
+) -> f64 {
     let size = sheet.size;
     let mut remaining = bar.progress.map_or(u64::MAX, |played| played.0);
     let mut x = origin.x;
@@ -66,22 +81,35 @@ fn segments(sheet: &mut Sheet, index: usize, bar: &Bar, origin: Point, scale: f6
         remaining -= played;
         let area = Rect::new(x, origin.y - size * 0.85, played as f64 * scale, size * 1.7);
         x = area.right();
-        sheet.shapes.push(Shape::rect(Rect { w: area.w - 1.0, ..area }, 4.0, segment.paint));
+        let is_wide = area.w >= MIN_SEGMENT_WIDTH;
+        let gap = if is_wide { 2.0 } else { 0.0 };
+        sheet.shapes.push(Shape::rect(Rect { w: area.w - gap, ..area }, 2.0 * gap, segment.paint));
+        let ink = match segment.paint {
+            Paint::OkBed => Paint::Ok,
+            Paint::Bed => Paint::Ink,
+            _ => Paint::Paper,
+        };
         // The first label states the length, which is not known until the segment is complete.
         let mut labels = segment.labels.iter().skip(usize::from(played < segment.span.0));
-        if let Some(label) = labels.find(|label| bold_width_of(label, size) + size <= area.w) {
-            sheet
-                .shapes
-                .push(Shape::text(area.middle(), label.as_str(), size, Paint::Paper).bold().centred());
-        }
+        let label = labels.find(|label| bold_width_of(label, size) + size <= area.w);
+        sheet.shapes.extend(
+            label.map(|label| Shape::text(area.middle(), label.as_str(), size, ink).bold().centred()),
+        );
         let is_ring = segment.paint == MARKER && area.w < size;
         if is_ring {
             rings.push(ring(area.middle(), size));
+        } else if !is_wide {
+            continue;
         }
-        if is_ring || area.w >= 4.0 {
-            let area = Rect::around(area.middle(), area.w.max(MIN_SPOT_WIDTH), size * 2.0);
-            sheet.spots.push(Spot { bar: index, segment: Some(number), area });
+        let is_named = label.is_some() && (segment.labels.len() == 1 || labels.next().is_some());
+        if ink == Paint::Paper && !is_named {
+            unlabelled.push(segment);
         }
+        sheet.spots.push(Spot {
+            part: Part::Segment(index, number),
+            label: format!("{}: {}", bar.name, segment.labels.first().map_or("", String::as_str)),
+            area: Rect::around(area.middle(), area.w.max(MIN_SPOT_WIDTH), size * 2.0),
+        });
     }
     sheet.shapes.extend(rings);
     x
@@ -91,22 +119,33 @@ fn ring(centre: Point, size: f64) -> Shape {
     Shape::new(Form::Arc(centre, size * 0.42, 1.0), Paint::Panel).edged(MARKER, 2.5)
 }
 
-pub(super) fn legend(sheet: &mut Sheet, entries: &[(Paint, String)]) {
+pub(super) fn legend(sheet: &mut Sheet, segments: &[&Segment]) {
+    let mut entries = Vec::new();
+    for segment in segments {
+        // All rings share their short form.
+        let from_end = if segment.paint == MARKER { 1 } else { 2 };
+        let Some(label) = segment.labels.get(segment.labels.len().saturating_sub(from_end)) else { continue };
+        if entries.len() < MAX_LEGEND_ENTRIES && !entries.contains(&(segment.paint, label)) {
+            entries.push((segment.paint, label));
+        }
+    }
+    let left = if sheet.is_narrow { sheet.left } else { sheet.origin };
     let size = sheet.size;
     let mut x = sheet.right;
     for (paint, text) in entries {
         let width = size * 1.4 + width_of(text, size);
         if x + width > sheet.right {
-            x = sheet.left;
+            x = left;
             sheet.y += size * 1.5;
         }
         let centre = Point::new(x + size / 2.0, sheet.y - size * 0.75);
-        sheet.shapes.push(if *paint == MARKER {
+        sheet.shapes.push(if paint == MARKER {
             ring(centre, size)
         } else {
-            Shape::rect(Rect::around(centre, size, size), 4.0, *paint)
+            Shape::rect(Rect::around(centre, size, size), 4.0, paint)
         });
-        sheet.shapes.push(Shape::text(centre.by(size * 0.9, 0.0), text.as_str(), size, Paint::Quiet));
+        let at = centre.by(size * 0.9, 0.0);
+        sheet.shapes.push(Shape::text(at, text.as_str(), size, Paint::Quiet).fitted(sheet.right - at.x));
         x += width + size * 1.5;
     }
 }

@@ -1,9 +1,13 @@
-//! The chart of a comparison: bars on a common time axis, and optionally a legend and a table.
+//! The chart of a result: a verdict, bars on a common time axis below their actions, a ledger and a table.
 //!
 //! The caller supplies every word. The layout depends only on the whole bars, so nothing moves while one grows.
 
 mod bars;
+mod ledger;
+mod marks;
 mod table;
+#[cfg(test)]
+mod tests;
 
 use crate::geometry::{Point, Rect};
 use crate::picture::{Item, Layer, Paint, Picture, Shape};
@@ -16,8 +20,10 @@ const NARROW_WIDTH: f64 = 700.0;
 /// What to draw.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chart {
-    /// The title of a slide, or empty.
+    /// The verdict or the title of a slide, or empty.
     pub title: String,
+    /// The reason for the verdict, or empty.
+    pub reason: String,
     /// The question that the bars answer.
     pub heading: String,
     /// The assumptions behind the figures.
@@ -26,16 +32,22 @@ pub struct Chart {
     pub bars: Vec<Bar>,
     /// The least time that the axis covers.
     pub axis: Span,
-    /// What each colour means.
-    pub legend: Vec<(Paint, String)>,
+    /// Whether it has the stage to itself. It then has more space, and a legend for the labels that do not fit.
+    pub is_slide: bool,
+    /// What became of the records of each variant.
+    pub ledger: Vec<LedgerLine>,
+    /// The sentences below the ledger.
+    pub remarks: Vec<String>,
     /// Rows of cells. The first row and the first column are labels.
     pub table: Vec<Vec<String>>,
 }
 
-/// One variant's wait.
+/// One variant's wait, or one lane of its timeline.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bar {
-    /// The variant.
+    /// What is above it, if it is the first of a group.
+    pub header: Option<Header>,
+    /// The variant or the lane.
     pub name: String,
     /// Its consecutive parts.
     pub segments: Vec<Segment>,
@@ -47,6 +59,39 @@ pub struct Bar {
     pub is_current: bool,
 }
 
+/// The top of a group of bars.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Header {
+    /// What its bars show, unless their names say that.
+    pub title: String,
+    /// The actions, in order of their distance from the start of the axis.
+    pub marks: Vec<(Span, String)>,
+}
+
+/// The records of one variant.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct LedgerLine {
+    /// The variant, or just "Records".
+    pub name: String,
+    /// Its parts, from the left.
+    pub entries: Vec<(Entry, String)>,
+}
+
+/// The role of a text in the ledger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Entry {
+    /// The ordinary counts.
+    Counts,
+    /// The absence of losses.
+    Intact,
+    /// The count of a harm.
+    Harm,
+    /// A harmed record, which can be clicked.
+    Record,
+    /// A link to the story of the first one.
+    Link,
+}
+
 /// A part of a bar.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Segment {
@@ -54,20 +99,33 @@ pub struct Segment {
     pub span: Span,
     /// Its colour. A segment in [`MARKER`] is visible however short it is.
     pub paint: Paint,
-    /// Its labels, from the longest. The first that fits is drawn.
+    /// Its labels, from the longest. The first that fits is drawn. The last of several is only a short form.
     pub labels: Vec<String>,
 }
 
 /// The colour of an election, which is drawn as a ring.
 pub const MARKER: Paint = Paint::Ink;
 
-/// A bar's name or one of its segments, which can be clicked.
-#[derive(Clone, Copy, Debug, PartialEq)]
+/// A part of a chart, by the index of its bar or ledger line, and its index within that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Part {
+    /// A bar's name.
+    Name(usize),
+    /// A segment.
+    Segment(usize, usize),
+    /// An action in a bar's header.
+    Mark(usize, usize),
+    /// An entry of the ledger.
+    Entry(usize, usize),
+}
+
+/// A part that can be clicked.
+#[derive(Clone, Debug, PartialEq)]
 pub struct Spot {
-    /// The index of the bar.
-    pub bar: usize,
-    /// The index of the segment.
-    pub segment: Option<usize>,
+    /// What it is.
+    pub part: Part,
+    /// Its whole text, however little of that is drawn.
+    pub label: String,
     /// Where it is.
     pub area: Rect,
 }
@@ -76,6 +134,8 @@ pub struct Spot {
 struct Sheet {
     left: f64,
     right: f64,
+    /// Where the bars and the counts start, to the right of their names.
+    origin: f64,
     /// The top of the free space.
     y: f64,
     /// The font size.
@@ -98,7 +158,10 @@ impl Chart {
     pub fn draw(&self, width: f64) -> (Picture, Vec<Spot>) {
         let is_narrow = width < NARROW_WIDTH;
         let (margin, size) = if is_narrow { (10.0, 13.0) } else { (24.0, 18.0) };
+        let names = self.bars.iter().map(|bar| &bar.name).chain(self.ledger.iter().map(|line| &line.name));
+        let widest_name = names.map(|name| bold_width_of(name, size)).fold(0.0, f64::max);
         let mut sheet = Sheet {
+            origin: margin + (widest_name + 1.0).min((width - 2.0 * margin) * 0.3) + size,
             left: margin,
             right: width - margin,
             y: 0.0,
@@ -107,17 +170,23 @@ impl Chart {
             shapes: Vec::new(),
             spots: Vec::new(),
         };
-        let gap = if self.table.is_empty() { 0.0 } else { size * 0.5 };
+        let gap = if self.is_slide { size * 0.4 } else { 0.0 };
         if !self.title.is_empty() {
             sheet.y += gap;
-            sheet.paragraph(&self.title, size * 1.45, |line| Shape { fill: Paint::Ink, ..line.bold() });
+            sheet.paragraph(&self.title, size * 1.35, |line| Shape { fill: Paint::Ink, ..line.bold() });
         }
+        sheet.paragraph(&self.reason, size, |line| line);
         sheet.heading(&self.heading, &self.note);
         sheet.y += gap;
-        bars::draw(&mut sheet, &self.bars, self.axis);
+        let unlabelled = bars::draw(&mut sheet, &self.bars, self.axis);
+        if self.is_slide {
+            bars::legend(&mut sheet, &unlabelled);
+        }
         sheet.y += gap;
-        bars::legend(&mut sheet, &self.legend);
-        sheet.y += gap;
+        ledger::draw(&mut sheet, &self.ledger);
+        for remark in &self.remarks {
+            sheet.paragraph(remark, size, |line| line);
+        }
         table::draw(&mut sheet, &self.table);
         let items = vec![Item::new("chart", Layer::Body, None, sheet.shapes)];
         (Picture { width, height: sheet.y + 4.0, scale: 1.0, items, targets: Vec::new() }, sheet.spots)
@@ -125,13 +194,31 @@ impl Chart {
 }
 
 impl Sheet {
+    /// Draws the name of a row that is at least this tall, and returns the row.
+    fn name(&mut self, name: &str, min_height: f64, ground: Paint) -> Rect {
+        let size = self.size;
+        let width = self.origin - size - self.left;
+        let lines = wrap(name, width, size);
+        let height = lines.len() as f64 * size * 1.2;
+        let row = Rect::new(self.left - 6.0, self.y, self.right - self.left + 12.0, height.max(min_height));
+        self.shapes.push(Shape::rect(row, 8.0, ground));
+        for (number, line) in lines.into_iter().enumerate() {
+            let at =
+                Point::new(self.left, row.middle().y - height / 2.0 + (number as f64 + 0.5) * size * 1.2);
+            self.shapes.push(Shape::text(at, line, size, Paint::Ink).bold().fitted(width));
+        }
+        row
+    }
+
     fn heading(&mut self, heading: &str, note: &str) {
         let size = self.size;
         self.paragraph(heading, size, Shape::bold);
         if note.is_empty() {
             return;
         }
-        if bold_width_of(heading, size) + 2.0 * size + width_of(note, size) < self.right - self.left {
+        if !heading.is_empty()
+            && bold_width_of(heading, size) + 2.0 * size + width_of(note, size) < self.right - self.left
+        {
             let at = Point::new(self.right, self.y - size * 0.7);
             self.shapes.push(Shape::text(at, note, size, Paint::Quiet).aligned(1.0));
         } else {
@@ -140,6 +227,9 @@ impl Sheet {
     }
 
     fn paragraph(&mut self, text: &str, size: f64, style: fn(Shape) -> Shape) {
+        if text.is_empty() {
+            return;
+        }
         for line in wrap_bold(text, self.right - self.left, size) {
             let at = Point::new(self.left, self.y + size * 0.7);
             self.shapes.push(style(Shape::text(at, line, size, Paint::Quiet)));

@@ -4,8 +4,10 @@ use super::findings::{Findings, Role, Victim};
 use super::story::{Step, Topic, moment};
 use super::{Compare, VariantRun};
 use crate::i18n::caption::{Caption, distinct, from_key};
+use crate::i18n::outcome::state_reason;
 use crate::i18n::words::Words;
 use crate::model::Model;
+use crate::model::beats::plain;
 use kraftscope_core::account::{Phase, PhaseKind};
 use kraftscope_core::beats::Kind;
 use kraftscope_core::config::Acks;
@@ -75,9 +77,11 @@ pub(super) fn victims(words: &Words<'_>, victims: &[Victim]) -> String {
 fn of_phase(words: &Words<'_>, findings: &Findings, phase: Phase) -> Caption {
     let node = phase.kind.node();
     let write = findings.wait.as_ref().and_then(|wait| wait.write.as_ref());
-    let is_follower = write.is_some_and(|write| write.leader != node) && !findings.elects_leader();
     let name = match phase.kind {
-        PhaseKind::Session(_) if is_follower => "follower-session",
+        PhaseKind::Other(state) => {
+            return plain(state_reason(words, state, None, write.map(|it| it.producer)), String::new());
+        }
+        PhaseKind::Session(_) if findings.waits_for_follower(&phase) => "follower-session",
         kind => kind.name(),
     };
     let args = [

@@ -1,36 +1,49 @@
 //! The facts about one variant's run, taken from its account.
 
+use crate::i18n::Lang;
+use crate::i18n::words::Words;
 use crate::run::session::Session;
 use crate::run::variant::bars::has_bar;
 use crate::run::variant::script::Script;
-use kraftscope_core::account::{Account, Breakdown, Phase, PhaseKind, log_of, position_after};
+use kraftscope_core::account::{
+    Account, Breakdown, PartitionTimeline, Phase, PhaseKind, State, log_of, position_after,
+};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::compare::Summary;
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, StepId, TopicPartition};
 use kraftscope_core::node::Command;
+use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::choice;
+use std::rc::Rc;
 
 /// A script without actions opens this long after its last wait, when every design has elected its leaders.
 const SETTLING: Span = Span::secs(3);
+
+/// How long the last messages of a write can take, during which its obstacle is already gone.
+const LAST_MESSAGES: Span = Span::millis(50);
 
 /// What happened in one variant.
 #[derive(Debug)]
 pub(super) struct Findings {
     pub(super) genesis: Genesis,
+    pub(super) names: Rc<Names>,
     /// Just before the first disturbance.
     pub(super) start: Position,
     /// The end of the script.
     pub(super) end: Position,
     /// The scene that shows the wait.
     pub(super) subject: Subject,
-    /// What the bar shows: the slowest write, or the failover in a script that is about the controller.
+    /// What the bar shows: the slowest write, or the failover if the faults hit only the controller.
     pub(super) wait: Option<Breakdown>,
     pub(super) write: Option<Breakdown>,
+    pub(super) failover: Option<Breakdown>,
+    /// The lanes of the partition that the faults or the slowest write concern.
+    pub(super) timeline: PartitionTimeline,
     pub(super) victims: Vec<Victim>,
     pub(super) summary: Summary,
 }
@@ -66,6 +79,15 @@ pub(super) fn before(history: &History, time: Time) -> Position {
     Position { time, ..position_after(history, Time(time.0.saturating_sub(1))) }
 }
 
+/// The position whose picture shows a phase: the winner of an election, and otherwise the obstacle, still in place.
+pub(super) fn picture_of(history: &History, wait: &Breakdown, phase: &Phase) -> Position {
+    match phase.kind {
+        PhaseKind::Election(_) | PhaseKind::ControllerElection => position_after(history, phase.end),
+        _ if wait.is_open && phase.end == wait.end.time => before(history, phase.end),
+        _ => before(history, Time(phase.end.0 - LAST_MESSAGES.0.min(phase.span().0 / 2))),
+    }
+}
+
 impl Findings {
     /// Reads a run whose cursor is at the end of its script.
     pub(super) fn of(session: &Session, script: &Script) -> Findings {
@@ -79,22 +101,31 @@ impl Findings {
             ),
         };
         let account = Account::new(history, start);
-        let write = account.slowest_write();
+        let mut write = account.slowest_write();
         let delayed = write.as_ref().filter(|wait| has_bar(wait)).and_then(|wait| wait.write.as_ref());
         let of_faults = || choice::for_faults(history, &account.before().view(0))?.partition();
         let partition = delayed.map(|it| it.partition).or_else(of_faults).unwrap_or_default();
-        let (wait, subject) = if script.targets_controller() {
-            (account.controller_failover(), Subject::Quorum)
-        } else {
-            (write.clone(), Subject::Partition(partition))
-        };
+        let subject = Subject::Partition(partition);
+        let timeline = account.timeline().partitions.get(&partition).cloned().unwrap_or_default();
+        // An election that its candidate does not win is only a state, and not a step of a failover.
+        for phase in write.iter_mut().flat_map(|wait| &mut wait.phases) {
+            let leader = timeline.leader.iter().rfind(|tenure| tenure.start.time <= phase.end);
+            if let PhaseKind::Election(node) = phase.kind
+                && leader.is_none_or(|it| !it.nodes.contains(node))
+            {
+                phase.kind = PhaseKind::Other(State::Election(node));
+            }
+        }
         Findings {
             genesis: session.genesis().clone(),
+            names: session.names(),
             start,
             end: Position::of(history),
             subject: if subject.exists(&session.view()) { subject } else { Subject::Cluster },
-            wait,
+            wait: write.clone(),
             write,
+            failover: account.controller_failover(),
+            timeline,
             victims: victims(history, partition),
             summary: Summary::with_ledger(history.sim(), account.ledger()).unwrap_or_default(),
         }
@@ -105,18 +136,29 @@ impl Findings {
         self.wait.as_ref().filter(|wait| has_bar(wait)).map_or(&[], |wait| wait.phases.as_slice())
     }
 
-    /// What most of the bar is.
-    pub(super) fn main_phase(&self) -> Option<PhaseKind> {
-        self.phases().iter().max_by_key(|phase| phase.span()).map(|phase| phase.kind)
+    pub(super) fn words(&self, lang: Lang) -> Words<'_> {
+        Words { lang, mode: self.genesis.mode, topics: &self.names }
     }
 
-    pub(super) fn elects_leader(&self) -> bool {
-        self.phases().iter().any(|phase| matches!(phase.kind, PhaseKind::Election(_)))
+    /// Whether the cluster has lost its controller, and no fault has hit another process.
+    pub(super) fn is_about_controller(&self) -> bool {
+        let is_controller = |it: &Victim| !matches!(it.role, Role::Leader | Role::Follower | Role::Other);
+        self.failover.is_some() && !self.victims.is_empty() && self.victims.iter().all(is_controller)
     }
 
-    /// Whether a fault has hit a controller that also has a replica.
-    pub(super) fn has_double_role(&self) -> bool {
-        self.victims.iter().any(|victim| victim.role.is_double())
+    /// Makes the failover the wait that is told.
+    pub(super) fn focus_on_controller(&mut self) {
+        self.wait = self.failover.clone();
+        self.subject = Subject::Quorum;
+    }
+
+    /// Whether the write of the bar waits for the broker of this phase as a follower.
+    pub(super) fn waits_for_follower(&self, phase: &Phase) -> bool {
+        let Some(write) = self.wait.as_ref().and_then(|wait| wait.write.as_ref()) else { return false };
+        let own = self.timeline.writes.iter().filter(|(client, _)| *client == Some(write.producer));
+        own.filter_map(|(_, lane)| lane.at(phase.start + Span(phase.span().0 / 2))).any(|interval| {
+            matches!(interval.state, State::Followers(nodes) | State::SlowFollowers(nodes) if nodes.iter().any(|node| Some(node) == phase.kind.node()))
+        })
     }
 }
 

@@ -3,11 +3,12 @@
 //! `staging` runs the `setup` in each variant, and `findings` reads the account of each run. The shown variant is the
 //! page's own session; its `story` has a step for each phase of the wait. The last screen is the `result`.
 //!
-//! Invariant: a variant's run and its findings do not depend on the other variants.
+//! Invariant: a variant's run and its measurements do not depend on the other variants.
 
 mod captions;
 mod controls;
 mod findings;
+mod lessons;
 mod link;
 mod playback;
 mod result;
@@ -15,7 +16,6 @@ mod scale;
 mod setup;
 mod staging;
 mod story;
-mod verdict;
 pub mod view;
 
 pub(crate) use link::{latest_text, text_of_step};
@@ -24,12 +24,13 @@ use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, tr};
 use crate::model::activity::{Activity, Hooks, Intent, Permissions, Profile, Rank};
 use crate::model::{ActivityMsg, Effect, Model, Notice, PageMsg};
+use crate::run::report::{Form, Report, ReportedRun};
 use crate::run::session::Session;
 use crate::run::variant::bars::{GrowingChart, bar};
 use crate::run::variant::script::Script;
 use crate::run::variant::{SkippedLine, title};
 use findings::Findings;
-use kraftscope_core::beats::{Beat, Position};
+use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::stand_ins;
@@ -37,6 +38,7 @@ use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::chart::Chart;
 use setup::{Setup, default_modes};
 use staging::{Staging, open};
+use std::cell::RefCell;
 use std::rc::Rc;
 use story::Story;
 
@@ -103,9 +105,11 @@ pub struct Compare {
     is_revealed: bool,
     /// How long playback has rested on the current step, in milliseconds.
     held: f64,
-    /// The longest wait before the sessions were changed. The axis keeps it, so that a shorter wait looks shorter.
+    /// The length of the axis before the sessions were changed. It stays, so that a shorter wait looks shorter.
     axis: Span,
     staging: Option<Staging>,
+    /// The wording of the result is kept, because it takes a replay.
+    report: RefCell<Option<(Lang, Rc<Report>)>>,
 }
 
 /// One variant after its script.
@@ -154,23 +158,16 @@ impl Compare {
         matches!(self.setup.difference, Dimension::Modes(_))
     }
 
-    /// The whole bars below their question.
-    fn bars(&self, lang: Lang) -> Chart {
-        let key = if self.setup.script.targets_controller() {
-            "compare.question.controller"
-        } else {
-            "compare.question.write"
-        };
-        let bars = self.runs.iter().map(|run| bar(lang, self.name(lang, run), run.findings.wait.as_ref()));
-        Chart { heading: tr(lang, key), bars: bars.collect(), axis: self.axis, ..Chart::default() }
-    }
-
-    /// The chart on the screen.
+    /// The bars below the scene.
     fn chart(&self, lang: Lang) -> GrowingChart {
-        if self.screen != Screen::Story {
-            return GrowingChart { chart: self.slide(lang).0, periods: Vec::new() };
-        }
-        let mut chart = self.bars(lang);
+        let is_failover = self.runs.iter().all(|run| run.findings.subject == Subject::Quorum);
+        let key = if is_failover { "compare.question.controller" } else { "compare.question.write" };
+        let bars = self
+            .runs
+            .iter()
+            .map(|run| bar(&run.findings.words(lang), self.name(lang, run), run.findings.wait.as_ref()));
+        let mut chart =
+            Chart { heading: tr(lang, key), bars: bars.collect(), axis: self.axis, ..Chart::default() };
         for (index, bar) in chart.bars.iter_mut().enumerate() {
             bar.is_current = index == self.current;
             bar.progress = (index > self.current && !self.is_revealed).then_some(Span::ZERO);
@@ -181,13 +178,14 @@ impl Compare {
     }
 
     /// The result and its caption.
-    fn slide(&self, lang: Lang) -> (Chart, Caption) {
+    fn slide(&self, model: &Model) -> (Form, Caption) {
         match self.screen {
             Screen::Scale => {
                 let modes: Vec<Mode> = self.runs.iter().map(|run| run.findings.genesis.mode).collect();
-                scale::slide(lang, &modes)
+                let (chart, caption) = scale::slide(model.lang, &modes);
+                (Form::from(chart), caption)
             }
-            Screen::Story | Screen::Result => (result::chart(self, lang), verdict::of(self, lang)),
+            Screen::Story | Screen::Result => result::slide(model, self),
         }
     }
 }
@@ -195,7 +193,7 @@ impl Compare {
 /// The picture to export, if a comparison is open: its result with a title, and its caption.
 pub(crate) fn slide(model: &Model) -> Option<(Chart, Caption)> {
     let compare = model.activity.get::<Compare>().filter(|it| !it.runs.is_empty())?;
-    let (chart, caption) = compare.slide(model.lang);
+    let (Form { chart, .. }, caption) = compare.slide(model);
     let title = match compare.screen {
         Screen::Scale => tr(model.lang, "compare.scale"),
         Screen::Story | Screen::Result => compare.setup.title(model.lang),
@@ -210,7 +208,7 @@ pub(crate) fn caption(model: &Model) -> Option<Caption> {
     match compare.screen {
         Screen::Story if playback::is_at_opening(model) => Some(captions::opening(model, compare, run)),
         Screen::Story => model.caption(),
-        Screen::Result | Screen::Scale => Some(compare.slide(model.lang).1),
+        Screen::Result | Screen::Scale => Some(compare.slide(model).1),
     }
 }
 
@@ -241,6 +239,10 @@ impl Activity for Compare {
             recall: |model, _| playback::recall(model),
             stage: staging::stage,
             text: link::text,
+            report: |model| Some(result::report(model, model.activity.get::<Compare>()?)),
+            reported_run: |model, index| {
+                Some(result::history(model, model.activity.get::<Compare>()?.runs.get(index)?))
+            },
             ..Hooks::USUAL
         }
     }
@@ -348,8 +350,12 @@ fn change(model: &mut Model, msg: CompareMsg) {
         }
         CompareMsg::EqualSessions => {
             setup.toggle_equal_sessions();
-            let waits = compare.runs.iter().filter_map(|run| run.findings.wait.as_ref());
-            axis = waits.map(|wait| wait.span()).max().unwrap_or_default();
+            axis = result::report(model, compare)
+                .runs
+                .iter()
+                .map(ReportedRun::eventful_length)
+                .max()
+                .unwrap_or_default();
         }
         CompareMsg::Minimum => setup.toggle_minimum(),
         msg => match setup::changed(&setup.difference, msg, &setup.script.base.settings) {

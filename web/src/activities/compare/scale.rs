@@ -37,6 +37,7 @@ pub(super) fn slide(lang: Lang, modes: &[Mode]) -> (Chart, Caption) {
     let mut chart = Chart {
         heading: tr(lang, "compare.scale.question"),
         note: tr(lang, "compare.scale.note"),
+        is_slide: true,
         ..Chart::default()
     };
     for (mode, paint) in MODES {

@@ -11,6 +11,7 @@ use crate::run::variant::{SkippedLine, act};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{Inapplicable, Variant};
 use kraftscope_core::time::{Span, Time};
+use std::cell::RefCell;
 
 /// The remaining work of preparing a comparison.
 #[derive(Debug)]
@@ -71,6 +72,7 @@ pub(super) fn open(model: &mut Model, setup: Setup, cursor: Cursor) {
         held: 0.0,
         axis: Span::ZERO,
         staging,
+        report: RefCell::default(),
     };
     model.enter(compare, placeholder);
     model.begin_job(Job::Stage(0));
@@ -88,6 +90,9 @@ pub(super) fn stage(model: &mut Model, events: u64) -> Option<u32> {
     }
     let Staging { finished, cursor, .. } = compare.staging.take()?;
     compare.runs = finished;
+    if compare.runs.iter().all(|run| run.findings.is_about_controller()) {
+        compare.runs.iter_mut().for_each(|run| run.findings.focus_on_controller());
+    }
     compare.current = cursor.variant.min(compare.runs.len() - 1);
     let run = &mut compare.runs[compare.current];
     model.session = run.session.take()?;

@@ -1,7 +1,7 @@
 //! Folds the beats of one variant into a few steps: its actions, the phases of its wait, and their consequences.
 
-use super::findings::{Findings, before, is_send};
-use kraftscope_core::account::{NOTICEABLE, Phase, PhaseKind, position_after};
+use super::findings::{Findings, is_send, picture_of};
+use kraftscope_core::account::{NOTICEABLE, Phase, PhaseKind};
 use kraftscope_core::beats::{self, Beat, Fact, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::time::Time;
@@ -67,23 +67,18 @@ impl Story {
         let has_ending = wait.write.is_some() && !wait.is_open;
         let mut chosen = Vec::new();
         for phase in findings.phases() {
-            let after = || position_after(history, phase.end);
+            let end = picture_of(history, wait, phase);
             let beat = match phase.kind {
-                PhaseKind::Discovery | PhaseKind::Write if has_ending => continue,
+                PhaseKind::Write => continue,
+                PhaseKind::Discovery if has_ending => continue,
                 PhaseKind::Election(_) => {
-                    self.fact(&[Kind::Leader, Kind::Elected, Kind::Apply, Kind::Push], phase.start, after())
+                    self.fact(&[Kind::Leader, Kind::Elected, Kind::Apply, Kind::Push], phase.start, end)
                 }
                 PhaseKind::ControllerElection => {
-                    self.fact(&[Kind::Activate, Kind::Elected], phase.start, after())
+                    self.fact(&[Kind::Activate, Kind::Elected], phase.start, end)
                 }
-                kind if kind.timeout(&findings.genesis).is_some() => {
-                    self.lapse(phase.start, before(history, phase.end))
-                }
-                _ => Beat {
-                    kind: Kind::Idle,
-                    countdown: None,
-                    ..self.lapse(phase.start, before(history, phase.end))
-                },
+                kind if kind.timeout(&findings.genesis).is_some() => self.lapse(phase.start, end),
+                _ => Beat { kind: Kind::Idle, countdown: None, ..self.lapse(phase.start, end) },
             };
             chosen.push((beat, Topic::Phase(*phase)));
         }

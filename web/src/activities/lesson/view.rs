@@ -78,7 +78,7 @@ pub fn card(model: &Model, send: &Dispatcher) -> Html {
             is_resting: storyboard::rests_on_key_beat(model) && is_card_concluded(model),
             has_why,
             values: model.lesson_values(),
-            is_explaining: model.why_contents().is_some(),
+            is_explaining: model.is_explaining(),
             controls,
             send: send.clone(),
         },

@@ -140,7 +140,14 @@ impl Activity for WhatIfState {
     fn hooks(&self) -> Hooks {
         let stored_text =
             |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        Hooks { stored_text, find_beat, show_before, ..DIVERTING }
+        Hooks {
+            stored_text,
+            find_beat,
+            show_before,
+            report: outcome::report,
+            reported_run: outcome::reported_run,
+            ..DIVERTING
+        }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -403,7 +410,7 @@ fn what_if_text(model: &Model) -> Caption {
 }
 
 /// Whether the message is meant for the suspended activity, or leaves it.
-fn concerns_origin(msg: &Msg) -> bool {
+pub(super) fn concerns_origin(msg: &Msg) -> bool {
     match msg {
         Msg::Run(msg) => !matches!(msg, RunMsg::Share | RunMsg::Export | RunMsg::ExportAs(_) | RunMsg::Stop),
         Msg::Page(msg) => matches!(

@@ -3,28 +3,84 @@
 //! If it changes a setting, the other run has the same faults and the old setting. Otherwise that run has no faults
 //! from the first assumption on.
 
+use super::WhatIfState;
 use super::route::{Route, settle};
-use crate::i18n::outcome::{self, Outcome, Run, Setting};
+use super::variation::Variation;
+use crate::i18n::outcome::{self, Outcome, Run, Setting, Sheet, Tone};
 use crate::i18n::words::Words;
+use crate::model::Model;
+use crate::run::report::{Report, attributed};
 use kraftscope_core::history::History;
+use std::rc::Rc;
 
 /// The last step of a what-if.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Comparison {
-    pub(super) outcome: Outcome,
-    /// The headings of the run without the what-if, and of the run with it.
-    pub(super) columns: [String; 2],
-    /// The sentence about the script lines that did not apply.
-    pub(super) skipped: Option<String>,
+    /// Its last run is the what-if's own.
+    pub(super) report: Rc<Report>,
+    /// Whether the other run has the old settings, instead of no assumptions.
+    has_old_settings: bool,
 }
 
 pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
-    let run = &route.run;
-    let (outcome, columns) =
-        with_old_settings(route, words).unwrap_or_else(|| without_assumptions(route, words));
-    let count = run.skipped.len().to_string();
-    let skipped = (!run.skipped.is_empty()).then(|| words.tell("detour.skipped", &[("n", count)]));
-    Comparison { outcome, columns, skipped }
+    let of_settings = with_old_settings(route, words);
+    let has_old_settings = of_settings.is_some();
+    let (outcome, names) = of_settings.unwrap_or_else(|| without_assumptions(route, words));
+    let mut report = Report::of(outcome, &names);
+    if has_old_settings
+        && let Some(setting) = new_setting(route, words)
+        && !report.verdict.starts_with(&setting)
+    {
+        report.verdict = attributed(words.lang, &setting, &report.verdict);
+    }
+    if !has_old_settings && is_uneventful(&report.runs[0].sheet) {
+        report.runs.remove(0);
+    }
+    if !route.is_final {
+        report.remarks.push(words.tell("outcome.early", &[]));
+    }
+    if !route.run.skipped.is_empty() {
+        report.remarks.push(words.tell("detour.skipped", &[("n", route.run.skipped.len().to_string())]));
+    }
+    Comparison { report: Rc::new(report), has_old_settings }
+}
+
+/// The result, once the what-if has played.
+pub(super) fn report(model: &Model) -> Option<Rc<Report>> {
+    let what_if = model.activity.get::<WhatIfState>()?;
+    model.shows_ending().then(|| Rc::clone(&what_if.comparison(model).report))
+}
+
+pub(super) fn reported_run(model: &Model, index: usize) -> Option<History> {
+    let what_if = model.activity.get::<WhatIfState>()?;
+    let Route { run, choices, plan, .. } = &what_if.route;
+    let Comparison { report, has_old_settings } = what_if.comparison(model);
+    if index + 1 == report.runs.len() {
+        Some(run.history.clone())
+    } else if *has_old_settings {
+        Some(choices.baseline(plan).ok()?.history)
+    } else {
+        Some(run.history.fork(report.runs[index].sheet.start.event))
+    }
+}
+
+/// The only changed setting, if it has a name that can follow "with".
+fn new_setting(Route { run, choices, .. }: &Route, words: &Words<'_>) -> Option<String> {
+    match choices.variations[..] {
+        [Variation::MinIsr(minimum)] => Some(format!("min.insync.replicas={minimum}")),
+        [only @ (Variation::Acks(_) | Variation::Controllers(2..) | Variation::Replicas(_))] => {
+            only.column(words, run.history.sim(), choices.subject)
+        }
+        _ => None,
+    }
+}
+
+/// Whether a run has nothing to show beyond the lead-in of the other one.
+fn is_uneventful(sheet: &Sheet) -> bool {
+    sheet.harms.is_empty()
+        && sheet.lanes.iter().all(
+            |lane| matches!(&lane.segments[..], [only] if matches!(only.tone, Tone::Works | Tone::Neutral)),
+        )
 }
 
 /// `None` if no setting has changed, or if an assumption needs the new cluster.
@@ -32,9 +88,8 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
     let Route { run, choices, plan, .. } = route;
     let variation = *choices.variations.first()?;
     let mut usual = choices.baseline(plan).ok()?;
-    settle(&mut usual.history, choices.scene());
+    settle(&mut usual.history);
     let line = route.first_line.min(run.script.first_assumption().unwrap_or(usize::MAX));
-    let [with, without] = [&**run, &usual].map(|run| Run::new(&run.history, run.script.start_of(line)));
     let is_only = choices.variations.len() == 1;
     let rule =
         variation.rule().filter(|_| is_only).map(|name| words.tell(&format!("detour.rule.{name}"), &[]));
@@ -43,10 +98,30 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
         value.unwrap_or_else(|| words.tell(key, &[]))
     };
     let columns = [column(&usual.history, "detour.column.old"), column(&run.history, "detour.column.new")];
-    Some((
-        outcome::compare(words, choices.scene(), with, without, Some(Setting::new(columns[0].clone(), rule))),
-        columns,
-    ))
+    let from = |line: usize| {
+        let [with, without] = [&**run, &usual].map(|run| Run::new(&run.history, run.script.start_of(line)));
+        outcome::compare(
+            words,
+            choices.scene(),
+            with,
+            without,
+            Some(Setting::new(columns[0].clone(), rule.clone())),
+        )
+    };
+    let mut outcome = from(line);
+    // The setting holds from the start of the run, so it can have decided a record's fate before the part that plays.
+    if !differs_in_harm(&outcome)
+        && let Some(fault) = run.history.interventions().iter().find(|done| done.action.is_fault())
+        && let Some(earlier) = run.script.lines[..line].iter().position(|it| it.end.event >= fault.event)
+    {
+        outcome = Some(from(earlier)).filter(differs_in_harm).unwrap_or(outcome);
+    }
+    Some((outcome, columns))
+}
+
+fn differs_in_harm(outcome: &Outcome) -> bool {
+    let harms = |sheet: &Sheet| Vec::from_iter(sheet.harms.iter().map(|harm| harm.kind));
+    outcome.sheets.windows(2).any(|pair| harms(&pair[0]) != harms(&pair[1]))
 }
 
 fn without_assumptions(

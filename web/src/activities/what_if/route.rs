@@ -13,6 +13,7 @@ use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
 use kraftscope_core::scenario;
 use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
 use std::rc::Rc;
 
@@ -90,6 +91,7 @@ fn show_variations(run: &mut ScriptRun, plan: &mut Plan, subject: Subject) -> Re
             Some(index) => first = first.min(index),
             None if run.script.first_assumption().is_some() => {}
             None if subject == Subject::Quorum => first = 0,
+            None if let Some(index) = fault_under_load(run, variation) => first = first.min(index),
             None => {
                 let actions = demonstration(&run.history.sim().view(0), variation, subject);
                 for (index, action) in actions.iter().enumerate() {
@@ -121,6 +123,17 @@ fn entry(run: &ScriptRun, variation: Variation, subject: Subject) -> Option<usiz
     };
     let count = run.script.first_assumption().map_or(lines.len(), |index| index + 1);
     (0..count).filter(|index| lines[*index].is_entry).rfind(shows_difference)
+}
+
+/// The start of the latest fault, if the variation shows in writes and a producer writes without being asked.
+fn fault_under_load(run: &ScriptRun, variation: Variation) -> Option<usize> {
+    let is_steady = run.history.genesis().producers.iter().any(|producer| producer.interval != Span::ZERO);
+    if !is_steady || variation.trigger() != Some("send ") {
+        return None;
+    }
+    let fault = run.history.interventions().iter().rfind(|done| done.action.is_fault())?;
+    let lines = &run.script.lines;
+    (0..lines.len()).rfind(|index| lines[*index].is_entry && run.script.start_of(*index).event < fault.event)
 }
 
 /// The actions that make a variation matter.

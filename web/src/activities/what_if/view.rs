@@ -1,14 +1,13 @@
 //! The assumptions on offer, and a what-if's banner and caption.
 
-use super::outcome::Comparison;
 use super::{
     Assumption, CAPTION, WhatIfMsg, WhatIfState, what_if_offers, what_if_progress, what_if_text,
     what_if_title,
 };
-use crate::i18n::outcome::Row;
 use crate::i18n::{Lang, t, tr};
+use crate::model::experiment::PromptButton;
 use crate::model::{Model, Msg, PageMsg, TimeMsg};
-use crate::view::caption::{Controls, caption, controls, sentence};
+use crate::view::caption::{Controls, caption, controls, prompt_buttons, sentence};
 use crate::view::overlay::dialogue;
 use crate::view::props::Dispatcher;
 use crate::widgets::{button, share, text};
@@ -98,33 +97,17 @@ fn heading(model: &Model) -> String {
     }
 }
 
-/// The headline and its reason, beside the values of both runs.
+/// The verdict and its reason. While the form has them, they are only announced.
 fn outcome(model: &Model, what_if: &WhatIfState) -> Html {
-    let Comparison { outcome, columns, skipped } = what_if.comparison(model);
-    let row = |row: &Row| {
-        html! {
-            <tr>
-                <th scope="row">{ &row.label }</th>
-                { text("td", "", &row.without) }
-                { text("td", if row.is_worse { "is-worse" } else { "" }, &row.with) }
-            </tr>
-        }
-    };
+    let report = &what_if.comparison(model).report;
     html! {
         <div class="outcome" data-testid="detour-outcome">
-            <div>
-                <p class="outcome-headline" data-testid="sentence">{ &outcome.headline }</p>
-                { text("p", "outcome-reason", outcome.reasons.join(" ").replace("。 ", "。")) }
-                if let Some(skipped) = skipped {
-                    <p class="outcome-skipped" title={what_if.route.run.skipped.join("\n")}>{ skipped }</p>
-                }
+            <div class={classes!(model.shows_form().then_some("hidden-words"))}>
+                <p class="outcome-headline" data-testid="sentence">{ &report.verdict }</p>
+                { text("p", "outcome-reason", &report.reason) }
+                { for report.remarks.iter().map(|remark| text("p", "outcome-remark", remark)) }
             </div>
-            if !outcome.rows.is_empty() {
-                <table>
-                    <thead><tr><td />{ for columns.iter().map(|column| text("th", "", column)) }</tr></thead>
-                    <tbody>{ for outcome.rows.iter().map(row) }</tbody>
-                </table>
-            }
+            if model.shows_form() { { text("p", "outcome-remark", tr(model.lang, "result.hint")) } }
         </div>
     }
 }
@@ -140,6 +123,13 @@ pub(crate) fn projected(model: &Model) -> Option<(String, Html)> {
         <p class="strip-moment" id={CAPTION} tabindex="-1" data-testid="sentence">{ sentence(&text) }<span class="strip-why">{ " " }{ &text.why }</span></p>
     };
     Some((heading(model), words))
+}
+
+/// The switch between the form and the scene, at the end of a what-if.
+pub(crate) fn buttons(model: &Model) -> Vec<PromptButton> {
+    let has_form =
+        model.activity.get::<WhatIfState>().is_some() && model.shows_ending() && !model.shows_sequence();
+    Vec::from_iter(has_form.then(|| model.form_button()))
 }
 
 /// What takes the place of a lesson's card during a what-if.
@@ -159,6 +149,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
             <div class="narration-words" id={CAPTION} tabindex="0">
                 <h2 class="caps">{ heading(model) }</h2>
                 <div class="narration-text" aria-live="polite">{ words }</div>
+                { prompt_buttons(&buttons(model), send) }
             </div>
             <div class="turn">{ list_button(lang, send) }{ button("detour-next", "primary", label, send.on_click(msg)) }</div>
         </section>

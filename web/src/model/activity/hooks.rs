@@ -5,11 +5,14 @@
 use crate::i18n::Lang;
 use crate::model::{ActMsg, Effect, Model, Msg, PresentMsg, TimeMsg};
 use crate::run::reel::{Next, Shot};
+use crate::run::report::Report;
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Position, Stretch};
+use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::Hit;
+use std::rc::Rc;
 
 /// An activity's steps.
 #[derive(Debug)]
@@ -64,6 +67,10 @@ pub struct Hooks {
     pub causes: fn(&Model) -> Vec<Hit>,
     /// Lists the lines that have led to the run, if it is scripted.
     pub script: fn(&Model) -> Option<CardScript<'_>>,
+    /// Finds the result, if one is on the screen.
+    pub report: fn(&Model) -> Option<Rc<Report>>,
+    /// Copies the run with this index in that result. Its cursor can be anywhere.
+    pub reported_run: fn(&Model, usize) -> Option<History>,
 }
 
 impl Hooks {
@@ -94,6 +101,8 @@ impl Hooks {
         resting_beat: |_| None,
         causes: |_| Vec::new(),
         script: |_| None,
+        report: Model::experiment_report,
+        reported_run: |model, _| Some(model.session.history().clone()),
     };
 }
 

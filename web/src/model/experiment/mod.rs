@@ -62,6 +62,8 @@ pub enum Driver {
 pub struct Experiment {
     /// Who controls playback.
     pub driver: Driver,
+    /// Whether the user has opened or closed the form of the latest result.
+    pub(super) wants_form: Option<bool>,
     /// In the order of the run. Undone moves remain until the next move.
     moves: Vec<Move>,
     /// In the order of the run.
@@ -194,6 +196,7 @@ impl Model {
     }
 
     fn show_stop(&mut self, prompt: Prompt) {
+        self.experiment.wants_form = None;
         self.experiment.stops.push(Stop { at: self.position(), prompt });
         self.experiment.shown_in = Some(self.session.past());
     }

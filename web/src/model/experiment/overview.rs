@@ -1,40 +1,53 @@
-//! The result of an experiment in a large cluster. It counts partitions, and needs no replay, which would stall the page.
+//! The result of an experiment in a large cluster. It counts the present states, because a replay would stall the page.
 
+use crate::i18n::outcome::{state_label, state_reason};
 use crate::i18n::words::Words;
+use crate::run::report::{Report, paragraph};
 use crate::run::session::Session;
-use kraftscope_core::account;
-use kraftscope_core::beats::{Position, Subject};
-use kraftscope_core::note::Note;
-use kraftscope_core::view::PartitionView;
-use std::collections::BTreeSet;
+use kraftscope_core::account::{self, State, Status};
+use kraftscope_core::beats::Subject;
+use std::cmp::Reverse;
 
-/// What has happened since `start`, the worst first.
-pub(super) fn sentences(words: &Words<'_>, session: &Session, start: Position) -> Vec<String> {
-    let history = session.history();
-    let sim = history.sim();
-    let view = sim.view(0);
-    let elections = account::notes_after(history, start.event).filter_map(|log| match log.note {
-        Note::LeaderElected { partition, .. } | Note::RaftLeaderElected { partition, .. } => Some(partition),
-        _ => None,
-    });
-    let elected: BTreeSet<_> = elections.collect();
-    let (online, offline): (Vec<&PartitionView>, Vec<&PartitionView>) =
-        Subject::Cluster.partitions(&view).partition(|row| account::leader(sim, row.partition).is_some());
-    let total = online.len() + offline.len();
-    let count = |holds: &dyn Fn(&PartitionView) -> bool| online.iter().filter(|row| holds(row)).count();
-    // Only the checker can tell a lost record from a deleted one.
-    let lost = sim.checker().map(|_| account::lost_count(sim) as usize);
-    let findings = [
-        ("outcome.lost", lost.unwrap_or(0)),
-        ("prompt.overview.offline", offline.len()),
-        ("prompt.overview.blocked", count(&|row| !row.accepts_acks_all)),
+pub(super) fn report(words: &Words<'_>, session: &Session) -> Report {
+    let sim = session.history().sim();
+    let view = session.view();
+    let rows = Vec::from_iter(Subject::Cluster.partitions(&view));
+    let mut obstacles: Vec<(Status, usize)> = Vec::new();
+    for status in rows.iter().map(|row| account::partition_status(sim, row.partition)) {
+        match obstacles.iter_mut().find(|(other, _)| *other == status) {
+            Some((_, count)) => *count += 1,
+            None if status.state == State::Works => {}
+            None => obstacles.push((status, 1)),
+        }
+    }
+    obstacles.sort_by_key(|(status, count)| Reverse((status.state.flow(), *count)));
+    let stopped: usize =
+        obstacles.iter().filter(|(status, _)| status.is_stopped()).map(|(_, count)| count).sum();
+    let counts = [
+        // Without a replay, only the checker can tell a lost record from a deleted one.
+        ("outcome.harm.lost", sim.checker().map_or(0, |_| account::lost_count(sim) as usize)),
+        ("prompt.overview.stopped", stopped),
+        ("prompt.overview.writable", usize::from(stopped == 0)),
         ("outcome.no-controller", usize::from(account::working_controller(sim).is_none())),
-        ("prompt.overview.elected", count(&|row| elected.contains(&row.partition))),
-        ("prompt.overview.degraded", count(&|row| (1..row.replicas.len()).contains(&row.isr.len()))),
-        ("prompt.overview.online", usize::from(offline.is_empty())),
+        (
+            "prompt.overview.degraded",
+            rows.iter().filter(|row| (1..row.replicas.len()).contains(&row.isr.len())).count(),
+        ),
     ];
-    let found = findings.into_iter().filter(|(_, count)| *count > 0);
-    found
-        .map(|(key, count)| words.tell(key, &[("n", count.to_string()), ("total", total.to_string())]))
-        .collect()
+    let tell = |key: &str, count: usize| {
+        words.tell(key, &[("n", count.to_string()), ("total", rows.len().to_string())])
+    };
+    let remark = |(status, count): &(Status, usize)| {
+        tell("prompt.overview.state", *count) + &state_label(words, status.state, status.remedy)
+    };
+    let found = counts.into_iter().filter(|(_, count)| *count > 0);
+    Report {
+        verdict: paragraph(words.lang, found.map(|(key, count)| tell(key, count))),
+        reason: obstacles
+            .first()
+            .map(|(it, _)| state_reason(words, it.state, it.remedy, None))
+            .unwrap_or_default(),
+        runs: Vec::new(),
+        remarks: obstacles.iter().map(remark).collect(),
+    }
 }

@@ -7,6 +7,7 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::beats::plain;
 use crate::model::{ActMsg, Model, Msg, TimeMsg};
 use crate::run::deadline::Deadline;
+use crate::run::report::Report;
 use kraftscope_core::account;
 use kraftscope_core::beats::{Kind, Position, Subject, Timeout};
 use kraftscope_core::id::TopicPartition;
@@ -14,9 +15,6 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::wire::Wire;
 use std::cell::RefCell;
 use std::rc::Rc;
-
-/// How many of an outcome's reasons fit below its headline.
-const MAX_REASONS: usize = 2;
 
 /// The reason for a stop.
 #[derive(Clone, Debug)]
@@ -30,15 +28,15 @@ pub enum Prompt {
     /// Nothing more happens until the controller's next check for unclean elections.
     UncleanElection(TopicPartition),
     /// The cluster has settled.
-    Result(Rc<Report>),
+    Result(Rc<Conclusion>),
 }
 
 /// The outcome of the run from `start` to its stop.
 #[derive(Debug)]
-pub struct Report {
+pub struct Conclusion {
     start: Position,
     /// The wording is kept, because it takes a replay.
-    caption: RefCell<Option<((Lang, Subject), Caption)>>,
+    report: RefCell<Option<(Lang, Subject, Rc<Report>)>>,
 }
 
 /// A button beside the caption.
@@ -56,7 +54,7 @@ pub struct PromptButton {
 
 impl Prompt {
     pub(super) fn result(start: Position) -> Prompt {
-        Prompt::Result(Rc::new(Report { start, caption: RefCell::default() }))
+        Prompt::Result(Rc::new(Conclusion { start, report: RefCell::default() }))
     }
 }
 
@@ -103,7 +101,7 @@ impl Model {
                 let args = [("partition", words.partition(partition)), ("interval", interval)];
                 plain(words.tell("stuck.NoLeaderOnlyIsrMemberDown.unclean", &args), String::new())
             }),
-            Prompt::Result(report) => self.result_caption(&report),
+            Prompt::Result(_) => self.result_caption(&*self.experiment_report()?),
         })
     }
 
@@ -146,35 +144,35 @@ impl Model {
     }
 
     fn result_caption(&self, report: &Report) -> Caption {
-        let audience = (self.lang, self.subject());
-        let mut known = report.caption.borrow_mut();
-        known.take_if(|(other, _)| *other != audience);
-        known.get_or_insert_with(|| (audience, self.word_result(report.start))).1.clone()
-    }
-
-    fn word_result(&self, start: Position) -> Caption {
-        let mut sentences = self.result_sentences(start).into_iter();
         let gap = if self.lang == Lang::Chinese { "" } else { " " };
-        let headline = sentences.next().unwrap_or_default();
-        let mut caption = plain(headline, sentences.take(MAX_REASONS).collect::<Vec<_>>().join(gap));
+        let mut caption = plain(report.verdict.clone(), report.reason.clone());
         let key = if self.is_goal_open() { "prompt.missed" } else { "prompt.result" };
         caption.phrases.insert(0, Phrase { text: tr(self.lang, key) + gap, strong: true, node: None });
         caption
     }
 
-    /// The most important first. A lesson omits those with a term that it has not taught.
-    fn result_sentences(&self, start: Position) -> Vec<String> {
-        let mut sentences = self.words(|words| {
+    /// The result at which playback has stopped.
+    pub(in crate::model) fn experiment_report(&self) -> Option<Rc<Report>> {
+        let Prompt::Result(conclusion) = self.prompt()? else { return None };
+        let mut known = conclusion.report.borrow_mut();
+        known.take_if(|(lang, subject, _)| (*lang, *subject) != (self.lang, self.subject()));
+        let (.., report) = known
+            .get_or_insert_with(|| (self.lang, self.subject(), Rc::new(self.report_since(conclusion.start))));
+        Some(Rc::clone(report))
+    }
+
+    fn report_since(&self, start: Position) -> Report {
+        let history = self.session.history();
+        let mut report = self.words(|words| {
             if self.session.is_large() {
-                return overview::sentences(words, &self.session, start);
+                return overview::report(words, &self.session);
             }
-            let outcome = outcome::of_run(words, self.subject(), Run::new(self.session.history(), start));
-            [vec![outcome.headline], outcome.reasons].concat()
+            Report::of(outcome::of_run(words, self.subject(), Run::new(history, start)), &[String::new()])
         });
         if let Some(syllabus) = self.profile().syllabus {
-            sentences.retain(|sentence| syllabus.untaught(sentence).is_none());
+            report.restrict(self.lang, syllabus);
         }
-        sentences
+        report
     }
 
     fn is_goal_open(&self) -> bool {
@@ -215,6 +213,10 @@ impl Model {
             Prompt::UncleanElection(_) => {
                 let skip = ActMsg::SkipUntil("note LeaderElected".to_owned());
                 buttons.push(button("next-check", &[], "primary", skip.into()));
+            }
+            // A presentation has no playback bar, and so no other *Why?*.
+            Prompt::Result(_) if self.shows_form() || (self.presentation.is_on && self.may_explain()) => {
+                buttons.push(self.form_button())
             }
             Prompt::Result(_) => {}
         }

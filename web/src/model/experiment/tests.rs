@@ -30,6 +30,23 @@ fn text(model: &Model) -> String {
     format!("{} {}", shown.sentence, shown.why)
 }
 
+/// The caption of a result, its notes, and the last state of each lane.
+fn whole_result(model: &Model) -> String {
+    let mut parts = vec![text(model)];
+    for run in &model.report().expect("a result").runs {
+        parts.extend(run.sheet.notes.iter().cloned());
+        for lane in &run.sheet.lanes {
+            parts.extend(
+                lane.segments
+                    .last()
+                    .and_then(|it| it.labels.first())
+                    .map(|last| format!("[{}: {last}]", lane.name)),
+            );
+        }
+    }
+    parts.join(" ")
+}
+
 /// Lets this many seconds of wall time pass. Returns the captions that were shown.
 fn watch(model: &mut Model, seconds: u32) -> Vec<String> {
     let mut seen = vec![text(model)];
@@ -58,9 +75,9 @@ fn press(model: &mut Model, id: &str) {
 fn result(model: &mut Model) -> String {
     for _ in 0..6 {
         model.send(TimeMsg::Play);
-        let caption = next_stop(model);
+        next_stop(model);
         if matches!(model.prompt(), Some(Prompt::Result(_))) {
-            return caption;
+            return whole_result(model);
         }
     }
     panic!("there is no result");
@@ -126,7 +143,7 @@ fn copies_that_have_left_are_seen_arriving_and_the_record_survives() {
     press(&mut model, "let-arrive");
     let seen = watch(&mut model, 20).join("\n");
     assert!(seen.contains("still receive") && !seen.contains("from the leader"), "{seen}");
-    assert!(result(&mut model).contains("survive") && model.session.holds("lost = 0"));
+    assert!(result(&mut model).contains("Nothing was lost") && model.session.holds("lost = 0"));
 }
 
 #[test]
@@ -185,13 +202,13 @@ fn a_deadline_comes_true_at_the_time_that_its_stop_names() {
 #[test]
 fn each_stage_of_a_textbook_experiment_ends_with_its_result() {
     let experiments: [&[(&str, &str)]; 5] = [
-        &[("cut broker-1 broker-2", "ISR"), ("heal all", "in sync again")],
-        &[("crash broker-2; crash broker-3", "min.insync.replicas"), ("start broker-2", "roker 2")],
+        &[("cut broker-1 broker-2", "[ISR: 1, 3]"), ("heal all", "joined the ISR")],
+        &[("crash broker-2; crash broker-3", "min.insync.replicas"), ("start broker-2", "[ISR: 1, 2]")],
         &[("crash controller", "controller"), ("crash controller", "No controller is active")],
         &[
-            ("crash broker-3", "ISR"),
-            ("crash broker-1; crash broker-2", "offline"),
-            ("start broker-3", "offline"),
+            ("crash broker-3", "[ISR: 1, 2]"),
+            ("crash broker-1; crash broker-2", "[Leader: none]"),
+            ("start broker-3", "still stopped"),
             ("elect orders-0 unclean", "lost"),
         ],
         &[("pause broker-1", "roker 2")],
@@ -249,7 +266,7 @@ fn a_challenge_waits_for_its_reader_and_a_missed_goal_leads_back() {
     let missed = result(&mut model);
     assert!(missed.starts_with("Goal not reached yet.") && missed.contains("ISR"), "{missed}");
     act(&mut model, "crash broker-1");
-    assert!(result(&mut model).contains("offline"));
+    assert!(result(&mut model).contains("[Leader: none]"));
     while text(&model) != stop {
         press(&mut model, "last-stop");
     }
@@ -357,8 +374,8 @@ fn the_result_of_a_large_cluster_counts_its_partitions() {
     act(&mut model, "crash broker-1");
     assert_eq!(
         step_to_result(&mut model).pop().unwrap(),
-        "Result: 140 of 210 partitions have too few replicas for writes with acks=all. \
-         A leader was elected for 70 of 210 partitions. 140 partitions are under-replicated."
+        "Result: Writes with acks=all are blocked in 140 of 210 partitions. 140 partitions are under-replicated. \
+         No record is committed while fewer than 2 replicas are in sync (min.insync.replicas)."
     );
 }
 
@@ -378,8 +395,12 @@ fn perform(model: &mut Model, line: &str) -> Result<(), String> {
         "result" => {
             let seen = step_to_result(model);
             let is_told =
-                rest.split(" … ").all(|part| text(model).contains(part)) && seen.len() <= MAX_PRESSES;
-            return if is_told { Ok(()) } else { Err(format!("no '{rest}' after {seen:#?}")) };
+                rest.split(" … ").all(|part| whole_result(model).contains(part)) && seen.len() <= MAX_PRESSES;
+            return if is_told {
+                Ok(())
+            } else {
+                Err(format!("no '{rest}' in '{}' after {seen:#?}", whole_result(model)))
+            };
         }
         _ => {
             let node = model.session.genesis().nodes_named(verb)?[0];

@@ -1,10 +1,9 @@
 //! Turns the phases of a wait into a bar of a chart.
 
+use crate::i18n::outcome::state_label;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t, tr};
 use kraftscope_core::account::{Breakdown, NOTICEABLE, Phase, PhaseKind};
-use kraftscope_core::mode::Mode;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::Paint;
 use kraftscope_scenes::chart::{Bar, Chart, MARKER, Segment, duration};
@@ -36,14 +35,14 @@ pub(crate) fn has_bar(wait: &Breakdown) -> bool {
 }
 
 /// The whole bar of a variant.
-pub(crate) fn bar(lang: Lang, name: String, wait: Option<&Breakdown>) -> Bar {
+pub(crate) fn bar(words: &Words<'_>, name: String, wait: Option<&Breakdown>) -> Bar {
     let phases = wait.filter(|wait| has_bar(wait)).into_iter().flat_map(|wait| &wait.phases);
-    let segments = phases.map(|phase| segment(lang, phase)).collect();
-    Bar { name, segments, total: total(lang, wait), ..Bar::default() }
+    let segments = phases.map(|phase| segment(words, phase)).collect();
+    Bar { name, segments, total: total(words.lang, wait), ..Bar::default() }
 }
 
 /// How long a wait took, and how it ended.
-pub(crate) fn total(lang: Lang, wait: Option<&Breakdown>) -> String {
+fn total(lang: Lang, wait: Option<&Breakdown>) -> String {
     let Some(wait) = wait else { return tr(lang, "compare.total.nothing") };
     let key = match &wait.write {
         _ if wait.is_open => "compare.total.open",
@@ -55,7 +54,7 @@ pub(crate) fn total(lang: Lang, wait: Option<&Breakdown>) -> String {
 }
 
 /// The colour of a phase, and the name of the family of phases that share it.
-pub(crate) const fn family(kind: PhaseKind) -> (Paint, &'static str) {
+const fn family(kind: PhaseKind) -> (Paint, &'static str) {
     match kind {
         PhaseKind::Session(_) | PhaseKind::RestartedSession(_) => (Paint::Heart, "session"),
         PhaseKind::ControllerTimeout | PhaseKind::ElectionTimeout(_) => (Paint::Blue, "timer"),
@@ -66,15 +65,18 @@ pub(crate) const fn family(kind: PhaseKind) -> (Paint, &'static str) {
         | PhaseKind::NoMajority
         | PhaseKind::Leaderless
         | PhaseKind::MinIsr(_)
-        | PhaseKind::SmallIsr => (Paint::Quiet, "blocked"),
+        | PhaseKind::SmallIsr => (Paint::Bad, "blocked"),
         _ => (Paint::Lead, "wait"),
     }
 }
 
-fn segment(lang: Lang, phase: &Phase) -> Segment {
-    let words = Words { lang, mode: Mode::default(), topics: &Names::default() };
+pub(crate) fn segment(words: &Words<'_>, phase: &Phase) -> Segment {
+    let lang = words.lang;
     let node = phase.kind.node().map(|node| words.node(node)).unwrap_or_default();
-    let label = t(lang, &format!("compare.label.{}", phase.kind.name()), &[("node", node)]);
+    let label = match phase.kind {
+        PhaseKind::Other(state) => state_label(words, state, None),
+        kind => t(lang, &format!("compare.label.{}", kind.name()), &[("node", node)]),
+    };
     let (paint, name) = family(phase.kind);
     let labels = vec![
         format!("{label} · {}", duration(phase.span())),

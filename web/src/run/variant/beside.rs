@@ -9,6 +9,7 @@ use super::{act, mode_title, title};
 use kraftscope_core::account::{Account, Breakdown, HORIZON};
 use kraftscope_core::mode::Mode;
 
+use crate::i18n::words::Words;
 use crate::i18n::{Lang, side_title, tr};
 use crate::run::player::Player;
 use crate::run::reel::Shot;
@@ -111,7 +112,8 @@ impl Beside {
         let mut growing = GrowingChart::default();
         growing.chart.heading = tr(lang, "compare.question.write");
         for (index, (mode, wait)) in self.writes.iter().enumerate() {
-            let mut bar = bar(lang, mode_title(lang, *mode), wait.as_ref());
+            let words = Words { lang, mode: *mode, topics: &self.session.names() };
+            let mut bar = bar(&words, mode_title(lang, *mode), wait.as_ref());
             bar.is_current = is_other(*mode) == self.is_shown;
             match wait {
                 None => bar.progress = Some(Span::ZERO),

@@ -156,15 +156,6 @@ impl Script {
         Ok(Script { base, steps, rest: after })
     }
 
-    /// Whether its only faults are aimed at the active controller.
-    pub(crate) fn targets_controller(&self) -> bool {
-        let is_repair =
-            |step: &&Step| ["start ", "heal ", "resume "].iter().any(|verb| step.line.starts_with(*verb));
-        let mut faults =
-            self.steps.iter().filter(|step| step.is_disturbance() && !is_repair(step)).peekable();
-        faults.peek().is_some() && faults.all(|step| step.line.split(' ').nth(1) == Some("controller"))
-    }
-
     /// The time at which the script ends.
     pub fn end(&self) -> Time {
         self.steps.last().map_or(Time::ZERO, |step| step.then) + self.rest

@@ -4,6 +4,7 @@ mod setup;
 mod table;
 
 use super::{Compare, CompareMsg, LOST_MAJORITY, STAGE_ID, Screen};
+use crate::activities::visit;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::run::variant::{SkippedLine, title};
@@ -12,6 +13,7 @@ use crate::view::props::Dispatcher;
 use crate::widgets::memo::memo;
 use crate::widgets::{button, parent, toggle};
 use kraftscope_core::compare::Inapplicable;
+use kraftscope_scenes::chart::Part;
 use setup::{SetupProps, setup};
 use yew::prelude::*;
 
@@ -29,23 +31,19 @@ pub fn framed(scene: Html, model: &Model, send: &Dispatcher) -> Html {
     let script = (compare.screen != Screen::Scale).then(|| compare.setup.name.clone());
     let props =
         SetupProps { lang, difference: compare.setup.difference.clone(), script, shown, send: send.clone() };
-    let on = (compare.screen != Screen::Scale).then(|| {
-        let send = send.clone();
-        Callback::from(move |(variant, phase): (usize, Option<usize>)| {
-            send.now(CompareMsg::Show(variant, phase))
-        })
-    });
     let body = if compare.runs.is_empty() {
         html! { <div class="stage" /> }
-    } else {
+    } else if is_story {
         let frames = send.store().frames.clone();
-        let chart =
-            html! { <ChartView chart={compare.chart(lang)} time={model.player.time()} {frames} {on} /> };
-        if is_story {
-            html! { <>{ scene }{ chart }</> }
-        } else {
-            html! { <div class="stage cmp-result" data-testid="compare-result">{ chart }</div> }
-        }
+        let send = send.clone();
+        let on = Callback::from(move |part: Part| match part {
+            Part::Name(variant) => send.now(CompareMsg::Show(variant, None)),
+            Part::Segment(variant, phase) => send.now(CompareMsg::Show(variant, Some(phase))),
+            Part::Mark(..) | Part::Entry(..) => {}
+        });
+        html! { <>{ scene }<ChartView chart={compare.chart(lang)} time={model.player.time()} {frames} {on} /></> }
+    } else {
+        visit::view::form(compare.slide(model).0, model, send)
     };
     let problems = problems(compare, lang);
     html! {

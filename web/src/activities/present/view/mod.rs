@@ -22,7 +22,7 @@ use yew::prelude::*;
 /// separate window.
 pub fn lecture(
     model: &Model,
-    narration: Narration,
+    mut narration: Narration,
     challenge: Option<ChallengeView>,
     stage: Html,
     send: &Dispatcher,
@@ -37,6 +37,9 @@ pub fn lecture(
     }
     let lang = model.lang;
     let stop = stops::stop(model);
+    for button in what_if::view::buttons(model) {
+        narration.prompt.get_or_insert_default().push(button);
+    }
     let props = StripProps {
         lang,
         lesson_state: model.activity.get::<LessonState>().cloned(),

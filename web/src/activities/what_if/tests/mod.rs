@@ -4,10 +4,13 @@ mod truth;
 use super::*;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stops::{self, Stop};
+use crate::activities::visit::Visit;
+use crate::i18n::outcome::Sheet;
 use crate::input::menu;
 use crate::model::TimeMsg;
 use crate::model::navigation::sandbox_genesis;
 use crate::run::select::{Ask, Selection, WindowPoint};
+use kraftscope_core::account::HarmKind;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeKind, PacketId};
 use kraftscope_core::rng::Rng;
@@ -99,19 +102,26 @@ fn walk(model: &mut Model) -> usize {
 
 /// The last step as one line. The what-if is left.
 fn outcome(model: &mut Model) -> String {
-    let Comparison { outcome, columns, skipped } =
-        model.activity.what_if().expect("a what-if").comparison(model).clone();
+    let report = Rc::clone(&model.activity.what_if().expect("a what-if").comparison(model).report);
     model.send(PageMsg::Return);
-    let rows: Vec<_> =
-        outcome.rows.iter().map(|row| format!("{}: {} / {}", row.label, row.without, row.with)).collect();
-    format!(
-        "{} {} [{}; {}] {}",
-        outcome.headline,
-        outcome.reasons.join(" "),
-        columns.join(" / "),
-        rows.join("; "),
-        skipped.unwrap_or_default()
-    )
+    let names = Vec::from_iter(report.runs.iter().map(|run| run.name.as_str()));
+    let mut parts = vec![report.verdict.clone(), report.reason.clone(), format!("[{}]", names.join(" / "))];
+    let lost = |sheet: &Sheet| {
+        sheet.harms.iter().find(|it| it.kind == HarmKind::Lost).map_or(0, |it| it.count).to_string()
+    };
+    parts.push(format!(
+        "[lost: {}]",
+        Vec::from_iter(report.runs.iter().map(|run| lost(&run.sheet))).join(" / ")
+    ));
+    let own = &report.runs.last().expect("a run").sheet;
+    for lane in &own.lanes {
+        let labels = Vec::from_iter(lane.segments.iter().map(|it| it.labels[0].as_str()));
+        parts.push(format!("[{}: {}]", lane.name, labels.join(" → ")));
+    }
+    parts.extend(own.notes.iter().chain(&report.remarks).cloned());
+    let line = parts.join(" ");
+    println!("{line}");
+    line
 }
 
 /// The title, the run and the outcome after two choices, or the refusal of the second. `None` if the first cannot be
@@ -218,7 +228,8 @@ fn a_crash_happens_at_the_lessons_moment_although_acks_1_has_rewound_the_run() {
     let labels = ["the producer uses acks=1", "the leader crashes now"];
     let result = result_of(&mut model, labels).expect("both apply");
     assert!(
-        result.2.starts_with("2 acknowledged records are lost.") && result.2.contains("acks=all / acks=1"),
+        result.2.starts_with("With acks=1, 2 acknowledged records were lost.")
+            && result.2.contains("acks=all / acks=1"),
         "{result:?}"
     );
     assert_eq!(result_of(&mut model, [labels[1], labels[0]]).as_ref(), Some(&result));
@@ -247,7 +258,7 @@ fn what_ifs_answer_their_questions() {
             choose(&mut model, choice.trim_start_matches("then "));
         }
         let result = outcome(&mut model);
-        println!("{name} {card}, {choices}: {result}");
+        println!("{name} {card}, {choices}\n");
         if !expected.iter().all(|part| result.contains(part)) {
             faults.push(format!("{line}: {result}"));
         }
@@ -290,7 +301,7 @@ fn every_beat_of_the_plan_offers_what_ifs_that_play_and_return() {
 fn the_controller_that_times_out_first_wins() {
     let mut model = lecture_at("02-election", Kind::Ballot);
     choose(&mut model, "controller 3 times out first");
-    assert!(outcome(&mut model).starts_with("Controller 3 becomes the active controller"));
+    assert!(outcome(&mut model).starts_with("Controller 3 became the active controller"));
 }
 
 #[test]
@@ -302,7 +313,7 @@ fn five_controllers_survive_two_crashes_and_three_do_not() {
     choose(&mut model, "there are 5 controllers");
     let result = outcome(&mut model);
     assert!(
-        result.starts_with("The cluster has an active controller") && result.contains("3 of 5"),
+        result.starts_with("With 5 controllers") && result.contains("[Controller: none → controller"),
         "{result}"
     );
 }
@@ -311,10 +322,10 @@ fn five_controllers_survive_two_crashes_and_three_do_not() {
 fn a_crash_after_the_append_loses_an_acknowledged_record_only_with_acks_1() {
     let mut model = lecture_at("03-leader-dies", Kind::Crash);
     choose(&mut model, "acks=1");
-    assert!(outcome(&mut model).starts_with("2 acknowledged records are lost"));
+    assert!(outcome(&mut model).starts_with("With acks=1, 2 acknowledged records were lost"));
     choose(&mut model, "min.insync.replicas is 2");
     let result = outcome(&mut model);
-    assert!(result.contains("Acknowledged, then lost: 0 / 0"), "{result}");
+    assert!(result.contains("[lost: 0 / 0]"), "{result}");
 }
 
 #[test]
@@ -394,22 +405,22 @@ fn only_an_unclean_election_replaces_a_lost_isr() {
         press(&mut model);
     }
     choose(&mut model, "every in-sync replica crashes");
-    assert!(outcome(&mut model).starts_with("The partition is offline"));
+    assert!(outcome(&mut model).contains("[Leader: broker 1 → none]"));
     choose(&mut model, "every in-sync replica crashes");
     assert_eq!(what_if_offers(&model).suggested[0].name, "unclean");
     choose(&mut model, "unclean election is allowed");
     let result = outcome(&mut model);
-    assert!(result.starts_with("Broker 3 takes over, although"), "{result}");
+    assert!(result.contains("Broker 3 took over, although"), "{result}");
 }
 
 #[test]
 fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
     let mut model = lecture_at("01-partition", Kind::Acknowledge);
     choose(&mut model, "the reply to the producer is lost");
-    assert!(outcome(&mut model).starts_with("The record arrives twice, but is stored once."));
+    assert!(outcome(&mut model).contains("arrived twice, but was stored once."));
     choose(&mut model, "the reply to the producer is lost");
     choose(&mut model, "the producer is not idempotent");
-    assert!(outcome(&mut model).starts_with("The log has a duplicate record."));
+    assert!(outcome(&mut model).starts_with("One record was stored twice."));
     choose(&mut model, "the producer is not idempotent");
     press(&mut model);
     while !what_if_offers(&model).all.iter().any(|assumption| assumption.name == "lose-ack") {
@@ -417,7 +428,7 @@ fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
     }
     choose(&mut model, "the reply to the producer is lost");
     let result = outcome(&mut model);
-    assert!(result.starts_with("The log has a duplicate record."), "{result}");
+    assert!(result.starts_with("One record was stored twice."), "{result}");
 }
 
 #[test]
@@ -425,10 +436,7 @@ fn writes_continue_when_a_second_controller_fails() {
     let mut model = lecture_at_card("02-election", "4");
     choose(&mut model, "another controller crashes");
     let result = outcome(&mut model);
-    assert!(
-        result.starts_with("No controller is active") && result.contains("Writes and reads continue"),
-        "{result}"
-    );
+    assert!(result.starts_with("No controller is active") && result.contains("[Writes: work]"), "{result}");
 }
 
 #[test]
@@ -461,9 +469,29 @@ fn sandbox_ending(choices: &[&str]) -> (Vec<ReplicaView>, String) {
 fn under_a_steady_workload_a_what_if_plays_until_its_effect_shows() {
     let (copies, result) =
         sandbox_ending(&["the reply to the producer is lost", "the producer is not idempotent"]);
-    assert!(result.starts_with("The log has") && !result.contains("< 20 ms"), "{result}");
+    assert!(result.starts_with("One record was stored twice") && result.contains("no response"), "{result}");
     let cells = &copies[0].log.cells;
     assert!(BTreeSet::from_iter(cells.iter().map(|cell| cell.value)).len() < cells.len(), "{cells:?}");
     let (copies, result) = sandbox_ending(&["broker 3 is slow"]);
     assert!(result.contains("sets the pace") && copies[2].log.end < copies[1].log.end, "{result}");
+}
+
+#[test]
+fn each_lane_of_the_form_leads_into_its_own_run_and_back() {
+    let mut model = lecture_at("03-leader-dies", Kind::Crash);
+    let before = state(&model);
+    choose(&mut model, "acks=1");
+    model.send(TimeMsg::ToEnd);
+    let form = model.form().expect("a form");
+    let mut seen = BTreeSet::new();
+    for destination in form.destinations.values() {
+        model.send(Visit(destination.clone()));
+        model.send(TimeMsg::ToEnd);
+        seen.insert((destination.run, model.session.holds("lost = 0")));
+        press(&mut model);
+        assert_eq!(model.form().as_ref(), Some(&form));
+    }
+    assert_eq!(Vec::from_iter(seen), [(0, true), (1, false)]);
+    press(&mut model);
+    assert!(state(&model) == before);
 }

@@ -232,6 +232,12 @@ fn acks_all_keeps_the_record_that_the_users_acks_1_has_lost() {
     let usual = choices.baseline(plan).expect("a run");
     assert_eq!([&usual, &**run].map(|run| lost_records(run.history.sim()).count()), [1, 0]);
     assert_eq!(run.skipped, Vec::<String>::new());
+    for later in ["run 1s", "heal all; start broker-1; run 15s; crash broker-3; run 15s"] {
+        let mut model = sandbox(Mode::KRaft, false, &format!("{script}; {later}"));
+        choose(&mut model, "acks=all");
+        let result = outcome(&mut model);
+        assert!(result.starts_with("With acks=all, no acknowledged record was lost"), "{result}");
+    }
 }
 
 #[test]

@@ -1,3 +1,5 @@
+mod results;
+
 use super::setup::{SETTINGS, two_values};
 use super::*;
 use crate::activities::lesson::LessonMsg;
@@ -6,7 +8,6 @@ use crate::activities::present::plan::PlanMsg;
 use crate::model::presentation::Cue;
 use crate::model::{ActMsg, PresentMsg, TimeMsg};
 use crate::run::variant::script::SCRIPTS;
-use kraftscope_core::beats::Subject;
 use kraftscope_core::config::{Settings, find};
 use kraftscope_tutorials::card_names::CardNames;
 
@@ -89,9 +90,16 @@ fn every_built_in_script_explains_its_wait_in_every_design() {
         let sentences = walk(&mut model).join("\n");
         assert!(!sentences.to_lowercase().contains("compare."), "a text is missing:\n{sentences}");
         let compare = state(&model);
-        let main = compare.runs.iter().map(|run| run.findings.main_phase().map_or("-", |kind| kind.name()));
+        let main = compare.runs.iter().map(|run| {
+            run.findings.phases().iter().max_by_key(|it| it.span()).map_or("-", |it| it.kind.name())
+        });
+        assert_eq!(lessons::rows(compare).next().is_some(), compare.compares_modes(), "{name}");
         let problems = view::problems(compare, Lang::English).concat();
-        format!("{}: {}{problems}", main.collect::<Vec<_>>().join(" "), verdict::choose(compare))
+        format!(
+            "{}: {}{problems}",
+            main.collect::<Vec<_>>().join(" "),
+            lessons::declared(compare, "# lesson ").unwrap_or("none")
+        )
     };
     let found: Vec<_> = SCRIPTS.iter().map(|(name, _)| (*name, describe(name))).collect();
     assert_eq!(found, expected.map(|(name, text)| (name, text.to_owned())));
@@ -130,8 +138,11 @@ fn a_variant_does_not_depend_on_the_others_and_stays_off() {
 fn the_result_says_that_the_zookeeper_controller_also_had_a_replica() {
     let model = built_in("controller-crash");
     assert_eq!(row(&model, "The fault hit")[0], "broker 1 (controller and follower)");
-    let writes = row(&model, "A write meanwhile");
-    assert!(writes[0].ends_with("also has a replica") && writes[1].starts_with("no wait"), "{writes:?}");
+    let bars = slide(&model).expect("a result").0.bars;
+    assert!(
+        bars[0].segments[1].labels[0].starts_with("broker 1’s session") && bars[1].segments.len() == 1,
+        "{bars:?}"
+    );
 }
 
 #[test]
@@ -184,7 +195,7 @@ fn a_link_leads_back_to_every_step() {
 
 #[test]
 fn a_link_from_0_1_0_opens_at_its_time_with_all_its_modes() {
-    let mut model = opened(&format!("# at 20s\n{}", include_str!("../../../compare/leader-crash.txt")));
+    let mut model = opened(&format!("# at 20s\n{}", include_str!("../../../../compare/leader-crash.txt")));
     assert_eq!(model.player.time(), Time(20_000_000));
     assert!(matches!(seconds(&model)[..], [12..=21, 7..=10, 0..=3]), "{:?}", seconds(&model));
     model.send(TimeMsg::ToStart);
@@ -231,7 +242,7 @@ fn a_mode_that_cannot_build_the_cluster_names_the_line_and_shows_the_others() {
     let model = opened(&format!("# compare modes kraft kafkaraft\n{cluster}"));
     let problems = view::problems(state(&model), Lang::English).concat();
     assert!(problems.starts_with("kafkaraft (not in Kafka) cannot run this script: line 4"), "{problems}");
-    assert_eq!(row(&model, ""), ["KRaft"]);
+    assert_eq!(Vec::from_iter(model.report().expect("a result").runs.iter().map(|run| &run.name)), ["KRaft"]);
 }
 
 #[test]
@@ -270,7 +281,9 @@ fn a_closed_comparison_reopens_unchanged() {
 /// Source: KIP-101, case 1.
 #[test]
 fn the_acknowledged_record_is_lost_before_0_11_and_kept_today() {
-    assert_eq!(row(&built_in("kip-101"), "Acknowledged, then lost"), ["1", "0"]);
+    let (chart, verdict) = slide(&built_in("kip-101")).expect("a result");
+    assert_eq!(Vec::from_iter(chart.ledger.iter().map(|line| &line.entries[1].1)), ["1 lost", "none lost"]);
+    assert!(verdict.sentence().contains("0.10.2, one acknowledged record was lost"), "{verdict:?}");
 }
 
 #[test]
