@@ -3,7 +3,7 @@
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--sequence` measures only the sequence, `--scenes` only the close-up scenes, `--labs`
 //! only the verdicts, `--why` only the Why card, `--drills` only the next question and a consequence,
-//! `--whiteboard` only the verdicts on drawings, `--ask` only search, `--outcome` only a what-if's outcome,
+//! `--whiteboard` only the verdicts on drawings, `--ask` only search, `--outcome` only the results,
 //! `--compare` only the opening of comparisons,
 //! `--link` only a link to a long run, and `--loading` only visits to `dist/`, or to the folder after `--dist`.
 use crate::cases;
@@ -458,7 +458,7 @@ fn outcome(page: &mut Page) -> Result<Value> {
             while (starts.length < 15) {
                 await until('what-ifs', () => press('i'));
                 starts.push(await until('detour', () => find(`if-${offer}`).click()));
-                outcomes.push(await until('detour-outcome', () => press('End')));
+                outcomes.push(await until('result-table', () => press('End')));
                 await until('detour-open', () => find('detour-return').click());
             }
             const median = (times) => times.sort((a, b) => a - b)[7];
@@ -475,5 +475,32 @@ fn outcome(page: &mut Page) -> Result<Value> {
             );
         }
     }
+    for seconds in [60, 600] {
+        report.insert(format!("sandbox after {seconds} s"), sandbox_result(page, seconds)?);
+    }
     Ok(report.into())
+}
+
+/// The times from the last step after a leader's crash to the painted verdict, and from *Why?* to the painted form.
+fn sandbox_result(page: &mut Page, seconds: u32) -> Result<Value> {
+    let body = "const press = async (key) => {
+            const began = performance.now();
+            document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
+            await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+            return Math.round(performance.now() - began);
+        };
+        return (async () => {
+            for (let steps = 0; steps < 200; steps += 1) {
+                const verdict = await press('ArrowRight');
+                const caption = document.querySelector('[data-testid=sentence]').textContent;
+                if (caption.startsWith('Result:')) return { verdict, form: await press('w') };
+            }
+            throw new Error('there is no result');
+        })();";
+    page.reset()?;
+    page.open("?newcomer#sandbox")?;
+    page.run("kraftscope.pause(); kraftscope.seekTime(1000 * arguments[0])", &[json!(seconds)])?;
+    page.click("break-menu")?;
+    page.click("do-crash-leader")?;
+    page.run(body, &[])
 }

@@ -16,7 +16,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "nothing scrolls on a projector, or sticks out on a phone", run: fits },
 ];
 
-fn wait_for(page: &Page, id: &str, text: &str) -> Result<()> {
+pub(super) fn wait_for(page: &Page, id: &str, text: &str) -> Result<()> {
     page.wait_long_until(&format!(
         "!document.querySelector('.busy') && document.querySelector('[data-testid={id}]')?.textContent.includes('{text}')"
     ))
@@ -114,8 +114,10 @@ fn varies(page: &mut Page) -> Result<()> {
         page.click(button)?;
         wait_for(page, "sentence", verdict)?;
     }
-    page.click("compare-bar-1-0")?;
-    wait_for(page, "compare-shown", "KRaft")
+    page.click("compare-bar-1-1")?;
+    wait_for(page, "visit", "KRaft")?;
+    page.click("visit-return")?;
+    wait_for(page, "compare-shown", "Result")
 }
 
 fn exports(page: &mut Page) -> Result<()> {

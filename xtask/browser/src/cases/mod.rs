@@ -65,6 +65,7 @@ mod plans;
 mod present;
 mod readability;
 mod required;
+mod results;
 mod rounds;
 mod runner;
 mod scenes;
@@ -150,6 +151,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("whiteboard", whiteboard::CASES),
     ("modes", modes::CASES),
     ("compare", compare::CASES),
+    ("results", results::CASES),
     ("scenes", scenes::CASES),
     ("sequence", sequence::CASES),
     ("learning", learning::CASES),

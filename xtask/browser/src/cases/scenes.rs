@@ -207,7 +207,7 @@ fn splits(page: &mut Page) -> Result<()> {
     page.wait_until("kraftscope.view().links.length === 0")
 }
 
-fn loses_a_record(page: &mut Page) -> Result<()> {
+pub(super) fn loses_a_record(page: &mut Page) -> Result<()> {
     page.reset()?;
     page.open("?newcomer#sandbox")?;
     let append = "const k = kraftscope; k.pause(); k.act('acks producer-1 1');
