@@ -191,7 +191,7 @@ impl App {
         Body {
             look: "is-quiet",
             toolbar: Html::default(),
-            main: self.stage(model),
+            main: html! { <>if model.presentation.is_on { <h1 class="hidden-words">{ model.title() }</h1> }{ self.stage(model) }</> },
             footer: html! { <>{ strip }{ self.messages(model) } if model.presentation.is_on { { remote(model, &self.send) } }</> },
         }
     }

@@ -1,4 +1,5 @@
 use super::*;
+use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;
 use crate::model::{ActMsg, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg, WhyMsg};
@@ -83,6 +84,20 @@ fn every_part_leads_to_its_moment_and_back_to_the_same_result() {
     }
     states.dedup();
     assert_eq!(states, ["works", "follower", "min-isr"]);
+}
+
+#[test]
+fn a_missed_goal_has_the_form_and_keeps_its_way_back_after_a_visit() {
+    let task = Model::after(LessonMsg::OpenAt("03-leader-dies".into(), 7));
+    for model in [task, Model::after(ChallengeMsg::Open("16-acknowledged-and-lost".into()))] {
+        let mut model = result_of(model, "crash broker-1");
+        model.send(WhyMsg::Toggle);
+        let before = (model.place(), model.bookmark(), model.prompt_buttons());
+        model.send(Visit(model.form().expect("a form").destinations[&Part::Mark(0, 0)].clone()));
+        assert!(model.is_recording() && before.2[0].id == "last-stop");
+        model.send(PageMsg::Return);
+        assert_eq!((model.place(), model.bookmark(), model.prompt_buttons()), before);
+    }
 }
 
 #[test]

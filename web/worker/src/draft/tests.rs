@@ -116,7 +116,7 @@ fn a_draft_ends_with_what_was_lost_and_has_no_card_in_which_only_time_passes() {
     );
     let text = lesson(&run, Lang::English).expect("a draft");
     let (cards, summary) = text.rsplit_once("\n## ").expect("a summary");
-    assert!(summary.contains("One acknowledged record is lost.") && summary.contains("“plum”"), "{text}");
+    assert!(summary.contains("One acknowledged record was lost.") && summary.contains("“plum”"), "{text}");
     assert!(
         cards.split("\n## ").skip(1).all(|card| card.contains("```predict") || card.contains("\n@")),
         "{text}"

@@ -7,6 +7,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "axe finds nothing in the sandbox", run: at_work },
     Case { name: "axe finds nothing in lessons and challenges", run: in_lessons },
     Case { name: "axe finds nothing in Learn, Practice and Teach", run: on_pages },
+    Case { name: "axe finds nothing in a result", run: in_a_result },
     Case { name: "axe finds nothing in dialogs", run: over_the_page },
     Case { name: "axe finds nothing in the lower panel", run: in_the_dock },
     Case { name: "axe finds nothing on a phone", run: on_a_phone },
@@ -89,6 +90,15 @@ fn at_work(page: &mut Page) -> Result<()> {
         ("large", format!("k.load('{large}'); k.pause()")),
     ];
     look_at(page, "", &screens, View::default())
+}
+
+fn in_a_result(page: &mut Page) -> Result<()> {
+    let what_if = [press("f"), click("detour-open"), click("if-crash-leader"), press("End")].join("; ");
+    let screens = [
+        ("form", format!("k.pause(); k.seekTime(10000); {what_if}; await find('result-table')")),
+        ("visit", click("compare-bar-0-1")),
+    ];
+    look_at(page, "#sandbox", &screens, View::default())
 }
 
 fn in_lessons(page: &mut Page) -> Result<()> {
